@@ -6,7 +6,7 @@ interface Control<T> extends HTMLElement {
 }
 
 /** Creates a control that selects one of several values. */
-type Choosing = <T>(
+type ChoiceControlFactory = <T>(
   choices: readonly T[],
   options: {
     readonly label: string;
@@ -21,8 +21,8 @@ declare const Inputs: {
     options: { readonly label: string; readonly value: number; readonly step: number },
   ): Control<number>;
   toggle(options: { readonly label: string; readonly value?: boolean }): Control<boolean>;
-  select: Choosing;
-  radio: Choosing;
+  select: ChoiceControlFactory;
+  radio: ChoiceControlFactory;
 };
 
 /** Shows a control and returns its value. Cells that use the value run again when it changes. */

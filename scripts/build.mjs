@@ -68,11 +68,11 @@ function rewriteImports(path) {
   if (rewritten !== text) writeFileSync(path, rewritten);
 }
 
-/** The string literals that name another source file, in the order of the text. */
+/** The string literals that import another source file by a relative path, in source order. */
 function relativeSpecifiers(source) {
-  const found = [];
+  const specifiers = [];
   visit(source);
-  return found;
+  return specifiers;
 
   function visit(node) {
     const specifier = ts.isImportTypeNode(node) ? node.argument.literal : node.moduleSpecifier;
@@ -81,7 +81,7 @@ function relativeSpecifiers(source) {
       ts.isStringLiteral(specifier) &&
       /^\.{1,2}\/.*(?<!\.d)\.ts$/.test(specifier.text)
     ) {
-      found.push(specifier);
+      specifiers.push(specifier);
     }
     ts.forEachChild(node, visit);
   }

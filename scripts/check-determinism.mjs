@@ -1,4 +1,4 @@
-// The same seed gives the same run: compares digests between processes and versions of Node.
+// Checks that the same seed gives the same run, by comparing digests across processes and Node versions.
 
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +10,7 @@ const otherVersions = ['22', '24'];
 const runs = [
   { name: `Node ${process.version}, first process`, node: process.execPath },
   { name: `Node ${process.version}, second process`, node: process.execPath },
-  ...otherVersions.flatMap(otherNode),
+  ...otherVersions.flatMap(installNode),
 ];
 
 const digests = runs.map(({ name, node }) => {
@@ -55,8 +55,11 @@ function parse(text) {
   }
 }
 
-/** Installs another version of Node from the registry; undefined, with a message, if that is not possible. */
-function otherNode(version) {
+/**
+ * Installs another Node version from the registry and returns it as a one-element list. If that fails, prints a message
+ * and returns an empty list.
+ */
+function installNode(version) {
   const npm = process.env.npm_execpath;
   if (npm === undefined) fail('start this script with `npm run check:determinism`');
   const printScript = 'process.stdout.write(JSON.stringify([process.version, process.execPath]))';
@@ -68,9 +71,9 @@ function otherNode(version) {
       stdio: ['ignore', 'pipe', 'pipe'],
       timeout: 120_000,
     });
-    const [found, node] = JSON.parse(output);
-    if (!found.startsWith(`v${version}.`)) throw new Error(`got ${found}`);
-    return [{ name: `Node ${found}`, node }];
+    const [installedVersion, node] = JSON.parse(output);
+    if (!installedVersion.startsWith(`v${version}.`)) throw new Error(`got ${installedVersion}`);
+    return [{ name: `Node ${installedVersion}`, node }];
   } catch (error) {
     const lines = `${error.stderr || error.message}`.trim().split('\n');
     console.log(`Node ${version} is not available, not compared (${lines.at(-1)})`);

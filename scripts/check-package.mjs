@@ -47,9 +47,10 @@ function pack() {
 }
 
 async function lintPackage() {
-  const { messages: all } = await publint({ pkgDir: root, pack: 'npm', strict: true });
-  // Only the command of a checkout sets this condition, and it compiles the files when it first runs.
-  const messages = all.filter(
+  const { messages: allMessages } = await publint({ pkgDir: root, pack: 'npm', strict: true });
+  // Ignore missing files for the `counterpoint-compiled` export condition: only the CLI in a checkout sets it, and that
+  // CLI compiles the files on its first run.
+  const messages = allMessages.filter(
     ({ code, path }) =>
       !(code === 'FILE_NOT_PUBLISHED' || code === 'FILE_DOES_NOT_EXIST') ||
       path.at(-1) !== 'counterpoint-compiled',
@@ -73,8 +74,8 @@ function checkLinks(packageDir) {
     .filter((path) => path.endsWith('.md') && !path.startsWith('node_modules'))
     .flatMap((page) => {
       const text = readFileSync(join(packageDir, page), 'utf8').replace(/^```[\s\S]*?^```/gm, '');
-      const found = text.matchAll(/\]\((?!https?:|#)([^)#\s]+)/g);
-      return [...found].map(([, target]) => ({ page, target }));
+      const matches = text.matchAll(/\]\((?!https?:|#)([^)#\s]+)/g);
+      return [...matches].map(([, target]) => ({ page, target }));
     });
   step(`${links.length} relative links in the pages of the package`);
   if (links.length === 0) throw new Error('the package has no pages with links');
@@ -92,7 +93,9 @@ function checkLinks(packageDir) {
  * loaded.
  */
 function checkEntryPoints(projectDir) {
-  for (const path of Object.keys(packageJson.exports).filter((one) => one !== './package.json')) {
+  for (const path of Object.keys(packageJson.exports).filter(
+    (entry) => entry !== './package.json',
+  )) {
     // Only fuzzing needs the optional peer dependency.
     if (path === './fuzzing')
       npm(projectDir, ['install', `fast-check@${packageJson.devDependencies['fast-check']}`]);
@@ -103,7 +106,7 @@ function checkEntryPoints(projectDir) {
   }
 }
 
-/** Runs the main commands and a system of the user, and compares exit codes and output. */
+/** Runs the main commands on built-in and user-defined systems, and checks their exit codes and output. */
 function checkCommands(projectDir) {
   writeFileSync(join(projectDir, 'first.ts'), firstSystem());
   const calls = [
@@ -122,11 +125,11 @@ function checkCommands(projectDir) {
     ['lab 3 --solution', 0, '10 of 10 points'],
     ['compare first.ts payment.ts --quick --out own', 1, 'the checker'],
   ];
-  for (const [line, code, expectedText] of calls) {
+  for (const [line, expectedExitCode, expectedText] of calls) {
     step(`npx counterpoint ${line}`);
-    // --no: never fetch another package of this name when ours lacks its command.
+    // --no: if our package lacks its command, fail instead of fetching another package of that name.
     const npmArguments = ['exec', '--no', '--', 'counterpoint', ...line.split(' ')];
-    const output = npm(projectDir, npmArguments, code).replace(/\s+/g, ' ');
+    const output = npm(projectDir, npmArguments, expectedExitCode).replace(/\s+/g, ' ');
     if (!output.includes(expectedText))
       throw new Error(`it does not say "${expectedText}":\n${output}`);
   }
@@ -134,7 +137,7 @@ function checkCommands(projectDir) {
     throw new Error('the report names `npm run`, which the reader of an installed package lacks');
 }
 
-/** Copies the parts of the last lesson into a file and types its commands, as its reader does. */
+/** Copies the code of the last lesson into a file and runs the lesson's commands, as a reader would. */
 function followLesson(projectDir) {
   step('lesson 12, followed to its end');
   const test = 'the file and the commands of the lesson end with a proof';
@@ -159,10 +162,10 @@ function checkSite(projectDir) {
 }
 
 /** Runs tests on the installed package instead of the checkout. */
-function testInstalled(projectDir, options) {
+function testInstalled(projectDir, args) {
   const vitest = join(root, 'node_modules/vitest/vitest.mjs');
   process.env.COUNTERPOINT_INSTALLED = projectDir;
-  const output = run(process.execPath, [vitest, 'run', ...options], root);
+  const output = run(process.execPath, [vitest, 'run', ...args], root);
   delete process.env.COUNTERPOINT_INSTALLED;
   return output;
 }
@@ -180,7 +183,7 @@ function checkTypes(projectDir) {
   const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
   const options =
     '--noEmit --strict --skipLibCheck --declaration --module nodenext --target es2023 first.ts typed.ts';
-  // The type of this exported system names every kind of effect.
+  // The inferred type of this exported system refers to every effect type.
   writeFileSync(
     join(projectDir, 'typed.ts'),
     `import { defineProcess, defineSystem, type Effect, send } from 'counterpoint';
@@ -207,22 +210,22 @@ function installFromGit() {
 }
 
 /** Runs npm through Node, because npm.cmd cannot be started without a shell on Windows. */
-function npm(folder, options, code = 0) {
+function npm(folder, args, expectedExitCode = 0) {
   const script = process.env.npm_execpath;
   if (script === undefined) throw new Error('start this script with `npm run check:package`');
-  return run(process.execPath, [script, ...options], folder, code);
+  return run(process.execPath, [script, ...args], folder, expectedExitCode);
 }
 
 /** The output of the command. Throws if the exit code is not the expected one. */
-function run(command, options, folder, code = 0) {
+function run(command, args, folder, expectedExitCode = 0) {
   // Remove the npm settings of this repository from the environment, since a new user has none of them.
   const userEnvironment = Object.entries(process.env).filter(
     ([name]) => !/^(npm_(config_local_prefix|package_|lifecycle_|command)|INIT_CWD)/i.test(name),
   );
-  const commandLine = [command, ...options].join(' ');
-  let ended = { status: 0, stdout: '' };
+  const commandLine = [command, ...args].join(' ');
+  let result = { status: 0, stdout: '' };
   try {
-    ended.stdout = execFileSync(command, options, {
+    result.stdout = execFileSync(command, args, {
       cwd: folder,
       env: Object.fromEntries(userEnvironment),
       encoding: 'utf8',
@@ -230,12 +233,12 @@ function run(command, options, folder, code = 0) {
       timeout: 900_000,
     });
   } catch (error) {
-    ended = error;
+    result = error;
   }
-  if (ended.status === code) return ended.stdout;
-  const output = `${ended.stdout ?? ''}${ended.stderr ?? ''}`.trim();
+  if (result.status === expectedExitCode) return result.stdout;
+  const output = `${result.stdout ?? ''}${result.stderr ?? ''}`.trim();
   throw new Error(
-    `${commandLine}\nexited with ${ended.status}, not ${code}\n${output || ended.message}`,
+    `${commandLine}\nexited with ${result.status}, not ${expectedExitCode}\n${output || result.message}`,
   );
 }
 

@@ -18,22 +18,25 @@ export async function compileSources(root = fileURLToPath(new URL('..', import.m
   const sources = join(root, 'src');
   const compiled = join(root, '.compiled');
   const stampFile = join(compiled, 'stamps.json');
-  const before = readSavedStamps(stampFile);
+  const savedStamps = readSavedStamps(stampFile);
   // Take the timestamps before reading the files, so that a file that changes meanwhile is recompiled at the next
   // start.
-  const now = stamps(sources);
-  const needsFullBuild = before[''] !== now[''];
-  const changed = Object.keys(now).filter(
-    (name) => name && (needsFullBuild || before[name] !== now[name]),
+  const currentStamps = stamps(sources);
+  const needsFullBuild = savedStamps[''] !== currentStamps[''];
+  const changed = Object.keys(currentStamps).filter(
+    (name) => name && (needsFullBuild || savedStamps[name] !== currentStamps[name]),
   );
-  const removed = Object.keys(before).filter((name) => !(name in now));
+  const removed = Object.keys(savedStamps).filter((name) => !(name in currentStamps));
   if (!needsFullBuild && changed.length + removed.length === 0) return;
   for (const name of removed) rmSync(join(compiled, name.replace(/\.ts$/, '.js')), { force: true });
   for (const { path, contents } of await compile(changed, sources, compiled)) write(path, contents);
-  write(stampFile, JSON.stringify(now));
+  write(stampFile, JSON.stringify(currentStamps));
 }
 
-/** Change detection uses a timestamp that the operating system sets, whatever program writes or copies the file. */
+/**
+ * The change stamp of each source file; the key '' holds the stamp of this script. Stamps use ctime, which the
+ * operating system updates whichever program writes or copies the file.
+ */
 function stamps(sources) {
   const files = readdirSync(sources, { recursive: true, encoding: 'utf8' });
   const names = files.filter((name) => /(?<!\.d)\.ts$/.test(name));
@@ -68,14 +71,14 @@ async function compile(names, sources, compiled) {
     // Each file stays separate. Bundling is enabled only so that its imports can be renamed.
     bundle: true,
     treeShaking: false,
-    plugins: [importsOfJavaScript],
+    plugins: [rewriteImportsPlugin],
     write: false,
     logLevel: 'silent',
   });
   return outputFiles;
 }
 
-const importsOfJavaScript = {
+const rewriteImportsPlugin = {
   name: 'imports-of-javascript',
   setup({ onResolve }) {
     onResolve({ filter: /./ }, ({ kind, path }) =>

@@ -42,7 +42,7 @@ const op = {
   unreachable: 0x00,
 };
 const emptyBlockType = 0x40;
-/** The flag for memory with a maximum size, which threads need; 3 would mean shared memory. */
+/** The limits flag for unshared memory with a maximum size. Threads require a maximum, and use flag 3 (shared). */
 const unsharedMemoryFlag = 1;
 const maxPages = 65536;
 /** The longest body that is inlined, in characters. */
@@ -92,7 +92,7 @@ export function compileCore(files) {
   const declared = [];
   const defined = [];
   const names = new Set();
-  const name = (node) => {
+  const declareName = (node) => {
     if (names.has(node.text)) throw compileError(node, 'is declared twice');
     names.add(node.text);
     return node.text;
@@ -102,11 +102,15 @@ export function compileCore(files) {
     if (ts.isVariableStatement(statement)) {
       if (isDeclared(statement)) continue;
       const isConstant = (statement.declarationList.flags & ts.NodeFlags.Const) !== 0;
-      for (const { name: one, initializer } of statement.declarationList.declarations)
-        if (isConstant) constants.set(name(one), numberOf(initializer));
-        else globals.set(name(one), { index: globals.size, initial: numberOf(initializer) });
+      for (const { name: identifier, initializer } of statement.declarationList.declarations)
+        if (isConstant) constants.set(declareName(identifier), numberOf(initializer));
+        else
+          globals.set(declareName(identifier), {
+            index: globals.size,
+            initial: numberOf(initializer),
+          });
     } else if (ts.isFunctionDeclaration(statement)) {
-      name(statement.name);
+      declareName(statement.name);
       (isDeclared(statement) ? declared : defined).push(statement);
     } else throw compileError(statement);
   }
@@ -127,7 +131,7 @@ export function compileCore(files) {
       functions.get(node.name.text).inlined = node;
   }
 
-  const all = [...imports, ...defined].map(({ name }) => functions.get(name.text));
+  const signatures = [...imports, ...defined].map(({ name }) => functions.get(name.text));
   const typeOf = ({ parameters, isVoid }) => [
     0x60,
     ...encodeVector(Array.from({ length: parameters }, () => [i32])),
@@ -146,7 +150,7 @@ export function compileCore(files) {
     0x00,
     0x00,
     0x00,
-    ...section(1, encodeVector(all.map(typeOf))),
+    ...section(1, encodeVector(signatures.map(typeOf))),
     ...section(
       2,
       encodeVector([
@@ -201,7 +205,7 @@ export function compileCore(files) {
   ]);
 }
 
-/** The byte offset of the flag for the module's kind of memory. */
+/** The byte offset of the limits flag of the imported memory, which selects shared or unshared memory. */
 export function memoryKindAt(bytes) {
   const name = Buffer.from(encodeName('memory'));
   return Buffer.from(bytes).indexOf(name) + name.length + 1;
@@ -210,11 +214,11 @@ export function memoryKindAt(bytes) {
 function compileBody({ parameters, body, type }, { constants, globals, functions }) {
   const code = [];
   const emit = (...bytes) => code.push(...bytes);
-  let locals = parameters.length;
+  let localCount = parameters.length;
   let scope = new Map(parameters.map(({ name }, index) => [name.text, index]));
-  /** The label at which an inlined function returns. */
+  /** The label that a `return` in the current inlined function jumps to. */
   let returnLabel;
-  /** The enclosing blocks: the names of loop labels, or undefined. */
+  /** The label of each enclosing block, innermost last; undefined for a block that is never a jump target. */
   const labels = [];
   const enter = (opcode, label) => {
     emit(opcode, emptyBlockType);
@@ -230,7 +234,7 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
   };
 
   /** Pushes a variable's value onto the stack, or pops a value into it. */
-  const access = (name, isWrite) => {
+  const emitAccess = (name, isWrite) => {
     const local = scope.get(name.text);
     const global = globals.get(name.text);
     if (local !== undefined) emit(isWrite ? op.set : op.get, ...encodeUnsigned(local));
@@ -241,33 +245,33 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
     else throw compileError(name);
   };
   /** Puts the address of a word on the stack; returns the offset that the instruction adds. */
-  const address = (node) => {
+  const compileAddress = (node) => {
     const isSum =
       ts.isBinaryExpression(node) &&
       node.operatorToken.kind === Kind.PlusToken &&
       ts.isNumericLiteral(node.right);
-    value(isSum ? node.left : node);
+    compileExpression(isSum ? node.left : node);
     emit(op.const, 2, op.shiftLeft);
     return isSum ? 4 * Number(node.right.text) : 0;
   };
   const assign = (target, emitValue) => {
     if (!ts.isIdentifier(target)) throw compileError(target);
     emitValue();
-    access(target, true);
+    emitAccess(target, true);
   };
   /** Compiles a call. Returns whether the call leaves a value on the stack. */
-  const call = ({ expression, arguments: args }) => {
+  const compileCall = ({ expression, arguments: args }) => {
     const name = expression.getText();
     const callee = functions.get(name);
     if ((callee?.parameters ?? instructions.get(name)) !== args.length)
       throw compileError(expression.parent);
     if (name === 'load' || name === 'store') {
-      const offset = address(args[0]);
-      if (name === 'store') value(args[1]);
+      const offset = compileAddress(args[0]);
+      if (name === 'store') compileExpression(args[1]);
       emit(name === 'load' ? op.load : op.store, 2, ...encodeUnsigned(offset));
       return name === 'load';
     }
-    for (const one of args) value(one);
+    for (const argument of args) compileExpression(argument);
     if (callee?.inlined !== undefined) inline(callee);
     else if (callee !== undefined) emit(op.call, ...encodeUnsigned(callee.index));
     else if (name === 'Math.imul') emit(0x6c);
@@ -280,42 +284,42 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
     const outer = { scope, returns: returnLabel };
     scope = new Map();
     for (const { name } of [...inlined.parameters].reverse()) {
-      scope.set(name.text, locals);
-      emit(op.set, ...encodeUnsigned(locals++));
+      scope.set(name.text, localCount);
+      emit(op.set, ...encodeUnsigned(localCount++));
     }
     returnLabel = `return ${labels.length}`;
     emit(op.block, isVoid ? emptyBlockType : i32);
     labels.push(returnLabel);
-    statement(inlined.body);
+    compileStatement(inlined.body);
     if (!isVoid) emit(op.unreachable);
     leave();
     ({ scope, returns: returnLabel } = outer);
   };
-  const value = (node) => {
-    if (ts.isParenthesizedExpression(node)) value(node.expression);
+  const compileExpression = (node) => {
+    if (ts.isParenthesizedExpression(node)) compileExpression(node.expression);
     else if (ts.isNumericLiteral(node)) emit(op.const, ...encodeSigned(Number(node.text)));
-    else if (ts.isIdentifier(node)) access(node, false);
+    else if (ts.isIdentifier(node)) emitAccess(node, false);
     else if (node.kind === Kind.TrueKeyword) emit(op.const, 1);
     else if (node.kind === Kind.FalseKeyword) emit(op.const, 0);
     else if (ts.isCallExpression(node)) {
-      if (!call(node)) throw compileError(node);
+      if (!compileCall(node)) throw compileError(node);
     } else if (ts.isPrefixUnaryExpression(node) && node.operator === Kind.ExclamationToken) {
-      value(node.operand);
+      compileExpression(node.operand);
       emit(op.isZero);
     } else if (ts.isPrefixUnaryExpression(node) && node.operator === Kind.TildeToken) {
-      value(node.operand);
+      compileExpression(node.operand);
       emit(op.const, ...encodeSigned(-1), op.xor);
     } else if (ts.isPrefixUnaryExpression(node) && node.operator === Kind.MinusToken) {
       emit(op.const, 0);
-      value(node.operand);
+      compileExpression(node.operand);
       emit(op.subtract);
     } else if (ts.isConditionalExpression(node)) {
-      value(node.condition);
+      compileExpression(node.condition);
       emitIfElse(
-        () => value(node.whenTrue),
-        () => value(node.whenFalse),
+        () => compileExpression(node.whenTrue),
+        () => compileExpression(node.whenFalse),
       );
-    } else if (ts.isBinaryExpression(node)) binary(node);
+    } else if (ts.isBinaryExpression(node)) compileBinary(node);
     else throw compileError(node);
   };
   /** Selects one of two values by the condition on the stack. */
@@ -327,47 +331,47 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
     whenFalse();
     leave();
   };
-  const binary = (node) => {
+  const compileBinary = (node) => {
     const { left, operatorToken, right } = node;
     const { kind } = operatorToken;
     if (kind === Kind.AmpersandAmpersandToken || kind === Kind.BarBarToken) {
-      const other = () => value(right);
-      value(left);
-      if (kind === Kind.AmpersandAmpersandToken) emitIfElse(other, () => emit(op.const, 0));
+      const emitRight = () => compileExpression(right);
+      compileExpression(left);
+      if (kind === Kind.AmpersandAmpersandToken) emitIfElse(emitRight, () => emit(op.const, 0));
       else {
-        // `a || b` is the value of `a`, not 1.
-        const saved = encodeUnsigned(locals++);
+        // `a || b` evaluates to `a` if that is non-zero, not to 1.
+        const saved = encodeUnsigned(localCount++);
         emit(op.tee, ...saved);
-        emitIfElse(() => emit(op.get, ...saved), other);
+        emitIfElse(() => emit(op.get, ...saved), emitRight);
       }
       return;
     }
-    if (kind === Kind.BarToken && right.getText() === '0') return value(left);
+    if (kind === Kind.BarToken && right.getText() === '0') return compileExpression(left);
     const instruction = operators.get(kind);
     if (instruction === undefined) throw compileError(node);
-    value(left);
-    value(right);
+    compileExpression(left);
+    compileExpression(right);
     emit(instruction);
   };
   /** Compiles an expression whose value is unused. */
-  const effect = (node) => {
+  const compileForEffect = (node) => {
     if (ts.isCallExpression(node)) {
-      if (call(node)) emit(op.drop);
+      if (compileCall(node)) emit(op.drop);
     } else if (ts.isPostfixUnaryExpression(node)) {
       const step = node.operator === Kind.PlusPlusToken ? 1 : -1;
       assign(node.operand, () => {
-        value(node.operand);
+        compileExpression(node.operand);
         emit(op.const, ...encodeSigned(step), 0x6a);
       });
     } else if (ts.isBinaryExpression(node)) {
       const { left, operatorToken, right } = node;
       const instruction = assignments.get(operatorToken.kind);
-      if (operatorToken.kind === Kind.EqualsToken) assign(left, () => value(right));
+      if (operatorToken.kind === Kind.EqualsToken) assign(left, () => compileExpression(right));
       else if (instruction === undefined) throw compileError(node);
       else
         assign(left, () => {
-          value(left);
-          value(right);
+          compileExpression(left);
+          compileExpression(right);
           emit(instruction);
         });
     } else throw compileError(node);
@@ -375,8 +379,8 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
   const declare = ({ declarations }) => {
     for (const { name, initializer } of declarations) {
       if (initializer === undefined) throw compileError(name, 'has no initial value');
-      value(initializer);
-      const local = locals++;
+      compileExpression(initializer);
+      const local = localCount++;
       scope.set(name.text, local);
       emit(op.set, ...encodeUnsigned(local));
     }
@@ -394,70 +398,70 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
     const kind = node.operatorToken?.kind;
     if (ts.isParenthesizedExpression(node)) jumpIf(node.expression, jumpsOn, label);
     else if (kind === Kind.AmpersandAmpersandToken || kind === Kind.BarBarToken) {
-      const isDecidedBy = kind === Kind.BarBarToken;
-      if (isDecidedBy === jumpsOn) {
+      const shortCircuitValue = kind === Kind.BarBarToken;
+      if (shortCircuitValue === jumpsOn) {
         jumpIf(node.left, jumpsOn, label);
         jumpIf(node.right, jumpsOn, label);
         return;
       }
-      const other = Symbol();
-      enter(op.block, other);
-      jumpIf(node.left, isDecidedBy, other);
+      const skipLabel = Symbol();
+      enter(op.block, skipLabel);
+      jumpIf(node.left, shortCircuitValue, skipLabel);
       jumpIf(node.right, jumpsOn, label);
       leave();
     } else {
-      value(node);
+      compileExpression(node);
       if (!jumpsOn) emit(op.isZero);
       jump(op.brIf, label);
     }
   };
-  const loop = (condition, loopBody, increment) => {
+  const compileLoop = (condition, loopBody, increment) => {
     enter(op.block, 'break');
     enter(op.loop, 'again');
     if (condition !== undefined) jumpIf(condition, false, 'break');
     enter(op.block, 'continue');
-    statement(loopBody);
+    compileStatement(loopBody);
     leave();
-    if (increment !== undefined) effect(increment);
+    if (increment !== undefined) compileForEffect(increment);
     jump(op.br, 'again');
     leave();
     leave();
   };
-  const statement = (node) => {
-    if (ts.isBlock(node)) withScope(() => node.statements.forEach(statement));
+  const compileStatement = (node) => {
+    if (ts.isBlock(node)) withScope(() => node.statements.forEach(compileStatement));
     else if (ts.isVariableStatement(node)) declare(node.declarationList);
-    else if (ts.isExpressionStatement(node)) effect(node.expression);
+    else if (ts.isExpressionStatement(node)) compileForEffect(node.expression);
     else if (ts.isIfStatement(node)) {
-      const [end, other] = [Symbol(), Symbol()];
-      if (node.elseStatement !== undefined) enter(op.block, end);
-      enter(op.block, other);
-      jumpIf(node.expression, false, other);
-      statement(node.thenStatement);
-      if (node.elseStatement !== undefined) jump(op.br, end);
+      const [endLabel, elseLabel] = [Symbol(), Symbol()];
+      if (node.elseStatement !== undefined) enter(op.block, endLabel);
+      enter(op.block, elseLabel);
+      jumpIf(node.expression, false, elseLabel);
+      compileStatement(node.thenStatement);
+      if (node.elseStatement !== undefined) jump(op.br, endLabel);
       leave();
       if (node.elseStatement === undefined) return;
-      statement(node.elseStatement);
+      compileStatement(node.elseStatement);
       leave();
-    } else if (ts.isWhileStatement(node)) loop(node.expression, node.statement);
+    } else if (ts.isWhileStatement(node)) compileLoop(node.expression, node.statement);
     else if (ts.isForStatement(node))
       withScope(() => {
         if (node.initializer !== undefined)
           if (ts.isVariableDeclarationList(node.initializer)) declare(node.initializer);
-          else effect(node.initializer);
-        loop(node.condition, node.statement, node.incrementor);
+          else compileForEffect(node.initializer);
+        compileLoop(node.condition, node.statement, node.incrementor);
       });
     else if (ts.isBreakStatement(node)) jump(op.br, 'break');
     else if (ts.isContinueStatement(node)) jump(op.br, 'continue');
     else if (ts.isReturnStatement(node)) {
-      if (node.expression !== undefined) value(node.expression);
+      if (node.expression !== undefined) compileExpression(node.expression);
       if (returnLabel === undefined) emit(op.return);
       else jump(op.br, returnLabel);
     } else throw compileError(node);
   };
-  statement(body);
+  compileStatement(body);
   // Never reached: a function with a result has returned before the end of its body.
   if (type.kind !== Kind.VoidKeyword) emit(op.unreachable);
-  const extraLocals = locals - parameters.length;
+  const extraLocals = localCount - parameters.length;
   return [
     ...encodeVector(extraLocals === 0 ? [] : [[...encodeUnsigned(extraLocals), i32]]),
     ...code,
@@ -484,7 +488,7 @@ function encodeName(text) {
   return encodeVector([...new TextEncoder().encode(text)]);
 }
 
-/** Integers in groups of seven bits (LEB128). */
+/** Encodes an integer as unsigned LEB128. */
 function encodeUnsigned(number) {
   return number < 0x80 ? [number] : [(number & 0x7f) | 0x80, ...encodeUnsigned(number >>> 7)];
 }

@@ -35,7 +35,7 @@ export function validateSubset(sources, constants) {
       const value = constantOf(node) ?? 0;
       return value !== (value | 0);
     }
-    // A shift by a constant number of bits clears the sign bit.
+    // `>>>` by a non-zero constant clears the sign bit, so only other shift counts can give a wide value.
     return (
       node.operatorToken?.kind === Kind.GreaterThanGreaterThanGreaterThanToken &&
       ((constantOf(node.right) ?? 0) & 31) === 0

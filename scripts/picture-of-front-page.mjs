@@ -27,9 +27,9 @@ async function pixelsOf(file) {
     args: ['--disable-gpu', '--disable-background-networking', '--disable-lcd-text'],
   });
   try {
-    const seen = await chrome.newPage({ colorScheme: 'light', viewport: { width, height } });
-    await seen.goto(pathToFileURL(file).href);
-    const screenshot = await seen.screenshot();
+    const tab = await chrome.newPage({ colorScheme: 'light', viewport: { width, height } });
+    await tab.goto(pathToFileURL(file).href);
+    const screenshot = await tab.screenshot();
     // Decode the screenshot in the browser, and read its pixels from a canvas.
     const canvas = await chrome.newPage();
     const pixels = await canvas.evaluate(
@@ -65,13 +65,13 @@ function pngOf(pixels, { width: columns, height: rows }) {
     .sort((a, b) => b[1] - a[1] || a[0] - b[0])
     .slice(0, 256)
     .map(([colour]) => colour);
-  const paletteIndex = new Map(palette.map((colour, place) => [colour, place]));
-  const lines = Buffer.alloc((columns + 1) * rows);
+  const paletteIndex = new Map(palette.map((colour, index) => [colour, index]));
+  const scanlines = Buffer.alloc((columns + 1) * rows);
   for (let row = 0; row < rows; row++)
     for (let column = 0; column < columns; column++) {
       const colour = colourAt(row * columns + column);
       if (!paletteIndex.has(colour)) paletteIndex.set(colour, nearest(colour, palette));
-      lines[row * (columns + 1) + column + 1] = paletteIndex.get(colour);
+      scanlines[row * (columns + 1) + column + 1] = paletteIndex.get(colour);
     }
   const header = Buffer.alloc(13);
   header.writeUInt32BE(columns, 0);
@@ -83,7 +83,7 @@ function pngOf(pixels, { width: columns, height: rows }) {
     Buffer.from([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a]),
     chunk('IHDR', header),
     chunk('PLTE', colours),
-    chunk('IDAT', deflateSync(lines, { level: 9 })),
+    chunk('IDAT', deflateSync(scanlines, { level: 9 })),
     chunk('IEND', Buffer.alloc(0)),
   ]);
 }
@@ -94,16 +94,16 @@ function channelsOf(colour) {
 
 function nearest(colour, palette) {
   const channels = channelsOf(colour);
-  const distances = palette.map((one) =>
-    channelsOf(one).reduce((sum, channel, index) => sum + (channel - channels[index]) ** 2, 0),
+  const distances = palette.map((entry) =>
+    channelsOf(entry).reduce((sum, channel, index) => sum + (channel - channels[index]) ** 2, 0),
   );
   return distances.indexOf(Math.min(...distances));
 }
 
 function chunk(name, content) {
   const typeAndData = Buffer.concat([Buffer.from(name, 'latin1'), content]);
-  const [length, sum] = [Buffer.alloc(4), Buffer.alloc(4)];
+  const [length, checksum] = [Buffer.alloc(4), Buffer.alloc(4)];
   length.writeUInt32BE(content.length);
-  sum.writeUInt32BE(crc32(typeAndData));
-  return Buffer.concat([length, typeAndData, sum]);
+  checksum.writeUInt32BE(crc32(typeAndData));
+  return Buffer.concat([length, typeAndData, checksum]);
 }

@@ -1,6 +1,7 @@
 /**
- * Chromium for tests. A browser test waits for a condition that only the expected state satisfies, and never for a
- * duration. `COUNTERPOINT_CPU_THROTTLE=4` slows every page down by that factor, to expose a test that does not.
+ * Chromium for tests. A browser test must wait for a condition that only the expected state satisfies, never for a
+ * fixed duration. `COUNTERPOINT_CPU_THROTTLE=4` slows every page down by that factor, to expose tests that depend on
+ * timing.
  */
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import { chromiumPath } from './prerequisites.ts';

@@ -8,25 +8,25 @@ import { fileURLToPath } from 'node:url';
 
 export const chromiumPath = '/usr/bin/chromium';
 
-/** Where .ci/run installs Temporal's worker, client and command. They are too large for every user's `npm ci`. */
+/** Where .ci/run installs Temporal's worker, client and CLI. They are too large for every user's `npm ci`. */
 const temporalTools = fileURLToPath(new URL('../.ci/temporal', import.meta.url));
 export const temporalPackages = `${temporalTools}/node_modules`;
-const ownTemporalCli = `${temporalTools}/cli/bin/temporal`;
-export const temporalCli = existsSync(ownTemporalCli) ? ownTemporalCli : 'temporal';
+const localTemporalCli = `${temporalTools}/cli/bin/temporal`;
+export const temporalCli = existsSync(localTemporalCli) ? localTemporalCli : 'temporal';
 
-const runs = (command: string, option: string): boolean =>
+const succeeds = (command: string, option: string): boolean =>
   spawnSync(command, [option]).status === 0;
 
 const probes = {
-  alertmanager: () => runs('prometheus-alertmanager', '--version'),
+  alertmanager: () => succeeds('prometheus-alertmanager', '--version'),
   chromium: () => existsSync(chromiumPath),
-  etcd: () => runs('etcd', '--version'),
-  prometheus: () => runs('prometheus', '--version'),
-  promtool: () => runs('promtool', '--version'),
+  etcd: () => succeeds('etcd', '--version'),
+  prometheus: () => succeeds('prometheus', '--version'),
+  promtool: () => succeeds('promtool', '--version'),
   // Spin generates a verifier in C.
-  spin: () => runs('spin', '-V') && runs('gcc', '--version'),
+  spin: () => succeeds('spin', '-V') && succeeds('gcc', '--version'),
   temporal: () =>
-    existsSync(`${temporalPackages}/@temporalio/worker`) && runs(temporalCli, '--version'),
+    existsSync(`${temporalPackages}/@temporalio/worker`) && succeeds(temporalCli, '--version'),
 };
 
 export function hasTool(name: keyof typeof probes): boolean {

@@ -37,7 +37,7 @@ import { subjectOf } from './subject.ts';
 
 export interface Analysis {
   readonly report: Report;
-  /** The system of each finding that has a run. */
+  /** The system that replays each finding's run, indexed like `report.findings`. */
   readonly systems: readonly (AnySystem | undefined)[];
   /** The message of an exception that did not end the job. */
   readonly thrown?: string | undefined;
@@ -87,7 +87,7 @@ function runOptions({ set, scenario, seed }: Settings) {
   return scenario === '' ? options : { ...options, scenario };
 }
 
-const rowsOf = (properties: readonly PropertyVerdict[]): Report['properties'] =>
+const propertyRows = (properties: readonly PropertyVerdict[]): Report['properties'] =>
   properties.map((property) => ({
     name: property.name,
     verdict: property.verdict,
@@ -113,7 +113,7 @@ function runSystem(system: AnySystem, settings: Settings): Analysis {
     verdict: result.verdict,
     summary: describeRunVerdict(result),
     notes: nonEmpty([notEvaluatedNote(system, result.properties, noWrapWidth)]),
-    properties: rowsOf(result.properties),
+    properties: propertyRows(result.properties),
     findings: [{ title: `The run with seed ${settings.seed}`, trace, run: runFileOf(result) }],
   });
 }
@@ -143,9 +143,12 @@ function checkSystem(
   let result = checkWith(first);
   for (const parameters of others) {
     if (result.verdict === 'violated') break;
-    const other = checkWith(parameters);
-    if (other.verdict === 'violated' || (other.verdict === 'unknown' && result.verdict === 'holds'))
-      result = other;
+    const candidate = checkWith(parameters);
+    if (
+      candidate.verdict === 'violated' ||
+      (candidate.verdict === 'unknown' && result.verdict === 'holds')
+    )
+      result = candidate;
   }
   if (result.properties.length === 0) result = { ...result, verdict: 'unknown' };
   const parameters = describeSettings(result.parameters);
@@ -168,7 +171,7 @@ function checkSystem(
         ? ''
         : `Not checked under this timing and scope: ${notAsked.join(', ')}.`,
     ]),
-    properties: rowsOf(result.properties).map((row) =>
+    properties: propertyRows(result.properties).map((row) =>
       row.verdict === 'unknown' && row.note === '' && result.verdict === 'violated'
         ? { ...row, note: 'the search stopped at the first violation' }
         : row,
@@ -221,7 +224,7 @@ async function fuzzSystem(
     verdict,
     summary: summaries[verdict],
     notes: nonEmpty([notEvaluatedNote(system, properties, noWrapWidth)]),
-    properties: rowsOf(properties),
+    properties: propertyRows(properties),
     findings,
   };
   return { ...analysisFor(system, report), thrown: violations.find(({ error }) => error)?.error };

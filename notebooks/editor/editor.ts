@@ -39,11 +39,11 @@ export function createEditor(example: Example, link?: string): Editor {
   const code = codeArea({
     file,
     text: draft.source ?? example.source,
-    onChange: () => changed(),
+    onChange: () => handleChange(),
     onSubmit: () => (lab === undefined ? analyse('check') : grade(lab)),
   });
 
-  function changed(): void {
+  function handleChange(): void {
     const source = code.text();
     const isSaved = saveDraft(
       file,
@@ -71,11 +71,11 @@ export function createEditor(example: Example, link?: string): Editor {
   /** Each job gets a new worker, so that no state of earlier code remains. */
   async function start(job: Job): Promise<void> {
     clear();
-    const current = editorWorker();
-    worker = current;
+    const jobWorker = editorWorker();
+    worker = jobWorker;
     show('', 'Running …', true);
     try {
-      const report = await current.request<Report>({ kind: 'job', job }, (text) =>
+      const report = await jobWorker.request<Report>({ kind: 'job', job }, (text) =>
         show('', text, true),
       );
       show(report.verdict, report.summary);
@@ -84,7 +84,7 @@ export function createEditor(example: Example, link?: string): Editor {
       // A lab's runs use the grader's systems, so they cannot be opened in the playground.
       const linkTo = lab === undefined ? (run: RunFile) => runUrl(file, run) : undefined;
       const view = (finding: number, title: string) =>
-        mountCluster((request) => current.request({ kind: 'cluster', finding, request }), {
+        mountCluster((request) => jobWorker.request({ kind: 'cluster', finding, request }), {
           title,
           linkTo,
         });
@@ -124,7 +124,7 @@ export function createEditor(example: Example, link?: string): Editor {
     });
     input.oninput = () => {
       settings[name] = input.value.trim();
-      changed();
+      handleChange();
     };
     return { name, input, label: create('label', {}, label, input) };
   });

@@ -8,14 +8,14 @@ import { machineProgram } from '../../src/code/xstate/program.ts';
 import type { Subject } from './subject.ts';
 
 /**
- * The state limit for a machine. One with a counter has infinitely many states, and the command's default limit takes
- * half a minute in a page.
+ * The default state limit for a machine. A machine with a counter has infinitely many states, and reaching the
+ * command's default limit takes half a minute in a browser.
  */
-const defaultStates = 2000;
+const defaultMaxStates = 2000;
 
 export async function machineSubject(machine: AnyStateMachine, input: unknown): Promise<Subject> {
   const resolved = await resolveSamples(input, machineOptions);
-  const states = (input as Samples | undefined)?.bounds?.states ?? defaultStates;
+  const states = (input as Samples | undefined)?.bounds?.states ?? defaultMaxStates;
   const samples = { ...resolved, bounds: { ...resolved.bounds, states } };
   const program = machineProgram(machine, samples);
   const explain = (): readonly string[] => {

@@ -43,8 +43,8 @@ class SourceError extends Error {
 }
 
 /**
- * Types are removed, not checked. With `onThrow`, every function reports the exceptions that pass through it: XState
- * and the checker replace them by errors of their own, without the original stack.
+ * Types are stripped, not checked. With `onThrow`, every function is instrumented to report the exceptions that pass
+ * through it, because XState and the checker replace them with new errors that lack the original stack.
  */
 export async function loadModule(
   source: string,
@@ -56,8 +56,8 @@ export async function loadModule(
   for (const [name, load] of Object.entries(modules))
     if (source.includes(name)) loaded.set(name, strictExports(name, await load(), source));
   const require = (name: string): Exports => {
-    const found = loaded.get(name);
-    if (found !== undefined) return found;
+    const moduleExports = loaded.get(name);
+    if (moduleExports !== undefined) return moduleExports;
     const hint = name.startsWith('.')
       ? ', which holds one module; paste the imported code here'
       : suggestion(name, Object.keys(modules));
@@ -151,14 +151,15 @@ function strictExports(name: string, exports: Exports, source: string): Exports 
 export function problemOf(error: unknown, source: string): Problem {
   if (!(error instanceof Error)) return { message: String(error) };
   const { message } = error;
-  const frame = error instanceof SourceError ? error.line : lineInStack(error);
+  const stackLine = error instanceof SourceError ? error.line : lineInStack(error);
   // XState rejects an unknown state in createMachine, many lines above the transition that names it.
   const state = /(?:Child state(?: node)?|Initial state node) ['"]([^'"]+)['"]/.exec(message)?.[1];
   const mentionsState = (text: string): boolean =>
     [`'`, `"`, `.`].some(
       (opener) => text.includes(`${opener}${state}'`) || text.includes(`${opener}${state}"`),
     );
-  const line = (state === undefined ? undefined : lineWith(source, mentionsState, frame)) ?? frame;
+  const line =
+    (state === undefined ? undefined : lineWith(source, mentionsState, stackLine)) ?? stackLine;
   return line === undefined ? { message } : { message, line };
 }
 

@@ -1,6 +1,6 @@
 /**
- * The playground: an editor with a choice of examples. Its address is `#example=FILE`, with `&run=...` for a linked
- * run.
+ * The playground: an editor with a choice of examples. The URL fragment is `#example=FILE`, with `&run=...` for a
+ * linked run.
  */
 import { create } from './dom.ts';
 import { createEditor, type Editor } from './editor.ts';
@@ -16,12 +16,12 @@ export function createPlayground(examples: readonly Example[]): HTMLElement {
   let editor: Editor | undefined;
 
   function open(): void {
-    const address = new URLSearchParams(location.hash.slice(1));
-    const file = address.get('example');
+    const hashParameters = new URLSearchParams(location.hash.slice(1));
+    const file = hashParameters.get('example');
     const example = file === null ? examples[0] : examples.find((example) => example.file === file);
     editor?.dispose();
     select.value = example?.file ?? '';
-    editor = example && createEditor(example, address.get('run') ?? undefined);
+    editor = example && createEditor(example, hashParameters.get('run') ?? undefined);
     host.replaceChildren(
       editor?.element ??
         create(

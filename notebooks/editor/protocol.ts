@@ -18,7 +18,7 @@ export interface Example {
   readonly title: string;
   readonly source: string;
   readonly settings?: Partial<Settings>;
-  /** The lab whose rules these are. */
+  /** The name of the lab, if the source is a lab's rules file. */
   readonly lab?: string;
 }
 

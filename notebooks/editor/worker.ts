@@ -7,7 +7,7 @@ import type { Analysis } from './analyses.ts';
 import { runJob } from './job.ts';
 import type { Request, RequestMessage, ResponseMessage } from './protocol.ts';
 
-const progressEveryMs = 200;
+const progressIntervalMs = 200;
 const respond = (message: ResponseMessage): void => postMessage(message);
 
 let analysis: Analysis | undefined;
@@ -27,7 +27,7 @@ async function handle(id: number, request: Request): Promise<ResponseMessage> {
     return { id, kind: 'result', value: handlerOf(request.finding)(request.request) };
   let reportedAt = performance.now();
   const outcome = await runJob(request.job, (text) => {
-    if (performance.now() - reportedAt < progressEveryMs) return;
+    if (performance.now() - reportedAt < progressIntervalMs) return;
     reportedAt = performance.now();
     respond({ id, kind: 'progress', text: text() });
   });

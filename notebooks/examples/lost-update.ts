@@ -61,11 +61,11 @@ export const system = defineSystem({
   scope: { crashes: 0, loss: false },
   properties: ({ invariant, alwaysPossible }) => [
     invariant('no lost update', ({ all, processes: { counter } }) => {
-      const visitors = all.filter((one) => one.in('counted')).length;
+      const visitors = all.filter((process) => process.in('counted')).length;
       return !counter.up || counter.context.count >= visitors;
     }),
     alwaysPossible('everybody can be counted', ({ all }) =>
-      all.every((one) => one.address === 'counter' || one.in('counted')),
+      all.every((process) => process.address === 'counter' || process.in('counted')),
     ),
   ],
 });

@@ -59,10 +59,12 @@ export const system = defineSystem({
   properties: ({ invariant, alwaysPossible }) => [
     invariant(
       'one seat, one customer',
-      ({ all }) => all.filter((one) => one.in('seated')).length <= 1,
+      ({ all }) => all.filter((process) => process.in('seated')).length <= 1,
     ),
     alwaysPossible('everybody gets a response', ({ all }) =>
-      all.every((one) => one.address === 'seller' || one.in('seated') || one.in('rejected')),
+      all.every(
+        (process) => process.address === 'seller' || process.in('seated') || process.in('rejected'),
+      ),
     ),
   ],
 });

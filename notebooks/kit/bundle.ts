@@ -1,6 +1,6 @@
 /**
- * Bundles the cells of all pages into one script and one style sheet. The script is a classic one, since a page opened
- * from the disk cannot load modules. A page evaluates only the modules that its cells import.
+ * Bundles the cells of all pages into one script and one style sheet. It is a classic script, because a page opened
+ * from disk cannot load ES modules. A page evaluates only the modules that its cells import.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

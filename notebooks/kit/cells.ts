@@ -16,9 +16,9 @@ export interface Cell {
 }
 
 /**
- * The cells of a lesson. A fence ` ```ts ` is run and shown, ` ```ts folded ` is run and shown collapsed, ` ```ts
- * worker ` is the same in a worker, and ` ```ts hide ` is only run. ` ```ts static ` and every other language are only
- * shown. Throws if a fence is not closed.
+ * Parses a lesson into cells. The flag after `ts` on a code fence selects the behaviour: with no flag the cell is run
+ * and shown, `folded` is run and shown collapsed, `worker` is like `folded` but runs in a worker, and `hide` is only
+ * run. `static` fences and other languages are only shown. Throws if a fence is not closed.
  */
 export function cellsOf(markdown: string): readonly Cell[] {
   const cells: Omit<Cell, 'id'>[] = [];
@@ -28,8 +28,9 @@ export function cellsOf(markdown: string): readonly Cell[] {
 
   const endProse = (): void => {
     const value = prose.join('\n').trim();
-    const blank = prose.findIndex((text) => text.trim() !== '');
-    if (value !== '') cells.push({ mode: 'md', value, pinned: false, line: proseLine + blank });
+    const leadingBlankLines = prose.findIndex((text) => text.trim() !== '');
+    if (value !== '')
+      cells.push({ mode: 'md', value, pinned: false, line: proseLine + leadingBlankLines });
     prose = [];
   };
 
@@ -102,7 +103,8 @@ export function titleOf(markdown: string): string {
  */
 const inlineValuePattern = /\*\*([^*]+)\*\*<!--\$\{([\s\S]+?)\}-->/g;
 /**
- * A static picture of the initial output of the cell above it, for readers of the file. The page shows the live one.
+ * A static picture of the initial output of the preceding cell, for readers of the Markdown file. The page shows the
+ * live output instead.
  */
 const figurePattern = /^!\[[^\]]*\]\(figures\/([\w-]+\.svg)\)$/gm;
 
@@ -135,7 +137,7 @@ export function figuresOf(prose: string): readonly string[] {
  * **Predict first.** and has a list of options. The correct option is the first bold text in its `<details>`.
  */
 const predictionPattern = /^> \*\*Predict first\.\*\*.*(?:\n>.*)*/gm;
-const choice = /^- \[ \] (.+)$/gm;
+const choicePattern = /^- \[ \] (.+)$/gm;
 
 export interface Prediction {
   readonly choices: readonly string[];
@@ -146,22 +148,22 @@ export interface Prediction {
 /** The predictions of a lesson. */
 export function predictionsIn(markdown: string): readonly Prediction[] {
   return [...markdown.matchAll(predictionPattern)].map(([quoted]) => {
-    const [question = '', answer = ''] = withoutQuotes(quoted).split('<details>');
+    const [question = '', answer = ''] = stripBlockQuote(quoted).split('<details>');
     return {
-      choices: [...question.matchAll(choice)].map(([, text = '']) => text),
+      choices: [...question.matchAll(choicePattern)].map(([, text = '']) => text),
       right: /\*\*([^*]+)\*\*/.exec(answer)?.[1] ?? '',
     };
   });
 }
 
-const withoutQuotes = (quoted: string): string => quoted.replace(/^> ?/gm, '');
+const stripBlockQuote = (quoted: string): string => quoted.replace(/^> ?/gm, '');
 
 /** A prediction as a form. page/predictions.ts reveals the solution when the reader has chosen. */
 const asForm = (quoted: string): string =>
   [
     '<form class="prediction">',
-    withoutQuotes(quoted).replace(
-      choice,
+    stripBlockQuote(quoted).replace(
+      choicePattern,
       '<label><input type="radio" name="prediction"> <span>$1</span></label>',
     ),
     '<button type="button">Continue without a guess</button>',
@@ -189,15 +191,18 @@ export function proseForPage(prose: string): string {
  */
 export function moduleOf(markdown: string): string {
   const lines: string[] = [];
-  const put = (text: string, line: number): void => {
+  const insertAtLine = (text: string, line: number): void => {
     for (const [index, part] of text.split('\n').entries())
       lines[line - 1 + index] = `${lines[line - 1 + index] ?? ''}${part}`;
   };
   for (const { mode, value, line } of cellsOf(markdown)) {
-    if (mode === 'ts') put(value, line);
+    if (mode === 'ts') insertAtLine(value, line);
     else
       for (const { expression, offset } of valuesOf(value))
-        put(`void (() => (${expression}));`, line + value.slice(0, offset).split('\n').length - 1);
+        insertAtLine(
+          `void (() => (${expression}));`,
+          line + value.slice(0, offset).split('\n').length - 1,
+        );
   }
   return `${Array.from(lines, (text) => text ?? '').join('\n')}\nexport {};\n`;
 }

@@ -27,7 +27,7 @@ export function labNames(): readonly string[] {
 
 export const labPage = (lab: string): string => `lab-${Number.parseInt(lab, 10)}`;
 
-/** The Markdown file of each interactive page, by the name of its HTML file. */
+/** The Markdown file of each interactive page, keyed by the name of its HTML file. */
 export function coursePages(): ReadonlyMap<string, string> {
   return new Map([
     ...lessonNames().map((name) => [name, `notebooks/${name}.md`] as const),

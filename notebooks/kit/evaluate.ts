@@ -1,6 +1,6 @@
 /**
- * Evaluates a lesson in Node with all controls at their defaults. This gives the inline values and static pictures that
- * the Markdown file holds for readers of the file itself.
+ * Evaluates a lesson in Node with all controls at their defaults, to compute the inline values and static pictures that
+ * are stored for readers of the Markdown file.
  */
 import { transpile } from '@observablehq/notebook-kit';
 import { JSDOM, VirtualConsole } from 'jsdom';
@@ -16,7 +16,7 @@ export interface Evaluation {
 type Body = (...inputs: readonly unknown[]) => unknown;
 
 const defaultControl = (_: unknown, { value }: { readonly value?: unknown }) => ({ value });
-/** Controls have their initial value, or the first option if none is given. */
+/** Stub for a select or radio control: its value is the initial value, or else the first option. */
 const firstChoice = (
   choices: readonly unknown[],
   { value = choices[0] }: { readonly value?: unknown },
@@ -31,19 +31,19 @@ export async function evaluate(markdown: string): Promise<Evaluation> {
   const compiled = new Map(
     cells.filter(({ mode }) => mode === 'ts').map((cell) => [cell, compile(cell.value)] as const),
   );
-  const definers = new Map(
+  const cellByOutput = new Map(
     [...compiled].flatMap(([cell, { outputs }]) => outputs.map((name) => [name, cell] as const)),
   );
   const results = new Map<Cell, Promise<CellResult>>();
 
   const resolveName = async (name: string): Promise<unknown> => {
-    const definer = definers.get(name);
+    const definer = cellByOutput.get(name);
     if (definer === undefined) return globalThis[name as keyof typeof globalThis];
     return (await runOnce(definer)).values[name];
   };
   const runOnce = (cell: Cell): Promise<CellResult> => {
-    const before = results.get(cell);
-    if (before !== undefined) return before;
+    const cached = results.get(cell);
+    if (cached !== undefined) return cached;
     const run = runCell(compiled.get(cell) as CompiledCell, resolveName).catch((error: unknown) => {
       throw new Error(`the cell of line ${cell.line} fails`, { cause: error });
     });
@@ -52,14 +52,17 @@ export async function evaluate(markdown: string): Promise<Evaluation> {
   };
 
   const figures = new Map<string, string>();
-  let computed = markdown;
+  let updatedMarkdown = markdown;
   for (const [index, { mode, value: prose, line }] of cells.entries()) {
     if (mode !== 'md') continue;
     for (const { text, expression } of valuesOf(prose)) {
       const { value } = (await runCell(compile(`const value = (${expression});`), resolveName))
         .values;
       const source = `<!--\${${expression}}-->`;
-      computed = computed.replace(`**${text}**${source}`, () => `**${value}**${source}`);
+      updatedMarkdown = updatedMarkdown.replace(
+        `**${text}**${source}`,
+        () => `**${value}**${source}`,
+      );
     }
     for (const file of figuresOf(prose)) {
       const cellAbove = cells.slice(0, index).findLast((cell) => cell.mode === 'ts');
@@ -70,7 +73,7 @@ export async function evaluate(markdown: string): Promise<Evaluation> {
       figures.set(file, `${new window.XMLSerializer().serializeToString(picture)}\n`);
     }
   }
-  return { markdown: computed, figures };
+  return { markdown: updatedMarkdown, figures };
 }
 
 interface CompiledCell {
@@ -100,7 +103,7 @@ async function runCell(
 ): Promise<CellResult> {
   const displayed: unknown[] = [];
   const pageGlobals: Readonly<Record<string, unknown>> = {
-    display: (one: unknown) => displayed.push(one),
+    display: (value: unknown) => displayed.push(value),
     view: ({ value }: { readonly value: unknown }) => value,
     Inputs: {
       range: defaultControl,
@@ -109,8 +112,10 @@ async function runCell(
       radio: firstChoice,
     },
   };
-  const provided = await Promise.all(inputs.map((name) => pageGlobals[name] ?? resolveName(name)));
-  const values = ((await body(...provided)) ?? {}) as CellResult['values'];
+  const inputValues = await Promise.all(
+    inputs.map((name) => pageGlobals[name] ?? resolveName(name)),
+  );
+  const values = ((await body(...inputValues)) ?? {}) as CellResult['values'];
   return { values, shown: displayed };
 }
 

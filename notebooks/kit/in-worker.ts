@@ -16,7 +16,7 @@ export type CellMessage =
 const post = (message: CellMessage): void => {
   postMessage(message);
 };
-const everyMs = 200;
+const progressIntervalMs = 200;
 let reportedAt = 0;
 
 export function check(system: AnySystem, options: CheckOptions = {}): CheckResult {
@@ -24,7 +24,7 @@ export function check(system: AnySystem, options: CheckOptions = {}): CheckResul
     ...options,
     pulse: ({ distinct }) => {
       const now = performance.now();
-      if (now - reportedAt >= everyMs) {
+      if (now - reportedAt >= progressIntervalMs) {
         reportedAt = now;
         post({ kind: 'progress', states: distinct });
       }

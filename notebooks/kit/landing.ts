@@ -1,4 +1,4 @@
-/** The home page of the site, and the frame of its other static pages. */
+/** The home page of the site, and the layout of its other static pages. */
 import { element, escapeHtml } from '../../src/reports/page/markup.ts';
 import { code, page, paragraph, scrolling } from '../../src/reports/page/page.ts';
 import { titleOf } from './cells.ts';

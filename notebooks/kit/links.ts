@@ -18,12 +18,12 @@ export function siteUrl(path: string): string {
   if (path === 'README.md') return 'manual/index.html';
   if (path.endsWith('.md')) return `manual/${path.slice(0, -'.md'.length)}.html`;
   // Static hosts hide names that start with a dot.
-  const visible = path.replace(/(^|\/)\./g, '$1dot-');
-  return isImage(path) ? `source/${visible}` : `source/${visible}.html`;
+  const publishedPath = path.replace(/(^|\/)\./g, '$1dot-');
+  return isImage(path) ? `source/${publishedPath}` : `source/${publishedPath}.html`;
 }
 
 /**
- * Rewrites the relative links of a Markdown file to `prefix` and their URL in the site, and adds their targets to
+ * Rewrites each relative link of a Markdown file to `prefix` followed by the target's site URL, and adds the target to
  * `targets`. A link to a missing file is left for the link check to report.
  */
 export function withSiteLinks(

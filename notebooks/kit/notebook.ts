@@ -80,7 +80,7 @@ function contentsOf(
       const text = proseForPage(cell.value);
       if (text === '') continue;
       flushFolded();
-      // One cell per section, so that a prediction can cover its own section only.
+      // Emit one cell per section, so that a prediction form hides only the rest of its own section.
       for (const part of text.split(/^(?=## )|^(Edit: \[.*\))$/m))
         if (part?.trim())
           contents.push(editorIn(part, file) ?? prose(withSiteLinks(part, file, '', linkedFiles)));
@@ -111,7 +111,7 @@ function editorIn(text: string, file: string): Content | undefined {
   return code(`display((await import('./editor/editor.ts')).createEditor(${example}).element);`);
 }
 
-/** The kit would read `${` in the source as an expression. */
+/** A collapsed listing of the cells' source. `${` is escaped, because Notebook Kit would read it as an expression. */
 function foldedSource(folded: readonly Cell[]): Content {
   const source = folded.map(({ value }) => value.replaceAll('${', '$\\{')).join('\n\n');
   return prose(
@@ -125,10 +125,10 @@ function pagination(name: string): readonly Content[] {
   const index = names.indexOf(name);
   if (index < 0) return [];
   const links = Object.entries({ Previous: names[index - 1], Next: names[index + 1] }).flatMap(
-    ([label, other]) => {
-      if (other === undefined) return [];
-      const title = titleOf(textOf(`notebooks/${other}.md`));
-      return [`${label}: [${Number.parseInt(other, 10)}. ${title}](${other}.html)`];
+    ([label, lesson]) => {
+      if (lesson === undefined) return [];
+      const title = titleOf(textOf(`notebooks/${lesson}.md`));
+      return [`${label}: [${Number.parseInt(lesson, 10)}. ${title}](${lesson}.html)`];
     },
   );
   return [prose(`---\n\n${links.join('<br>\n')}`)];

@@ -21,7 +21,7 @@ export const md = () => import('./md.js').then(({ md }) => md);
 /** Matches the runtime's modules that do nothing but load a library from the network. */
 const loaderPattern = /stdlib\/(zip|xlsx|tex|dot|duckdb|mermaid|leaflet|mapboxgl|vega-lite)\.js/;
 
-/** The esbuild plugin that keeps every network address out of the runtime. */
+/** The esbuild plugin that removes all network imports from the runtime. */
 export const offline: Plugin = {
   name: 'offline',
   setup({ onLoad }) {

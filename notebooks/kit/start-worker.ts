@@ -1,6 +1,6 @@
 /**
- * Starts the site's worker script. It is embedded as text, because a page opened from the disk cannot load a worker by
- * URL.
+ * Starts the site's worker script. The script is embedded as text, because a page opened from disk cannot load a worker
+ * by URL.
  */
 import { script } from 'virtual:worker-script';
 

@@ -1,6 +1,6 @@
 /**
- * Cells that run in a worker. The cells that they depend on are evaluated there again; only the values of controls
- * are sent.
+ * Cells that run in a worker. The cells that they depend on are evaluated again in the worker; the page sends only the
+ * values of controls and of other worker cells.
  */
 import { transpile } from '@observablehq/notebook-kit';
 import type { Cell } from './cells.ts';
@@ -39,9 +39,9 @@ interface Dependencies {
   readonly sent: readonly string[];
 }
 
-function dependenciesOf(target: Cell, all: readonly Cell[]): Dependencies {
-  const definers = new Map(
-    all
+function dependenciesOf(target: Cell, allCells: readonly Cell[]): Dependencies {
+  const cellByOutput = new Map(
+    allCells
       .filter(({ mode }) => mode === 'ts')
       .flatMap((cell) => codeOf(cell).outputs.map((name) => [name, cell] as const)),
   );
@@ -49,7 +49,7 @@ function dependenciesOf(target: Cell, all: readonly Cell[]): Dependencies {
   const sent = new Set<string>();
   const visit = (cell: Cell): void => {
     for (const name of codeOf(cell).inputs) {
-      const definer = definers.get(name);
+      const definer = cellByOutput.get(name);
       if (definer === undefined || definer.value.match(importStatement) !== null) continue;
       if (needsPage(definer) || definer.isInWorker === true) sent.add(name);
       else if (!cells.has(definer)) visit(definer);
@@ -61,16 +61,16 @@ function dependenciesOf(target: Cell, all: readonly Cell[]): Dependencies {
 }
 
 /** The module that serves the worker cells of a lesson; empty if it has none. */
-export function workerModule(all: readonly Cell[]): string {
-  const target = all.filter(({ isInWorker }) => isInWorker);
-  if (target.length === 0) return '';
-  const imports = all
+export function workerModule(allCells: readonly Cell[]): string {
+  const workerCells = allCells.filter(({ isInWorker }) => isInWorker);
+  if (workerCells.length === 0) return '';
+  const imports = allCells
     .filter(({ mode }) => mode === 'ts')
     .flatMap(({ value }) => [...value.matchAll(importStatement)])
     .filter(([, from = '']) => !from.startsWith('./page/'))
     .map(([text]) => text.replace(/'counterpoint';$/, "'./kit/in-worker.ts';"));
-  const bodies = target.map((cell) => {
-    const { cells, sent } = dependenciesOf(cell, all);
+  const bodies = workerCells.map((cell) => {
+    const { cells, sent } = dependenciesOf(cell, allCells);
     const steps = cells.map((cell) => {
       const { body, inputs, outputs } = codeOf(cell);
       return `const {${outputs}} = await (${body})(${inputs});`;
@@ -81,14 +81,14 @@ export function workerModule(all: readonly Cell[]): string {
   return [...imports, "import { serveCells } from './kit/in-worker.ts';", serve].join('\n');
 }
 
-/** The code that the page runs instead of such a cell: it evaluates the cell in a worker and shows the progress. */
-export function clientCode(target: Cell, all: readonly Cell[], lesson: string): string {
+/** The code that the page runs in place of a worker cell: it evaluates the cell in a worker and shows the progress. */
+export function clientCode(target: Cell, allCells: readonly Cell[], lesson: string): string {
   const { outputs, inputs } = codeOf(target);
   if (needsPage(target))
     throw new Error(
       `line ${target.line}: a worker cell has no page, so it may not use ${inputs.filter(isPageGlobal).join(', ')}; show its values in another cell`,
     );
-  const { sent } = dependenciesOf(target, all);
+  const { sent } = dependenciesOf(target, allCells);
   return [
     `const { ${outputs.join(', ')} } = await import('./kit/worker-cell-client.ts').then((client) =>`,
     `  client.evaluateInWorker('${lesson}', { id: ${target.id}, given: { ${sent.join(', ')} }, display, invalidation }),`,

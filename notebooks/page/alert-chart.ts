@@ -19,20 +19,23 @@ export interface Detection {
 }
 
 export function detectionOf(alerts: readonly AlertPeriod[], { from }: Span): Detection {
-  const fired = alerts.flatMap(({ firingMs }) =>
+  const firingMinutes = alerts.flatMap(({ firingMs }) =>
     firingMs === undefined ? [] : [firingMs / minute],
   );
-  const afterStart = fired.filter((at) => at >= from);
+  const afterStart = firingMinutes.filter((at) => at >= from);
   return {
     after: afterStart.length === 0 ? undefined : Math.min(...afterStart) - from,
-    falseAlarms: fired.length - afterStart.length,
+    falseAlarms: firingMinutes.length - afterStart.length,
   };
 }
 
 /** Formats a duration, such as `3 min 15 s`. */
-export function minutes(count: number | undefined): string {
-  if (count === undefined) return 'never';
-  const [wholeMinutes, seconds] = [Math.floor(count), Math.round(60 * (count % 1))];
+export function minutes(durationMinutes: number | undefined): string {
+  if (durationMinutes === undefined) return 'never';
+  const [wholeMinutes, seconds] = [
+    Math.floor(durationMinutes),
+    Math.round(60 * (durationMinutes % 1)),
+  ];
   const parts = [wholeMinutes > 0 ? `${wholeMinutes} min` : '', seconds > 0 ? `${seconds} s` : ''];
   return parts.filter((part) => part !== '').join(' ') || 'at once';
 }

@@ -3,7 +3,7 @@ import type { RunOptions } from 'counterpoint';
 
 type Listener = NonNullable<RunOptions['listener']>;
 
-/** One count for each second, from 0. */
+/** Per-second counts, indexed by the second of the run. */
 export interface BySecond {
   /** Requests of customers. */
   readonly requests: readonly number[];
@@ -20,7 +20,7 @@ export interface BySecond {
  * Creates a per-second counter for one run; pass its `listener` to the run. Events after the last second are not
  * counted.
  */
-export function bySecond(seconds: number, to: string): BySecond {
+export function bySecond(seconds: number, service: string): BySecond {
   const zeros = (): number[] => Array.from({ length: seconds }, () => 0);
   const counts = { requests: zeros(), served: zeros(), responses: zeros(), calls: zeros() };
   const secondByCall = new Map<string, number>();
@@ -41,7 +41,7 @@ export function bySecond(seconds: number, to: string): BySecond {
     } else if (
       event.type === 'send' &&
       event.envelope.message.type === 'call' &&
-      event.envelope.to.startsWith(`${to}/`)
+      event.envelope.to.startsWith(`${service}/`)
     )
       count(counts.calls, second);
   };

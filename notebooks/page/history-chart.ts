@@ -16,19 +16,19 @@ export async function historyChart(
   result: HistoryResult,
   name: string,
 ): Promise<HTMLElement> {
-  const last = Math.max(...operations.flatMap(({ invoked, returned = invoked }) => [returned]));
+  const lastTime = Math.max(...operations.flatMap(({ invoked, returned = invoked }) => [returned]));
   const blocked = result.explanation?.blocked;
   const bars = operations.map((operation) => ({
     client: String(operation.process),
     from: operation.invoked,
-    to: operation.returned ?? last + 1,
+    to: operation.returned ?? lastTime + 1,
     what: describeOperation(operation),
-    isBlocked: blocked !== undefined && isSame(operation, blocked),
+    isBlocked: blocked !== undefined && isSameOperation(operation, blocked),
     isPending: isPending(operation),
   }));
   const band = { field: 'client', type: 'nominal', title: null } as const;
   const x = { type: 'quantitative', axis: { labels: false, ticks: false, grid: false } } as const;
-  const visible = await chart(
+  const chartElement = await chart(
     {
       width: widthFor(bars),
       height: { step: 46 },
@@ -58,7 +58,7 @@ export async function historyChart(
           encoding: { x: { ...x, field: 'from' }, y: band, text: { field: 'what' } },
         },
         {
-          data: { values: effectsOf(result) },
+          data: { values: linearizationPoints(result) },
           mark: { type: 'point', filled: true, size: 60, yOffset: 8, color: 'var(--cp-blue)' },
           encoding: { x: { ...x, field: 'at' }, y: band },
         },
@@ -67,8 +67,8 @@ export async function historyChart(
     name,
   );
   // A long history scrolls, so that its text stays readable.
-  visible.querySelector('svg')?.style.setProperty('max-width', 'none');
-  return visible;
+  chartElement.querySelector('svg')?.style.setProperty('max-width', 'none');
+  return chartElement;
 }
 
 interface Bar {
@@ -78,13 +78,14 @@ interface Bar {
   readonly what: string;
 }
 
-/** Wide enough that no label overlaps that of the client's next operation. */
+/** A chart width at which no label overlaps the label of the same client's next operation. */
 function widthFor(bars: readonly Bar[]): number {
-  const length = Math.max(...bars.map(({ to }) => to)) - Math.min(...bars.map(({ from }) => from));
+  const timeSpan =
+    Math.max(...bars.map(({ to }) => to)) - Math.min(...bars.map(({ from }) => from));
   const minWidths = bars.map(({ client, from, what }) => {
-    const next = bars.filter((bar) => bar.client === client && bar.from > from);
-    const gap = Math.min(...next.map((item) => item.from - from));
-    return (length * 7 * (what.length + 2)) / gap;
+    const laterBars = bars.filter((bar) => bar.client === client && bar.from > from);
+    const gap = Math.min(...laterBars.map((item) => item.from - from));
+    return (timeSpan * 7 * (what.length + 2)) / gap;
   });
   return Math.min(4000, Math.max(560, ...minWidths));
 }
@@ -94,31 +95,31 @@ export function judgement(
   { verdict: verdictName, explanation }: HistoryResult,
   successReason: string,
 ): HTMLElement {
-  const visible = document.createElement('p');
-  visible.append(
+  const paragraph = document.createElement('p');
+  paragraph.append(
     'The checker says: ',
     verdict(verdictName),
     `. ${explanation?.sentence ?? successReason}`,
   );
-  return visible;
+  return paragraph;
 }
 
-const isSame = (one: Operation, other: Operation): boolean =>
-  one.process === other.process && one.invoked === other.invoked;
+const isSameOperation = (a: Operation, b: Operation): boolean =>
+  a.process === b.process && a.invoked === b.invoked;
 
 /** A linearization point for each operation, in the order that was found; none if there is no such order. */
-function effectsOf({ verdict, partitions }: HistoryResult): readonly object[] {
+function linearizationPoints({ verdict, partitions }: HistoryResult): readonly object[] {
   if (verdict !== 'holds') return [];
   return partitions.flatMap(({ linearization }) => {
     let now = Number.NEGATIVE_INFINITY;
     return linearization.map(({ operation }, index) => {
       const { process, invoked, returned = invoked + 1 } = operation;
       // Place the point between the invocation (or the previous point) and the earliest remaining response.
-      const next = linearization
+      const laterResponseTimes = linearization
         .slice(index)
         .map(({ operation: later }) => later.returned ?? Number.POSITIVE_INFINITY);
       const from = Math.max(now, invoked);
-      now = from + (Math.min(returned, ...next) - from) / 3;
+      now = from + (Math.min(returned, ...laterResponseTimes) - from) / 3;
       return { client: String(process), at: now };
     });
   });

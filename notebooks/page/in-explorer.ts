@@ -1,6 +1,6 @@
 /**
  * Opens the runs of lessons in the explorer. Built-in systems have explorer pages, which the build writes into a folder
- * next to the lessons. Any other system exists only in the lesson, which opens the explorer in a frame on its page.
+ * next to the lessons. Any other system exists only in its lesson, so the lesson opens the explorer in an iframe.
  */
 import { type AnySystem, type Run, type RunFile, runFileOf } from 'counterpoint';
 import { runLink, type TraceSource } from 'counterpoint/reports';
@@ -52,7 +52,7 @@ function openButton(system: AnySystem, file: RunFile): HTMLElement {
   return button;
 }
 
-/** The frame shares the objects of the lesson, so that it steps the same machines. */
+/** The iframe shares the lesson's JavaScript objects, so the explorer steps through the same machines. */
 async function openExplorer(system: AnySystem, file: RunFile): Promise<void> {
   const dialog = document.createElement('dialog');
   dialog.className = 'explorer';

@@ -33,13 +33,13 @@ function pathsOf(value: StateValue | undefined, path: string): readonly string[]
  */
 function simplifyChart({ states, ways, ...chart }: Chart): Chart {
   const isCancelled = (id: string): boolean => id.endsWith('.cancelled');
-  const root = ({ note: _, children = [], ...state }: ChartState): ChartState => ({
+  const simplifyRoot = ({ note: _, children = [], ...state }: ChartState): ChartState => ({
     ...state,
     children: children.filter(({ id }) => !isCancelled(id)),
   });
   return {
     ...chart,
-    states: states.map(root),
+    states: states.map(simplifyRoot),
     ways: ways
       .filter(({ to }) => !isCancelled(to))
       .map((transition) => ({
@@ -53,14 +53,16 @@ function simplifyChart({ states, ways, ...chart }: Chart): Chart {
 export async function liveChart(
   title: string,
   machine: AnyStateMachine,
-  live: readonly string[] = [],
+  activeStates: readonly string[] = [],
 ): Promise<HTMLElement> {
   const container = document.createElement('div');
   container.className = 'scroll';
   container.tabIndex = 0;
   container.setAttribute('role', 'region');
   container.setAttribute('aria-label', title);
-  const leaves = live.filter((path) => !live.some((other) => other.startsWith(`${path}.`)));
+  const leaves = activeStates.filter(
+    (path) => !activeStates.some((other) => other.startsWith(`${path}.`)),
+  );
   container.innerHTML = await statechart(simplifyChart(machineChart(title, [machine], leaves)));
   return container;
 }

@@ -11,15 +11,15 @@ export function rowByRow<T>(
 ): HTMLElement {
   const container = document.createElement('div');
   const rows: Row[] = [heading];
-  const [first, ...others] = items;
+  const [first, ...remaining] = items;
   const add = (item: T): void => {
     rows.push(rowOf(item));
     container.replaceChildren(table(rows));
   };
   if (first !== undefined) add(first);
-  container.setAttribute('aria-busy', String(others.length > 0));
+  container.setAttribute('aria-busy', String(remaining.length > 0));
   const addNext = (): void => {
-    const item = others.shift();
+    const item = remaining.shift();
     if (item !== undefined && container.isConnected) {
       add(item);
       setTimeout(addNext);

@@ -21,25 +21,25 @@ function reveal(form: Element): void {
   for (const covered of restAfter(form)) covered.classList.remove('covered');
 }
 
-function chosen({ target }: Event): void {
+function onOptionChosen({ target }: Event): void {
   const input = target as HTMLInputElement;
   const form = input.closest?.('.prediction');
   const answer = form?.querySelector('details');
   if (!form || !answer) return;
-  const right = answer.querySelector('strong')?.textContent;
+  const correctOption = answer.querySelector('strong')?.textContent;
   const feedback = form.querySelector('.feedback') ?? document.createElement('p');
   feedback.className = 'feedback';
   feedback.setAttribute('role', 'status');
-  const isRight = right === input.parentElement?.textContent?.trim();
-  feedback.textContent = isRight ? 'Yes, the answer is:' : 'No, the answer is:';
+  const isCorrect = correctOption === input.parentElement?.textContent?.trim();
+  feedback.textContent = isCorrect ? 'Yes, the answer is:' : 'No, the answer is:';
   answer.before(feedback);
   answer.open = true;
   reveal(form);
 }
 
-/** Hides the results that the page's forms refer to, until the reader has chosen. */
+/** Hides the results that follow each prediction form until the reader has chosen an option. */
 export function coverAnswers(): void {
-  document.addEventListener('change', chosen);
+  document.addEventListener('change', onOptionChosen);
   document.addEventListener('click', ({ target }) => {
     const form = (target as Element).closest?.('.prediction');
     if (form && (target as Element).matches('button')) reveal(form);

@@ -5,9 +5,9 @@ import type { Operation } from 'counterpoint/histories';
 type Data = Readonly<Record<string, Operation['input']>>;
 
 /**
- * Pass its `listener` to one run, and read its `operations` afterwards. Their times are logical: the positions of
- * invocations and responses in the run, from 1. So a response and the same client's next invocation at the same virtual
- * time are still ordered.
+ * Pass the returned `listener` to one run, and read `operations` afterwards. Times are logical: invocations and
+ * responses are numbered from 1 in the order of the run. This orders a response before the same client's next
+ * invocation even at the same virtual time.
  */
 export function recorder(): {
   readonly operations: readonly Operation[];
@@ -23,13 +23,13 @@ export function recorder(): {
     const data = (event.data ?? {}) as Data;
     if (name === 'invoked') {
       const { f, type, key, input, value } = data;
-      const provided = input ?? value;
+      const operationInput = input ?? value;
       pendingByClient.set(process, operations.length);
       operations.push({
         process,
         f: String(f ?? type).toLowerCase(),
         ...(key !== undefined && { key }),
-        ...(provided !== undefined && { input: provided }),
+        ...(operationInput !== undefined && { input: operationInput }),
         invoked: ++now,
       });
     } else if (name === 'returned') {

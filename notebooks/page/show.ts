@@ -145,8 +145,9 @@ export function verdictTable(result: CheckResult): HTMLElement {
     .filter((property) => !isViolated || property.verdict === 'violated')
     .map(({ name, verdict: verdictName }): readonly Content[] => [name, verdict(verdictName)]);
   const states = document.createElement('p');
-  const scope = result.scope === undefined ? '' : ` with ${crashesOf(result.scope.crashes)}`;
-  states.textContent = `${result.distinct.toLocaleString('en')} distinct states${scope}, under ${result.timing ?? 'no'} timing${endOf(result)}.`;
+  const scope =
+    result.scope === undefined ? '' : ` with ${describeCrashBound(result.scope.crashes)}`;
+  states.textContent = `${result.distinct.toLocaleString('en')} distinct states${scope}, under ${result.timing ?? 'no'} timing${describeEarlyEnd(result)}.`;
   element.append(table([['property', 'verdict'], ...rows]), states);
   return element;
 }
@@ -158,20 +159,28 @@ export function findings(
   options: DiagramOptions,
 ): HTMLElement {
   const element = verdictTable(result);
-  const witness = result.properties.find(({ counterexample }) => counterexample !== undefined);
-  if (witness?.counterexample === undefined || !('decisions' in witness.counterexample))
+  const violatedProperty = result.properties.find(
+    ({ counterexample }) => counterexample !== undefined,
+  );
+  if (
+    violatedProperty?.counterexample === undefined ||
+    !('decisions' in violatedProperty.counterexample)
+  )
     return element;
-  const source = replay(system, witness.counterexample);
-  element.append(diagram(source, { system, ...options }, witness.counterexample), storyOf(source));
+  const source = replay(system, violatedProperty.counterexample);
+  element.append(
+    diagram(source, { system, ...options }, violatedProperty.counterexample),
+    storyOf(source),
+  );
   return element;
 }
 
-function crashesOf(count: number): string {
+function describeCrashBound(count: number): string {
   if (count === 0) return 'no crash';
   return count === 1 ? 'at most 1 crash' : `at most ${count} crashes`;
 }
 
-function endOf({ complete, verdict }: CheckResult): string {
+function describeEarlyEnd({ complete, verdict }: CheckResult): string {
   if (complete) return '';
   return verdict === 'violated'
     ? '; the search ended at the violation'

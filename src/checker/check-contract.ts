@@ -27,8 +27,8 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
   /** The clients' operations, in place of those that the processes declare. Their times are ignored. */
   readonly operations?: Workload;
   /**
-   * Alternatively, any operations that the workload's loops can generate, in any order. Distributions and times are
-   * ignored.
+   * An alternative to `operations`: the clients may issue any operations that the workload's loops can generate, in any
+   * order. Distributions and times are ignored.
    */
   readonly workload?: Loops;
   /**
@@ -51,7 +51,7 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
    * it unless a budget is given.
    */
   readonly stopAtGrowth?: boolean;
-  /** A progress callback, called often. Returning false ends the check as an exhausted budget does. */
+  /** A progress callback, called often. Returning false ends the check as if its budget were exhausted. */
   readonly pulse?: (progress: Progress) => boolean;
   /**
    * Stop at the first violated safety property; the others are then `unknown`. Default true, unless more than one
@@ -82,8 +82,8 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
    */
   readonly randomWalks?: boolean;
   /**
-   * What is stored of a visited state: `exact`, all of it, or `fingerprints`, a 64-bit hash. A collision hides a state;
-   * {@link CheckResult.omission} is its probability. Default exact.
+   * How visited states are stored: in full (`exact`) or as 64-bit hashes (`fingerprints`). A hash collision hides a
+   * state; {@link CheckResult.omission} is the probability of one. Default exact.
    */
   readonly store?: Store;
   /**
@@ -155,7 +155,9 @@ export interface CheckResult {
   readonly outside: number;
   /** The kinds of bounds that the search ran into. `ticks` is the time limit under timed timing. */
   readonly bounds: readonly Bound[];
-  /** Whether the limit on `copies` of a message was reached, so that a larger one would cover more executions. */
+  /**
+   * Whether the `copies` limit on equal in-flight messages was reached, so a higher limit would cover more executions.
+   */
   readonly merged: boolean;
   /** Whether dominated transitions were skipped, so that the counts are of the reduced graph. */
   readonly reduced: boolean;
@@ -189,7 +191,7 @@ export interface CheckResult {
   /** The search order. Counterexamples are shortest only if it is breadth-first. */
   readonly order: Order;
   /**
-   * The properties that were skipped: those claimed only under another timing or without faults, and with `safetyOnly`
+   * The skipped properties: those that apply only under another timing or only without faults and, with `safetyOnly`,
    * the liveness properties.
    */
   readonly notAsked: readonly string[];

@@ -45,14 +45,14 @@ export function checkSystem(system: AnySystem, options: ValidatedOptions): Check
         checkInMode(system, checkOptions, mode, saved, hasWholeBudget);
       return withRestarts(system.name, checkOptions, search, saved.resumed?.mode);
     });
-  const first = checkWith(options);
-  const isBounded = (options.scope?.copies ?? system.scope?.copies) !== undefined;
+  const baseline = checkWith(options);
+  const hasExplicitCopyLimit = (options.scope?.copies ?? system.scope?.copies) !== undefined;
   // On a reliable network, dropping a message because an equal one is in flight would amount to a loss.
-  if (isBounded || !first.merged || first.scope?.loss === true) return first;
+  if (hasExplicitCopyLimit || !baseline.merged || baseline.scope?.loss === true) return baseline;
   const { stopAtViolation = options.counterexamples === 1 } = options;
-  const isLarge = first.distinct > smallCheckStates;
-  if (isLarge && first.verdict === 'unknown') return first;
-  let budget = Math.min(options.maxStates, 4 * Math.max(first.distinct, smallCheckStates));
+  const isLarge = baseline.distinct > smallCheckStates;
+  if (isLarge && baseline.verdict === 'unknown') return baseline;
+  let budget = Math.min(options.maxStates, 4 * Math.max(baseline.distinct, smallCheckStates));
   for (const copies of isLarge ? [2, 64] : [2, 3, 4, 16, 64]) {
     const scope = { ...options.scope, copies };
     const widened = checkWith({ ...options, scope, maxStates: budget });
@@ -62,24 +62,24 @@ export function checkSystem(system: AnySystem, options: ValidatedOptions): Check
       ({ kind, verdict }) => verdict === 'violated' && isSafety(kind),
     );
     const isDecided = widened.complete || (stopAtViolation && isUnsafe);
-    if ((isDecided && !widened.merged) || !haveSameVerdicts(first, widened)) return widened;
+    if ((isDecided && !widened.merged) || !haveSameVerdicts(baseline, widened)) return widened;
     // In a large check, the searches for all copy limits share one state budget.
     if (isLarge) budget -= widened.distinct;
     // A higher copy limit never gives fewer states.
-    if (widened.distinct >= budget) return first;
+    if (widened.distinct >= budget) return baseline;
   }
   // Every copy limit was reached, as happens with a machine that retransmits forever.
-  return first;
+  return baseline;
 }
 
 /** A check with at most this many states is repeated with each of several copy limits. */
 const smallCheckStates = 10_000;
 
-function haveSameVerdicts(one: CheckResult, other: CheckResult): boolean {
-  return one.properties.every(({ verdict }, index) => {
-    const otherVerdict = other.properties[index]?.verdict;
+function haveSameVerdicts(baseline: CheckResult, widened: CheckResult): boolean {
+  return baseline.properties.every(({ verdict }, index) => {
+    const widenedVerdict = widened.properties[index]?.verdict;
     // An `unknown` verdict, from a search that ran out of budget, does not count as a difference.
-    return otherVerdict === verdict || otherVerdict === 'unknown';
+    return widenedVerdict === verdict || widenedVerdict === 'unknown';
   });
 }
 
@@ -112,26 +112,32 @@ function checkInMode(
 function resultOf(
   { config, options, symmetry }: SystemSearch,
   { space, result, isReduced: reduced }: SearchedSystem,
-  lost: readonly LostContext[],
+  lostContexts: readonly LostContext[],
 ): CheckResult {
   const { instance, timing, scope, bounds, asked, notAsked, beginning } = config;
-  const counterexampleOf = (name: string, found: Witness<Decisions>) => {
-    const witness = { ...found, from: space.startOf(found.from) };
-    const property = asked.find((one) => one.name === name);
+  const counterexampleOf = (name: string, rawWitness: Witness<Decisions>) => {
+    const witness = { ...rawWitness, from: space.startOf(rawWitness.from) };
+    const property = asked.find((candidate) => candidate.name === name);
     if (result.keyOrder === 'sampled' && property !== undefined)
       confirmWitness(config, property, witness);
-    const before = beginning?.past.decisions ?? [];
-    const settings = { ...options, scope, reduced, tickMs: bounds?.tickMs, before };
+    const prefixDecisions = beginning?.past.decisions ?? [];
+    const settings = {
+      ...options,
+      scope,
+      reduced,
+      tickMs: bounds?.tickMs,
+      before: prefixDecisions,
+    };
     return toRunFile(instance, name, settings, witness);
   };
   const isSaturated = space instanceof MonotoneSpace;
   const verdicts = isSaturated ? result.verdicts : downgradeStarvedVerdicts(result, config, space);
   const outcome = { scope, timing, verdicts, sawMessages: space.queries.sawMessages };
   const hasTrail = options.store === 'exact' && result.trail.length > 0;
-  const isOpen = hasTrail && verdicts.every(({ verdict }) => verdict !== 'violated');
+  const mayBeGrowing = hasTrail && verdicts.every(({ verdict }) => verdict !== 'violated');
   const growth =
     (hasTrail ? growthOnPath(space, result.trail) : undefined) ??
-    (isOpen ? growthInNodes(space) : undefined);
+    (mayBeGrowing ? growthInNodes(space) : undefined);
   const unhandled = unhandledMessages(instance, space.moves.envelopes);
   return {
     system: instance.system.name,
@@ -154,7 +160,7 @@ function resultOf(
       ),
     ),
     notAsked: notAsked.map(({ name }) => name),
-    ...(lost.length === 0 ? {} : { lostContexts: lost }),
+    ...(lostContexts.length === 0 ? {} : { lostContexts }),
     ...(unhandled.length === 0 ? {} : { unheard: unhandled }),
     ...(growth === undefined ? {} : { growth }),
     ...(asked.some(isTemporal) ? { fairness: describeFairness(fairnessSettings(config)) } : {}),
@@ -167,9 +173,9 @@ function boundsOf(
   { instance, scope }: Pick<CheckConfig, 'instance' | 'scope'>,
 ): readonly Bound[] {
   if (scope.ticks === undefined || !bounds.includes('boundary')) return bounds;
-  const others = bounds.filter((one) => one !== 'boundary');
+  const otherBounds = bounds.filter((bound) => bound !== 'boundary');
   return [
-    ...others,
+    ...otherBounds,
     ...(instance.system.boundary === undefined ? [] : ['boundary' as const]),
     'ticks',
   ];

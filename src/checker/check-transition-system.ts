@@ -95,7 +95,7 @@ function runCheck(declared: AnyTransitionSystem, options: ValidatedOptions): Che
       ),
     ),
     ...(growth === undefined ? {} : { growth }),
-    notAsked: requested.filter((one) => !selected.includes(one)).map(({ name }) => name),
+    notAsked: requested.filter((property) => !selected.includes(property)).map(({ name }) => name),
   };
 }
 

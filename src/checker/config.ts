@@ -98,14 +98,14 @@ function validateClocks(
   timing: Timing,
   bounds: TimedBounds | undefined,
 ): void {
-  const reader = nodes.find(readsClock);
-  if (reader === undefined) return;
+  const clockReader = nodes.find(readsClock);
+  if (clockReader === undefined) return;
   if (bounds === undefined)
     throw new UserError(
-      `a process of ${reader.id} reads its node's clock, which ${timing} timing does not have; check it under timed timing, leave out \`clock: true\`, or run the system`,
+      `a process of ${clockReader.id} reads its node's clock, which ${timing} timing does not have; check it under timed timing, leave out \`clock: true\`, or run the system`,
     );
   if (bounds.ticks === undefined)
     throw new UserError(
-      `a process of ${reader.id} reads its node's clock, whose value is unbounded; bound the time, for example with ticks=20 in the scope`,
+      `a process of ${clockReader.id} reads its node's clock, whose value is unbounded; bound the time, for example with ticks=20 in the scope`,
     );
 }

@@ -37,8 +37,8 @@ export interface CounterexampleConfig {
 }
 
 /**
- * The counterexample as a run file. It is replayed with the uncached relation, so an impossible path from a bug in the
- * search is never reported.
+ * Converts the counterexample to a run file. The path is replayed with the uncached transition relation, so a bug in
+ * the search can never cause an impossible path to be reported.
  */
 export function toRunFile(
   instance: Instance,
@@ -46,14 +46,16 @@ export function toRunFile(
   { scope: { copies }, reduced, tickMs, operations, workload, before }: CounterexampleConfig,
   { path, from: start, loopsFrom }: Witness<Decisions>,
 ): RunFile {
-  const walk = (decisions: readonly Decision[]): State => {
+  const replay = (decisions: readonly Decision[]): State => {
     let { state } = initialState(instance, { copies, start });
     for (const decision of decisions) ({ state } = apply(instance, state, decision, { copies }));
     return state;
   };
-  const found = [...before, ...path.flat()];
-  const decisions = reduced ? withoutUnusedCopies(found, before.length, walk) : found;
-  const last = withSortedKeys(() => walk(decisions));
+  const rawDecisions = [...before, ...path.flat()];
+  const decisions = reduced
+    ? withoutUnusedCopies(rawDecisions, before.length, replay)
+    : rawDecisions;
+  const finalState = withSortedKeys(() => replay(decisions));
   const file: RunFile = {
     header: {
       counterpoint: 'run',
@@ -72,7 +74,7 @@ export function toRunFile(
     },
     decisions:
       tickMs === undefined ? decisions.map((decision) => ({ decision })) : withTimes(path, tickMs),
-    footer: { state: withSortedKeys(() => stateDigest(instance, last)) },
+    footer: { state: withSortedKeys(() => stateDigest(instance, finalState)) },
   };
   // For a `reachable` property the path is a witness, so the verdict is `holds`.
   const isWitness = instance.properties.some(
@@ -80,7 +82,7 @@ export function toRunFile(
   );
   const verdict = isWitness ? 'holds' : 'violated';
   const violated = isWitness ? [] : [property];
-  const end = viewOf(instance, last);
+  const end = viewOf(instance, finalState);
   return sealRunFile(file, { system: instance.system.name, verdict, violated }, end);
 }
 
@@ -94,31 +96,32 @@ function withTimes(path: readonly Decisions[], tickMs: number): RunFile['decisio
 }
 
 /**
- * Removes unneeded duplicates from a counterexample; the reduced search duplicates every message that it delivers. The
- * nodes behave the same without the unused ones, and fewer steps are enabled afterwards, so the path is still a
- * counterexample.
+ * Removes unneeded message duplications from a counterexample; the reduced search duplicates every message that it
+ * delivers. Without the unused copies the nodes behave the same and fewer steps are enabled afterwards, so the path is
+ * still a counterexample.
  */
 function withoutUnusedCopies(
-  found: readonly Decision[],
-  from: number,
-  walk: (decisions: readonly Decision[]) => State,
+  rawDecisions: readonly Decision[],
+  prefixLength: number,
+  replay: (decisions: readonly Decision[]) => State,
 ): readonly Decision[] {
-  let decisions = found;
-  for (const [index, decision] of found.entries()) {
-    if (index < from || decision.type !== 'deliver' || decision.duplicate !== true) continue;
+  let decisions = rawDecisions;
+  for (const [index, decision] of rawDecisions.entries()) {
+    if (index < prefixLength || decision.type !== 'deliver' || decision.duplicate !== true)
+      continue;
     const { duplicate: _, ...plain } = decision;
     const simpler = decisions.with(index, plain);
-    if (isReplayable(simpler, walk)) decisions = simpler;
+    if (isReplayable(simpler, replay)) decisions = simpler;
   }
   return decisions;
 }
 
 function isReplayable(
   decisions: readonly Decision[],
-  walk: (decisions: readonly Decision[]) => State,
+  replay: (decisions: readonly Decision[]) => State,
 ): boolean {
   try {
-    walk(decisions);
+    replay(decisions);
     return true;
   } catch (error) {
     // A rejected decision needed the removed copy. Any other error is a real failure.

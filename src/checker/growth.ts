@@ -18,24 +18,24 @@ const minDistinctValues = 8;
 
 /** Among the values that never decrease and are still increasing at the end, the one with the most distinct values. */
 export function growthAlong(states: readonly unknown[]): Growth | undefined {
-  const measured = states.map((state) => new Map(collectNumbers(state, '')));
+  const numbersByState = states.map((state) => new Map(collectNumbers(state, '')));
   let found: Growth | undefined;
   let maxDistinct = minDistinctValues - 1;
-  for (const value of measured.at(-1)?.keys() ?? []) {
-    const all = measured.flatMap((one) => one.get(value) ?? []);
+  for (const valuePath of numbersByState.at(-1)?.keys() ?? []) {
+    const samples = numbersByState.flatMap((numbers) => numbers.get(valuePath) ?? []);
     // Timers eventually fire, so examine the path only up to the point where the most timers are armed.
-    const series = value.includes(timersPrefix)
-      ? all.slice(0, all.indexOf(Math.max(...all)) + 1)
-      : all;
+    const series = valuePath.includes(timersPrefix)
+      ? samples.slice(0, samples.indexOf(Math.max(...samples)) + 1)
+      : samples;
     const isMonotonic = series.every(
-      (one, index) => index === 0 || one >= (series[index - 1] as number),
+      (sample, index) => index === 0 || sample >= (series[index - 1] as number),
     );
     const to = series.at(-1) ?? 0;
     const isRising = to > (series[Math.floor(series.length * 0.75)] ?? to);
     const distinctCount = new Set(series).size;
     if (!isMonotonic || !isRising || distinctCount <= maxDistinct) continue;
     maxDistinct = distinctCount;
-    found = { value, from: series[0] ?? 0, to };
+    found = { value: valuePath, from: series[0] ?? 0, to };
   }
   return found;
 }
@@ -61,13 +61,13 @@ const minNewMaxima = 6;
  * maximum most often, provided that its last maximum is in the second half of the states.
  */
 function detectGrowth(states: readonly unknown[]): Growth | undefined {
-  const records = new Map<string, { from: number; to: number; count: number; last: number }>();
+  const maxima = new Map<string, { from: number; to: number; count: number; last: number }>();
   for (const [index, state] of states.entries())
     for (const [value, number] of collectNumbers(state, '')) {
-      const { from = number, to = -Infinity, count = 0 } = records.get(value) ?? {};
-      if (number > to) records.set(value, { from, to: number, count: count + 1, last: index });
+      const { from = number, to = -Infinity, count = 0 } = maxima.get(value) ?? {};
+      if (number > to) maxima.set(value, { from, to: number, count: count + 1, last: index });
     }
-  const [best] = [...records]
+  const [best] = [...maxima]
     .filter(([, { count, last }]) => count >= minNewMaxima && last >= states.length / 2)
     .sort(([, a], [, b]) => b.count - a.count);
   return best && { value: best[0], from: best[1].from, to: best[1].to };

@@ -55,9 +55,9 @@ function canStarve(
 }
 
 /**
- * A cheap necessary condition for a cycle of urgent steps (deliveries, forced writes, choices), which saves most
- * systems a pass over all states. Each move of such a cycle must be on a cycle of its own node, and each message that
- * it delivers must be sent by another such move.
+ * A cheap necessary condition for a cycle of urgent steps (deliveries, forced writes, choices); for most systems it
+ * avoids a pass over all states. Each move of such a cycle must lie on a cycle in its node's own state graph, and each
+ * message that it delivers must be sent by another such move.
  */
 function mayCycle(moves: Moves): boolean {
   type LocalEdge = Edge & { readonly needs?: number; readonly sends: readonly number[] };
@@ -67,8 +67,8 @@ function mayCycle(moves: Moves): boolean {
       const { local, deliveries } = moves.cachedMoves(index, source);
       for (const { whole } of local?.steps ?? [])
         edges.push({ source, target: whole.next, sends: whole.sends });
-      deliveries.forEach((all = [], needs) => {
-        for (const { whole } of all)
+      deliveries.forEach((actingMoves = [], needs) => {
+        for (const { whole } of actingMoves)
           edges.push({ source, target: whole.next, sends: whole.sends, needs });
       });
     }
@@ -87,11 +87,11 @@ function mayCycle(moves: Moves): boolean {
 
 /**
  * Whether a timer stays armed, or a node stays down although it may restart, along a cycle of urgent steps. Also true
- * if urgent steps leave the system's bounds while a timer is armed that never fires within them.
+ * if an urgent step leaves the system's bounds while a timer is armed, and that timer never fires within the bounds.
  */
 function starvesInGraph({ instance, scope }: StarvationContext, space: SystemSpace): boolean {
-  const urgent: (Edge & { readonly label: Decisions })[] = [];
-  const ended = new Set<string>();
+  const urgentEdges: (Edge & { readonly label: Decisions })[] = [];
+  const endedTimers = new Set<string>();
   const delayedTimers = new Set<string>();
   const nodesIn = (state: number): readonly NodeState[] =>
     instance.nodes.map(({ index }) => space.moves.node(index, space.value(state, index)));
@@ -105,14 +105,14 @@ function starvesInGraph({ instance, scope }: StarvationContext, space: SystemSpa
   const { size } = space;
   for (let source = 0; source < size; source++)
     space.again?.(source, (target, _isNew, label) => {
-      if (!label.some(isFault)) for (const timer of timersEndedBy(label)) ended.add(timer);
+      if (!label.some(isFault)) for (const timer of timersEndedBy(label)) endedTimers.add(timer);
       if (!isUrgent(label)) return;
-      if (target >= 0) urgent.push({ source, target, label });
+      if (target >= 0) urgentEdges.push({ source, target, label });
       else for (const timer of dueTimers(space, source)) delayedTimers.add(timer);
     });
-  if ([...delayedTimers].some((timer) => !ended.has(timer))) return true;
+  if ([...delayedTimers].some((timer) => !endedTimers.has(timer))) return true;
   const edgesByWaiter = new Map<string, Edge[]>();
-  for (const edge of edgesOnCycles(urgent))
+  for (const edge of edgesOnCycles(urgentEdges))
     for (const waiting of waitingIn(edge.source)) {
       if (timersEndedBy(edge.label).includes(waiting)) continue;
       if (!edgesByWaiter.has(waiting)) edgesByWaiter.set(waiting, []);
@@ -143,7 +143,10 @@ function isUrgent(label: Decisions): boolean {
   return (type === 'deliver' || type === 'durable' || type === 'choose') && !label.some(isFault);
 }
 
-/** Whether the decision duplicates a message or crashes within a step. Both are optional, so cannot starve a timer. */
+/**
+ * Whether the decision duplicates a message or crashes within a step. Neither fault has to happen, so neither can
+ * starve a timer.
+ */
 function isFault(decision: Decisions[number]): boolean {
   if (decision.type === 'deliver' && decision.duplicate === true) return true;
   return 'crashAfter' in decision && decision.crashAfter !== undefined;

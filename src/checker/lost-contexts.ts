@@ -32,8 +32,8 @@ export function trackLostContexts(
   for (const { processes } of instance.nodes)
     for (const { address, process } of processes)
       if (process.recover === undefined) volatileProcesses.add(address);
-  const isErased = scope.restarts > 0 && scope.crashes + scope.failedWrites > 0;
-  if (!isErased || volatileProcesses.size === 0) return { asked, lost };
+  const mayErase = scope.restarts > 0 && scope.crashes + scope.failedWrites > 0;
+  if (!mayErase || volatileProcesses.size === 0) return { asked, lost };
   return { asked: asked.map((property) => trackProperty(property, volatileProcesses, lost)), lost };
 }
 
@@ -45,22 +45,25 @@ function trackProperty(
   if (property.kind !== 'invariant') return property;
   const { name, holds } = property;
   /** The initial context of each process, which a crash restores. */
-  const first = new Map<Address, string>();
-  const found = new Set(
-    lost.filter(({ property: one }) => one === name).map(({ process }) => process),
+  const initialContexts = new Map<Address, string>();
+  const reported = new Set(
+    lost
+      .filter(({ property: propertyName }) => propertyName === name)
+      .map(({ process }) => process),
   );
-  const read = (process: Address, context: unknown): void => {
-    if (!volatileProcesses.has(process) || found.has(process)) return;
-    const text = JSON.stringify(context);
-    if (text === (first.get(process) ?? text)) first.set(process, text);
+  const onContextRead = (process: Address, context: unknown): void => {
+    if (!volatileProcesses.has(process) || reported.has(process)) return;
+    const serialized = JSON.stringify(context);
+    if (serialized === (initialContexts.get(process) ?? serialized))
+      initialContexts.set(process, serialized);
     else {
-      found.add(process);
+      reported.add(process);
       lost.push({ property: name, process });
     }
   };
   const watched = new WeakMap<ProcessView, ProcessView>();
   const watch = (process: ProcessView): ProcessView => {
-    const wrapped = watched.get(process) ?? watchedProcess(process, read);
+    const wrapped = watched.get(process) ?? watchedProcess(process, onContextRead);
     watched.set(process, wrapped);
     return wrapped;
   };
@@ -68,7 +71,7 @@ function trackProperty(
   return {
     ...property,
     holds: (view) =>
-      holds(found.size > 0 || ++stateCount > maxWatchedStates ? view : watchedView(view, watch)),
+      holds(reported.size > 0 || ++stateCount > maxWatchedStates ? view : watchedView(view, watch)),
   };
 }
 
@@ -94,14 +97,14 @@ function watchedView(view: View, watch: (process: ProcessView) => ProcessView): 
  */
 function watchedProcess(
   process: ProcessView,
-  read: (process: Address, context: unknown) => void,
+  onContextRead: (process: Address, context: unknown) => void,
 ): ProcessView {
   return new Proxy({} as ProcessView, {
     get(_, key) {
       if (key === 'in') return (path: string) => process.in(path);
       if (key === 'hasTag') return (tag: string) => process.hasTag(tag);
       const value = Reflect.get(process, key) as unknown;
-      if (key === 'context') read(process.address, value);
+      if (key === 'context') onContextRead(process.address, value);
       return value;
     },
     has: (_, key) => Reflect.has(process, key),

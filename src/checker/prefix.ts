@@ -1,4 +1,4 @@
-/** A prefix of decisions before a check, which then explores every continuation. */
+/** Replays a prefix of decisions before a check, which then explores every continuation. */
 import { UserError } from '../model/data/errors.ts';
 import { openImmediateChoices } from '../model/relation/choices.ts';
 import { applicableClaims, type PathStep } from '../model/relation/claims.ts';
@@ -37,15 +37,15 @@ export function replayToStartingPoint(
   { decisions, start = 0 }: DecisionPrefix,
   { copies, timing }: { readonly copies: number; readonly timing: Timing },
 ): StartingPoint {
-  const first = initialState(instance, { copies, start });
-  const steps: PathStep[] = [{ entry: undefined, state: first.state }];
-  let merged = countSends(first.effects) > countInFlight(first.state);
-  let { state } = first;
+  const initial = initialState(instance, { copies, start });
+  const steps: PathStep[] = [{ entry: undefined, state: initial.state }];
+  let hasMergedCopies = countSends(initial.effects) > countInFlight(initial.state);
+  let { state } = initial;
   for (const [index, decision] of decisions.entries())
     try {
       const next = apply(instance, state, decision, { copies });
       const consumedCount = consumesMessage(instance, decision) ? 1 : 0;
-      merged ||=
+      hasMergedCopies ||=
         countInFlight(next.state) < countInFlight(state) - consumedCount + countSends(next.effects);
       ({ state } = next);
       steps.push({ entry: { decision }, state });
@@ -64,16 +64,16 @@ export function replayToStartingPoint(
     throw new UserError(
       `a check cannot start here: the state is outside the constraint or the boundary of "${instance.system.name}", beyond which nothing is checked`,
     );
-  const settled = steps.filter((one) => openImmediateChoices(instance, one.state).length === 0);
-  const views = settled.map((one) => viewOf(instance, one.state));
+  const settled = steps.filter((step) => openImmediateChoices(instance, step.state).length === 0);
+  const views = settled.map((step) => viewOf(instance, step.state));
   return {
     past: { decisions, start },
     state,
-    merged,
+    merged: hasMergedCopies,
     isClaimed: applicableClaims(instance, steps, timing),
     hasOpenGoal: (name) =>
       isGoalPending(
-        instance.properties.find((one) => one.name === name),
+        instance.properties.find((property) => property.name === name),
         views,
       ),
   };

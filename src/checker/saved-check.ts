@@ -1,6 +1,6 @@
 /**
- * A check that stops early can be saved and resumed: the results of its finished searches, and a checkpoint of the last
- * one.
+ * Saves and resumes a check that stops early. The saved data holds the results of the finished searches and a
+ * checkpoint of the unfinished one.
  */
 import { UserError } from '../model/data/errors.ts';
 import type { Timing } from '../model/system/property.ts';

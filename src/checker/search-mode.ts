@@ -22,7 +22,7 @@ export interface SearchMode {
   readonly sequences: readonly string[];
 }
 
-/** Thrown by a reduced search in which a predicate can distinguish the steps that were skipped. */
+/** Thrown by a reduced search if a predicate could observe the difference that the skipped steps make. */
 export class ReductionIsVisible extends Error {}
 
 interface Options {

@@ -16,7 +16,7 @@ export async function main(argv: readonly string[], io: Io): Promise<ExitCode> {
   const finishLong = (work: () => Promise<ExitCode>): Promise<void> =>
     finish(
       io.hasThreads
-        ? import('./threads/command-thread.ts').then((one) => one.commandInThread(argv, io))
+        ? import('./threads/command-thread.ts').then((threads) => threads.commandInThread(argv, io))
         : work(),
     );
   const program = createProgram(io, finish, finishLong);
@@ -47,11 +47,11 @@ function reportError(error: unknown, program: Command, argv: readonly string[], 
 /** Rejects an empty argument. An unset shell variable produces one, and as a path it would mean the current folder. */
 function rejectEmptyArgument(argv: readonly string[]): void {
   const emptyIndex = argv.indexOf('');
-  const before = argv[emptyIndex - 1];
+  const previous = argv[emptyIndex - 1];
   // These two options have their own error message.
-  if (before === undefined || before === '--seed' || before === '--crash') return;
+  if (previous === undefined || previous === '--seed' || previous === '--crash') return;
   throw new UserError(
-    `the argument after "${before}" is empty; if it is a shell variable, the variable is not set`,
+    `the argument after "${previous}" is empty; if it is a shell variable, the variable is not set`,
   );
 }
 
@@ -60,9 +60,9 @@ function rejectEmptyArgument(argv: readonly string[]): void {
  * would write a file named --json.
  */
 function rejectMissingValue(program: Command, argv: readonly string[]): void {
-  const command = program.commands.find((one) => one.name() === argv[0]);
+  const command = program.commands.find((subcommand) => subcommand.name() === argv[0]);
   for (const [index, argument] of argv.entries()) {
-    const option = command?.options.find((one) => one.long === argument);
+    const option = command?.options.find((declared) => declared.long === argument);
     const next = argv[index + 1] ?? '';
     if (option?.required === true && next.startsWith('--'))
       throw new UserError(`option '${option.flags}' needs a value, but is followed by ${next}`);

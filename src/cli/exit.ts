@@ -6,7 +6,7 @@ import { notes } from './output/formatting.ts';
 type GuardedProcess = Pick<NodeJS.Process, 'stdout' | 'stderr' | 'on' | 'exit' | 'exitCode'>;
 
 /**
- * Handles the errors for which Node would exit with its own code. Returns the function that sets the command's exit
+ * Handles the errors for which Node would choose the exit code itself. Returns a function that sets the command's exit
  * code.
  */
 export function guardProcess(process: GuardedProcess): (code: ExitCode) => void {

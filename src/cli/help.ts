@@ -28,7 +28,7 @@ const exitCodesHelp = `
 Exit codes: 0 holds, 1 violated, 2 invalid usage or input, 3 unknown.
 `;
 
-/** The text below the options of a command. Lines that begin with blanks are not wrapped. */
+/** The text below the options of a command. Blocks with indented lines are not wrapped. */
 export function epilogue(command: keyof typeof commandSummaries, { calledAs, width }: Io): string {
   const blocks = epilogues[command](calledAs).split('\n\n');
   return `\n${blocks.map((block) => wrapHelpBlock(block, width)).join('\n')}`;

@@ -1,4 +1,4 @@
-/** The input and output of a real process. */
+/** Implements `Io` with the standard streams, environment and signals of the Node process. */
 import { calledAs } from '../reports/page/called-as.ts';
 import { readStandardInput } from './files/reading.ts';
 import { isCheckout } from './installation.ts';
@@ -32,7 +32,7 @@ export function escapeControlCharacters(text: string): string {
   return text.replace(
     // biome-ignore lint/suspicious/noControlCharactersInRegex: they are what is looked for.
     /\u001b(?!\[[\d;]*[mK])|[\u0000-\u0008\u000b\u000c\u000e-\u001a\u001c-\u001f\u007f-\u009f]/g,
-    (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, '0')}`,
+    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`,
   );
 }
 
@@ -60,7 +60,7 @@ function workingDirectory(env: NodeJS.ProcessEnv): string {
   return (isScript ? env.INIT_CWD : undefined) ?? process.cwd();
 }
 
-/** The signals of Ctrl-C, and of `kill`, `timeout` and containers. */
+/** SIGINT is sent by Ctrl-C; SIGTERM by `kill`, `timeout` and container runtimes. */
 const stopSignals = ['SIGINT', 'SIGTERM'] as const;
 
 /**

@@ -44,7 +44,10 @@ function parseCount(text: string): number {
   throw new InvalidArgumentError('It must be a whole number from 1 to 9999.');
 }
 
-/** The clusters run at the same time, since they mostly wait. If one fails, all are stopped first. */
+/**
+ * Measures all clusters concurrently, since they mostly wait. If one fails, the others are stopped before the error is
+ * thrown.
+ */
 async function measure(kills: number): Promise<Recording> {
   const version = etcdVersion();
   const total = kills * etcdSettings.length;

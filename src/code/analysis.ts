@@ -70,11 +70,11 @@ export function analyse(
 
   const defects = new Map<string, DefectAt>();
   for (const key of new Set([...graph.nodes()].flatMap((node) => node.defects.map(defectKey))))
-    defects.set(key, (node) => node.defects.find((one) => defectKey(one) === key));
+    defects.set(key, (node) => node.defects.find((defect) => defectKey(defect) === key));
   for (const [stuck, defect] of complete ? stuckStates(program, search, samples.ignore) : [])
     defects.set(defectKey(defect), (node) => (node === stuck ? defect : undefined));
 
-  const found = scopes.flatMap((scope) => {
+  const counterexamples = scopes.flatMap((scope) => {
     const targets = [...defects].map(
       ([key, defectAt]) => [key, (node: GraphNode) => defectAt(node) !== undefined] as const,
     );
@@ -93,13 +93,15 @@ export function analyse(
     );
   const isComplete = gaps.length === 0;
   const summary = program.summary(isComplete);
-  const others = (summary.defects ?? []).filter((one) => !isIgnored(samples.ignore, one));
+  const summaryDefects = (summary.defects ?? []).filter(
+    (defect) => !isIgnored(samples.ignore, defect),
+  );
   const { listed, ignore, invariants } = samples;
   return {
     answer: {
       findings: [
-        ...found.map(({ defect, story }) => findingFrom(defect, story)),
-        ...others.map((defect) => findingFrom(defect, [])),
+        ...counterexamples.map(({ defect, story }) => findingFrom(defect, story)),
+        ...summaryDefects.map((defect) => findingFrom(defect, [])),
       ],
       undoing: summary.compensations ?? new Map(),
       distinct,
@@ -121,7 +123,7 @@ export function analyse(
             ]),
       ],
     },
-    counterexamples: found,
+    counterexamples,
     skeleton: summary.skeleton,
   };
 }
@@ -132,22 +134,22 @@ function stuckStates(
   search: GraphSearch,
   ignore: readonly string[],
 ): ReadonlyArray<readonly [GraphNode, Defect]> {
-  const found: [GraphNode, Defect][] = [];
-  const reported: ((node: GraphNode) => boolean)[] = [];
+  const stuckNodes: [GraphNode, Defect][] = [];
+  const reportedMatchers: ((node: GraphNode) => boolean)[] = [];
   const find = (
     isLive: (node: GraphNode) => boolean,
     defectOf: (state: ProgramState) => Defect | undefined,
   ): void => {
     const isGoal = (node: GraphNode): boolean =>
       isLive(node) ||
-      reported.some((covers) => covers(node)) ||
+      reportedMatchers.some((covers) => covers(node)) ||
       isIgnored(ignore, defectOf(node.state) as Defect);
-    while (found.length < maxDeadlocks) {
+    while (stuckNodes.length < maxDeadlocks) {
       const node = search.firstWithoutPathTo(isGoal);
       if (node === undefined) return;
       const defect = defectOf(node.state) as Defect;
-      found.push([node, defect]);
-      reported.push(({ state }) => defectOf(state)?.subject === defect.subject);
+      stuckNodes.push([node, defect]);
+      reportedMatchers.push(({ state }) => defectOf(state)?.subject === defect.subject);
     }
   };
   find(canProgress, deadlock);
@@ -157,17 +159,19 @@ function stuckStates(
       ({ waitingRegions }) => waitingRegions?.get(region),
     );
   if (program.terminates) find(mayStop, infiniteLoop);
-  return found;
+  return stuckNodes;
 }
 
 function counterexampleOf(graph: StateGraph, { start, edges }: Path, defectAt: DefectAt) {
   let { text, node } = graph.starts[start] as StateGraph['starts'][number];
   const story = text === '' ? [] : [text];
   for (const { step, target } of edges) {
-    const before = node.state.location.split(' | ');
+    const previousParts = node.state.location.split(' | ');
     node = target();
     // Among parallel regions, show only those whose state has changed.
-    const changedParts = node.state.location.split(' | ').filter((part) => !before.includes(part));
+    const changedParts = node.state.location
+      .split(' | ')
+      .filter((part) => !previousParts.includes(part));
     story.push(
       changedParts.join('') === '' ? step.text : `${step.text} -> ${changedParts.join(' | ')}`,
     );

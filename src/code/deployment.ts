@@ -43,7 +43,7 @@ export function analyseDeployment(
           fix: 'migrate the persisted state, or keep the old version until its executions have ended',
         } as const),
   );
-  const others = baseline.findings.length;
+  const baselineFindingCount = baseline.findings.length;
   return {
     ...result,
     answer: {
@@ -52,15 +52,15 @@ export function analyseDeployment(
       checked: [`that the new version resumes every persisted state of the old one`],
       notChecked: [
         ...next.summary(false).notChecked,
-        ...samples.ignore.map((one) => `${one} (ignored)`),
-        `what any restart can cause, and what the new version does on its own (${others === 1 ? '1 finding' : `${others} findings`} without --from)`,
+        ...samples.ignore.map((ignoredRule) => `${ignoredRule} (ignored)`),
+        `what any restart can cause, and what the new version does on its own (${baselineFindingCount === 1 ? '1 finding' : `${baselineFindingCount} findings`} without --from)`,
       ],
     },
   };
 }
 
 function withDeployment(previous: Program, next: Program): Program {
-  const after = (state: ProgramState): ProgramState => ({
+  const afterDeployment = (state: ProgramState): ProgramState => ({
     key: `new ${state.key}`,
     location: state.location,
     status: state.status,
@@ -71,9 +71,9 @@ function withDeployment(previous: Program, next: Program): Program {
       state
         .steps()
         .filter(({ kind }) => kind !== 'crash')
-        .map((step) => ({ ...step, next: () => after(step.next()) })),
+        .map((step) => ({ ...step, next: () => afterDeployment(step.next()) })),
   });
-  const before = (state: ProgramState): ProgramState => ({
+  const beforeDeployment = (state: ProgramState): ProgramState => ({
     key: `old ${state.key}`,
     location: state.location,
     // The defects and deadlocks of the old version are not reported here.
@@ -81,13 +81,15 @@ function withDeployment(previous: Program, next: Program): Program {
     defects: [] as readonly Defect[],
     gaps: state.gaps,
     steps() {
-      const steps = state.steps().map((step) => ({ ...step, next: () => before(step.next()) }));
+      const steps = state
+        .steps()
+        .map((step) => ({ ...step, next: () => beforeDeployment(step.next()) }));
       const persisted = state.status === 'ended' ? undefined : state.persisted?.();
       if (persisted === undefined) return steps;
       const deploy: ProgramStep = {
         event: { type: 'deploy' },
         text: 'the new version is deployed and resumes the execution',
-        next: () => after(next.resume?.(persisted) as ProgramState),
+        next: () => afterDeployment(next.resume?.(persisted) as ProgramState),
       };
       return [deploy, ...steps];
     },
@@ -97,7 +99,8 @@ function withDeployment(previous: Program, next: Program): Program {
     terminates: next.terminates,
     regions: next.regions ?? [],
     rules: next.rules,
-    starts: () => previous.starts().map(({ text, state }) => ({ text, state: before(state) })),
+    starts: () =>
+      previous.starts().map(({ text, state }) => ({ text, state: beforeDeployment(state) })),
     summary: () => ({ ...next.summary(false), defects: [] }),
   };
 }

@@ -38,14 +38,14 @@ export class EffectRules {
   isIdempotent(name: string): boolean {
     const { idempotent, effects, shared } = this.#samples;
     if (idempotent.includes(name) || shared?.idempotent?.includes(name)) return true;
-    const [verb, next] = wordsOf(name);
-    if (verb === 'check' && (next === 'out' || next === 'in')) return false;
+    const [verb, secondWord] = wordsOf(name);
+    if (verb === 'check' && (secondWord === 'out' || secondWord === 'in')) return false;
     return !effects.includes(name) && (isReadingVerb(verb) || verb === 'load');
   }
 
   /**
-   * Whether a call that takes effect without a response can affect a check. One unconfirmed call per execution is
-   * enough to find every duplicate, so further ones would only multiply the states.
+   * Whether losing the response of this call, after it takes effect, can affect a check. One unconfirmed call per
+   * execution is enough to find every duplicate, so further ones would only multiply the states.
    */
   mayLoseResponse(ledger: Ledger, name: string): boolean {
     if (this.compensations.has(name) || this.#samples.effects.includes(name)) return true;
@@ -62,17 +62,20 @@ export class EffectRules {
     input: string,
     isConfirmed: boolean,
   ): { readonly ledger: Ledger; readonly defects: readonly Defect[] } {
-    const isRepeated = ledger.unconfirmed.some((one) => one[0] === name && one[1] === input);
+    const isRepeated = ledger.unconfirmed.some((call) => call[0] === name && call[1] === input);
     const isIdempotent = this.isIdempotent(name);
     const { unconfirmed, uncompensated, counts } = this.recordAttempt(
       this.confirm(ledger, name, input),
       name,
     );
     const isCounted = this.#samples.effects.includes(name) && !(isRepeated && isIdempotent);
-    const isWatched = !isConfirmed && (!isIdempotent || this.#samples.effects.includes(name));
+    const tracksUnconfirmed =
+      !isConfirmed && (!isIdempotent || this.#samples.effects.includes(name));
     return {
       ledger: {
-        unconfirmed: isWatched ? [...unconfirmed, [name, input] as const].sort() : unconfirmed,
+        unconfirmed: tracksUnconfirmed
+          ? [...unconfirmed, [name, input] as const].sort()
+          : unconfirmed,
         uncompensated: this.compensations.has(name)
           ? [...new Set([...uncompensated, name])].sort()
           : uncompensated,
@@ -84,17 +87,18 @@ export class EffectRules {
 
   /** Records that the program has received the response of a call that took effect earlier. */
   confirm(ledger: Ledger, name: string, input: string): Ledger {
-    const unconfirmed = ledger.unconfirmed.filter((one) => one[0] !== name || one[1] !== input);
+    const unconfirmed = ledger.unconfirmed.filter((call) => call[0] !== name || call[1] !== input);
     return { ...ledger, unconfirmed };
   }
 
   /** Records an attempted compensation. An attempt is enough, since the program cannot control whether it succeeds. */
   recordAttempt(ledger: Ledger, name: string): Ledger {
     if (!this.#compensationNames.has(name)) return ledger;
-    const isPermanent = (call: string): boolean => !this.compensations.get(call)?.includes(name);
+    const isStillUncompensated = (call: string): boolean =>
+      !this.compensations.get(call)?.includes(name);
     return {
-      unconfirmed: ledger.unconfirmed.filter(([call]) => isPermanent(call)),
-      uncompensated: ledger.uncompensated.filter(isPermanent),
+      unconfirmed: ledger.unconfirmed.filter(([call]) => isStillUncompensated(call)),
+      uncompensated: ledger.uncompensated.filter(isStillUncompensated),
       counts: ledger.counts,
     };
   }
@@ -139,7 +143,10 @@ export class EffectRules {
     });
   }
 
-  /** The count of every call in `effects`, in a fixed order, with that of `incrementedName` incremented (up to 2). */
+  /**
+   * Returns the count of every call in `effects`, in a fixed order. Adds 1 to the count of `incrementedName`; counts
+   * saturate at 2.
+   */
   #counts(counts: EffectCounts, incrementedName?: string): EffectCounts {
     const count = (name: string): number =>
       Math.min(

@@ -1,9 +1,9 @@
 /** Serializes any value, for state keys. Unlike JSON it covers maps, dates, errors, cycles and class instances. */
 
 /**
- * Equal strings mean equal values, with the same key order and the same aliasing. The exceptions are what a program
- * cannot inspect: a function counts as its source text, and private fields are omitted. `replace` can supply the string
- * for an object; `onOpaque` is called for each kind of value that may have hidden state.
+ * Serializes a value so that equal strings mean equal values, with the same key order and the same aliasing. Hidden
+ * state is not captured: a function is serialized as its source text, and private fields are omitted. `replace` can
+ * supply the string for an object; `onOpaque` is called for each kind of value that may have hidden state.
  */
 export function fingerprint(
   value: unknown,
@@ -11,31 +11,32 @@ export function fingerprint(
   onOpaque?: (kind: string) => void,
 ): string {
   const seen = new Map<object, number>();
-  const text = (one: unknown): string => {
-    if (typeof one === 'string') return JSON.stringify(one);
-    if (typeof one === 'bigint') return `${one}n`;
-    if (one === null || (typeof one !== 'object' && typeof one !== 'function')) return String(one);
-    const replaced = replace?.(one);
+  const serialize = (item: unknown): string => {
+    if (typeof item === 'string') return JSON.stringify(item);
+    if (typeof item === 'bigint') return `${item}n`;
+    if (item === null || (typeof item !== 'object' && typeof item !== 'function'))
+      return String(item);
+    const replaced = replace?.(item);
     if (replaced !== undefined) return replaced;
-    const earlier = seen.get(one);
-    if (earlier !== undefined) return `^${earlier}`;
-    seen.set(one, seen.size);
-    if (typeof one === 'function') {
+    const earlierIndex = seen.get(item);
+    if (earlierIndex !== undefined) return `^${earlierIndex}`;
+    seen.set(item, seen.size);
+    if (typeof item === 'function') {
       onOpaque?.('function');
-      return `fn${digest(Function.prototype.toString.call(one))}`;
+      return `fn${digest(Function.prototype.toString.call(item))}`;
     }
-    if (Array.isArray(one)) return `[${one.map(text).join()}]`;
+    if (Array.isArray(item)) return `[${item.map(serialize).join()}]`;
     let fields = '';
-    for (const key of Object.keys(one))
-      fields += `${JSON.stringify(key)}:${text((one as Record<string, unknown>)[key])},`;
-    const prototype: unknown = Object.getPrototypeOf(one);
+    for (const key of Object.keys(item))
+      fields += `${JSON.stringify(key)}:${serialize((item as Record<string, unknown>)[key])},`;
+    const prototype: unknown = Object.getPrototypeOf(item);
     if (prototype === Object.prototype || prototype === null) return `{${fields}}`;
-    const kind = one.constructor?.name ?? 'Object';
-    const contents = contentsOf(one);
+    const kind = item.constructor?.name ?? 'Object';
+    const contents = contentsOf(item);
     if (contents === undefined && kind !== 'Object') onOpaque?.(kind);
-    return `${kind}(${contents === undefined ? '' : contents.map(text).join()}){${fields}}`;
+    return `${kind}(${contents === undefined ? '' : contents.map(serialize).join()}){${fields}}`;
   };
-  return text(value);
+  return serialize(value);
 }
 
 /** The internal contents of a built-in object. It tests the type tag, since the object may come from another realm. */
@@ -52,8 +53,8 @@ function contentsOf(object: object): readonly unknown[] | undefined {
 /** A 64-bit hash of a string (cyrb53's two lanes). It is not cryptographic. */
 export function digest(text: string): string {
   let [a, b] = [0xdeadbeef, 0x41c6ce57];
-  for (let at = 0; at < text.length; at++) {
-    const code = text.charCodeAt(at);
+  for (let index = 0; index < text.length; index++) {
+    const code = text.charCodeAt(index);
     a = Math.imul(a ^ code, 2654435761);
     b = Math.imul(b ^ code, 1597334677) ^ (b >>> 15);
   }

@@ -27,8 +27,8 @@ const pinnedConstant =
   };
 
 /**
- * A deterministic UUID: the first that the state does not contain. Ids stay distinct, and a loop can still return to an
- * earlier state.
+ * A deterministic UUID: the lowest-numbered UUID that the current state does not contain. Ids stay distinct, and a loop
+ * can still return to an earlier state.
  */
 export function pinnedUuid(): string {
   currentStep?.usage.pinned.add('UUIDs');
@@ -64,21 +64,21 @@ const replacements = (
     [nodeProcess, 'env', nodeProcess?.env],
     [globalThis, 'console', new Proxy({}, { get: () => noop })],
   ] as readonly (readonly [Owner | undefined, string, unknown])[]
-).filter((one): one is [Owner, string, unknown] => one[0] !== undefined);
+).filter((replacement): replacement is [Owner, string, unknown] => replacement[0] !== undefined);
 
 export function withPinnedValues<T>(
   usage: Usage,
   isTaken: (uuid: string) => boolean,
   callback: () => T,
 ): T {
-  const outer = currentStep;
+  const outerStep = currentStep;
   const originals = replacements.map(([owner, name]) => owner[name]);
   currentStep = { usage, isTaken, uuids: 0 };
   for (const [owner, name, value] of replacements) owner[name] = value;
   try {
     return callback();
   } finally {
-    currentStep = outer;
+    currentStep = outerStep;
     for (const [index, [owner, name]] of replacements.entries()) owner[name] = originals[index];
   }
 }

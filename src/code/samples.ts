@@ -14,7 +14,7 @@ export type Values<T = unknown> = readonly T[] | Arbitrary<T>;
 
 type ByName<T> = Readonly<Record<string, T>>;
 
-/** How often each call of `Samples.effects` has taken effect: 0, 1, or 2 for more. */
+/** How often each call in `Samples.effects` has taken effect: 0, 1, or 2 for two or more. */
 export type EffectCounts = ByName<number>;
 
 export interface Bounds {
@@ -64,7 +64,8 @@ export interface ResolvedSamples {
   readonly bounds: Required<Bounds>;
   readonly ignore: readonly string[];
   /**
-   * Settings from the project's config file. It applies to many workflows, so it may name calls that this one lacks.
+   * Settings from the project's config file, which applies to many workflows and so may name calls that this workflow
+   * does not make.
    */
   readonly shared?:
     | {
@@ -109,11 +110,11 @@ export function validateNames(
 
 export function parseEntries(path: string, value: unknown = {}): readonly [string, unknown][] {
   if (!isRecord(value)) throw invalidSamples(path, value, 'an object');
-  return Object.entries(value).filter(([, one]) => one !== undefined);
+  return Object.entries(value).filter(([, fieldValue]) => fieldValue !== undefined);
 }
 
 function parseNames(path: string, value: unknown = []): readonly string[] {
-  if (Array.isArray(value) && value.every((one) => typeof one === 'string')) return value;
+  if (Array.isArray(value) && value.every((item) => typeof item === 'string')) return value;
   throw invalidSamples(path, value, 'a list of names');
 }
 
@@ -123,16 +124,16 @@ function parseWholeNumber(path: string, value: unknown, min: number): number {
 }
 
 function parseBounds(config: unknown): Required<Bounds> {
-  const all = Object.fromEntries(parseEntries('bounds', config));
-  validateNames('bounds', Object.keys(all), ['crashes', 'events', 'states', 'draws']);
-  const events = parseEntries('bounds.events', all.events).map(
+  const rawBounds = Object.fromEntries(parseEntries('bounds', config));
+  validateNames('bounds', Object.keys(rawBounds), ['crashes', 'events', 'states', 'draws']);
+  const events = parseEntries('bounds.events', rawBounds.events).map(
     ([type, max]) => [type, parseWholeNumber(`bounds.events.${type}`, max, 0)] as const,
   );
   return {
-    crashes: parseWholeNumber('bounds.crashes', all.crashes ?? 1, 0),
+    crashes: parseWholeNumber('bounds.crashes', rawBounds.crashes ?? 1, 0),
     events: Object.fromEntries(events),
-    states: parseWholeNumber('bounds.states', all.states ?? 20_000, 1),
-    draws: parseWholeNumber('bounds.draws', all.draws ?? 3, 1),
+    states: parseWholeNumber('bounds.states', rawBounds.states ?? 20_000, 1),
+    draws: parseWholeNumber('bounds.draws', rawBounds.draws ?? 3, 1),
   };
 }
 
@@ -141,11 +142,11 @@ export async function resolveSamples(
   config: unknown = {},
   options: readonly string[] = [],
 ): Promise<ResolvedSamples> {
-  const all = Object.fromEntries(parseEntries('the config', config));
-  validateNames('the config', Object.keys(all), [...fields, ...options]);
-  const bounds = parseBounds(all.bounds);
+  const rawConfig = Object.fromEntries(parseEntries('the config', config));
+  validateNames('the config', Object.keys(rawConfig), [...fields, ...options]);
+  const bounds = parseBounds(rawConfig.bounds);
   const listed: string[] = [];
-  const values = async (path: string, value: unknown): Promise<readonly unknown[]> => {
+  const parseValues = async (path: string, value: unknown): Promise<readonly unknown[]> => {
     const isArbitrary = typeof (value as Arbitrary<unknown> | null)?.generate === 'function';
     if (!isArbitrary && !Array.isArray(value))
       throw invalidSamples(path, value, 'a list of values or a fast-check arbitrary');
@@ -155,50 +156,51 @@ export async function resolveSamples(
     listed.push(`${path} (${list.length}${isArbitrary ? ' drawn' : ''})`);
     return list;
   };
-  const lists = async (field: string) => {
+  const parseValueLists = async (field: string) => {
     const result = new Map<string, readonly unknown[]>();
-    for (const [name, value] of parseEntries(field, all[field]))
-      result.set(name, await values(`${field}.${name}`, value));
+    for (const [name, value] of parseEntries(field, rawConfig[field]))
+      result.set(name, await parseValues(`${field}.${name}`, value));
     return result;
   };
-  const input = all.input === undefined ? undefined : await values('input', all.input);
+  const input =
+    rawConfig.input === undefined ? undefined : await parseValues('input', rawConfig.input);
   if (input?.length === 0) throw invalidSamples('input', input, 'a list of at least one value');
-  const events = await lists('events');
+  const events = await parseValueLists('events');
   const outputs = new Map<string, (input: unknown) => readonly unknown[]>();
-  for (const [name, value] of parseEntries('outputs', all.outputs)) {
+  for (const [name, value] of parseEntries('outputs', rawConfig.outputs)) {
     const path = `outputs.${name}`;
     if (typeof value === 'function') listed.push(`${path} (computed)`);
-    const fixedValues = typeof value === 'function' ? undefined : await values(path, value);
+    const fixedValues = typeof value === 'function' ? undefined : await parseValues(path, value);
     outputs.set(name, (callInput) => {
       const list: unknown = fixedValues ?? (value as (input: unknown) => unknown)(callInput);
       if (!Array.isArray(list)) throw invalidSamples(`the result of ${path}`, list, 'a list');
       return list;
     });
   }
-  const invariants = parseEntries('invariants', all.invariants).map(([name, holds]) => {
+  const invariants = parseEntries('invariants', rawConfig.invariants).map(([name, holds]) => {
     if (typeof holds !== 'function')
       throw invalidSamples(`invariants.${name}`, holds, 'a function');
     return [name, holds as (state: unknown, effects: EffectCounts) => boolean] as const;
   });
-  const compensations = parseEntries('compensations', all.compensations).map(
+  const compensations = parseEntries('compensations', rawConfig.compensations).map(
     ([name, compensation]) =>
       [name, parseNames(`compensations.${name}`, [compensation].flat())] as const,
   );
-  const ignore = parseNames('ignore', all.ignore);
-  const ignoredRules = ignore.map((one) => one.replace(/:.*/s, ''));
+  const ignore = parseNames('ignore', rawConfig.ignore);
+  const ignoredRules = ignore.map((entry) => entry.replace(/:.*/s, ''));
   validateNames('ignore', ignoredRules, Object.keys(workflowRules));
   return {
     input,
     events,
     outputs,
-    errors: await lists('errors'),
+    errors: await parseValueLists('errors'),
     invariants: new Map(invariants),
-    effects: parseNames('effects', all.effects),
-    idempotent: parseNames('idempotent', all.idempotent),
+    effects: parseNames('effects', rawConfig.effects),
+    idempotent: parseNames('idempotent', rawConfig.idempotent),
     compensations: new Map(compensations),
     bounds,
     ignore,
-    options: Object.fromEntries(options.map((name) => [name, all[name]])),
+    options: Object.fromEntries(options.map((name) => [name, rawConfig[name]])),
     listed,
   };
 }

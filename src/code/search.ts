@@ -45,7 +45,7 @@ export class GraphSearch {
       if (property.verdict !== 'violated') continue;
       const { initial, steps } = property.counterexample as StatePath;
       let node = this.#nodeOf(initial as string);
-      const start = this.#graph.starts.findIndex((one) => one.node === node);
+      const start = this.#graph.starts.findIndex((candidate) => candidate.node === node);
       const edges = steps.map(({ label }) => {
         const edge = node.edges()[Number(label)] as Edge;
         node = edge.target();
@@ -68,7 +68,7 @@ export class GraphSearch {
 
   /** Decodes a checker state: a node id, prefixed with one `!` per fault if the number of faults is bounded. */
   #nodeOf(state: string): GraphNode {
-    return this.#graph.at(state.slice(faultsOf(state)));
+    return this.#graph.at(state.slice(faultCountOf(state)));
   }
 
   /** Runs the checker on the graph. With `roots`, the search starts at these nodes and excludes crashes. */
@@ -81,7 +81,8 @@ export class GraphSearch {
       this.#nodeOf(state)
         .edges()
         .flatMap(({ step: { kind }, target }, index) => {
-          const faults = maxFaults === undefined ? 0 : faultsOf(state) + Number(kind !== undefined);
+          const faults =
+            maxFaults === undefined ? 0 : faultCountOf(state) + Number(kind !== undefined);
           if (faults > (maxFaults ?? 0) || (roots !== undefined && kind === 'crash')) return [];
           return [{ label: String(index), state: '!'.repeat(faults) + target().id }];
         });
@@ -94,4 +95,4 @@ export class GraphSearch {
   }
 }
 
-const faultsOf = (state: string): number => state.lastIndexOf('!') + 1;
+const faultCountOf = (state: string): number => state.lastIndexOf('!') + 1;

@@ -14,7 +14,7 @@ export function skeletonSource(
   { module, name }: Omit<ExportedAs, 'samples'>,
 ): string {
   const block = (field: string, entries: readonly string[]): readonly string[] =>
-    entries.length === 0 ? [] : [`${field}: {`, ...entries.map((one) => `  // ${one}`), '},'];
+    entries.length === 0 ? [] : [`${field}: {`, ...entries.map((entry) => `  // ${entry}`), '},'];
   const payload = (fields: readonly string[]): string =>
     fields.length === 0
       ? '{}'

@@ -42,7 +42,7 @@ export function programSystem(program: Program, samples: ResolvedSamples): AnySy
     const process = processes[address];
     return process?.up === true ? (process.context as Context) : undefined;
   };
-  const test =
+  const viewPredicate =
     (holds: (node: GraphNode) => boolean) =>
     (view: View): boolean => {
       const id = contextIn(view)?.id ?? '';
@@ -51,10 +51,10 @@ export function programSystem(program: Program, samples: ResolvedSamples): AnySy
 
   // The simulator compares the events of choices by reference, so equal choices must share one object.
   const choices = new Map<string, Choice>();
-  const crashes = new Set<string>();
+  const crashEventTypes = new Set<string>();
   const choiceOf = ({ event, kind, afterMs = 10 }: ProgramStep): Choice => {
     const key = `${canonical(event)} ${kind} ${afterMs}`;
-    if (kind === 'crash') crashes.add(event.type);
+    if (kind === 'crash') crashEventTypes.add(event.type);
     if (!choices.has(key))
       choices.set(key, { event, weight: kind ? weights[kind] : 1, after: constant(afterMs) });
     return choices.get(key) as Choice;
@@ -67,10 +67,10 @@ export function programSystem(program: Program, samples: ResolvedSamples): AnySy
     if (!choiceCache.has(id)) {
       const node = graph.at(id);
       const isOverBudget = graph.size > states && node.state.status !== 'ended';
-      const isOpen = isOverBudget || node.state.gaps.length > 0;
+      const hasUnknownSuccessors = isOverBudget || node.state.gaps.length > 0;
       choiceCache.set(
         id,
-        isOpen ? [outOfBoundsStep] : node.edges().map(({ step }) => choiceOf(step)),
+        hasUnknownSuccessors ? [outOfBoundsStep] : node.edges().map(({ step }) => choiceOf(step)),
       );
     }
     return choiceCache.get(id) as readonly Choice[];
@@ -86,13 +86,13 @@ export function programSystem(program: Program, samples: ResolvedSamples): AnySy
   const isExempt = (rule: string, node: GraphNode): boolean =>
     isTruncated(node) || !isChecked(`${rule}:${node.state.location}`);
   const isCrashDecision = (decision: Decision): boolean =>
-    decision.type === 'choose' && crashes.has(decision.event.type);
+    decision.type === 'choose' && crashEventTypes.has(decision.event.type);
   const noDefectInvariant = (name: string, rule: string, subject?: string) =>
     invariant(
       name,
       (view: View) =>
-        !contextIn(view)?.defects.some((one) =>
-          subject === undefined ? one.startsWith(`${rule}: `) : one === `${rule}: ${subject}`,
+        !contextIn(view)?.defects.some((defect) =>
+          subject === undefined ? defect.startsWith(`${rule}: `) : defect === `${rule}: ${subject}`,
         ),
     );
   const liveness = [
@@ -120,10 +120,10 @@ export function programSystem(program: Program, samples: ResolvedSamples): AnySy
     display: {
       machines: { [address]: ({ context }) => ({ state: (context as Context).location }) },
     },
-    settled: ((view: View) => isKnown(view) && test(maySettle)(view)) as never,
+    settled: ((view: View) => isKnown(view) && viewPredicate(maySettle)(view)) as never,
     undecided: ((view: View) => {
       if (!isKnown(view)) return contextIn(view)?.location;
-      const isDecided = test((node) => maySettle(node) || !canStep(node))(view);
+      const isDecided = viewPredicate((node) => maySettle(node) || !canStep(node))(view);
       return isDecided ? undefined : 'the run ends before the workflow does';
     }) as never,
     properties: [
@@ -134,26 +134,26 @@ export function programSystem(program: Program, samples: ResolvedSamples): AnySy
         .map(([rule, isLive]) =>
           alwaysPossible(
             `no ${rule}`,
-            test((node) => isExempt(rule, node) || isLive(node)),
+            viewPredicate((node) => isExempt(rule, node) || isLive(node)),
             { without: isCrashDecision },
           ),
         ),
       ...(isChecked('deadlock') ? (program.regions ?? []) : []).map((region) =>
-        alwaysPossible(`no deadlock in ${region}`, test(isRegionLive(region)), {
+        alwaysPossible(`no deadlock in ${region}`, viewPredicate(isRegionLive(region)), {
           without: isCrashDecision,
         }),
       ),
-      // This verdict is `unknown` exactly if a state has unexplored successors: its goal is never true within the
-      // constraint, but might be beyond it.
+      // Reports `unknown` if and only if a state has unexplored successors: the goal is never true within the
+      // constraint, but the checker cannot rule it out beyond the constraint.
       alwaysPossible('search is complete', () => false, {
-        from: test(isTruncated),
+        from: viewPredicate(isTruncated),
         premise: () => true,
       }),
     ] as never,
   });
 }
 
-function hostMachine(id: string, graph: StateGraph, states: number) {
+function hostMachine(id: string, graph: StateGraph, maxStates: number) {
   const contextOf = ({ id, state, defects }: GraphNode): Context => ({
     location: state.location,
     id,
@@ -171,7 +171,7 @@ function hostMachine(id: string, graph: StateGraph, states: number) {
           const from = graph.at(context.id);
           if (event.type === outOfBoundsStep.event.type) {
             const [gap] = from.state.gaps;
-            const reason = gap?.what ?? `the bound of ${states} states was reached`;
+            const reason = gap?.what ?? `the bound of ${maxStates} states was reached`;
             enqueue.assign({ id: '', location: reason });
             enqueue.emit(mark('unknown', reason));
             return;

@@ -1,4 +1,7 @@
-/** The interface between the page and a session. A server implements it over HTTP, a standalone page directly. */
+/**
+ * The interface between the page and a session. A server implements it over HTTP; a standalone page calls the session
+ * directly.
+ */
 import type { ClusterApi } from './cluster/protocol.ts';
 import type { SessionController } from './controller.ts';
 import type { DrawnCharts } from './machine-charts.ts';

@@ -47,8 +47,8 @@ export function autoStep(session: ExplorerSession, bound: number = maxSteps): Au
 }
 
 /**
- * Picks a random enabled decision; undefined if there is none. It depends only on the seed and the position, so the
- * same one is picked again after an undo.
+ * Picks a random enabled decision; undefined if there is none. The choice depends only on the seed and the position, so
+ * it is the same after an undo.
  */
 export function randomOffer(session: ExplorerSession): Offer | undefined {
   const offers = offersOf(session);

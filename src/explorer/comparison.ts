@@ -25,12 +25,14 @@ export interface Comparison {
 
 /** Compares the whole paths, regardless of the current position. Times are ignored. */
 export function comparisonOf(here: ExplorerSession, there: ExplorerSession): Comparison {
-  const [one, other] = [decisionsOf(here), decisionsOf(there)];
-  const divergenceIndex = one.findIndex((decision, index) => decision !== other[index]);
-  const prefixLength = divergenceIndex < 0 ? one.length : divergenceIndex;
+  const [hereDecisions, thereDecisions] = [decisionsOf(here), decisionsOf(there)];
+  const divergenceIndex = hereDecisions.findIndex(
+    (decision, index) => decision !== thereDecisions[index],
+  );
+  const prefixLength = divergenceIndex < 0 ? hereDecisions.length : divergenceIndex;
   return {
     same: prefixLength,
-    sentence: describeDifference(prefixLength, one, other),
+    sentence: describeDifference(prefixLength, hereDecisions, thereDecisions),
     here: labelOf(here, prefixLength),
     there: labelOf(there, prefixLength),
   };
@@ -47,19 +49,19 @@ function entriesOf({ path, loaded }: ExplorerSession) {
 
 function describeDifference(
   prefixLength: number,
-  one: readonly string[],
-  other: readonly string[],
+  hereDecisions: readonly string[],
+  thereDecisions: readonly string[],
 ): string {
   const steps = prefixLength === 1 ? 'The first step is' : `The first ${prefixLength} steps are`;
-  if (one.length === prefixLength && other.length === prefixLength)
+  if (hereDecisions.length === prefixLength && thereDecisions.length === prefixLength)
     return 'Both runs take the same steps.';
-  if (one.length === prefixLength)
+  if (hereDecisions.length === prefixLength)
     return `${steps} the same; then this run ends, and the other continues.`;
-  if (other.length === prefixLength)
+  if (thereDecisions.length === prefixLength)
     return `${steps} the same; then the other run ends, and this one continues.`;
   const prefixSentence =
     prefixLength === 0 ? 'The runs differ from the first step on.' : `${steps} the same.`;
-  const isReordered = one.toSorted().join('\n') === other.toSorted().join('\n');
+  const isReordered = hereDecisions.toSorted().join('\n') === thereDecisions.toSorted().join('\n');
   return isReordered
     ? `${prefixSentence} Both take the same steps, in a different order.`
     : prefixSentence;
@@ -98,12 +100,12 @@ export function nodesAfter(
     ...new Set([here, there].flatMap(({ instance }) => instance.nodes.map(({ id }) => id))),
   ];
   return ids.map((node) => {
-    const [one, other] = [nodeAfter(here, node, step), nodeAfter(there, node, step)];
-    const [a, b] = [describeState(one), describeState(other)];
-    const differs = (one && nodeKey(one)) !== (other && nodeKey(other));
-    if (!differs || a !== b || one === undefined || other === undefined)
+    const [hereNode, thereNode] = [nodeAfter(here, node, step), nodeAfter(there, node, step)];
+    const [a, b] = [describeState(hereNode), describeState(thereNode)];
+    const differs = (hereNode && nodeKey(hereNode)) !== (thereNode && nodeKey(thereNode));
+    if (!differs || a !== b || hereNode === undefined || thereNode === undefined)
       return { node, here: a, there: b, differs };
-    const [log, otherLog] = [describeLog(one), describeLog(other)];
+    const [log, otherLog] = [describeLog(hereNode), describeLog(thereNode)];
     return log === otherLog
       ? { node, here: a, there: `${b}, with a different context or different timers`, differs }
       : { node, here: `${a}; log: ${log}`, there: `${b}; log: ${otherLog}`, differs };
@@ -148,8 +150,8 @@ export function withComparison(
       `${name} is a run of "${system}", and this one is of "${named}"; only runs of one system can be compared`,
     );
   try {
-    const other = openFile(instance.system, file, { named, module });
-    return { ...session, other: { name, session: other } };
+    const otherSession = openFile(instance.system, file, { named, module });
+    return { ...session, other: { name, session: otherSession } };
   } catch (error) {
     const reason = isUserError(error) ? error.message : 'its decisions are damaged';
     throw new UserError(`${name} cannot be compared: ${reason}`);

@@ -35,7 +35,7 @@ export class SessionController {
   #viewModel: ReturnType<typeof present> | undefined;
   #version = 0;
   readonly #searcher: Searcher | undefined;
-  #finding: SearchTask | StageTask | undefined;
+  #searchTask: SearchTask | StageTask | undefined;
 
   /** Without a searcher, the page offers no search. */
   constructor(session: ExplorerSession, searcher?: Searcher) {
@@ -77,7 +77,7 @@ export class SessionController {
   /** The state of the search, if any, and the version of the session. */
   finding() {
     const canSearch = this.#searcher !== undefined;
-    return { version: this.#version, canSearch, finding: this.#finding?.toView() };
+    return { version: this.#version, canSearch, finding: this.#searchTask?.toView() };
   }
 
   /** Executes an action of the page. Throws a {@link RequestError}. */
@@ -116,46 +116,50 @@ export class SessionController {
       if (property !== undefined && !properties.some(({ name }) => name === property))
         throw new RequestError(400, `there is no property ${JSON.stringify(property)}`);
       if (this.#searcher === undefined) throw new RequestError(400, 'this page cannot search');
-      this.#finding?.stop();
-      const finding: SearchTask = new SearchTask(
+      this.#searchTask?.stop();
+      const task: SearchTask = new SearchTask(
         this.#session,
         property as string | undefined,
         this.#searcher,
         // Only the latest search may change the page.
-        (origin, next) => this.#finding === finding && this.#found(origin, next),
+        (origin, next) => this.#searchTask === task && this.#showCounterexample(origin, next),
       );
-      this.#finding = finding;
+      this.#searchTask = task;
       return this.state();
     },
     stages: () => {
       if (this.#searcher === undefined || this.#session.stages.length === 0)
         throw new RequestError(400, 'this page has no stages to check');
-      this.#finding?.stop();
-      this.#finding = new StageTask(this.#session, this.#searcher);
+      this.#searchTask?.stop();
+      this.#searchTask = new StageTask(this.#session, this.#searcher);
       return this.state();
     },
     stop: () => {
-      this.#finding?.stop();
+      this.#searchTask?.stop();
       return this.state();
     },
     show: ({ property }) => {
-      const session = this.#finding?.counterexampleSession(property);
+      const session = this.#searchTask?.counterexampleSession(property);
       if (session === undefined) throw new RequestError(400, 'no search has been started');
       return this.setSession({ ...session, settings: this.#session.settings });
     },
   };
 
   /** Appends the counterexample to the path, if the page still shows the state from which the search started. */
-  #found({ path, position }: ExplorerSession, next: ExplorerSession | undefined): boolean {
-    const now = this.#session;
-    if (next === undefined || now.path !== path || now.position !== position) return false;
-    this.setSession({ ...next, settings: now.settings });
+  #showCounterexample(
+    { path, position }: ExplorerSession,
+    next: ExplorerSession | undefined,
+  ): boolean {
+    const currentSession = this.#session;
+    if (next === undefined || currentSession.path !== path || currentSession.position !== position)
+      return false;
+    this.setSession({ ...next, settings: currentSession.settings });
     return true;
   }
 
   /** Cancels a running search. */
   end(): void {
-    this.#finding?.stop();
+    this.#searchTask?.stop();
   }
 
   /** Replaces the session. */
@@ -194,10 +198,10 @@ export class SessionController {
   comparisonDiagram(side: 'here' | 'there'): string {
     const { other, path } = this.#session;
     if (other === undefined) throw new RequestError(404, 'there is no second run to compare with');
-    if (this.#pair?.path !== path || this.#pair.other !== other) {
+    if (this.#comparisonDiagrams?.path !== path || this.#comparisonDiagrams.other !== other) {
       const { same } = comparisonOf(this.#session, other.session);
-      const fullReplay = (one: ExplorerSession) =>
-        toReplay({ ...one, position: one.path.length - 1 });
+      const fullReplay = (session: ExplorerSession) =>
+        toReplay({ ...session, position: session.path.length - 1 });
       const [here, there] = spaceTimePair(
         [fullReplay(this.#session), fullReplay(other.session)],
         same,
@@ -207,12 +211,12 @@ export class SessionController {
           titles: ['This run', other.name],
         },
       );
-      this.#pair = { path, other, here, there };
+      this.#comparisonDiagrams = { path, other, here, there };
     }
-    return this.#pair[side];
+    return this.#comparisonDiagrams[side];
   }
 
-  #pair:
+  #comparisonDiagrams:
     | (Pick<ExplorerSession, 'path' | 'other'> & Readonly<Record<'here' | 'there', string>>)
     | undefined;
 

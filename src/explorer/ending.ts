@@ -80,7 +80,7 @@ function clientsWithRequests(instance: Instance, state: State): readonly string[
     const node = nodeAt(state, definition.index);
     return definition.processes.flatMap(({ address, stepper }, position) => {
       const operation = nextOperation(definition, node, position);
-      const running = node.running.find((one) => one.address === address);
+      const running = node.running.find((process) => process.address === address);
       return operation && running && stepper.handles(running.state, operation) ? [address] : [];
     });
   });

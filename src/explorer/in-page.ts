@@ -29,8 +29,8 @@ export function inPage(
     handleSearches(system);
     return undefined;
   }
-  const open = (one: RunFile | undefined) =>
-    one === undefined ? openSession(system, options) : openFile(system, one, options);
+  const open = (runFile: RunFile | undefined) =>
+    runFile === undefined ? openSession(system, options) : openFile(system, runFile, options);
   const controller = new SessionController(
     other === undefined ? open(file) : withComparison(open(file), other.file, other.name),
     canSearch ? pageSearcher() : undefined,

@@ -90,8 +90,8 @@ function plainLabel(instance: Instance, before: State, decision: Decision): stri
     case 'restart': {
       const disk = before.nodes[instance.node(decision.node).index]?.disk;
       const unforced = disk === undefined ? 0 : disk.log.length - disk.durable;
-      const rest = `${decision.tail} of ${unforced} unforced ${unforced === 1 ? 'record' : 'records'}`;
-      return `${decision.node} restarts${unforced === 0 ? '' : `, with ${rest}`}`;
+      const survivingRecords = `${decision.tail} of ${unforced} unforced ${unforced === 1 ? 'record' : 'records'}`;
+      return `${decision.node} restarts${unforced === 0 ? '' : `, with ${survivingRecords}`}`;
     }
     case 'loseDisk':
       return `${decision.node} loses its disk`;
@@ -145,7 +145,7 @@ export function sidesOf(instance: Instance, links: readonly (readonly [string, s
   const isCut = (a: string, b: string): boolean => links.some(([x, y]) => x === a && y === b);
   const groups: string[][] = [];
   for (const id of ids) {
-    const group = groups.find((members) => members.every((one) => !isCut(one, id)));
+    const group = groups.find((members) => members.every((member) => !isCut(member, id)));
     if (group === undefined) groups.push([id]);
     else group.push(id);
   }
@@ -207,16 +207,17 @@ export function statusNote(propertyStatus: PropertyStatus): string {
   }
   if (status === 'violated') {
     if (kind === 'transition') return `violated by step ${joinWithAnd(at.map(String))}`;
-    const run = at.filter(
+    const lastViolationStreak = at.filter(
       (_, index) => at.slice(index).length === (at.at(-1) ?? 0) - (at[index] ?? 0) + 1,
     );
-    const since = run[0] === 0 ? 'from the start' : `since step ${run[0]}`;
+    const since =
+      lastViolationStreak[0] === 0 ? 'from the start' : `since step ${lastViolationStreak[0]}`;
     return isViolatedNow ? since : `not in this state, but in step ${at[0]}`;
   }
   if (kind === 'reachable') return status === 'holds' ? 'it was reached' : 'not reached yet';
   if (status === 'open') {
-    const now = goal === true ? 'its goal is reached now' : 'its goal is not reached now';
-    return `${now}; only the checker can decide whether it holds`;
+    const goalNote = goal === true ? 'its goal is reached now' : 'its goal is not reached now';
+    return `${goalNote}; only the checker can decide whether it holds`;
   }
   return exercised ? 'in every state so far' : 'its premise has not occurred yet';
 }

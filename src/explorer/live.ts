@@ -96,8 +96,8 @@ export function intervene(
   const anchor = anchorOf(session);
   const earliest = timesOf(path)[position] ?? 0;
   const latest = anchor.simulation.step(anchor.steps)?.atUs ?? atUs;
-  const at = Math.max(earliest, Math.min(latest, Math.round(atUs)));
-  const simulation = anchor.simulation.fork(anchor.steps, at, intervention);
+  const interventionUs = Math.max(earliest, Math.min(latest, Math.round(atUs)));
+  const simulation = anchor.simulation.fork(anchor.steps, interventionUs, intervention);
   const next = nextVisit(session, currentVisit(session), { ...anchor, simulation });
   if (next === undefined) return session;
   return { ...session, path: [...path.slice(0, position + 1), next], position: position + 1 };
@@ -190,10 +190,10 @@ export function reproduceLoadedRun(session: ExplorerSession): void {
 
 function anchorPath(
   path: readonly Visit[],
-  first: InteractiveSimulation,
+  initialSimulation: InteractiveSimulation,
   seed: Anchor['seed'],
 ): void {
-  let simulation = first;
+  let simulation = initialSimulation;
   let anchor: Anchor = { simulation, steps: 0, timers: simulation.initialTimers, seed };
   let interventions = 0;
   for (const [steps, next] of path.slice(1).entries()) {

@@ -105,7 +105,7 @@ export function uninterruptedEffects(session: ExplorerSession, step: number): re
   return visit(session, before, uninterrupted as ActingDecision).entry?.effects ?? [];
 }
 
-/** Up to this number of nodes, all partitions are shown. */
+/** The largest cluster for which every partition is offered. */
 const maxNodesForAllCuts = 6;
 
 /** Whether the cluster is so large that only partitions that isolate a single node are offered. */
@@ -120,14 +120,14 @@ function cutsOf(session: ExplorerSession, scope: FullScope, state: State): reado
   if (openImmediateChoices(instance, state).length > 0) return [];
   if (!hasFewCuts(session)) return partitions(instance);
   const ids = instance.nodes.map(({ id }) => id);
-  return ids.map((one) => ({
+  return ids.map((isolatedNode) => ({
     type: 'cut',
-    links: ids.flatMap((other): (readonly [string, string])[] =>
-      other === one
+    links: ids.flatMap((peer): (readonly [string, string])[] =>
+      peer === isolatedNode
         ? []
         : [
-            [one, other],
-            [other, one],
+            [isolatedNode, peer],
+            [peer, isolatedNode],
           ],
     ),
   }));

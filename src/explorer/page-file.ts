@@ -19,7 +19,10 @@ export interface SystemExport {
 
 const explorerFolder = fileURLToPath(new URL('.', import.meta.url));
 
-/** The bundler resolves `counterpoint` as this process does: to the sources, their compiled copy, or the package. */
+/**
+ * The export conditions that make the bundler resolve `counterpoint` as this process does: to the sources, their
+ * compiled copy, or the package.
+ */
 const exportConditions = {
   src: ['counterpoint-source', 'module'],
   '.compiled': ['counterpoint-compiled', 'module'],
@@ -116,11 +119,13 @@ async function bundle(entries: readonly string[]): Promise<readonly string[]> {
     const scripts = new Map(outputFiles.map(({ path, text }) => [basename(path), text]));
     return entries.map((_, index) => scripts.get(`${index}.js`) ?? '');
   } catch (error) {
-    const [first] = (error as Partial<BuildFailure>).errors ?? [];
-    if (first === undefined) throw error;
+    const [firstError] = (error as Partial<BuildFailure>).errors ?? [];
+    if (firstError === undefined) throw error;
     const location =
-      first.location === null ? '' : `${first.location.file}:${first.location.line}: `;
-    throw new UserError(`the system cannot be put into a page: ${location}${first.text}`);
+      firstError.location === null
+        ? ''
+        : `${firstError.location.file}:${firstError.location.line}: `;
+    throw new UserError(`the system cannot be put into a page: ${location}${firstError.text}`);
   }
 }
 

@@ -46,8 +46,12 @@ export function handleSearches(system: AnySystem): void {
       const result = check(system, { ...query, pulse: onProgress });
       browser.postMessage({ kind: 'found', found: { result } });
     } catch (error) {
-      const sentence = error instanceof Error ? error.message : String(error);
-      browser.postMessage({ kind: 'failed', sentence, isUserError: isUserError(error) });
+      const errorMessage = error instanceof Error ? error.message : String(error);
+      browser.postMessage({
+        kind: 'failed',
+        sentence: errorMessage,
+        isUserError: isUserError(error),
+      });
     }
   };
 }
@@ -61,14 +65,14 @@ export function pageSearcher(): Searcher {
   return (query, onProgress) => {
     const url = browser.URL.createObjectURL(new Blob([script], { type: 'text/javascript' }));
     const worker = new browser.Worker(url);
-    let at: Progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
+    let lastProgress: Progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
     let stop = (): void => {};
-    const found = new Promise<SearchOutcome>((resolve, reject) => {
-      stop = () => resolve({ at, because: 'stopped' });
+    const outcome = new Promise<SearchOutcome>((resolve, reject) => {
+      stop = () => resolve({ at: lastProgress, because: 'stopped' });
       worker.onmessage = ({ data: message }) => {
         if (message.kind === 'progress') {
-          at = message.progress;
-          onProgress(at);
+          lastProgress = message.progress;
+          onProgress(lastProgress);
         } else if (message.kind === 'found') resolve(message.found);
         else
           reject(
@@ -77,7 +81,7 @@ export function pageSearcher(): Searcher {
       };
       worker.onerror = (event) => {
         event.preventDefault();
-        if (at.distinct > 0) resolve({ at, because: 'memory' });
+        if (lastProgress.distinct > 0) resolve({ at: lastProgress, because: 'memory' });
         else
           reject(
             new UserError('this browser cannot run the search inside the page; use `explore`'),
@@ -88,6 +92,6 @@ export function pageSearcher(): Searcher {
       worker.terminate();
       browser.URL.revokeObjectURL(url);
     });
-    return { found, stop: () => stop() };
+    return { found: outcome, stop: () => stop() };
   };
 }

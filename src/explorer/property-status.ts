@@ -18,7 +18,7 @@ export interface PropertyStatus {
   readonly kind: Property['kind'];
   readonly description: string | undefined;
   readonly status: Status;
-  /** For `violated`: the steps in which it is violated, counted from 1; 0 is the first state. */
+  /** For `violated`: the steps at which the property is violated, counted from 1; 0 is the initial state. */
   readonly at: readonly number[];
   /** Whether it is violated in the current state, or by the step that led to it. */
   readonly isViolatedNow: boolean;
@@ -38,11 +38,11 @@ export function evaluateProperties(session: ExplorerSession): readonly PropertyS
   const isClaimedHere = applicableClaims(instance, prefix, settings.timing);
   return instance.properties.map((property): PropertyStatus => {
     const { name, kind, description, claimedUnder } = property;
-    const at = evaluated.flatMap(({ index, before, after }) =>
+    const violatedAt = evaluated.flatMap(({ index, before, after }) =>
       isViolated(property, before, after) ? [index] : [],
     );
     const last = evaluated.at(-1);
-    const goal = last === undefined ? undefined : goalOf(property, last.after);
+    const isGoalMet = last === undefined ? undefined : goalOf(property, last.after);
     // A check wrote this counterexample, so the property's `claimedUnder` conditions are known to be met.
     const isClaimed = name === recordedProperty || isClaimedHere(claimedUnder);
     const isDecidable =
@@ -56,7 +56,7 @@ export function evaluateProperties(session: ExplorerSession): readonly PropertyS
       ? 'not claimed'
       : !isDecidable || (kind === 'reachable' && !isReached)
         ? 'open'
-        : at.length > 0
+        : violatedAt.length > 0
           ? 'violated'
           : 'holds';
     return {
@@ -64,10 +64,10 @@ export function evaluateProperties(session: ExplorerSession): readonly PropertyS
       kind,
       description,
       status,
-      at,
-      isViolatedNow: at.at(-1) === last?.index && at.length > 0,
+      at: violatedAt,
+      isViolatedNow: violatedAt.at(-1) === last?.index && violatedAt.length > 0,
       exercised: evaluated.some(({ after }) => isExercised(property, after)),
-      goal,
+      goal: isGoalMet,
       claimedUnder,
     };
   });
@@ -79,7 +79,10 @@ interface EvaluatedStep {
   readonly after: View;
 }
 
-/** The states to evaluate. A state with a pending immediate choice is in the middle of a step. */
+/**
+ * Returns the states on which properties are evaluated. Skips states with a pending immediate choice, because they are
+ * in the middle of a step.
+ */
 function statesToEvaluate(instance: Instance, prefix: readonly Visit[]): readonly EvaluatedStep[] {
   const evaluated: EvaluatedStep[] = [];
   for (const [index, { state }] of prefix.entries())

@@ -31,16 +31,16 @@ const faultProbability = 0.05;
  */
 export function* randomSearch(
   session: ExplorerSession,
-  name: string | undefined,
+  propertyName: string | undefined,
 ): Generator<undefined, FoundViolation | undefined> {
   const { instance, scope, settings } = session;
   const properties = instance.properties.filter(
-    (one) =>
-      (one.kind === 'invariant' || one.kind === 'transition') &&
-      one.claimedUnder === undefined &&
-      (name === undefined || one.name === name),
+    (property) =>
+      (property.kind === 'invariant' || property.kind === 'transition') &&
+      property.claimedUnder === undefined &&
+      (propertyName === undefined || property.name === propertyName),
   );
-  // The number of partitions is exponential in the nodes; they are left to the exhaustive search.
+  // The number of possible partitions is exponential in the number of nodes, so only the exhaustive search tries them.
   const limits = { scope: { ...scope, partitions: 0 }, timing: settings.timing };
   const random = seedrandom.alea(String(settings.seed));
   const pick = <T>(list: readonly T[]): T | undefined => list[Math.floor(random() * list.length)];
@@ -51,12 +51,14 @@ export function* randomSearch(
     return pick(preferred.length > 0 ? preferred : enabled);
   };
   for (let count = 0; count < walkCount && properties.length > 0; count++) {
-    const found = walk(session, properties, (from, step) =>
+    const violation = walk(session, properties, (from, step) =>
       step < stepsPerWalk ? choose(from) : undefined,
     );
     // Shrink only under asynchronous timing: otherwise, removing a step could make a timer fire too early.
-    if (found !== undefined)
-      return settings.timing === 'asynchronous' ? yield* shrink(session, properties, found) : found;
+    if (violation !== undefined)
+      return settings.timing === 'asynchronous'
+        ? yield* shrink(session, properties, violation)
+        : violation;
     yield;
   }
   return undefined;
@@ -89,18 +91,18 @@ function walk(
 function* shrink(
   session: ExplorerSession,
   properties: readonly Property[],
-  found: FoundViolation,
+  violation: FoundViolation,
 ): Generator<undefined, FoundViolation> {
-  let best = found;
-  for (let index = best.visits.length - 2; index >= 0; index--) {
-    const decisions = best.visits.toSpliced(index, 1).map(({ entry }) => entry?.decision);
+  let shortest = violation;
+  for (let index = shortest.visits.length - 2; index >= 0; index--) {
+    const decisions = shortest.visits.toSpliced(index, 1).map(({ entry }) => entry?.decision);
     try {
-      best = walk(session, properties, (_, step) => decisions[step]) ?? best;
+      shortest = walk(session, properties, (_, step) => decisions[step]) ?? shortest;
     } catch (error) {
       // A later decision depends on the removed one.
       if (!isUserError(error)) throw error;
     }
     yield;
   }
-  return best;
+  return shortest;
 }

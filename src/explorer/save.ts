@@ -6,8 +6,8 @@ import { evaluateProperties } from './property-status.ts';
 import { currentVisit, type ExplorerSession, isOnLoadedPath } from './session.ts';
 
 /**
- * The path up to the present state, as a run file for `replay`. A loaded path that was not changed is saved
- * as the loaded file, with its seed and times.
+ * Converts the path up to the current state to a run file for `replay`. If the session is at the end of an unchanged
+ * loaded path, returns the loaded file, with its seed and times.
  */
 export function toRunFile(session: ExplorerSession): RunFile {
   const { instance, named, module, copies, loaded, path, position } = session;

@@ -64,7 +64,7 @@ export class SearchTask {
       this.#walk(property, onResult).catch(() => {});
     });
     this.#search.found.then(
-      (found) => this.#finish(found, onResult),
+      (outcome) => this.#finish(outcome, onResult),
       (error: unknown) => {
         this.#status = 'failed';
         this.#text = error instanceof Error ? error.message : String(error);
@@ -111,18 +111,18 @@ export class SearchTask {
     for (;;) {
       await new Promise((resume) => setTimeout(resume));
       if (!this.isRunning) return;
-      const { done: isDone, value: found } = walks.next();
+      const { done: isDone, value: violation } = walks.next();
       if (!isDone) continue;
-      if (found === undefined) return;
+      if (violation === undefined) return;
       this.stop();
       this.#status = 'done';
       const next = {
         ...this.#origin,
-        path: [...path.slice(0, position + 1), ...found.visits],
+        path: [...path.slice(0, position + 1), ...violation.visits],
         isLive: false,
       };
       const hint = onResult(this.#origin, next) ? ' Forward ▶ follows it.' : '';
-      this.#text = `${found.property} can be violated: ${found.visits.length} more steps lead there.${hint}`;
+      this.#text = `${violation.property} can be violated: ${violation.visits.length} more steps lead there.${hint}`;
       this.#notes = [
         'A random walk found this path; a shorter one may exist. The other properties are not decided.',
       ];
@@ -130,16 +130,17 @@ export class SearchTask {
     }
   }
 
-  #finish(found: SearchOutcome, onResult: OnResult): void {
+  #finish(outcome: SearchOutcome, onResult: OnResult): void {
     if (!this.isRunning) return;
     const { position } = this.#origin;
     this.#status = 'done';
-    if (!('result' in found)) {
-      const reason = found.because === 'memory' ? 'it ran out of memory' : 'the search was stopped';
-      this.#text = `Unknown: ${reason} after ${describeProgress(found.at)}. No violation was found up to that point.`;
+    if (!('result' in outcome)) {
+      const reason =
+        outcome.because === 'memory' ? 'it ran out of memory' : 'the search was stopped';
+      this.#text = `Unknown: ${reason} after ${describeProgress(outcome.at)}. No violation was found up to that point.`;
       return;
     }
-    const { result } = found;
+    const { result } = outcome;
     const { faults } = currentVisit(this.#origin).state;
     const run = nearestViolation(result)?.counterexample as RunFile | undefined;
     const next =
@@ -149,8 +150,8 @@ export class SearchTask {
     const { scope, timing } = result;
     this.#boundsText =
       scope === undefined ? '' : `${timing} timing, ${describeFaultBudget(scope, faults)}`;
-    const isAhead = onResult(this.#origin, next);
-    this.#text = describeResult(result, position, isAhead);
+    const isCounterexampleShown = onResult(this.#origin, next);
+    this.#text = describeResult(result, position, isCounterexampleShown);
     if (result.verdict === 'unknown' && !result.complete)
       this.#text +=
         this.#origin.stages.length > 0

@@ -20,7 +20,7 @@ export function propertyResults(
   position: number,
 ): readonly PropertyResult[] {
   return properties
-    .filter((one) => !isUndecided(one))
+    .filter((property) => !isUndecided(property))
     .map((property) => propertyResult(property, position));
 }
 
@@ -28,7 +28,10 @@ function isUndecided({ verdict, reason }: CheckedProperty): boolean {
   return verdict === 'unknown' && reason === 'unfinished';
 }
 
-/** The undecided properties, with reasons. */
+/**
+ * Returns notes on the limits of the result: undecided properties, unchecked properties and discarded duplicate
+ * messages.
+ */
 export function notesOf(result: CheckResult): readonly string[] {
   const { properties, notAsked, merged, scope, verdict } = result;
   const undecided = properties.filter(isUndecided).map(({ name }) => name);
@@ -87,7 +90,7 @@ function describeViolation(
   run: RunFile | undefined,
   position: number,
 ): Pick<PropertyResult, 'word' | 'note'> {
-  const steps = stepsOf(run, position);
+  const steps = remainingSteps(run, position);
   const path = describePath(run, position);
   if (kind === 'alwaysPossible')
     return steps === 0
@@ -107,31 +110,35 @@ function describeViolation(
     : { word: 'can be violated', note: path };
 }
 
-function stepsOf(run: RunFile | undefined, position: number): number {
+function remainingSteps(run: RunFile | undefined, position: number): number {
   return (run?.decisions.length ?? position) - position;
 }
 
 function describePath(run: RunFile | undefined, position: number): string {
-  const steps = stepsOf(run, position);
+  const steps = remainingSteps(run, position);
   if (steps === 0) return 'no further step is needed';
   return steps === 1 ? 'one more step leads there' : `${steps} more steps lead there`;
 }
 
-/** Summarises the search result. `isAhead` says whether the counterexample was appended to the path. */
-export function describeResult(result: CheckResult, position: number, isAhead: boolean): string {
+/** Summarises the search result. `isCounterexampleShown` is true if the counterexample was appended to the path. */
+export function describeResult(
+  result: CheckResult,
+  position: number,
+  isCounterexampleShown: boolean,
+): string {
   const states = describeStates(result.distinct);
   const nearest = nearestViolation(result);
-  const checked = result.properties.length;
+  const checkedCount = result.properties.length;
   if (nearest !== undefined) {
     const run = nearest.counterexample as RunFile;
-    if (stepsOf(run, position) === 0) return `${nearest.name} is violated here.`;
+    if (remainingSteps(run, position) === 0) return `${nearest.name} is violated here.`;
     const path = `${nearest.name} can be violated: ${describePath(run, position)}.`;
-    return isAhead ? `${path} Forward ▶ follows it.` : path;
+    return isCounterexampleShown ? `${path} Forward ▶ follows it.` : path;
   }
-  if (checked === 0) return 'Nothing to check: no property is claimed after this path.';
+  if (checkedCount === 0) return 'Nothing to check: no property is claimed after this path.';
   if (result.verdict === 'unknown')
     return `Unknown: ${states} were searched without finding a violation, but some reachable states were not visited.`;
-  const subject = checked === 1 ? (result.properties[0]?.name ?? '') : 'a property';
+  const subject = checkedCount === 1 ? (result.properties[0]?.name ?? '') : 'a property';
   if (result.verdict === 'violated')
     return `${states} are reachable from here, and none of them satisfies the goal.`;
   return `No run from here violates ${subject}: ${states} are reachable, and all were visited.`;
@@ -141,10 +148,10 @@ export function describeResult(result: CheckResult, position: number, isAhead: b
 export function nearestViolation({ properties }: CheckResult): CheckedProperty | undefined {
   return properties
     .filter(({ verdict, counterexample }) => verdict === 'violated' && counterexample !== undefined)
-    .sort((one, other) => lengthOf(one) - lengthOf(other))[0];
+    .sort((left, right) => counterexampleLength(left) - counterexampleLength(right))[0];
 }
 
-function lengthOf({ counterexample }: CheckedProperty): number {
+function counterexampleLength({ counterexample }: CheckedProperty): number {
   return (counterexample as RunFile).decisions.length;
 }
 
@@ -159,14 +166,16 @@ export function describeProgress({ distinct, depth }: Progress): string {
 
 /** The remaining fault budget of the search: `1 more restart, no more crashes, loss`. */
 export function describeFaultBudget(scope: FullScope, faults: FaultCount): string {
-  const left = (Object.keys(faultNouns) as (keyof FaultCount)[]).flatMap((name) => {
-    const [one, plural] = faultNouns[name];
+  const faultBudgets = (Object.keys(faultNouns) as (keyof FaultCount)[]).flatMap((name) => {
+    const [singular, plural] = faultNouns[name];
     // Users can inject crashes and partitions on the page, so these two are mentioned even if the scope has none.
     if (scope[name] + faults[name] === 0 && name !== 'crashes' && name !== 'partitions') return [];
-    const rest = Math.max(0, scope[name] - faults[name]);
+    const remaining = Math.max(0, scope[name] - faults[name]);
     const more = faults[name] > 0 ? 'more ' : '';
     return [
-      rest === 0 ? `no ${more}${plural}` : `at most ${rest} ${more}${rest === 1 ? one : plural}`,
+      remaining === 0
+        ? `no ${more}${plural}`
+        : `at most ${remaining} ${more}${remaining === 1 ? singular : plural}`,
     ];
   });
   const network = [
@@ -174,7 +183,7 @@ export function describeFaultBudget(scope: FullScope, faults: FaultCount): strin
     ...(scope.duplication ? ['messages can be duplicated'] : []),
     `at most ${scope.copies} equal ${scope.copies === 1 ? 'message' : 'messages'} in flight`,
   ];
-  return [...left, ...network].join(', ');
+  return [...faultBudgets, ...network].join(', ');
 }
 
 const faultNouns: Readonly<Record<keyof FaultCount, readonly [string, string]>> = {

@@ -39,7 +39,7 @@ export type Searcher = (query: SearchQuery, onProgress: (progress: Progress) => 
 export function queryFrom(session: ExplorerSession, property?: string): SearchQuery {
   const { instance, bounds, settings, requests, startIndex } = session;
   const { operations, workload } = requests;
-  const copies = copiesOf(session);
+  const copies = requiredCopiesBound(session);
   return {
     parameters: instance.parameters,
     ...(operations === undefined ? {} : { operations }),
@@ -57,10 +57,10 @@ function decisionsOf({ path, position }: ExplorerSession): readonly Decision[] {
 }
 
 /**
- * The limit on identical messages in flight that lets the checker reproduce the current path; undefined if the default
- * does. If a duplicate was discarded on the path, the limit must stay the same.
+ * Returns the `copies` bound (identical messages in flight) with which the checker reproduces the current path, or
+ * undefined if the default bound suffices. If a duplicate was discarded on the path, the session's bound must be kept.
  */
-function copiesOf(session: ExplorerSession): number | undefined {
+function requiredCopiesBound(session: ExplorerSession): number | undefined {
   const { instance, copies, scope, path, position, startIndex } = session;
   const current = path[position]?.state as State;
   const maxCopies = Math.max(
@@ -82,7 +82,9 @@ function copiesOf(session: ExplorerSession): number | undefined {
 function maxCopiesInFlight({ flight }: State): number {
   const counts = flight
     .flat()
-    .flatMap((link) => link.map((one) => link.filter((other) => sameEnvelope(one, other)).length));
+    .flatMap((link) =>
+      link.map((envelope) => link.filter((other) => sameEnvelope(envelope, other)).length),
+    );
   return Math.max(0, ...counts);
 }
 
@@ -91,17 +93,17 @@ export function withContinuation(session: ExplorerSession, run: RunFile): Explor
   const { path, position, instance, copies } = session;
   const rest = run.decisions.slice(position);
   const prefix = path.slice(0, position + 1);
-  for (const allowed of new Set([copies, run.header.copies])) {
-    const next = walk({ instance, copies: allowed }, prefix, rest);
+  for (const maxCopies of new Set([copies, run.header.copies])) {
+    const next = tryExtendPath({ instance, copies: maxCopies }, prefix, rest);
     if (next === undefined) continue;
     if (stateDigest(instance, (next.at(-1) as Visit).state) !== run.footer.state) continue;
     const claim = claimOf(run.header, next);
-    return { ...session, copies: allowed, path: next, claim, isLive: false };
+    return { ...session, copies: maxCopies, path: next, claim, isLive: false };
   }
   throw new Error('invariant broken: the counterexample that was found cannot be replayed');
 }
 
-function walk(
+function tryExtendPath(
   model: Pick<ExplorerSession, 'instance' | 'copies'>,
   prefix: readonly Visit[],
   rest: RunFile['decisions'],

@@ -17,7 +17,10 @@ export interface ExplorerServer {
   close(): Promise<void>;
 }
 
-/** Serves the session until closed; port 0 takes a free one. The searcher searches from the state that is shown. */
+/**
+ * Serves the session until the server is closed. Port 0 selects a free port. `searcher` runs searches from the state
+ * that the page shows.
+ */
 export async function serve(
   session: ExplorerSession,
   port = 0,
@@ -68,7 +71,7 @@ interface Reply {
 function requestHandler(controller: SessionController) {
   let script: Promise<string> | undefined;
   let charts: Promise<DrawnCharts> | undefined;
-  const read = async (path: string): Promise<Reply> => {
+  const handleGet = async (path: string): Promise<Reply> => {
     switch (path) {
       case '/':
         return { status: 200, type: 'text/html', body: pageHtml(controller.state().system) };
@@ -106,7 +109,7 @@ function requestHandler(controller: SessionController) {
     }
   };
 
-  const write = async (path: string, request: IncomingMessage): Promise<Reply> => {
+  const handlePost = async (path: string, request: IncomingMessage): Promise<Reply> => {
     const body = await readBody(request, path === '/compare' ? maxRunBytes : maxBodyBytes);
     return jsonReply(
       200,
@@ -120,9 +123,9 @@ function requestHandler(controller: SessionController) {
     switch (request.method) {
       case 'GET':
       case 'HEAD':
-        return await read(path);
+        return await handleGet(path);
       case 'POST':
-        return await write(path, request);
+        return await handlePost(path, request);
       default:
         throw new RequestError(405, `${request.method} is not supported; use GET or POST`);
     }
@@ -185,10 +188,10 @@ const contentSecurityPolicy = [
 
 function headersOf(type: string, name?: string): Record<string, string> {
   // A diagram that is opened on its own needs its inline styles.
-  const isPicture = type === 'image/svg+xml';
+  const isSvg = type === 'image/svg+xml';
   return {
     'content-type': `${type}; charset=utf-8`,
-    'content-security-policy': isPicture
+    'content-security-policy': isSvg
       ? "default-src 'none'; style-src 'unsafe-inline'"
       : contentSecurityPolicy,
     'cache-control': 'no-store',
@@ -203,7 +206,7 @@ function sendError(response: ServerResponse, error: unknown): void {
   const status = isRejection ? error.status : 500;
   const message = error instanceof Error ? error.message : String(error);
   const { body, type } = jsonReply(status, { error: message });
-  // The rest of a rejected body is not read.
+  // Closes the connection, because the rest of a rejected request's body has not been read.
   response.writeHead(status, { ...headersOf(type), connection: 'close' });
   response.end(body);
 }

@@ -113,7 +113,7 @@ export interface SessionOptions {
 }
 
 /**
- * A session that begins in the first state of the system.
+ * Creates a session that starts in the initial state of the system.
  *
  *     applied(openSession(twoPhaseCommit), { type: 'crash', node: 'p1' })
  */
@@ -126,8 +126,8 @@ export function openSession(system: AnySystem, options: SessionOptions = {}): Ex
 }
 
 /**
- * A session on the path of a run file, before its first decision. Throws a UserError if the run diverges because
- * the file was edited or the user's module has changed.
+ * Creates a session on the path of a run file, positioned before its first decision. Throws a UserError if the run
+ * diverges because the file was edited or the user's module has changed.
  */
 export function openFile(
   system: AnySystem,
@@ -139,12 +139,18 @@ export function openFile(
   // If the system rejects the recorded parameters, the session uses the defaults and only displays the recorded run.
   const header = replay === undefined ? undefined : file.header;
   const { parameters = {}, operations, workload, seed, scenario = '' } = header ?? {};
-  const recorded = {
+  const recordedOptions = {
     ...options,
     seed,
     scenario: Object.hasOwn(system.scenarios ?? {}, scenario) ? scenario : undefined,
   };
-  const session = createSession(system, recorded, parameters, { operations, workload }, header);
+  const session = createSession(
+    system,
+    recordedOptions,
+    parameters,
+    { operations, workload },
+    header,
+  );
   const path = [...session.path];
   for (const { atUs, decision } of replay?.trace ?? [])
     path.push(visit(session, path.at(-1) as Visit, decision, atUs));
@@ -228,7 +234,8 @@ export function currentVisit({ path, position }: ExplorerSession): Visit {
 }
 
 /**
- * The session after the decision. Undone steps are kept if the decision repeats them, and dropped otherwise.
+ * Returns the session after the decision. The redo history is kept if the decision equals its next step, and dropped
+ * otherwise.
  */
 export function applyDecision(session: ExplorerSession, decision: Decision): ExplorerSession {
   const { path, position, loaded } = session;
@@ -269,11 +276,11 @@ export function returnToFile(session: ExplorerSession): ExplorerSession {
     throw new UserError(
       'this session did not begin with a run file, so there is no path to return to',
     );
-  const left = commonPrefixLength(path, loaded.path);
+  const divergenceStep = commonPrefixLength(path, loaded.path);
   return {
     ...session,
     path: loaded.path,
-    position: Math.min(position, left),
+    position: Math.min(position, divergenceStep),
     copies: loaded.file.header.copies,
     isLive: false,
   };
@@ -281,9 +288,9 @@ export function returnToFile(session: ExplorerSession): ExplorerSession {
 
 /** How many decisions of the path agree with the loaded file. */
 export function commonPrefixLength(path: readonly Visit[], loaded: readonly Visit[]): number {
-  const first = path.findIndex((one, index) => one !== loaded[index]);
+  const firstDifference = path.findIndex((step, index) => step !== loaded[index]);
   // Comparing visits by identity works because both paths share the visit objects of their common prefix.
-  return (first < 0 ? path.length : first) - 1;
+  return (firstDifference < 0 ? path.length : firstDifference) - 1;
 }
 
 /** Whether the path up to the current position is a prefix of the loaded file's path. */

@@ -12,14 +12,17 @@ import type { SearchView } from './search-task.ts';
 import { describeStates, nearestViolation } from './search-text.ts';
 import { type CheckStage, type ExplorerSession, openFile } from './session.ts';
 
-/** The minimum state limit per stage. The last stage of most built-in systems exceeds the default limit of a search. */
-const minStates = 1_000_000;
+/**
+ * Each stage gets at least this state budget, because the last stage of most built-in systems exceeds the default
+ * budget of a search.
+ */
+const minStateBudget = 1_000_000;
 
 export class StageTask {
   readonly #origin: ExplorerSession;
   readonly #results: SearchView['results'][number][] = [];
   readonly #counterexamples = new Map<unknown, RunFile>();
-  readonly #checked = new Set<string>();
+  readonly #checkedProperties = new Set<string>();
   #search: Search | undefined;
   #isStopped = false;
   #status: SearchView['status'] = 'running';
@@ -47,8 +50,9 @@ export class StageTask {
 
   toView(): SearchView {
     const names = this.#origin.instance.properties.map(({ name }) => name);
-    const unchecked = names.filter((name) => !this.#checked.has(name));
-    const hasNote = this.#status === 'done' && this.#checked.size > 0 && unchecked.length > 0;
+    const unchecked = names.filter((name) => !this.#checkedProperties.has(name));
+    const hasNote =
+      this.#status === 'done' && this.#checkedProperties.size > 0 && unchecked.length > 0;
     return {
       status: this.#status,
       step: undefined,
@@ -71,14 +75,14 @@ export class StageTask {
   async #checkAll(searcher: Searcher): Promise<string> {
     const { stages } = this.#origin;
     for (const [index, stage] of stages.entries()) {
-      const position = `stage ${index + 1} of ${stages.length}`;
-      if (this.#isStopped) return `Unknown: the check was stopped before ${position}.`;
-      this.#text = `Checking ${position}.`;
+      const stageLabel = `stage ${index + 1} of ${stages.length}`;
+      if (this.#isStopped) return `Unknown: the check was stopped before ${stageLabel}.`;
+      this.#text = `Checking ${stageLabel}.`;
       this.#search = searcher(queryOf(this.#origin, stage), ({ distinct }) => {
-        this.#text = `Checking ${position}: ${describeStates(distinct)}.`;
+        this.#text = `Checking ${stageLabel}: ${describeStates(distinct)}.`;
       });
-      const end = this.#record(stage, await this.#search.found);
-      if (end !== undefined) return `${end} in ${position}.`;
+      const endReason = this.#record(stage, await this.#search.found);
+      if (endReason !== undefined) return `${endReason} in ${stageLabel}.`;
     }
     return 'Every execution within the bounds below was checked from the initial state, and none violates a property.';
   }
@@ -101,7 +105,7 @@ export class StageTask {
     }
     const note = describeSearch(result);
     if (result.verdict === 'holds' && result.properties.length > 0) {
-      for (const property of result.properties) this.#checked.add(property.name);
+      for (const property of result.properties) this.#checkedProperties.add(property.name);
       this.#results.push({ name, status: 'holds', word: 'holds', note, hasRun: false });
       return undefined;
     }
@@ -124,7 +128,7 @@ function queryOf(session: ExplorerSession, stage: CheckStage): SearchQuery {
     ...bounds,
     parameters: { ...changedParameters(session, stage), ...stage.parameters },
     properties: names.filter((name) => !skip.includes(name)),
-    maxStates: Math.max(minStates, session.settings.maxStates),
+    maxStates: Math.max(minStateBudget, session.settings.maxStates),
   };
 }
 

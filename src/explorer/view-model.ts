@@ -42,9 +42,9 @@ import {
 /** The number of history steps sent before and after the current one. */
 const historyWindow = 150;
 /** The number of paragraphs of the textual trace that are sent to the page. */
-const storyWindow = 120;
+const traceWindow = 120;
 
-/** All data of the page. The page refers to `offers` by their order. */
+/** Builds all the data that the page displays. The page refers to `offers` by index. */
 export function sessionView(session: ExplorerSession, offers: readonly Offer[]) {
   const { instance, path, position, settings, scope } = session;
   const { state } = currentVisit(session);
@@ -52,7 +52,7 @@ export function sessionView(session: ExplorerSession, offers: readonly Offer[]) 
     system: instance.system.name,
     description: instance.system.description ?? '',
     origin: originOf(session),
-    recorded: recordedOf(session),
+    recorded: recordedRunView(session),
     position,
     last: path.length - 1,
     settings,
@@ -61,7 +61,7 @@ export function sessionView(session: ExplorerSession, offers: readonly Offer[]) 
     nodes: instance.nodes.map((definition) => nodeView(session, definition)),
     cuts: state.cuts.length === 0 ? '' : sidesOf(instance, cutLinks(instance, state)),
     flight: messagesInFlight(session),
-    offers: groupsOf(session, offers),
+    offers: groupOffers(session, offers),
     hasStages: session.stages.length > 0,
     fewCuts: hasFewCuts(session),
     properties: evaluateProperties(session).map((propertyStatus) => ({
@@ -75,7 +75,7 @@ export function sessionView(session: ExplorerSession, offers: readonly Offer[]) 
       note: statusNote(propertyStatus),
     })),
     history: historyOf(session),
-    story: storyOf(session),
+    story: traceTextOf(session),
     comparison: comparisonView(session),
   };
 }
@@ -94,7 +94,7 @@ function originOf({ loaded, path, position }: ExplorerSession) {
 }
 
 /** The recorded run for display, if this version no longer reproduces it. */
-function recordedOf({ loaded }: ExplorerSession) {
+function recordedRunView({ loaded }: ExplorerSession) {
   if (loaded?.corrected === undefined) return undefined;
   const { reason, recordedVerdict, divergesAt } = loaded.corrected;
   return { reason, divergesAt, ...describeRecordedRun(loaded.file, recordedVerdict) };
@@ -130,7 +130,7 @@ function processesOf(definition: NodeDefinition, node: NodeState) {
   return node.running.map(({ address, state }) => {
     const { machine } = definitionOf(definition, address).stepper;
     const processIndex = definition.processes.findIndex((process) => process.address === address);
-    const [operation, ...others] =
+    const [operation, ...otherOperations] =
       processIndex < 0 ? [] : enabledOperations(definition, node, processIndex);
     const { snapshot, timers } = state;
     return {
@@ -147,7 +147,7 @@ function processesOf(definition: NodeDefinition, node: NodeState) {
       operation:
         operation === undefined
           ? ''
-          : `${formatMessage(operation)}${others.length === 0 ? '' : `, or ${others.length} others`}`,
+          : `${formatMessage(operation)}${otherOperations.length === 0 ? '' : `, or ${otherOperations.length} others`}`,
     };
   });
 }
@@ -161,24 +161,24 @@ function messagesInFlight({ instance, path, position }: ExplorerSession) {
   return state.flight.flat().flatMap((link) =>
     link
       .filter(
-        (one, envelopeIndex) =>
-          link.findIndex((other) => sameEnvelope(other, one)) === envelopeIndex,
+        (envelope, envelopeIndex) =>
+          link.findIndex((other) => sameEnvelope(other, envelope)) === envelopeIndex,
       )
-      .map((one) => ({
-        from: one.from,
-        to: one.to,
-        message: formatMessage(one.message),
-        copies: link.filter((other) => sameEnvelope(other, one)).length,
-        obstacle: isCut(state, one.source, one.target)
+      .map((envelope) => ({
+        from: envelope.from,
+        to: envelope.to,
+        message: formatMessage(envelope.message),
+        copies: link.filter((other) => sameEnvelope(other, envelope)).length,
+        obstacle: isCut(state, envelope.source, envelope.target)
           ? 'the link is cut'
-          : state.nodes[one.target]?.up === false
-            ? `${instance.nodes[one.target]?.id} is down`
+          : state.nodes[envelope.target]?.up === false
+            ? `${instance.nodes[envelope.target]?.id} is down`
             : '',
       })),
   );
 }
 
-function groupsOf(session: ExplorerSession, offers: readonly Offer[]) {
+function groupOffers(session: ExplorerSession, offers: readonly Offer[]) {
   const { instance, path, position, loaded } = session;
   const { state } = currentVisit(session);
   const nextDecision = path[position + 1]?.entry?.decision;
@@ -205,7 +205,9 @@ function groupsOf(session: ExplorerSession, offers: readonly Offer[]) {
   return groups;
 }
 
-/** The effects of an offer in one line; empty for faults whose label is enough. */
+/**
+ * Describes the effects of an offered decision in one line. Returns '' for faults that their label already explains.
+ */
 function describeOffer({ kind, effects, next }: Offer, before: State): string {
   if (kind === 'crashWithin') return '';
   const description = describeEffects(effects);
@@ -237,9 +239,9 @@ function historyOf(session: ExplorerSession) {
   });
 }
 
-function storyOf(session: ExplorerSession): Pick<StoryParts, 'opening' | 'paragraphs'> {
+function traceTextOf(session: ExplorerSession): Pick<StoryParts, 'opening' | 'paragraphs'> {
   const { opening, paragraphs } = storyParts(toReplay(session));
-  const visible = paragraphs.slice(-storyWindow);
+  const visible = paragraphs.slice(-traceWindow);
   return {
     // Skips the first sentence, which names the system: the page shows the name already.
     opening: paragraphs.length > visible.length ? ['…'] : opening.slice(1),

@@ -1,4 +1,4 @@
-/** What an analysis reports about a source file. Nothing here depends on the format of the file. */
+/** Types for the findings that an analysis reports about a source file, independent of the file's format. */
 
 /** The severities, most severe first. The names are the levels of SARIF 2.1.0. */
 export const severities = ['error', 'warning', 'note'] as const;
@@ -42,7 +42,9 @@ export interface SourceFinding {
   readonly location?: SourceLocation;
 }
 
-/** What a result without findings does and does not mean. Each entry is a phrase, such as "deadlocks". */
+/**
+ * What the analysis covered, which qualifies a result without findings. Each entry is a phrase, such as "deadlocks".
+ */
 export interface Coverage {
   readonly checked: readonly string[];
   /** What was not checked, each with its reason: "compensation (no pair of tasks was recognised)". */
@@ -62,6 +64,6 @@ export interface AnalysisControl<F extends SourceFinding = SourceFinding> {
 
 /** Formats `what` as a sentence. A name at its beginning keeps its case. */
 export function sentenceOf({ what, states }: SourceFinding): string {
-  const isName = !what.startsWith('the ') && states.some((name) => what.startsWith(name));
-  return `${isName ? what : what.charAt(0).toUpperCase() + what.slice(1)}.`;
+  const startsWithName = !what.startsWith('the ') && states.some((name) => what.startsWith(name));
+  return `${startsWithName ? what : what.charAt(0).toUpperCase() + what.slice(1)}.`;
 }

@@ -2,16 +2,16 @@
 import type { SourceLocation } from './finding.ts';
 
 export function createLocator(text: string, file: string): (offset: number) => SourceLocation {
-  const starts = [0];
+  const lineStarts = [0];
   for (const { index, 0: lineBreak } of text.matchAll(/\r\n?|\n/g))
-    starts.push(index + lineBreak.length);
+    lineStarts.push(index + lineBreak.length);
   return (offset) => {
-    let [low, high] = [0, starts.length - 1];
+    let [low, high] = [0, lineStarts.length - 1];
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
-      if ((starts[middle] as number) <= offset) low = middle;
+      if ((lineStarts[middle] as number) <= offset) low = middle;
       else high = middle - 1;
     }
-    return { file, line: low + 1, column: offset - (starts[low] as number) + 1 };
+    return { file, line: low + 1, column: offset - (lineStarts[low] as number) + 1 };
   };
 }

@@ -30,18 +30,18 @@ export type Suppressed<F> = F & { readonly suppression: Suppression };
  * Applies a policy to a file's findings, and sorts them by severity. `file` is relative to the patterns' base folder.
  */
 export function applyPolicy<F extends SourceFinding & { readonly ids?: readonly string[] }>(
-  all: readonly F[],
+  originalFindings: readonly F[],
   file: string,
   { suppress = [], severity = {} }: Policy,
 ): { readonly findings: readonly F[]; readonly suppressed: readonly Suppressed<F>[] } {
   const applicable = suppress.filter(
-    (one) =>
-      one.file === undefined ||
-      [file, file.replace(/#[^/]*$/, '')].some((path) => matchesGlob(one.file as string, path)),
+    (entry) =>
+      entry.file === undefined ||
+      [file, file.replace(/#[^/]*$/, '')].some((path) => matchesGlob(entry.file as string, path)),
   );
   const findings: F[] = [];
   const suppressed: Suppressed<F>[] = [];
-  for (const original of all) {
+  for (const original of originalFindings) {
     const finding = { ...original, severity: severity[original.rule] ?? original.severity };
     const suppression = applicable.find(
       ({ rule = finding.rule, state }) =>
@@ -51,7 +51,7 @@ export function applyPolicy<F extends SourceFinding & { readonly ids?: readonly 
     if (suppression === undefined) findings.push(finding);
     else suppressed.push({ ...finding, suppression });
   }
-  const rank = (one: F): number => severities.indexOf(one.severity);
+  const rank = (finding: F): number => severities.indexOf(finding.severity);
   return { findings: findings.sort((a, b) => rank(a) - rank(b)), suppressed };
 }
 
@@ -59,17 +59,20 @@ export function applyPolicy<F extends SourceFinding & { readonly ids?: readonly 
  * Glob matching: `*` matches within one path segment, `**` any number of folders. A folder matches all its contents.
  */
 export function matchesGlob(pattern: string, path: string): boolean {
-  const names = path.split('/');
+  const segments = path.split('/');
   let positions = [0];
-  for (const part of pattern.split('/').filter((one) => one !== '' && one !== '.')) {
+  for (const part of pattern.split('/').filter((segment) => segment !== '' && segment !== '.')) {
     const [first] = positions;
     if (first === undefined) return false;
     if (part === '**')
-      positions = Array.from({ length: names.length - first + 1 }, (_, step) => first + step);
+      positions = Array.from({ length: segments.length - first + 1 }, (_, step) => first + step);
     else
       positions = positions
-        .filter((at) => at < names.length && matchesName(part, names[at] as string))
-        .map((at) => at + 1);
+        .filter(
+          (position) =>
+            position < segments.length && matchesName(part, segments[position] as string),
+        )
+        .map((position) => position + 1);
   }
   return positions.length > 0;
 }
@@ -80,9 +83,9 @@ function matchesName(pattern: string, name: string): boolean {
   if (tail === undefined) return name === head;
   let position = head.length;
   for (const part of parts) {
-    const found = name.indexOf(part, position);
-    if (found < 0) return false;
-    position = found + part.length;
+    const matchIndex = name.indexOf(part, position);
+    if (matchIndex < 0) return false;
+    position = matchIndex + part.length;
   }
   return name.startsWith(head) && name.endsWith(tail) && position <= name.length - tail.length;
 }

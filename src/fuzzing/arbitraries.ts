@@ -1,4 +1,4 @@
-/** The runs of the strategies `nemesis` and `walks` as fast-check arbitraries. */
+/** Exposes the runs of the `nemesis` and `walks` strategies as fast-check arbitraries. */
 import fc from 'fast-check';
 import seedrandom from 'seedrandom';
 import { validateOptions } from '../model/data/fields.ts';
@@ -69,7 +69,11 @@ export function walks(
     const { header, walk } = startWalk(drawConfiguration(random), random);
     const decisions: Decision[] = [];
     try {
-      for (let left = walkLength(random); left > 0 && walk.step() !== undefined; left--)
+      for (
+        let stepsLeft = walkLength(random);
+        stepsLeft > 0 && walk.step() !== undefined;
+        stepsLeft--
+      )
         decisions.push(...walk.lastDecisions);
     } catch {
       // The exception is ignored here: `runWalk` throws it again inside the property, where fast-check can shrink it.
@@ -101,6 +105,6 @@ class SeededArbitrary<T> extends fc.Arbitrary<T> {
   }
 
   override shrink(value: T): fc.Stream<fc.Value<T>> {
-    return fc.stream(this.#shrinker(value)).map((one) => new fc.Value(one, undefined));
+    return fc.stream(this.#shrinker(value)).map((candidate) => new fc.Value(candidate, undefined));
   }
 }

@@ -1,4 +1,7 @@
-/** Executes one generated run and evaluates it. The run gets enough time to recover; exceptions count as violations. */
+/**
+ * Executes and evaluates one generated run. The horizon is extended so that the system can recover. Exceptions count as
+ * violations.
+ */
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { Run } from '../simulator/options.ts';
@@ -16,7 +19,9 @@ export interface Attempt {
   readonly generated: GeneratedRun;
   /** The completed run; undefined if it threw an exception. */
   readonly done: Run | undefined;
-  /** The names of the violated properties; `stuckFailure` for a stuck run, and `error` for one that threw an exception. */
+  /**
+   * The names of the violated properties, or `stuckFailure` for a stuck run, or `errorFailure` for a run that threw.
+   */
   readonly broken: readonly string[];
   readonly error?: unknown;
   /** Whether the run was ended early by a message storm (ever-growing traffic). More time would not let it recover. */
@@ -32,8 +37,8 @@ export interface TracedAttempt {
 }
 
 /**
- * Executes the run. If it is still waiting at its horizon (time limit), it is repeated with a later one, so that it is
- * reported as stuck only after a long time without progress.
+ * Executes the run. A run that is still waiting at its horizon (time limit) is repeated with a later horizon, so that
+ * `stuck` is reported only after a long time without progress.
  */
 export function attempt(
   system: AnySystem,
@@ -41,19 +46,19 @@ export function attempt(
   generated: GeneratedRun,
   trace = false,
 ): Attempt {
-  const execute = (one: GeneratedRun) => {
-    const { done, stormAtMs } = runUntilStorm(system, { ...one, trace });
+  const execute = (candidate: GeneratedRun) => {
+    const { done, stormAtMs } = runUntilStorm(system, { ...candidate, trace });
     const isStorm = stormAtMs !== undefined;
-    const ended = isStorm ? { ...one, horizonMs: stormAtMs } : one;
-    return { generated: ended, done, broken: violationsOf(done), isStorm };
+    const actualRun = isStorm ? { ...candidate, horizonMs: stormAtMs } : candidate;
+    return { generated: actualRun, done, broken: violationsOf(done), isStorm };
   };
   try {
     const first = execute(generated);
     const { outcome, verdict, properties, virtualMs } = first.done;
     const mayWait = system.settled !== undefined || verdict === 'unknown';
-    const isOpen = outcome === 'stuck' || (outcome === 'unknown' && mayWait);
+    const isStillWaiting = outcome === 'stuck' || (outcome === 'unknown' && mayWait);
     const isViolated = properties.some(({ verdict }) => verdict === 'violated');
-    if (!isOpen || isViolated || first.isStorm) return first;
+    if (!isStillWaiting || isViolated || first.isStorm) return first;
     const longer = execute({ ...generated, horizonMs: virtualMs + recoveryMs(instance) });
     // If the longer run is also stuck, report the shorter one.
     return outcome === 'stuck' && longer.broken.includes(stuckFailure) ? first : longer;
@@ -95,7 +100,9 @@ export function tracedAttempt(
 }
 
 function violationsOf({ properties, outcome, verdict }: Run): readonly string[] {
-  const violated = properties.filter((one) => one.verdict === 'violated').map(({ name }) => name);
+  const violated = properties
+    .filter((property) => property.verdict === 'violated')
+    .map(({ name }) => name);
   if (violated.length > 0 || verdict !== 'violated' || outcome !== 'stuck') return violated;
   return [stuckFailure];
 }
@@ -106,10 +113,13 @@ function truncateBeforeError(
   generated: GeneratedRun,
   error: unknown,
 ): GeneratedRun {
-  const truncateAt = (us: number): GeneratedRun => ({ ...generated, horizonMs: us / 1000 });
-  const throws = (us: number): boolean => {
+  const truncateAt = (horizonUs: number): GeneratedRun => ({
+    ...generated,
+    horizonMs: horizonUs / 1000,
+  });
+  const throws = (horizonUs: number): boolean => {
     try {
-      run(system, truncateAt(us));
+      run(system, truncateAt(horizonUs));
       return false;
     } catch {
       return true;

@@ -74,9 +74,9 @@ const defaultBudget = {
   steps: 500_000,
   runs: 10_000,
   runsOfFaultsAlone: 200,
-  /** The step limit for the initial runs that continue after a violation, in order to find other causes. */
+  /** After a violation, the initial runs continue in order to find other causes, but only up to this many steps. */
   stepsIfFailed: 20_000,
-  /** The step limit for a batch of timed runs, whose length the system determines. */
+  /** The step limit for a batch of timed runs, because their length depends on the system. */
   stepsPerTimedBatch: 10_000,
   /** The message budget for shrinking one violation, since a livelock can make each shrinking run long. */
   messagesToShrink: 100_000,
@@ -90,17 +90,17 @@ export class Campaign {
   readonly #batches: Generator<Batch, never>;
   readonly #maxRuns: number;
   /** Whether the default budget applies, rather than a number of runs. */
-  readonly #hasBudget: boolean;
+  readonly #usesDefaultBudget: boolean;
   readonly #verdicts: MergedVerdicts;
   readonly #violations: Violation[] = [];
   readonly #failingRuns = new Map<string, number>();
   readonly #strategies: Partial<Record<StrategyName, number>> = {};
   #coverage: Coverage;
-  #planned = 0;
+  #plannedRuns = 0;
   #runs = 0;
   #truncatedRuns = 0;
   /** The number of planned runs that batches skipped because of their step limit. */
-  #skipped = 0;
+  #skippedRuns = 0;
   #steps = 0;
 
   /** Throws a UserError for an invalid parameter, scenario or option. */
@@ -120,32 +120,36 @@ export class Campaign {
     this.#batches = batchesOf(strategies, this.#seed, () =>
       affordableTimedRuns(system, instance, options),
     );
-    this.#hasBudget = runs === undefined && strategies.some((one) => one !== 'faults');
+    this.#usesDefaultBudget =
+      runs === undefined && strategies.some((strategy) => strategy !== 'faults');
     this.#maxRuns =
-      runs ?? (this.#hasBudget ? defaultBudget.runs : defaultBudget.runsOfFaultsAlone);
+      runs ?? (this.#usesDefaultBudget ? defaultBudget.runs : defaultBudget.runsOfFaultsAlone);
     this.#verdicts = mergeVerdicts(propertiesAndLemmas(system));
     this.#coverage = recordCoverage(instance).coverage();
   }
 
   get isDone(): boolean {
-    if (this.#runs + this.#skipped >= this.#maxRuns) return true;
-    const hasFound =
+    if (this.#runs + this.#skippedRuns >= this.#maxRuns) return true;
+    const canStopAfterViolation =
       this.#violations.length > 0 &&
       (this.#runs >= simpleRuns || this.#steps >= defaultBudget.stepsIfFailed);
-    return this.#hasBudget && (hasFound || this.#steps >= defaultBudget.steps);
+    return this.#usesDefaultBudget && (canStopAfterViolation || this.#steps >= defaultBudget.steps);
   }
 
-  /** The next batch to run; undefined if no more are needed. It may be taken before earlier results are added. */
+  /**
+   * Returns the next batch to run, or undefined if no more are needed. May be called before the results of earlier
+   * batches are added.
+   */
   nextBatch(): Batch | undefined {
-    if (this.isDone || this.#planned >= this.#maxRuns) return undefined;
+    if (this.isDone || this.#plannedRuns >= this.#maxRuns) return undefined;
     const batch = this.#batches.next().value;
-    const runs = Math.min(batch.runs, this.#maxRuns - this.#planned);
-    this.#planned += runs;
+    const runs = Math.min(batch.runs, this.#maxRuns - this.#plannedRuns);
+    this.#plannedRuns += runs;
     return {
       ...batch,
       runs,
-      ...(this.#hasBudget && { stepsIfFailed: defaultBudget.stepsIfFailed }),
-      ...(this.#hasBudget &&
+      ...(this.#usesDefaultBudget && { stepsIfFailed: defaultBudget.stepsIfFailed }),
+      ...(this.#usesDefaultBudget &&
         isTimed(batch.strategy) && { maxSteps: defaultBudget.stepsPerTimedBatch }),
     };
   }
@@ -156,14 +160,14 @@ export class Campaign {
         this.#failingRuns.set(property, (this.#failingRuns.get(property) ?? 0) + 1);
       // Only the `faults` strategy can distinguish causes by fault kind; the other strategies inject too many faults,
       // or none.
-      const isSimple = batch.strategy === 'faults' && 'generated' in failure;
+      const canClassifyCause = batch.strategy === 'faults' && 'generated' in failure;
       const property = failure.broken.find((name) =>
-        isSimple
+        canClassifyCause
           ? isNewCause(name, failure.generated.faults, this.#violations)
           : this.#violations.every((existing) => existing.property !== name),
       );
       if (property === undefined) continue;
-      const maxMessages = this.#hasBudget ? defaultBudget.messagesToShrink : Infinity;
+      const maxMessages = this.#usesDefaultBudget ? defaultBudget.messagesToShrink : Infinity;
       const shrunk = shrinkFailure(this.#system, this.#options, batch, failure, {
         property,
         maxMessages,
@@ -173,7 +177,7 @@ export class Campaign {
     }
     this.#runs += result.runs;
     this.#truncatedRuns += result.truncatedRuns;
-    if (result.steps >= (batch.maxSteps ?? Infinity)) this.#skipped += batch.runs - result.runs;
+    if (result.steps >= (batch.maxSteps ?? Infinity)) this.#skippedRuns += batch.runs - result.runs;
     this.#steps += result.steps;
     this.#strategies[batch.strategy] = (this.#strategies[batch.strategy] ?? 0) + result.runs;
     this.#verdicts.add(result.properties);
@@ -184,15 +188,15 @@ export class Campaign {
   #expectedRuns(): number {
     if (this.isDone) return this.#runs;
     const affordable = Math.ceil((this.#runs * defaultBudget.steps) / Math.max(1, this.#steps));
-    return this.#hasBudget ? Math.min(this.#maxRuns, affordable) : this.#maxRuns;
+    return this.#usesDefaultBudget ? Math.min(this.#maxRuns, affordable) : this.#maxRuns;
   }
 
   /** The result so far. */
   result(): FuzzResult {
     const { isDone } = this;
-    const violations = this.#violations.map((one) => ({
-      ...one,
-      inRuns: this.#failingRuns.get(one.property) ?? 1,
+    const violations = this.#violations.map((violation) => ({
+      ...violation,
+      inRuns: this.#failingRuns.get(violation.property) ?? 1,
     }));
     return {
       system: this.#system.name,

@@ -21,9 +21,12 @@ export interface Configuration {
   readonly drawRun: (random: Random) => GeneratedRun;
 }
 
-/** The probabilities with which a configuration varies each declared parameter. */
+/** Each configuration picks one of these as the probability of varying each declared parameter. */
 const variationProbabilities = [0.25, 0.5, 0.75];
-/** The fraction of configurations that also check lemmas. The rest can show which property a bug violates. */
+/**
+ * The fraction of configurations that also check lemmas. The others run without lemmas, so that a bug can go on to
+ * violate a declared property.
+ */
 const lemmaProbability = 0.75;
 const maxCached = 64;
 
@@ -73,8 +76,8 @@ export function configurationGenerator(
  * variant sets are excluded.
  */
 export function variedParameters(system: AnySystem, { scenario, parameters }: ScenarioOptions) {
-  const chosen = scenario === undefined ? {} : system.scenarios?.[scenario]?.parameters;
-  const [fixed = {}] = configurationsOf(system, { ...chosen, ...parameters });
+  const scenarioParameters = scenario === undefined ? {} : system.scenarios?.[scenario]?.parameters;
+  const [fixed = {}] = configurationsOf(system, { ...scenarioParameters, ...parameters });
   const declared = Object.entries(system.fuzz?.parameters ?? {});
   for (const [name, values] of declared) {
     if (!Array.isArray(values) || values.length === 0)

@@ -1,7 +1,7 @@
 /**
- * Coverage: the states, transitions and marks of every machine that the runs reached, out of those in the
- * machine's definition. (`@xstate/graph` explores a machine alone, without the messages of its peers, and does not
- * end if the context grows.)
+ * Measures which of the states, transitions and marks in each machine's definition the runs reached. `@xstate/graph` is
+ * not used: it explores a machine in isolation, without the messages of its peers, and does not terminate if the
+ * context grows.
  */
 import type { AnyStateMachine, AnyStateNode, AnyTransitionDefinition } from 'xstate';
 import type { Address } from '../model/machine/effects.ts';
@@ -38,7 +38,7 @@ export interface Coverage {
 }
 
 export interface CoverageRecorder {
-  /** Calls `callback`, such as a run, and records the transitions of its steps. */
+  /** Calls `callback`, which typically executes a run, and records the transitions that its steps take. */
   readonly record: <T>(callback: () => T) => T;
   /** Adds the trace of a run that was executed inside `record`. Returns its number of steps. */
   readonly add: (trace: readonly Pick<TraceEntry, 'effects'>[]) => number;
@@ -63,14 +63,14 @@ export function recordCoverage(instance: Instance): CoverageRecorder {
   }[])
     for (const name of [from, to]) marks.set(name, 0);
   for (const definition of definitionsOf(instance)) {
-    const machine = machineOf(definition, machines);
+    const machine = countersOf(definition, machines);
     machine.processes.push(definition.address);
     byDefinition.set(definition.address, machine);
     for (const name of machineStructure(definition.stepper.machine).marks)
       if (!marks.has(name)) marks.set(name, 0);
   }
   // The start-up effects are the same in all runs and are not part of the trace.
-  const start = withCoverage(() => initialState(instance).effects);
+  const startEffects = withCoverage(() => initialState(instance).effects);
   let runs = 0;
 
   // An instance of a family has the address `node/family/key`.
@@ -84,7 +84,7 @@ export function recordCoverage(instance: Instance): CoverageRecorder {
       let steps = 0;
       const markNames = new Set<string>();
       const byMachine = new Map<MachineCounts, RunCoverage>();
-      const note = (effect: Executed): void => {
+      const recordEffect = (effect: Executed): void => {
         if (effect.type === 'mark') markNames.add(effect.name);
         if (effect.type !== 'step') return;
         steps++;
@@ -95,8 +95,8 @@ export function recordCoverage(instance: Instance): CoverageRecorder {
         for (const node of effect.passed.nodes) runCoverage.nodes.add(node);
         for (const transition of effect.passed.transitions) runCoverage.transitions.add(transition);
       };
-      for (const effect of start) note(effect);
-      for (const { effects } of trace) for (const effect of effects) note(effect);
+      for (const effect of startEffects) recordEffect(effect);
+      for (const { effects } of trace) for (const effect of effects) recordEffect(effect);
       for (const name of markNames) marks.set(name, (marks.get(name) ?? 0) + 1);
       for (const [machine, runCoverage] of byMachine) addRunCoverage(machine, runCoverage);
       return steps;
@@ -134,7 +134,7 @@ function addRunCoverage(machine: MachineCounts, runCoverage: RunCoverage): void 
     const name = source && namesOfTransitions(source).get(transition);
     // The initial transition of a machine has no source state.
     if (source === undefined || name === undefined) continue;
-    // No snapshot contains a state that an eventless transition leaves immediately.
+    // Adds the source explicitly: a state that an eventless transition leaves immediately appears in no snapshot.
     visit(source);
     transitions.add(name);
   }
@@ -151,9 +151,9 @@ function increment(counts: Map<string, number>, names: ReadonlySet<string>): voi
 
 /** Merges the coverage of two recorders for the same instance. */
 export function mergeCoverage(a: Coverage, b: Coverage): Coverage {
-  const sum = (one: Reached, other: Reached | undefined): Reached => {
-    const counts = new Map(Object.entries(one.runs));
-    for (const [name, runs] of Object.entries(other?.runs ?? {}))
+  const sum = (left: Reached, right: Reached | undefined): Reached => {
+    const counts = new Map(Object.entries(left.runs));
+    for (const [name, runs] of Object.entries(right?.runs ?? {}))
       counts.set(name, (counts.get(name) ?? 0) + runs);
     return reachedOf(counts);
   };
@@ -173,7 +173,7 @@ function definitionsOf({ nodes }: Instance): readonly ProcessDefinition[] {
 }
 
 /** The counters for a process's machine. Machines with the same id, states and transitions share their counters. */
-function machineOf(
+function countersOf(
   { address, stepper }: ProcessDefinition,
   machines: Map<string, MachineCounts>,
 ): MachineCounts {
@@ -182,9 +182,9 @@ function machineOf(
   const key = JSON.stringify([id, states, transitions]);
   const existing = machines.get(key);
   if (existing !== undefined) return existing;
-  const isTaken = [...machines.values()].some(({ name }) => name === id);
+  const isNameTaken = [...machines.values()].some(({ name }) => name === id);
   const created: MachineCounts = {
-    name: isTaken ? `${id} of ${address}` : id,
+    name: isNameTaken ? `${id} of ${address}` : id,
     processes: [],
     states: new Map(states.map((name) => [name, 0])),
     transitions: new Map(transitions.map((name) => [name, 0])),

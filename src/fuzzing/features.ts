@@ -16,16 +16,19 @@ export function featuresOf({ effects, state }: WalkStep): readonly string[] {
     if (effect.type !== 'step') continue;
     const snapshot = running.find(({ address }) => address === effect.process)?.state.snapshot;
     if (snapshot === undefined) continue;
-    const others = running.map((one) => one.state.snapshot).filter((other) => other !== snapshot);
-    const peers = others.filter((other) => other.machine.id === snapshot.machine.id);
-    const transitionNames = effect.passed?.transitions.map(nameOf).join() || effect.event.type;
+    const otherSnapshots = running
+      .map((process) => process.state.snapshot)
+      .filter((other) => other !== snapshot);
+    const peers = otherSnapshots.filter((other) => other.machine.id === snapshot.machine.id);
+    const transitionNames =
+      effect.passed?.transitions.map(transitionName).join() || effect.event.type;
     const step = `${snapshot.machine.id} ${transitionNames}`;
-    const states = new Set((peers.length > 0 ? peers : others).map(stateOf));
+    const states = new Set((peers.length > 0 ? peers : otherSnapshots).map(stateOf));
     features.push(`${step} ${[...states].sort().join()}`);
     for (const [field, value] of Object.entries(snapshot.context ?? {})) {
       if (typeof value !== 'number' && !Array.isArray(value)) continue;
       const relations = peers.map(({ context }) => compareValues(value, context[field]));
-      if (relations.some((one) => one !== '='))
+      if (relations.some((relation) => relation !== '='))
         features.push(`${step} ${field} ${[...new Set(relations)].sort().join('')}`);
     }
   }
@@ -36,15 +39,15 @@ export function featuresOf({ effects, state }: WalkStep): readonly string[] {
  * Compares a process's value with a peer's. Returns `<`, `=` or `>` for numbers and for lists where one is a prefix of
  * the other; `x` marks lists that have diverged.
  */
-function compareValues(ownValue: number | readonly unknown[], other: unknown): string {
+function compareValues(ownValue: number | readonly unknown[], peerValue: unknown): string {
   if (typeof ownValue === 'number') {
-    if (typeof other !== 'number' || ownValue === other) return '=';
-    return ownValue < other ? '<' : '>';
+    if (typeof peerValue !== 'number' || ownValue === peerValue) return '=';
+    return ownValue < peerValue ? '<' : '>';
   }
-  if (!Array.isArray(other)) return '=';
-  const last = Math.min(ownValue.length, other.length) - 1;
-  const hasDiverged = last >= 0 && differ(ownValue[last], other[last]);
-  return `${hasDiverged ? 'x' : ''}${compareValues(ownValue.length, other.length)}`;
+  if (!Array.isArray(peerValue)) return '=';
+  const last = Math.min(ownValue.length, peerValue.length) - 1;
+  const hasDiverged = last >= 0 && differ(ownValue[last], peerValue[last]);
+  return `${hasDiverged ? 'x' : ''}${compareValues(ownValue.length, peerValue.length)}`;
 }
 
 function differ(a: unknown, b: unknown): boolean {
@@ -65,6 +68,6 @@ function stateOf(snapshot: AnyMachineSnapshot): string {
 }
 
 /** The name of a transition; empty for a machine's initial transition, which has no source state. */
-function nameOf(transition: AnyTransitionDefinition): string {
+function transitionName(transition: AnyTransitionDefinition): string {
   return (transition.source && namesOfTransitions(transition.source).get(transition)) ?? '';
 }

@@ -17,7 +17,7 @@ export interface Bounds {
 type Kind = Fault['fault'];
 type Data = Readonly<Record<string, unknown>>;
 
-/** A repeating fault recurs within this time, in ms. */
+/** All repetitions of a repeating fault start within this time of its first occurrence, in ms. */
 const maxFlapPeriodMs = 1000;
 
 const recordOptions = { noNullPrototype: true } as const;
@@ -42,9 +42,9 @@ export function faultArbitrary(
     const isRequired = field.required === true || key === 'factor';
     arbitraries[key] = isRequired ? value : rarely(value, key === 'loseDisk' ? 1 : 5);
   }
-  const chosen = 'shape' in fields ? linksArbitrary(instance) : fc.constant({});
+  const linkChoice = 'shape' in fields ? linksArbitrary(instance) : fc.constant({});
   return fc
-    .tuple(fc.record(arbitraries, recordOptions), chosen, timesArbitrary(kind, fields, bounds))
+    .tuple(fc.record(arbitraries, recordOptions), linkChoice, timesArbitrary(kind, fields, bounds))
     .map(([data, links, times]) => {
       // Partial partitions always heal, because few systems can classify a run under a permanent one as blocked.
       const isPartial = 'direction' in links || 'shape' in links;
@@ -105,9 +105,9 @@ function linksArbitrary({ nodes, system }: Instance): fc.Arbitrary<Data> {
   );
   return fc.oneof(
     { withCrossShrink: true },
-    { arbitrary: side.map((one) => ({ groups: [one] })), weight: 6 },
+    { arbitrary: side.map((group) => ({ groups: [group] })), weight: 6 },
     fc.record(
-      { groups: side.map((one) => [one]), direction: fc.constantFrom('out', 'in') },
+      { groups: side.map((group) => [group]), direction: fc.constantFrom('out', 'in') },
       recordOptions,
     ),
     fc.record({ shape: fc.constantFrom(...(shapes ?? [])) }, recordOptions),
@@ -141,16 +141,16 @@ function timesArbitrary(
   // A temporary fault is milder, so shrinking tries it in place of a permanent one.
   const permanent = fc
     .record({ atMs }, recordOptions)
-    .map((from) => (ends === 'never' ? from : { ...from, forMs: lastsAtMostMs }));
+    .map((start) => (ends === 'never' ? start : { ...start, forMs: lastsAtMostMs }));
   return fc.oneof({ withCrossShrink: true }, { arbitrary: temporary, weight: 2 }, permanent);
 }
 
 const repetitionCount = fc.integer({ min: 2, max: 5 });
 const absent = fc.constant(undefined);
 
-/** Makes a value optional: undefined is generated `times` times as often as a value. */
-function rarely<T>(value: fc.Arbitrary<T>, times = 5): fc.Arbitrary<T | undefined> {
-  return fc.oneof({ withCrossShrink: true }, { arbitrary: absent, weight: times }, value);
+/** Makes a value optional: undefined is generated `absentWeight` times as often as a value. */
+function rarely<T>(value: fc.Arbitrary<T>, absentWeight = 5): fc.Arbitrary<T | undefined> {
+  return fc.oneof({ withCrossShrink: true }, { arbitrary: absent, weight: absentWeight }, value);
 }
 
 function withoutUndefined(data: Data): Data {

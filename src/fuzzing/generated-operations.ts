@@ -36,32 +36,34 @@ export function operationsArbitrary(
   loops: Loops,
   { gapsUpToMs, operationsAtMost }: Bounds,
 ): fc.Arbitrary<Workload> {
-  const all = clientLoops(instance, loops);
+  const loopsByClient = clientLoops(instance, loops);
   // If some operations of a client have arrival times, all of them need one.
   const openLoopProcesses = new Set(
-    all.filter(({ loop }) => loop.loop === 'open').map((one) => one.process),
+    loopsByClient
+      .filter(({ loop }) => loop.loop === 'open')
+      .map((clientLoop) => clientLoop.process),
   );
-  const perLoop = all.map((one) =>
-    fc.array(operationArbitrary(one, gapsUpToMs), {
-      maxLength: Math.min(operationsAtMost, one.loop.operations ?? operationsAtMost),
+  const perLoop = loopsByClient.map((clientLoop) =>
+    fc.array(operationArbitrary(clientLoop, gapsUpToMs), {
+      maxLength: Math.min(operationsAtMost, clientLoop.loop.operations ?? operationsAtMost),
     }),
   );
   return fc.tuple(...perLoop).map((lists) => {
     const planned = lists.flatMap((list, index) => {
-      let atMs = all[index]?.loop.fromMs ?? 0;
-      return list.map((one) => {
-        atMs += one.gapMs;
-        return { ...one, atMs };
+      let atMs = loopsByClient[index]?.loop.fromMs ?? 0;
+      return list.map((drawn) => {
+        atMs += drawn.gapMs;
+        return { ...drawn, atMs };
       });
     });
     const counts = new Map<string, number>();
-    const arriving = planned.filter(({ process }) => openLoopProcesses.has(process));
-    const others = planned.filter(({ process }) => !openLoopProcesses.has(process));
-    return [...others, ...arriving.sort((a, b) => a.atMs - b.atMs)].map(
+    const openLoopOperations = planned.filter(({ process }) => openLoopProcesses.has(process));
+    const closedLoopOperations = planned.filter(({ process }) => !openLoopProcesses.has(process));
+    return [...closedLoopOperations, ...openLoopOperations.sort((a, b) => a.atMs - b.atMs)].map(
       ({ process, operation, serials, gapMs, atMs }): PlannedOperation => {
-        const number = (counts.get(process) ?? 0) + 1;
-        counts.set(process, number);
-        const serial = serialOf(process, number);
+        const sequenceNumber = (counts.get(process) ?? 0) + 1;
+        counts.set(process, sequenceNumber);
+        const serial = serialOf(process, sequenceNumber);
         const serialFields = Object.fromEntries(serials.map((field) => [field, serial]));
         const timing = openLoopProcesses.has(process) ? { atMs } : { afterMs: gapMs };
         return { process, operation: { ...operation, ...serialFields }, ...timing };
@@ -74,7 +76,7 @@ function operationArbitrary(
   { process, mix }: ClientLoop,
   gapsUpToMs: number,
 ): fc.Arbitrary<DrawnOperation> {
-  const kinds = mix.map((one) => ({ arbitrary: kindArbitrary(one), weight: one.weight }));
+  const kinds = mix.map((entry) => ({ arbitrary: kindArbitrary(entry), weight: entry.weight }));
   const minWeight = Math.min(...kinds.map(({ weight }) => weight));
   // fast-check needs whole numbers as weights.
   const weighted = kinds.map(({ arbitrary, weight }) => ({
@@ -84,7 +86,7 @@ function operationArbitrary(
   const gapMs = fc.integer({ min: 0, max: gapsUpToMs });
   return fc
     .tuple(fc.oneof({ withCrossShrink: true }, ...weighted), gapMs)
-    .map(([one, gap]) => ({ process, ...one, gapMs: gap }));
+    .map(([drawn, gap]) => ({ process, ...drawn, gapMs: gap }));
 }
 
 function kindArbitrary({

@@ -1,4 +1,4 @@
-/** The option names of all arbitraries, so that each of them can reject a misspelt option. */
+/** The option names of all arbitraries, used to reject misspelt options. */
 import { validateOptions } from '../model/data/fields.ts';
 
 /**

@@ -12,7 +12,7 @@ export interface MachineStructure {
 
 /** Lists the states, transitions and marks in the machine's definition. */
 export function machineStructure(machine: AnyStateMachine): MachineStructure {
-  const nodes = nodesBelow(machine.root);
+  const nodes = subtreeNodes(machine.root);
   return {
     states: nodes.filter(({ parent }) => parent !== undefined).map(nameOfState),
     transitions: nodes.flatMap((node) => [...namesOfTransitions(node).values()]),
@@ -20,7 +20,7 @@ export function machineStructure(machine: AnyStateMachine): MachineStructure {
   };
 }
 
-/** `working.voting`: the path of the state in its machine. */
+/** Returns the path of the state in its machine, such as `working.voting`. */
 export function nameOfState({ path }: AnyStateNode): string {
   return path.join('.') || '(root)';
 }
@@ -44,16 +44,16 @@ export function namesOfTransitions(
     ...((node.always ?? []) as AnyTransitionDefinition[]),
   ]) {
     const name = describeTransition(node, transition);
-    const before = nameCounts.get(name) ?? 0;
-    nameCounts.set(name, before + 1);
-    names.set(transition, before === 0 ? name : `${name} (${before + 1})`);
+    const duplicateCount = nameCounts.get(name) ?? 0;
+    nameCounts.set(name, duplicateCount + 1);
+    names.set(transition, duplicateCount === 0 ? name : `${name} (${duplicateCount + 1})`);
   }
   transitionNameCache.set(node, names);
   return names;
 }
 
-function nodesBelow(node: AnyStateNode): readonly AnyStateNode[] {
-  return [node, ...(Object.values(node.states) as AnyStateNode[]).flatMap(nodesBelow)];
+function subtreeNodes(node: AnyStateNode): readonly AnyStateNode[] {
+  return [node, ...(Object.values(node.states) as AnyStateNode[]).flatMap(subtreeNodes)];
 }
 
 function describeTransition(node: AnyStateNode, transition: AnyTransitionDefinition): string {
@@ -67,9 +67,9 @@ function describeTransition(node: AnyStateNode, transition: AnyTransitionDefinit
 /** A readable name for a transition's trigger. XState's internal event types become `always` or `after DELAY`. */
 function describeTrigger(node: AnyStateNode, eventType: string): string {
   if (eventType === '') return 'always';
-  const after = 'xstate.after.';
-  if (eventType.startsWith(after)) {
-    const rest = eventType.slice(after.length);
+  const afterPrefix = 'xstate.after.';
+  if (eventType.startsWith(afterPrefix)) {
+    const rest = eventType.slice(afterPrefix.length);
     const delay = rest.endsWith(`.${node.id}`) ? rest.slice(0, -node.id.length - 1) : rest;
     return `after ${/^\d+$/.test(delay) ? `${delay} ms` : delay}`;
   }
@@ -84,9 +84,9 @@ function guardName(guard: unknown): string {
     readonly guards?: readonly unknown[];
   };
   // `guards` holds the operands of XState's and(..), or(..) and not(..).
-  const inner = guards?.map(guardName) ?? [];
-  if (name === 'not') return `not ${inner.join()}`;
-  if (name === 'and' || name === 'or') return inner.join(` ${name} `);
+  const operandNames = guards?.map(guardName) ?? [];
+  if (name === 'not') return `not ${operandNames.join()}`;
+  if (name === 'and' || name === 'or') return operandNames.join(` ${name} `);
   if (typeof type === 'string') return type;
   return typeof name === 'string' && name !== '' && name !== 'guard' ? name : 'a guard';
 }

@@ -72,10 +72,10 @@ function drawRounds({ timeoutMs, random }: Context): readonly Round[] {
   });
 }
 
-type Generator = (context: Context, round: Round) => Fault | Schedule;
+type FaultGenerator = (context: Context, round: Round) => Fault | Schedule;
 
 /** The fault generators. Partitions and crashes are listed more than once, because they cause leader changes. */
-const generators: readonly (readonly [Fault['fault'], Generator])[] = [
+const generators: readonly (readonly [Fault['fault'], FaultGenerator])[] = [
   ['partition', (context, round) => ({ fault: 'partition', ...drawLinks(context), ...round })],
   ['partition', (context, round) => ({ fault: 'partition', ...drawLinks(context), ...round })],
   ['hold', (context, round) => ({ fault: 'hold', ...drawLinks(context), ...round })],
@@ -131,30 +131,35 @@ function drawFaults(context: Context, rounds: readonly Round[]): Schedule {
  */
 function withPermanent(faults: Schedule, random: Random): Schedule {
   const count = pick([0, 0, 0, 1, 2, 3], random);
-  const last = faults.filter(({ fault }) => fault === 'crash' || fault === 'partition').reverse();
-  const permanent = new Set(last.slice(0, count));
+  const newestFirst = faults
+    .filter(({ fault }) => fault === 'crash' || fault === 'partition')
+    .reverse();
+  const permanent = new Set(newestFirst.slice(0, count));
   return faults.map((fault) => {
-    const { forMs: _, ...endless } = fault as Fault & { readonly forMs?: number };
-    return permanent.has(fault) ? (endless as Fault) : fault;
+    const { forMs: _, ...permanentFault } = fault as Fault & { readonly forMs?: number };
+    return permanent.has(fault) ? (permanentFault as Fault) : fault;
   });
 }
 
 function drawLinks({ instance, servers, random }: Context): LinkChoice {
   const roll = random();
   if (roll < 0.15 && instance.system.primaries !== undefined) return { shape: 'primaries' };
-  const [one, ...others] = shuffled(servers, random) as readonly [NodeId, ...NodeId[]];
+  const [firstServer, ...otherServers] = shuffled(servers, random) as readonly [
+    NodeId,
+    ...NodeId[],
+  ];
   if (roll < 0.3) {
-    const side = instance.nodes.filter(({ id }) => id !== others[0] && random() < 0.3);
-    return { groups: [[...new Set([one, ...side.map(({ id }) => id)])]] };
+    const side = instance.nodes.filter(({ id }) => id !== otherServers[0] && random() < 0.3);
+    return { groups: [[...new Set([firstServer, ...side.map(({ id }) => id)])]] };
   }
-  // Cuts one link, isolates the largest minority, or isolates one server. Most clients still reach every server,
-  // including a deposed leader.
+  // Cuts one link, isolates the largest minority, or isolates one server. Most clients can still reach every server,
+  // including a leader that has been replaced.
   const companionCount =
-    roll >= 0.55 && roll < 0.8 ? Math.max(0, Math.floor(others.length / 2) - 1) : 0;
-  const inside = [one, ...others.slice(0, companionCount)];
+    roll >= 0.55 && roll < 0.8 ? Math.max(0, Math.floor(otherServers.length / 2) - 1) : 0;
+  const inside = [firstServer, ...otherServers.slice(0, companionCount)];
   const clients = instance.nodes.map(({ id }) => id).filter((id) => !servers.includes(id));
   const outside = [
-    ...(roll < 0.55 ? others.slice(0, 1) : others.slice(companionCount)),
+    ...(roll < 0.55 ? otherServers.slice(0, 1) : otherServers.slice(companionCount)),
     ...clients.filter(() => random() < 0.2),
   ];
   const outgoing = inside.flatMap((from) => outside.map((to) => [from, to] as const));
@@ -222,8 +227,8 @@ function drawDrift({ instance, servers, random }: Context): Schedule {
 }
 
 /**
- * Generates latency distributions of other shapes. Their median is about the same or lower, so that the system's
- * timeouts remain adequate.
+ * Generates differently shaped distributions for the network and fsync latencies. The median stays about the same or
+ * lower, so that the system's timeouts remain adequate.
  */
 function drawLatencies(scenario: Scenario | undefined, random: Random) {
   const { latency = defaultSettings.latency, forceLatency = defaultSettings.forceLatency } =

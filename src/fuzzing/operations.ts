@@ -59,7 +59,7 @@ export function operations(
   const loops = options.workload ?? named?.scenario.workload;
   if (loops !== undefined)
     return operationsArbitrary(instance, loops, { gapsUpToMs, operationsAtMost });
-  const lists = listsOf(instance, named?.scenario);
+  const lists = operationsByProcess(instance, named?.scenario);
   const gap = fc.integer({ min: 0, max: gapsUpToMs });
   const perProcess = lists.map((list) =>
     fc
@@ -69,7 +69,7 @@ export function operations(
       )
       .map(
         ([chosen, gaps]): Workload =>
-          chosen.map((one, index) => ({ ...one, afterMs: gaps[index] ?? 0 })),
+          chosen.map((planned, index) => ({ ...planned, afterMs: gaps[index] ?? 0 })),
       ),
   );
   return fc.tuple(...perProcess).map((workloads) => workloads.flat());
@@ -88,16 +88,19 @@ export function operationBounds({ gapsUpToMs = 200, operationsAtMost = 5 }: Oper
   return { gapsUpToMs, operationsAtMost };
 }
 
-type Unplanned = Omit<PlannedOperation, 'afterMs'>;
+type UntimedOperation = Omit<PlannedOperation, 'afterMs'>;
 
 /** The operations of each process: those of the scenario, or else those that it declares. */
-function listsOf(instance: Instance, scenario: Scenario | undefined): (readonly Unplanned[])[] {
+function operationsByProcess(
+  instance: Instance,
+  scenario: Scenario | undefined,
+): (readonly UntimedOperation[])[] {
   const declared = declaredOperations(instance);
   return [...declared].map(([process, processOperations]) =>
     scenario?.operations === undefined
       ? processOperations.map((operation) => ({ process, operation }))
       : scenario.operations
-          .filter((one) => one.process === process)
+          .filter((planned) => planned.process === process)
           .map(({ operation }) => ({ process, operation })),
   );
 }
@@ -106,14 +109,14 @@ function listsOf(instance: Instance, scenario: Scenario | undefined): (readonly 
  * An arbitrary for a prefix of the list. It is usually the whole list, because late events need all earlier ones.
  * Shrinks towards the empty list.
  */
-function prefixOf(list: readonly Unplanned[]): fc.Arbitrary<readonly Unplanned[]> {
+function prefixOf(list: readonly UntimedOperation[]): fc.Arbitrary<readonly UntimedOperation[]> {
   const prefixLength = fc.integer({ min: 0, max: list.length });
-  const all = fc.constant(list.length);
+  const fullLength = fc.constant(list.length);
   return fc
-    .oneof({ withCrossShrink: true }, prefixLength, { arbitrary: all, weight: 3 })
+    .oneof({ withCrossShrink: true }, prefixLength, { arbitrary: fullLength, weight: 3 })
     .map((length) => list.slice(0, length));
 }
 
-function subsetOf(list: readonly Unplanned[]): fc.Arbitrary<readonly Unplanned[]> {
+function subsetOf(list: readonly UntimedOperation[]): fc.Arbitrary<readonly UntimedOperation[]> {
   return fc.shuffledSubarray([...list]);
 }

@@ -84,7 +84,10 @@ export function affordableTimedRuns(
 /** Fuzzing starts with this many runs of `faults`, whose counterexamples are the easiest to read. */
 export const simpleRuns = 50;
 
-/** The endless sequence of batches. The first round is short, so that a few runs try every strategy. */
+/**
+ * Yields an infinite sequence of batches. The first round uses small batches, so that even a short campaign tries every
+ * strategy.
+ */
 export function* batchesOf(
   strategies: readonly StrategyName[],
   seed: Seed,
@@ -96,13 +99,13 @@ export function* batchesOf(
     const runs = Math.max(batchSizes[strategy], isTimed(strategy) ? minTimedRuns : 0);
     return { strategy, seed: Math.floor(draw * 2 ** 31), runs };
   };
-  const others = strategies.filter((one) => one !== 'faults');
-  const hasFaults = others.length < strategies.length;
-  for (let runs = 0; hasFaults && runs < simpleRuns; runs += batchSizes.faults)
+  const otherStrategies = strategies.filter((strategy) => strategy !== 'faults');
+  const hasFaultsStrategy = otherStrategies.length < strategies.length;
+  for (let runs = 0; hasFaultsStrategy && runs < simpleRuns; runs += batchSizes.faults)
     yield batch('faults');
-  const round = hasFaults ? [...others, 'faults' as const] : others;
+  const round = hasFaultsStrategy ? [...otherStrategies, 'faults' as const] : otherStrategies;
   for (const strategy of round) yield batch(strategy);
-  const minTimedRuns = others.length > 0 ? timedRuns() : 0;
+  const minTimedRuns = otherStrategies.length > 0 ? timedRuns() : 0;
   for (;;) for (const strategy of round) yield batch(strategy, minTimedRuns);
 }
 
@@ -123,15 +126,16 @@ export function strategiesFor(
   instance: Instance,
   options: PortfolioOptions,
 ): readonly StrategyName[] {
-  const option = faultOptions.find((name) => options[name] !== undefined);
+  const faultOption = faultOptions.find((name) => options[name] !== undefined);
   const unsupportedReason = (strategy: StrategyName): string | undefined => {
     if (strategy === 'faults') return undefined;
-    if (option !== undefined) return `it draws its own faults, and the option "${option}" is given`;
+    if (faultOption !== undefined)
+      return `it draws its own faults, and the option "${faultOption}" is given`;
     return strategy === 'nemesis' ? undefined : walksUnsupportedReason(instance);
   };
   const { strategies } = options;
   if (strategies === undefined)
-    return strategyNames.filter((one) => unsupportedReason(one) === undefined);
+    return strategyNames.filter((strategy) => unsupportedReason(strategy) === undefined);
   if (!Array.isArray(strategies as unknown) || strategies.length === 0)
     throw new UserError(
       `the strategies are ${JSON.stringify(strategies)}; list at least one of ${strategyNames.join(', ')}`,
@@ -147,7 +151,7 @@ export function strategiesFor(
         `the strategy "${strategy}" does not apply to "${instance.system.name}": ${reason}; leave it out`,
       );
   }
-  return strategyNames.filter((one) => strategies.includes(one));
+  return strategyNames.filter((strategy) => strategies.includes(strategy));
 }
 
 /** Executes one batch. `shouldStop` is called after each run, and can end the batch early. */
@@ -169,7 +173,7 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
     const strategy = strategies[batch.strategy] ?? factories[batch.strategy]();
     strategies[batch.strategy] = strategy;
     const coverage = recordCoverage(instance);
-    const merged = mergeVerdicts(propertiesAndLemmas(system));
+    const mergedVerdicts = mergeVerdicts(propertiesAndLemmas(system));
     const failures: (Failure & { readonly index: number })[] = [];
     let runs = 0;
     let truncatedRuns = 0;
@@ -179,7 +183,7 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
       runs++;
       if (result.isTruncated) truncatedRuns++;
       steps += result.steps;
-      merged.add(result.properties);
+      mergedVerdicts.add(result.properties);
       const hasFailed = failures.length > 0;
       if (hasFailed && steps >= (batch.stepsIfFailed ?? Infinity)) break;
       if (shouldStop?.(hasFailed) || steps >= (batch.maxSteps ?? Infinity)) break;
@@ -188,7 +192,7 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
       runs,
       truncatedRuns,
       steps,
-      properties: merged.verdicts(),
+      properties: mergedVerdicts.verdicts(),
       coverage: coverage.coverage(),
       failures,
     };

@@ -34,7 +34,7 @@ export interface ScheduleOptions {
    * faults if the timing is asynchronous; and failed or silently lost writes if the scope includes them.
    */
   readonly kinds?: readonly Fault['fault'][];
-  /** Whether crashes may lose the disk. Default: where the system's own scope has disk losses. */
+  /** Whether crashes may lose the disk. Default: true if the system's declared scope includes disk losses. */
   readonly diskLosses?: boolean;
   /** The maximum number of faults per schedule. Default 3, since most protocol bugs need only one or two. */
   readonly atMost?: number;
@@ -42,7 +42,7 @@ export interface ScheduleOptions {
   readonly beginsBeforeMs?: number;
   /** A fault that ends lasts no longer than this, in ms. Default 500. */
   readonly lastsAtMostMs?: number;
-  /** The workload of the run from which crash points are taken. Default: those of the scenario. */
+  /** The workload of the sample run from which crash points are taken. Default: the scenario's workload. */
   readonly workload?: Loops;
   /** Every fault ends: crashed nodes restart, partitions heal. Default false: some are permanent. */
   readonly everyFaultEnds?: boolean;
@@ -64,12 +64,12 @@ export function schedules(
   system: AnySystem,
   options: ScheduleOptions = {},
 ): fc.Arbitrary<Schedule> {
-  const { mixed, crashAtWrite: forgetful } = partsOf(system, options);
-  if (forgetful === undefined) return mixed;
+  const { mixed, crashAtWrite } = partsOf(system, options);
+  if (crashAtWrite === undefined) return mixed;
   return fc.oneof(
     { withCrossShrink: true },
     { arbitrary: mixed, weight: 2 },
-    forgetful.map((crash): Schedule => [crash]),
+    crashAtWrite.map((crash): Schedule => [crash]),
   );
 }
 
@@ -105,7 +105,7 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
   );
   const points =
     kinds.includes('crash') && (options.crashPoints ?? true)
-      ? pointsOf(system, situation, options.workload)
+      ? sampleCrashPoints(system, situation, options.workload)
       : [];
   const faults = kinds.map((kind) => ({
     arbitrary: faultArbitrary(kind, instance, bounds),
@@ -113,19 +113,19 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
   }));
   if (points.length > 0) {
     // Just over half of the faults are crashes at the nth message or write, which a random time would rarely hit.
-    const others = faults.reduce((sum, { weight }) => sum + weight, 0);
-    faults.push({ arbitrary: crashAtPoint(points, bounds, 1), weight: others + 2 });
+    const otherFaultsWeight = faults.reduce((sum, { weight }) => sum + weight, 0);
+    faults.push({ arbitrary: crashAtPoint(points, bounds, 1), weight: otherFaultsWeight + 2 });
   }
   const workPoints = pointsDuringWork(instance, points);
   if (workPoints.length > 0) {
     // Bias towards crashes that interrupt accepted work and are followed by a restart, since only those test recovery.
-    const weight = Math.ceil(faults.reduce((sum, one) => sum + one.weight, 0) / 2);
+    const weight = Math.ceil(faults.reduce((sum, fault) => sum + fault.weight, 0) / 2);
     faults.push({
       arbitrary: crashAtPoint(workPoints, { ...bounds, everyFaultEnds: true }, 0),
       weight,
     });
   }
-  const records = points.flatMap(({ node, occurrences }) => {
+  const writePoints = points.flatMap(({ node, occurrences }) => {
     const writes = occurrences.filter(({ isRecord }) => isRecord);
     return writes.length === 0 ? [] : [{ node, occurrences: writes }];
   });
@@ -137,9 +137,9 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
             .uniqueArray(fc.oneof(...faults), { maxLength: atMost, selector: faultKey })
             .map((schedule) => schedule.toSorted((a, b) => (a.atMs ?? -1) - (b.atMs ?? -1))),
     crashAtWrite:
-      records.length === 0 || atMost === 0
+      writePoints.length === 0 || atMost === 0
         ? undefined
-        : crashAtPoint(records, { ...bounds, everyFaultEnds: true }, 0),
+        : crashAtPoint(writePoints, { ...bounds, everyFaultEnds: true }, 0),
   };
 }
 
@@ -148,7 +148,8 @@ function defaultKinds(instance: Instance): readonly Fault['fault'][] {
   return faultKinds.filter((kind) => {
     if (isExcluded(instance, kind)) return false;
     if (kind === 'crash' || kind === 'partition') return true;
-    // Crashed nodes restart by themselves, and healing only ends other faults.
+    // Separate `restart` and `heal` faults are not needed: a crash's duration restarts the node, and `heal` only ends
+    // other faults.
     return kind !== 'restart' && kind !== 'heal' && tolerates(kind);
   });
 }
@@ -161,10 +162,10 @@ export function isExcluded({ system }: Instance, kind: Fault['fault']): boolean 
     throw new UserError(
       `${label} is ${JSON.stringify(excludedFaults)}; it must be a list, such as ["partition"]`,
     );
-  for (const one of excludedFaults)
-    if (!faultKinds.includes(one))
+  for (const excludedKind of excludedFaults)
+    if (!faultKinds.includes(excludedKind))
       throw new UserError(
-        `${label} names "${one}", which is not a known kind of fault${suggestion(one, faultKinds)}`,
+        `${label} names "${excludedKind}", which is not a known kind of fault${suggestion(excludedKind, faultKinds)}`,
       );
   return excludedFaults.includes(kind);
 }
@@ -182,7 +183,7 @@ interface Occurrences {
 }
 
 /** Collects each node's crash points (its messages and log writes) from one sample run of the scenario. */
-function pointsOf(
+function sampleCrashPoints(
   system: AnySystem,
   { instance, named }: Situation,
   workload: Loops | undefined,
@@ -193,7 +194,7 @@ function pointsOf(
     ...(workload === undefined ? {} : { workload }),
   };
   const { trace } = runUntilStorm(system, { seed: 1, ...runOptions, parameters, trace: true }).done;
-  const records = new Set(
+  const recordNames = new Set(
     trace.flatMap(({ effects }) =>
       effects.flatMap((effect) => (effect.type === 'send' ? [] : (pointName(effect) ?? []))),
     ),
@@ -202,7 +203,7 @@ function pointsOf(
     const times = new Map<string, number>();
     for (const { message, nth } of crashPointsOf(trace, node)) times.set(message, nth);
     const occurrences = [...times].map(([message, count]): Occurrences => {
-      return { message, times: count, isRecord: records.has(message) };
+      return { message, times: count, isRecord: recordNames.has(message) };
     });
     return occurrences.length === 0 ? [] : [{ node, occurrences }];
   });
@@ -212,23 +213,26 @@ function pointsOf(
 const earlyOccurrences = 5;
 
 /**
- * The crash points that interrupt accepted work: the first messages that work-accepting nodes, such as orchestrators,
- * exchange with other nodes.
+ * Selects the crash points that interrupt accepted work: the first few messages that a node which accepts work, such as
+ * an orchestrator, exchanges with other nodes.
  */
 function pointsDuringWork(
   instance: Instance,
   points: readonly NodePoints[],
 ): readonly NodePoints[] {
   const workers = new Set(livenessOf(instance).map(({ address }) => nodeOfAddress(address)));
-  const external = new Set(
+  const externalMessages = new Set(
     points
       .filter(({ node }) => !workers.has(node))
       .flatMap(({ occurrences }) => occurrences.map(({ message }) => message)),
   );
   return points.flatMap(({ node, occurrences }) => {
     const early = occurrences
-      .filter(({ message }) => workers.has(node) && external.has(message))
-      .map((one) => ({ ...one, times: Math.min(one.times, earlyOccurrences) }));
+      .filter(({ message }) => workers.has(node) && externalMessages.has(message))
+      .map((occurrence) => ({
+        ...occurrence,
+        times: Math.min(occurrence.times, earlyOccurrences),
+      }));
     return early.length === 0 ? [] : [{ node, occurrences: early }];
   });
 }

@@ -37,22 +37,22 @@ export function shrinkDecisions(
   start = 0,
 ): readonly Decision[] {
   if (instance.timing === 'timed') return decisions;
-  const walk = createReplayer(instance, violated, start);
-  let shortest = walk(decisions, []);
+  const replay = createReplayer(instance, violated, start);
+  let shortest = replay(decisions, []);
   if (shortest === undefined) return decisions;
-  for (let size = Math.ceil(shortest.decisions.length / 2); size >= 1; ) {
+  for (let chunkSize = Math.ceil(shortest.decisions.length / 2); chunkSize >= 1; ) {
     let isShorter = false;
     for (let from = 0; from < shortest.decisions.length; ) {
-      const { decisions: all, states } = shortest;
-      const rest = [...all.slice(0, from), ...all.slice(from + size)];
-      const found = walk(rest, states.slice(0, from + 1));
-      if (found !== undefined && found.decisions.length < all.length) {
-        shortest = found;
+      const { decisions: current, states } = shortest;
+      const rest = [...current.slice(0, from), ...current.slice(from + chunkSize)];
+      const candidate = replay(rest, states.slice(0, from + 1));
+      if (candidate !== undefined && candidate.decisions.length < current.length) {
+        shortest = candidate;
         isShorter = true;
-      } else from += size;
+      } else from += chunkSize;
     }
     // After a late decision is removed, an earlier one may no longer be needed.
-    if (size > 1) size = Math.ceil(size / 2);
+    if (chunkSize > 1) chunkSize = Math.ceil(chunkSize / 2);
     else if (!isShorter) break;
   }
   return shortest.decisions;
@@ -70,11 +70,11 @@ interface Walk {
  */
 function createReplayer(instance: Instance, violated: TargetViolation, start: number) {
   let appliedCount = 0;
-  const first = initialState(instance, { start }).state;
+  const initial = initialState(instance, { start }).state;
   return (decisions: readonly Decision[], prefixStates: readonly State[]): Walk | undefined => {
-    const states: State[] = prefixStates.length === 0 ? [first] : [...prefixStates];
+    const states: State[] = prefixStates.length === 0 ? [initial] : [...prefixStates];
     const applied: Decision[] = decisions.slice(0, states.length - 1);
-    let state = states.at(-1) ?? first;
+    let state = states.at(-1) ?? initial;
     let before = lastEvaluatedState(instance, states);
     if (
       prefixStates.length === 0 &&
@@ -108,17 +108,17 @@ function endsInViolation(
   if (violated === 'stuck') return isStuck(instance, end);
   if (isTemporal(violated)) {
     if (!isDeadEnd(instance, end, false)) return false;
-    let isOpen: boolean | undefined;
+    let isPending: boolean | undefined;
     for (const state of states)
       if (openImmediateChoices(instance, state).length === 0)
-        isOpen = isGoalPending(violated, isOpen, viewOf(instance, state));
-    return isOpen === true;
+        isPending = isGoalPending(violated, isPending, viewOf(instance, state));
+    return isPending === true;
   }
   if (violated.kind === 'linearizable')
     return violated.judge(viewOf(instance, end)).verdict === 'violated';
   const { kind, name } = violated;
   return (
-    kind === 'alwaysPossible' && unreachableGoals(instance, end).some((one) => one.name === name)
+    kind === 'alwaysPossible' && unreachableGoals(instance, end).some((goal) => goal.name === name)
   );
 }
 
@@ -169,9 +169,9 @@ export function applyIfEnabled(
 function isEnabled(instance: Instance, state: State, decision: Decision): boolean {
   if (decision.type !== 'fire' || instance.timing === 'asynchronous') return true;
   return enabledDecisions(instance, state, limitsOf(instance)).some(
-    (one) =>
-      one.type === 'fire' &&
-      canonical([one.process, one.timer]) === canonical([decision.process, decision.timer]),
+    (enabled) =>
+      enabled.type === 'fire' &&
+      canonical([enabled.process, enabled.timer]) === canonical([decision.process, decision.timer]),
   );
 }
 

@@ -26,13 +26,14 @@ export function shrinkFailure(
   if ('walk' in failure) return shrinkWalk(system, failure.walk, property);
   const { generated } = failure;
   const { instance } = situationOf(system, generated);
-  const run = batch.strategy === 'faults' ? attempt : attemptWithLongHorizon;
-  const traced = (one: GeneratedRun) => tracedAttempt(system, run(system, instance, one, true));
-  const first = traced(generated);
+  const runAttempt = batch.strategy === 'faults' ? attempt : attemptWithLongHorizon;
+  const traced = (candidate: GeneratedRun) =>
+    tracedAttempt(system, runAttempt(system, instance, candidate, true));
+  const original = traced(generated);
   let messages = 0;
-  const fails = (one: GeneratedRun): boolean => {
+  const fails = (candidate: GeneratedRun): boolean => {
     if (messages > maxMessages) return false;
-    const { done, broken } = run(system, instance, one);
+    const { done, broken } = runAttempt(system, instance, candidate);
     messages += done?.metrics.messages.sent ?? 0;
     return broken.includes(property);
   };
@@ -47,9 +48,14 @@ export function shrinkFailure(
     smallest = withoutRedundant(shrunk ?? generated, options.order, fails);
   } else {
     const order = options.order ?? system.fuzz?.order;
-    smallest = minimize(generated, (one) => smallerRuns(one, order), fails, maxTries.nemesis);
+    smallest = minimize(
+      generated,
+      (candidate) => smallerRuns(candidate, order),
+      fails,
+      maxTries.nemesis,
+    );
   }
-  return counterexampleOfRun(system, property, traced(smallest), first.done);
+  return counterexampleOfRun(system, property, traced(smallest), original.done);
 }
 
 /**
@@ -104,15 +110,20 @@ function shrinkWalk(system: AnySystem, walk: GeneratedWalk, property: string): C
     const decisions = shrinkDecisions(instance, walk.decisions, violated, walk.start);
     return counterexampleOfWalk(instance, property, walk, { ...walk, decisions });
   }
-  const errorOf = (one: GeneratedWalk) => {
+  const errorOf = (candidate: GeneratedWalk) => {
     const before: Decision[] = [];
     try {
-      followDecisions(instance, one, before);
+      followDecisions(instance, candidate, before);
       return undefined;
     } catch (error) {
       return { message: error instanceof Error ? error.message : String(error), before };
     }
   };
-  const smallest = minimize(walk, smallerWalks, (one) => errorOf(one) !== undefined, maxTries.walk);
+  const smallest = minimize(
+    walk,
+    smallerWalks,
+    (candidate) => errorOf(candidate) !== undefined,
+    maxTries.walk,
+  );
   return counterexampleOfWalk(instance, property, walk, smallest, errorOf(smallest));
 }

@@ -18,15 +18,15 @@ export function* smallerRuns(
   order: ScenarioOptions['order'] = 'declared',
 ): Generator<GeneratedRun> {
   for (const faults of withoutChunks(run.faults)) yield { ...run, faults };
-  const { operations: all = [] } = run;
-  for (const operations of withoutChunks(all)) {
+  const { operations: originalOperations = [] } = run;
+  for (const operations of withoutChunks(originalOperations)) {
     // With `order: 'declared'`, each process must keep a prefix of its operations.
-    const isPrefix = all.every(
-      (one, index) =>
-        operations.includes(one) ||
-        !all
+    const isPrefix = originalOperations.every(
+      (operation, index) =>
+        operations.includes(operation) ||
+        !originalOperations
           .slice(index)
-          .some((later) => later.process === one.process && operations.includes(later)),
+          .some((later) => later.process === operation.process && operations.includes(later)),
     );
     if (order === 'any' || isPrefix) yield { ...run, operations };
   }

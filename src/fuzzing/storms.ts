@@ -11,12 +11,15 @@ import { run } from '../simulator/run.ts';
 /** The message count below which a run is never cut short. A power of two. */
 const minMessages = 8192;
 /**
- * The storm threshold: the ratio between the times of two successive doublings of the message count. It is 2 at a
- * constant message rate, and 1.41 at a linearly growing one.
+ * The storm threshold for the ratio between the durations of two successive doublings of the message count. The ratio
+ * is 2 at a constant message rate and 1.41 at a linearly growing rate; a ratio below the threshold indicates a storm.
  */
-const maxSlowdown = 1.6;
-/** Below this ratio, twice in a row, growth counts as exponential: the ratio is then 1. */
-const exponentialSlowdown = 1.25;
+const stormRatio = 1.6;
+/**
+ * Growth counts as exponential if the ratio is below this value twice in a row. Exactly exponential growth has a ratio
+ * of 1.
+ */
+const exponentialRatio = 1.25;
 
 export interface WatchedRun {
   readonly done: Run;
@@ -50,24 +53,28 @@ interface Storm {
   readonly isExponential: boolean;
 }
 
-/** Creates a listener that aborts the run if the message rate grows after `threshold` messages, or exponentially. */
+/**
+ * Creates a listener that aborts the run if the message rate is still growing after `threshold` messages, or if it
+ * grows exponentially while messages are duplicated.
+ */
 function watchForStorm(threshold: number, hasDuplicates: boolean) {
   /** The time at which the number of messages reached each power of two. */
-  const doubledAt: number[] = [];
+  const doubledAtUs: number[] = [];
   let messages = 0;
   const watch = {
     storm: undefined as Storm | undefined,
     listener: {
       effect({ type }, _node, atUs) {
-        if (type !== 'send' || ++messages < 2 ** doubledAt.length) return;
-        const [eighth = 0, quarter = 0, half = 0] = doubledAt.slice(-3);
-        doubledAt.push(atUs);
+        if (type !== 'send' || ++messages < 2 ** doubledAtUs.length) return;
+        const [eighthAtUs = 0, quarterAtUs = 0, halfAtUs = 0] = doubledAtUs.slice(-3);
+        doubledAtUs.push(atUs);
         const isExponential =
           hasDuplicates &&
           messages > minMessages &&
-          half - quarter < exponentialSlowdown * (quarter - eighth) &&
-          atUs - half < exponentialSlowdown * (half - quarter);
-        const isGrowing = messages >= threshold && atUs - half < maxSlowdown * (half - quarter);
+          halfAtUs - quarterAtUs < exponentialRatio * (quarterAtUs - eighthAtUs) &&
+          atUs - halfAtUs < exponentialRatio * (halfAtUs - quarterAtUs);
+        const isGrowing =
+          messages >= threshold && atUs - halfAtUs < stormRatio * (halfAtUs - quarterAtUs);
         if (!isExponential && !isGrowing) return;
         watch.storm = { atMs: Math.ceil(atUs / 1000), messages, isExponential };
         throw new Error('message storm');

@@ -56,7 +56,9 @@ export interface Violation {
   readonly workload: Loops | undefined;
   /** The shrunk list of decisions, as written to the run file. */
   readonly decisions: readonly Decision[];
-  /** The first run that violated the property, counted from 1, and the number of such runs. */
+  /**
+   * The number of the first run that violated the property, counted from 1. `inRuns` counts all runs that violated it.
+   */
   readonly foundInRun: number;
   readonly inRuns: number;
   /** The size of the failing run as generated, and after shrinking its faults and operations but not its decisions. */
@@ -68,20 +70,20 @@ export interface Violation {
 /** A violation without the details of which strategy and runs found it. */
 export type Counterexample = Omit<Violation, 'strategy' | 'foundInRun' | 'inRuns'>;
 
-/** Shrinks the decisions of the smallest run. */
+/** Builds the counterexample of a timed run by shrinking the decisions of its smallest failing version. */
 export function counterexampleOfRun(
   system: AnySystem,
   property: string,
   { generated: smallest, done, error }: TracedAttempt,
-  first: Run,
+  original: Run,
 ): Counterexample {
   const definition = propertiesAndLemmas(system).find(({ name }) => name === property);
   const instance = withWorkload(instantiate(system, done.parameters), done);
-  const all = done.trace.map(({ decision }) => decision);
+  const allDecisions = done.trace.map(({ decision }) => decision);
   const decisions =
     error === undefined
-      ? shrinkDecisions(instance, all, (definition ?? stuckFailure) as never)
-      : all;
+      ? shrinkDecisions(instance, allDecisions, (definition ?? stuckFailure) as never)
+      : allDecisions;
   return {
     property,
     ...(error === undefined ? {} : { error }),
@@ -93,9 +95,9 @@ export function counterexampleOfRun(
     operations: smallest.operations,
     workload: smallest.workload,
     decisions,
-    shrunk: { from: sizeOf(first), to: sizeOf(done) },
+    shrunk: { from: sizeOf(original), to: sizeOf(done) },
     runFile:
-      decisions === all
+      decisions === allDecisions
         ? runFileOf(done)
         : untimedFile(instance, runFileOf(done).header, definition, decisions),
   };
@@ -105,13 +107,13 @@ export function counterexampleOfRun(
 export function counterexampleOfWalk(
   instance: Instance,
   property: string,
-  first: GeneratedWalk,
+  original: GeneratedWalk,
   smallest: GeneratedWalk,
   error?: { readonly message: string; readonly before: readonly Decision[] },
 ): Counterexample {
   const { system, parameters } = instance;
-  const { decisions: all, assumes: _, ...settings } = smallest;
-  const decisions = error?.before ?? all;
+  const { decisions: allDecisions, assumes: _, ...settings } = smallest;
+  const decisions = error?.before ?? allDecisions;
   const definition = instance.properties.find(({ name }) => name === property);
   const header: RunHeader = {
     counterpoint: 'run',
@@ -133,7 +135,7 @@ export function counterexampleOfWalk(
     operations: smallest.operations,
     workload: smallest.workload,
     decisions,
-    shrunk: { from: sizeOfWalk(first), to: sizeOfWalk(smallest) },
+    shrunk: { from: sizeOfWalk(original), to: sizeOfWalk(smallest) },
     runFile: untimedFile(instance, header, definition, decisions),
   };
 }
@@ -148,10 +150,10 @@ const faultTypes: readonly Decision['type'][] = [
 ];
 
 function sizeOfWalk({ decisions }: GeneratedWalk): Size {
-  const isFault = (one: Decision): boolean =>
-    faultTypes.includes(one.type) ||
-    (isActing(one) && one.crashAfter !== undefined) ||
-    (one.type === 'deliver' && one.duplicate === true);
+  const isFault = (decision: Decision): boolean =>
+    faultTypes.includes(decision.type) ||
+    (isActing(decision) && decision.crashAfter !== undefined) ||
+    (decision.type === 'deliver' && decision.duplicate === true);
   return {
     faults: decisions.filter(isFault).length,
     operations: decisions.filter(({ type }) => type === 'invoke').length,
@@ -203,6 +205,7 @@ export function isNewCause(
 ): boolean {
   const kinds = new Set(faults.map(({ fault }) => fault));
   return existing.every(
-    (one) => one.property !== property || !one.faults.every(({ fault }) => kinds.has(fault)),
+    (violation) =>
+      violation.property !== property || !violation.faults.every(({ fault }) => kinds.has(fault)),
   );
 }

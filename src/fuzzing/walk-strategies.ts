@@ -52,11 +52,14 @@ interface CorpusEntry {
 }
 
 /** The maximum length of a prefix in the corpus. Longer ones have long logs, which slow down every step. */
-const maxPrefix = 400;
+const maxPrefixLength = 400;
 /** The share of guided walks that start in the initial state, with new operations. */
 const freshWalkProbability = 0.1;
 
-/** Coverage-guided walks: keeps the path prefixes that reach new features, and branches from the least visited. */
+/**
+ * Coverage-guided walks: keeps a path prefix for each feature reached, and prefers to branch from the least visited
+ * features.
+ */
 export function guidedStrategy(system: AnySystem, options: ScenarioOptions): Strategy {
   const drawConfiguration = configurationGenerator(system, options);
   return function* (seed, runs, coverage) {
@@ -66,7 +69,7 @@ export function guidedStrategy(system: AnySystem, options: ScenarioOptions): Str
     const visit = (entry: CorpusEntry): void => {
       entry.weight = 1 / (++entry.visits) ** 2;
     };
-    for (let count = 0; count < runs; count++) {
+    for (let walkIndex = 0; walkIndex < runs; walkIndex++) {
       const parent =
         random() < freshWalkProbability ? undefined : pickWeighted([...corpus.values()], random);
       if (parent !== undefined) visit(parent);
@@ -75,13 +78,13 @@ export function guidedStrategy(system: AnySystem, options: ScenarioOptions): Str
       const decisions = parent?.prefix.decisions.slice(0, parent.prefix.length) ?? [];
       yield takeWalk(start, decisions, integerBetween(30, 100, random), coverage, (step) => {
         const { length } = decisions;
-        if (length > maxPrefix) return;
+        if (length > maxPrefixLength) return;
         const prefix = { start, state: step.state, decisions, length };
         for (const feature of featuresOf(step)) {
           const entry = corpus.get(feature) ?? { prefix, visits: 0, weight: 1, lastWalk: -1 };
           corpus.set(feature, entry);
-          if (entry.lastWalk === count) continue;
-          entry.lastWalk = count;
+          if (entry.lastWalk === walkIndex) continue;
+          entry.lastWalk = walkIndex;
           visit(entry);
           // Reservoir sampling: every walk that reached the feature has the same chance of being kept.
           if (random() * entry.visits < 1) entry.prefix = prefix;
@@ -98,21 +101,22 @@ function branchFrom({ start, state }: Prefix): WalkStart {
 /** A walk ends after this many steps in which the system has settled and no client has operations left. */
 const settledSteps = 20;
 
-/** Extends `decisions` by at most `length` steps. `onStep` gets each step that violates nothing. */
+/** Extends `decisions` by at most `maxSteps` steps. Calls `onStep` after each step that violates no property. */
 function takeWalk(
   { header, instance, state, walk }: WalkStart,
   decisions: Decision[],
-  length: number,
+  maxSteps: number,
   coverage: CoverageRecorder,
   onStep?: (step: WalkStep) => void,
 ): RunResult {
   const { judge, verdicts } = createPropertyEvaluator(instance);
   const steps: WalkStep[] = [];
-  const isSettled = (now: State, one: RandomWalk): boolean =>
-    !one.hasOperations && instance.system.settled?.(viewOf(instance, now)) === true;
+  const isSettled = (currentState: State, currentWalk: RandomWalk): boolean =>
+    !currentWalk.hasOperations &&
+    instance.system.settled?.(viewOf(instance, currentState)) === true;
   const extend = (): void => {
     if (!judge(state)) return;
-    for (let settledCount = 0; steps.length < length && settledCount < settledSteps; ) {
+    for (let settledCount = 0; steps.length < maxSteps && settledCount < settledSteps; ) {
       const step = walk.step();
       if (step === undefined || !isWithinBoundary(instance, step.state)) return;
       const holds = judge(step.state);

@@ -30,7 +30,10 @@ export interface GeneratedWalk {
   readonly workload?: Loops;
   /** The index of the system's initial state. Default 0. */
   readonly start?: number;
-  /** Stronger assumptions than the system's own, under which properties with `claimedUnder` are evaluated too. */
+  /**
+   * Assumptions that are stronger than the system's own. Properties whose `claimedUnder` conditions they meet are
+   * evaluated too.
+   */
   readonly assumes?: Assumptions;
   readonly decisions: readonly Decision[];
 }
@@ -46,8 +49,8 @@ export interface WalkResult {
 }
 
 /**
- * Repeats a walk and evaluates the safety properties. Decisions that are not enabled are skipped, so a walk remains a
- * regression test after the system is fixed. Exceptions of machines and properties are thrown.
+ * Replays a walk and evaluates the safety properties. Decisions that are not enabled are skipped, so a walk remains a
+ * regression test after the system is fixed. Exceptions from machines and properties propagate to the caller.
  *
  *     runWalk(system, { decisions }).verdict   // 'holds'
  */
@@ -108,10 +111,10 @@ function withAssumptions(instance: Instance, assumptions: Assumptions | undefine
   if (assumptions === undefined) return instance;
   const { timing = instance.timing, faults } = assumptions;
   const properties = instance.properties.map((property) => {
-    const { claimedUnder: required, ...claim } = property;
+    const { claimedUnder: required, ...unconditional } = property;
     const applies =
       (required?.timing ?? timing) === timing && (required?.faults ?? faults) === faults;
-    return applies ? claim : property;
+    return applies ? unconditional : property;
   });
   return { ...instance, timing, properties };
 }
@@ -149,8 +152,8 @@ export function walksUnsupportedReason(instance: Instance): string | undefined {
     ...node.processes,
     ...node.families.values(),
   ]);
-  const reader = processes.find(({ process }) => process.clock === true);
-  return reader && `${reader.address} reads a clock`;
+  const clockReader = processes.find(({ process }) => process.clock === true);
+  return clockReader && `${clockReader.address} reads a clock`;
 }
 
 /** The start of a walk. */
@@ -184,14 +187,15 @@ function boundsOf(instance: Instance): Scope {
 export function startWalk(configuration: Configuration, random: Random): WalkStart {
   const { parameters, starts } = configuration.instance;
   const assumptions = drawAssumptions(configuration.instance, random);
-  // Conditional properties assume the declared operations: without a request, a commit protocol correctly aborts.
+  // Conditional properties assume the declared operations, so none are drawn: if the request were left out, a commit
+  // protocol would correctly abort.
   const { operations, workload }: WorkloadOptions =
     assumptions === undefined ? configuration.drawRun(random) : {};
   const start = Math.floor(random() * starts.length);
-  const loaded = withWorkload(configuration.instance, { operations, workload });
-  const isListable = canListOperations(loaded);
+  const workloadInstance = withWorkload(configuration.instance, { operations, workload });
+  const isListable = canListOperations(workloadInstance);
   const instance = withAssumptions(
-    isListable ? loaded : withWorkload(configuration.instance, { operations: [] }),
+    isListable ? workloadInstance : withWorkload(configuration.instance, { operations: [] }),
     assumptions,
   );
   const header = {

@@ -35,7 +35,7 @@ export interface HistoryResult {
   readonly model: string;
   readonly operations: number;
   readonly verdict: Verdict;
-  /** False if no operation has returned. Every such history holds, so the verdict is vacuous. */
+  /** False if no operation has returned. Such a history is always linearizable, so the verdict is vacuous. */
   readonly exercised: boolean;
   /** The reason for a violation. */
   readonly explanation?: Explanation;
@@ -104,7 +104,7 @@ export function checkHistory<State>(
         operations: keyOperations.length,
         verdict: verdictByProgress[progress],
         steps,
-        // Computed on demand, because the order of a long history is large.
+        // Computed on demand, because the linearization of a long history is large.
         get linearization() {
           return placements(keyOperations, furthest, states);
         },
@@ -159,19 +159,19 @@ function tooLargeResult<State>(
 const firstRoundSteps = 1000;
 
 /**
- * The keys are searched round-robin, and the search ends at the first key that is not linearizable. Searching them one
- * by one would be slower: of several bad keys in one history, some are decided in thousands of steps and others not in
- * hundreds of thousands, and it is not known in advance which.
+ * Searches the keys round-robin and stops at the first key that is not linearizable. Searching each key to completion
+ * would be slower: if several keys are not linearizable, some take thousands of steps to decide and others more than
+ * hundreds of thousands, and the cheap ones cannot be identified in advance.
  */
 function searchRoundRobin<State>(searches: readonly Search<State>[], maxSteps: number): void {
-  let left = maxSteps;
+  let stepsLeft = maxSteps;
   let unfinished = searches.filter(({ progress }) => progress === 'open');
-  for (let round = firstRoundSteps; unfinished.length > 0 && left > 0; round *= 2) {
+  for (let roundSteps = firstRoundSteps; unfinished.length > 0 && stepsLeft > 0; roundSteps *= 2) {
     for (const search of unfinished) {
-      const before = search.steps;
-      if (search.run(Math.min(round, left)) === 'illegal') return;
-      left -= search.steps - before;
-      if (left <= 0 || search.isOutOfMemory) return;
+      const stepsBefore = search.steps;
+      if (search.run(Math.min(roundSteps, stepsLeft)) === 'illegal') return;
+      stepsLeft -= search.steps - stepsBefore;
+      if (stepsLeft <= 0 || search.isOutOfMemory) return;
     }
     unfinished = unfinished.filter(({ progress }) => progress === 'open');
   }
@@ -191,9 +191,9 @@ function partitionsOf<State>(
   const parts = new Map<string, { readonly key: PlainData; readonly operations: Operation[] }>();
   for (const operation of operations) {
     const key = model.key(operation);
-    const text = canonical(key, `a key of model "${model.name}"`);
-    const part = parts.get(text);
-    if (part === undefined) parts.set(text, { key, operations: [operation] });
+    const canonicalKey = canonical(key, `a key of model "${model.name}"`);
+    const part = parts.get(canonicalKey);
+    if (part === undefined) parts.set(canonicalKey, { key, operations: [operation] });
     else part.operations.push(operation);
   }
   return [...parts.values()];
@@ -205,8 +205,8 @@ function assertOperation<State>(
   describeLocation: () => string,
 ): void {
   const { invoked, returned } = operation;
-  const reject = (sentence: string): never => {
-    throw new UserError(`${describeLocation()}, ${describeOperation(operation)}: ${sentence}`);
+  const reject = (reason: string): never => {
+    throw new UserError(`${describeLocation()}, ${describeOperation(operation)}: ${reason}`);
   };
   if (!Number.isFinite(invoked)) reject(`invoked is ${invoked}; it must be a number`);
   if (returned !== undefined && !Number.isFinite(returned))

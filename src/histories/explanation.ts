@@ -62,9 +62,9 @@ export function explain<State>(
 ): Explanation {
   const { states } = search;
   const furthest = findLongestOrder(search);
-  const { order, blocked: index } = furthest;
+  const { order, blocked: blockedIndex } = furthest;
   const linearization = placements(operations, furthest, states);
-  const blocked = operations[index as number] as Operation;
+  const blocked = operations[blockedIndex as number] as Operation;
   const end = blocked.returned as number;
   const linearized = new Set(order);
   const called = operations.filter(({ invoked }) => invoked <= end);
@@ -77,7 +77,10 @@ export function explain<State>(
     state,
     blocked,
     open: operations.filter(
-      (one, other) => one.invoked <= end && other !== index && !linearized.has(other),
+      (operation, operationIndex) =>
+        operation.invoked <= end &&
+        operationIndex !== blockedIndex &&
+        !linearized.has(operationIndex),
     ),
     prefix: called.length,
     sentence: explanationSentence(describe(blocked), blocked, called, linearization, state),

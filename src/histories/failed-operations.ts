@@ -13,8 +13,9 @@ import type { Operation } from './operation.ts';
 const maxSteps = 1_000_000;
 
 /**
- * The failed operation that would explain the violation if it had taken effect; undefined if none would. A
- * client that gave up after a timeout cannot know whether it did, and should have recorded `:info`.
+ * Returns the failed operation that would explain the violation if it had taken effect, or undefined if there is none.
+ * A client that timed out cannot know whether its operation took effect, and should have recorded `:info` instead of
+ * `:fail`.
  */
 export function seenDespiteFailure<State>(
   operations: readonly Operation[],
@@ -23,25 +24,25 @@ export function seenDespiteFailure<State>(
   { key, blocked }: Explanation,
 ): FailedOperation | undefined {
   const end = blocked.returned as number;
-  const isRelevant = (one: Operation): boolean =>
-    one.invoked <= end && (model.key === undefined || isSame(model.key(one), key));
+  const isRelevant = (operation: Operation): boolean =>
+    operation.invoked <= end && (model.key === undefined || isSameKey(model.key(operation), key));
   const candidates = failed.filter(
     ({ operation }) => model.refuse?.(operation) === undefined && isRelevant(operation),
   );
   if (candidates.length === 0) return undefined;
-  const before = operations.filter(isRelevant).map((one) => historyUpTo(one, end));
-  let left = maxSteps;
+  const prefix = operations.filter(isRelevant).map((operation) => operationAsOf(operation, end));
+  let stepsLeft = maxSteps;
   const explains = (subset: readonly FailedOperation[]): boolean => {
-    const all = [...before, ...subset.map(({ operation }) => operation)];
-    const { verdict, steps } = checkHistory(all, model, { maxSteps: left });
-    left -= steps;
+    const history = [...prefix, ...subset.map(({ operation }) => operation)];
+    const { verdict, steps } = checkHistory(history, model, { maxSteps: stepsLeft });
+    stepsLeft -= steps;
     return verdict === 'holds';
   };
   if (!explains(candidates)) return undefined;
   // The latest failed operations are the most likely cause, so they are tried first.
-  for (const one of candidates.toReversed()) {
-    if (left <= 0) return undefined;
-    if (explains([one])) return one;
+  for (const candidate of candidates.toReversed()) {
+    if (stepsLeft <= 0) return undefined;
+    if (explains([candidate])) return candidate;
   }
   return undefined;
 }
@@ -50,11 +51,11 @@ export function seenDespiteFailure<State>(
  * The operation as seen at time `end`. If it returned later, it becomes pending (so it need not take effect) but keeps
  * its output.
  */
-function historyUpTo(operation: Operation, end: number): Operation {
+function operationAsOf(operation: Operation, end: number): Operation {
   const { returned, ...call } = operation;
   return returned === undefined || returned <= end ? operation : call;
 }
 
-function isSame(one: Operation['key'], other: Operation['key']): boolean {
-  return one === other || canonical(one) === canonical(other);
+function isSameKey(left: Operation['key'], right: Operation['key']): boolean {
+  return left === right || canonical(left) === canonical(right);
 }

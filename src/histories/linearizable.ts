@@ -31,14 +31,14 @@ export interface LinearizableOptions<V, State> extends PropertyOptions<V> {
   /** The sequential specification of the object that the clients share. */
   readonly model: Model<State>;
   /**
-   * The operation in the data of a mark `invoked`. Default: `f`, or else `type`, lowercased if it is all uppercase;
-   * `key`; and as input `input`, or else `value`.
+   * Extracts the operation from the data of an `invoked` mark. By default, the name is the field `f` or else `type`
+   * (lowercased if all uppercase), the key is `key`, and the input is `input` or else `value`.
    */
   readonly operation?: (call: unknown, process: Address) => Omit<Call, 'output'>;
   /**
-   * Extracts the response from the data of a `returned` mark. Default: the object's `output`, `result` or `value`
-   * field, in that order; `failed` or `unknown` if that field is `true`; otherwise the data itself. No data means a
-   * response without a value, as for a write.
+   * Extracts the response from the data of a `returned` mark. By default, the result is `'failed'` or `'unknown'` if
+   * the field of that name is `true`. Otherwise the output is the first of the fields `output`, `result` and `value`
+   * that exists, or else the data itself. A mark without data is a response without a value, as for a write.
    */
   readonly answer?: (answer: unknown, call: Omit<Call, 'output'>) => ParsedResponse;
   /** Which processes are clients. Default: all that emit such marks. */

@@ -4,7 +4,7 @@ import type { PlainData } from '../model/data/plain-data.ts';
 import type { Call, Operation } from './operation.ts';
 
 /**
- * A sequential specification, as a record of functions. Three are required:
+ * A sequential specification. Only `name`, `init` and `step` are required:
  *
  *     const counter: Model<number> = {
  *       name: 'counter',
@@ -17,10 +17,10 @@ export interface Model<State = PlainData> {
   readonly name: string;
   readonly init: State;
   /**
-   * The states in which the call may leave the object if it takes effect now with this response. Empty if the
-   * response is impossible here; several if the object is not deterministic. A call without `output` has an
-   * unknown response, so every response is possible. The function must not change `state`. Where it matters who
-   * called, as for a lock, the caller belongs in `input`.
+   * Returns the possible next states if the call takes effect now with its recorded response: none if that response is
+   * impossible in `state`, several if the object is nondeterministic. A call without `output` has an unknown response,
+   * so every response is possible. Must not mutate `state`. If the caller's identity matters, as for a lock, put it in
+   * `input`.
    */
   step(state: State, call: Call): readonly State[];
   /**
@@ -33,7 +33,10 @@ export interface Model<State = PlainData> {
    * the verdict wrong.
    */
   outlook?(call: Call): Outlook<State>;
-  /** A string that is equal exactly for equal states. Default: the canonical text of the state as plain data. */
+  /**
+   * Returns a string that is the same for two states if and only if they are equal. Default: the canonical encoding of
+   * the state as plain data.
+   */
   stateKey?(state: State): string;
   /** The operation in words. Default: `write(4)`, `read() -> 4`. */
   describe?(operation: Operation): string;
@@ -59,9 +62,9 @@ export type AnyModel = Model<unknown>;
 
 /** Throws a {@link UserError} if the value that a module exports is not a model. */
 export function assertModel(value: unknown, label: string): asserts value is AnyModel {
-  const reject = (sentence: string): never => {
+  const reject = (reason: string): never => {
     throw new UserError(
-      `${label} ${sentence}; a model is { name, init, step(state, operation) { return [next] } }`,
+      `${label} ${reason}; a model is { name, init, step(state, operation) { return [next] } }`,
     );
   };
   if (typeof value !== 'object' || value === null) return reject('is not an object');

@@ -1,5 +1,5 @@
 /**
- * Finds numbers that a history writes in quotes in one place and without in another, which makes them different values.
+ * Finds numbers that a history writes both as a string ("4") and as a number (4), which makes them different values.
  */
 import { isUserError } from '../model/data/errors.ts';
 import type { PlainData } from '../model/data/plain-data.ts';
@@ -7,7 +7,7 @@ import { checkHistory } from './check-history.ts';
 import type { Model } from './model.ts';
 import type { Operation } from './operation.ts';
 
-/** Steps of the model. The budget is small, since the result is a hint and not a verdict. */
+/** The budget in model steps. It is small, since the result is only a hint, not a verdict. */
 const maxSteps = 1_000_000;
 
 /** A number that occurs both quoted and unquoted in a history, with the first operation that uses each form. */
@@ -28,15 +28,17 @@ export function quotedNumber<State>(
   const unquoted = new Map<number, Operation>();
   for (const operation of operations)
     for (const value of [operation.key, operation.input, operation.output])
-      for (const one of scalarsOf(value)) {
-        const number = parseQuotedNumber(one);
-        const found = typeof one === 'string' ? quoted : unquoted;
-        if (number !== undefined && !found.has(number)) found.set(number, operation);
+      for (const scalar of scalarsOf(value)) {
+        const number = parseQuotedNumber(scalar);
+        const firstUses = typeof scalar === 'string' ? quoted : unquoted;
+        if (number !== undefined && !firstUses.has(number)) firstUses.set(number, operation);
       }
-  for (const [number, first] of quoted) {
-    const other = unquoted.get(number);
-    if (other === undefined) continue;
-    return holdsUnquoted(operations, model) ? { number, quoted: first, plain: other } : undefined;
+  for (const [number, quotedUse] of quoted) {
+    const unquotedUse = unquoted.get(number);
+    if (unquotedUse === undefined) continue;
+    return holdsUnquoted(operations, model)
+      ? { number, quoted: quotedUse, plain: unquotedUse }
+      : undefined;
   }
   return undefined;
 }

@@ -30,7 +30,7 @@ function commitIndex({ mayCommit }: Rules, context: ServerContext): number {
   const { log, saved, match, servers, term: currentTerm, self, commit } = context;
   for (let index = lastIndex(log); index > commit; index--) {
     const copies = servers.filter(
-      (one) => (one === self ? saved : (match[one] ?? 0)) >= index,
+      (server) => (server === self ? saved : (match[server] ?? 0)) >= index,
     ).length;
     const term = termAt(log, index) ?? 0;
     if (mayCommit({ term, currentTerm, copies, servers: servers.length })) return index;
@@ -100,8 +100,8 @@ const allEntries: readonly Entry[] = range(1, 9).flatMap((servers) =>
 const isOnMajority = ({ copies, servers }: Entry): boolean => 2 * copies > servers;
 
 /**
- * Whether Figure 8 applies: some server lacks the entry, and could have led a term between the entry's and the current
- * one. Other old entries on a majority are safe to commit, although Raft does not commit them.
+ * Whether Figure 8 applies: some server lacks the entry and could have been leader in a term between the entry's term
+ * and the current term. Other old entries on a majority are safe to commit, although Raft does not commit them.
  */
 const canBeOverwritten = (entry: Entry): boolean =>
   entry.copies < entry.servers && entry.currentTerm - entry.term >= 2;

@@ -27,8 +27,9 @@ interface GradedFailure extends Failure {
 }
 
 /**
- * Throws a {@link UserError} that names the file `source` if a rule is missing. `calls` lets another thread detect an
- * infinite loop: it holds the number of the running rule (from 1), and a call counter.
+ * Grades the exported rules. Throws a {@link UserError} that names the file `source` if a rule is missing. `calls` lets
+ * another thread detect an infinite loop: element 0 is the number of the running rule (from 1), and element 1 counts
+ * the calls.
  */
 export function grade(
   lab: Lab,
@@ -74,12 +75,12 @@ function firstFailure(
   return undefined;
 }
 
-/** What the rules of a starter file throw. */
+/** The message of the error that the stub rules in a starter file throw. */
 const notImplementedMessage = 'not written yet';
 
 /** Wraps the rules to validate their results and to record their first error. */
 function monitorRules(lab: Lab, exported: Rules, source: string, calls: Int32Array) {
-  let first: string | undefined;
+  let firstError: string | undefined;
   const rules = Object.entries(lab.returns).map(([name, { isValid, expected }], index) => {
     const rule: unknown = exported[name];
     if (typeof rule !== 'function') throw new UserError(missingRule(name, exported, source));
@@ -91,7 +92,7 @@ function monitorRules(lab: Lab, exported: Rules, source: string, calls: Int32Arr
         value = rule(...args);
       } catch (error) {
         const message = error instanceof Error ? error.message : String(error);
-        first ??=
+        firstError ??=
           message === notImplementedMessage
             ? `${name} is ${message}.`
             : `${name} threw: ${message}`;
@@ -102,14 +103,14 @@ function monitorRules(lab: Lab, exported: Rules, source: string, calls: Int32Arr
       if (isValid(value)) return value;
       const formatted =
         value instanceof Promise ? 'a promise' : (JSON.stringify(value) ?? 'undefined');
-      first ??= `${name} returned ${formatted}; it must return ${expected}.`;
-      throw new Error(first);
+      firstError ??= `${name} returned ${formatted}; it must return ${expected}.`;
+      throw new Error(firstError);
     };
     return [name, wrapper] as const;
   });
   const takeError = (): string | undefined => {
-    const error = first;
-    first = undefined;
+    const error = firstError;
+    firstError = undefined;
     return error;
   };
   return { rules: Object.fromEntries(rules) as Rules, takeError };

@@ -62,7 +62,7 @@ export function modelCheck(untypedSystem: unknown, options: ModelCheck): LabTest
   const { parameters = {}, scope, explain } = options;
   const anySystem = untypedSystem as AnySystem;
   const properties = options.properties.map((name) => {
-    const property = anySystem.properties.find((one) => one.name === name);
+    const property = anySystem.properties.find((candidate) => candidate.name === name);
     if (property === undefined) throw new Error(`${anySystem.name} has no property "${name}"`);
     return property;
   });
@@ -98,11 +98,14 @@ export function modelCheck(untypedSystem: unknown, options: ModelCheck): LabTest
  * Calls a rule directly, for cluster sizes that take too long to model-check. `findError` returns what is wrong with
  * the rule's result for one case.
  */
-export function forAll<T>(cases: readonly T[], findError: (one: T) => string | false): LabTest {
+export function forAll<T>(
+  cases: readonly T[],
+  findError: (testCase: T) => string | false,
+): LabTest {
   return {
     run() {
-      for (const one of cases) {
-        const reason = findError(one);
+      for (const testCase of cases) {
+        const reason = findError(testCase);
         if (reason !== false) return { reason };
       }
       return undefined;

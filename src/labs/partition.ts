@@ -89,20 +89,20 @@ const majorityDecides = ({ decide }: Rules): LabTest =>
   );
 
 /**
- * Tests that two disjoint groups never decide differently. If no site is committable, the first site is in neither
- * group.
+ * Tests that two disjoint groups of sites never decide differently. If no site is committable, the first site (the
+ * original coordinator) must be in neither group.
  */
 const sidesAgreeTest = ({ decide }: Rules): LabTest =>
-  forAll(allInputs, (one) => {
-    if (decide(one) !== 'commit') return false;
-    const other = allInputs.find((input) => {
-      const firstSite = one.committable + input.committable === 0 ? 1 : 0;
-      const isDisjoint = countOf(one) + countOf(input) + firstSite <= one.sites;
-      return input.sites === one.sites && isDisjoint && decide(input) === 'abort';
+  forAll(allInputs, (committing) => {
+    if (decide(committing) !== 'commit') return false;
+    const aborting = allInputs.find((input) => {
+      const firstSite = committing.committable + input.committable === 0 ? 1 : 0;
+      const isDisjoint = countOf(committing) + countOf(input) + firstSite <= committing.sites;
+      return input.sites === committing.sites && isDisjoint && decide(input) === 'abort';
     });
     return (
-      other !== undefined &&
-      `With ${one.sites} sites, a side with ${describeResponses(one)} commits, while a side with ${describeResponses(other)} aborts.`
+      aborting !== undefined &&
+      `With ${committing.sites} sites, a side with ${describeResponses(committing)} commits, while a side with ${describeResponses(aborting)} aborts.`
     );
   });
 
@@ -153,7 +153,8 @@ const nodes = ['coordinator', 'p1', 'p2', 'p3'];
 
 function isPartition(value: unknown): boolean {
   const { side, atMs } = (value ?? {}) as { readonly side?: unknown; readonly atMs?: unknown };
-  const isSide = Array.isArray(side) && side.length > 0 && side.every((one) => nodes.includes(one));
+  const isSide =
+    Array.isArray(side) && side.length > 0 && side.every((node) => nodes.includes(node));
   return isSide && new Set(side).size < nodes.length && Number.isFinite(atMs) && Number(atMs) >= 0;
 }
 

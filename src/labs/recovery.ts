@@ -1,5 +1,6 @@
 /**
- * The grader of lab 1. Each requirement hands one recovery case to the student's rule, and the others to the real one.
+ * The grader of lab 1. Each requirement uses the student's rule for one recovery case, and the real implementation for
+ * all other cases.
  */
 import { emit } from 'xstate';
 import { type AnySystem, invariant, send, type Variation, variant } from '../index.ts';
@@ -42,9 +43,9 @@ const noNeedlessDoubt = invariant<{
     readonly tail: readonly unknown[];
   };
 }>('only a prepared participant is in doubt', ({ all, records }) =>
-  all.every((one) => {
-    if (one.address === 'coordinator' || !one.up || !one.in('prepared')) return true;
-    const { durable, tail } = records(one.address);
+  all.every((process) => {
+    if (process.address === 'coordinator' || !process.up || !process.in('prepared')) return true;
+    const { durable, tail } = records(process.address);
     const last = [...durable, ...tail].at(-1) as { readonly record: string } | undefined;
     return last?.record === 'prepared';
   }),
@@ -57,8 +58,8 @@ const system = variant(twoPhaseCommit, 'lab', {
 const atomicCommit = ['AC1 agreement', 'AC2 finality', 'AC3 commit validity', 'AC5 termination'];
 
 /**
- * A test with one crash. One participant exposes most bugs in few states; two also expose bugs in which a participant
- * is skipped or has not voted.
+ * Creates a test with one crash. A single participant exposes most bugs in a small state space; two participants also
+ * expose bugs in which a participant is skipped or has not voted.
  */
 function survivesCrash(variation: Variation, participants = 1, properties = atomicCommit): LabTest {
   return modelCheck(variant(system, 'yours', variation), {
@@ -161,7 +162,9 @@ const requirements: readonly Requirement<Rules>[] = [
 function isRecovery(value: unknown): boolean {
   const { decision, tell, notify = tell } = (value ?? {}) as Partial<Recovery>;
   const isDecision = decision === 'commit' || decision === 'abort';
-  return isDecision && Array.isArray(notify) && notify.every((one) => /^p\d+$/.test(String(one)));
+  return (
+    isDecision && Array.isArray(notify) && notify.every((address) => /^p\d+$/.test(String(address)))
+  );
 }
 
 export const recovery: Lab<Rules> = {

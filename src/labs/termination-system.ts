@@ -64,9 +64,9 @@ interface Context {
 }
 
 const otherSites = ({ self, sites }: Context): readonly Address[] =>
-  sites.filter((one) => one !== self);
+  sites.filter((site) => site !== self);
 const silentSites = ({ sites, responses }: Context): readonly Address[] =>
-  sites.filter((one) => responses[one] === undefined);
+  sites.filter((site) => responses[site] === undefined);
 const senderOf = (event: Event): Address => ('from' in event ? event.from : '');
 const indexOfSender = ({ sites }: Context, event: Event): number => sites.indexOf(senderOf(event));
 
@@ -228,12 +228,12 @@ export function terminationSystem(decide: TerminationRule) {
       alwaysPossible(
         'the majority decides',
         ({ all, isConnected }) =>
-          all.every((one) => {
+          all.every((process) => {
             const group = all.filter(
-              ({ up, node }) => up && (node === one.node || isConnected(one.node, node)),
+              ({ up, node }) => up && (node === process.node || isConnected(process.node, node)),
             );
-            const decides = one.up && 2 * group.length > all.length;
-            return !decides || one.in('committed') || one.in('aborted');
+            const mustDecide = process.up && 2 * group.length > all.length;
+            return !mustDecide || process.in('committed') || process.in('aborted');
           }),
         {
           description: 'A connected majority decides, even if no fault heals.',

@@ -1,4 +1,7 @@
-/** The options of scraping, evaluation and rules. They share one list, because callers pass one object to all. */
+/**
+ * The valid option names for scraping, evaluation and rules. They share one list, because callers pass the same options
+ * object to all three.
+ */
 import { validateOptions } from '../model/data/fields.ts';
 
 // test/model/unknown-fields.test-d.ts compares these lists with the types; importing the types would be circular.
@@ -17,7 +20,7 @@ export const watchOptions = {
   evaluationOffsetMs: true,
 } as const;
 
-/** Rejects an option that no function of the monitor has. `owner` is the function that was called. */
+/** Rejects an option that no monitoring function accepts. `owner` names the called function in the error message. */
 export function validateWatchOptions(owner: string, options: object): void {
   validateOptions(owner, options, watchOptions);
 }

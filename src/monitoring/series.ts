@@ -9,7 +9,7 @@ export const metricName = '__name__';
 export const isLabelName = (name: string, version: 2 | 3): boolean =>
   version === 3 ? name !== '' : /^[a-zA-Z_]\w*$/.test(name);
 
-/** A series. `values[i]` was sampled at `timesMs[i]`; null marks the end of a series that disappeared. */
+/** A time series. `values[i]` was sampled at `timesMs[i]`; null is a stale marker. */
 export interface Series {
   readonly labels: Labels;
   readonly timesMs: readonly number[];
@@ -43,11 +43,11 @@ export class SeriesStore implements SeriesSource {
   readonly #byKey = new Map<string, GrowingSeries>();
   readonly #byName = new Map<string, GrowingSeries[]>();
 
-  /** Adds a sample; null marks the end of the series. */
+  /** Adds a sample; null is a stale marker. */
   add(labels: Labels, atMs: number, value: number | null): void {
     const series = this.#seriesOf(labels);
     const last = series.timesMs.length - 1;
-    // A second value for the same time replaces the first, as a rule that is evaluated again does.
+    // A second value for the same timestamp replaces the first, for example when a rule is evaluated again.
     if (last >= 0 && (series.timesMs[last] as number) >= atMs) {
       if (series.timesMs[last] === atMs) series.values[last] = value;
       return;
@@ -128,9 +128,9 @@ export function withoutEmptyLabels(labels: Labels): Labels {
 
 /** Formats a label set in Prometheus notation: `http_requests_total{code="200", job="shop"}`. */
 export function describeLabels(labels: Labels): string {
-  const { [metricName]: name = '', ...others } = labels;
-  const labelPairs = Object.keys(others)
+  const { [metricName]: name = '', ...otherLabels } = labels;
+  const labelPairs = Object.keys(otherLabels)
     .sort()
-    .map((label) => `${label}=${JSON.stringify(others[label])}`);
+    .map((label) => `${label}=${JSON.stringify(otherLabels[label])}`);
   return labelPairs.length === 0 && name !== '' ? name : `${name}{${labelPairs.join(', ')}}`;
 }

@@ -71,20 +71,20 @@ export function watchRun(
   return { run: result, series, ...watchSeries(series, rules, everyMs, endMs, watch) };
 }
 
-function combineListeners(one: RunListener, other: RunListener | undefined): RunListener {
-  if (other === undefined) return one;
+function combineListeners(first: RunListener, second: RunListener | undefined): RunListener {
+  if (second === undefined) return first;
   return {
     effect: (...args) => {
-      one.effect?.(...args);
-      other.effect?.(...args);
+      first.effect?.(...args);
+      second.effect?.(...args);
     },
     crashed: (...args) => {
-      one.crashed?.(...args);
-      other.crashed?.(...args);
+      first.crashed?.(...args);
+      second.crashed?.(...args);
     },
     isUp: (...args) => {
-      one.isUp?.(...args);
-      other.isUp?.(...args);
+      first.isUp?.(...args);
+      second.isUp?.(...args);
     },
   };
 }
@@ -121,23 +121,23 @@ export function watchSeries(
           });
       }
     }
-    const now = new Set<string>();
+    const activeKeys = new Set<string>();
     for (const current of evaluator.alerts()) {
       // The key includes the rule's position, since two rules can have alerts with the same name and labels.
       const key = `${ruleIndexes.get(current.rule)} ${labelsKey(current.labels)}`;
-      now.add(key);
-      const before = openPeriods.get(key);
-      const firingMs = before?.firingMs ?? (current.state === 'firing' ? atMs : undefined);
-      const alert = before?.firingMs === undefined ? current : before.alert;
+      activeKeys.add(key);
+      const openPeriod = openPeriods.get(key);
+      const firingMs = openPeriod?.firingMs ?? (current.state === 'firing' ? atMs : undefined);
+      const alert = openPeriod?.firingMs === undefined ? current : openPeriod.alert;
       openPeriods.set(key, {
         alert,
-        pendingMs: before?.pendingMs ?? atMs,
+        pendingMs: openPeriod?.pendingMs ?? atMs,
         firingMs,
         endMs: undefined,
       });
     }
     for (const [key, period] of openPeriods)
-      if (!now.has(key)) {
+      if (!activeKeys.has(key)) {
         openPeriods.delete(key);
         ended.push({ ...period, endMs: atMs });
       }

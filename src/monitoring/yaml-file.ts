@@ -1,4 +1,7 @@
-/** Reads the YAML of Prometheus and Alertmanager: several documents, anchors and merge keys, errors with a line. */
+/**
+ * Reads Prometheus and Alertmanager YAML files. Supports multiple documents, anchors and merge keys, and reports errors
+ * with line numbers.
+ */
 import {
   type Document,
   isAlias,
@@ -143,7 +146,9 @@ export class YamlNode {
   }
 
   labels(): Labels {
-    return Object.fromEntries([...this.entries()].map(([name, one]) => [name, one.text() ?? '']));
+    return Object.fromEntries(
+      [...this.entries()].map(([name, field]) => [name, field.text() ?? '']),
+    );
   }
 
   boolean(): boolean | undefined {

@@ -74,12 +74,12 @@ function orchestratorDisplay({ context }: LiveProcess): ProcessDisplay | null {
 
 function sagaDisplay(process: LiveProcess): ProcessDisplay {
   const { step } = process.context as SagaContext;
-  const current = process.in('compensating') ? 'violet' : 'blue';
+  const currentHue = process.in('compensating') ? 'violet' : 'blue';
   const cells = steps.map(
     (text, index): DisplayCell =>
       index < step
         ? { text, hue: 'green' }
-        : { text, hue: index === step ? current : 'slate', isPending: true },
+        : { text, hue: index === step ? currentHue : 'slate', isPending: true },
   );
   return { lists: { steps: cells } };
 }

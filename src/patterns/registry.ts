@@ -42,9 +42,9 @@ export function builtInSystems(): readonly (AnySystem | AnyTransitionSystem)[] {
 
 /** The built-in system of that name. Throws a {@link UserError} with the nearest name. */
 export function builtInSystem(name: string): AnySystem | AnyTransitionSystem {
-  const all = builtInSystems();
-  const system = all.find((candidate) => candidate.name === name);
+  const systems = builtInSystems();
+  const system = systems.find((candidate) => candidate.name === name);
   if (system !== undefined) return system;
-  const names = all.map((candidate) => candidate.name);
+  const names = systems.map((candidate) => candidate.name);
   throw new UserError(`unknown system "${name}"${suggestion(name, names)}`);
 }

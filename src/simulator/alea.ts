@@ -13,12 +13,12 @@ export class Alea {
   #carry = 1;
 
   constructor(seed: string) {
-    const one = mash(initialHashes[2], seed);
-    const two = mash(one, seed);
-    const three = mash(two, seed);
-    this.#first = fractionBetween(initialHashes[0], one);
-    this.#second = fractionBetween(initialHashes[1], two);
-    this.#third = fractionBetween(initialHashes[2], three);
+    const firstHash = mash(initialHashes[2], seed);
+    const secondHash = mash(firstHash, seed);
+    const thirdHash = mash(secondHash, seed);
+    this.#first = fractionBetween(initialHashes[0], firstHash);
+    this.#second = fractionBetween(initialHashes[1], secondHash);
+    this.#third = fractionBetween(initialHashes[2], thirdHash);
   }
 
   /** The next number in [0, 1). */

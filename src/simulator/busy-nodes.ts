@@ -18,7 +18,7 @@ export class BusyNodes {
   /** Whether the current event has already taken its processing time at a slow node. */
   #isProcessed = false;
   /** The slow node that has finished processing the current event. */
-  #freed: NodeSchedule | undefined;
+  #freedNode: NodeSchedule | undefined;
 
   constructor(
     execution: Execution,
@@ -40,8 +40,8 @@ export class BusyNodes {
   }
 
   /**
-   * Whether the node cannot process the event now, because it writes to its disk, is paused or is busy. The
-   * event then waits. On a slow node an event first takes its processing time.
+   * Defers the event and returns true if the node is writing to its disk, paused or busy. On a slow node, an event is
+   * first deferred by its processing time.
    */
   mustWait(node: number, pending: PendingEvent): boolean {
     const execution = this.#execution;
@@ -58,13 +58,13 @@ export class BusyNodes {
     return true;
   }
 
-  /** Whether the event is the one that a slow node was processing: the node is free now. */
+  /** If a slow node was processing this event, frees the node and returns true. */
   #endsProcessing(pending: PendingEvent): boolean {
     if (pending.kind === 'fault' || pending.kind === 'ask') return false;
     const schedule = this.#execution.scheduleOf(nodeOf(pending));
     if (schedule.handling !== pending) return false;
     schedule.handling = undefined;
-    this.#freed = schedule;
+    this.#freedNode = schedule;
     return true;
   }
 
@@ -73,21 +73,21 @@ export class BusyNodes {
    * again if it still is.
    */
   releaseDeferred(): void {
-    const schedule = this.#freed;
-    this.#freed = undefined;
+    const schedule = this.#freedNode;
+    this.#freedNode = undefined;
     if (schedule !== undefined && schedule.waiting.length > 0) this.#scheduler.release(schedule);
   }
 
   /** After a pause, delivers deferred messages and overdue timers. Which group comes first is random. */
   resume(schedule: NodeSchedule): void {
     const timers = schedule.waiting.filter(({ kind }) => kind === 'timer');
-    const others = schedule.waiting.filter(({ kind }) => kind !== 'timer');
+    const otherEvents = schedule.waiting.filter(({ kind }) => kind !== 'timer');
     const { id } = schedule.definition;
     const timersFirst =
-      timers.length > 0 && others.length > 0 && this.#streams.draw('resume', id) < 0.5;
+      timers.length > 0 && otherEvents.length > 0 && this.#streams.draw('resume', id) < 0.5;
     this.#scheduler.release(
       schedule,
-      timersFirst ? [...timers, ...others] : [...others, ...timers],
+      timersFirst ? [...timers, ...otherEvents] : [...otherEvents, ...timers],
     );
   }
 }

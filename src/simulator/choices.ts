@@ -12,7 +12,7 @@ import type { Streams } from './random.ts';
 export interface ScheduledChoice {
   readonly process: Address;
   readonly event: EventObject;
-  /** The alternatives from which this choice was drawn, including itself, as far as they are still enabled. */
+  /** The alternatives from which this choice was drawn and that are still enabled, including this choice. */
   among: readonly EventObject[];
 }
 
@@ -26,8 +26,9 @@ export class ScheduledChoices {
 
   /** Removes a choice that has fired or was cancelled. */
   remove(choice: ScheduledChoice): void {
-    const others = this.#scheduled.get(choice.process)?.filter((other) => other !== choice) ?? [];
-    this.#scheduled.set(choice.process, others);
+    const remaining =
+      this.#scheduled.get(choice.process)?.filter((candidate) => candidate !== choice) ?? [];
+    this.#scheduled.set(choice.process, remaining);
   }
 
   clear(): void {
@@ -35,8 +36,8 @@ export class ScheduledChoices {
   }
 
   /**
-   * Draws among the enabled choices of a process that no earlier draw covers; undefined if there are none. Draws
-   * whose choice is disabled are cancelled first, and their alternatives are drawn again.
+   * Draws one of the process's enabled choices that were not alternatives in an earlier draw; undefined if there are
+   * none. Scheduled choices that are now disabled are cancelled first, so their alternatives take part in this draw.
    */
   next(
     process: Address,
@@ -47,17 +48,18 @@ export class ScheduledChoices {
       if (this.#scheduled.size > 0) this.#scheduled.delete(process);
       return undefined;
     }
-    const isOpen = (event: EventObject): boolean =>
+    const isEnabled = (event: EventObject): boolean =>
       enabled.some((choice) => choice.event === event);
-    const scheduled = (this.#scheduled.get(process) ?? []).filter(({ event }) => isOpen(event));
-    for (const one of scheduled) if (!one.among.every(isOpen)) one.among = one.among.filter(isOpen);
+    const scheduled = (this.#scheduled.get(process) ?? []).filter(({ event }) => isEnabled(event));
+    for (const pending of scheduled)
+      if (!pending.among.every(isEnabled)) pending.among = pending.among.filter(isEnabled);
     const undrawn = enabled.filter(
       ({ event }) => !scheduled.some(({ among }) => among.includes(event)),
     );
     this.#scheduled.set(process, scheduled);
     if (undrawn.length === 0) return undefined;
     const { event, after } = drawByWeight(process, undrawn, streams);
-    const choice = { process, event, among: undrawn.map((one) => one.event) };
+    const choice = { process, event, among: undrawn.map((alternative) => alternative.event) };
     scheduled.push(choice);
     return { choice, after };
   }
@@ -74,10 +76,10 @@ export function drawByWeight(
   if (enabled.length === 1) return first;
   let total = 0;
   for (const { weight = 1 } of enabled) total += weight;
-  let left = streams.draw('choice', process) * total;
+  let remainingWeight = streams.draw('choice', process) * total;
   for (const choice of enabled) {
-    left -= choice.weight ?? 1;
-    if (left < 0) return choice;
+    remainingWeight -= choice.weight ?? 1;
+    if (remainingWeight < 0) return choice;
   }
   return first;
 }

@@ -6,7 +6,7 @@ export class NodeClock {
   readonly #time: () => number;
   /** The difference between a reading and the elapsed time. */
   offset = 0;
-  #since = 0;
+  #baseTime = 0;
   #elapsedBase = 0;
   #rate = 1;
 
@@ -17,7 +17,7 @@ export class NodeClock {
 
   /** The elapsed time on this clock. */
   get elapsed(): number {
-    return Math.round(this.#elapsedBase + (this.#time() - this.#since) * this.#rate);
+    return Math.round(this.#elapsedBase + (this.#time() - this.#baseTime) * this.#rate);
   }
 
   get reading(): number {
@@ -26,8 +26,8 @@ export class NodeClock {
 
   /** The virtual time at which this clock reaches `elapsed`, or now if it already has. */
   virtualTimeOf(elapsed: number): number {
-    const left = Math.ceil((elapsed - this.#elapsedBase) / this.#rate);
-    return Math.max(this.#time(), this.#since + left);
+    const remainingUs = Math.ceil((elapsed - this.#elapsedBase) / this.#rate);
+    return Math.max(this.#time(), this.#baseTime + remainingUs);
   }
 
   set rate(rate: number) {
@@ -37,6 +37,6 @@ export class NodeClock {
 
   jump(deltaUs: number): void {
     this.#elapsedBase = this.elapsed + deltaUs;
-    this.#since = this.#time();
+    this.#baseTime = this.#time();
   }
 }

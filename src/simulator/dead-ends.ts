@@ -15,8 +15,8 @@ import type { View } from '../model/system/view.ts';
 export function isDeadEnd(instance: Instance, state: State, countsInvocations = true): boolean {
   const scope = fullScope({}, {}, instance.network);
   const moves = enabledDecisions(instance, state, { scope, timing: 'asynchronous' });
-  return moves.every((one) => {
-    const kind = kindOf(one);
+  return moves.every((move) => {
+    const kind = kindOf(move);
     return categoryOf(kind) !== 'step' || (kind === 'invoke' && !countsInvocations);
   });
 }
@@ -25,12 +25,12 @@ export function isDeadEnd(instance: Instance, state: State, countsInvocations = 
 export function unreachableGoals(instance: Instance, state: State): readonly Property[] {
   const end = viewOf(instance, state);
   const missed = instance.properties.filter(
-    (one) =>
-      one.kind === 'alwaysPossible' &&
-      one.claimedUnder === undefined &&
-      (one.from?.(end) ?? true) &&
-      (one.premise?.(end) ?? true) &&
-      !one.goal(end),
+    (property) =>
+      property.kind === 'alwaysPossible' &&
+      property.claimedUnder === undefined &&
+      (property.from?.(end) ?? true) &&
+      (property.premise?.(end) ?? true) &&
+      !property.goal(end),
   );
   return missed.length > 0 && isDeadEnd(instance, state) ? missed : [];
 }
@@ -38,7 +38,8 @@ export function unreachableGoals(instance: Instance, state: State): readonly Pro
 /** The temporal properties that a run violates if it terminates before their goal. */
 export function livenessProperties(instance: Instance): readonly TemporalProperty[] {
   return (instance.properties as readonly Property[]).filter(
-    (one): one is TemporalProperty => isTemporal(one) && one.claimedUnder === undefined,
+    (property): property is TemporalProperty =>
+      isTemporal(property) && property.claimedUnder === undefined,
   );
 }
 

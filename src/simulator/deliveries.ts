@@ -60,20 +60,20 @@ export class Deliveries {
     if (!node.up) return this.#drop(envelope, 'down');
     if (isCut(execution.state, source, target)) return this.#drop(envelope, 'cut');
     if (this.#busy.mustWait(target, pending)) return;
-    const name = scheduler.links.name(source, target);
+    const linkName = scheduler.links.name(source, target);
     const decision: ActingDecision = { type: 'deliver', from, to, message };
-    if (this.#isIdle(target, node, decision)) {
+    if (this.#staysInNetwork(target, node, decision)) {
       execution.scheduleOf(target).waiting.push(pending);
       return;
     }
     const loss = linkFaults?.loss ?? 0;
     const duplication = linkFaults?.duplication ?? 0;
-    if (loss > 0 && mayBeLost(network, envelope) && streams.draw('loss', name) < loss)
+    if (loss > 0 && mayBeLost(network, envelope) && streams.draw('loss', linkName) < loss)
       return this.#drop(envelope, 'loss');
     const duplicate =
       !keepsDelivered(network) &&
       duplication > 0 &&
-      streams.draw('duplication', name) < duplication;
+      streams.draw('duplication', linkName) < duplication;
     const isHandled = execution.act(
       target,
       duplicate ? mergeFields(decision, { duplicate }) : decision,
@@ -87,7 +87,7 @@ export class Deliveries {
    * Whether the message must stay in the network because its receiver would ignore it now. Always false on a network
    * that consumes ignored messages.
    */
-  #isIdle(
+  #staysInNetwork(
     target: number,
     node: NodeState,
     decision: Extract<ActingDecision, { readonly type: 'deliver' }>,
@@ -108,7 +108,7 @@ export class Deliveries {
     this.#execution.apply({ type: 'drop', from, to, message, cause });
   }
 
-  /** Delivers the messages that were held back on their links. */
+  /** Reschedules the messages that were held back on their links, so that they arrive now. */
   release(): void {
     const { timeline } = this.#parts;
     const arrivals = this.#heldBack;

@@ -107,7 +107,7 @@ export class EventHandlers {
         choices.remove(pending.choice);
         const running = findProcess(execution.node(node), process);
         const enabled = running === undefined ? [] : enabledChoices(definition, running);
-        if (enabled.some((one) => one.event === event))
+        if (enabled.some((choice) => choice.event === event))
           execution.act(node, { type: 'choose', process, event });
         else this.#scheduler.scheduleChoices(node, schedule, execution.node(node));
         return;
@@ -120,7 +120,7 @@ export class EventHandlers {
       }
       case 'ask': {
         const client = this.#driver?.handleEvent(pending);
-        if (client !== undefined) this.#offer(client.node);
+        if (client !== undefined) this.#scheduleChoicesIfFree(client.node);
         return;
       }
       case 'fault': {
@@ -173,10 +173,10 @@ export class EventHandlers {
   }
 
   /**
-   * Schedules a node's enabled choices and its next operations. Skipped while the node is down or writing to disk; it
-   * happens when the node is free again.
+   * Schedules a node's enabled choices and its next operations. Does nothing while the node is down or writing to disk:
+   * they are scheduled when the node is free again.
    */
-  #offer(index: number): void {
+  #scheduleChoicesIfFree(index: number): void {
     const node = this.#execution.node(index);
     if (node.up && !isNodeBlocked(node))
       this.#scheduler.scheduleChoices(index, this.#execution.scheduleOf(index), node);

@@ -6,10 +6,13 @@ export interface TimedEvent {
 
 export class EventQueue<T extends TimedEvent> {
   readonly #events: T[] = [];
-  /** The time and the sequence number of each event. Reading them from events of many shapes would be slower. */
+  /**
+   * The time and the sequence number of each event, in parallel arrays. Reading them from event objects of many shapes
+   * would be slower (megamorphic access).
+   */
   readonly #times: number[] = [];
-  readonly #order: number[] = [];
-  #pushed = 0;
+  readonly #sequenceNumbers: number[] = [];
+  #nextSequenceNumber = 0;
 
   get size(): number {
     return this.#events.length;
@@ -28,7 +31,7 @@ export class EventQueue<T extends TimedEvent> {
     }
     this.#events[hole] = event;
     times[hole] = at;
-    this.#order[hole] = this.#pushed++;
+    this.#sequenceNumbers[hole] = this.#nextSequenceNumber++;
   }
 
   /** Takes the earliest event, or undefined when there is none. */
@@ -46,19 +49,19 @@ export class EventQueue<T extends TimedEvent> {
     this.#move(last, hole);
     this.#events.pop();
     this.#times.pop();
-    this.#order.pop();
+    this.#sequenceNumbers.pop();
     return first;
   }
 
   #isBefore(a: number, b: number): boolean {
     const difference = (this.#times[a] as number) - (this.#times[b] as number);
     if (difference !== 0) return difference < 0;
-    return (this.#order[a] as number) < (this.#order[b] as number);
+    return (this.#sequenceNumbers[a] as number) < (this.#sequenceNumbers[b] as number);
   }
 
   #move(from: number, to: number): void {
     this.#events[to] = this.#events[from] as T;
     this.#times[to] = this.#times[from] as number;
-    this.#order[to] = this.#order[from] as number;
+    this.#sequenceNumbers[to] = this.#sequenceNumbers[from] as number;
   }
 }

@@ -57,7 +57,8 @@ export class Execution {
   disturbedAt = 0;
   readonly schedules: readonly NodeSchedule[];
   /**
-   * Messages that nodes were processing when they crashed. They were dropped then, so their queued event is ignored.
+   * The events that nodes were processing when they crashed. Their messages were dropped at the crash, so these events
+   * are ignored when they are dequeued.
    */
   readonly abandoned = new Set<PendingEvent>();
   readonly #instance: Instance;
@@ -70,7 +71,9 @@ export class Execution {
   constructor({ instance, first, nodes }: PreparedSystem, parts: ExecutionParts) {
     this.#instance = instance;
     this.#parts = parts;
-    this.#progress = new Map(livenessOf(instance).map((one) => [one.address, one.progress]));
+    this.#progress = new Map(
+      livenessOf(instance).map((declaration) => [declaration.address, declaration.progress]),
+    );
     this.state = first.state;
     this.schedules = Array.from(nodes, newSchedule);
   }
@@ -119,7 +122,8 @@ export class Execution {
     return (
       progress.size > 0 &&
       effects.some(
-        (one) => one.type === 'step' && progress.get(one.process)?.includes(one.event.type),
+        (effect) =>
+          effect.type === 'step' && progress.get(effect.process)?.includes(effect.event.type),
       )
     );
   }
@@ -148,14 +152,14 @@ export class Execution {
     if (position.when === 'within') {
       const { effects } = this.apply(mergeFields(decision, { crashAfter: position.crashAfter }));
       this.scheduleEffects(node, effects);
-      this.#crashed(node, fault);
+      this.#afterCrash(node, fault);
       return true;
     }
     const isStepApplied = position.when === 'afterStep';
     if (isStepApplied) this.scheduleEffects(node, this.#commit(decision, step).effects);
     // A failed write in this step may already have stopped the node.
     if (this.node(node).up) this.crash(fault);
-    else this.#crashed(node, fault);
+    else this.#afterCrash(node, fault);
     return isStepApplied;
   }
 
@@ -187,7 +191,7 @@ export class Execution {
     const { id, index } = this.#instance.node(fault.node);
     if (!this.node(index).up) return;
     this.apply({ type: 'crash', node: id });
-    this.#crashed(index, fault);
+    this.#afterCrash(index, fault);
   }
 
   restart(id: string): void {
@@ -197,12 +201,12 @@ export class Execution {
     const schedule = this.scheduleOf(index);
     schedule.awaitsDisk = this.#parts.faults.node(id).unreadable;
     if (schedule.awaitsDisk) return;
-    const tail = this.#tail(schedule, tailLength(node.disk));
+    const tail = this.#drawSurvivingTail(schedule, tailLength(node.disk));
     this.#parts.recorder.restarted(index);
     this.act(index, { type: 'restart', node: id, tail });
   }
 
-  /** Records whether a node is up: neither down nor paused. */
+  /** Records in the metrics whether a node is available: neither down nor paused. */
   recordStatus(index: number): void {
     const isUp = this.node(index).up && !this.isPaused(this.scheduleOf(index));
     this.#parts.recorder.isUp(index, isUp, this.#parts.timeline.now);
@@ -228,9 +232,11 @@ export class Execution {
   /** Takes one immediate choice, drawn by weight, of the first process that has any enabled. */
   #chooseImmediate(node: number, { running }: NodeState): void {
     const { definition } = this.scheduleOf(node);
-    for (const one of running) {
-      const { address: process } = one;
-      const enabled = enabledChoices(definition, one).filter(({ immediate }) => immediate === true);
+    for (const runningProcess of running) {
+      const { address: process } = runningProcess;
+      const enabled = enabledChoices(definition, runningProcess).filter(
+        ({ immediate }) => immediate === true,
+      );
       if (enabled.length === 0) continue;
       const { event } = drawByWeight(process, enabled, this.#parts.streams);
       const choice: ActingDecision = { type: 'choose', process, event };
@@ -245,7 +251,7 @@ export class Execution {
    * Draws how much of the unforced (not fsynced) log tail survived the crash. This happens at the restart, since
    * nothing depends on it earlier.
    */
-  #tail({ definition, tail }: NodeSchedule, length: number): number {
+  #drawSurvivingTail({ definition, tail }: NodeSchedule, length: number): number {
     if (tail === 'lost') return 0;
     if (tail === 'kept') return length;
     // A torn record is lost, so at least one record is missing.
@@ -253,9 +259,9 @@ export class Execution {
     return Math.floor(this.#parts.streams.draw('tail', definition.id) * tailChoices);
   }
 
-  #crashed(node: number, fault: CrashFault): void {
+  #afterCrash(node: number, fault: CrashFault): void {
     const schedule = this.scheduleOf(node);
-    this.#clear(node);
+    this.#invalidateEvents(node);
     schedule.tail = fault.tail;
     if (fault.loseDisk === true) this.apply({ type: 'loseDisk', node: fault.node });
     const { timeline } = this.#parts;
@@ -271,13 +277,13 @@ export class Execution {
   /** A failed write has stopped the node. It restarts when its disk works again. */
   #stopOnDiskFailure(node: number): void {
     const schedule = this.scheduleOf(node);
-    this.#clear(node);
+    this.#invalidateEvents(node);
     schedule.tail = undefined;
     schedule.awaitsDisk = true;
   }
 
   /** Invalidates the events that were scheduled for the node before its crash. */
-  #clear(node: number): void {
+  #invalidateEvents(node: number): void {
     const { driver, faults, scheduler, recorder, timeline } = this.#parts;
     const schedule = this.scheduleOf(node);
     recorder.crashed(node, timeline.now);

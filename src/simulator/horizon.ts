@@ -23,8 +23,8 @@ interface PlannedEvent {
 }
 
 /**
- * Extends the default or scenario time limit: if a fault or operation is planned after it, the limit is counted from
- * that event. Used only if the caller gave no horizon.
+ * Extends the default or scenario time limit: if a fault or operation is planned after the limit, the limit is counted
+ * from the last such event. Used only if the caller gave no horizon.
  */
 export function extendHorizon(settings: RunSettings): RunSettings {
   const last = lastPlanned(settings);
@@ -71,7 +71,7 @@ function lastPlanned({
   // After a `heal` no further fault begins.
   const healings = faults.filter(({ fault }) => fault === 'heal').map(({ atMs = 0 }) => atMs);
   const healedMs = Math.min(Number.POSITIVE_INFINITY, ...healings);
-  const all: PlannedEvent[] = [
+  const planned: PlannedEvent[] = [
     ...faults.flatMap(lastStartOf).filter(({ atMs }) => atMs <= healedMs),
     ...plannedOperations(operations),
     ...workload.map(({ fromMs = 0 }, index) => ({
@@ -79,8 +79,8 @@ function lastPlanned({
       atMs: fromMs,
     })),
   ];
-  return all.reduce<PlannedEvent | undefined>(
-    (last, one) => (last === undefined || one.atMs > last.atMs ? one : last),
+  return planned.reduce<PlannedEvent | undefined>(
+    (last, event) => (last === undefined || event.atMs > last.atMs ? event : last),
     undefined,
   );
 }
@@ -99,10 +99,10 @@ function lastStartOf(fault: Fault): readonly PlannedEvent[] {
  * pauses before it.
  */
 function plannedOperations(operations: readonly PlannedOperation[]): readonly PlannedEvent[] {
-  const pauses = new Map<string, number>();
+  const lastStartMs = new Map<string, number>();
   return operations.map(({ process, operation: { type }, atMs, afterMs = 0 }) => {
-    const earliest = atMs ?? (pauses.get(process) ?? 0) + afterMs;
-    pauses.set(process, earliest);
+    const earliest = atMs ?? (lastStartMs.get(process) ?? 0) + afterMs;
+    lastStartMs.set(process, earliest);
     return { what: `the operation ${type} of ${process} at ${earliest} ms`, atMs: earliest };
   });
 }

@@ -38,7 +38,7 @@ export interface ArmedTimer {
 export interface SimulatedStep {
   readonly atUs: number;
   readonly decision: Decision;
-  /** The timers that run after the step. */
+  /** The timers that are armed after the step. */
   readonly timers: readonly ArmedTimer[];
 }
 
@@ -91,7 +91,7 @@ export class InteractiveSimulation {
     );
     this.initialTimers = this.#timers();
     this.#record();
-    for (const one of interventions) this.#intervene(one);
+    for (const intervention of interventions) this.#intervene(intervention);
   }
 
   /** The step with that index; undefined if the run ends before it. Rethrows any error of a machine. */
@@ -112,7 +112,7 @@ export class InteractiveSimulation {
    * than the next step.
    */
   fork(afterSteps: number, atUs: number, intervention: Intervention): InteractiveSimulation {
-    const earlier = this.#interventions.filter((one) => one.afterSteps < afterSteps);
+    const earlier = this.#interventions.filter((previous) => previous.afterSteps < afterSteps);
     const added = { afterSteps, atUs, intervention };
     return new InteractiveSimulation(this.#options, [...earlier, added]);
   }
@@ -184,7 +184,7 @@ export class InteractiveSimulation {
   }
 }
 
-/** The instance with copies of its lists of operations, which additional requests extend. */
+/** Returns the instance with its operation lists copied, because requests that the user adds are appended to them. */
 function withCopiedOperations(instance: Instance): Instance {
   const operations = [...declaredOperations(instance)].flatMap(([process, list]) =>
     list.map((operation) => ({ process, operation })),

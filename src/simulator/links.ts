@@ -1,6 +1,6 @@
 /**
- * Computes arrival times. A link is a FIFO server followed by a delay: a message leaves after those before it and
- * its own transmission time, and arrives one latency later.
+ * Computes arrival times. A link is a FIFO queue followed by a propagation delay: a message departs after the earlier
+ * messages and its own transmission time, and arrives one latency later.
  */
 import type { Distribution } from '../model/data/distribution.ts';
 import { encodedSize } from '../model/data/encoded-size.ts';
@@ -39,7 +39,7 @@ export class Links {
   readonly #streams: Streams;
   readonly #links: (Link | undefined)[] = [];
   /** On a FIFO network, the arrival time of the last message of each queue. */
-  readonly #lastOfQueue = new Map<number, number>();
+  readonly #lastArrivalByQueue = new Map<number, number>();
 
   constructor(instance: Instance, settings: RunSettings, streams: Streams) {
     this.#instance = instance;
@@ -86,11 +86,11 @@ export class Links {
     { name }: Link,
   ): number {
     let delay = 0;
-    let wait = toMicroseconds(resendAfterMs);
-    for (let sent = 0; sent < 15; sent++) {
+    let timeoutUs = toMicroseconds(resendAfterMs);
+    for (let attempt = 0; attempt < 15; attempt++) {
       if (this.#streams.draw('packet loss', name) >= probability) break;
-      delay += wait;
-      wait *= 2;
+      delay += timeoutUs;
+      timeoutUs *= 2;
     }
     return delay;
   }
@@ -108,8 +108,8 @@ export class Links {
     const { network, nodes } = this.#instance;
     if (isQueue(network)) {
       const queue = laneOf(network, envelope) * nodes.length + envelope.target;
-      const at = Math.max(arrival, this.#lastOfQueue.get(queue) ?? 0);
-      this.#lastOfQueue.set(queue, at);
+      const at = Math.max(arrival, this.#lastArrivalByQueue.get(queue) ?? 0);
+      this.#lastArrivalByQueue.set(queue, at);
       return at;
     }
     if (!link.fifo) return arrival;
@@ -130,7 +130,7 @@ export class Links {
   }
 }
 
-/** The bytes of a message as declared, or else of its canonical JSON in UTF-8. */
+/** The size of a message in bytes: as declared in `messageBytes`, or else the size of its canonical JSON in UTF-8. */
 export function bytesOf(
   message: Message,
   { messageBytes }: Pick<RunSettings, 'messageBytes'>,
@@ -149,8 +149,9 @@ function linkBetween(
   streams: Streams,
 ): Link {
   let rule: LinkRule = {};
-  for (const one of links)
-    if (matchesNode(one.from, from) && matchesNode(one.to, to)) rule = { ...rule, ...one };
+  for (const candidate of links)
+    if (matchesNode(candidate.from, from) && matchesNode(candidate.to, to))
+      rule = { ...rule, ...candidate };
   const distribution =
     rule.latency ??
     (latency.kind === 'regions' ? regionalDistribution(latency, from, to) : latency);

@@ -4,8 +4,8 @@ import type { PropertyVerdict } from '../model/system/property.ts';
 export interface MergedVerdicts {
   readonly add: (properties: readonly PropertyVerdict[]) => void;
   /**
-   * In declaration order, without the properties that no run evaluated. If some requested runs are missing, `holds`
-   * becomes `unknown`.
+   * The merged verdicts in declaration order, without the properties that no run evaluated. If `isComplete` is false
+   * (some requested runs are missing), `holds` becomes `unknown`, except for `reachable` properties.
    */
   readonly verdicts: (isComplete?: boolean) => readonly PropertyVerdict[];
 }
@@ -16,28 +16,29 @@ export function mergeVerdicts(properties: readonly { readonly name: string }[]):
   return {
     add(verdicts) {
       for (const next of verdicts) {
-        const before = merged.get(next.name);
-        if (before === undefined) {
+        const previous = merged.get(next.name);
+        if (previous === undefined) {
           merged.set(next.name, next);
           continue;
         }
-        const pair = [before.verdict, next.verdict];
+        const pair = [previous.verdict, next.verdict];
         const dominant = next.kind === 'reachable' ? 'holds' : 'unknown';
         const verdict = pair.includes('violated')
           ? 'violated'
           : pair.includes(dominant)
             ? dominant
             : next.verdict;
-        const exercised = before.exercised || next.exercised;
+        const exercised = previous.exercised || next.exercised;
         merged.set(next.name, { ...next, verdict, exercised });
       }
     },
     verdicts: (isComplete = true) =>
       properties.flatMap(({ name }) => {
-        const found = merged.get(name);
-        if (found === undefined) return [];
-        const isOpen = !isComplete && found.verdict === 'holds' && found.kind !== 'reachable';
-        return [isOpen ? { ...found, verdict: 'unknown' } : found];
+        const result = merged.get(name);
+        if (result === undefined) return [];
+        const isInconclusive =
+          !isComplete && result.verdict === 'holds' && result.kind !== 'reachable';
+        return [isInconclusive ? { ...result, verdict: 'unknown' } : result];
       }),
   };
 }

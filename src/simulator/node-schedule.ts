@@ -22,7 +22,7 @@ export interface NodeSchedule extends NodeFacts {
   readonly operating: Set<number>;
   /** The planned crashes whose crash points the node has not reached yet. */
   crashes: readonly PlannedCrash[];
-  /** How much of the unforced log tail survives until the next restart. */
+  /** How much of the unforced log tail the next restart finds, as configured by the last crash. */
   tail: CrashFault['tail'];
   /** Whether the node is down only because of its disk: a write failed, or the restart could not read. */
   awaitsDisk: boolean;

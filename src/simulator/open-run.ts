@@ -129,8 +129,8 @@ function describeSymptom(
 }
 
 /**
- * Built-in systems whose runs are the same in every release. Files of 0.1.0 have no checksum, but one of these that
- * diverges must have been edited. Remove a system from here when its behaviour changes.
+ * Built-in systems whose runs are the same in every release. Files from version 0.1.0 have no checksum, but a diverging
+ * run of one of these systems must have been edited. Remove a system from this pattern when its behaviour changes.
  */
 const stableSystems = /^((two|three)-phase-commit|paxos|paxos-commit|primary-backup)(\/|$)/;
 

@@ -38,13 +38,14 @@ export function classifyFinalState(instance: Instance, end: View, isSuspended = 
   if (isSuspended) return { outcome: 'blocked', reason: suspendedReason };
   if (work !== undefined && work.waitsFor === undefined)
     return { outcome: 'stuck', reason: work.what };
-  const missing = system.blocked === undefined ? needsAllNodes(end) : undefined;
-  const isConclusive = system.blocked === undefined && missing === undefined && !work?.isPresumed;
+  const unavailable = system.blocked === undefined ? needsAllNodes(end) : undefined;
+  const isConclusive =
+    system.blocked === undefined && unavailable === undefined && !work?.isPresumed;
   if (work !== undefined && (settled === undefined || isConclusive))
     return { outcome: 'blocked', reason: `${work.what}: ${work.waitsFor}` };
-  return missing === undefined
+  return unavailable === undefined
     ? { outcome: 'stuck', reason }
-    : { outcome: 'unknown', reason: `${missing}, ${missingBlockedHint}` };
+    : { outcome: 'unknown', reason: `${unavailable}, ${missingBlockedHint}` };
 }
 
 const missingBlockedHint =
@@ -70,8 +71,8 @@ const suspendedReason = 'a node is paused or too slow, or messages are held unti
 export function needsSlowNodes(instance: Instance, end: State, slow: readonly NodeId[]): boolean {
   if (slow.length === 0) return false;
   const indexes = slow.map((id) => instance.node(id).index);
-  const nodes = Array.from(end.nodes, (one, index) =>
-    one.up && indexes.includes(index) ? crashedNode(one) : one,
+  const nodes = Array.from(end.nodes, (node, index) =>
+    node.up && indexes.includes(index) ? crashedNode(node) : node,
   );
   const withoutSlow = stateWith(end, nodes, end.flight, end.cuts, end.faults);
   return classifyFinalState(instance, viewOf(instance, withoutSlow)).outcome === 'blocked';
@@ -121,7 +122,10 @@ export function classifyRunEnd(
   return reason === undefined ? ending : { outcome: 'unknown', reason };
 }
 
-/** A system may need some time after a fault, a loss or a new operation. */
+/**
+ * Explains that the run ended too soon after a fault, a loss or a new operation to count as stuck. Undefined if the
+ * system had enough time to settle, or no event was left.
+ */
 function recentDisturbance(instance: Instance, run: RunEnd): string | undefined {
   const undisturbedMs = (run.now - run.disturbedAt) / 1000;
   if (run.isOver || undisturbedMs >= quietMs(instance)) return undefined;
@@ -136,13 +140,13 @@ function describeUnfinishedWork(
   { operations, messages }: Metrics,
 ): string | undefined {
   const endText = run.isOver ? 'nothing more can happen' : describeHorizon(run);
-  const ended = operations.returned + operations.errors;
-  const openCount = operations.arrived - ended;
+  const endedCount = operations.returned + operations.errors;
+  const openCount = operations.arrived - endedCount;
   // Count pending operations only if some operation has ended: otherwise the machines may not emit end marks at all.
-  if (ended > 0 && openCount > 0)
+  if (endedCount > 0 && openCount > 0)
     return `${endText}, and ${openCount} operation${openCount === 1 ? ' has' : 's have'} no response`;
   const goals = (instance.properties as readonly Property[]).filter(
-    (one) => one.kind === 'alwaysPossible',
+    (property) => property.kind === 'alwaysPossible',
   );
   const missed = goals.find(
     ({ from, premise, goal }) =>
@@ -151,7 +155,7 @@ function describeUnfinishedWork(
   if (missed !== undefined) return `${endText}, and "${missed.name}" is not reached`;
   if (run.isSuspended) return suspendedReason;
   // Every operation has ended, and the processes that accept work have none left.
-  if (ended > 0 && livenessOf(instance).length > 0) return undefined;
+  if (endedCount > 0 && livenessOf(instance).length > 0) return undefined;
   // Without a goal, it is unknown whether a lost message or a crashed node has left work unfinished.
   const isDisturbed = messages.dropped > 0 || end.all.some(({ up }) => !up);
   return run.isOver && (goals.length > 0 || !isDisturbed)

@@ -1,4 +1,4 @@
-/** A timeline that can stop before a given time, and cancel the arrival of a message that was dropped by hand. */
+/** A timeline that can stop before a given time, and cancel the arrival of a message that the user has dropped. */
 import type { Envelope } from '../model/node/node.ts';
 import { sameEnvelope } from '../model/system/network.ts';
 import type { PendingEvent } from './pending.ts';
@@ -11,7 +11,7 @@ export class PausableTimeline extends Timeline {
    * Events already removed from the queue when the timeline paused, in order. They win ties, since they were first in
    * the queue.
    */
-  readonly #ahead: PendingEvent[] = [];
+  readonly #lookahead: PendingEvent[] = [];
   readonly #cancelled: Envelope[] = [];
 
   /** Cancels the earliest arrival of an equal message. */
@@ -23,17 +23,21 @@ export class PausableTimeline extends Timeline {
     for (;;) {
       const event = this.#takeEarliest();
       if (event?.kind !== 'arrival') return event;
-      const index = this.#cancelled.findIndex((one) => sameEnvelope(one, event.envelope));
+      const index = this.#cancelled.findIndex((cancelled) =>
+        sameEnvelope(cancelled, event.envelope),
+      );
       if (index < 0) return event;
       this.#cancelled.splice(index, 1);
     }
   }
 
   #takeEarliest(): PendingEvent | undefined {
-    const ahead = this.#ahead;
+    const lookahead = this.#lookahead;
     const queued = super.takeNext();
     if (queued !== undefined)
-      ahead.splice(ahead.findLastIndex(({ at }) => at <= queued.at) + 1, 0, queued);
-    return ahead[0] !== undefined && ahead[0].at < this.limitUs ? ahead.shift() : undefined;
+      lookahead.splice(lookahead.findLastIndex(({ at }) => at <= queued.at) + 1, 0, queued);
+    return lookahead[0] !== undefined && lookahead[0].at < this.limitUs
+      ? lookahead.shift()
+      : undefined;
   }
 }

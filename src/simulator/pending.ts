@@ -32,7 +32,7 @@ export interface PendingWorkload extends TimedEvent {
   readonly cause: WorkloadCause;
 }
 
-/** `life` is the node's incarnation number, which identifies events from before a crash. */
+/** A scheduled event. `life` is the node's incarnation number, which identifies events from before a crash. */
 export type PendingEvent =
   | PendingTimer
   | PendingFault

@@ -32,30 +32,30 @@ export function createPropertyEvaluator(instance: Instance): PropertyEvaluator {
   const safetyMonitors = [...monitors.values()];
   let livenessMonitors = Array.from(liveness, (property) => new PropertyMonitor(property));
   const views = new LatestViews();
-  let before: StateView | undefined;
-  let previous: State | undefined;
-  let states = 0;
+  let previousView: StateView | undefined;
+  let previousState: State | undefined;
+  let stateCount = 0;
 
   return {
     judge(state) {
       // A predicate that mutates the state would change the run. Freezing the 1st, 2nd, 4th, 8th, ... state is enough
       // to catch that.
-      if ((++states & (states - 1)) === 0) {
+      if ((++stateCount & (stateCount - 1)) === 0) {
         deepFreeze(state.observed);
         for (const node of state.nodes) frozenNode(node);
       }
       const view = new StateView(instance, state, views);
-      const changed = previous === undefined ? allParts : changedParts(previous, state);
+      const changed = previousState === undefined ? allParts : changedParts(previousState, state);
       let isSafe = true;
       for (const monitor of safetyMonitors) {
-        monitor.update(before, view, changed);
+        monitor.update(previousView, view, changed);
         if (monitor.isViolated) isSafe = false;
       }
       if ((changed & stateParts.faults) !== 0 && faultNames.some((name) => state.faults[name] > 0))
         livenessMonitors = [];
-      for (const monitor of livenessMonitors) monitor.update(before, view, changed);
-      previous = state;
-      before = view;
+      for (const monitor of livenessMonitors) monitor.update(previousView, view, changed);
+      previousState = state;
+      previousView = view;
       return isSafe;
     },
     verdicts: () =>
@@ -63,9 +63,10 @@ export function createPropertyEvaluator(instance: Instance): PropertyEvaluator {
         if (property.kind !== 'linearizable')
           return (monitors.get(property) as PropertyMonitor).verdict;
         const { name, kind } = property;
-        const history = before?.history ?? {};
+        const history = previousView?.history ?? {};
         const exercised =
-          hasResponses(history) && (before === undefined || (property.premise?.(before) ?? true));
+          hasResponses(history) &&
+          (previousView === undefined || (property.premise?.(previousView) ?? true));
         return { name, kind, ...property.judge({ history }), exercised };
       }),
     verdictsAtEnd: () => livenessMonitors.map(({ verdict }) => verdict),

@@ -49,14 +49,14 @@ export class PropertyMonitor {
     if (this.#partsRead !== undefined && (this.#partsRead & affecting) === 0) return;
     view.partsRead = 0;
     if (before !== undefined) before.partsRead = 0;
-    const isRepeatable = this.#evaluate(before, view);
-    this.#partsRead = isRepeatable ? view.partsRead | (before?.partsRead ?? 0) : undefined;
+    const isCacheable = this.#evaluate(before, view);
+    this.#partsRead = isCacheable ? view.partsRead | (before?.partsRead ?? 0) : undefined;
   }
 
   get verdict(): PropertyVerdict {
     const { name, kind } = this.#property;
-    const isOpen = kind === 'reachable' && !this.#isReached;
-    const verdict = this.isViolated ? 'violated' : isOpen ? 'unknown' : 'holds';
+    const isUnreached = kind === 'reachable' && !this.#isReached;
+    const verdict = this.isViolated ? 'violated' : isUnreached ? 'unknown' : 'holds';
     return { name, kind, verdict, exercised: this.#isExercised };
   }
 

@@ -59,11 +59,11 @@ const longestDelayMs = memoize(({ nodes }: Instance): number => {
 });
 
 /** The longest numeric delay of the machine that its process does not override. */
-function machineDelayMs(machine: AnyStateMachine, declared: object): number {
+function machineDelayMs(machine: AnyStateMachine, overrides: object): number {
   const namedDelays = machine.implementations.delays as Readonly<Record<string, unknown>>;
   const longestIn = (node: AnyStateNode): number => {
     const delaysMs = node.after.map(({ delay }) =>
-      typeof delay === 'string' && !Object.hasOwn(declared, delay) ? namedDelays[delay] : delay,
+      typeof delay === 'string' && !Object.hasOwn(overrides, delay) ? namedDelays[delay] : delay,
     );
     const numbers = delaysMs.filter((delay) => typeof delay === 'number');
     return Math.max(0, ...numbers, ...Object.values(node.states).map(longestIn));

@@ -23,13 +23,13 @@ export interface Replay {
   readonly trace: readonly TraceEntry[];
   readonly end: View;
   /**
-   * Whether the final state is the recorded one. A system that stores its data in another form still counts as the
-   * same if the simulator reproduces the run, effect by effect.
+   * Whether the final state is the recorded one. If the system now stores its data in another form, this is still true
+   * provided that rerunning the seed reproduces the same decisions and effects.
    */
   readonly same: boolean;
   /** How the run ended. Undefined for a counterexample of the checker, which stops at the violation. */
   readonly ending: Ending | undefined;
-  /** The invariants, transition properties and properties of histories that the run violates, by name. */
+  /** The names of the invariants, transition properties and linearizability properties that the run violates. */
   readonly violated: readonly string[];
   /** Why a history is not linearizable, by the name of the property. */
   readonly explanations: Readonly<Record<string, HistoryExplanation>>;
@@ -43,8 +43,8 @@ export interface Replay {
 }
 
 /**
- * Applies the decisions of a run file to the system. Throws a UserError that names the decision when
- * one is not possible: the file is of another system, or the system has changed.
+ * Applies the decisions of a run file to the system. Throws a UserError that names the first decision that is not
+ * enabled, which means that the file belongs to another system or that the system has changed.
  */
 export function replay(system: AnySystem, file: RunFile): Replay {
   const { replay: replayed, divergence } = replayPrefix(system, file);
@@ -54,7 +54,7 @@ export function replay(system: AnySystem, file: RunFile): Replay {
   );
 }
 
-/** The first decision of a run file that is not possible, counted from 1, and why. */
+/** The first decision of a run file that is not enabled, counted from 1, and the reason. */
 export interface Divergence {
   readonly decision: number;
   readonly message: string;
@@ -67,7 +67,7 @@ export interface ReplayedPrefix {
   readonly last: State;
 }
 
-/** Applies the decisions up to the first one that is not possible. */
+/** Applies the decisions up to the first one that is not enabled. */
 export function replayPrefix(system: AnySystem, file: RunFile): ReplayedPrefix {
   if (file?.header === undefined || !Array.isArray(file.decisions))
     throw new UserError(
@@ -162,7 +162,7 @@ function targetProperty(
   { property: name, loopsFrom }: RunFile['header'],
   violated: ReadonlySet<string>,
 ): Pick<Replay, 'about'> {
-  const property = properties.find((one) => one.name === name);
+  const property = properties.find((candidate) => candidate.name === name);
   if (property === undefined || violated.has(property.name)) return {};
   const about = { property: property.name, kind: property.kind };
   return { about: loopsFrom === undefined ? about : { ...about, loopsFrom } };

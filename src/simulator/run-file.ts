@@ -46,8 +46,8 @@ export function runFileOf(run: Run, module?: string): RunFile {
 /** The header fields for a violated property. For a temporal property, the run stutters in its final state. */
 export function violationHeader(
   property: Pick<PropertyVerdict, 'name' | 'kind'>,
-  decisions: number,
+  decisionCount: number,
 ): Pick<RunHeader, 'property' | 'loopsFrom'> {
   const { name, kind } = property;
-  return { property: name, ...(isTemporalKind(kind) ? { loopsFrom: decisions } : {}) };
+  return { property: name, ...(isTemporalKind(kind) ? { loopsFrom: decisionCount } : {}) };
 }

@@ -31,8 +31,8 @@ export interface NamedScenario {
 }
 
 /**
- * The scenario of that name, or a {@link UserError}. A run that names none takes the first that the
- * system declares; undefined for a system without scenarios.
+ * Looks up a scenario by name, and throws a {@link UserError} if it is unknown. Without a name, returns the system's
+ * first scenario, or undefined if it has none.
  */
 export function scenarioOf(
   system: AnySystem,
@@ -60,12 +60,15 @@ export function situationOf(
   system: AnySystem,
   { scenario, parameters }: { readonly scenario?: string; readonly parameters?: object },
 ): Situation {
-  const named = scenarioOf(system, scenario);
-  return { named, instance: instantiate(system, { ...named?.scenario.parameters, ...parameters }) };
+  const selected = scenarioOf(system, scenario);
+  return {
+    named: selected,
+    instance: instantiate(system, { ...selected?.scenario.parameters, ...parameters }),
+  };
 }
 
 export function settingsOf(scenario: Scenario | undefined, options: RunOptions): RunSettings {
-  const pick = (key: 'forceLatency' | 'think'): Distribution =>
+  const resolveDistribution = (key: 'forceLatency' | 'think'): Distribution =>
     validateDistribution(options[key] ?? scenario?.[key] ?? defaultSettings[key], key);
   const latency = options.latency ?? scenario?.latency ?? defaultSettings.latency;
   const links = [...(scenario?.links ?? []), ...validateOptionalList(options.links, 'the links')];
@@ -85,8 +88,8 @@ export function settingsOf(scenario: Scenario | undefined, options: RunOptions):
     latency: latency.kind === 'regions' ? latency : validateDistribution(latency, 'latency'),
     links,
     messageBytes: { ...scenario?.messageBytes, ...options.messageBytes },
-    forceLatency: pick('forceLatency'),
-    think: pick('think'),
+    forceLatency: resolveDistribution('forceLatency'),
+    think: resolveDistribution('think'),
     horizonMs,
     endsAtRest: scenario?.endsAtRest === true,
     answerWithinMs,

@@ -38,8 +38,8 @@ export function run(system: AnySystem, options: RunOptions): Run {
   validateSystem(system);
   rejectUnknownFields(options, runOptionFields, 'the options of a run');
   const seed = validateSeed(options.seed);
-  const named = scenarioOf(system, options.scenario);
-  const scenario = named?.scenario;
+  const selected = scenarioOf(system, options.scenario);
+  const scenario = selected?.scenario;
   const requested = settingsOf(scenario, options);
   const { operations, workload } = requested;
   const parameters = { ...scenario?.parameters, ...options.parameters };
@@ -75,19 +75,20 @@ export function run(system: AnySystem, options: RunOptions): Run {
   const end = viewOf(instance, simulation.state);
   const metrics = simulation.metrics();
   // Linearizability is checked when the run is over. Any other violation ends the run.
-  const isCutShort = judged.some((one) => isViolated(one) && one.kind !== 'linearizable');
+  const isCutShort = judged.some((result) => isViolated(result) && result.kind !== 'linearizable');
   const { isOver, now, disturbedAt } = simulation;
-  // Unreachable goals are reported only for a fault-free run that ended by itself. A system with `settled` is reported
-  // as stuck instead, and one with overridden operations may legitimately miss its goal.
+  // Unreachable goals are reported only for a fault-free run that ran out of events. A system with `settled` is
+  // reported as stuck instead, and a run with overridden operations may legitimately miss its goal.
   const endedNaturally = isOver && !isCutShort && isFaultFree(metrics);
   const checksReachability =
     endedNaturally && system.settled === undefined && !operations && !workload;
-  const lost = checksReachability ? unreachableGoals(instance, simulation.state) : [];
-  // Fairness does not force clients to start operations, so a state in which only those are enabled counts as terminal.
+  const missedGoals = checksReachability ? unreachableGoals(instance, simulation.state) : [];
+  // Fairness does not force clients to start operations, so a state in which only invocations are enabled counts as
+  // terminal.
   const endVerdicts = endedNaturally ? evaluator.verdictsAtEnd() : [];
-  const ended =
+  const livenessVerdicts =
     endVerdicts.length > 0 && isDeadEnd(instance, simulation.state, false) ? endVerdicts : [];
-  const properties = [...judged, ...lost.map(unreachableGoalVerdict), ...ended];
+  const properties = [...judged, ...missedGoals.map(unreachableGoalVerdict), ...livenessVerdicts];
   const isSuspended =
     simulation.isSuspended || needsSlowNodes(instance, simulation.state, simulation.slowNodes);
   const pastHorizon = isOver
@@ -107,7 +108,7 @@ export function run(system: AnySystem, options: RunOptions): Run {
         : 'holds';
   return {
     system: system.name,
-    scenario: named?.name,
+    scenario: selected?.name,
     parameters: instance.parameters,
     seed,
     faults,

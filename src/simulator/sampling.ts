@@ -5,8 +5,8 @@ import type { Distribution } from '../model/data/distribution.ts';
 const maxDurationMs = 1e12;
 
 /**
- * Samples a duration by inverse transform from uniform draws in [0, 1). It is rounded at once, because engines may
- * differ in the last bit of a logarithm or a power.
+ * Samples a duration by inverse transform from uniform draws in [0, 1). The result is rounded immediately, because
+ * JavaScript engines may differ in the last bit of a logarithm or a power.
  */
 export function sample(distribution: Distribution, draw: () => number): number {
   switch (distribution.kind) {

@@ -39,7 +39,10 @@ export class Scheduler {
   readonly #faults: ActiveFaults;
   /** For each process of a workload, how long the environment waits before each operation, in µs. */
   readonly #gaps = new Map<Address, (number | undefined)[]>();
-  /** The purpose of each process's timer streams. Building and hashing the string costs more than a draw. */
+  /**
+   * Caches the `purpose` key of each process's timer streams, since building and hashing the string costs more than a
+   * draw.
+   */
   readonly #timerPurposes = new Map<Address, string>();
 
   constructor(
@@ -88,7 +91,7 @@ export class Scheduler {
     this.#timeline.schedule({ at, kind: 'arrival', envelope });
   }
 
-  /** Forced writes complete in order, one at a time. */
+  /** Schedules the completion of the node's next forced write. Forced writes complete in order, one at a time. */
   write(node: number, schedule: NodeSchedule, state: NodeState): void {
     if (schedule.writing !== undefined || state.disk.writes.length === 0) return;
     const { id } = schedule.definition;
@@ -115,10 +118,10 @@ export class Scheduler {
           after === undefined ? 0 : this.#drawDuration(schedule, 'choice', address, after);
         this.#timeline.schedule({ at: this.#timeline.now + delay, kind: 'choice', node, choice });
       }
-    if (schedule.hasOperations) this.#operations(node, schedule, state);
+    if (schedule.hasOperations) this.#scheduleOperations(node, schedule, state);
   }
 
-  #operations(node: number, schedule: NodeSchedule, state: NodeState): void {
+  #scheduleOperations(node: number, schedule: NodeSchedule, state: NodeState): void {
     const { definition, life } = schedule;
     for (let position = 0; position < definition.processes.length; position++) {
       const { address, stepper } = definition.processes[position] as ProcessDefinition;

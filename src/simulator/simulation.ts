@@ -38,8 +38,8 @@ import { needsDriver, WorkloadDriver } from './workload/workload-driver.ts';
  */
 const maxEventsPerInstant = 100_000;
 /**
- * A lower limit for repeats of one choice or timer at one instant. On a FIFO network each message that it sends copies
- * the whole queue, so reaching the general limit would take minutes.
+ * A lower limit on how often a single choice or timer may repeat at one instant. On a FIFO network every send copies
+ * the whole queue, so reaching `maxEventsPerInstant` would take minutes.
  */
 const maxRepeatsPerInstant = 5_000;
 
@@ -158,7 +158,7 @@ export class Simulation {
     return this.#execution.disturbedAt;
   }
 
-  /** Runs until no event is left, the horizon is reached, or the watcher ends it. */
+  /** Runs until no event is left, the horizon is reached, or `onState` returns false. */
   run(horizonMs: number, onState: StateListener): void {
     const execution = this.#execution;
     const horizon = toMicroseconds(horizonMs);

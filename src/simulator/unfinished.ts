@@ -14,8 +14,10 @@ export const livenessOf = memoize(
     ),
 );
 
-/** Finds unfinished work, preferring work that has no reason to wait. */
+/** Finds unfinished work, preferring work that is not waiting for anything (no `waitsFor`). */
 export function findUnfinishedWork(instance: Instance, view: View): UnfinishedWork | undefined {
-  const all = livenessOf(instance).flatMap((one) => one.unfinished(view, one.address) ?? []);
-  return all.find(({ waitsFor }) => waitsFor === undefined) ?? all[0];
+  const unfinished = livenessOf(instance).flatMap(
+    (declaration) => declaration.unfinished(view, declaration.address) ?? [],
+  );
+  return unfinished.find(({ waitsFor }) => waitsFor === undefined) ?? unfinished[0];
 }

@@ -51,7 +51,7 @@ export interface Named {
 export function blockOf(slices: readonly Slice[], properties: readonly Named[]): Block {
   const runs = recordsOf(slices);
   const distributions = new Distributions();
-  // Merged in order, because the encoding of a histogram depends on the order, although its counts do not.
+  // Merge in run order, because the encoding of a histogram depends on the merge order, although its counts do not.
   const sorted = slices.toSorted((a, b) => (a.runs[0]?.index ?? 0) - (b.runs[0]?.index ?? 0));
   for (const slice of sorted) distributions.add(slice.distributions);
   const merged = mergeVerdicts(properties);
@@ -74,7 +74,7 @@ export function blockOf(slices: readonly Slice[], properties: readonly Named[]):
     figures: figuresOf(runs),
     distributions: distributions.data(),
     // The digest is the same as if these runs had been split into several blocks.
-    digest: digestOf(digests.flatMap((one) => one.hex())),
+    digest: digestOf(digests.flatMap((blockDigest) => blockDigest.hex())),
   };
 }
 
@@ -84,9 +84,9 @@ export function blockOf(slices: readonly Slice[], properties: readonly Named[]):
 function figuresOf(runs: readonly RunRecord[]): Block['figures'] {
   const blocks = new Map<number, RunRecord[]>();
   for (const run of runs) {
-    const at = Math.floor((run.index - 1) / blockSize);
-    const block = blocks.get(at) ?? [];
-    blocks.set(at, block);
+    const blockIndex = Math.floor((run.index - 1) / blockSize);
+    const block = blocks.get(blockIndex) ?? [];
+    blocks.set(blockIndex, block);
     block.push(run);
   }
   const total = new FigureSums();
@@ -100,10 +100,10 @@ function figuresOf(runs: readonly RunRecord[]): Block['figures'] {
 
 /** Combines the digests of blocks by hashing them. A single digest is returned unchanged. */
 export function digestOf(digests: readonly string[]): string {
-  const [only, ...others] = digests;
-  if (only !== undefined && others.length === 0) return only;
+  const [first, ...rest] = digests;
+  if (first !== undefined && rest.length === 0) return first;
   const digest = new Digest();
-  for (const one of digests) digest.text(one);
+  for (const blockDigest of digests) digest.text(blockDigest);
   return digest.hex();
 }
 
@@ -118,7 +118,7 @@ export function momentsByName<T extends Pick<RunRecord, 'figures'>>(
 ): Readonly<Record<string, Moments>> {
   const moments: Record<string, Moments> = {};
   for (const name of groupedNames(items.map(({ figures }) => figures))) {
-    const values = items.map((one) => getValue(one, name)).filter((value) => value !== null);
+    const values = items.map((item) => getValue(item, name)).filter((value) => value !== null);
     const sampleMoments = momentsOf(values);
     if (sampleMoments !== undefined) moments[name] = sampleMoments;
   }
@@ -129,9 +129,9 @@ export function momentsByName<T extends Pick<RunRecord, 'figures'>>(
  * Lists the metric names with related ones together, so that message types that only some runs sent appear next to the
  * other types.
  */
-export function groupedNames(all: readonly object[]): readonly string[] {
+export function groupedNames(figureSets: readonly object[]): readonly string[] {
   const groups = new Map<string, Set<string>>();
-  for (const figures of all)
+  for (const figures of figureSets)
     for (const name of Object.keys(figures)) {
       const [group = ''] = name.split('.');
       groups.set(group, (groups.get(group) ?? new Set()).add(name));
@@ -140,14 +140,17 @@ export function groupedNames(all: readonly object[]): readonly string[] {
 }
 
 function collectViolations(runs: readonly RunRecord[]): readonly BlockViolation[] {
-  const found = new Map<string, number[]>();
+  const runsByProperty = new Map<string, number[]>();
   for (const { index, verdict, outcome, properties } of runs) {
-    const violated = properties.filter((one) => one.verdict === 'violated').map(({ name }) => name);
+    const violated = properties
+      .filter((property) => property.verdict === 'violated')
+      .map(({ name }) => name);
     if (violated.length === 0 && verdict === 'violated' && outcome === 'stuck')
       violated.push('stuck');
-    for (const name of violated) found.set(name, [...(found.get(name) ?? []), index]);
+    for (const name of violated)
+      runsByProperty.set(name, [...(runsByProperty.get(name) ?? []), index]);
   }
-  return [...found].map(([property, indices]) => ({
+  return [...runsByProperty].map(([property, indices]) => ({
     property,
     runs: indices.length,
     first: indices.slice(0, maxListedRuns),

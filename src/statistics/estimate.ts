@@ -56,15 +56,15 @@ export function momentsOf(values: readonly number[]): Moments | undefined {
 }
 
 /** Combines the moments of two samples (Chan, Golub, LeVeque 1979). */
-export function addMoments(one: Moments, other: Moments): Moments {
-  const n = one.n + other.n;
-  const delta = other.mean - one.mean;
+export function addMoments(a: Moments, b: Moments): Moments {
+  const n = a.n + b.n;
+  const delta = b.mean - a.mean;
   return {
     n,
-    mean: one.mean + (delta * other.n) / n,
-    squares: one.squares + other.squares + (delta ** 2 * one.n * other.n) / n,
-    min: Math.min(one.min, other.min),
-    max: Math.max(one.max, other.max),
+    mean: a.mean + (delta * b.n) / n,
+    squares: a.squares + b.squares + (delta ** 2 * a.n * b.n) / n,
+    min: Math.min(a.min, b.min),
+    max: Math.max(a.max, b.max),
   };
 }
 

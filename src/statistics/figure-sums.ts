@@ -14,14 +14,17 @@ export class FigureSums {
   /** A message type that is absent from a block counts as zero in each of its runs. */
   add(runs: number, figures: MomentsByName): void {
     const zero = { mean: 0, squares: 0, min: 0, max: 0 };
-    for (const [name, before] of this.#figures)
+    for (const [name, accumulated] of this.#figures)
       if (isMessageCount(name) && figures[name] === undefined)
-        this.#figures.set(name, addMoments(before, { ...zero, n: runs }));
+        this.#figures.set(name, addMoments(accumulated, { ...zero, n: runs }));
     for (const [name, moments] of Object.entries(figures)) {
       const needsZeroFill = isMessageCount(name) && this.#runs > 0;
-      const before =
+      const accumulated =
         this.#figures.get(name) ?? (needsZeroFill ? { ...zero, n: this.#runs } : undefined);
-      this.#figures.set(name, before === undefined ? moments : addMoments(before, moments));
+      this.#figures.set(
+        name,
+        accumulated === undefined ? moments : addMoments(accumulated, moments),
+      );
     }
     this.#runs += runs;
   }

@@ -46,7 +46,9 @@ export function figuresOf({ metrics, virtualMs }: Run): Figures {
   return figures;
 }
 
-/** The estimate with its interval clamped to the metric's range: none is below 0, and no availability above 1. */
+/**
+ * Clamps the estimate's interval to the metric's range: every metric is at least 0, and an availability is at most 1.
+ */
 export function clampToRange(name: string, estimate: Estimate): Estimate {
   const { low, high } = estimate;
   if (low === null || high === null) return estimate;

@@ -15,7 +15,7 @@ import {
 
 /** Significant decimal digits of every percentile, so its error is below 0.1 %. */
 const significantDigits = 3;
-/** Uses 64-bit counts, because the packed variant of the library is wrong for very many durations. */
+/** Uses 64-bit counts: HdrHistogram's packed storage is incorrect at large sample counts. */
 const countBits = 64;
 
 /** Creates a histogram. It takes 60 kB for durations up to a second and 340 kB at most, for any number of durations. */

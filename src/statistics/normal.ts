@@ -10,7 +10,7 @@ export function predictiveTailProbability(deviations: number, count: number): nu
   return 1 - jstat.jStat.studentt.cdf(t, count - 1);
 }
 
-/** The midpoints of `count` equiprobable intervals, in ascending order. */
+/** The normal quantiles at the midpoints of `count` equal probability intervals, in ascending order. */
 export function normalQuantiles(
   mean: number,
   standardDeviation: number,

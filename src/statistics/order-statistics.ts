@@ -1,15 +1,12 @@
-/**
- * Quantiles of samples, with exact intervals from the binomial distribution. They assume no distribution of
- * the samples.
- */
+/** Sample quantiles, with exact distribution-free confidence intervals based on the binomial distribution. */
 
-/** Counts of successes, both ends included. */
+/** An inclusive range of success counts. */
 export interface CountRange {
   readonly low: number;
   readonly high: number;
 }
 
-/** A quantile of a sample with an interval for that of the population. */
+/** A sample quantile, with a confidence interval for the population quantile. */
 export interface QuantileEstimate {
   readonly value: number;
   readonly low: number;
@@ -17,8 +14,8 @@ export interface QuantileEstimate {
 }
 
 /**
- * The central interval of a binomial count: each tail, below `low` and above `high`, has at most half of the remaining
- * probability. It is exact, so it also works for rare events, where the normal approximation fails.
+ * The central interval of a binomial count: each tail, below `low` and above `high`, has probability at most (1 -
+ * confidence) / 2. It is exact, so it also works for rare events, where the normal approximation fails.
  */
 export function binomialRange(trials: number, probability: number, confidence: number): CountRange {
   const tail = (1 - confidence) / 2;
@@ -33,19 +30,19 @@ function firstCountBeyond(trials: number, probability: number, tail: number): nu
   if (probability <= 0) return 0;
   if (probability >= 1) return trials;
   const [logSuccess, logFailure] = [Math.log(probability), Math.log1p(-probability)];
-  let logPaths = 0;
+  let logBinomial = 0;
   let cumulative = 0;
   for (let count = 0; count < trials; count++) {
-    cumulative += Math.exp(logPaths + count * logSuccess + (trials - count) * logFailure);
+    cumulative += Math.exp(logBinomial + count * logSuccess + (trials - count) * logFailure);
     if (cumulative > tail) return count;
-    logPaths += Math.log((trials - count) / (count + 1));
+    logBinomial += Math.log((trials - count) / (count + 1));
   }
   return trials;
 }
 
-/** The nearest-rank quantile at level `at`. */
-export function quantile(sorted: readonly number[], at: number): number {
-  return orderStatistic(sorted, Math.ceil(at * sorted.length));
+/** The nearest-rank quantile at `level`, between 0 and 1. */
+export function quantile(sorted: readonly number[], level: number): number {
+  return orderStatistic(sorted, Math.ceil(level * sorted.length));
 }
 
 /**
@@ -54,12 +51,12 @@ export function quantile(sorted: readonly number[], at: number): number {
  */
 export function quantileEstimate(
   sorted: readonly number[],
-  at: number,
+  level: number,
   confidence: number,
 ): QuantileEstimate {
-  const { low, high } = binomialRange(sorted.length, at, confidence);
+  const { low, high } = binomialRange(sorted.length, level, confidence);
   return {
-    value: quantile(sorted, at),
+    value: quantile(sorted, level),
     low: orderStatistic(sorted, low),
     high: orderStatistic(sorted, high + 1),
   };

@@ -13,7 +13,7 @@ import { scenarioOf } from '../simulator/run-settings.ts';
 import { type Figures, figuresOf } from './figures.ts';
 import { type DistributionData, Distributions } from './histogram.ts';
 
-/** Options for many runs; the others are those of a single run. */
+/** Options for a batch of runs. The inherited options apply to each run. */
 export interface ManyOptions<TParameters = Readonly<Record<string, unknown>>>
   extends Omit<RunOptions<TParameters>, 'trace' | 'histograms'> {
   /** The base seed. Run `i`, counted from 1, has the seed `seed/i`, with which it can be reproduced alone. */
@@ -92,9 +92,9 @@ export function seedOf(seed: Seed, index: number): string {
 export function optionsOfRun(system: AnySystem, options: ManyOptions, seed: string): RunOptions {
   const { runs: _, preset, ...runOptions } = options;
   if (preset === undefined) return { ...runOptions, seed };
-  const named = scenarioOf(system, options.scenario);
+  const selected = scenarioOf(system, options.scenario);
   // `prepareSystem` caches the instance, so all runs share it.
-  const parameters = { ...named?.scenario.parameters, ...options.parameters };
+  const parameters = { ...selected?.scenario.parameters, ...options.parameters };
   const { instance } = prepareSystem(system, parameters);
   return {
     ...presetSettings(instance, preset, seed),

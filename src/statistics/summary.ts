@@ -7,7 +7,7 @@ import { figureOf } from './figures.ts';
 import type { ManyOptions, Slice } from './slices.ts';
 import { type ManyConfig, type ManyRuns, Total } from './total.ts';
 
-/** Merges slices, in any order and however the runs were divided. */
+/** Merges slices into a summary. The result depends neither on their order nor on how the runs were divided. */
 export function summaryOf(
   system: AnySystem,
   options: ManyOptions,
@@ -40,22 +40,24 @@ export function manyConfigOf(
 }
 
 /**
- * The paired differences between two systems on the same seeds (`other` minus `one`), with 95 % confidence intervals.
- * Runs with the same seed get the same latencies, which reduces the variance (common random numbers). Metrics that only
- * one system has are omitted.
+ * The paired differences between two systems on the same seeds (`candidate` minus `baseline`), with 95 % confidence
+ * intervals. Runs with the same seed get the same latencies, which reduces the variance (common random numbers).
+ * Metrics that only one system has are omitted.
  */
 export function differencesOf(
-  one: readonly Slice[],
-  other: readonly Slice[],
+  baseline: readonly Slice[],
+  candidate: readonly Slice[],
 ): Readonly<Record<string, Estimate>> {
-  const others = new Map(recordsOf(other).map((record) => [record.index, record]));
-  const otherMetrics = new Set(recordsOf(other).flatMap(({ figures }) => Object.keys(figures)));
-  const pairs = recordsOf(one).flatMap((record) => {
-    const partner = others.get(record.index);
+  const candidateRuns = new Map(recordsOf(candidate).map((record) => [record.index, record]));
+  const candidateMetrics = new Set(
+    recordsOf(candidate).flatMap(({ figures }) => Object.keys(figures)),
+  );
+  const pairs = recordsOf(baseline).flatMap((record) => {
+    const partner = candidateRuns.get(record.index);
     return partner === undefined ? [] : [{ figures: record.figures, partner: partner.figures }];
   });
   const moments = momentsByName(pairs, ({ figures, partner }, name) => {
-    if (!otherMetrics.has(name)) return null;
+    if (!candidateMetrics.has(name)) return null;
     const [before, after] = [figureOf(figures, name), figureOf(partner, name)];
     return before === null || after === null ? null : after - before;
   });

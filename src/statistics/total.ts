@@ -27,7 +27,9 @@ import { clampToRange } from './figures.ts';
 import { Distributions } from './histogram.ts';
 import { seedOf } from './slices.ts';
 
-/** The runs that violate a property. The key `stuck` counts runs that stall although progress is possible. */
+/**
+ * The runs that violate a property. The pseudo-property `stuck` counts runs that stall although progress is possible.
+ */
 export interface ManyViolation {
   readonly property: string;
   readonly runs: Share;
@@ -95,11 +97,11 @@ export class Total {
     this.#unreached += block.unreached;
     this.#properties.add(block.properties);
     for (const { property, runs, first } of block.violations) {
-      const before = this.#violations.get(property) ?? { property, runs: 0, first: [] };
+      const previous = this.#violations.get(property) ?? { property, runs: 0, first: [] };
       this.#violations.set(property, {
         property,
-        runs: before.runs + runs,
-        first: [...before.first, ...first].slice(0, maxListedRuns),
+        runs: previous.runs + runs,
+        first: [...previous.first, ...first].slice(0, maxListedRuns),
       });
     }
     this.#figures.add(block.runs, block.figures);
@@ -111,7 +113,8 @@ export class Total {
   summary(): ManyRuns {
     const { asked, ...batchConfig } = this.#config;
     const runs = this.#runs;
-    const ended = (outcome: Outcome) => proportionEstimate(this.#outcomes.get(outcome) ?? 0, runs);
+    const shareOf = (outcome: Outcome) =>
+      proportionEstimate(this.#outcomes.get(outcome) ?? 0, runs);
     const isComplete = runs >= asked && !this.#verdicts.has('unknown');
     const figures = this.#figures.sums();
     return {
@@ -120,10 +123,10 @@ export class Total {
       asked,
       verdict: this.#violations.size > 0 ? 'violated' : isComplete ? 'holds' : 'unknown',
       outcomes: {
-        recovered: ended('recovered'),
-        blocked: ended('blocked'),
-        stuck: ended('stuck'),
-        unknown: ended('unknown'),
+        recovered: shareOf('recovered'),
+        blocked: shareOf('blocked'),
+        stuck: shareOf('stuck'),
+        unknown: shareOf('unknown'),
       },
       reasons: Object.fromEntries(this.#reasons),
       unreached: this.#unreached,

@@ -107,16 +107,18 @@ async function compareSystems(options: CompareOptions, twoPhaseFile?: string): P
   };
 }
 
-/** Rejects contradictory options, and invalid settings and incidents, before any work. */
+/** Rejects contradictory options, invalid settings and unknown incidents before any study starts. */
 export function validateSelection(options: CompareOptions): void {
   const { assumptions = {}, systems = [], incidents = [], quick, full } = options;
   if (quick === true && full === true)
     throw new UserError('--quick and --full contradict each other; give one of them');
-  for (const one of incidents) {
+  for (const incident of incidents) {
     if (!systems.includes('incidents'))
-      throw new UserError(`"${one}" is an incident; add "incidents" to the systems`);
-    if (!incidentNames.includes(one))
-      throw new UserError(`there is no incident "${one}"${suggestion(one, incidentNames)}`);
+      throw new UserError(`"${incident}" is an incident; add "incidents" to the systems`);
+    if (!incidentNames.includes(incident))
+      throw new UserError(
+        `there is no incident "${incident}"${suggestion(incident, incidentNames)}`,
+      );
   }
   const [name] = Object.keys(assumptions);
   if (name === undefined) return;
@@ -148,8 +150,8 @@ function selectedProtocols(systems: readonly string[] | undefined): readonly Com
   ];
   for (const name of systems ?? [])
     if (!validNames.includes(name)) {
-      const others = suggestion(name, validNames) || ` with, only for ${validNames.join(', ')}`;
-      throw new UserError(`there are no claims to compare "${name}"${others}`);
+      const hint = suggestion(name, validNames) || ` with, only for ${validNames.join(', ')}`;
+      throw new UserError(`there are no claims to compare "${name}"${hint}`);
     }
   return commitProtocols.filter(({ system }) => isSelected(system.name, systems));
 }

@@ -51,11 +51,13 @@ export interface CompareOptions {
    */
   readonly frontPage?: boolean;
   /**
-   * Starts comparisons elsewhere, for example in worker threads, and returns their results in the same order. Used for
-   * the pages that the front page links to. Default: they run sequentially in this thread.
+   * Starts comparisons outside this thread, for example in worker threads, and returns their results in the same order.
+   * Used for the pages that the front page links to. Default: they run sequentially in this thread.
    */
   readonly elsewhere?: (studies: readonly PlainOptions[]) => readonly Promise<Comparison>[];
-  /** The progress of each of these comparisons, from 0 to 1, in the same order. Default: 0 until it ends. */
+  /**
+   * The progress of each comparison started by `elsewhere`, from 0 to 1, in the same order. Default: 0 until it ends.
+   */
   readonly doneElsewhere?: () => readonly number[];
   /**
    * Called when this thread has finished its own work, so that it can run some of the `elsewhere` comparisons instead
@@ -81,14 +83,14 @@ export interface CompareProgress {
   /** A description of the step in progress. */
   readonly what: string;
   /**
-   * The number of finished parts, and of all parts. If comparisons run elsewhere, `done` includes their progress at the
-   * time it is read.
+   * The number of finished parts (`done`) and the total (`of`). `done` includes the current progress of the comparisons
+   * started by `elsewhere`.
    */
   readonly done: number;
   readonly of: number;
 }
 
-/** One self-contained document. */
+/** A self-contained HTML page. */
 export interface ComparisonPage {
   /** `index.html`, `elections.html` and so on; see {@link pagesOf}. */
   readonly file: string;

@@ -51,7 +51,8 @@ export interface CrashRow {
 }
 
 /**
- * The rows in the order of the points; for each point first the permanent crash, then the temporary one.
+ * Builds the crash table, ordered by crash point. Each point has two rows: the permanent crash, then the temporary
+ * crash.
  *
  *     crashTable(system, { node: 'coordinator', seed: 1, scenario: 'fault-free' })
  */
@@ -88,8 +89,9 @@ export function* crashRows(
   const nodes = [...new Set(faultFree.end.all.map(({ node }) => node))];
   if (selected !== 'all' && !nodes.includes(selected))
     throw new UserError(`"${system.name}" has no node "${selected}"${suggestion(selected, nodes)}`);
-  const failing = failingNodes(situationOf(system, common).instance);
-  const chosen = selected === 'all' ? nodes.filter((node) => failing.includes(node)) : [selected];
+  const crashableNodes = failingNodes(situationOf(system, common).instance);
+  const chosen =
+    selected === 'all' ? nodes.filter((node) => crashableNodes.includes(node)) : [selected];
   const crashes = chosen.flatMap((node) =>
     crashPointsOf(faultFree.trace, node).flatMap((point) =>
       [null, forMs].map((downMs) => ({ node, point, down: downMs })),
@@ -116,7 +118,9 @@ function rowOf(result: Run, node: NodeId, point: CrashPoint, forMs: number | nul
     forMs,
     verdict: result.verdict,
     outcome: result.outcome,
-    violated: result.properties.flatMap((one) => (one.verdict === 'violated' ? [one.name] : [])),
+    violated: result.properties.flatMap((property) =>
+      property.verdict === 'violated' ? [property.name] : [],
+    ),
     reason: result.reason,
     states: Object.fromEntries(
       result.end.all.map((process) => [

@@ -10,7 +10,10 @@ export function withProcesses(system: AnySystem, change: (process: Process) => P
       : {
           ...node,
           processes: mapValues(node.processes, change),
-          families: mapValues(node.families, (one) => ({ ...one, process: change(one.process) })),
+          families: mapValues(node.families, (family) => ({
+            ...family,
+            process: change(family.process),
+          })),
         };
   return {
     ...system,

@@ -7,7 +7,7 @@ import { withoutProperties } from './modified-systems.ts';
 
 const stop = new Error('the awaited event happened');
 
-/** Sees each effect of a run, and returns a value when it has seen enough. */
+/** Called for each effect of a run. Returning a value other than undefined stops the run. */
 export type Observer<T> = (effect: Executed, atMs: number) => T | undefined;
 
 /** The first value that `observe` returns; undefined if the run ends first. */

@@ -29,14 +29,14 @@ function chartOf(machine: MachineDefinition): Pick<Chart, 'states' | 'ways' | 'i
       });
     const parts = partsOf(state).map(chartOf);
     for (const part of parts) transitions.push(...part.ways);
-    const [only] = parts;
+    const [firstPart] = parts;
     const common = { id: name, name, note: state.Type };
-    if (only === undefined) return common;
+    if (firstPart === undefined) return common;
     if (parts.length === 1)
       return {
         ...common,
-        children: only.states,
-        ...(only.initial !== undefined && { initial: only.initial }),
+        children: firstPart.states,
+        ...(firstPart.initial !== undefined && { initial: firstPart.initial }),
       };
     const children = parts.map(
       (part, index): ChartState => ({

@@ -19,13 +19,13 @@ interface Process {
   snapshot: AnyMachineSnapshot;
   /** Effects that wait for a forced write. */
   effects: Effect[];
-  /** Events that wait for it. */
+  /** Events that wait for a forced write. */
   events: EventObject[];
   isHeld: boolean;
   readonly timers: Map<string, number>;
 }
 
-interface Pending {
+interface ScheduledEvent {
   readonly at: number;
   readonly sequence: number;
   readonly process: Process;
@@ -44,7 +44,7 @@ export function baselineCommit(seed: number, participants: number): BaselineResu
   const executed: Action[] = [];
   const scope = minimalScope((action) => executed.push(action));
   type Scope = Parameters<AnyStateMachine['transition']>[2];
-  const queue = new TinyQueue<Pending>([], (a, b) => a.at - b.at || a.sequence - b.sequence);
+  const queue = new TinyQueue<ScheduledEvent>([], (a, b) => a.at - b.at || a.sequence - b.sequence);
   const processes = new Map<string, Process>();
   const streams = new Map<string, () => number>();
   let now = 0;
@@ -121,9 +121,9 @@ export function baselineCommit(seed: number, participants: number): BaselineResu
   };
 
   const names = Array.from({ length: participants }, (_, i) => `p${i + 1}`);
-  const first = add('coordinator', coordinator, { participants: names });
+  const coordinatorProcess = add('coordinator', coordinator, { participants: names });
   for (const name of names) add(name, participant, { coordinator: 'coordinator', peers: [] });
-  push(0, first, { type: 'BEGIN' });
+  push(0, coordinatorProcess, { type: 'BEGIN' });
 
   for (;;) {
     const pending = queue.pop();

@@ -40,7 +40,7 @@ export async function editToVerdict(): Promise<void> {
     }
     const slowest = Math.max(...seconds);
     console.log(
-      `the README's first example, from edit to verdict: ${seconds.map((one) => one.toFixed(2)).join(', ')} s`,
+      `the README's first example, from edit to verdict: ${seconds.map((duration) => duration.toFixed(2)).join(', ')} s`,
     );
     const cpu = ((await cpuSeconds()) - cpuBefore) / rounds;
     console.log(`  ${cpu.toFixed(2)} s of CPU time per round, in all processes of the browser`);

@@ -88,21 +88,22 @@ const greetings = defineSystem({
 });
 
 /**
- * `shortHorizonMs` is the longest latency of the small workload. A link with hundreds of messages uses another data structure.
+ * `smallMaxLatencyMs` is the maximum latency of the small workload. A link switches to a different data structure once
+ * it holds hundreds of messages.
  */
 const inFlight =
-  (system: AnySystem, shortHorizonMs: number): Workload =>
+  (system: AnySystem, smallMaxLatencyMs: number): Workload =>
   (isLarge) => [
     system,
     {
       seed: 1,
       horizonMs: 20_000,
       forceLatency: constant(0),
-      latency: uniform(0, isLarge ? 10_000 : shortHorizonMs),
+      latency: uniform(0, isLarge ? 10_000 : smallMaxLatencyMs),
     },
   ];
 
-/** One of two replicas is down from the beginning, and callers wait for it forever. */
+/** One of two replicas is down from the start, and callers wait for it forever. */
 const pendingCalls =
   (policy: string): Workload =>
   (isLarge) => {
@@ -151,10 +152,10 @@ const workloads: Readonly<Record<string, Workload>> = {
 let nextSeed = 1;
 
 /** Events per CPU second. Each run has its own seed, so that it cannot benefit from another run's caches. */
-function speed([system, options]: Parameters<typeof run>, times: number): number {
+function eventsPerSecond([system, options]: Parameters<typeof run>, runCount: number): number {
   const before = process.cpuUsage();
   let events = 0;
-  for (let i = 0; i < times; i++)
+  for (let i = 0; i < runCount; i++)
     events += run(system, { ...options, seed: nextSeed++ }).metrics.events;
   const used = process.cpuUsage(before);
   return events / ((used.user + used.system) / 1e6);
@@ -163,10 +164,10 @@ function speed([system, options]: Parameters<typeof run>, times: number): number
 /** The event rates of the small and the large size of each workload. */
 export function* measureGrowth() {
   for (const [label, workload] of Object.entries(workloads)) {
-    speed(workload(false), 3);
-    const few = speed(workload(false), 3);
-    const many = speed(workload(true), 1);
-    yield { what: label, few, many, ratio: many / few };
+    eventsPerSecond(workload(false), 3);
+    const smallRate = eventsPerSecond(workload(false), 3);
+    const largeRate = eventsPerSecond(workload(true), 1);
+    yield { what: label, few: smallRate, many: largeRate, ratio: largeRate / smallRate };
   }
 }
 
@@ -199,7 +200,7 @@ export function logGrowth(): void {
     const system = builtInSystem(name) as AnySystem;
     const microseconds = (requests: number): number => {
       const runs = Math.ceil(1000 / requests);
-      return 1e6 / speed([system, optionsFor(requests, system) as RunOptions], runs);
+      return 1e6 / eventsPerSecond([system, optionsFor(requests, system) as RunOptions], runs);
     };
     // The first runs warm up the JIT compiler.
     microseconds(200);

@@ -3,29 +3,29 @@ import seedrandom from 'seedrandom';
 import TinyQueue from 'tinyqueue';
 import { EventQueue } from '../../src/simulator/event-queue.ts';
 
-const pending = 1000;
-const turns = 100_000;
+const pendingCount = 1000;
+const iterations = 100_000;
 
 /** The delays are sampled in advance, so that both loops do the same work and sampling is not measured. */
 const delays = new Float64Array(1 << 16);
-const draw = seedrandom.alea('kernel');
-for (let i = 0; i < delays.length; i++) delays[i] = Math.round(-10_000 * Math.log(1 - draw()));
+const random = seedrandom.alea('kernel');
+for (let i = 0; i < delays.length; i++) delays[i] = Math.round(-10_000 * Math.log(1 - random()));
 
 interface Event {
   readonly at: number;
   readonly handler: (at: number) => void;
 }
 
-/** Pops the earliest event and schedules a later one, `turns` times. Returns the final virtual time. */
+/** Pops the earliest event and schedules a later one, `iterations` times. Returns the final virtual time. */
 export function runKernel(): number {
   let handled = 0;
   const handler = (at: number): void => {
     handled += at & 1;
   };
   const queue = new EventQueue<Event>();
-  for (let i = 0; i < pending; i++) queue.push({ at: delays[i] ?? 0, handler });
+  for (let i = 0; i < pendingCount; i++) queue.push({ at: delays[i] ?? 0, handler });
   let now = 0;
-  for (let i = 0; i < turns; i++) {
+  for (let i = 0; i < iterations; i++) {
     const event = queue.pop();
     if (event === undefined) throw new Error('the queue ran empty');
     now = event.at;
@@ -47,10 +47,10 @@ export function runBaselineKernel(): number {
   };
   const queue = new TinyQueue<BaselineEvent>([], (a, b) => a.at - b.at || a.sequence - b.sequence);
   let sequence = 0;
-  for (let i = 0; i < pending; i++)
+  for (let i = 0; i < pendingCount; i++)
     queue.push({ at: delays[i] ?? 0, sequence: sequence++, handler });
   let now = 0;
-  for (let i = 0; i < turns; i++) {
+  for (let i = 0; i < iterations; i++) {
     const event = queue.pop();
     if (event === undefined) throw new Error('the queue ran empty');
     now = event.at;
@@ -60,4 +60,4 @@ export function runBaselineKernel(): number {
   return now + handled * 0;
 }
 
-export const kernelTurns = turns;
+export const kernelTurns = iterations;

@@ -1,6 +1,6 @@
 /**
- * `npm run bench`: speed as ratios against a named peer in the same run. Rounds alternate, so that other load on the
- * computer affects both alike. Results are medians over the rounds, unless stated otherwise.
+ * `npm run bench`: reports speed as a ratio to a named baseline measured in the same run. The two sides alternate, so
+ * that background load affects both equally. Results are medians over the rounds, unless stated otherwise.
  */
 import { execFile, execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -72,10 +72,10 @@ interface Comparison {
  * Runs both functions in alternating rounds, after warm-up rounds for the JIT compiler. Measures CPU time, including
  * garbage collection, which is more reliable than wall time on a busy machine.
  */
-function compare(own: () => number, peer: () => number, rounds: number): Comparison {
+function compare(subject: () => number, baseline: () => number, rounds: number): Comparison {
   const seconds: [number[], number[]] = [[], []];
   for (let round = -warmUps; round < rounds; round++) {
-    const results = [own, peer].map((action, side) => {
+    const results = [subject, baseline].map((action, side) => {
       const before = process.cpuUsage();
       const result = action();
       const { user, system } = process.cpuUsage(before);
@@ -97,14 +97,14 @@ function median(values: readonly number[]): number {
 function report(
   label: string,
   peer: string,
-  { own, peer: other, ratio }: Comparison,
+  { own, peer: baselineSeconds, ratio }: Comparison,
   count: number,
   unit: string,
   target: number,
 ): void {
   const rate = (seconds: number): string => `${Math.round(count / seconds).toLocaleString('en')}`;
   console.log(`${label}: ${rate(own)} ${unit}/s`);
-  console.log(`  ${peer}: ${rate(other)} ${unit}/s`);
+  console.log(`  ${peer}: ${rate(baselineSeconds)} ${unit}/s`);
   const verdict = ratio >= target ? 'reached' : 'NOT reached';
   console.log(`  ratio ${ratio.toFixed(2)}, aim ${target.toFixed(2)} or more: ${verdict}`);
 }
@@ -157,16 +157,18 @@ function swarmRuns(): void {
     peer: baselineSeconds(),
     own: swarmSeconds(),
   }));
-  const own = median(rounds.map((round) => round.own.seconds));
-  const peer = median(rounds.map((round) => round.peer));
+  const swarmMedian = median(rounds.map((round) => round.own.seconds));
+  const baselineMedian = median(rounds.map((round) => round.peer));
   const events = rounds[0]?.own.events ?? 0;
   const rate = (count: number, seconds: number): string =>
     Math.round(count / seconds).toLocaleString('en');
   console.log(
-    `two-phase commit, ${participants} participants, ${swarm.runs.toLocaleString('en')} swarm runs: ${rate(swarm.runs, own)} runs/s, ${rate(events, own)} events/s`,
+    `two-phase commit, ${participants} participants, ${swarm.runs.toLocaleString('en')} swarm runs: ${rate(swarm.runs, swarmMedian)} runs/s, ${rate(events, swarmMedian)} events/s`,
   );
-  console.log(`  naked loop of XState steps, without faults: ${rate(swarm.runs, peer)} runs/s`);
-  console.log(`  ratio ${(peer / own).toFixed(2)}`);
+  console.log(
+    `  naked loop of XState steps, without faults: ${rate(swarm.runs, baselineMedian)} runs/s`,
+  );
+  console.log(`  ratio ${(baselineMedian / swarmMedian).toFixed(2)}`);
 }
 
 function oneLongRun(): void {
@@ -178,7 +180,7 @@ function oneLongRun(): void {
   console.log(`  resident memory grew by ${Math.round(grownMb)} MB, aim 200 or less: ${verdict}`);
 }
 
-/** Compares the event rate with many and with few log records, pending requests or messages in flight. */
+/** Compares the event rates of small and large workloads: log records, pending requests or messages in flight. */
 function growth(): void {
   for (const { what, few, many, ratio } of measureGrowth()) {
     const verdict = ratio >= 0.7 ? 'reached' : 'NOT reached';
@@ -197,10 +199,10 @@ function memoryOfWorkflows(): void {
 
 async function twoWorkers(): Promise<void> {
   const runs = 24_000;
-  const [one, two] = await workerSeconds(runs);
-  const ratio = one / two;
+  const [oneWorkerSeconds, twoWorkerSeconds] = await workerSeconds(runs);
+  const ratio = oneWorkerSeconds / twoWorkerSeconds;
   console.log(
-    `${runs.toLocaleString('en')} swarm runs with one worker: ${one.toFixed(1)} s; with two: ${two.toFixed(1)} s`,
+    `${runs.toLocaleString('en')} swarm runs with one worker: ${oneWorkerSeconds.toFixed(1)} s; with two: ${twoWorkerSeconds.toFixed(1)} s`,
   );
   const verdict = ratio >= 1.5 ? 'reached' : 'NOT reached';
   console.log(`  speed-up ${ratio.toFixed(2)}, aim 1.50 or more on two idle cores: ${verdict}`);
@@ -212,8 +214,8 @@ async function twoWorkers(): Promise<void> {
  */
 async function twoThreads(): Promise<void> {
   for (const [name, benchmark] of Object.entries(spinBenchmarks)) {
-    const [one, two] = threadSeconds(benchmark);
-    const ratio = one / two;
+    const [oneThreadSeconds, twoThreadSeconds] = threadSeconds(benchmark);
+    const ratio = oneThreadSeconds / twoThreadSeconds;
     console.log(`${benchmark.longer?.title ?? benchmark.title}, checked with two threads`);
     const verdict = ratio >= 1.7 ? 'reached' : 'NOT reached';
     console.log(`  speed-up ${ratio.toFixed(2)}, aim 1.70 or more on two idle cores: ${verdict}`);
@@ -221,12 +223,15 @@ async function twoThreads(): Promise<void> {
       ...(await Promise.all([name, name].map(secondsInSubprocess))),
     );
     console.log(
-      `  two searches at once, each with one thread: ${((2 * one) / concurrentSeconds).toFixed(2)}`,
+      `  two searches at once, each with one thread: ${((2 * oneThreadSeconds) / concurrentSeconds).toFixed(2)}`,
     );
   }
 }
 
-/** The seconds of one search in a separate process. Two at once give the upper bound for two threads. */
+/**
+ * The duration of one search in a separate process, in seconds. Running two such processes at once gives an upper bound
+ * on the speed-up from two threads.
+ */
 async function secondsInSubprocess(name: string): Promise<number> {
   const { stdout } = await promisify(execFile)(process.execPath, [
     ...process.execArgv,

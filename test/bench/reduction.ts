@@ -1,6 +1,7 @@
 /**
- * Estimates how many states a partial-order reduction could skip. It would take only one node's steps where no other
- * node can change what that node may do. A search must approximate that; here it is computed from the whole graph.
+ * Estimates how many states a partial-order reduction could skip. In a state where no other node can change a node's
+ * enabled steps, the reduction would expand only that node's steps. A real search must approximate this condition; here
+ * it is computed exactly from the full state graph.
  */
 import { resolveConfig } from '../../src/checker/config.ts';
 import { SystemSpace } from '../../src/checker/states/system-space.ts';
@@ -58,7 +59,11 @@ export function reductions(): readonly {
 }[] {
   return configurations.map(([title, name, options]) => {
     const graph = graphOf(builtInSystem(name) as AnySystem, options);
-    return { title, states: graph.steps.length, left: statesLeft(graph, independentNodes(graph)) };
+    return {
+      title,
+      states: graph.steps.length,
+      left: reducedStateCount(graph, independentNodes(graph)),
+    };
   });
 }
 
@@ -105,9 +110,9 @@ function graphOf(system: AnySystem, options: CheckOptions): Graph {
 
 /** For each node and state, whether no sequence of other nodes' steps can change the node's enabled steps. */
 function independentNodes({ nodes, steps }: Graph): readonly Uint8Array[] {
-  const before = steps.map((): { readonly node: number; readonly source: number }[] => []);
+  const predecessors = steps.map((): { readonly node: number; readonly source: number }[] => []);
   for (const [source, outgoing] of steps.entries())
-    for (const { node, target } of outgoing) before[target]?.push({ node, source });
+    for (const { node, target } of outgoing) predecessors[target]?.push({ node, source });
   return Array.from({ length: nodes }, (_, node) => {
     const enabledSteps = steps.map((outgoing) =>
       outgoing
@@ -116,9 +121,9 @@ function independentNodes({ nodes, steps }: Graph): readonly Uint8Array[] {
         .join('\n'),
     );
     const isIndependent = new Uint8Array(steps.length).fill(1);
-    const changed: number[] = [];
-    const change = (state: number): void => {
-      if (isIndependent[state] === 1) changed.push(state);
+    const worklist: number[] = [];
+    const markDependent = (state: number): void => {
+      if (isIndependent[state] === 1) worklist.push(state);
       isIndependent[state] = 0;
     };
     for (const [state, outgoing] of steps.entries())
@@ -127,9 +132,10 @@ function independentNodes({ nodes, steps }: Graph): readonly Uint8Array[] {
           (step) => step.node !== node && enabledSteps[step.target] !== enabledSteps[state],
         )
       )
-        change(state);
-    for (const state of changed)
-      for (const one of before[state] ?? []) if (one.node !== node) change(one.source);
+        markDependent(state);
+    for (const state of worklist)
+      for (const predecessor of predecessors[state] ?? [])
+        if (predecessor.node !== node) markDependent(predecessor.source);
     return isIndependent;
   });
 }
@@ -138,22 +144,23 @@ function independentNodes({ nodes, steps }: Graph): readonly Uint8Array[] {
  * The number of states reached if each state expands only its smallest ample set: the steps of one independent node,
  * none of which changes what properties observe.
  */
-function statesLeft(
+function reducedStateCount(
   { starts, steps, observed }: Graph,
   isIndependent: readonly Uint8Array[],
 ): number {
-  const found = new Set(starts);
-  for (const state of found) {
-    const all = steps[state] ?? [];
-    let ample = all;
+  const reached = new Set(starts);
+  for (const state of reached) {
+    const outgoing = steps[state] ?? [];
+    let ample = outgoing;
     for (const [node, independent] of isIndependent.entries()) {
-      const nodeSteps = independent[state] === 1 ? all.filter((step) => step.node === node) : [];
+      const nodeSteps =
+        independent[state] === 1 ? outgoing.filter((step) => step.node === node) : [];
       const isAmple =
         nodeSteps.every(({ target }) => observed[target] === observed[state]) &&
-        nodeSteps.some(({ target }) => !found.has(target));
+        nodeSteps.some(({ target }) => !reached.has(target));
       if (isAmple && nodeSteps.length < ample.length) ample = nodeSteps;
     }
-    for (const { target } of ample) found.add(target);
+    for (const { target } of ample) reached.add(target);
   }
-  return found.size;
+  return reached.size;
 }

@@ -1,8 +1,8 @@
 /**
- * `npm run bench -- regressions [COMMIT] [NAME]`: the CPU time of the working tree on the user models, as a ratio to that of
- * an earlier commit. `search` does the same for exhaustive searches, with built-in systems too.
+ * `npm run bench -- regressions [COMMIT] [NAME]`: the CPU time of the working tree on the user models, as a ratio to
+ * that of an earlier commit. `search` does the same for exhaustive searches, including those of built-in systems.
  *
- * Each measurement has a process of its own, since a user's check starts cold too.
+ * Each measurement runs in a fresh process, since a user's check also starts cold.
  */
 import { spawnSync } from 'node:child_process';
 import { builtInChecks } from './built-in-checks.ts';
@@ -37,7 +37,8 @@ export function regressions(commit = 'f26360a', filter = ''): Promise<void> {
 }
 
 export function search(commit = '87417fa', filter = ''): Promise<void> {
-  // 87417fa counts each key order as a state, so it does not finish the models with records of many keys.
+  // Commit 87417fa treats each order of an object's keys as a distinct state, so it cannot finish the models whose
+  // records have many keys.
   const searched = Object.keys(userModels).filter((name) => !/simulated|records?$/.test(name));
   const names = [...Object.keys(builtInChecks), ...searched];
   return compareAll({ names, rounds: 3, maxRatio: 1.1 }, commit, filter);
@@ -47,7 +48,7 @@ export function search(commit = '87417fa', filter = ''): Promise<void> {
 async function compareAll(suite: Suite, commit: string, filter: string): Promise<void> {
   await withBundles(measuringProgram, commit, (earlier, current) => {
     console.log(`CPU time of the working tree and of ${commit}, fastest of ${suite.rounds} rounds`);
-    for (const name of suite.names.filter((one) => one.includes(filter)))
+    for (const name of suite.names.filter((name) => name.includes(filter)))
       if (!compare(suite, name, earlier, current)) process.exitCode = 1;
   });
 }
@@ -58,14 +59,23 @@ function compare(
   earlier: string,
   current: string,
 ): boolean {
-  let [before, now] = [measure(earlier, name), measure(current, name)];
+  let [earlierResult, currentResult] = [measure(earlier, name), measure(current, name)];
   const faster = (a: Measurement, b: Measurement) => (b.seconds < a.seconds ? b : a);
-  for (let round = 1; round < rounds && Number.isFinite(before.seconds + now.seconds); round++)
-    [before, now] = [faster(before, measure(earlier, name)), faster(now, measure(current, name))];
-  const ratio = now.seconds / before.seconds;
-  const isSame = now.summary === before.summary;
-  const summary = isSame ? now.summary : `${now.summary}, but earlier: ${before.summary}`;
-  const times = `${now.seconds.toFixed(3)} s against ${before.seconds.toFixed(3)} s`;
+  for (
+    let round = 1;
+    round < rounds && Number.isFinite(earlierResult.seconds + currentResult.seconds);
+    round++
+  )
+    [earlierResult, currentResult] = [
+      faster(earlierResult, measure(earlier, name)),
+      faster(currentResult, measure(current, name)),
+    ];
+  const ratio = currentResult.seconds / earlierResult.seconds;
+  const isSame = currentResult.summary === earlierResult.summary;
+  const summary = isSame
+    ? currentResult.summary
+    : `${currentResult.summary}, but earlier: ${earlierResult.summary}`;
+  const times = `${currentResult.seconds.toFixed(3)} s against ${earlierResult.seconds.toFixed(3)} s`;
   const verdict = ratio <= maxRatio ? '' : ` (SLOWER than ${maxRatio} times)`;
   console.log(`${name.padEnd(36)} ratio ${ratio.toFixed(2)}${verdict}  ${times}  ${summary}`);
   return isSame && ratio <= maxRatio;

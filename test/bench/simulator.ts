@@ -24,7 +24,7 @@ export const swarm: ManyOptions = {
   parameters: { participants, votes: 'any' },
 };
 
-/** The CPU seconds and the number of events of the swarm runs. */
+/** Measures the swarm runs: their CPU seconds and their number of events. */
 export function swarmSeconds(): { readonly seconds: number; readonly events: number } {
   runSlice(twoPhaseCommit, swarm, 1, 300);
   const before = process.cpuUsage();

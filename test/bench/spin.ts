@@ -16,8 +16,8 @@ import { builtInSystem, twoPhaseCommit } from '../../src/protocols/index.ts';
 
 /** Spin's fastest flags for an equivalent search: safety only, no reduction, and a hash table that never resizes. */
 const compileFlags = ['-O2', '-DSAFETY', '-DNOREDUCE'];
-const start = ['-w23', '-m1000000'];
-export const spinFlags = `gcc ${compileFlags.join(' ')}; pan ${start.join(' ')}`;
+const panFlags = ['-w23', '-m1000000'];
+export const spinFlags = `gcc ${compileFlags.join(' ')}; pan ${panFlags.join(' ')}`;
 
 export function hasSpin(): boolean {
   try {
@@ -90,21 +90,21 @@ export function againstSpin(benchmark: SpinBenchmark): {
 } {
   const folder = mkdtempSync(join(tmpdir(), 'counterpoint-bench-'));
   try {
-    const at = { cwd: folder };
-    execFileSync('spin', ['-a', modelOf(benchmark, folder)], at);
-    execFileSync('gcc', [...compileFlags, '-w', '-o', 'pan', 'pan.c'], at);
-    const own: number[] = [];
-    const spin: number[] = [];
+    const execOptions = { cwd: folder };
+    execFileSync('spin', ['-a', modelOf(benchmark, folder)], execOptions);
+    execFileSync('gcc', [...compileFlags, '-w', '-o', 'pan', 'pan.c'], execOptions);
+    const checkerTimes: number[] = [];
+    const spinTimes: number[] = [];
     for (let round = -1; round < benchmark.rounds; round++) {
       const seconds = [
         checkerSeconds(benchmark),
         panSeconds(join(folder, 'pan'), folder, benchmark),
       ] as const;
       if (round < 0) continue;
-      own.push(seconds[0]);
-      spin.push(seconds[1]);
+      checkerTimes.push(seconds[0]);
+      spinTimes.push(seconds[1]);
     }
-    return { own, spin };
+    return { own: checkerTimes, spin: spinTimes };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
@@ -134,8 +134,8 @@ const threadRounds = 5;
 export function threadSeconds(benchmark: SpinBenchmark): readonly [one: number, two: number] {
   let fastest = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY] as const;
   for (let round = -1; round < threadRounds; round++) {
-    const [one, two] = [longSeconds(benchmark, 1), longSeconds(benchmark, 2)];
-    if (round >= 0) fastest = [Math.min(fastest[0], one), Math.min(fastest[1], two)];
+    const [oneThread, twoThreads] = [longSeconds(benchmark, 1), longSeconds(benchmark, 2)];
+    if (round >= 0) fastest = [Math.min(fastest[0], oneThread), Math.min(fastest[1], twoThreads)];
   }
   return fastest;
 }
@@ -152,7 +152,7 @@ export function longSeconds({ system, options, longer }: SpinBenchmark, threads:
 
 function panSeconds(pan: string, cwd: string, { states }: SpinBenchmark): number {
   // The last line of the shell's `times` gives the CPU time of its child processes.
-  const line = `${pan} ${start.join(' ')}; times`;
+  const line = `${pan} ${panFlags.join(' ')}; times`;
   const output = execFileSync('sh', ['-c', line], { cwd, encoding: 'utf8' });
   const stored = Number(/(\d+) states, stored/.exec(output)?.[1]);
   const [, user, kernel] = /0m([\d.]+)s 0m([\d.]+)s\s*$/.exec(output) ?? [];

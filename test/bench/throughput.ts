@@ -1,8 +1,8 @@
 /**
  * `npm run bench -- throughput [COMMIT] [NAME]`: simulated events per CPU second, as a ratio to an earlier commit.
  *
- * Each commit has a process of its own for each workload. The two take turns, a few runs at a time, so that other load
- * on the computer affects both alike. CPU time includes all threads: the JIT compiler and the garbage collector too.
+ * Each workload runs in two processes, one per commit. They alternate, a few runs at a time, so that background load
+ * affects both equally. CPU time covers all threads, including the JIT compiler and the garbage collector.
  */
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
@@ -32,7 +32,7 @@ process.on('message', (turn) => {
 });`;
 
 interface Turn {
-  /** Null for a run that throws in the earlier commit, whose events count for neither. */
+  /** Null for a run that throws in the earlier commit. Such a run's events are counted for neither commit. */
   readonly runs: readonly ({ readonly events: number; readonly digest: string } | null)[];
   /** CPU time since the process started. */
   readonly cpuSeconds: number;
@@ -46,9 +46,11 @@ export async function throughput(commit = defaultCommit, filter = ''): Promise<v
   await withBundles(measuringProgram, commit, async (earlier, current) => {
     console.log(`events per CPU second of the working tree and of ${commit}`);
     const logRatios: number[] = [];
-    for (const name of Object.keys(workloads).filter((one) => one.includes(filter)))
+    for (const name of Object.keys(workloads).filter((name) => name.includes(filter)))
       logRatios.push(Math.log(await compare(name, earlier, current)));
-    const mean = Math.exp(logRatios.reduce((sum, one) => sum + one, 0) / logRatios.length);
+    const mean = Math.exp(
+      logRatios.reduce((sum, logRatio) => sum + logRatio, 0) / logRatios.length,
+    );
     const verdict = mean >= targetRatio ? 'reached' : 'NOT reached';
     console.log(`geometric mean ${mean.toFixed(2)}, aim ${targetRatio} or more: ${verdict}`);
   });
@@ -56,41 +58,43 @@ export async function throughput(commit = defaultCommit, filter = ''): Promise<v
 
 async function compare(name: string, earlier: string, current: string): Promise<number> {
   const [earlierProcess, currentProcess] = [
-    fork(earlier, [name, 'earlier'], options),
-    fork(current, [name], options),
+    fork(earlier, [name, 'earlier'], forkOptions),
+    fork(current, [name], forkOptions),
   ];
-  const before: Turn[] = [];
-  const now: Turn[] = [];
+  const earlierTurns: Turn[] = [];
+  const currentTurns: Turn[] = [];
   try {
     for (let turn = 0; turn < warmUpTurns + measuredTurns; turn++) {
-      before.push(await takeTurn(earlierProcess, turn));
-      now.push(await takeTurn(currentProcess, turn));
+      earlierTurns.push(await takeTurn(earlierProcess, turn));
+      currentTurns.push(await takeTurn(currentProcess, turn));
     }
   } finally {
     earlierProcess.kill();
     currentProcess.kill();
   }
-  const isSame = before.every(({ runs }, turn) =>
-    runs.every((run, index) => run === null || run.digest === now[turn]?.runs[index]?.digest),
+  const isSame = earlierTurns.every(({ runs }, turn) =>
+    runs.every(
+      (run, index) => run === null || run.digest === currentTurns[turn]?.runs[index]?.digest,
+    ),
   );
   const rateOf = (turns: readonly Turn[]): number => {
     let events = 0;
     for (let turn = warmUpTurns; turn < turns.length; turn++)
       for (const [index, run] of (turns[turn] as Turn).runs.entries())
-        if (before[turn]?.runs[index] !== null) events += run?.events ?? 0;
+        if (earlierTurns[turn]?.runs[index] !== null) events += run?.events ?? 0;
     return events / ((turns.at(-1)?.cpuSeconds ?? 0) - (turns[warmUpTurns - 1]?.cpuSeconds ?? 0));
   };
-  const ratio = rateOf(now) / rateOf(before);
+  const ratio = rateOf(currentTurns) / rateOf(earlierTurns);
   const formatRate = (turns: readonly Turn[]): string =>
     Math.round(rateOf(turns)).toLocaleString('en').padStart(7);
   console.log(
-    `${name.padEnd(34)} ratio ${ratio.toFixed(2)}  ${formatRate(now)} against ${formatRate(before)}  ${isSame ? 'same digests' : 'DIFFERENT DIGESTS'}`,
+    `${name.padEnd(34)} ratio ${ratio.toFixed(2)}  ${formatRate(currentTurns)} against ${formatRate(earlierTurns)}  ${isSame ? 'same digests' : 'DIFFERENT DIGESTS'}`,
   );
   return ratio;
 }
 
 /** The bundles are plain JavaScript, and need none of this process's loaders. */
-const options = { execArgv: [] };
+const forkOptions = { execArgv: [] };
 
 async function takeTurn(child: ChildProcess, turn: number): Promise<Turn> {
   const exited = new AbortController();

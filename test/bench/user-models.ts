@@ -78,7 +78,8 @@ function paxosInRecords(count: number) {
     initial: (): PaxosState[] => [
       { promised: {}, accepted: {}, promises: {}, proposals: {}, votes: {} },
     ],
-    next: (state) => names('p', count).flatMap((one, index) => [...steps(state, one, index + 1)]),
+    next: (state) =>
+      names('p', count).flatMap((proposer, index) => [...steps(state, proposer, index + 1)]),
     properties: ({ invariant }) => [
       invariant('agreement', ({ votes }) => {
         const chosen = Object.entries(votes).filter(([, voters]) => isQuorum(voters));
@@ -98,7 +99,7 @@ const workersInArray = defineTransitionSystem({
       state: workers.with(index, { phase: (phase + 1) % 4 }),
     })),
   properties: ({ invariant }) => [
-    invariant('phases', (all) => all.every(({ phase }) => phase < 4)),
+    invariant('phases', (workers) => workers.every(({ phase }) => phase < 4)),
   ],
 });
 
@@ -124,7 +125,7 @@ const growingLog = defineTransitionSystem({
 function collectorSystem<T extends object>(
   count: number,
   initial: T,
-  add: (all: T, from: string) => T,
+  add: (senders: T, from: string) => T,
 ) {
   const sender = createMachine({ entry: emit(send('collector', { type: 'VOTE' })) });
   const collector = createMachine({
@@ -153,8 +154,8 @@ function collectorSystem<T extends object>(
     }),
     properties: ({ invariant }) => [
       invariant('no extra vote', ({ processes }) => {
-        const { collector: one } = processes;
-        return !one.up || Object.values(one.context.all).length <= count;
+        const { collector: state } = processes;
+        return !state.up || Object.values(state.context.all).length <= count;
       }),
     ],
   });
@@ -187,9 +188,9 @@ function gossip(count: number) {
     properties: ({ invariant }) => [
       invariant('values are genuine', ({ all }) =>
         all.every(
-          (one) =>
-            !one.up ||
-            Object.entries((one.context as { seen: object }).seen).every(
+          (process) =>
+            !process.up ||
+            Object.entries((process.context as { seen: object }).seen).every(
               ([id, n]) => ids[n] === id,
             ),
         ),
@@ -231,31 +232,31 @@ function loggingServer(count: number) {
     properties: ({ invariant }) => [
       invariant(
         'logs once',
-        ({ processes: { server: one } }) => !one.up || one.context.log.length <= count,
+        ({ processes: { server: process } }) => !process.up || process.context.log.length <= count,
       ),
     ],
   });
 }
 
-const inRecord = (all: Record<string, boolean>, from: string) => ({ ...all, [from]: true });
-const inSortedArray = (all: string[], from: string) => [...all, from].sort();
+const inRecord = (senders: Record<string, boolean>, from: string) => ({ ...senders, [from]: true });
+const inSortedArray = (senders: string[], from: string) => [...senders, from].sort();
 
-function checked(system: Parameters<typeof check>[0]): string {
+function checkSummary(system: Parameters<typeof check>[0]): string {
   const { verdict, distinct } = check(system);
   return `${verdict}, ${distinct} states`;
 }
 
 /** Each function does the work and returns a summary, which must be the same in every release. */
 export const userModels: Readonly<Record<string, () => string>> = {
-  'abstract: 9 votes in a record': () => checked(votesInRecord(9)),
-  'abstract: 14 votes in a record': () => checked(votesInRecord(14)),
-  'abstract: Paxos in nested records': () => checked(paxosInRecords(2)),
-  'abstract: workers in an array': () => checked(workersInArray),
-  'abstract: growing log': () => checked(growingLog),
-  'XState: 11 votes in a record': () => checked(collectorSystem(11, {}, inRecord)),
-  'XState: 11 votes in a sorted array': () => checked(collectorSystem(11, [], inSortedArray)),
-  'XState: gossip between 4 replicas': () => checked(gossip(4)),
-  'XState: growing log': () => checked(loggingServer(400)),
+  'abstract: 9 votes in a record': () => checkSummary(votesInRecord(9)),
+  'abstract: 14 votes in a record': () => checkSummary(votesInRecord(14)),
+  'abstract: Paxos in nested records': () => checkSummary(paxosInRecords(2)),
+  'abstract: workers in an array': () => checkSummary(workersInArray),
+  'abstract: growing log': () => checkSummary(growingLog),
+  'XState: 11 votes in a record': () => checkSummary(collectorSystem(11, {}, inRecord)),
+  'XState: 11 votes in a sorted array': () => checkSummary(collectorSystem(11, [], inSortedArray)),
+  'XState: gossip between 4 replicas': () => checkSummary(gossip(4)),
+  'XState: growing log': () => checkSummary(loggingServer(400)),
   'XState: growing log, simulated': () => {
     const { verdict, metrics } = run(loggingServer(3000), { seed: 1, horizonMs: 1_000_000 });
     return `${verdict}, ${metrics.messages.sent} messages`;

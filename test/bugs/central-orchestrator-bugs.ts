@@ -8,7 +8,10 @@ import type { PlantedBug } from './planted-bug.ts';
 
 type Log = NonNullable<OrchestratorContext['log']>;
 
-/** Replaces the rule for what the orchestrator writes when it compacts its log. A `pending` log is not written yet. */
+/**
+ * Replaces the rule that decides what the orchestrator writes when it compacts its log. If `next` returns
+ * `{ pending }`, that log is kept in memory and nothing is written yet.
+ */
 const withCompaction = (
   next: (context: OrchestratorContext, log: Log) => Log | { readonly pending: Log },
 ) => {
@@ -33,10 +36,10 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own',
     variation: withCompaction(({ writing }, log) => {
       const isDelivered = (key?: string) => !writing.some(({ heard }) => heard?.key === key);
-      const flows = entriesOf(log.known.flows).map(([flow, at]) => {
+      const flows = entriesOf(log.known.flows).map(([flow, flowState]) => {
         return [
           flow,
-          { ...at, unheard: at.unheard.filter(({ key }) => isDelivered(key)) },
+          { ...flowState, unheard: flowState.unheard.filter(({ key }) => isDelivered(key)) },
         ] as const;
       });
       return { ...log, known: { ...log.known, flows: tableOf(flows) } };

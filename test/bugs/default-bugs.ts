@@ -1,7 +1,7 @@
 /**
- * Planted bugs that the default checks detect: for each property of a system, at least one that violates it within the
- * system's declared parameters and scope. This covers the systems whose defaults are small enough to miss something.
- * The defaults of the others include the configurations in which their planted bugs are found.
+ * Planted bugs that the default checks detect: for each property of a system, at least one bug that violates it within
+ * the system's declared parameters and scope. Only systems whose defaults are small enough to miss a bug are listed.
+ * For the other systems, the defaults already include the configurations in which their planted bugs are found.
  */
 import { assign, emit } from 'xstate';
 import { type AnySystem, mark, type Variation } from '../../src/index.ts';
@@ -48,18 +48,20 @@ function planted(
   return [bug.mutation, bug.variation, breaks];
 }
 
-const actions = (machine: string, changed: object): Variation => ({
-  provide: { [machine]: { actions: changed } },
+const actions = (machine: string, replacements: object): Variation => ({
+  provide: { [machine]: { actions: replacements } },
 });
 const noop = assign({});
 
 /** Makes Raft's servers report a wrong index for an applied entry, or not report it. */
-const applied = (indexOf: (index: number, isCommand: boolean) => number | undefined): Variation =>
+const withAppliedIndex = (
+  indexOf: (index: number, isCommand: boolean) => number | undefined,
+): Variation =>
   actions('server', {
-    markApplied: serverSetup.emit(({ context: { applied: before, log, term } }) => {
-      const entry = entryAt(log, before + 1);
+    markApplied: serverSetup.emit(({ context: { applied: lastApplied, log, term } }) => {
+      const entry = entryAt(log, lastApplied + 1);
       const command = entry?.type === 'command' ? entry.command : null;
-      const index = indexOf(before + 1, command !== null);
+      const index = indexOf(lastApplied + 1, command !== null);
       if (index === undefined) return mark('skipped');
       return mark('applied', { index, term: entry?.term ?? 0, command, during: term });
     }),
@@ -99,10 +101,10 @@ const raftMutants: readonly InjectedBug[] = [
   ],
   [
     'no-ops are not applied',
-    applied((index, isCommand) => (isCommand ? index : undefined)),
+    withAppliedIndex((index, isCommand) => (isCommand ? index : undefined)),
     ['log prefix'],
   ],
-  ['every entry is applied at the first index', applied(() => 1), ['log integrity']],
+  ['every entry is applied at the first index', withAppliedIndex(() => 1), ['log integrity']],
 ];
 
 const membershipMutants: readonly InjectedBug[] = [

@@ -9,7 +9,9 @@ const checkConfig = { parameters: {}, scope: { crashes: 0 } } as const;
 
 /** Replaces the first action of recovery. */
 const forgetEvents = assign(({ context }: { readonly context: OrchestratorContext }) => ({
-  flows: tableOf(entriesOf(context.flows).map(([flow, at]) => [flow, { ...at, unheard: [] }])),
+  flows: tableOf(
+    entriesOf(context.flows).map(([flow, flowState]) => [flow, { ...flowState, unheard: [] }]),
+  ),
 })) as never;
 
 export const bugs: readonly PlantedBug[] = [

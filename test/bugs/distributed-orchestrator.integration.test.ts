@@ -1,4 +1,7 @@
-/** Planted bugs of the distributed orchestrator, and of the protocol below it, are detected through the workflows. */
+/**
+ * Planted bugs of the distributed orchestrator, and of the underlying consensus protocol, are detected through the
+ * workflows.
+ */
 import { expect, test } from 'vitest';
 import { type AnySystem, run, variant } from '../../src/index.ts';
 import { builtInSystem, distributedOrchestrator } from '../../src/patterns/index.ts';
@@ -20,7 +23,7 @@ test.each([votesTwice, votesForOldLogs])('a run finds $name: $mutation', (bug) =
   const correct = distributedOrchestrator as AnySystem;
   const broken = variant(correct, name, variation) as AnySystem;
   expect(violatedIn(broken)).toEqual(['one log']);
-  // Without the property on their logs, the bug is detected slightly later, through the services' effects.
+  // Without the property `one log`, the bug is detected slightly later, through the services' effects.
   const properties = (correct.properties ?? []).filter((property) => property.name !== 'one log');
   expect(violatedIn(variant(broken, 'unseen', { properties }) as AnySystem)).toEqual([breaks]);
   expect(violatedIn(correct)).toEqual([]);

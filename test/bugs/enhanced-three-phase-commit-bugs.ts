@@ -1,7 +1,7 @@
 /**
- * Planted bugs in E3PC, each a small change of one rule: its own, and those of quorum three-phase commit that a single
- * participant shows. Those that need a cascade of failures are checked from the middle of one, in
- * test/protocols/quorum-three-phase-commit/cascade.integration.test.ts.
+ * Planted bugs in E3PC, each a small change of one rule: bugs specific to E3PC, and those bugs of quorum three-phase
+ * commit that appear with a single participant. Bugs that need a cascade of failures are checked starting from the
+ * middle of a cascade, in test/protocols/quorum-three-phase-commit/cascade.integration.test.ts.
  */
 import type { PlantedBug } from './planted-bug.ts';
 import { withQuorums, bugs as withSkeensQuorums } from './quorum-three-phase-commit-bugs.ts';

@@ -1,4 +1,4 @@
-/** The checker finds every planted bug of a protocol; the same checks of the real protocol hold. */
+/** The checker finds every planted bug of a protocol, and the correct protocol passes the same checks. */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { type AnySystem, check, type RunFile, replay, variant } from '../../src/index.ts';
@@ -6,10 +6,11 @@ import { story } from '../../src/reports/story/story.ts';
 import { sampled } from '../sizes.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
-const update = process.env.UPDATE_GOLDEN === '1';
+const updateGolden = process.env.UPDATE_GOLDEN === '1';
 
 /**
- * Declares the tests. The counterexample traces are pinned in the folder, so that changes can be reviewed as a diff.
+ * Declares the tests. The counterexample traces are stored as golden files in `folder`, so that changes can be reviewed
+ * as a diff.
  */
 export function describeFoundByChecker(
   system: AnySystem,
@@ -22,14 +23,14 @@ export function describeFoundByChecker(
       ({ name, variation, breaks, parameters, scope, timing }) => {
         const broken = variant(system, name, variation) as AnySystem;
         const config = { parameters, scope, ...(timing && { timing }) };
-        const found = check(broken, config);
-        const violated = found.properties.find(({ verdict }) => verdict === 'violated');
-        expect(found.verdict).toBe('violated');
+        const result = check(broken, config);
+        const violated = result.properties.find(({ verdict }) => verdict === 'violated');
+        expect(result.verdict).toBe('violated');
         expect(breaks).toContain(violated?.name);
         const file = (violated as { counterexample: RunFile }).counterexample;
         const text = story(replay(broken, file));
         const path = new URL(`./stories/${folder}${name}.txt`, import.meta.url);
-        if (update) writeFileSync(path, text);
+        if (updateGolden) writeFileSync(path, text);
         expect(existsSync(path) ? readFileSync(path, 'utf8') : 'no story yet').toBe(text);
       },
     );

@@ -12,7 +12,10 @@ import type { PlantedBug } from './planted-bug.ts';
 
 type Options = FuzzOptions & { readonly runs: number };
 
-/** Fuzzes with the strategy `faults` until something is violated. The mutation benchmark measures the portfolio. */
+/**
+ * Fuzzes with only the `faults` strategy until the first violation. The full portfolio of strategies is measured by the
+ * mutation benchmark.
+ */
 function firstViolation(system: AnySystem, options: Options) {
   const campaign = new Campaign(system, { ...options, strategies: ['faults'] });
   const runBatch = batchRunner(system, options);
@@ -37,9 +40,9 @@ export interface FuzzedProtocol {
   readonly longer: number;
   /** Overrides that remove the bounds which only the checker needs. */
   readonly unbounded?: Readonly<Record<string, number>>;
-  /** Parameters for the runs of the correct protocol, in addition to mixed votes. */
+  /** Parameters for the runs of the correct protocol, added to `votes: 'any'`. Ignored if `real` is set. */
   readonly parameters?: Readonly<Record<string, number | boolean>>;
-  /** Parameters of the correct protocol. Default: any votes. */
+  /** The complete parameters for the runs of the correct protocol. Default: `votes: 'any'` plus `parameters`. */
   readonly real?: Readonly<Record<string, number | string | boolean>>;
 }
 
@@ -55,48 +58,49 @@ export function describeFoundByFuzzer(part: string, protocols: readonly FuzzedPr
       options,
       longer,
       unbounded,
-      parameters: bugParameters = {},
+      parameters: extraParameters = {},
       real,
     }) => {
       test.each(bugs)(
         '$name',
         ({ name, mutation, variation, parameters, scope, scenario, timing }) => {
           const broken = variant(system, name, variation) as AnySystem;
-          const requested = check(variant(checked, name, variation) as AnySystem, {
+          const checkResult = check(variant(checked, name, variation) as AnySystem, {
             parameters,
             scope,
             ...(timing === undefined ? {} : { timing }),
           });
-          const violated = requested.properties.find(({ verdict }) => verdict === 'violated');
+          const violated = checkResult.properties.find(({ verdict }) => verdict === 'violated');
           const shortest = (violated as { counterexample: RunFile }).counterexample.decisions
             .length;
-          const found = firstViolation(broken, {
+          const violation = firstViolation(broken, {
             ...options,
             parameters: { ...parameters, ...options.parameters, ...unbounded },
             ...(scenario === undefined ? {} : { scenario }),
           });
-          expect(found?.foundInRun).toBeLessThanOrEqual(options.runs);
+          expect(violation?.foundInRun).toBeLessThanOrEqual(options.runs);
           // A stuck run lasts until the horizon.
-          if (found?.property !== 'stuck' || longer === 2)
-            expect(found?.decisions.length).toBeLessThanOrEqual(longer * shortest);
-          const replayed = replay(broken, found?.runFile as RunFile);
+          if (violation?.property !== 'stuck' || longer === 2)
+            expect(violation?.decisions.length).toBeLessThanOrEqual(longer * shortest);
+          const replayed = replay(broken, violation?.runFile as RunFile);
           expect(replayed.same).toBe(true);
-          if (found?.property !== 'stuck') expect(replayed.violated).toContain(found?.property);
+          if (violation?.property !== 'stuck')
+            expect(replayed.violated).toContain(violation?.property);
           rows.push([
             `\`${system.name}\``,
             mutation,
-            requested.distinct,
+            checkResult.distinct,
             shortest,
-            found?.foundInRun ?? '',
-            `${found?.property}`,
-            found?.faults.length ?? '',
-            found?.decisions.length ?? '',
+            violation?.foundInRun ?? '',
+            `${violation?.property}`,
+            violation?.faults.length ?? '',
+            violation?.decisions.length ?? '',
           ]);
         },
       );
 
       test('the correct protocol passes as many runs', () => {
-        const parameters = real ?? { votes: 'any', ...bugParameters };
+        const parameters = real ?? { votes: 'any', ...extraParameters };
         const { verdict, runs } = fuzz(system, { ...options, parameters, strategies: ['faults'] });
         expect([verdict, runs]).toEqual(['holds', options.runs]);
       });

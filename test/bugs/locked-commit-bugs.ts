@@ -19,10 +19,12 @@ interface Tables {
 /** Releases the locks of all open transactions, but keeps their writes. */
 const freeLocks = assign({
   open: ({ context: { open } }: Tables) =>
-    Object.fromEntries(Object.entries(open).map(([name, one]) => [name, { ...one, locks: {} }])),
+    Object.fromEntries(
+      Object.entries(open).map(([name, transaction]) => [name, { ...transaction, locks: {} }]),
+    ),
 });
 
-const grants = ['grantWaiting', 'tellGranted'];
+const grantActions = ['grantWaiting', 'tellGranted'];
 
 export const bugs: readonly PlantedBug[] = [
   {
@@ -44,10 +46,10 @@ export const bugs: readonly PlantedBug[] = [
                   'markUncertain',
                   'voteYes',
                   'freeLocks',
-                  ...grants,
+                  ...grantActions,
                 ],
               },
-              { actions: ['release', 'markAborted', 'voteNo', ...grants] },
+              { actions: ['release', 'markAborted', 'voteNo', ...grantActions] },
             ],
           },
         }),
@@ -70,7 +72,7 @@ export const bugs: readonly PlantedBug[] = [
           ...config,
           on: {
             ...config.on,
-            EXECUTE: { actions: ['queueUp', ...grants, 'freeLocks', ...grants] },
+            EXECUTE: { actions: ['queueUp', ...grantActions, 'freeLocks', ...grantActions] },
             PREPARE: {
               actions: ['forcePrepared', 'notePrepared', 'markUncertain', 'voteYes'],
             },
@@ -97,8 +99,8 @@ export const bugs: readonly PlantedBug[] = [
               const row = queue[0]?.row ?? '';
               for (const [transaction, { locks }] of Object.entries(open)) {
                 if (locks[row] === undefined) continue;
-                enqueue.assign(({ context: now }: { context: unknown }) => {
-                  const { [transaction]: _, ...others } = (now as Tables['context']).open;
+                enqueue.assign(({ context: current }: { context: unknown }) => {
+                  const { [transaction]: _, ...others } = (current as Tables['context']).open;
                   return { open: others };
                 });
                 enqueue.emit(mark('ended', { transaction, decision: 'abort' }) as never);
@@ -133,7 +135,10 @@ export const bugs: readonly PlantedBug[] = [
             readonly recovered: { readonly rows: object; readonly open: Tables['context']['open'] };
           };
           const open = Object.fromEntries(
-            Object.entries(recovered.open).map(([name, one]) => [name, { ...one, locks: {} }]),
+            Object.entries(recovered.open).map(([name, transaction]) => [
+              name,
+              { ...transaction, locks: {} },
+            ]),
           );
           return { recovered: { ...recovered, open } };
         },

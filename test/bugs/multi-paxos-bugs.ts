@@ -123,8 +123,9 @@ export const halfQuorums: PlantedBug = {
 };
 
 /**
- * Found only by simulation. With two servers, the next leader proposes what the other has missed, so nothing is lost.
- * With three servers and a crash, there are too many states to check the always-possible property.
+ * Found only by simulation. With two servers, the next leader re-proposes the slots that the other server has missed,
+ * so the bug has no effect. With three servers and a crash, there are too many states to check the always-possible
+ * property.
  */
 export const noCatchUp: PlantedBug = {
   name: 'laggards-do-not-ask',

@@ -1,4 +1,7 @@
-/** The mutation benchmark: each operator makes the change that it describes, and every label names a real mutant. */
+/**
+ * Tests the mutation benchmark: each operator makes the change that it describes, and every mutant listed as harmless
+ * exists.
+ */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { type AnySystem, run } from '../../src/index.ts';

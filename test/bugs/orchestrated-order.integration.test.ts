@@ -15,7 +15,7 @@ import { bugs } from './orchestrated-order-bugs.ts';
 
 describeFoundByChecker(orchestratedOrder as AnySystem, bugs, 'orchestrated-order/');
 
-/** The composition, without the abort that payment gets when the services time out. */
+/** The composition without the abort that is sent to `payment` when the services time out. */
 function withoutLateAbort(part: Composition): Composition {
   if (part.kind === 'sequence') return { ...part, steps: part.steps.map(withoutLateAbort) };
   if (part.kind !== 'choice') return part;
@@ -24,7 +24,7 @@ function withoutLateAbort(part: Composition): Composition {
     ...task(
       'stock',
       () => ({}),
-      (_, known) => known,
+      (_, state) => state,
     ),
     phase: 'abort',
   } as const;

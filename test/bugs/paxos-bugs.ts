@@ -1,7 +1,7 @@
 /**
- * Planted bugs in Paxos, each a small change of one rule: known ones, and those that its proof and its implementations
- * warn of. They are checked over a message set (paxos/set), where two proposers and three acceptors share nodes and
- * have two ballots, unless a bug specifies otherwise.
+ * Planted bugs in Paxos, each a small change of one rule: known bugs, and bugs that its proof and its implementations
+ * warn of. Unless a bug specifies otherwise, they are checked over a message set (paxos/set) with two ballots, and with
+ * two proposers and three acceptors that share nodes.
  */
 import { assign, emit } from 'xstate';
 import { type Received, send } from '../../src/index.ts';
@@ -15,7 +15,8 @@ const noFaults = { crashes: 0 };
 const oneCrash = { crashes: 1 };
 const twoProposers = { proposers: 2, acceptors: 3 };
 /**
- * A phase 1 quorum is any acceptor, and a phase 2 quorum is both: the smallest setting in which one promise suffices.
+ * Any one of the two acceptors is a phase 1 quorum, and both together are a phase 2 quorum: the smallest configuration
+ * in which one promise suffices.
  */
 const readOne = { proposers: 2, acceptors: 2, phase1Quorum: 1, phase2Quorum: 2 };
 const oneProposer = { proposers: 1, acceptors: 3 };
@@ -242,10 +243,10 @@ export const bugs: readonly PlantedBug[] = [
         learner: {
           actions: {
             countVote: assignAction(({ context, event: { ballot, value, from } }: LearnerStep) => {
-              const before = context.counts.find((count) => count.ballot === ballot);
-              const others = context.counts.filter((count) => count.ballot !== ballot);
-              const acceptors = [...(before?.acceptors ?? []), from];
-              return { counts: [...others, { ballot, value, acceptors }] };
+              const existing = context.counts.find((count) => count.ballot === ballot);
+              const otherCounts = context.counts.filter((count) => count.ballot !== ballot);
+              const acceptors = [...(existing?.acceptors ?? []), from];
+              return { counts: [...otherCounts, { ballot, value, acceptors }] };
             }),
           },
         },

@@ -1,7 +1,7 @@
 /**
- * Planted bugs in Paxos Commit, each a small change of one rule: the consensus bugs that the papers warn of, and
- * commitment bugs. They are checked over a message set, where messages stay and may arrive late, again or never. That
- * needs fewer states than a network that removes lost messages.
+ * Planted bugs in Paxos Commit, each a small change of one rule: the consensus bugs that the papers warn of, and atomic
+ * commit bugs. They are checked over a message set, where messages are never removed and may arrive late, repeatedly or
+ * never. That needs fewer states than a network that removes lost messages.
  */
 import { assign } from 'xstate';
 import { type AnySystem, variant } from '../../src/index.ts';

@@ -7,7 +7,7 @@ export interface PlantedBug {
   readonly mutation: string;
   readonly source: string;
   readonly variation: Variation;
-  /** Names of properties, one of which must be found violated. */
+  /** Property names. At least one of these properties must be found violated. */
   readonly breaks: readonly string[];
   /** The smallest configuration that shows the bug. */
   readonly parameters: Readonly<Record<string, number | string | boolean>>;
@@ -42,8 +42,8 @@ export function withActions(
   const visit = (value: unknown, key = ''): unknown => {
     if (Array.isArray(value)) {
       const isActions = ['actions', 'entry', 'exit'].includes(key);
-      const names = value.every((item) => typeof item === 'string');
-      return isActions && names ? change(value) : value.map((item) => visit(item));
+      const isNameList = value.every((item) => typeof item === 'string');
+      return isActions && isNameList ? change(value) : value.map((item) => visit(item));
     }
     if (typeof value !== 'object' || value === null || key === 'guard') return value;
     return Object.fromEntries(

@@ -1,6 +1,7 @@
 /**
  * Planted bugs in primary-backup replication, each a small change of one rule. They are checked over a message set
- * (primary-backup/set), with two servers. A server that has not pinged since the last check is considered dead.
+ * (primary-backup/set), with two servers. The view server considers a server dead if it has not pinged since the
+ * previous failure check.
  */
 import { assign, emit } from 'xstate';
 import { type PlannedOperation, type Property, send } from '../../src/index.ts';
@@ -15,7 +16,7 @@ import { storeLinearizable } from '../../src/protocols/logs/key-value-store/prop
 import { type Config, type PlantedBug, withState } from './planted-bug.ts';
 
 export interface ReplicationBug extends PlantedBug {
-  /** The only property that is checked, since others would detect the bug before its consequence. */
+  /** The only property that is checked, since other properties would report the bug before its consequence appears. */
   readonly asked: Property;
   /** Whether finding it, or checking the correct protocol in the same configuration, takes seconds. */
   readonly isSlow?: boolean;
@@ -40,7 +41,7 @@ const linearizabilityCheck = {
 const twoServers = { servers: 2, clients: 1, operations: 1, patience: 1 };
 /** s1 and s2 are primary and backup, and one of them is declared dead. */
 const pairWithFailure = { ...twoServers, paired: true, views: 2 };
-/** From the initial state: s1 alone, then with a backup, which then takes over. */
+/** Three views from the initial state: s1 alone, s1 with a backup, and the backup as primary. */
 const threeViews = { ...twoServers, views: 3 };
 const noFaults = { crashes: 0 };
 
@@ -53,7 +54,7 @@ const getBy = (process: string): PlannedOperation => ({
   operation: { type: 'GET', key: 'k1' },
 });
 
-/** The config of the server with one state of its role changed. */
+/** Patches one state below the server's `running.role` state. */
 const inRole =
   (path: string, change: Parameters<typeof withState>[2]) =>
   (config: Config): Config =>
@@ -288,9 +289,10 @@ function viewWithAnyPrimary({
 }: ViewServerContext): ViewServerContext['view'] | undefined {
   const next = nextView(view, servers);
   const alive = Object.entries(servers).filter(([, { checksLeft }]) => checksLeft > 0);
-  const isDead = alive.every(([server]) => server !== view.primary?.server);
+  const isPrimaryDead = alive.every(([server]) => server !== view.primary?.server);
   const [idle] = alive;
-  if (next !== undefined || view.backup !== null || !isDead || idle === undefined) return next;
+  if (next !== undefined || view.backup !== null || !isPrimaryDead || idle === undefined)
+    return next;
   const [server, { life }] = idle;
   return { number: view.number + 1, primary: { server, life }, backup: null };
 }

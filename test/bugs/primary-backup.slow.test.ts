@@ -1,4 +1,4 @@
-/** The checker finds planted bugs of primary-backup, those that take long in the deep suite. */
+/** The checker finds the planted bugs of primary-backup. The slow ones run in the deep suite. */
 import { describe, expect, it } from 'vitest';
 import { type AnySystem, check, constant, run, variant } from '../../src/index.ts';
 import { primaryBackup, primaryBackupOverSet } from '../../src/protocols/index.ts';

@@ -14,27 +14,29 @@ import { primaryBackupOverSet } from '../../src/protocols/index.ts';
 import { story } from '../../src/reports/story/story.ts';
 import type { ReplicationBug } from './primary-backup-bugs.ts';
 
-const update = process.env.UPDATE_GOLDEN === '1';
+const updateGolden = process.env.UPDATE_GOLDEN === '1';
 
 /** The check options for a bug, which are also used for the correct protocol. */
 export function checkOptionsOf({ parameters, scope, operations }: ReplicationBug) {
   return { parameters, scope, ...(operations && { operations }) };
 }
 
-/** Expects the checker to find the bug. The trace is pinned, so that changes can be reviewed as a diff. */
+/**
+ * Expects the checker to find the bug. The trace is stored as a golden file, so that changes can be reviewed as a diff.
+ */
 export function expectFound(bug: ReplicationBug): CheckResult {
   const broken = withOnlyProperty(bug.asked, bug.name, bug.variation);
-  const found = check(broken, checkOptionsOf(bug));
-  const [checked] = found.properties;
-  expect([found.verdict, bug.breaks.includes(checked?.name ?? '')]).toEqual(['violated', true]);
-  const text = story(replay(broken, checked?.counterexample as RunFile));
+  const result = check(broken, checkOptionsOf(bug));
+  const [property] = result.properties;
+  expect([result.verdict, bug.breaks.includes(property?.name ?? '')]).toEqual(['violated', true]);
+  const text = story(replay(broken, property?.counterexample as RunFile));
   const path = new URL(`./stories/primary-backup/${bug.name}.txt`, import.meta.url);
-  if (update) writeFileSync(path, text);
+  if (updateGolden) writeFileSync(path, text);
   expect(existsSync(path) ? readFileSync(path, 'utf8') : 'no story yet').toBe(text);
-  return found;
+  return result;
 }
 
-function withOnlyProperty(requested: Property, name: string, variation: object): AnySystem {
+function withOnlyProperty(property: Property, name: string, variation: object): AnySystem {
   const system = primaryBackupOverSet as AnySystem;
-  return variant(system, name, { ...variation, properties: [requested] }) as AnySystem;
+  return variant(system, name, { ...variation, properties: [property] }) as AnySystem;
 }

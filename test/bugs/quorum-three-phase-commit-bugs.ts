@@ -1,7 +1,7 @@
 /**
  * Planted bugs in quorum three-phase commit, each a small change of one rule. All are checked under asynchronous
- * timing, with loss and duplication, where the real protocol holds. A site that rejects lower epochs can even withdraw
- * a promise safely, so one bug removes both rules.
+ * timing, with loss and duplication, where the correct protocol is safe. Withdrawing a promise is harmless as long as
+ * the site rejects lower epochs, so `promise-taken-back` removes both guards.
  */
 import { assign, emit } from 'xstate';
 import { send } from '../../src/index.ts';
@@ -19,7 +19,7 @@ import {
 const noCrash = { crashes: 0 };
 const oneCrash = { crashes: 1 };
 /** One participant, which alone is both a commit quorum and an abort quorum. */
-const one = { participants: 1, votes: 'yes', elections: 1 };
+const oneParticipant = { participants: 1, votes: 'yes', elections: 1 };
 /** Two participants: one suffices to commit, and both are needed to abort. */
 const twoParticipants = { participants: 2, votes: 'yes', commitQuorum: 1, elections: 1 };
 
@@ -51,7 +51,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: the third phase before the second has arrived',
     variation: { provide: { coordinator: { guards: { commitQuorumAcknowledged: () => true } } } },
     breaks: ['AC1 agreement'],
-    parameters: one,
+    parameters: oneParticipant,
     scope: oneCrash,
   },
   {
@@ -80,7 +80,7 @@ export const bugs: readonly PlantedBug[] = [
     mutation: 'An in-doubt participant that gets no response aborts unilaterally.',
     source: 'own: a guess instead of an election',
     ...abortsInsteadOfElecting,
-    parameters: one,
+    parameters: oneParticipant,
     scope: oneCrash,
   },
   {
@@ -89,7 +89,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: after a crash it waits again, and aborts what has been committed',
     variation: { provide: { participant: { actions: { forcePreCommit: assign({}) } } } },
     breaks: ['AC1 agreement'],
-    parameters: one,
+    parameters: oneParticipant,
     scope: oneCrash,
   },
   {
@@ -113,7 +113,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC1 agreement'],
-    parameters: one,
+    parameters: oneParticipant,
     scope: oneCrash,
   },
   {
@@ -122,7 +122,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: restart presumes abort, as in two-phase commit',
     variation: { provide: { coordinator: { actions: { forcePreCommit: assign({}) } } } },
     breaks: ['AC1 agreement'],
-    parameters: one,
+    parameters: oneParticipant,
     scope: oneCrash,
   },
   {
@@ -141,7 +141,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC1 agreement'],
-    parameters: one,
+    parameters: oneParticipant,
     scope: oneCrash,
   },
   {

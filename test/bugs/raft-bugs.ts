@@ -19,12 +19,12 @@ const noCrash = { crashes: 0 };
 const oneCrash = { crashes: 1 };
 
 type Rules = Parameters<AnyStateMachine['provide']>[0];
-const guards = (rules: Readonly<Record<string, (observed: RuleArgs) => boolean>>) =>
+const guards = (rules: Readonly<Record<string, (args: RuleArgs) => boolean>>) =>
   ({ provide: { server: { guards: rules } as Rules } }) as const;
 const actions = (rules: object) => ({ provide: { server: { actions: rules } as Rules } }) as const;
 const noop = serverSetup.assign({});
 
-/** Swaps two actions wherever the first directly precedes the second. */
+/** In every action list that contains both actions, moves `first` to directly after `second`. */
 const swapActions = (first: string, second: string) => ({
   patch: {
     server: (config: Config) =>

@@ -16,7 +16,7 @@ export interface LeaseBug {
 type Rules = Parameters<AnyStateMachine['provide']>[0];
 const guards = (rules: object): Variation => ({ provide: { server: { guards: rules } as Rules } });
 
-/** The reading of the clock that comes with every event. */
+/** The local clock reading that is attached to every event. */
 const now = ({ event }: RuleArgs): number => (event as unknown as { readonly now: number }).now;
 
 const get = { type: 'GET', key: 'k1' } as const;
@@ -31,7 +31,7 @@ const bidirectional = (a: string, b: string): readonly (readonly [string, string
   [a, b],
   [b, a],
 ];
-/** Only s2 and c2 cannot receive from s1, so s2 starts an election while s3 still follows s1. */
+/** Cuts s1 off from s2 and c2 only, so s2 starts an election while s3 still follows s1. */
 const partialPartition = {
   fault: 'partition',
   links: [...bidirectional('s1', 's2'), ...bidirectional('s1', 'c2')],
@@ -47,7 +47,7 @@ export const leaseBugs: readonly LeaseBug[] = [
     mutation: 'The lease is not shortened by the bound of the drift of clocks.',
     source: 'dissertation 6.4.1',
     variation: guards({
-      holdsLease: (observed: RuleArgs) => now(observed) < (renewedAt(observed.context) ?? 0) + 150,
+      holdsLease: (args: RuleArgs) => now(args) < (renewedAt(args.context) ?? 0) + 150,
     }),
     run: { scenario: 'slow-leader' },
   },
@@ -56,9 +56,9 @@ export const leaseBugs: readonly LeaseBug[] = [
     mutation: 'A response from any single server renews the lease.',
     source: 'own: of five servers two are no majority',
     variation: guards({
-      holdsLease: (observed: RuleArgs) =>
-        now(observed) <
-        Math.max(0, ...Object.values(observed.context.renewed ?? {})) + observed.context.leaseMs,
+      holdsLease: (args: RuleArgs) =>
+        now(args) <
+        Math.max(0, ...Object.values(args.context.renewed ?? {})) + args.context.leaseMs,
     }),
     run: {
       scenario: 'quick',

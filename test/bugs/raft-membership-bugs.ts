@@ -1,6 +1,6 @@
 /**
  * Planted bugs in membership changes and leadership transfer: some from the bug lists of implementations, and some of
- * our own. If the first leader is only needed for the log that it leaves, the check starts from that log.
+ * our own. Where a first leader is needed only to produce a certain log, the check starts from that log instead.
  */
 import type { AnyStateMachine } from 'xstate';
 import { send } from '../../src/index.ts';
@@ -22,7 +22,7 @@ import { type Config, type PlantedBug, withActions, withState } from './planted-
 
 type Rules = Parameters<AnyStateMachine['provide']>[0];
 const rules = (
-  guards: Readonly<Record<string, (observed: RuleArgs) => boolean>>,
+  guards: Readonly<Record<string, (args: RuleArgs) => boolean>>,
   actions: object = {},
 ) => ({ provide: { server: { guards, actions } as Rules } }) as const;
 const withoutActions = (...removed: readonly string[]) => ({
@@ -32,9 +32,9 @@ const withoutActions = (...removed: readonly string[]) => ({
   },
 });
 
-/** Counts elections and commits in a configuration other than the newest one. */
+/** Rules that compute election and commit quorums from `votersOf`, instead of from the newest configuration. */
 const withQuorumOf = (votersOf: (context: ServerContext) => readonly Voters[]) => {
-  const highest = (context: ServerContext): number =>
+  const highestMajorityIndex = (context: ServerContext): number =>
     Math.max(
       ...votersOf(context).map((voters) =>
         majorityIndex({ ...context, log: [], servers: voters[0] ?? [] } as ServerContext),
@@ -44,10 +44,15 @@ const withQuorumOf = (votersOf: (context: ServerContext) => readonly Voters[]) =
     {
       hasMajority: ({ context }) =>
         votersOf(context).some((voters) => isQuorum(voters, context.votes)),
-      isOnMajority: ({ context }) => highest(context) > context.commit,
-      isOfOwnTerm: ({ context }) => context.log[highest(context) - 1]?.term === context.term,
+      isOnMajority: ({ context }) => highestMajorityIndex(context) > context.commit,
+      isOfOwnTerm: ({ context }) =>
+        context.log[highestMajorityIndex(context) - 1]?.term === context.term,
     },
-    { advanceCommit: serverSetup.assign(({ context }) => ({ commit: highest(context) })) },
+    {
+      advanceCommit: serverSetup.assign(({ context }) => ({
+        commit: highestMajorityIndex(context),
+      })),
+    },
   ).provide.server;
 };
 
@@ -59,7 +64,7 @@ const committedVoters = ({ log, servers, commit }: ServerContext): Voters => {
 };
 
 const noCrash = { crashes: 0 };
-/** Two successive leaders, unless a configuration names the candidates. */
+/** s1 and then s2 may become leader, unless a bug's parameters override `standing`. */
 const successiveLeaders = { standing: 's1 s2' };
 /** s1 has removed s4 only in its own log; s3 leads next and removes s1; then s1 is a candidate again. */
 const twoRemovals = {

@@ -1,4 +1,4 @@
-/** Planted bugs of changing members and of leadership transfer must be found by the checker. */
+/** The checker must find the planted bugs of membership changes and leadership transfer. */
 import type { AnySystem } from '../../src/index.ts';
 import { raftMembersOverSet } from '../../src/protocols/index.ts';
 import { describeFoundByChecker } from './found-by-checker.ts';

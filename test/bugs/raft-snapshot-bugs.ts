@@ -12,7 +12,7 @@ import type { PlantedBug } from './planted-bug.ts';
 
 type Rules = Parameters<AnyStateMachine['provide']>[0];
 const rules = (
-  guards: Readonly<Record<string, (observed: RuleArgs) => boolean>>,
+  guards: Readonly<Record<string, (args: RuleArgs) => boolean>>,
   actions: object = {},
 ) => ({ provide: { server: { guards, actions } as Rules } }) as const;
 

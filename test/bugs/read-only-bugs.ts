@@ -89,8 +89,8 @@ export const bugs: readonly PlantedBug[] = [
       patch: {
         participant: (config) =>
           withState(config, 'released', ({ on = {}, ...state }) => {
-            const { ABORT: _, ...others } = on as Record<string, unknown>;
-            return { ...state, on: others } as never;
+            const { ABORT: _, ...otherTransitions } = on as Record<string, unknown>;
+            return { ...state, on: otherTransitions } as never;
           }),
       },
     },

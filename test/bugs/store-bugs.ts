@@ -11,14 +11,14 @@ interface Step {
   readonly event: ServerEvent;
 }
 
-interface Numbered {
+interface SessionCommand {
   readonly command?: { readonly f: string; readonly key: string };
 }
 
 /** The key that a get reads, with or without a session. */
 function keyRead({ event }: Step): string | undefined {
   if (event.type !== 'REQUEST') return undefined;
-  const { command } = event.command as Numbered;
+  const { command } = event.command as SessionCommand;
   return command?.f === 'get' ? command.key : undefined;
 }
 
@@ -28,7 +28,7 @@ function valueAt({ state }: ServerContext, key: string): string {
   return values[key] ?? '';
 }
 
-const owner = ({ maxBal, servers }: ServerContext): string | undefined =>
+const ballotOwner = ({ maxBal, servers }: ServerContext): string | undefined =>
   maxBal === 0 ? undefined : servers[(maxBal - 1) % servers.length];
 
 /** Serves reads from the local state of any server for which `canRead` is true, bypassing the log. */
@@ -56,15 +56,17 @@ export const storeBugs = {
   /** Any server responds to a get, however stale its state is. */
   'reads-of-anybody': localReads(() => true),
   /** A server whose last promise was to its own ballot considers itself the leader, even after it was deposed. */
-  'reads-of-deposed-leader': localReads((context) => owner(context) === context.self),
-  /** A retried request that is in progress is acknowledged immediately, while only the leader's disk has it. */
+  'reads-of-deposed-leader': localReads((context) => ballotOwner(context) === context.self),
+  /**
+   * A retried request that is still in progress is acknowledged immediately, although it is durable only on the leader.
+   */
   'acknowledged-alone': {
     provide: {
       server: {
         guards: {
           isApplied: ({ context: { votes, maxBal, log }, event }: Step) =>
             event.type === 'REQUEST' &&
-            (event.command as Numbered).command !== undefined &&
+            (event.command as SessionCommand).command !== undefined &&
             votes.some(
               ({ slot, ballot, command }) =>
                 slot > log.length &&

@@ -14,7 +14,7 @@ import {
 const noFaults = { crashes: 0, duplication: false };
 const oneCrash = { crashes: 1, duplication: false };
 const twoCrashes = { crashes: 2, duplication: false };
-const one = { participants: 1, votes: 'yes' };
+const oneParticipant = { participants: 1, votes: 'yes' };
 const twoParticipants = { participants: 2, votes: 'yes' };
 
 interface Standing {
@@ -38,7 +38,7 @@ export const bugs: readonly PlantedBug[] = [
       },
     },
     breaks: ['AC1 agreement'],
-    parameters: one,
+    parameters: oneParticipant,
     scope: oneCrash,
   },
   {
@@ -46,7 +46,7 @@ export const bugs: readonly PlantedBug[] = [
     mutation: 'A participant in doubt aborts by itself when the coordinator is gone.',
     source: 'own: the timeout transitions of the one-failure automaton (Skeen 1981)',
     ...abortsInsteadOfElecting,
-    parameters: one,
+    parameters: oneParticipant,
     scope: oneCrash,
   },
   {
@@ -55,7 +55,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: rule 4 left out; it blocks as two-phase commit does',
     variation: { provide: { participant: { guards: { mayElect: () => false } } } },
     breaks: ['non-blocking'],
-    parameters: one,
+    parameters: oneParticipant,
     scope: oneCrash,
   },
   {
@@ -75,7 +75,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: TR3 where TR4 applies',
     variation: { provide: { participant: { guards: { allUncertain: () => true } } } },
     breaks: ['AC1 agreement'],
-    parameters: one,
+    parameters: oneParticipant,
     scope: oneCrash,
   },
   {
@@ -140,7 +140,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: after a total failure it aborts what has been committed',
     variation: { provide: { participant: { actions: { writePreCommit: assign({}) } } } },
     breaks: ['AC1 agreement'],
-    parameters: one,
+    parameters: oneParticipant,
     scope: twoCrashes,
     scenario: 'coordinator-crash-committed',
   },
@@ -150,7 +150,7 @@ export const bugs: readonly PlantedBug[] = [
     source: 'own: the live sites may have committed by TR4',
     variation: { provide: { coordinator: { guards: { isSenior: () => true } } } },
     breaks: ['AC1 agreement'],
-    parameters: one,
+    parameters: oneParticipant,
     scope: oneCrash,
   },
   {

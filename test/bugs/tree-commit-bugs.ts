@@ -92,10 +92,10 @@ export const bugs: readonly PlantedBug[] = [
       patch: {
         site: (config) =>
           withState(config, 'collecting', (state) => {
-            const [commits, aborts, votes, ...others] = [state.always ?? []].flat();
+            const [commitRule, abortRule, voteRule, ...otherRules] = [state.always ?? []].flat();
             const actions = ['voteYes', 'markVotedYes', 'forcePrepared', 'markUncertain'];
-            const buggy = { ...(votes as object), actions };
-            return { ...state, always: [commits, aborts, buggy, ...others] as never };
+            const buggy = { ...(voteRule as object), actions };
+            return { ...state, always: [commitRule, abortRule, buggy, ...otherRules] as never };
           }),
       },
     },

@@ -142,13 +142,13 @@ export const bugs: readonly PlantedBug[] = [
     variation: {
       recover: {
         coordinator: (records, original) => {
-          const found = original(records) as {
+          const input = original(records) as {
             readonly participants: readonly string[];
             readonly recovered: { readonly decision: string };
           };
-          return found.recovered.decision === 'none'
-            ? { ...found, recovered: { decision: 'commit', notify: found.participants } }
-            : found;
+          return input.recovered.decision === 'none'
+            ? { ...input, recovered: { decision: 'commit', notify: input.participants } }
+            : input;
         },
       },
     },

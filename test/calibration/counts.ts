@@ -24,19 +24,19 @@ export interface AdditionalCounts
   readonly differences: string;
 }
 
-function data(name: string): unknown {
+function readJson(name: string): unknown {
   return JSON.parse(readFileSync(new URL(name, import.meta.url), 'utf8'));
 }
 
-export const published = data('state-counts.json') as readonly PublishedCounts[];
+export const published = readJson('state-counts.json') as readonly PublishedCounts[];
 
 export const additional = (
-  data('more-counts.json') as { readonly rows: readonly AdditionalCounts[] }
+  readJson('more-counts.json') as { readonly rows: readonly AdditionalCounts[] }
 ).rows;
 
-/** The row of that id. */
-export function rowOf<R extends { readonly id: string }>(all: readonly R[], id: string): R {
-  const row = all.find((candidate) => candidate.id === id);
+/** The row with the given ID. Throws if there is none. */
+export function rowOf<R extends { readonly id: string }>(rows: readonly R[], id: string): R {
+  const row = rows.find((candidate) => candidate.id === id);
   if (row === undefined) throw new Error(`there is no row ${id}`);
   return row;
 }

@@ -1,6 +1,6 @@
 /**
- * Every published state count (state-counts.json; each row names its source) is reproduced: distinct,
- * generated, depth and states per level, as far as they are pinned, and the row's invariants.
+ * Reproduces every published state count (state-counts.json; each row names its source): distinct states, generated
+ * states, depth and states per level, where the row specifies them. Also checks the row's invariants.
  */
 import { describe, expect, test } from 'vitest';
 import {
@@ -21,9 +21,9 @@ import { rows } from './rows.ts';
 
 function namesOf(
   { properties }: CheckResult,
-  requested: 'violated' | 'unknown',
+  expectedVerdict: 'violated' | 'unknown',
 ): readonly string[] {
-  return properties.filter(({ verdict }) => verdict === requested).map(({ name }) => name);
+  return properties.filter(({ verdict }) => verdict === expectedVerdict).map(({ name }) => name);
 }
 
 describe('published counts', () => {
@@ -65,7 +65,7 @@ const withoutIdleSteps = variant(twoPhase, 'no-idle', {
 const { observe: _, ...withoutHistory } = singleCopy;
 
 /** The systems of more-counts.json. */
-const others: Readonly<
+const additionalSystems: Readonly<
   Record<string, readonly [AnySystem | AnyTransitionSystem, CheckOptions['parameters']]>
 > = {
   'tcommit-rm5': [tcommit, { participants: 5 }],
@@ -83,7 +83,7 @@ describe('counts of the same models under other rules', () => {
     test.skipIf(!isFull && row.distinct > 100_000)(
       `${id}: ${row.distinct} states; as ${sameAs}, but ${differences}`,
       () => {
-        const [system, parameters = {}] = others[id] ?? [];
+        const [system, parameters = {}] = additionalSystems[id] ?? [];
         if (system === undefined) throw new Error(`there is no system for ${id}`);
         const { distinct, generated, depth, verdict } = check(system, { parameters });
         expect({ distinct, generated, depth, verdict }).toEqual({

@@ -1,4 +1,4 @@
-/** TwoPhase at other sizes than the published ones: its closed form (state-counts.json). */
+/** Checks TwoPhase at sizes other than the published ones against its closed-form state counts (state-counts.json). */
 import { expect, test } from 'vitest';
 import { check } from '../../src/index.ts';
 import { twoPhase } from '../../src/protocols/calibration/index.ts';

@@ -27,7 +27,7 @@ import { threePhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { naiveCheck } from './naive.ts';
 import { recipes, systemOf } from './random-systems.ts';
 
-const limit = 120;
+const maxStates = 120;
 const runs = 120;
 
 interface RandomWalk {
@@ -49,8 +49,8 @@ function walk(
   const start = (draws[0] ?? 0) % instance.starts.length;
   let { state } = initialState(instance, { copies, start });
   const decisions: Decision[] = [];
-  const isOver = (): boolean => openImmediateChoices(instance, state).length === 0;
-  for (let step = 0; step < draws.length || !isOver(); step++) {
+  const hasNoOpenChoice = (): boolean => openImmediateChoices(instance, state).length === 0;
+  for (let step = 0; step < draws.length || !hasNoOpenChoice(); step++) {
     const config = { scope: { ...scope, copies, ...looseBounds }, timing };
     const enabled = enabledDecisions(instance, state, config);
     const decision = enabled[(draws[step % draws.length] ?? 0) % enabled.length];
@@ -58,16 +58,16 @@ function walk(
     ({ state } = apply(instance, state, decision, { copies }));
     decisions.push(decision);
   }
-  const isWithin = (['constraint', 'boundary'] as const).every(
+  const isInBounds = (['constraint', 'boundary'] as const).every(
     (bound) => system[bound]?.(viewOf(instance, state)) !== false,
   );
-  return isWithin ? { decisions, start, state } : undefined;
+  return isInBounds ? { decisions, start, state } : undefined;
 }
 
 describe('a check that starts after a prefix', () => {
   it('finds what the naive search finds from the same state', () => {
     let compared = 0;
-    const observed = { cuts: 0, crashes: 0, violated: 0, held: 0, observed: 0 };
+    const coverage = { cuts: 0, crashes: 0, violated: 0, held: 0, observed: 0 };
     fc.assert(
       fc.property(
         recipes,
@@ -76,16 +76,16 @@ describe('a check that starts after a prefix', () => {
           const system = systemOf(recipe);
           const { scope } = recipe;
           const prefix = walk(system, scope, draws);
-          const naive = prefix && naiveCheck(system, scope, limit, prefix.state);
+          const naive = prefix && naiveCheck(system, scope, maxStates, prefix.state);
           if (prefix === undefined || naive === undefined) return;
           compared++;
-          if (prefix.state.cuts.length > 0) observed.cuts++;
-          if (prefix.state.faults.crashes > scope.crashes) observed.crashes++;
+          if (prefix.state.cuts.length > 0) coverage.cuts++;
+          if (prefix.state.faults.crashes > scope.crashes) coverage.crashes++;
           const fast = check(system, {
             scope,
             reduce: false,
             stopAtViolation: false,
-            maxStates: 2 * limit,
+            maxStates: 2 * maxStates,
             after: prefix,
           });
           expect(fast.complete).toBe(true);
@@ -106,7 +106,7 @@ describe('a check that starts after a prefix', () => {
             }
             const isFound = verdict === (kind === 'reachable' ? 'holds' : 'violated');
             expect([name, isFound]).toEqual([name, name in naive.found]);
-            observed[isFound ? 'violated' : 'held']++;
+            coverage[isFound ? 'violated' : 'held']++;
             if (!isFound) continue;
             const file = counterexample as RunFile;
             expect(file.decisions.slice(0, prefix.decisions.length)).toEqual(
@@ -129,27 +129,27 @@ describe('a check that starts after a prefix', () => {
       { seed: 4, numRuns: runs },
     );
     expect(compared).toBeGreaterThan(runs / 3);
-    for (const count of [observed.cuts, observed.crashes, observed.violated, observed.held])
+    for (const count of [coverage.cuts, coverage.crashes, coverage.violated, coverage.held])
       expect(count).toBeGreaterThan(5);
   });
 
   it('finds a shorter counterexample to three-phase commit as the prefix approaches the split decision', () => {
-    const requested = {
+    const options = {
       parameters: { participants: 2 },
       scope: { partitions: 1 },
       timing: 'asynchronous',
       properties: ['AC1 agreement'],
     } as const;
-    const lengthAfter = (decisions: readonly Decision[]): readonly Decision[] => {
-      const [found] = check(threePhaseCommit, { ...requested, after: { decisions } }).properties;
-      expect(found?.verdict).toBe('violated');
-      const file = found?.counterexample as RunFile;
+    const counterexampleAfter = (decisions: readonly Decision[]): readonly Decision[] => {
+      const [result] = check(threePhaseCommit, { ...options, after: { decisions } }).properties;
+      expect(result?.verdict).toBe('violated');
+      const file = result?.counterexample as RunFile;
       return file.decisions.map(({ decision }) => decision);
     };
-    const full = lengthAfter([]);
+    const full = counterexampleAfter([]);
     expect(full.length).toBeGreaterThan(6);
     for (const length of [1, Math.ceil(full.length / 2), full.length])
-      expect(lengthAfter(full.slice(0, length)).length).toBe(full.length);
+      expect(counterexampleAfter(full.slice(0, length)).length).toBe(full.length);
   });
 });
 
@@ -180,7 +180,10 @@ function idlingSystem(property: Property): AnySystem {
 }
 
 describe('liveness obligations that the prefix has opened or discharged', () => {
-  const step = (instance: ReturnType<typeof instantiate>, count: number): readonly Decision[] => {
+  const fireTimers = (
+    instance: ReturnType<typeof instantiate>,
+    count: number,
+  ): readonly Decision[] => {
     let { state } = initialState(instance);
     return Array.from({ length: count }, () => {
       const timer = state.nodes[0]?.running[0]?.state.timers[0]?.id ?? '';
@@ -200,9 +203,9 @@ describe('liveness obligations that the prefix has opened or discharged', () => 
     ['a goal that has to come again', infinitelyOften('waits', isIn('waiting')), 'violated'],
   ] as const)('%s', (_, property, verdict) => {
     const system = idlingSystem(property as unknown as Property);
-    const after = { decisions: step(instantiate(system), 2) };
-    const [checked] = check(system, { after }).properties;
-    expect(checked?.verdict).toBe(verdict);
+    const after = { decisions: fireTimers(instantiate(system), 2) };
+    const [result] = check(system, { after }).properties;
+    expect(result?.verdict).toBe(verdict);
   });
 });
 

@@ -5,7 +5,7 @@ import { type CheckResult, check, type RunFile, replay } from '../../src/index.t
 import { expectedViolations, naiveCheck } from './naive.ts';
 import { normalizeRecipe, recipes, type SystemRecipe, systemOf } from './random-systems.ts';
 
-const limit = 250;
+const maxStates = 250;
 const runs = 200;
 
 /** The recipe with a lossy network, on which the dominance reduction applies. */
@@ -20,7 +20,7 @@ function lossy(recipe: SystemRecipe): SystemRecipe {
   });
 }
 
-function violated(result: CheckResult): readonly string[] {
+function foundProperties(result: CheckResult): readonly string[] {
   return result.properties.flatMap(({ name, kind, verdict }) =>
     kind === 'reachable'
       ? verdict === 'holds'
@@ -38,13 +38,13 @@ describe('the fast search and the naive one agree', () => {
     let withCrashes = 0;
     const kinds = new Set<string>();
     const orders = new Set<string>();
-    let immediate = 0;
-    let bounded = 0;
+    let withImmediateChoices = 0;
+    let withBounds = 0;
     fc.assert(
       fc.property(recipes, (recipe) => {
         const system = systemOf(recipe);
         const { scope } = recipe;
-        const naive = naiveCheck(system, scope, limit);
+        const naive = naiveCheck(system, scope, maxStates);
         if (naive === undefined) return;
         compared++;
         if (scope.crashes > 0) withCrashes++;
@@ -53,7 +53,7 @@ describe('the fast search and the naive one agree', () => {
           scope,
           reduce: false,
           stopAtViolation: false,
-          maxStates: 2 * limit,
+          maxStates: 2 * maxStates,
         });
         expect(fast.complete).toBe(true);
         expect([fast.distinct, fast.generated, fast.depth, fast.outside]).toEqual([
@@ -65,8 +65,8 @@ describe('the fast search and the naive one agree', () => {
         for (const kind of naive.kinds) kinds.add(kind);
         expect(fast.levels.length).toBe(fast.depth);
         expect(fast.levels.reduce((sum, level) => sum + level, 0)).toBe(fast.distinct);
-        if (naive.outside > 0) bounded++;
-        expect([...violated(fast)].sort()).toEqual(expectedViolations(naive, fast));
+        if (naive.outside > 0) withBounds++;
+        expect([...foundProperties(fast)].sort()).toEqual(expectedViolations(naive, fast));
         for (const { name, kind, counterexample } of fast.properties) {
           if (counterexample === undefined || kind === 'alwaysPossible') continue;
           const file = counterexample as RunFile;
@@ -75,7 +75,7 @@ describe('the fast search and the naive one agree', () => {
           const steps = file.decisions.filter(
             ({ decision }) => !(recipe.immediate && decision.type === 'choose'),
           );
-          if (steps.length < file.decisions.length) immediate++;
+          if (steps.length < file.decisions.length) withImmediateChoices++;
           expect([name, steps.length]).toEqual([name, expected]);
           expect(replay(system, file).same).toBe(true);
         }
@@ -89,12 +89,12 @@ describe('the fast search and the naive one agree', () => {
     expect([...kinds]).toEqual(
       expect.arrayContaining(['failWrite and go on', 'failWrite', 'loseDisk', 'loseForce']),
     );
-    expect(immediate).toBeGreaterThan(0);
-    expect(bounded).toBeGreaterThan(0);
+    expect(withImmediateChoices).toBeGreaterThan(0);
+    expect(withBounds).toBeGreaterThan(0);
   });
 
   it('on verdicts also when redundant transitions are skipped', () => {
-    let reduced = 0;
+    let reducedCount = 0;
     fc.assert(
       fc.property(recipes, (recipe) => {
         const system = systemOf(lossy(recipe));
@@ -106,20 +106,20 @@ describe('the fast search and the naive one agree', () => {
             ({ name }: { readonly name: string }) => name !== 'no two in flight',
           ),
         };
-        const naive = naiveCheck(withoutInFlightProperty, scope, limit);
+        const naive = naiveCheck(withoutInFlightProperty, scope, maxStates);
         if (naive === undefined) return;
         const fast = check(withoutInFlightProperty, {
           scope,
           stopAtViolation: false,
-          maxStates: 2 * limit,
+          maxStates: 2 * maxStates,
         });
         expect(fast.reduced).toBe(true);
-        if (fast.distinct < naive.distinct) reduced++;
-        expect([...violated(fast)].sort()).toEqual(expectedViolations(naive, fast));
+        if (fast.distinct < naive.distinct) reducedCount++;
+        expect([...foundProperties(fast)].sort()).toEqual(expectedViolations(naive, fast));
       }),
       { seed: 2, numRuns: runs },
     );
-    expect(reduced).toBeGreaterThan(0);
+    expect(reducedCount).toBeGreaterThan(0);
   });
 
   it('a predicate that reads messages in flight disables the reduction', () => {

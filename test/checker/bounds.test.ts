@@ -161,27 +161,31 @@ describe('initial states', () => {
 
   test('pass their inputs again to a node that restarts', () => {
     const scope = { crashes: 1, restarts: 1 };
-    const from = (starts: readonly number[], recover?: unknown) =>
+    const verdictsFrom = (starts: readonly number[], recover?: unknown) =>
       check(
         defineSystem({
           name: 'restarting',
           nodes: () => ({
             c: defineProcess({ machine: counting, input: { from: 0 }, recover } as never),
           }),
-          starts: () => starts.map((item) => ({ c: { from: item } })) as never,
+          starts: () => starts.map((count) => ({ c: { from: count } })) as never,
           properties: ({ invariant, reachable }) => [
             invariant('as declared', ({ all }) =>
-              all.every((item) => !item.up || item.context.count !== 0),
+              all.every((process) => !process.up || process.context.count !== 0),
             ),
-            reachable('two', ({ all }) => all.some((item) => item.up && item.context.count === 2)),
+            reachable('two', ({ all }) =>
+              all.some((process) => process.up && process.context.count === 2),
+            ),
           ],
         }),
         { scope },
       ).properties.map(({ verdict }) => verdict);
-    expect(from([1, 2])).toEqual(['holds', 'holds']);
-    expect(from([1])).toEqual(['holds', 'violated']);
-    const next = (_: unknown, input: { readonly from: number }) => ({ from: input.from + 1 });
-    expect(from([1], next)).toEqual(['holds', 'holds']);
+    expect(verdictsFrom([1, 2])).toEqual(['holds', 'holds']);
+    expect(verdictsFrom([1])).toEqual(['holds', 'violated']);
+    const recoverIncremented = (_: unknown, input: { readonly from: number }) => ({
+      from: input.from + 1,
+    });
+    expect(verdictsFrom([1], recoverIncremented)).toEqual(['holds', 'holds']);
   });
 
   test('that are invalid give a one-line error', () => {

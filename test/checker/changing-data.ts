@@ -12,7 +12,7 @@ export interface ChangingData<T> {
   readonly initial: T;
   readonly changes: readonly ((data: T) => T)[];
   readonly read: (data: T) => unknown;
-  /** Every text that may be read. */
+  /** Every string that `read` may return. */
   readonly readable: readonly string[];
   readonly mostChanges: number;
 }
@@ -24,20 +24,20 @@ interface Context {
   readonly out: string | null;
 }
 
-/** All readable results, found by following every sequence of changes without merging states. */
+/** The oracle: all results of `read`, found by following every sequence of changes without merging states. */
 export function readBySequences<T>({
   initial,
   changes,
   read,
   mostChanges,
 }: ChangingData<T>): string[] {
-  const found = new Set<string>();
-  const follow = (data: T, left: number): void => {
-    found.add(String(read(data)));
-    if (left > 0) for (const change of changes) follow(change(data), left - 1);
+  const results = new Set<string>();
+  const follow = (data: T, changesLeft: number): void => {
+    results.add(String(read(data)));
+    if (changesLeft > 0) for (const change of changes) follow(change(data), changesLeft - 1);
   };
   follow(initial, mostChanges);
-  return [...found].sort();
+  return [...results].sort();
 }
 
 const neverReadPredicates = <V>(
@@ -45,15 +45,18 @@ const neverReadPredicates = <V>(
   outputOf: (view: V) => string | null,
 ) => readable.map((out) => [`never "${out}"`, (view: V) => outputOf(view) !== out] as const);
 
-/** The results that a check of the machine finds. `timeMode`: with the ages of its choices, and optionally a clock. */
+/**
+ * The results of `read` that a check of the machine finds. `timeMode` selects timed timing; with 'clock', the machine
+ * also reads its clock.
+ */
 export function readInMachine<T>(spec: ChangingData<T>, timeMode?: 'timed' | 'clock'): string[] {
   const { initial, changes, read, mostChanges } = spec;
-  const isOpen = ({ context }: { readonly context: Context }) => context.out === null;
+  const isUnread = ({ context }: { readonly context: Context }) => context.out === null;
   const machine = createMachine({
     context: { data: initial, left: mostChanges, out: null },
     on: {
       READ: {
-        guard: isOpen,
+        guard: isUnread,
         actions: assign({
           out: ({ context }: { context: Context }) => String(read(context.data as T)),
           left: 0,
@@ -90,8 +93,8 @@ export function readInMachine<T>(spec: ChangingData<T>, timeMode?: 'timed' | 'cl
         return p?.up === true ? (p.context as Context).out : null;
       }).map(([name, holds]) => invariant(name, (view) => holds(view as unknown as View))),
   });
-  const requested = timeMode && ({ timing: 'timed', scope: { tickMs: 1, ticks: 1 } } as const);
-  return violated(check(system, { ...requested, stopAtViolation: false }));
+  const timingOptions = timeMode && ({ timing: 'timed', scope: { tickMs: 1, ticks: 1 } } as const);
+  return resultsRead(check(system, { ...timingOptions, stopAtViolation: false }));
 }
 
 /** The results that a check of an equivalent abstract system finds. */
@@ -117,10 +120,10 @@ export function readInAbstractSystem<T>(spec: ChangingData<T>): string[] {
         invariant(name, holds),
       ),
   });
-  return violated(check(system, { stopAtViolation: false }));
+  return resultsRead(check(system, { stopAtViolation: false }));
 }
 
-function violated({ properties }: ReturnType<typeof check>): string[] {
+function resultsRead({ properties }: ReturnType<typeof check>): string[] {
   return properties
     .filter(({ verdict }) => verdict === 'violated')
     .map(({ name }) => name.slice('never "'.length, -1))

@@ -1,6 +1,6 @@
 /**
- * Transition properties that compare objects of two states by `===`. Whether a state holds the same object as the
- * previous one, or an equal one, depends on the path to it; the contents do not.
+ * Transition properties that compare objects of two states with `===`. Object identity between a state and its
+ * predecessor depends on the path that reached the state, whereas the contents do not.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -40,7 +40,7 @@ const readers: readonly ((orders: Orders) => unknown)[] = [
   ({ queue }) => queue[0],
 ];
 
-/** Every sequence in which each change occurs once, with its intermediate states. */
+/** The (before, after) pair of every step, over all orders in which each change can be applied once. */
 function steps(chosen: typeof changes, from: Orders): (readonly [Orders, Orders])[] {
   return chosen.flatMap((change, index) => {
     const to = change(from);
@@ -56,7 +56,7 @@ test('a transition property that compares objects compares their contents', () =
       fc.constantFrom(...readers),
       fc.constantFrom(...readers),
       fc.boolean(),
-      (chosen, read, readLater, same) => {
+      (chosen, read, readLater, expectSame) => {
         const initial: Orders = { queue: [], current: null };
         const system = defineTransitionSystem({
           name: 'orders',
@@ -75,13 +75,13 @@ test('a transition property that compares objects compares their contents', () =
           properties: ({ transition }) => [
             transition(
               'compared',
-              (before, after) => (read(before.orders) === readLater(after.orders)) === same,
+              (before, after) => (read(before.orders) === readLater(after.orders)) === expectSame,
             ),
           ],
         });
         const text = (value: unknown) => JSON.stringify(value) ?? 'undefined';
         const holds = steps(chosen, initial).every(
-          ([before, after]) => (text(read(before)) === text(readLater(after))) === same,
+          ([before, after]) => (text(read(before)) === text(readLater(after))) === expectSame,
         );
         const expected = holds ? 'holds' : 'violated';
         outcomes[expected]++;
@@ -146,23 +146,23 @@ test('a run and a check agree that a new object with equal contents is not a cha
     context: { order: { id: 1 } },
     on: { NOTE: { actions: assign({ order: ({ context }) => ({ ...context.order }) }) } },
   });
-  const copyingSystem = (same: boolean) =>
+  const copyingSystem = (expectSame: boolean) =>
     defineSystem({
       name: 'copying',
       nodes: () => ({ learner: defineProcess({ machine: copying }), a: sender('NOTE') }),
       properties: [
         transition('compared', ({ all: [before] }, { all: [after] }) => {
           if (before?.up !== true || after?.up !== true) return true;
-          return (before.context.order === after.context.order) === same;
+          return (before.context.order === after.context.order) === expectSame;
         }),
       ],
     });
-  for (const [same, verdict] of [
+  for (const [expectSame, verdict] of [
     [true, 'holds'],
     [false, 'violated'],
   ] as const) {
-    expect(check(copyingSystem(same)).verdict).toBe(verdict);
-    expect(run(copyingSystem(same), { seed: 1 }).verdict).toBe(verdict);
+    expect(check(copyingSystem(expectSame)).verdict).toBe(verdict);
+    expect(run(copyingSystem(expectSame), { seed: 1 }).verdict).toBe(verdict);
   }
 });
 
@@ -197,27 +197,28 @@ test('equal data is interned as one object, different data is not, and nothing i
       fc.dictionary(fc.constantFrom('a', 'b', 'o', '1'), tie('data'), { maxKeys: 3 }),
     ),
   })).data;
-  const exact = (value: unknown): string =>
+  const serializeExactly = (value: unknown): string =>
     Array.isArray(value)
-      ? `[${value.map(exact).join(';')}]`
+      ? `[${value.map(serializeExactly).join(';')}]`
       : typeof value === 'object' && value !== null
-        ? `{${Object.entries(value).map(([name, one]) => `${name}:${exact(one)}`)}}`
+        ? `{${Object.entries(value).map(([name, child]) => `${name}:${serializeExactly(child)}`)}}`
         : Object.is(value, -0)
           ? '-0'
           : typeof value === 'string'
             ? JSON.stringify(value)
             : String(value);
-  const interned = new HashConsTable();
+  const table = new HashConsTable();
   const firstSeen = new Map<string, unknown>();
   fc.assert(
     fc.property(data, (value) => {
-      const text = exact(value);
-      const one = interned.of(value);
-      expect(exact(one)).toBe(text);
-      expect(exact(value)).toBe(text);
-      if (!firstSeen.has(text)) firstSeen.set(text, one);
-      expect(Object.is(firstSeen.get(text), one)).toBe(true);
-      for (const [other, first] of firstSeen) if (Object.is(first, one)) expect(other).toBe(text);
+      const text = serializeExactly(value);
+      const canonical = table.of(value);
+      expect(serializeExactly(canonical)).toBe(text);
+      expect(serializeExactly(value)).toBe(text);
+      if (!firstSeen.has(text)) firstSeen.set(text, canonical);
+      expect(Object.is(firstSeen.get(text), canonical)).toBe(true);
+      for (const [otherText, first] of firstSeen)
+        if (Object.is(first, canonical)) expect(otherText).toBe(text);
     }),
     { seed: 1, numRuns: deepSized(20_000, 2000) },
   );

@@ -22,8 +22,8 @@ function inWebAssembly(body: string): Binary {
 }
 
 /**
- * In generated code, `/*fits*\/(...)` marks arithmetic that must not overflow, which is the precondition of the
- * compiler. The result is undefined if it did.
+ * Runs the function in JavaScript. In generated code, a `fits` comment marks arithmetic that must not overflow, which
+ * is the compiler's precondition. Returns undefined if that arithmetic overflowed.
  */
 function inJavaScript(body: string, a: number, b: number): number | undefined {
   let hasOverflowed = false;
@@ -52,7 +52,9 @@ const { statement, integer } = fc.letrec<Record<'integer' | 'condition' | 'state
   (tie) => {
     const number = tie('integer');
     const condition = tie('condition');
-    const block = fc.array(tie('statement'), { maxLength: 3 }).map((all) => `{ ${all.join(' ')} }`);
+    const block = fc
+      .array(tie('statement'), { maxLength: 3 })
+      .map((statements) => `{ ${statements.join(' ')} }`);
     /** Fills the template with generated parts. */
     const code = (strings: TemplateStringsArray, ...parts: fc.Arbitrary<string>[]) =>
       fc.tuple(...parts).map((values) => String.raw(strings, ...values));
@@ -94,7 +96,7 @@ test.each([
     'statements',
     fc
       .array(statement, { minLength: 1, maxLength: 2 })
-      .map((all) => `${all.join(' ')} return a ^ b;`),
+      .map((statements) => `${statements.join(' ')} return a ^ b;`),
   ],
 ])('random %s give the results of JavaScript', (_, bodies) => {
   const numRuns = sized(2500, 200);

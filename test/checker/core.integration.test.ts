@@ -30,13 +30,13 @@ import { resultOfBoth, unusedHost, withMemory, withoutWebAssembly } from './two-
 
 describe('the WebAssembly search agrees with the JavaScript search', () => {
   it('on random systems: counts, verdicts and counterexamples', () => {
-    let violated = 0;
-    let unfinished = 0;
+    let violatedCount = 0;
+    let unfinishedCount = 0;
     fc.assert(
       fc.property(recipes, fc.nat(), (recipe, choice) => {
-        const random = systemOf(recipe);
-        const properties = propertiesOf(random, choice);
-        const result = resultOfBoth({ ...random, properties } as AnySystem, {
+        const randomSystem = systemOf(recipe);
+        const properties = propertiesOf(randomSystem, choice);
+        const result = resultOfBoth({ ...randomSystem, properties } as AnySystem, {
           scope: recipe.scope,
           stopAtViolation: choice % 2 === 0,
           reduce: choice % 5 !== 0,
@@ -44,55 +44,57 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
           counterexamples: choice % 11 === 0 ? 3 : 1,
           order: choice % 11 !== 0 && choice % 13 === 0 ? 'depth-first' : 'breadth-first',
         });
-        if (result?.verdict === 'violated') violated++;
-        if (result?.complete === false) unfinished++;
+        if (result?.verdict === 'violated') violatedCount++;
+        if (result?.complete === false) unfinishedCount++;
       }),
       { seed: 24, numRuns: sized(1000, 60) },
     );
-    expect(violated).toBeGreaterThan(10);
-    expect(unfinished).toBeGreaterThan(2);
+    expect(violatedCount).toBeGreaterThan(10);
+    expect(unfinishedCount).toBeGreaterThan(2);
   });
 
   it('when it only counts steps to visited states', () => {
-    let large = 0;
+    let largeCount = 0;
     fc.assert(
       fc.property(recipes, (recipe) => {
         const counted = { ...recipe, timing: 'asynchronous', bound: 'none' } as const;
-        const random = systemOf(counted);
-        const properties = random.properties.filter(({ name }) => /^(not all|few)/.test(name));
-        const result = resultOfBoth({ ...random, properties } as AnySystem, {
+        const randomSystem = systemOf(counted);
+        const properties = randomSystem.properties.filter(({ name }) =>
+          /^(not all|few)/.test(name),
+        );
+        const result = resultOfBoth({ ...randomSystem, properties } as AnySystem, {
           scope: recipe.scope,
           stopAtViolation: false,
           reduce: false,
           maxStates: 1000,
         });
-        if ((result?.distinct ?? 0) > 100) large++;
+        if ((result?.distinct ?? 0) > 100) largeCount++;
       }),
       { seed: 14, numRuns: sized(1500, 60) },
     );
-    expect(large).toBeGreaterThan(5);
+    expect(largeCount).toBeGreaterThan(5);
   });
 
   it('when it stops within a batch of buffered successors', () => {
     const states = ['working', 'prepared', 'aborted'] as const;
-    const requested = fc.array(fc.constantFrom(...states), { minLength: 5, maxLength: 5 });
-    let found = 0;
+    const patterns = fc.array(fc.constantFrom(...states), { minLength: 5, maxLength: 5 });
+    let deepViolations = 0;
     fc.assert(
-      fc.property(requested, fc.integer({ min: 100, max: 6000 }), (pattern, maxStates) => {
-        const isFound = ({ all }: View): boolean =>
+      fc.property(patterns, fc.integer({ min: 100, max: 6000 }), (pattern, maxStates) => {
+        const matchesPattern = ({ all }: View): boolean =>
           pattern.every((state, rm) =>
             all.find(({ address }) => address === `rm${rm + 1}`)?.in(state),
           );
-        const neverAll = invariant('never all of these', (view) => !isFound(view));
+        const neverAll = invariant('never all of these', (view) => !matchesPattern(view));
         const result = resultOfBoth(
           { ...abstractTwoPhaseCommit, properties: [neverAll] } as AnySystem,
           { parameters: { participants: 5 }, reduce: false, maxStates },
         );
-        if (result?.verdict === 'violated' && result.distinct > 300) found++;
+        if (result?.verdict === 'violated' && result.distinct > 300) deepViolations++;
       }),
       { seed: 5, numRuns: sized(300, 60) },
     );
-    expect(found).toBeGreaterThan(3);
+    expect(deepViolations).toBeGreaterThan(3);
   });
 
   it.each([
@@ -117,14 +119,14 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
       { parameters: { participants: 5 }, reduce: false },
     ],
   ] as const)('with several threads, which have small batches: %s', (_, system, options) => {
-    const before = { ...defaultSizes };
-    const one = check(system as AnySystem, options);
+    const savedSizes = { ...defaultSizes };
+    const singleThreaded = check(system as AnySystem, options);
     Object.assign(defaultSizes, { batch: 37, waiting: 100 });
     try {
       const threaded = check(system as AnySystem, { ...options, threads: 3 });
-      expect(JSON.stringify(threaded)).toBe(JSON.stringify(one));
+      expect(JSON.stringify(threaded)).toBe(JSON.stringify(singleThreaded));
     } finally {
-      Object.assign(defaultSizes, before);
+      Object.assign(defaultSizes, savedSizes);
     }
   });
 
@@ -132,62 +134,64 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
     ['of all kinds', {}, 'all'],
     ['with a bound', { bound: 'constraint' }, 'of states'],
   ] as const)('with several threads on large random systems %s', (_, input, properties) => {
-    const before = { ...defaultSizes };
+    const savedSizes = { ...defaultSizes };
     Object.assign(defaultSizes, { batch: 64, waiting: 200 });
     // The constraint excludes some steps of one node, whatever the others do.
     const isInBounds = ({ all }: View): boolean => all[0]?.in('c') !== true;
     const livenessProperty = eventually('n1 in b', ({ all }) => all[0]?.in('b') === true);
-    let large = 0;
+    let largeCount = 0;
     try {
       fc.assert(
         fc.property(largeRecipes, fc.nat(), (baseRecipe, choice) => {
           const { bound, ...recipe } = normalizeRecipe({ ...baseRecipe, reliable: [], ...input });
-          const all = systemOf({ ...recipe, bound: 'none' });
+          const fullSystem = systemOf({ ...recipe, bound: 'none' });
           // Predicates that read messages are called for each state.
-          const random = {
-            ...all,
-            properties: all.properties.filter(({ name }) => name !== 'no two in flight'),
+          const randomSystem = {
+            ...fullSystem,
+            properties: fullSystem.properties.filter(({ name }) => name !== 'no two in flight'),
           };
-          const stateProperties = random.properties.filter(({ name }) =>
+          const stateProperties = randomSystem.properties.filter(({ name }) =>
             /^(not all|few)/.test(name),
           );
-          const requested = {
+          const options = {
             scope: recipe.scope,
             stopAtViolation: choice % 4 === 0,
             reduce: choice % 5 !== 0,
             maxStates: 20_000,
           };
           const system = {
-            ...random,
+            ...randomSystem,
             ...(bound === 'none' ? {} : { [bound]: isInBounds }),
             properties:
               properties === 'all'
-                ? [stateProperties, random.properties, [...random.properties, livenessProperty]][
-                    choice % 3
-                  ]
+                ? [
+                    stateProperties,
+                    randomSystem.properties,
+                    [...randomSystem.properties, livenessProperty],
+                  ][choice % 3]
                 : stateProperties,
           } as AnySystem;
-          // An infinite but narrow state space gives several threads nothing to do.
-          const one = check(system, { ...requested, pulse: ({ depth }) => depth < 25 });
-          if (one.depth >= 25 || Math.max(...one.levels) < 600) return;
-          large++;
-          expect(JSON.stringify(check(system, { ...requested, threads: 3 }))).toBe(
-            JSON.stringify(one),
+          // Skip deep, narrow state spaces (possibly infinite), which leave additional threads without work.
+          const singleThreaded = check(system, { ...options, pulse: ({ depth }) => depth < 25 });
+          if (singleThreaded.depth >= 25 || Math.max(...singleThreaded.levels) < 600) return;
+          largeCount++;
+          expect(JSON.stringify(check(system, { ...options, threads: 3 }))).toBe(
+            JSON.stringify(singleThreaded),
           );
         }),
         { seed: 11, numRuns: sized(1000, 40), endOnFailure: true },
       );
     } finally {
-      Object.assign(defaultSizes, before);
+      Object.assign(defaultSizes, savedSizes);
     }
-    expect(large).toBeGreaterThan(3);
+    expect(largeCount).toBeGreaterThan(3);
   });
 
   it('in a scope with more combinations of faults than fit in 32 bits', () => {
     const generated = [1000, 100_000].map((max) => {
       const scope = { crashes: 1, restarts: max, partitions: max, failedWrites: 1 };
-      const requested = { parameters: { participants: 1 }, scope, maxStates: 4000 };
-      return resultOfBoth(twoPhaseCommit, { ...requested, stopAtViolation: false })?.generated;
+      const options = { parameters: { participants: 1 }, scope, maxStates: 4000 };
+      return resultOfBoth(twoPhaseCommit, { ...options, stopAtViolation: false })?.generated;
     });
     expect(generated[0]).toBeGreaterThan(4000);
     expect(generated[1]).toBe(generated[0]);
@@ -224,21 +228,21 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
 
   it('on a large model with two threads', () => {
     const parameters = { participants: 6 };
-    const requested = { parameters, threads: 2 };
-    expect(resultOfBoth(abstractTwoPhaseCommit, requested)?.distinct).toBe(50_816);
+    const options = { parameters, threads: 2 };
+    expect(resultOfBoth(abstractTwoPhaseCommit, options)?.distinct).toBe(50_816);
   });
 
   it('after the memory of the core is full', () => {
     const parameters = { participants: 6 };
-    let requested = 0;
+    let allocations = 0;
     withMemory(
       (size) => {
-        requested++;
+        allocations++;
         return { ...size, maximum: size.initial + 4 };
       },
       () => expect(resultOfBoth(abstractTwoPhaseCommit, { parameters })?.distinct).toBe(50_816),
     );
-    expect(requested).toBe(1);
+    expect(allocations).toBe(1);
   });
 });
 

@@ -1,4 +1,4 @@
-/** Several counterexamples: the shortest for each kind of last step, and no kind twice. */
+/** Multiple counterexamples: the shortest one for each kind of last step, with no kind repeated. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { emit, setup } from 'xstate';
@@ -39,8 +39,14 @@ const graphs: fc.Arbitrary<Graph> = fc.integer({ min: 2, max: 8 }).chain((states
   }),
 );
 
-/** For each shape of a step from a good state into a bad one, the length of a shortest such path. */
-function expected({ edges }: Graph, isBad: (state: number) => boolean): Record<string, number> {
+/**
+ * For each kind of step (the first letter of its label) that leads from a good state into a bad one, the length of the
+ * shortest path that ends with such a step.
+ */
+function expectedLengths(
+  { edges }: Graph,
+  isBad: (state: number) => boolean,
+): Record<string, number> {
   const depths = new Map([[0, 0]]);
   for (const [state, depth] of depths)
     for (const { from, to } of edges)
@@ -49,8 +55,8 @@ function expected({ edges }: Graph, isBad: (state: number) => boolean): Record<s
   for (const { from, to, label } of edges) {
     const depth = depths.get(from);
     if (depth === undefined || isBad(from) || !isBad(to)) continue;
-    const shape = label.charAt(0);
-    lengths[shape] = Math.min(lengths[shape] ?? Number.POSITIVE_INFINITY, depth + 1);
+    const kind = label.charAt(0);
+    lengths[kind] = Math.min(lengths[kind] ?? Number.POSITIVE_INFINITY, depth + 1);
   }
   return lengths;
 }
@@ -67,9 +73,9 @@ function cannotReachMarked({ states, edges, marked }: Graph): (state: number) =>
 function lengthsOf(paths: readonly (StatePath | RunFile)[] = []): Record<string, number> {
   const lengths: Record<string, number> = {};
   for (const path of paths as readonly StatePath[]) {
-    const shape = path.steps.at(-1)?.label.charAt(0) ?? '';
-    expect(Object.keys(lengths)).not.toContain(shape);
-    lengths[shape] = path.steps.length;
+    const kind = path.steps.at(-1)?.label.charAt(0) ?? '';
+    expect(Object.keys(lengths)).not.toContain(kind);
+    lengths[kind] = path.steps.length;
   }
   return lengths;
 }
@@ -77,7 +83,7 @@ function lengthsOf(paths: readonly (StatePath | RunFile)[] = []): Record<string,
 describe('every kind of last step into a violation has a shortest counterexample', () => {
   it('for invariants, transition properties and always-possible properties on random graphs', () => {
     let multipleCount = 0;
-    let restricted = 0;
+    let restrictedCount = 0;
     fc.assert(
       fc.property(graphs, (graph) => {
         const { edges, marked } = graph;
@@ -103,32 +109,33 @@ describe('every kind of last step into a violation has a shortest counterexample
         );
         const isMarked = (state: number): boolean => marked[state] === true;
         expect(complete).toBe(true);
-        expect(unmarked).toEqual(expected(graph, isMarked));
-        const { '': _, ...steps } = expected(graph, isMarked);
+        expect(unmarked).toEqual(expectedLengths(graph, isMarked));
+        const { '': _, ...steps } = expectedLengths(graph, isMarked);
         expect(becomes).toEqual(steps);
-        const isDoomed = cannotReachMarked(graph);
-        expect(possible).toEqual(expected(graph, isDoomed));
-        const isEvenAndDoomed = (state: number): boolean => state % 2 === 0 && isDoomed(state);
-        expect(fromEven).toEqual(expected(graph, isEvenAndDoomed));
-        if (JSON.stringify(fromEven) !== JSON.stringify(possible)) restricted++;
+        const isMarkedUnreachable = cannotReachMarked(graph);
+        expect(possible).toEqual(expectedLengths(graph, isMarkedUnreachable));
+        const isEvenAndMarkedUnreachable = (state: number): boolean =>
+          state % 2 === 0 && isMarkedUnreachable(state);
+        expect(fromEven).toEqual(expectedLengths(graph, isEvenAndMarkedUnreachable));
+        if (JSON.stringify(fromEven) !== JSON.stringify(possible)) restrictedCount++;
         if (Object.keys(unmarked ?? {}).length > 1) multipleCount++;
       }),
       { seed: 5, numRuns: 500 },
     );
     expect(multipleCount).toBeGreaterThan(50);
-    expect(restricted).toBeGreaterThan(50);
+    expect(restrictedCount).toBeGreaterThan(50);
   });
 
   it('at most the requested number, and the first is the one that a plain check returns', () => {
     const options = { parameters: { participants: 2 }, scope: { crashes: 1 } };
-    const one = check(nonBlockingQuestion, options).properties.at(-1);
+    const single = check(nonBlockingQuestion, options).properties.at(-1);
     const withThree = check(nonBlockingQuestion, { ...options, counterexamples: 3 }).properties.at(
       -1,
     );
-    expect(one?.counterexamples).toBe(undefined);
+    expect(single?.counterexamples).toBe(undefined);
     expect(withThree?.counterexamples?.length).toBe(3);
-    expect(withThree?.counterexamples?.[0]).toEqual(one?.counterexample);
-    expect(withThree?.counterexample).toEqual(one?.counterexample);
+    expect(withThree?.counterexamples?.[0]).toEqual(single?.counterexample);
+    expect(withThree?.counterexample).toEqual(single?.counterexample);
   });
 
   it('for a system of machines, each is a run file in which only the last decision violates', () => {
@@ -140,9 +147,9 @@ describe('every kind of last step into a violation has a shortest counterexample
         if (kind !== 'invariant') continue;
         if (counterexamples.length > 1) multipleCount++;
         for (const file of counterexamples as readonly RunFile[]) {
-          const text = replay(broken, file);
-          expect(text.same).toBe(true);
-          expect(text.violated).toContain(property);
+          const replayed = replay(broken, file);
+          expect(replayed.same).toBe(true);
+          expect(replayed.violated).toContain(property);
           const before = replay(broken, { ...file, decisions: file.decisions.slice(0, -1) });
           expect(before.violated).not.toContain(property);
         }

@@ -51,9 +51,9 @@ describe('a light that may fail violates', () => {
   ])('%s', (kind, property, labels, loopsFrom) => {
     const { verdict, properties } = check(light(property));
     expect(verdict).toBe('violated');
-    const [checked] = properties;
-    const path = checked?.counterexample as StatePath;
-    expect([checked?.kind, path.steps.map(({ label }) => label), path.loopsFrom]).toEqual([
+    const [result] = properties;
+    const path = result?.counterexample as StatePath;
+    expect([result?.kind, path.steps.map(({ label }) => label), path.loopsFrom]).toEqual([
       kind,
       labels,
       loopsFrom,

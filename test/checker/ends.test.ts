@@ -11,38 +11,39 @@ import {
   send,
 } from '../../src/index.ts';
 
-const member = ['p1', 'p2', 'p3', 'p4', 'p5', 'p6', 'p7'];
+const members = ['p1', 'p2', 'p3', 'p4', 'p5', 'p6', 'p7'];
 
 describe('a check stops promptly when its budget is exhausted', () => {
   /** The number of predicate calls after the budget was exhausted. */
   function callsAfterBudget(options: { readonly symmetry: boolean }, exhaustedAt: number): number {
-    let requested = 0;
-    let before = 0;
+    let calls = 0;
+    let callsAtExhaustion = 0;
     const system = defineTransitionSystem<Record<never, never>, Readonly<Record<string, number>>>({
       name: 'counters',
-      initial: () => [Object.fromEntries(member.map((name) => [name, 0]))],
-      next: (now) =>
-        member.map((name) => ({
+      initial: () => [Object.fromEntries(members.map((name) => [name, 0]))],
+      next: (state) =>
+        members.map((name) => ({
           label: `${name} counts`,
-          state: { ...now, [name]: ((now[name] ?? 0) + 1) % 9 },
+          state: { ...state, [name]: ((state[name] ?? 0) + 1) % 9 },
         })),
       symmetry: {
-        sets: () => [member],
-        permute: (now, to) => Object.fromEntries(member.map((name) => [to(name), now[name] ?? 0])),
+        sets: () => [members],
+        permute: (state, to) =>
+          Object.fromEntries(members.map((name) => [to(name), state[name] ?? 0])),
       },
-      properties: [invariant('expensive', () => ++requested > 0)],
+      properties: [invariant('expensive', () => ++calls > 0)],
     });
     let isExhausted = false;
     const onProgress = (): boolean => {
-      if (!isExhausted && requested >= exhaustedAt) {
+      if (!isExhausted && calls >= exhaustedAt) {
         isExhausted = true;
-        before = requested;
+        callsAtExhaustion = calls;
       }
       return !isExhausted;
     };
     const { verdict, complete, properties } = check(system, { ...options, pulse: onProgress });
     expect([verdict, complete, properties[0]?.reason]).toEqual(['unknown', false, 'unfinished']);
-    return requested - before;
+    return calls - callsAtExhaustion;
   }
 
   test('even if each state is expensive to expand', () => {

@@ -31,15 +31,19 @@ interface Context {
   readonly out: unknown;
 }
 
-/** Chooses one of two values, and stores the result of `read` in `out`. */
-function either(one: () => unknown, other: () => unknown, read: (data: never) => unknown) {
-  const isFirst = ({ context }: { context: Context }) => context.data === null;
+/** Builds a system whose machine chooses one of two values, and then stores the result of `read` on it in `out`. */
+function either(
+  firstValue: () => unknown,
+  secondValue: () => unknown,
+  read: (data: never) => unknown,
+) {
+  const hasNoData = ({ context }: { context: Context }) => context.data === null;
   const machine = createMachine({
     id: 'either',
     context: { data: null, out: null },
     on: {
-      ONE: { guard: isFirst, actions: assign({ data: one }) },
-      OTHER: { guard: isFirst, actions: assign({ data: other }) },
+      ONE: { guard: hasNoData, actions: assign({ data: firstValue }) },
+      OTHER: { guard: hasNoData, actions: assign({ data: secondValue }) },
       READ: {
         guard: ({ context }: { context: Context }) => context.data !== null && context.out === null,
         actions: assign({
@@ -120,7 +124,7 @@ describe('a machine that reads', () => {
   });
 });
 
-/** Changes to an object, and reads of what its canonical form does not show. */
+/** Changes to an object, followed by readers of details that its canonical form omits. */
 const changes: readonly ((data: Data) => Data)[] = [
   (data) => ({ ...data, a: 1 }),
   (data) => ({ b: 1, ...data }),
@@ -150,10 +154,10 @@ function ordersOf(letters: string): string[] {
 
 test.each([
   ['a machine', readInMachine<Data>],
-  ['a machine under timed timing', (one: ChangingData<Data>) => readInMachine(one, 'timed')],
-  ['a machine that reads its clock', (one: ChangingData<Data>) => readInMachine(one, 'clock')],
+  ['a machine under timed timing', (spec: ChangingData<Data>) => readInMachine(spec, 'timed')],
+  ['a machine that reads its clock', (spec: ChangingData<Data>) => readInMachine(spec, 'clock')],
   ['an abstract system', readInAbstractSystem<Data>],
-])('exactly the outcomes that random changes can cause in %s are found', (_, found) => {
+])('exactly the outcomes that random changes can cause in %s are found', (_, findResults) => {
   let differingCount = 0;
   fc.assert(
     fc.property(
@@ -162,7 +166,7 @@ test.each([
       (chosen, read) => {
         const changing = { initial: {}, changes: chosen, read, readable, mostChanges: 4 };
         const expected = readBySequences<Data>(changing);
-        expect(found(changing)).toEqual(expected);
+        expect(findResults(changing)).toEqual(expected);
         if (expected.length > 2) differingCount++;
       },
     ),
@@ -177,18 +181,18 @@ test('a property that reads the first key is evaluated for both orders', () => {
     () => ({ b: 2, a: 1 }),
     () => 'nothing',
   );
-  const first = (requested: string) =>
-    system(({ data }) => data === null || oldest(data as object) === requested);
+  const first = (key: string) =>
+    system(({ data }) => data === null || oldest(data as object) === key);
   expect(check(first('a'), noFaults).verdict).toBe('violated');
   expect(check(first('b'), noFaults).verdict).toBe('violated');
 });
 
 test('where nothing depends on the order of keys, it adds no states', () => {
-  const countStates = (other: object) => {
+  const countStates = (secondValue: object) => {
     const { distinct, verdict } = check(
       either(
         () => ({ a: 1, b: 2 }),
-        () => other,
+        () => secondValue,
         (data: object) => Object.keys(data).length,
       )(() => true),
       noFaults,
@@ -206,7 +210,7 @@ test.each([
 ] as const)(
   'the order of keys in a message is seen by its receiver: %s, clock %s',
   (timing, clock) => {
-    const requested = ({ first }: { first: string }) => ({
+    const jobsMessage = ({ first }: { first: string }) => ({
       type: 'JOBS',
       jobs: first === 'a' ? { a: 1, b: 2 } : { b: 2, a: 1 },
     });
@@ -216,8 +220,8 @@ test.each([
       states: {
         idle: {
           on: {
-            A: { target: 'done', actions: emit(() => send('worker', requested({ first: 'a' }))) },
-            B: { target: 'done', actions: emit(() => send('worker', requested({ first: 'b' }))) },
+            A: { target: 'done', actions: emit(() => send('worker', jobsMessage({ first: 'a' }))) },
+            B: { target: 'done', actions: emit(() => send('worker', jobsMessage({ first: 'b' }))) },
           },
         },
         done: {},
@@ -239,8 +243,10 @@ test.each([
       }),
       properties: ({ invariant }) => [
         invariant('a first', (view) => {
-          const [, one] = (view as unknown as View).all;
-          return one?.up !== true || (one.context as { first: string }).first !== 'b';
+          const [, workerState] = (view as unknown as View).all;
+          return (
+            workerState?.up !== true || (workerState.context as { first: string }).first !== 'b'
+          );
         }),
       ],
     });
@@ -264,8 +270,8 @@ test('an observer that reads the first key is explored in both orders, and the r
       on: ({ came, first }, { name, process }) => {
         if (name === 'came') return { came: { ...came, [process]: true as const }, first };
         if (name !== 'asked') return { came, first };
-        const both = Object.keys(came);
-        return { came: {}, first: both.length === 2 ? (both[0] ?? '') : '' };
+        const arrivals = Object.keys(came);
+        return { came: {}, first: arrivals.length === 2 ? (arrivals[0] ?? '') : '' };
       },
     },
     properties: ({ invariant }) => [
@@ -295,7 +301,7 @@ test('a response to a client is checked with its keys in both orders', () => {
       done: {},
     },
   });
-  const winnerIs = (requested: string) =>
+  const winnerIs = (winner: string) =>
     defineSystem({
       name: 'votes',
       nodes: () => ({
@@ -310,7 +316,7 @@ test('a response to a client is checked with its keys in both orders', () => {
           model: {
             name: 'election',
             init: null,
-            step: (state, { output }) => (output === requested ? [state] : []),
+            step: (state, { output }) => (output === winner ? [state] : []),
           },
           answer: (response) => ({
             output: oldest((response as { votes: object }).votes) as string,
@@ -325,7 +331,7 @@ test('a response to a client is checked with its keys in both orders', () => {
 test.each<[string, () => unknown, RegExp]>([
   ['a list with a field', () => /b/.exec('ab'), /list that also has the field "index"/],
   ['a key that is a symbol', () => ({ [Symbol('id')]: 1 }), /the key Symbol\(id\)/],
-])('%s, which no comparison would detect, is rejected', (_, data, sentence) => {
+])('%s, which no comparison would detect, is rejected', (_, data, messagePattern) => {
   let rejected = '';
   try {
     check(
@@ -335,5 +341,5 @@ test.each<[string, () => unknown, RegExp]>([
   } catch (error) {
     if (isUserError(error)) rejected = error.message;
   }
-  expect(rejected).toMatch(sentence);
+  expect(rejected).toMatch(messagePattern);
 });

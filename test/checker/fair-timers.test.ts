@@ -72,8 +72,8 @@ describe.each(Object.entries(watchdogs))('a watchdog that %s', (_, dog) => {
   test.each(['asynchronous', 'timed'] as const)(
     'need not fire while it is being reset (%s)',
     (timing) => {
-      const requested = { timing, ...(timing === 'timed' ? { scope: { tickMs: 5 } } : {}) };
-      const [barks] = check(system(true), requested).properties;
+      const options = { timing, ...(timing === 'timed' ? { scope: { tickMs: 5 } } : {}) };
+      const [barks] = check(system(true), options).properties;
       expect(barks?.verdict).toBe('violated');
       const file = barks?.counterexample as RunFile;
       expect(file.header.loopsFrom).toBeDefined();
@@ -125,7 +125,7 @@ test('a node that keeps writing still handles its messages and its other timers'
 
 test('duplicates of one message do not block a queue forever', () => {
   const network: NetworkOptions = { order: 'fifo', duplication: true };
-  const last = createMachine({
+  const receiver = createMachine({
     initial: 'waiting',
     states: { waiting: { on: { FIRST: {}, SECOND: 'done' } }, done: {} },
   });
@@ -133,7 +133,7 @@ test('duplicates of one message do not block a queue forever', () => {
     name: 'queue',
     network,
     nodes: () => ({
-      last: defineProcess({ machine: last }),
+      last: defineProcess({ machine: receiver }),
       sender: defineProcess({
         machine: createMachine({
           entry: [emit(send('last', { type: 'FIRST' })), emit(send('last', { type: 'SECOND' }))],

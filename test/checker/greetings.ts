@@ -102,4 +102,4 @@ export const orbits = (system: AnySystem, scope = {}) =>
   check(system, { symmetry: true, scope, reduce: false });
 export const stepsOf = (property: CheckedProperty | undefined): number | undefined =>
   (property?.counterexample as RunFile | undefined)?.decisions.length;
-export const from = (event: unknown): string => (event as { readonly from: string }).from;
+export const senderOf = (event: unknown): string => (event as { readonly from: string }).from;

@@ -47,7 +47,7 @@ const pausing = createMachine({
   },
 });
 
-function finishes(
+function verdictOnFinishing(
   machine: typeof checkpointing | typeof pausing,
   network?: NetworkOptions,
 ): string {
@@ -72,11 +72,11 @@ describe.each<[string, NetworkOptions | undefined]>([
   ['a message in a set', { order: 'set', idle: 'disabled' }],
 ])('%s', (_, network) => {
   test('is taken although forced writes repeatedly block its node', () => {
-    expect(finishes(checkpointing, network)).toBe('holds');
+    expect(verdictOnFinishing(checkpointing, network)).toBe('holds');
   });
 
   test('can starve if the machine withdraws it during each write', () => {
-    expect(finishes(pausing, network)).toBe('violated');
+    expect(verdictOnFinishing(pausing, network)).toBe('violated');
   });
 });
 

@@ -1,6 +1,6 @@
 /**
- * Models whose records get their keys in any order. The oracle is a search that compares states by `JSON.stringify`,
- * which keeps the order of keys, and that takes every step in a real XState actor.
+ * Models whose records gain keys in any order. The oracle is a search that takes every step in a real XState actor and
+ * compares states by `JSON.stringify`, which preserves key order.
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -24,7 +24,7 @@ import { sized } from '../sizes.ts';
 type Jobs = Readonly<Record<string, true>>;
 const keys = (jobs: Jobs): string => Object.keys(jobs).join('');
 
-/** Takes each job once, in any order, and then closes. `canClose` may read the order. */
+/** A machine that adds each job once, in any order, and then closes. `canClose` may depend on the order. */
 function queueMachine(jobs: string, canClose: (jobs: Jobs) => boolean = () => true) {
   return createMachine({
     context: { jobs: {} as Jobs },
@@ -92,18 +92,18 @@ function queues(
 /** Every state that a real actor reaches. */
 function statesOfActor(jobs: string, canClose: (jobs: Jobs) => boolean): readonly Queue[] {
   const machine = queueMachine(jobs, canClose);
-  const found = new Map<string, Queue>();
+  const states = new Map<string, Queue>();
   const follow = (events: readonly { readonly type: string }[]): void => {
     const actor = createActor(machine).start();
     for (const event of events) actor.send(event);
     const { value, context } = actor.getSnapshot();
     const key = JSON.stringify([value, context]);
-    if (found.has(key)) return;
-    found.set(key, { isClosed: () => value === 'closed', order: () => keys(context.jobs) });
+    if (states.has(key)) return;
+    states.set(key, { isClosed: () => value === 'closed', order: () => keys(context.jobs) });
     for (const event of eventsOf(jobs)) follow([...events, event]);
   };
   follow([]);
-  return [...found.values()];
+  return [...states.values()];
 }
 
 const orders = fc.shuffledSubarray([...'abc'], { minLength: 1 }).map((subset) => subset.join(''));
@@ -111,11 +111,11 @@ type Claim = (...queues: Queue[]) => boolean;
 const atoms = fc.tuple(fc.nat(1), fc.nat(4), orders).map(
   ([queueIndex, kind, order]): Claim =>
     (...pair) => {
-      const [one, other] = [pair[queueIndex] as Queue, pair[1 - queueIndex] as Queue];
-      if (kind === 0) return !one.isClosed();
-      if (kind === 1) return one.order().length !== order.length;
-      if (kind === 2) return one.order().length < 3 || one.order() !== other.order();
-      return kind === 3 ? !one.order().startsWith(order) : !one.order().endsWith(order);
+      const [queue, otherQueue] = [pair[queueIndex] as Queue, pair[1 - queueIndex] as Queue];
+      if (kind === 0) return !queue.isClosed();
+      if (kind === 1) return queue.order().length !== order.length;
+      if (kind === 2) return queue.order().length < 3 || queue.order() !== otherQueue.order();
+      return kind === 3 ? !queue.order().startsWith(order) : !queue.order().endsWith(order);
     },
 );
 
@@ -129,14 +129,16 @@ test.each<[string, CheckOptions]>([
     fc.property(fc.array(atoms, { minLength: 2, maxLength: 4 }), orders, (clause, forbidden) => {
       const holds: Claim = (...pair) => clause.some((atom) => atom(...pair));
       const canClose = (jobs: Jobs): boolean => keys(jobs) !== forbidden;
-      const [firstStates, others] = [
+      const [firstStates, secondStates] = [
         statesOfActor('abc', () => true),
         statesOfActor('abc', canClose),
       ];
-      const isTrue = firstStates.every((item) => others.every((other) => holds(item, other)));
+      const shouldHold = firstStates.every((first) =>
+        secondStates.every((second) => holds(first, second)),
+      );
       const system = queues([queueProcess('abc'), queueProcess('abc', canClose)], holds);
       const { verdict, assumptions } = check(system, options);
-      expect(verdict).toBe(isTrue ? 'holds' : 'violated');
+      expect(verdict).toBe(shouldHold ? 'holds' : 'violated');
       if (options.exactKeyOrder === true) expect(assumptions).toBeUndefined();
       verdicts.add(verdict);
     }),
@@ -151,7 +153,10 @@ describe.each<[string, Claim]>([
     (queue, office) => !office.isClosed() || !queue.order().startsWith('ba'),
   ],
   ['the order first', (queue, office) => !queue.order().startsWith('ba') || !office.isClosed()],
-  ['the order on two nodes', (one, other) => one.order() !== 'ba' || other.order() !== 'ba'],
+  [
+    'the order on two nodes',
+    (queue, otherQueue) => queue.order() !== 'ba' || otherQueue.order() !== 'ba',
+  ],
 ])('a property that reads %s', (_, claim) => {
   const system = queues([queueProcess('ab'), queueProcess('ab')], claim);
 
@@ -171,11 +176,11 @@ function votes(voters: string, holds: (votes: Jobs) => boolean, calls = { next: 
   return defineTransitionSystem({
     name: 'votes',
     initial: (): Jobs[] => [{}],
-    next(input) {
+    next(currentVotes) {
       calls.next++;
       return [...voters]
-        .filter((voter) => !Object.keys(input).includes(voter))
-        .map((voter) => ({ label: voter, state: { ...input, [voter]: true as const } }));
+        .filter((voter) => !Object.keys(currentVotes).includes(voter))
+        .map((voter) => ({ label: voter, state: { ...currentVotes, [voter]: true as const } }));
     },
     properties: ({ invariant }) => [invariant('claim', holds)],
   });
@@ -185,7 +190,7 @@ describe('a model that does not depend on key order', () => {
   test('has one state for each set of keys, and its steps are computed less than twice', () => {
     const calls = { next: 0 };
     const result = check(
-      votes('abcdefghijk', (input) => Object.entries(input).length <= 11, calls),
+      votes('abcdefghijk', (currentVotes) => Object.entries(currentVotes).length <= 11, calls),
     );
     expect(result).toMatchObject({ verdict: 'holds', distinct: 2 ** 11 });
     expect(calls.next).toBeLessThan(1.5 * 2 ** 11);
@@ -249,16 +254,18 @@ describe('a model that does not depend on key order', () => {
 describe('among more orders than can be tested', () => {
   test.each([...'abcdefg'])('a claim that %s is never first in the end is violated', (voter) => {
     const isNotFirst = (order: string): boolean => order.length < 7 || !order.startsWith(voter);
-    expect(check(votes('abcdefg', (input) => isNotFirst(keys(input)))).verdict).toBe('violated');
+    expect(check(votes('abcdefg', (currentVotes) => isNotFirst(keys(currentVotes)))).verdict).toBe(
+      'violated',
+    );
   });
 
   test('a guard that reads the order only in the last state is noticed', () => {
     const queue = queueProcess('abcdef', (jobs) => keys(jobs).startsWith('d'));
-    expect(check(queues([queue], (one) => !one.isClosed())).verdict).toBe('violated');
+    expect(check(queues([queue], (queue) => !queue.isClosed())).verdict).toBe('violated');
   });
 
   test('a claim about one single order is violated with exact key order', () => {
-    const system = votes('abcdefg', (input) => keys(input) !== 'dbfagce');
+    const system = votes('abcdefg', (currentVotes) => keys(currentVotes) !== 'dbfagce');
     const { verdict, keyOrder } = check(system);
     expect(verdict === 'violated' || keyOrder === 'sampled').toBe(true);
     expect(check(system, { exactKeyOrder: true }).verdict).toBe('violated');

@@ -31,12 +31,12 @@ const graphs = fc.record({
 });
 type Graph = typeof graphs extends fc.Arbitrary<infer G> ? G : never;
 
-/** Longer walks are not tried. */
-const longest = 6;
+/** The brute-force search tries no walk longer than this. */
+const maxWalkLength = 6;
 
 /** Whether the execution, which cycles forever or stops in a terminal state, satisfies every fairness class. */
-function isFair({ edges, owed }: Graph, at: number, cycle: readonly Edge[]): boolean {
-  const states = cycle.length === 0 ? [at] : cycle.map(({ from }) => from);
+function isFair({ edges, owed }: Graph, loopState: number, cycle: readonly Edge[]): boolean {
+  const states = cycle.length === 0 ? [loopState] : cycle.map(({ from }) => from);
   return labels.every((label) => {
     if (owed[label] === undefined || cycle.some((edge) => edge.label === label)) return true;
     const enabled = states.map((state) =>
@@ -49,14 +49,14 @@ function isFair({ edges, owed }: Graph, at: number, cycle: readonly Edge[]): boo
 const violates = {
   eventually: ({ goals }: Graph, path: readonly number[], _cycle: readonly number[]) =>
     path.every((state) => !goals[state]),
-  eventuallyAlways: ({ goals }: Graph, _way: readonly number[], cycle: readonly number[]) =>
+  eventuallyAlways: ({ goals }: Graph, _path: readonly number[], cycle: readonly number[]) =>
     cycle.some((state) => !goals[state]),
 };
 
 /** The length of a shortest violating stem and cycle, by brute force. */
-function shortest(graph: Graph, kind: keyof typeof violates): number | undefined {
+function shortestLassoLength(graph: Graph, kind: keyof typeof violates): number | undefined {
   let walks: (readonly Edge[])[] = [[]];
-  for (let length = 0; length <= longest; length++) {
+  for (let length = 0; length <= maxWalkLength; length++) {
     for (const walk of walks) {
       const states = [0, ...walk.map(({ to }) => to)];
       for (const [from, state] of states.entries()) {
@@ -76,7 +76,7 @@ function shortest(graph: Graph, kind: keyof typeof violates): number | undefined
 }
 
 it('a lasso is a shortest counterexample, and its cycle is fair', () => {
-  const observed = { eventually: 0, eventuallyAlways: 0, holds: 0, rounds: 0 };
+  const coverage = { eventually: 0, eventuallyAlways: 0, holds: 0, rounds: 0 };
   fc.assert(
     fc.property(graphs, (graph) => {
       const isGoal = (state: number): boolean => graph.goals[state] === true;
@@ -96,10 +96,10 @@ it('a lasso is a shortest counterexample, and its cycle is fair', () => {
       });
       for (const { name, verdict, counterexample } of check(system).properties) {
         const kind = name as keyof typeof violates;
-        const expected = shortest(graph, kind);
+        const expected = shortestLassoLength(graph, kind);
         if (verdict === 'holds') {
           expect(expected).toBeUndefined();
-          observed.holds++;
+          coverage.holds++;
           continue;
         }
         const { steps, loopsFrom = 0 } = counterexample as StatePath;
@@ -112,13 +112,13 @@ it('a lasso is a shortest counterexample, and its cycle is fair', () => {
         expect(states.at(-1)).toBe(states[loopsFrom]);
         expect(violates[kind](graph, states, states.slice(loopsFrom))).toBe(true);
         expect(isFair(graph, states[loopsFrom] as number, cycle)).toBe(true);
-        expect(Math.min(steps.length, longest + 1)).toBe(expected ?? longest + 1);
-        observed[kind]++;
-        if (cycle.length > 1) observed.rounds++;
+        expect(Math.min(steps.length, maxWalkLength + 1)).toBe(expected ?? maxWalkLength + 1);
+        coverage[kind]++;
+        if (cycle.length > 1) coverage.rounds++;
       }
     }),
     { seed: 1, numRuns: sized(400, 150) },
   );
   // Ensure that the generator still produces every kind of violation.
-  for (const count of Object.values(observed)) expect(count).toBeGreaterThan(15);
+  for (const count of Object.values(coverage)) expect(count).toBeGreaterThan(15);
 });

@@ -1,5 +1,6 @@
 /**
- * Under synchronous timing, timeouts wait for urgent steps. If those can continue forever, nothing is known to hold.
+ * Under synchronous timing, a timeout fires only when no urgent step is enabled. If urgent steps can continue forever,
+ * the timeout starves and no property can be reported as holding.
  */
 import { describe, expect, it } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
@@ -94,12 +95,19 @@ const repeaterProcess = (event: string, effect: ReturnType<typeof send>) =>
     machine: createMachine({ entry: emit(effect), on: { [event]: { actions: emit(effect) } } }),
   });
 
-/** A session that expires after 100 ms, next to unrelated nodes. */
-function expiry(others: object, options: CheckOptions = {}, constraint?: (view: View) => boolean) {
+/**
+ * Checks a session that expires after 100 ms, alongside `otherNodes`. Returns the reason for an unknown verdict, or
+ * else the verdict.
+ */
+function checkExpiry(
+  otherNodes: object,
+  options: CheckOptions = {},
+  constraint?: (view: View) => boolean,
+) {
   const system = defineSystem({
     name: 'session',
     timing: 'synchronous',
-    nodes: () => ({ session: defineProcess({ machine: session }), ...others }),
+    nodes: () => ({ session: defineProcess({ machine: session }), ...otherNodes }),
     properties: ({ invariant }) => [
       invariant('never expires', ({ processes }) => !processes.session.in('expired')),
     ],
@@ -126,26 +134,26 @@ describe('a timer that competes with an infinite sequence of urgent steps', () =
         pong: repeaterProcess('BALL', send('ping', { type: 'BALL' })),
       },
     ],
-  ])('leaves the verdict unknown: %s', (_, others) => {
-    expect(expiry(others)).toBe('late timers');
-    expect(expiry(others, { store: 'fingerprints' })).toBe('late timers');
-    expect(expiry(others, { timing: 'asynchronous' })).toBe('violated');
+  ])('leaves the verdict unknown: %s', (_, otherNodes) => {
+    expect(checkExpiry(otherNodes)).toBe('late timers');
+    expect(checkExpiry(otherNodes, { store: 'fingerprints' })).toBe('late timers');
+    expect(checkExpiry(otherNodes, { timing: 'asynchronous' })).toBe('violated');
   });
 
   it('leaves it unknown if only a constraint ends them', () => {
     const isInBounds = ({ all: [, counter] }: View): boolean =>
       counter?.up === true && (counter.context as { count: number }).count < 3;
-    expect(expiry({ counter: counterProcess(Number.POSITIVE_INFINITY) }, {}, isInBounds)).toBe(
+    expect(checkExpiry({ counter: counterProcess(Number.POSITIVE_INFINITY) }, {}, isInBounds)).toBe(
       'late timers',
     );
   });
 
   it('fires once they have ended', () => {
-    expect(expiry({ counter: counterProcess(3) })).toBe('violated');
+    expect(checkExpiry({ counter: counterProcess(3) })).toBe('violated');
   });
 
   it('need not fire if they restart it each time', () => {
     const touched = defineProcess({ machine: session, choices: [{ event: { type: 'TOUCH' } }] });
-    expect(expiry({ session: touched })).toBe('holds');
+    expect(checkExpiry({ session: touched })).toBe('holds');
   });
 });

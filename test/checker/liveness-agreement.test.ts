@@ -65,34 +65,36 @@ function fairStates({ edges, fairness }: Recipe, region: ReadonlySet<number>): S
     for (;;) {
       let next = new Set(fixpoint);
       for (const label of fairLabels) {
-        // One step into z that discharges the obligation: the class is taken or, if it is weak, disabled.
-        const settles = new Set<number>();
+        // States with a step into the fixpoint that discharges the obligation: the class is taken or, if it is weak,
+        // disabled.
+        const discharging = new Set<number>();
         for (const { from, to, label: stepLabel } of steps)
           if (
             fixpoint.has(to) &&
             (stepLabel === label || (fairness[label] === 'weak' && !isEnabled(from, label)))
           )
-            settles.add(from);
+            discharging.add(from);
         for (const state of fixpoint)
           if (
             !isEnabled(state, label) &&
-            (fairness[label] === 'weak' || isQuiet(state, inside, label))
+            (fairness[label] === 'weak' || isNeverEnabled(state, inside, label))
           )
-            settles.add(state);
+            discharging.add(state);
         for (let hasGrown = true; hasGrown; ) {
           hasGrown = false;
           for (const { from, to } of steps)
-            if (settles.has(to) && fixpoint.has(from) && !settles.has(from)) {
-              settles.add(from);
+            if (discharging.has(to) && fixpoint.has(from) && !discharging.has(from)) {
+              discharging.add(from);
               hasGrown = true;
             }
         }
-        next = new Set([...next].filter((state) => settles.has(state)));
+        next = new Set([...next].filter((state) => discharging.has(state)));
       }
       if (next.size === fixpoint.size) break;
       fixpoint = next;
     }
-    // What can reach a fair state inside the region (before the guess took effect) is fair too.
+    // These states are fair. The loop below adds the states of the region that can reach them before the guess takes
+    // effect.
     for (const state of fixpoint) fair.add(state);
   }
   for (let hasGrown = true; hasGrown; ) {
@@ -106,16 +108,16 @@ function fairStates({ edges, fairness }: Recipe, region: ReadonlySet<number>): S
   return fair;
 
   // A strong class that is never enabled in the region needs no step; the guess covers it.
-  function isQuiet(_state: number, inside: ReadonlySet<number>, label: string): boolean {
-    return ![...inside].some((other) => isEnabled(other, label));
+  function isNeverEnabled(_state: number, inside: ReadonlySet<number>, label: string): boolean {
+    return ![...inside].some((state) => isEnabled(state, label));
   }
 }
 
 it('eventually, leads-to and infinitely-often agree with nested fixpoints on random graphs', () => {
   let violations = 0;
   fc.assert(
-    fc.property(recipe, (created) => {
-      const { states, edges, fairness, goals, begins } = created;
+    fc.property(recipe, (graph) => {
+      const { states, edges, fairness, goals, begins } = graph;
       const system = defineTransitionSystem({
         name: 'random',
         initial: () => [0],
@@ -138,7 +140,7 @@ it('eventually, leads-to and infinitely-often agree with nested fixpoints on ran
       const region = new Set(
         Array.from({ length: states }, (_, state) => state).filter((state) => !goals[state]),
       );
-      const fair = fairStates(created, region);
+      const fair = fairStates(graph, region);
       const expected = [
         fair.has(0),
         [...reachable].some((state) => begins[state] && fair.has(state)),

@@ -54,31 +54,31 @@ function resendSystem(
 }
 
 const done = eventually<View>('done', ({ all }) => all.some((process) => process.in('done')));
-const verdictOf = (system: Parameters<typeof check>[0], options = {}) =>
+const firstResult = (system: Parameters<typeof check>[0], options = {}) =>
   check(system, options).properties[0];
 
 describe('eventually', () => {
   it('holds without loss, by weak fairness of each delivery', () => {
-    expect(verdictOf(resendSystem({ loss: false }, false, [done]))?.verdict).toBe('holds');
+    expect(firstResult(resendSystem({ loss: false }, false, [done]))?.verdict).toBe('holds');
   });
 
   it('fails with loss and no resend: the message is lost and the execution stops', () => {
     const system = resendSystem({ loss: true }, false, [done]);
-    const found = verdictOf(system);
-    expect(found?.verdict).toBe('violated');
-    const file = found?.counterexample as RunFile;
+    const result = firstResult(system);
+    expect(result?.verdict).toBe('violated');
+    const file = result?.counterexample as RunFile;
     expect(file.decisions.map(({ decision }) => decision.type)).toEqual(['drop']);
     expect(file.header.loopsFrom).toBe(1);
     expect(replay(system, file).same).toBe(true);
   });
 
   it('holds with loss and resends, by strong fairness of lossy deliveries', () => {
-    expect(verdictOf(resendSystem({ loss: true }, true, [done]))?.verdict).toBe('holds');
+    expect(firstResult(resendSystem({ loss: true }, true, [done]))?.verdict).toBe('holds');
   });
 
   it('does not rely on crashes or restarts being fair', () => {
     const system = resendSystem({ loss: false }, true, [done]);
-    expect(verdictOf(system, { scope: { crashes: 1, restarts: 0 } })?.verdict).toBe('violated');
+    expect(firstResult(system, { scope: { crashes: 1, restarts: 0 } })?.verdict).toBe('violated');
   });
 
   it('prints its fairness assumptions', () => {
@@ -97,9 +97,9 @@ describe('eventually', () => {
       ],
       properties: [eventually('stopped', (n: number) => n === 9)],
     });
-    const found = verdictOf(ring);
-    expect(found?.verdict).toBe('violated');
-    const path = found?.counterexample as StatePath;
+    const result = firstResult(ring);
+    expect(result?.verdict).toBe('violated');
+    const path = result?.counterexample as StatePath;
     expect(path.loopsFrom).toBe(0);
     expect(path.steps.map(({ state }) => state)).toEqual([1, 2, 0]);
   });
@@ -116,7 +116,7 @@ describe('eventually', () => {
             : [],
       properties: [eventually('saw 1', (n: number) => n === 1)],
     });
-    const path = verdictOf(diamond)?.counterexample as StatePath;
+    const path = firstResult(diamond)?.counterexample as StatePath;
     expect(path.steps.map(({ state }) => state)).toEqual([2, 3]);
   });
 
@@ -138,14 +138,14 @@ describe('eventually', () => {
         fairness: (label) => (label === 'tick' ? 'weak' : fairness),
         properties: [eventually('gone', (n: number) => n === 2)],
       });
-    expect(verdictOf(flicker(undefined))?.verdict).toBe('violated');
-    expect(verdictOf(flicker('weak'))?.verdict).toBe('violated');
-    expect(verdictOf(flicker('strong'))?.verdict).toBe('holds');
+    expect(firstResult(flicker(undefined))?.verdict).toBe('violated');
+    expect(firstResult(flicker('weak'))?.verdict).toBe('violated');
+    expect(firstResult(flicker('strong'))?.verdict).toBe('holds');
   });
 });
 
 describe('leads-to and infinitely-often', () => {
-  const machine = (responses: boolean) =>
+  const machine = (responds: boolean) =>
     defineTransitionSystem({
       name: 'server',
       initial: () => ['idle'],
@@ -154,7 +154,7 @@ describe('leads-to and infinitely-often', () => {
           ? [{ label: 'request', state: 'asked' }]
           : state === 'asked'
             ? [
-                ...(responses ? [{ label: 'answer', state: 'idle' }] : []),
+                ...(responds ? [{ label: 'answer', state: 'idle' }] : []),
                 { label: 'retry', state: 'asked' },
               ]
             : [],

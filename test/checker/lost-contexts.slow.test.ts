@@ -1,4 +1,4 @@
-/** A check warns if an invariant counts in a context that a crash erases, since `holds` then proves too little. */
+/** A check warns if an invariant reads a counter in a context that a crash erases, since `holds` is then misleading. */
 import { expect, test } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { check } from '../../src/checker/index.ts';
@@ -46,7 +46,7 @@ test('an invariant that reads a counter which a crash erases is named', () => {
   const lost = [{ property: 'charged once', process: 'bank' }];
   expect(lostContexts(chargedAtMostOnce, { crashes: 1 })).toEqual(lost);
   const allChargedAtMostOnce = ({ all }: View): boolean =>
-    all.every((item) => !item.up || (item.context as { charges?: number }).charges !== 2);
+    all.every((process) => !process.up || (process.context as { charges?: number }).charges !== 2);
   expect(lostContexts(allChargedAtMostOnce, { crashes: 1 })).toEqual(lost);
 });
 
@@ -63,7 +63,7 @@ test('there is no warning if no context is lost', () => {
 
 test('tracking reads accesses no more of a state than the invariant does', () => {
   let calls = 0;
-  const onProgress = createMachine({
+  const pulse = createMachine({
     entry: emit(send('counter', { type: 'NEXT' })),
     on: { COUNTED: { actions: emit(send('counter', { type: 'NEXT' })) } },
   });
@@ -83,7 +83,7 @@ test('tracking reads accesses no more of a state than the invariant does', () =>
   const system = defineSystem({
     name: 'counting',
     nodes: () => ({
-      pulse: defineProcess({ machine: onProgress }),
+      pulse: defineProcess({ machine: pulse }),
       counter: defineProcess({ machine: counter }),
     }),
     properties: [
@@ -92,7 +92,7 @@ test('tracking reads accesses no more of a state than the invariant does', () =>
         name: 'there',
         holds: ({ all }) => {
           calls++;
-          return all.every((item) => item.up || item.address !== '');
+          return all.every((process) => process.up || process.address !== '');
         },
       },
     ],

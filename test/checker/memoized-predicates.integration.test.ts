@@ -1,4 +1,4 @@
-/** Memoized results equal the predicate's own, whatever it reads and however it reads it. */
+/** A memoized predicate returns the same results as the original, whatever it reads and however it reads it. */
 import { describe, expect, test } from 'vitest';
 import { resolveConfig } from '../../src/checker/config.ts';
 import { cachedPredicate, cachedTransition } from '../../src/checker/states/decision-trees.ts';
@@ -32,17 +32,19 @@ const predicates: readonly (readonly [string, (view: View) => boolean])[] = [
   [
     'processes but one, told by identity',
     ({ all, processes }) =>
-      all.filter((item) => item !== processes.coordinator).every((item) => item.in('prepared')),
+      all
+        .filter((process) => process !== processes.coordinator)
+        .every((process) => process.in('prepared')),
   ],
   [
     'the place of a process among all',
     ({ all, processes }) => all[all.indexOf(processes.p2 as never)]?.up === true,
   ],
-  ['which keys there are', ({ all }) => all.every((item) => Object.hasOwn(item, 'context'))],
-  ['a copy of a process', ({ all }) => all.some((item) => ({ ...item }).up === false)],
+  ['which keys there are', ({ all }) => all.every((process) => Object.hasOwn(process, 'context'))],
+  ['a copy of a process', ({ all }) => all.some((process) => ({ ...process }).up === false)],
   [
     'a clone',
-    ({ all }) => all.some((item) => item.up && structuredClone(item).value === 'prepared'),
+    ({ all }) => all.some((process) => process.up && structuredClone(process).value === 'prepared'),
   ],
   ['the text of a process', ({ all }) => JSON.stringify(all).includes('prepared')],
   ['messages', ({ inFlight }) => inFlight.length > 2],
@@ -55,36 +57,40 @@ describe('the cached result of a state predicate that reads', () => {
   test.each(sampled(predicates, 3))('%s', (_, holds) => {
     const { instance, space } = exploreSpace();
     const memoized = cachedPredicate(space.queries, holds);
-    const responses = new Set<boolean>();
+    const results = new Set<boolean>();
     space.begin(() => {});
     for (let state = 0; state < space.size; state++) {
-      const response = memoized(space.view(state));
-      if (response !== holds(viewOf(instance, space.state(state)))) expect.fail(`state ${state}`);
-      responses.add(response);
+      const result = memoized(space.view(state));
+      if (result !== holds(viewOf(instance, space.state(state)))) expect.fail(`state ${state}`);
+      results.add(result);
       space.expand(state, () => {});
     }
     expect(space.size).toBeGreaterThan(1000);
-    expect(responses.size).toBe(2);
+    expect(results.size).toBe(2);
   });
 });
 
-const steps: readonly (readonly [string, (before: View, after: View) => boolean])[] = [
-  ['the same process, by identity', (before, after) => before.processes.p1 === after.processes.p1],
+const transitionPredicates: readonly (readonly [string, (before: View, after: View) => boolean])[] =
   [
-    'the same list',
-    ({ all: before }, { all: after }) => before.every((item, i) => item === after[i]),
-  ],
-  ['a context', (before, after) => contextOf(before) === contextOf(after)],
-  [
-    'states',
-    (before, after) => before.processes.p1?.in('prepared') === after.processes.p1?.in('prepared'),
-  ],
-  [
-    'a process that is down',
-    ({ processes: before }, { processes: after }) =>
-      before.p1?.up === false && before.p1 === after.p1,
-  ],
-];
+    [
+      'the same process, by identity',
+      (before, after) => before.processes.p1 === after.processes.p1,
+    ],
+    [
+      'the same list',
+      ({ all: before }, { all: after }) => before.every((process, i) => process === after[i]),
+    ],
+    ['a context', (before, after) => contextOf(before) === contextOf(after)],
+    [
+      'states',
+      (before, after) => before.processes.p1?.in('prepared') === after.processes.p1?.in('prepared'),
+    ],
+    [
+      'a process that is down',
+      ({ processes: before }, { processes: after }) =>
+        before.p1?.up === false && before.p1 === after.p1,
+    ],
+  ];
 
 function contextOf({ processes }: View): unknown {
   const { coordinator } = processes;
@@ -92,27 +98,26 @@ function contextOf({ processes }: View): unknown {
 }
 
 describe('the cached result of a transition predicate that compares', () => {
-  test.each(steps)('%s', (name, requested) => {
+  test.each(transitionPredicates)('%s', (name, predicate) => {
     const { instance, space } = exploreSpace();
-    // Wrapped as an instance wraps it for a search.
+    // Wrap the predicate in the same way as `instantiate` does for a search.
     const { allows } = withStructuralEquality<View>(
-      transition(name, requested),
+      transition(name, predicate),
       mappedView,
     ) as TransitionProperty<View>;
     const memoized = cachedTransition(space.queries, allows);
-    const responses = new Set<boolean>();
+    const results = new Set<boolean>();
     space.begin(() => {});
     for (let source = 0; source < Math.min(space.size, 3000); source++)
       space.expand(source, (target) => {
-        const response = memoized(space.view(source), space.view(target));
+        const result = memoized(space.view(source), space.view(target));
         const [before, after] = [source, target].map((state) =>
           viewOf(instance, space.state(state)),
         );
-        if (response !== allows(before as View, after as View))
-          expect.fail(`${source} to ${target}`);
-        responses.add(response);
+        if (result !== allows(before as View, after as View)) expect.fail(`${source} to ${target}`);
+        results.add(result);
       });
-    expect(responses.size).toBe(2);
+    expect(results.size).toBe(2);
   });
 });
 

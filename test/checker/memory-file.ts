@@ -5,23 +5,23 @@ import type { Sink, Source } from '../../src/checker/rows/stored-words.ts';
 export class MemoryFile implements Sink {
   readonly parts: Int32Array[] = [];
 
-  write(text: Int32Array): void {
-    this.parts.push(text.slice());
+  write(words: Int32Array): void {
+    this.parts.push(words.slice());
   }
 
   source(): Source {
-    const all = new Int32Array(this.parts.reduce((sum, { length }) => sum + length, 0));
+    const contents = new Int32Array(this.parts.reduce((sum, { length }) => sum + length, 0));
     let end = 0;
     for (const part of this.parts) {
-      all.set(part, end);
+      contents.set(part, end);
       end += part.length;
     }
-    let at = 0;
+    let offset = 0;
     return {
-      read(text) {
-        expect(at + text.length).toBeLessThanOrEqual(end);
-        text.set(all.subarray(at, at + text.length));
-        at += text.length;
+      read(words) {
+        expect(offset + words.length).toBeLessThanOrEqual(end);
+        words.set(contents.subarray(offset, offset + words.length));
+        offset += words.length;
       },
     };
   }

@@ -64,8 +64,8 @@ test('on a reliable network, a check raises the copy limit as far as needed', ()
     merged: false,
     scope: { copies: 2 },
   });
-  const requested = check(bothArrive, { scope: { copies: 1 } });
-  expect(requested).toMatchObject({ verdict: 'violated', merged: true, scope: { copies: 1 } });
+  const withOneCopy = check(bothArrive, { scope: { copies: 1 } });
+  expect(withOneCopy).toMatchObject({ verdict: 'violated', merged: true, scope: { copies: 1 } });
 });
 
 test('if no copy limit suffices, the results of the last finished search are kept', () => {
@@ -150,7 +150,7 @@ test.each([2, 3])(
       machine: counter,
       choices: [{ event: { type: 'COUNT' } }],
     });
-    const theatre = (others: object) =>
+    const theatre = (otherNodes: object) =>
       defineSystem({
         name: 'theatre',
         // The tickets wait until the door opens.
@@ -158,20 +158,20 @@ test.each([2, 3])(
         nodes: () => ({
           door: defineProcess({ machine: door }),
           office: defineProcess({ machine: office }),
-          ...others,
+          ...otherNodes,
         }),
         properties: ({ invariant: always }) => [
           always('one is left', ({ processes }) => {
-            const { door: observed } = processes;
-            return !observed.up || observed.context.tickets < tickets;
+            const { door: doorState } = processes;
+            return !doorState.up || doorState.context.tickets < tickets;
           }),
         ],
       });
-    const requested = { scope: { crashes: 0 }, stopAtViolation: false };
-    for (const others of [{}, { a: counterProcess, b: counterProcess, c: counterProcess }]) {
-      const { verdict, distinct, merged } = check(theatre(others), requested);
+    const options = { scope: { crashes: 0 }, stopAtViolation: false };
+    for (const otherNodes of [{}, { a: counterProcess, b: counterProcess, c: counterProcess }]) {
+      const { verdict, distinct, merged } = check(theatre(otherNodes), options);
       expect({ verdict, merged }).toEqual({ verdict: 'violated', merged: false });
-      if ('a' in others) expect(distinct).toBeGreaterThan(10_000);
+      if ('a' in otherNodes) expect(distinct).toBeGreaterThan(10_000);
     }
   },
 );
@@ -202,8 +202,8 @@ test.each([1, 6])('all %i responses of a printer arrive on a reliable network', 
     }),
     properties: ({ eventually }) => [
       eventually('all papers', ({ processes }) => {
-        const { user: observed } = processes;
-        return observed.up && observed.context.got === papers;
+        const { user: userState } = processes;
+        return userState.up && userState.context.got === papers;
       }),
     ],
   });

@@ -43,9 +43,9 @@ function naiveChanges(config: CheckConfig, limit: number): ReadonlySet<string> |
   };
   const explore = (from: string, state: State): void => {
     for (const decision of enabledDecisions(instance, state, { scope, timing: 'asynchronous' })) {
-      const full = apply(instance, state, decision, { copies });
-      arrive(from, full.state);
-      const points = state.faults.crashes < scope.crashes ? full.points : 0;
+      const step = apply(instance, state, decision, { copies });
+      arrive(from, step.state);
+      const points = state.faults.crashes < scope.crashes ? step.points : 0;
       for (let crashAfter = 0; crashAfter < points; crashAfter++)
         arrive(
           from,
@@ -141,9 +141,10 @@ test('verdicts equal those of the plain search, and counterexamples replay', () 
 });
 
 /**
- * The server ignores PING until it is opened. The client learns of that only from a response that changes no server.
+ * The server ignores PING until it opens. The client finds out only through a PONG, and sending that PONG does not
+ * change the server's state.
  */
-const late = defineSystem({
+const lateOpening = defineSystem({
   name: 'late',
   nodes: () => ({
     client: defineProcess({
@@ -182,7 +183,7 @@ const late = defineSystem({
 });
 
 test('a message is kept if it has an effect only later, and the path includes the responses that it needs', () => {
-  const { verdict, saturated, properties } = check(late, {
+  const { verdict, saturated, properties } = check(lateOpening, {
     safetyOnly: true,
     properties: ['never heard'],
   });
@@ -198,21 +199,22 @@ test('a message is kept if it has an effect only later, and the path includes th
 test.each(['no PONG in flight', 'each step opens'])(
   '"%s" can observe the reduction, so the plain search is used',
   (name) => {
-    const { verdict, saturated } = check(late, { safetyOnly: true, properties: [name] });
+    const { verdict, saturated } = check(lateOpening, { safetyOnly: true, properties: [name] });
     expect([verdict, saturated]).toEqual(['violated', undefined]);
   },
 );
 
 test('liveness properties are listed as skipped, and an exhausted budget gives unknown', () => {
-  expect(check(late, { safetyOnly: true }).notAsked).toEqual(['open']);
-  expect(check(late, { safetyOnly: true, properties: ['open'] }).verdict).toBe('unknown');
+  expect(check(lateOpening, { safetyOnly: true }).notAsked).toEqual(['open']);
+  expect(check(lateOpening, { safetyOnly: true, properties: ['open'] }).verdict).toBe('unknown');
   const options = { safetyOnly: true, scope: { crashes: 0 }, properties: ['agreement'] };
   expect(check(paxosOverSet, { ...options, maxStates: 50 })).toMatchObject({
     verdict: 'unknown',
     complete: false,
   });
   let progressCalls = 0;
-  // The progress callback ends only the rounds that verify which messages are obsolete.
+  // Returning false only once interrupts just the rounds that determine which messages are obsolete, not the rest of
+  // the search.
   expect(
     check(paxosOverSet, {
       ...options,

@@ -6,7 +6,7 @@ import type { Instance, State } from '../../src/index.ts';
 import { canonical } from '../../src/model/data/plain-data.ts';
 
 /** The keys of the lists that are sets. */
-const sets: readonly string[] = ['peers', 'seen', 'to'];
+const setKeys: readonly string[] = ['peers', 'seen', 'to'];
 
 export function permutationsOf<T>(items: readonly T[]): readonly (readonly T[])[] {
   if (items.length < 2) return [items];
@@ -25,18 +25,18 @@ export function naiveOrbits(
     (images) => new Map(names.map((name, index) => [name, images[index] as string])),
   );
   const orbits = new Map<string, number>();
-  const versions = new Set<string>();
+  const permutedStates = new Set<string>();
   for (const { state, depth } of states) {
-    const serialized = permutations.map((to) => textOf(instance, state, to));
-    for (const text of serialized) versions.add(text);
-    const smallest = serialized.reduce((one, other) => (other < one ? other : one));
+    const serialized = permutations.map((renaming) => textOf(instance, state, renaming));
+    for (const text of serialized) permutedStates.add(text);
+    const smallest = serialized.reduce((a, b) => (b < a ? b : a));
     orbits.set(smallest, Math.min(depth, orbits.get(smallest) ?? depth));
   }
   const depth = Math.max(...orbits.values()) + 1;
-  return { orbits: orbits.size, versions: versions.size, depth };
+  return { orbits: orbits.size, versions: permutedStates.size, depth };
 }
 
-function textOf(instance: Instance, state: State, to: ReadonlyMap<string, string>): string {
+function textOf(instance: Instance, state: State, renaming: ReadonlyMap<string, string>): string {
   const ids = instance.nodes.map(({ id }) => id);
   const isQueue = ['fifo', 'mailbox'].includes(instance.network.order);
   const name = (index: number): string => ids[index] as string;
@@ -79,7 +79,7 @@ function textOf(instance: Instance, state: State, to: ReadonlyMap<string, string
     faults: state.faults,
     observed: state.observed,
   };
-  const renamed = rename(plain, to) as typeof plain;
+  const renamed = rename(plain, renaming) as typeof plain;
   const sortCanonically = <T>(items: readonly T[]): readonly T[] =>
     items.toSorted((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
   return canonical({
@@ -93,14 +93,17 @@ function textOf(instance: Instance, state: State, to: ReadonlyMap<string, string
   });
 }
 
-function rename(value: unknown, to: ReadonlyMap<string, string>, key = ''): unknown {
-  if (typeof value === 'string') return to.get(value) ?? value;
+function rename(value: unknown, renaming: ReadonlyMap<string, string>, key = ''): unknown {
+  if (typeof value === 'string') return renaming.get(value) ?? value;
   if (Array.isArray(value)) {
-    const renamed = value.map((element) => rename(element, to));
-    return sets.includes(key) ? renamed.sort() : renamed;
+    const renamed = value.map((element) => rename(element, renaming));
+    return setKeys.includes(key) ? renamed.sort() : renamed;
   }
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, inner]) => [to.get(name) ?? name, rename(inner, to, name)]),
+    Object.entries(value).map(([name, inner]) => [
+      renaming.get(name) ?? name,
+      rename(inner, renaming, name),
+    ]),
   );
 }

@@ -1,6 +1,6 @@
 /**
- * A naive checker for timed timing, with the plain relation and ages in plain maps. It supports nodes with one process
- * and one choice, without drift or skew.
+ * A naive checker for timed timing: it uses the plain transition relation and keeps ages in plain maps. It supports
+ * nodes with one process and one choice, without clock drift or skew.
  */
 import {
   type AnySystem,
@@ -48,43 +48,47 @@ export function naiveTimed(
   if (bounds === undefined) throw new Error('timed timing requires time bounds');
   const { network, nodes } = instance;
   const keepsMessages = network.order === 'set' || network.order === 'duplicating';
-  const queue = network.order === 'fifo' || network.order === 'mailbox';
+  const isQueue = network.order === 'fifo' || network.order === 'mailbox';
   const range = (distribution: Distribution): readonly [number, number] => {
     const { min, max } = toTickRange(distribution, bounds.tickMs, 'a law');
     return [min, max];
   };
-  const at = (address: string): number => instance.placeOf(address).node;
+  const nodeOf = (address: string): number => instance.placeOf(address).node;
   const laneOf = ({ from, to }: { from: string; to: string }): string =>
-    `${network.order === 'mailbox' ? '' : at(from)}>${at(to)}`;
+    `${network.order === 'mailbox' ? '' : nodeOf(from)}>${nodeOf(to)}`;
   const textOf = ({ from, to, message }: { from: string; to: string; message: object }): string =>
     JSON.stringify([from, to, message]);
   const isBlocked = (state: State, node: number): boolean =>
     state.nodes[node]?.agenda !== undefined;
-  const last = ([min, max]: readonly [number, number]): number => (max === Infinity ? min : max);
+  const saturationAge = ([min, max]: readonly [number, number]): number =>
+    max === Infinity ? min : max;
 
-  /** The timers, writes and choices that age on the nodes, by name, each with its distribution. */
-  const agingSlots = ({ nodes: all }: State): Map<string, readonly [number, number]> => {
-    const found = new Map<string, readonly [number, number]>();
-    for (const [index, { disk, running }] of all.entries()) {
+  /** The timers, writes and choices that age in this state, by name, each with its delay range in ticks. */
+  const agingSlots = ({ nodes: nodeStates }: State): Map<string, readonly [number, number]> => {
+    const slots = new Map<string, readonly [number, number]>();
+    for (const [index, { disk, running }] of nodeStates.entries()) {
       const { min, max } = bounds.forceLatency;
-      if (disk.writes.length > 0) found.set(`write ${nodes[index]?.id}`, [min, max]);
+      if (disk.writes.length > 0) slots.set(`write ${nodes[index]?.id}`, [min, max]);
       const process = nodes[index]?.processes[0];
       for (const { address, state } of running) {
         for (const { id, distribution } of state.timers)
-          found.set(`timer ${address} ${id}`, range(distribution));
+          slots.set(`timer ${address} ${id}`, range(distribution));
         for (const { event, immediate } of process?.process.choices ?? [])
           if (immediate !== true && process?.stepper.handles(state, event))
-            found.set(`choice ${address}`, range(distributions.after));
+            slots.set(`choice ${address}`, range(distributions.after));
       }
     }
-    return found;
+    return slots;
   };
   const slotOf = (decision: Decision): string => {
     if (decision.type === 'fire') return `timer ${decision.process} ${decision.timer}`;
     if (isWriteResult(decision)) return `write ${decision.node}`;
     return decision.type === 'choose' ? `choice ${decision.process}` : '';
   };
-  /** The ages after a decision: which slots are new, which messages arrived, and which were sent. */
+  /**
+   * The timed state after a decision: resets the ages of new slots, removes delivered or dropped messages, and adds
+   * sent ones.
+   */
   const updateAges = (
     from: TimedState,
     decision: Decision,
@@ -100,10 +104,10 @@ export function naiveTimed(
       const lane = lanes[laneOf(decision)] ?? [];
       const [text] = lane.splice(lanePosition, 1)[0] ?? [''];
       if (decision.type === 'deliver' && decision.duplicate === true) {
-        const texts = queue ? [text, ...lane.map(([other]) => other)] : undefined;
+        const texts = isQueue ? [text, ...lane.map(([otherText]) => otherText)] : undefined;
         lane.push([text, 0]);
-        texts?.forEach((other, i) => {
-          lane[i] = [other, lane[i]?.[1] ?? 0];
+        texts?.forEach((otherText, i) => {
+          lane[i] = [otherText, lane[i]?.[1] ?? 0];
         });
       }
     }
@@ -113,10 +117,11 @@ export function naiveTimed(
       if (effect.type !== 'send') continue;
       const lane = lanes[laneOf(effect.envelope)] ?? [];
       const text = textOf(effect.envelope);
-      const copyCount = lane.filter(([other]) => other === text).length;
+      const copyCount = lane.filter(([otherText]) => otherText === text).length;
       // Equal messages of one step are all kept.
-      const timingOf = sent.push(text) && sent.filter((other) => other === text).length;
-      if (copyCount < (keepsMessages ? 1 : Math.max(scope.copies, timingOf))) lane.push([text, 0]);
+      const copiesSent = sent.push(text) && sent.filter((otherText) => otherText === text).length;
+      if (copyCount < (keepsMessages ? 1 : Math.max(scope.copies, copiesSent)))
+        lane.push([text, 0]);
       lanes[laneOf(effect.envelope)] = lane;
     }
     const ages: Record<string, number> = {};
@@ -124,22 +129,23 @@ export function naiveTimed(
       const [kind, address = ''] = name.split(' ');
       const age = from.ages[name];
       // No choice is enabled while a forced write blocks the node.
-      const initialAge = kind === 'choice' && isBlocked(state, at(address)) ? -1 : 0;
+      const initialAge = kind === 'choice' && isBlocked(state, nodeOf(address)) ? -1 : 0;
       ages[name] = age === undefined || age === -1 || resetSlots.has(name) ? initialAge : age;
     }
-    for (const name of Object.keys(lanes)) if (!queue) lanes[name]?.sort();
+    for (const name of Object.keys(lanes)) if (!isQueue) lanes[name]?.sort();
     return { state, ages, lanes, t: from.t };
   };
   const advanceTick = ({ state, ages, lanes, t }: TimedState): TimedState => {
     const next: Record<string, number> = {};
     for (const [name, distribution] of agingSlots(state)) {
       const age = ages[name] ?? 0;
-      const max = distributions.clock && name.startsWith('timer') ? Infinity : last(distribution);
+      const max =
+        distributions.clock && name.startsWith('timer') ? Infinity : saturationAge(distribution);
       next[name] = age < 0 ? age : Math.min(age + 1, max);
     }
     const maxAge = keepsMessages
       ? bounds.latency.min
-      : last([bounds.latency.min, bounds.latency.max]);
+      : saturationAge([bounds.latency.min, bounds.latency.max]);
     const aged = Object.entries(lanes).map(([name, lane]) => [
       name,
       lane.map(([text, age]) => [text, Math.min(age + 1, maxAge)] as const),
@@ -147,7 +153,10 @@ export function naiveTimed(
     const nextTick = bounds.ticks === undefined ? t : t + 1;
     return { state, ages: next, lanes: Object.fromEntries(aged) as Lanes, t: nextTick };
   };
-  /** When the decision is enabled, and at which positions of its lane. */
+  /**
+   * The lane positions at which the decision is enabled, and whether it is urgent, that is, must happen before the next
+   * tick.
+   */
   const timingOf = (timed: TimedState, decision: Decision) => {
     if (decision.type === 'deliver' || decision.type === 'drop') {
       const lane = timed.lanes[laneOf(decision)] ?? [];
@@ -157,10 +166,10 @@ export function naiveTimed(
       const mayBeLost = scope.loss && !network.reliable.includes(decision.message.type);
       const position = isLoss ? decision.position : undefined;
       const positions = [...lane.keys()].filter((i) =>
-        queue ? i === (position ?? 0) : lane[i]?.[0] === text,
+        isQueue ? i === (position ?? 0) : lane[i]?.[0] === text,
       );
       const distinct = positions.filter(
-        (i) => queue || positions.every((j) => j >= i || lane[j]?.[1] !== lane[i]?.[1]),
+        (i) => isQueue || positions.every((j) => j >= i || lane[j]?.[1] !== lane[i]?.[1]),
       );
       const ready = distinct.filter((i) => (lane[i]?.[1] ?? 0) >= min || (isLoss && mayBeLost));
       const forced = isLoss ? decision.cause !== 'loss' : true;
@@ -181,7 +190,7 @@ export function naiveTimed(
   const states: Visited[] = [];
   const indices = new Map<string, number>();
   const projections = new Set<string>();
-  const found: Record<string, number> = {};
+  const foundAtDepth: Record<string, number> = {};
   let generated = 0;
   let outOfBounds = 0;
   const add = (timed: TimedState, depth: number): number => {
@@ -198,9 +207,9 @@ export function naiveTimed(
     indices.set(key, states.length);
     projections.add(untimed);
     for (const property of instance.properties) {
-      if (property.name in found || !('holds' in property)) continue;
+      if (property.name in foundAtDepth || !('holds' in property)) continue;
       const holds = property.holds(viewOf(instance, state));
-      if (holds === (property.kind === 'reachable')) found[property.name] = depth;
+      if (holds === (property.kind === 'reachable')) foundAtDepth[property.name] = depth;
     }
     return states.push({ ...timed, depth, to: [], cut: false }) - 1;
   };
@@ -215,15 +224,17 @@ export function naiveTimed(
     const from = states[index] as Visited;
     const explore = (timed: TimedState): boolean => {
       let isUrgent = false;
-      for (const listed of enabledDecisions(instance, timed.state, {
+      for (const enabled of enabledDecisions(instance, timed.state, {
         scope,
         timing: 'asynchronous',
       })) {
-        const allowed = timingOf(timed, listed);
+        const allowed = timingOf(timed, enabled);
         isUrgent ||= allowed.isUrgent;
         const now = from.t * bounds.tickMs;
-        const waitedMs = (timed.ages[slotOf(listed)] ?? 0) * bounds.tickMs;
-        const decision = (distributions.clock ? { ...listed, now, waitedMs } : listed) as Decision;
+        const waitedMs = (timed.ages[slotOf(enabled)] ?? 0) * bounds.tickMs;
+        const decision = (
+          distributions.clock ? { ...enabled, now, waitedMs } : enabled
+        ) as Decision;
         for (const lanePosition of allowed.places) {
           const takeStep = (decision: Decision): number => {
             const step = apply(instance, timed.state, decision, { copies });
@@ -261,8 +272,8 @@ export function naiveTimed(
     }
     const isTrigger = ({ state }: { readonly state: State }): boolean =>
       property.from?.(viewOf(instance, state)) ?? true;
-    const isDoomed = states.some((state, index) => !reachesGoal[index] && isTrigger(state));
-    return isDoomed ? [property.name] : [];
+    const isViolated = states.some((state, index) => !reachesGoal[index] && isTrigger(state));
+    return isViolated ? [property.name] : [];
   });
   const depth = Math.max(...states.map((state) => state.depth)) + 1;
   return {
@@ -270,7 +281,7 @@ export function naiveTimed(
     generated,
     depth,
     outside: outOfBounds,
-    found,
+    found: foundAtDepth,
     impossible,
     projections,
   };

@@ -7,30 +7,31 @@ export interface Graph {
 
 type Fairness = Readonly<Record<string, 'weak' | 'strong' | undefined>>;
 
-/** The violated properties among those with goals and triggers. */
+/** For each kind of property, whether the property built from `isGoal` and `isTrigger` is violated. */
 export function naiveVerdicts(
   { values, edges, fairness }: Graph,
   isGoal: (values: Readonly<Record<string, string>>) => boolean,
   isTrigger: (values: Readonly<Record<string, string>>) => boolean,
 ) {
-  const all = values.map((_, state) => state);
-  const goals = new Set(all.filter((state) => isGoal(values[state] ?? {})));
-  const avoiding = fairStates(edges, fairness, new Set(all.filter((state) => !goals.has(state))));
+  const states = values.map((_, state) => state);
+  const goals = new Set(states.filter((state) => isGoal(values[state] ?? {})));
+  const avoiding = fairStates(
+    edges,
+    fairness,
+    new Set(states.filter((state) => !goals.has(state))),
+  );
   return {
     invariant: goals.size > 0,
     transition: edges.some(({ from, to }) => goals.has(from) && !goals.has(to)),
     reachable: goals.size === 0,
-    alwaysPossible: backwardReachable(edges, goals, new Set(all)).size < all.length,
+    alwaysPossible: backwardReachable(edges, goals, new Set(states)).size < states.length,
     eventually: avoiding.has(0),
-    leadsTo: all.some((state) => isTrigger(values[state] ?? {}) && avoiding.has(state)),
+    leadsTo: states.some((state) => isTrigger(values[state] ?? {}) && avoiding.has(state)),
     infinitelyOften: avoiding.size > 0,
   };
 }
 
-/**
- * The states from which a fair execution stays in a region forever, by brute force: guess which strong
- * classes are possible only finitely often, then nested fixpoints (Emerson and Lei 1986).
- */
+/** A labelled transition between two states. The label is its fairness class. */
 export interface Edge {
   readonly from: number;
   readonly to: number;
@@ -63,7 +64,11 @@ function fairStates(
   return backwardReachable(regionEdges, fair, region);
 }
 
-/** The greatest set of states in which every fair class is infinitely often taken or disabled. */
+/**
+ * The greatest set of states in which every fairness class is infinitely often taken or disabled, computed by nested
+ * fixpoints (Emerson and Lei 1986). `fairStates` calls it once for each guess of which strong classes are enabled only
+ * finitely often.
+ */
 function fairFixpoint(
   edges: readonly Edge[],
   isEnabled: (state: number, label: string) => boolean,
@@ -71,22 +76,22 @@ function fairFixpoint(
   obligations: readonly string[],
   fairness: Fairness,
 ): ReadonlySet<number> {
-  let z = inside;
+  let fixpoint = inside;
   for (;;) {
-    const steps = edges.filter(({ from, to }) => z.has(from) && z.has(to));
-    let next = z;
+    const steps = edges.filter(({ from, to }) => fixpoint.has(from) && fixpoint.has(to));
+    let next = fixpoint;
     for (const label of obligations) {
       // Whether a strong class stays disabled is guessed; a weak one only needs to be disabled infinitely often.
       const discharged = new Set(
-        fairness[label] === 'weak' ? [...z].filter((state) => !isEnabled(state, label)) : [],
+        fairness[label] === 'weak' ? [...fixpoint].filter((state) => !isEnabled(state, label)) : [],
       );
       for (const step of steps)
         if (step.label === label || step.ends?.includes(label) === true) discharged.add(step.from);
-      const reaching = backwardReachable(steps, discharged, z);
+      const reaching = backwardReachable(steps, discharged, fixpoint);
       next = new Set([...next].filter((state) => reaching.has(state)));
     }
-    if (next.size === z.size) return z;
-    z = next;
+    if (next.size === fixpoint.size) return fixpoint;
+    fixpoint = next;
   }
 }
 

@@ -1,6 +1,7 @@
 /**
  * A checker that uses only XState's documented `initialTransition` and `transition`, with JSON as state keys. It shares
- * no code with the relation or the search, and supports sends, timers, choices and three networks.
+ * no code with Counterpoint's transition relation or search, and supports sends, timers, choices and three kinds of
+ * network.
  */
 import { type AnyStateMachine, initialTransition, transition } from 'xstate';
 import type { Edge } from './naive-verdicts.ts';
@@ -33,7 +34,7 @@ export function naiveXState({ machines, order, loss }: NaiveConfig, limit: numbe
       // The order of a link's messages matters only if it is a queue.
       [...flight].sort((a, b) => (linkOf(a) < linkOf(b) ? -1 : linkOf(a) > linkOf(b) ? 1 : 0)),
     ]);
-  const after = (
+  const applyResult = (
     globalState: GlobalState,
     name: string,
     [snapshot, actions]: Any,
@@ -51,11 +52,11 @@ export function naiveXState({ machines, order, loss }: NaiveConfig, limit: numbe
       }
     return { nodes: { ...globalState.nodes, [name]: { snapshot, timers } }, flight };
   };
-  let first: GlobalState = { nodes: {}, flight: [] };
+  let initial: GlobalState = { nodes: {}, flight: [] };
   for (const [name, machine] of Object.entries(machines))
-    first = after(first, name, initialTransition(machine), {});
-  const globalStates = [first];
-  const indices = new Map([[keyOf(first), 0]]);
+    initial = applyResult(initial, name, initialTransition(machine), {});
+  const globalStates = [initial];
+  const indices = new Map([[keyOf(initial), 0]]);
   const edges: Edge[] = [];
   const fairness: Record<string, 'weak' | 'strong' | undefined> = {};
   for (let from = 0; from < globalStates.length; from++) {
@@ -80,13 +81,15 @@ export function naiveXState({ machines, order, loss }: NaiveConfig, limit: numbe
       label: string,
       fairnessKind: 'weak' | 'strong',
     ): void => {
-      const { snapshot, timers: before } = globalState.nodes[name] as GlobalState['nodes'][string];
+      const { snapshot, timers: timersBefore } = globalState.nodes[
+        name
+      ] as GlobalState['nodes'][string];
       const result: Any = transition(machines[name] as AnyStateMachine, snapshot, event);
-      const next = after(source, name, result, timers);
-      const left = next.nodes[name]?.timers ?? {};
+      const next = applyResult(source, name, result, timers);
+      const timersAfter = next.nodes[name]?.timers ?? {};
       const isRearmed = (id: string): boolean =>
         result[1].some(({ type, params }: Any) => type === 'xstate.raise' && params.id === id);
-      const ends = Object.keys(before).filter((id) => !(id in left) || isRearmed(id));
+      const ends = Object.keys(timersBefore).filter((id) => !(id in timersAfter) || isRearmed(id));
       addEdge(
         next,
         label,
@@ -119,8 +122,8 @@ export function naiveXState({ machines, order, loss }: NaiveConfig, limit: numbe
     }
     for (const [name, { snapshot, timers }] of Object.entries(globalState.nodes)) {
       for (const [id, event] of Object.entries(timers)) {
-        const { [id]: _, ...others } = timers;
-        applyEvent(globalState, name, event, others, `${name} ${id}`, 'weak');
+        const { [id]: _, ...otherTimers } = timers;
+        applyEvent(globalState, name, event, otherTimers, `${name} ${id}`, 'weak');
       }
       if (snapshot.can({ type: 'CHOICE' }))
         applyEvent(globalState, name, { type: 'CHOICE' }, timers, `${name} chooses`, 'weak');

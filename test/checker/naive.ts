@@ -24,7 +24,10 @@ export interface NaiveResult {
   readonly depth: number;
   /** Steps that led out of bounds. */
   readonly outside: number;
-  /** For each property, the depth (0: the initial state) at which it is first violated or shown. */
+  /**
+   * For each property, the depth (0: the initial state) at which it is first violated or, for a reachability property,
+   * first satisfied.
+   */
   readonly found: Readonly<Record<string, number>>;
   /** Names of always-possible properties that fail. */
   readonly impossible: readonly string[];
@@ -57,8 +60,8 @@ export function naiveCheck(
   system: AnySystem,
   input: Readonly<Record<string, unknown>>,
   limit: number,
-  /** The starting state, if not the initial states. */
-  first?: State,
+  /** The state to start from. Default: the system's initial states. */
+  startState?: State,
 ): NaiveResult | undefined {
   const instance = instantiate(system);
   const timing = instance.timing as UntimedTiming;
@@ -66,7 +69,7 @@ export function naiveCheck(
   const { copies } = scope;
   const states: Explored[] = [];
   const indices = new Map<string, number>();
-  const found: Record<string, number> = {};
+  const foundAtDepth: Record<string, number> = {};
   const isWithin = (bound: 'constraint' | 'boundary', state: State): boolean =>
     system[bound]?.(viewOf(instance, state)) !== false;
   const kinds = new Set<string>();
@@ -76,10 +79,10 @@ export function naiveCheck(
   const add = (state: State, depth: number): number | undefined => {
     const key = stateKey(instance, state);
     const existing = indices.get(key);
-    const counts = existing !== undefined || isWithin('boundary', state);
-    if (counts) generated++;
+    const countsAsGenerated = existing !== undefined || isWithin('boundary', state);
+    if (countsAsGenerated) generated++;
     if (existing !== undefined) return existing;
-    if (!counts || !isWithin('constraint', state)) {
+    if (!countsAsGenerated || !isWithin('constraint', state)) {
       outside++;
       return undefined;
     }
@@ -87,14 +90,16 @@ export function naiveCheck(
     indices.set(key, index);
     states.push({ state, depth, steps: [], cut: false });
     for (const property of instance.properties) {
-      if (property.name in found) continue;
+      if (property.name in foundAtDepth) continue;
       const view = viewOf(instance, state);
-      if (property.kind === 'invariant' && !property.holds(view)) found[property.name] = depth;
-      if (property.kind === 'reachable' && property.holds(view)) found[property.name] = depth;
+      if (property.kind === 'invariant' && !property.holds(view))
+        foundAtDepth[property.name] = depth;
+      if (property.kind === 'reachable' && property.holds(view))
+        foundAtDepth[property.name] = depth;
     }
     return index;
   };
-  if (first !== undefined) add(first, 0);
+  if (startState !== undefined) add(startState, 0);
   else
     for (const start of instance.starts.keys())
       add(initialState(instance, { copies, restarts: scope.restarts, start }).state, 0);
@@ -112,20 +117,20 @@ export function naiveCheck(
       }
       from.steps.push({ to, decision });
       for (const property of instance.properties)
-        if (property.kind === 'transition' && !(property.name in found))
+        if (property.kind === 'transition' && !(property.name in foundAtDepth))
           if (!property.allows(viewOf(instance, from.state), viewOf(instance, state)))
-            found[property.name] = from.depth;
+            foundAtDepth[property.name] = from.depth;
     };
-    const explore = (state: State, first?: Decision): void => {
+    const explore = (state: State, firstDecision?: Decision): void => {
       for (const decision of enabledDecisions(instance, state, { scope, timing })) {
         const { points, state: next, effects } = apply(instance, state, decision, { copies });
         kinds.add(decision.type);
         if (effects[0]?.type === 'failed' && effects.length > 1) kinds.add('failWrite and go on');
-        addSuccessor(first ?? decision, next);
+        addSuccessor(firstDecision ?? decision, next);
         if (state.faults.crashes >= scope.crashes) continue;
         for (let crashAfter = 0; crashAfter < points; crashAfter++) {
           const crash = { ...decision, crashAfter } as Decision;
-          addSuccessor(first ?? crash, apply(instance, state, crash, { copies }).state);
+          addSuccessor(firstDecision ?? crash, apply(instance, state, crash, { copies }).state);
         }
       }
     };
@@ -140,10 +145,10 @@ export function naiveCheck(
     for (let changed = true; changed; ) {
       changed = false;
       for (const [index, { steps }] of states.entries()) {
-        const now = steps.some(
+        const hasStepToGoal = steps.some(
           ({ to, decision }) => reachesGoal[to] && property.without?.(decision) !== true,
         );
-        if (!reachesGoal[index] && now) {
+        if (!reachesGoal[index] && hasStepToGoal) {
           reachesGoal[index] = true;
           changed = true;
         }
@@ -151,8 +156,8 @@ export function naiveCheck(
     }
     const isTrigger = ({ state }: { readonly state: State }): boolean =>
       property.from?.(viewOf(instance, state)) ?? true;
-    const isDoomed = states.some((state, index) => !reachesGoal[index] && isTrigger(state));
-    return isDoomed ? [property.name] : [];
+    const isViolated = states.some((state, index) => !reachesGoal[index] && isTrigger(state));
+    return isViolated ? [property.name] : [];
   });
   const depth = Math.max(...states.map((state) => state.depth)) + 1;
   return {
@@ -160,7 +165,7 @@ export function naiveCheck(
     generated,
     depth,
     outside,
-    found,
+    found: foundAtDepth,
     impossible,
     kinds,
     states,

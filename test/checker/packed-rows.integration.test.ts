@@ -3,7 +3,9 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { PackedRows, type Store } from '../../src/checker/rows/packed-rows.ts';
 
-/** A key of a state's columns. A column that was added later is zero in earlier states. */
+/**
+ * A string key for a row. Trailing zeros are dropped, because a column that was added later is zero in earlier rows.
+ */
 const keyOf = (values: readonly number[]): string => values.join().replace(/(,0)+$/, '');
 
 /** Adds these states and removes those for which `isRejected` is true. Each remaining state is then stored once. */
@@ -20,9 +22,9 @@ function fill(
       rows.set(column, values[column] as number);
     }
     const key = keyOf(values);
-    const before = indices.get(key);
+    const existingIndex = indices.get(key);
     const added = rows.add();
-    if (before !== undefined) expect(added).toBe(-1 - before);
+    if (existingIndex !== undefined) expect(added).toBe(-1 - existingIndex);
     else if (isRejected(at)) {
       expect(added).toBe(indices.size);
       rows.removeLast();
@@ -66,8 +68,8 @@ test('the last row can be removed right after the table has grown', () => {
     for (const [key, index] of indices) {
       rows.reset();
       for (const [column, value] of key.split(',').entries()) rows.set(column, Number(value));
-      const found = rows.add();
-      if (found !== -1 - index) expect.fail(`${key} was ${index} and is ${found}`);
+      const result = rows.add();
+      if (result !== -1 - index) expect.fail(`${key} was ${index} and is ${result}`);
       rows.reset();
       for (let column = 0; column < 3; column++) rows.set(column, 0);
     }

@@ -135,10 +135,10 @@ describe('a predicate becomes a decision tree of queries', () => {
   const createTree = (predicate: (view: View) => boolean): DecisionTree =>
     new DecisionTree('the predicate', predicate, new PartQueries(space.columns));
 
-  /** The distinct queries of a tree. */
-  function requested(predicate: (view: View) => boolean): readonly string[] | string {
+  /** The queries of the predicate's decision tree, or the reason why it has no tree. */
+  function queriesOf(predicate: (view: View) => boolean): readonly string[] | string {
     const decisionTree = createTree(predicate);
-    for (let time = 0; time < 2; time++)
+    for (let repeat = 0; repeat < 2; repeat++)
       expect(decisionTree.evaluate(state, state)).toBe(predicate(state.view()));
     if (decisionTree.reason !== undefined) return decisionTree.reason;
     const texts: string[] = [];
@@ -152,37 +152,39 @@ describe('a predicate becomes a decision tree of queries', () => {
   }
 
   test('about parts of contexts, lists among them', () => {
-    const context = (one: View['all'][number] | undefined) =>
-      (one?.up === true ? one.context : undefined) as { count: number; done: string[] } | undefined;
-    expect(requested(({ all }) => context(all[1])?.count === 0)).toEqual([
+    const context = (process: View['all'][number] | undefined) =>
+      (process?.up === true ? process.context : undefined) as
+        | { count: number; done: string[] }
+        | undefined;
+    expect(queriesOf(({ all }) => context(all[1])?.count === 0)).toEqual([
       'right up',
       'right context',
       'right context.count',
     ]);
     expect(
-      requested(({ all }) => context(all[0])?.done.some((word) => word === 'x') === true),
+      queriesOf(({ all }) => context(all[0])?.done.some((word) => word === 'x') === true),
     ).toEqual(['left up', 'left context', 'left context.done', 'left context.done.length']);
-    expect(requested(({ all }) => JSON.stringify(context(all[0])) !== '')).toContain(
+    expect(queriesOf(({ all }) => JSON.stringify(context(all[0])) !== '')).toContain(
       'keys of left context',
     );
   });
 
   test('about states, nodes, links, messages, faults and marks', () => {
-    expect(requested(({ all }) => all.every((item) => item.in('open')))).toEqual([
+    expect(queriesOf(({ all }) => all.every((item) => item.in('open')))).toEqual([
       'left in open',
       'right in open',
     ]);
     expect(
-      requested(({ isUp, isConnected }) => isUp('left') && isConnected('left', 'right')),
+      queriesOf(({ isUp, isConnected }) => isUp('left') && isConnected('left', 'right')),
     ).toEqual(['node left up', 'node right up', 'cut links']);
-    expect(requested(({ inFlight }) => inFlight.some(({ to }) => to === 'left'))).toEqual([
+    expect(queriesOf(({ inFlight }) => inFlight.some(({ to }) => to === 'left'))).toEqual([
       'messages in flight',
     ]);
-    expect(requested(({ faults, observed }) => faults.crashes > 0 || observed === 1)).toEqual([
+    expect(queriesOf(({ faults, observed }) => faults.crashes > 0 || observed === 1)).toEqual([
       'the observation',
       'crashes',
     ]);
-    expect(requested(({ records }) => records('left').durable.length === 0)).toEqual([
+    expect(queriesOf(({ records }) => records('left').durable.length === 0)).toEqual([
       'records of left',
       'records of left.durable',
       'records of left.durable.length',
@@ -191,7 +193,7 @@ describe('a predicate becomes a decision tree of queries', () => {
 
   test('unless it uses the state in a way that cannot be tracked', () => {
     expect(
-      requested(({ all }) => all[0]?.up === true && structuredClone(all[0].context) !== null),
+      queriesOf(({ all }) => all[0]?.up === true && structuredClone(all[0].context) !== null),
     ).toBe('it reads the state in a way that cannot be tracked');
     let callCount = 0;
     const impure = ({ all, faults }: View): boolean =>

@@ -48,7 +48,7 @@ export interface SymmetricRecipe
   > {
   readonly workers: number;
   readonly rules: readonly Rule[];
-  /** Rules of the hub, where there is one. */
+  /** The rules of the hub; undefined if the system has no hub. */
   readonly hub: readonly Rule[] | undefined;
 }
 
@@ -133,7 +133,7 @@ function actionOf(action: Action, hasHub: boolean) {
         const { from } = args.event;
         const to =
           action.to === 'hub' ? (hasHub ? 'hub' : peers) : action.to === 'peers' ? peers : from;
-        // A node never sends to itself: the hub is not among a worker's peers, nor among its own.
+        // A node never sends to itself: no node is among its own peers, and the hub is not a peer of the workers.
         const about = from === undefined ? {} : { about: from };
         return send(to ?? peers, { type: action.message, ...about });
       });
@@ -171,14 +171,14 @@ function machineOf(id: string, rules: readonly Rule[], hasHub: boolean) {
   for (const { from, on, target, actions } of rules) {
     const state = config[states[from] ?? 'a'];
     if (state === undefined) continue;
-    const created = {
+    const transitionConfig = {
       ...(target === undefined ? {} : { target: states[target], reenter: true }),
       actions: actions
         .filter((action) => id === 'worker' || action.kind !== 'send' || action.to !== 'hub')
         .map((action) => actionOf(action, hasHub)),
     };
-    if (on === 'timer') state.after.delay = created;
-    else state.on[on] = created;
+    if (on === 'timer') state.after.delay = transitionConfig;
+    else state.on[on] = transitionConfig;
   }
   return createMachine({
     id,

@@ -27,7 +27,7 @@ const names = ['n1', 'n2', 'n3', 'n4', 'n5', 'n6'] as const;
 
 type Action =
   | { readonly kind: 'send'; readonly to: number; readonly message: (typeof messages)[number] }
-  /** `told` is the notification of a write: none, on completion, or also on failure. */
+  /** `told` selects the events that a forced write reports: 0 none, 1 completion, 2 completion and failure. */
   | { readonly kind: 'write'; readonly forced: boolean; readonly told: 0 | 1 | 2 }
   | { readonly kind: 'mark' }
   | { readonly kind: 'count' };
@@ -49,7 +49,10 @@ export interface SystemRecipe {
   readonly reliable: readonly string[];
   readonly duplication: boolean;
   readonly idle: IdleDelivery;
-  /** Whether the choice is immediate, and whether it leaves its state, without which it would loop forever. */
+  /**
+   * Whether the choice is immediate. An immediate choice is made to leave its state, since it would otherwise loop
+   * forever.
+   */
   readonly immediate: boolean;
   readonly timing: 'asynchronous' | 'synchronous';
   /** Whether there are several initial states, and which bound applies, if any. */
@@ -151,15 +154,17 @@ export const largeRecipes: fc.Arbitrary<SystemRecipe> = fc
   })
   .map(({ recipe, nodes, rules }) => ({ ...recipe, nodes, rules, timing: 'asynchronous' }));
 
-/** Removes invalid network settings: a set loses nothing, and only a queue loses by position. */
+/**
+ * Removes invalid network settings: a set network never loses messages, and only a queue can lose one at any position.
+ */
 export function normalizeRecipe(recipe: SystemRecipe): SystemRecipe {
   const { order, idle, loses } = recipe;
   const keepsMessages = order === 'set' || order === 'duplicating';
-  const queue = order === 'fifo' || order === 'mailbox';
+  const isQueue = order === 'fifo' || order === 'mailbox';
   return {
     ...recipe,
     loss: recipe.loss && order !== 'set',
-    loses: queue ? loses : 'head',
+    loses: isQueue ? loses : 'head',
     duplication: recipe.duplication && !keepsMessages,
     idle: keepsMessages && idle === 'consume' ? 'wait' : idle,
   };
@@ -170,7 +175,10 @@ interface Context {
   readonly recovered: number;
 }
 
-/** Actions of node `self`. Sends go to other nodes: to itself, a node could send forever in one step. */
+/**
+ * The actions of node `self`. Sends always go to other nodes, because a node that sends to itself could loop forever
+ * within one step.
+ */
 function actionsOf(actions: readonly Action[], self: number, nodes: number) {
   return actions.map((action) => {
     switch (action.kind) {
@@ -202,13 +210,13 @@ function machineOf(rules: readonly Rule[], self: number, nodes: number) {
   for (const state of states) config[state] = { on: {}, after: {} };
   for (const { from, on, target, actions } of rules) {
     const state = config[states[from] ?? 'a'];
-    const created = {
+    const transitionConfig = {
       ...(target === undefined ? {} : { target: states[target], reenter: true }),
       actions: actionsOf(actions, self, nodes),
     };
     if (state === undefined) continue;
-    if (on === 'timer') state.after.delay = created;
-    else state.on[on] = created;
+    if (on === 'timer') state.after.delay = transitionConfig;
+    else state.on[on] = transitionConfig;
   }
   return createMachine({
     id: 'random',
@@ -300,8 +308,11 @@ export function systemOf(recipe: SystemRecipe, distributions?: Delays): AnySyste
   });
 }
 
-/** Selects the properties to check: the system's own, these plus liveness properties, or only its invariants. */
-export function propertiesOf(random: ReturnType<typeof systemOf>, choice: number) {
+/**
+ * Selects the properties to check by `choice`: all of the system's properties, those plus liveness properties, or only
+ * its invariants.
+ */
+export function propertiesOf(system: ReturnType<typeof systemOf>, choice: number) {
   const liveness = [
     eventually('n1 in b', ({ all }) => all[0]?.in('b') === true),
     leadsTo(
@@ -310,6 +321,6 @@ export function propertiesOf(random: ReturnType<typeof systemOf>, choice: number
       ({ all }) => all[1]?.in('c') === true,
     ),
   ];
-  const invariants = random.properties.filter(({ kind }) => kind === 'invariant');
-  return [random.properties, [...random.properties, ...liveness], invariants][choice % 3];
+  const invariants = system.properties.filter(({ kind }) => kind === 'invariant');
+  return [system.properties, [...system.properties, ...liveness], invariants][choice % 3];
 }

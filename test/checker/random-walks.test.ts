@@ -1,4 +1,7 @@
-/** The random walks after `holds`. A wrong search is simulated with the result of another system. */
+/**
+ * Tests the random walks that follow a `holds` verdict. A faulty search is simulated by passing in the result of a
+ * different system.
+ */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
@@ -71,12 +74,12 @@ test('a walk crashes a node within a step, and its counterexample replays', () =
 });
 
 test('walks stay within the scope and the bounds: they never contradict the search of a random system', () => {
-  let walkCount = 0;
+  let walkSteps = 0;
   fc.assert(
     fc.property(recipes, (recipe) => {
       const options = { scope: recipe.scope, maxStates: 500 };
-      const all = check(systemOf(recipe), { ...options, stopAtViolation: false });
-      const properties = all.properties
+      const fullResult = check(systemOf(recipe), { ...options, stopAtViolation: false });
+      const properties = fullResult.properties
         .filter((property) => property.verdict === 'holds')
         .map((property) => property.name);
       const { randomWalks } = check(systemOf(recipe), {
@@ -85,11 +88,11 @@ test('walks stay within the scope and the bounds: they never contradict the sear
         randomWalks: true,
       });
       expect(randomWalks?.violated).toBeUndefined();
-      walkCount += randomWalks?.steps ?? 0;
+      walkSteps += randomWalks?.steps ?? 0;
     }),
     { seed: 37, numRuns: sized(300, 20) },
   );
-  expect(walkCount).toBeGreaterThan(200);
+  expect(walkSteps).toBeGreaterThan(200);
 });
 
 test('a check that skips every property does not report `holds`', () => {

@@ -50,12 +50,16 @@ const pingSystem = (without: (decision: Decision) => boolean, timing: Timing = '
     network: { loss: true, duplication: true },
     timing,
     properties: ({ alwaysPossible }) => [
-      alwaysPossible('heard twice', ({ processes }) => heard(processes.callee) === 2, { without }),
+      alwaysPossible('heard twice', ({ processes }) => pingsReceived(processes.callee) === 2, {
+        without,
+      }),
     ],
   });
 
-const heard = (process: { readonly up: boolean; readonly context?: { readonly heard: number } }) =>
-  process.context?.heard;
+const pingsReceived = (process: {
+  readonly up: boolean;
+  readonly context?: { readonly heard: number };
+}) => process.context?.heard;
 
 const keepsCopy = (decision: Decision) =>
   decision.type === 'deliver' && decision.duplicate === true;
@@ -73,11 +77,11 @@ test('is not used if a `without` filter treats duplicating and plain deliveries 
 
 // The need for a second search is discovered during the first.
 test('a check that exhausts its budget reports all states found, also in a second search', () => {
-  let isSpent = false;
+  let isBudgetExhausted = false;
   const result = check(paxos, {
     pulse: ({ distinct }) => {
-      isSpent ||= distinct >= 2000;
-      return !isSpent;
+      isBudgetExhausted ||= distinct >= 2000;
+      return !isBudgetExhausted;
     },
   });
   expect(result).toMatchObject({ complete: false, reduced: false });

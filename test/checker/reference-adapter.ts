@@ -14,16 +14,16 @@ import {
 /** The bounds on faults and on copies of a message. */
 type Limits = Partial<CheckConfig['scope']>;
 
-/** The check configuration and its properties. `instances`: the possible addresses of family instances. */
+/** The check configuration and its properties. `instances` lists the addresses that instances of a family may have. */
 export function adaptCheck(
   system: AnySystem,
   limits: Limits,
   instances: readonly string[] = [],
   input: Readonly<Record<string, unknown>> = {},
 ) {
-  const defaults = Object.entries(system.parameters ?? {}).map(([name, one]: Any) => [
+  const defaults = Object.entries(system.parameters ?? {}).map(([name, parameter]: Any) => [
     name,
-    one?.default ?? one,
+    parameter?.default ?? parameter,
   ]);
   const parameters = Object.assign(
     Object.fromEntries(defaults),
@@ -33,12 +33,12 @@ export function adaptCheck(
   const declared = Object.entries(system.nodes(parameters as never)) as [string, Any][];
   const nodes = declared.map(([name, node]): NodeDefinition => {
     if (node.kind === 'process') return { name, processes: [processOf(name, node)] };
-    const nodeProcesses = Object.entries(node.processes).map(([processName, one]) =>
-      processOf(`${name}/${processName}`, one),
+    const nodeProcesses = Object.entries(node.processes).map(([processName, process]) =>
+      processOf(`${name}/${processName}`, process),
     );
     const instanceProcesses = instances.flatMap((address): Process[] => {
-      const [at, family = '', ...key] = address.split('/');
-      if (at !== name) return [];
+      const [nodeName, family = '', ...key] = address.split('/');
+      if (nodeName !== name) return [];
       const { process } = node.families[family];
       return [{ ...processOf(address, process), family: { name: family, key: key.join('/') } }];
     });
@@ -69,8 +69,10 @@ export function adaptCheck(
       ...limits,
     },
     observe: (observed, { mark: name, process, data }) => {
-      const seen = { name, process, ...(data === undefined ? {} : { data }) };
-      return system.observe === undefined ? observed : system.observe.on(observed, seen as never);
+      const markEvent = { name, process, ...(data === undefined ? {} : { data }) };
+      return system.observe === undefined
+        ? observed
+        : system.observe.on(observed, markEvent as never);
     },
     initial: system.observe?.initial ?? 0,
     rangeOf: () => [0, 0],
@@ -130,7 +132,7 @@ function viewOf(config: CheckConfig, world: World, parameters: Any): Any {
       return [{ up, address, node, value, context, in: isIn }];
     });
   });
-  const at = (name: string): number => nodeOf(config, name);
+  const nodeIndex = (name: string): number => nodeOf(config, name);
   return {
     parameters,
     all,
@@ -138,12 +140,13 @@ function viewOf(config: CheckConfig, world: World, parameters: Any): Any {
     faults: world.faults,
     history: {},
     processes: Object.fromEntries(all.map((item) => [item.address, item])),
-    isUp: (name: string) => world.nodes[at(name)]?.up,
-    isConnected: (from: string, to: string) => !arePartitioned(world, at(from), at(to)),
+    isUp: (name: string) => world.nodes[nodeIndex(name)]?.up,
+    isConnected: (from: string, to: string) =>
+      !arePartitioned(world, nodeIndex(from), nodeIndex(to)),
     inFlight: world.flight.map(({ from, to, message }) => ({ from, to, message })),
     records: (address: string) => {
-      const { log = [], durable = 0 } = world.nodes[at(address)] ?? {};
-      const processIndex = config.nodes[at(address)]?.processes.findIndex(
+      const { log = [], durable = 0 } = world.nodes[nodeIndex(address)] ?? {};
+      const processIndex = config.nodes[nodeIndex(address)]?.processes.findIndex(
         (process) => process.address === address,
       );
       const [durableRecords, tail] = [log.slice(0, durable), log.slice(durable)];

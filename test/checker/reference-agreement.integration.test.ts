@@ -11,7 +11,7 @@ import { choiceRecipes, clientRecipes, referenceRecipes } from './reference-reci
 const runs = deepSized(3000, 60);
 
 it('on random systems', () => {
-  const observed = {
+  const coverage = {
     compared: 0,
     timed: 0,
     synchronous: 0,
@@ -24,47 +24,47 @@ it('on random systems', () => {
   };
   fc.assert(
     fc.property(referenceRecipes, (recipe) => {
-      const found = compareWithReference(recipe);
-      if (found === undefined) return;
-      expect(found.differences).toEqual([]);
-      observed.compared++;
-      if (recipe.timing !== 'asynchronous') observed[recipe.timing]++;
-      if (recipe.layout === 'together') observed.shared++;
-      if (recipe.layout === 'family') observed.family++;
-      if (recipe.scope.crashes > 0) observed.crashed++;
-      if (found.outside > 0) observed.bounded++;
-      for (const verdict of found.verdicts)
-        if (verdict === 'violated' || verdict === 'unknown') observed[verdict]++;
+      const comparison = compareWithReference(recipe);
+      if (comparison === undefined) return;
+      expect(comparison.differences).toEqual([]);
+      coverage.compared++;
+      if (recipe.timing !== 'asynchronous') coverage[recipe.timing]++;
+      if (recipe.layout === 'together') coverage.shared++;
+      if (recipe.layout === 'family') coverage.family++;
+      if (recipe.scope.crashes > 0) coverage.crashed++;
+      if (comparison.outside > 0) coverage.bounded++;
+      for (const verdict of comparison.verdicts)
+        if (verdict === 'violated' || verdict === 'unknown') coverage[verdict]++;
     }),
     { seed: 1, numRuns: runs },
   );
   // Ensure that the generator still produces enough small systems.
-  for (const count of Object.values(observed)) expect(count).toBeGreaterThan(runs / 40);
+  for (const count of Object.values(coverage)) expect(count).toBeGreaterThan(runs / 40);
 });
 
 it('on processes with several choices in time', () => {
-  let several = 0;
+  let racingChoiceCount = 0;
   fc.assert(
     fc.property(choiceRecipes, (recipe) => {
-      const found = compareWithReference(recipe);
-      expect(found?.differences ?? []).toEqual([]);
-      if (found?.hasRacingChoices) several++;
+      const comparison = compareWithReference(recipe);
+      expect(comparison?.differences ?? []).toEqual([]);
+      if (comparison?.hasRacingChoices) racingChoiceCount++;
     }),
     { seed: 1, numRuns: deepSized(2000, 40) },
   );
-  expect(several).toBeGreaterThan(10);
+  expect(racingChoiceCount).toBeGreaterThan(10);
 });
 
 it('on the histories of clients', () => {
-  const checked = { holds: 0, violated: 0 };
+  const verdictCounts = { holds: 0, violated: 0 };
   fc.assert(
     fc.property(clientRecipes, (recipe) => {
-      const found = compareWithReference(recipe);
-      expect(found?.differences ?? []).toEqual([]);
-      const last = found?.verdicts.at(-1);
-      if (last === 'holds' || last === 'violated') checked[last]++;
+      const comparison = compareWithReference(recipe);
+      expect(comparison?.differences ?? []).toEqual([]);
+      const lastVerdict = comparison?.verdicts.at(-1);
+      if (lastVerdict === 'holds' || lastVerdict === 'violated') verdictCounts[lastVerdict]++;
     }),
     { seed: 1, numRuns: deepSized(2000, 40) },
   );
-  expect(Math.min(checked.holds, checked.violated)).toBeGreaterThan(1);
+  expect(Math.min(verdictCounts.holds, verdictCounts.violated)).toBeGreaterThan(1);
 });

@@ -8,7 +8,7 @@ import { exploreReference } from './reference-relation.ts';
 import { buildSystems, rolesOf } from './reference-systems.ts';
 import { referenceVerdict } from './reference-verdicts.ts';
 
-const limit = 200;
+const maxReferenceStates = 200;
 
 /** The number of steps: decisions with their immediate choices, and ticks. */
 function countSteps({ decisions }: RunFile, recipe: ReferenceRecipe): number {
@@ -24,7 +24,8 @@ function countSteps({ decisions }: RunFile, recipe: ReferenceRecipe): number {
 }
 
 /**
- * Undefined if the state space is infinite, or if the system is rejected because its startup depends on skewed clocks.
+ * Runs `explore`. Returns undefined if the state space is infinite, or if the system is rejected because its startup
+ * depends on skewed clocks.
  */
 function unlessRejected<T>(explore: () => T): T | undefined {
   try {
@@ -51,8 +52,8 @@ interface Comparison {
 
 /** Undefined if the system has too many states, has none, or is rejected. */
 export function compareWithReference(recipe: ReferenceRecipe): Comparison | undefined {
-  const { system, scope, config: question, claims, runOptions: given } = buildSystems(recipe);
-  const reference = unlessRejected(() => exploreReference(question, limit));
+  const { system, scope, config, claims, runOptions } = buildSystems(recipe);
+  const reference = unlessRejected(() => exploreReference(config, maxReferenceStates));
   if (reference === undefined) return undefined;
   const { states, generated, depth, outside } = reference;
   const counts = { distinct: states.length, generated, depth, outside };
@@ -62,17 +63,18 @@ export function compareWithReference(recipe: ReferenceRecipe): Comparison | unde
   const expected = claims.map((claim) => referenceVerdict(states, claim, isStrong));
   const isTimed = recipe.timing === 'timed';
   const hasRacingChoices =
-    isTimed && question.nodes.some(({ processes }) => processes.some(hasAlternatives));
-  // A drifting clock is stored as its whole history, so there are more states than in a check.
+    isTimed && config.nodes.some(({ processes }) => processes.some(hasAlternatives));
+  // The reference implementation stores the whole history of a drifting clock, so it has more states than a check.
   const areCountsComparable = !isTimed || recipe.drift[0] === 0;
   const differences: string[] = [];
-  const compare = (subject: string, found: unknown, correct: unknown): void => {
-    const [one, other] = [JSON.stringify(found), JSON.stringify(correct)];
-    if (one !== other) differences.push(`${subject}: ${one} and not ${other}`);
+  const compare = (subject: string, actualValue: unknown, expectedValue: unknown): void => {
+    const [actualText, expectedText] = [JSON.stringify(actualValue), JSON.stringify(expectedValue)];
+    if (actualText !== expectedText)
+      differences.push(`${subject}: ${actualText} and not ${expectedText}`);
   };
-  const maxStates = 2 * limit;
+  const maxStates = 2 * maxReferenceStates;
   for (const reduce of [false, true]) {
-    const options = { ...given, scope, reduce, stopAtViolation: false, maxStates };
+    const options = { ...runOptions, scope, reduce, stopAtViolation: false, maxStates };
     const actual = unlessRejected(() => check(system, options));
     if (actual === undefined) return undefined;
     if (!actual.reduced && areCountsComparable)

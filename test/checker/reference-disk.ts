@@ -18,23 +18,24 @@ export function applyWrite(
 
 /** The log without the records that a durable compaction has replaced, for a node with one process. */
 export function compact(node: Node): Node {
-  const last = node.log
+  const lastCompaction = node.log
     .slice(0, node.durable)
     .findLastIndex(({ records }) => records !== undefined);
-  if (last < 0) return node;
-  const kept = node.log[last].records.map((record: Any) => ({ process: 0, record }));
-  const removedCount = last + 1 - kept.length;
+  if (lastCompaction < 0) return node;
+  const kept = node.log[lastCompaction].records.map((record: Any) => ({ process: 0, record }));
+  const removedCount = lastCompaction + 1 - kept.length;
   return {
     ...node,
-    log: [...kept, ...node.log.slice(last + 1)],
+    log: [...kept, ...node.log.slice(lastCompaction + 1)],
     durable: node.durable - removedCount,
     writes: node.writes.map((write) => ({ ...write, upTo: write.upTo - removedCount })),
   };
 }
 
 export function recordsIn(log: readonly Any[], processIndex: number): Any[] {
-  let all: Any[] = [];
+  let processRecords: Any[] = [];
   for (const { process, record, records } of log)
-    if (process === processIndex) all = records === undefined ? [...all, record] : records;
-  return all;
+    if (process === processIndex)
+      processRecords = records === undefined ? [...processRecords, record] : records;
+  return processRecords;
 }

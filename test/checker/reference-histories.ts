@@ -35,10 +35,10 @@ function callsOf(history: readonly HistoryMark[]): readonly Call[] {
   const calls: Call[] = [];
   for (const { mark, client, data } of history) {
     const openIndex = calls.findIndex((call) => call.client === client && call.isOpen);
-    const before = calls[openIndex];
-    if (before !== undefined)
+    const openCall = calls[openIndex];
+    if (openCall !== undefined)
       calls[openIndex] = {
-        ...before,
+        ...openCall,
         isOpen: false,
         ...(mark === 'returned' ? { answer: { data } } : {}),
       };
@@ -49,7 +49,10 @@ function callsOf(history: readonly HistoryMark[]): readonly Call[] {
   return calls;
 }
 
-/** A key that is equal exactly if the calls, the responses, each client's order and the real-time order are. */
+/**
+ * A key that is equal for two histories exactly if they have the same calls, responses, per-client order and real-time
+ * order.
+ */
 export function historyKey(history: readonly HistoryMark[]): unknown {
   const calls = callsOf(history);
   const responded = calls.filter(({ answer }) => answer !== undefined);
@@ -73,24 +76,29 @@ export function isLinearizable(history: readonly HistoryMark[], step: ObjectStep
   // An operation that failed took no effect, and one with an unknown outcome may have taken none.
   const isKnown = ({ answer }: Call): boolean =>
     answer !== undefined && answer.data?.unknown !== true;
-  const left = new Set([...calls.keys()].filter((at) => calls[at]?.answer?.data?.failed !== true));
+  const remaining = new Set(
+    [...calls.keys()].filter((at) => calls[at]?.answer?.data?.failed !== true),
+  );
   const canComplete = (state: number): boolean => {
-    const required = [...left].filter((at) => isKnown(calls[at] as Call));
+    const required = [...remaining].filter((at) => isKnown(calls[at] as Call));
     if (required.length === 0) return true;
-    return [...left].some((at) => {
+    return [...remaining].some((at) => {
       const { data, answer, after } = calls[at] as Call;
       if (after.some((before) => required.includes(before))) return false;
       const output = isKnown(calls[at] as Call) ? answer?.data?.output : undefined;
-      left.delete(at);
+      remaining.delete(at);
       const isExplained = step(state, data.count ?? 0, output).some(canComplete);
-      left.add(at);
+      remaining.add(at);
       return isExplained;
     });
   };
   return canComplete(0);
 }
 
-/** Objects that clients can share: a register that returns its old value, a counter, and a register that reads on 0. */
+/**
+ * Objects that clients can share: a register that returns its old value, a counter, and a register for which input 0
+ * means a read.
+ */
 export const objects: readonly ObjectStep[] = [
   (state, input, output) => (output === undefined || output === state ? [input] : []),
   (state, _, output) => (output === undefined || output === state ? [state + 1] : []),

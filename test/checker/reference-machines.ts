@@ -3,7 +3,7 @@ import { assign, cancel, createMachine, emit, raise } from 'xstate';
 import { mark, replaceRecords, send, start, stop, write } from '../../src/index.ts';
 import type { Any, Range } from './reference-nodes.ts';
 
-/** Each process has its own node, or the first two share one. */
+/** The process addresses of each layout: every process on its own node, or the first two on a shared node. */
 export const names = {
   apart: ['a', 'b', 'c'],
   together: ['a/x', 'a/y', 'b'],
@@ -16,7 +16,7 @@ const types = ['ASK', 'OK'] as const;
 export const tickMs = 10;
 export const maxCount = 2;
 
-/** What `x` means depends on the kind. */
+/** A random action. `x` is its argument, whose meaning depends on `kind`. */
 export interface Action {
   readonly kind: keyof typeof weights;
   readonly x: number;
@@ -117,12 +117,13 @@ export const suspicions = {
   some: ({ count }: Any, others: Names) => others.slice(count),
 };
 
-function actionsOf(list: readonly Action[], self: number, all: Names): Any[] {
-  const nodes = all.length;
-  const other = (x: number): string => all[(self + 1 + (x % (nodes - 1))) % nodes] ?? 'a';
+function actionsOf(list: readonly Action[], self: number, addresses: Names): Any[] {
+  const nodes = addresses.length;
+  const otherAddress = (x: number): string =>
+    addresses[(self + 1 + (x % (nodes - 1))) % nodes] ?? 'a';
   return list.flatMap(({ kind, x }): Any => {
     const type = types[x % 2] ?? 'OK';
-    const to = other(x >> 1);
+    const to = otherAddress(x >> 1);
     switch (kind) {
       case 'send':
         return emit(({ context }: Any) =>
@@ -131,7 +132,7 @@ function actionsOf(list: readonly Action[], self: number, all: Names): Any[] {
       case 'reply':
         return emit(({ event }: Any) => send(event.from ?? to, { type }));
       case 'both':
-        return emit(send([other(0), other(1)].slice(0, nodes - 1), { type }));
+        return emit(send([otherAddress(0), otherAddress(1)].slice(0, nodes - 1), { type }));
       case 'count':
         return assign({ count: ({ context }: Any) => Math.min(maxCount, context.count + 1) });
       case 'reset':
@@ -175,7 +176,8 @@ function actionsOf(list: readonly Action[], self: number, all: Names): Any[] {
         ];
       case 'start':
       case 'stop': {
-        // Only a node with the family can start and stop instances; one that runs is stopped first.
+        // Only the node that has the family can start and stop instances. A running instance is stopped before it is
+        // started again.
         if (nodes < 5 || self === 4) return [];
         const key = x % 2 === 0 ? 'k' : 'l';
         const begin = kind === 'start' ? [emit(start('job', key, { count: x >> 1 }))] : [];
@@ -217,7 +219,7 @@ export function rulesOf(role: Role): readonly Rule[] {
   );
 }
 
-export function machineOf(role: Role, self: number, all: Names) {
+export function machineOf(role: Role, self: number, addresses: Names) {
   const states: Any = {};
   const hasResponses = JSON.stringify(role).includes('"answer"');
   for (const [index, name] of stateNames.entries())
@@ -225,7 +227,7 @@ export function machineOf(role: Role, self: number, all: Names) {
       role.isFinal && index === 2
         ? { type: 'final' }
         : {
-            entry: actionsOf(role.entries[index] ?? [], self, all),
+            entry: actionsOf(role.entries[index] ?? [], self, addresses),
             on: {},
             after: {},
             always: [],
@@ -234,18 +236,18 @@ export function machineOf(role: Role, self: number, all: Names) {
     const { from, on, guard, actions } = rule;
     const target = stateNames[alwaysAdvances(role, rule) ? from + 1 : rule.target];
     const state = states[stateNames[from] ?? 'idle'];
-    const created = {
+    const transitionConfig = {
       ...(target === undefined ? {} : { target, reenter: true }),
       ...(guard === undefined ? {} : { guard: guards[guard] }),
       actions: [
         ...(on === 'PUT' && hasResponses ? [storePending] : []),
-        ...actionsOf(actions, self, all),
+        ...actionsOf(actions, self, addresses),
       ],
     };
-    if (on === 'always') state.always.push(created);
+    if (on === 'always') state.always.push(transitionConfig);
     else {
       const transitions = timers.includes(on) ? state.after : state.on;
-      transitions[on] = [...(transitions[on] ?? []), created];
+      transitions[on] = [...(transitions[on] ?? []), transitionConfig];
     }
   }
   const context = ({ input }: Any) => ({ count: input.count, list: [], seen: {} });

@@ -1,4 +1,4 @@
-/** The steps of a state in the second relation: deliveries, losses, local steps and faults. */
+/** The steps of a state in the reference implementation: deliveries, losses, local steps and faults. */
 import { compact } from './reference-disk.ts';
 import {
   type Any,
@@ -51,22 +51,22 @@ export function movesOf(config: CheckConfig, world: World) {
     return age >= min;
   };
   const indices = [...world.nodes.keys()];
-  const first = [
+  const urgentMoves = [
     ...deliveries(config, world, isReady),
-    ...indices.flatMap((index) => durable(config, world, index, isReady)),
+    ...indices.flatMap((index) => writeCompletions(config, world, index, isReady)),
     ...enabledChoices(config, world, false).flatMap(
-      ({ index, begun, processEvent: given, delayRange: law, age, isLast, action }) =>
-        isReady(age, law, isLast)
-          ? stepWithCrashes(config, world, index, begun, { events: [given] }, action)
+      ({ index, begun, processEvent, delayRange, age, isLast, action }) =>
+        isReady(age, delayRange, isLast)
+          ? stepWithCrashes(config, world, index, begun, { events: [processEvent] }, action)
           : [],
     ),
   ];
   const operations = indices.flatMap((index) => invocations(config, world, index));
   const isSynchronous = timing === 'synchronous';
   const due = isSynchronous ? dueTimers(config, world, operations.length > 0) : undefined;
-  const isIdle = !isSynchronous || first.length === 0;
+  const isIdle = !isSynchronous || urgentMoves.length === 0;
   const moves = [
-    ...first,
+    ...urgentMoves,
     ...operations,
     ...(isIdle ? indices : []).flatMap((index) =>
       expirations(config, world, index, isReady).filter(
@@ -88,7 +88,9 @@ export function suspendedIn(config: CheckConfig, world: World): ReadonlySet<stri
   if (!world.nodes.some(isBlocked)) return new Set();
   const nodes = world.nodes.map(({ agenda: _, ...node }): Node => ({ ...node, writes: [] }));
   const untimed: CheckConfig = { ...config, timing: 'asynchronous' };
-  const choices = [true, false].flatMap((now) => enabledChoices(untimed, { ...world, nodes }, now));
+  const choices = [true, false].flatMap((isImmediate) =>
+    enabledChoices(untimed, { ...world, nodes }, isImmediate),
+  );
   const messages = inFlight(config, world).flatMap(({ envelope, index, isHead, arrives }) => {
     const { from, to, message } = envelope;
     const process = definitionAt(config, index).processes.findIndex(
@@ -105,7 +107,7 @@ export function suspendedIn(config: CheckConfig, world: World): ReadonlySet<stri
   return new Set(blocked.map(({ action }) => action));
 }
 
-/** The distinct messages that the network may deliver or lose, each with whether it is at the head. */
+/** The distinct messages that the network may deliver or lose, each with whether it is at the head of its queue. */
 function inFlight(config: CheckConfig, world: World) {
   const heads = new Set<string>();
   const seenKeys = new Set<string>();
@@ -119,7 +121,7 @@ function inFlight(config: CheckConfig, world: World) {
     const index = nodeOf(config, envelope.to);
     const withoutMessage = {
       ...world,
-      flight: world.flight.filter((_, other) => other !== position),
+      flight: world.flight.filter((_, otherPosition) => otherPosition !== position),
     };
     const isCut = arePartitioned(world, nodeOf(config, envelope.from), index);
     const canArrive = world.nodes[index]?.up === true && !isCut;
@@ -142,9 +144,17 @@ function deliveries(config: CheckConfig, world: World, isReady: IsReady): readon
     if (!isDeliverable(config, index, node, input)) return [];
     if (!isReady(age, config.time.latency, !keepsMessages)) return [];
     const action = `deliver ${canonical([from, to, message])}`;
-    const last = config.order === 'duplicating' ? { delivered: { from, to, message } } : {};
+    const lastDelivered =
+      config.order === 'duplicating' ? { delivered: { from, to, message } } : {};
     const deliveryMoves = (base: World, fairAction: string | undefined): readonly Move[] =>
-      stepWithCrashes(config, { ...base, ...last }, index, node, { events: [input] }, fairAction);
+      stepWithCrashes(
+        config,
+        { ...base, ...lastDelivered },
+        index,
+        node,
+        { events: [input] },
+        fairAction,
+      );
     const moves = deliveryMoves(keepsMessages ? world : without, action);
     if (!config.duplication) return moves;
     const copied = { ...world, flight: withCopy(config, world.flight, place) };
@@ -152,7 +162,10 @@ function deliveries(config: CheckConfig, world: World, isReady: IsReady): readon
   });
 }
 
-/** The duplicate has age 0. In a queue it stays at the head, and ages belong to positions. */
+/**
+ * Replaces a delivered message with a duplicate of age 0. In a queue the message stays at the head, while the ages
+ * shift one position forward and the last position gets age 0.
+ */
 function withCopy(
   config: CheckConfig,
   flight: readonly Envelope[],
@@ -160,7 +173,10 @@ function withCopy(
 ): readonly Envelope[] {
   const copied = flight[position] as Envelope;
   if (!isQueue(config))
-    return [...flight.filter((_, other) => other !== position), { ...copied, age: 0 }];
+    return [
+      ...flight.filter((_, otherPosition) => otherPosition !== position),
+      { ...copied, age: 0 },
+    ];
   const laneKey = laneOf(config, copied);
   const lane = [...flight.keys()].filter(
     (at) => laneOf(config, flight[at] as Envelope) === laneKey,
@@ -200,12 +216,12 @@ function afterDiskResponse(
   return stepWithCrashes(config, world, index, { ...next, writeAge: 0 }, todo, action);
 }
 
-function durable(config: CheckConfig, world: World, index: number, isReady: IsReady) {
+function writeCompletions(config: CheckConfig, world: World, index: number, isReady: IsReady) {
   const node = world.nodes[index] as Node;
-  const [first, ...writes] = node.writes;
-  if (first === undefined || !isReady(node.writeAge, config.time.force)) return [];
-  const next = compact({ ...node, writes, durable: Math.max(node.durable, first.upTo) });
-  return afterDiskResponse(config, world, index, next, first.completion, `durable ${index}`);
+  const [oldestWrite, ...writes] = node.writes;
+  if (oldestWrite === undefined || !isReady(node.writeAge, config.time.force)) return [];
+  const next = compact({ ...node, writes, durable: Math.max(node.durable, oldestWrite.upTo) });
+  return afterDiskResponse(config, world, index, next, oldestWrite.completion, `durable ${index}`);
 }
 
 function invocations(config: CheckConfig, world: World, index: number): readonly Move[] {
@@ -227,18 +243,22 @@ function invocations(config: CheckConfig, world: World, index: number): readonly
   );
 }
 
-/** The operations that can follow the given number of them, and whether each increases that number. */
+/** The operations that can follow `invokedCount` earlier ones, each with whether it increases that count. */
 function nextOperations(
   { operations, demand }: Process,
-  result: number,
+  invokedCount: number,
 ): readonly (readonly [Any, boolean])[] {
   if (demand === undefined)
-    return operations.slice(result, result + 1).map((event) => [event, true]);
+    return operations.slice(invokedCount, invokedCount + 1).map((event) => [event, true]);
   const { atMost, again, counts, anyOf } = demand;
-  const before = again ? [...Array(result).keys()].flatMap((number) => anyOf(number + 1)) : [];
+  const retries = again
+    ? [...Array(invokedCount).keys()].flatMap((number) => anyOf(number + 1))
+    : [];
   return [
-    ...(result < atMost ? anyOf(result + 1) : []).map((event) => [event, counts] as const),
-    ...before.map((event) => [event, false] as const),
+    ...(invokedCount < atMost ? anyOf(invokedCount + 1) : []).map(
+      (event) => [event, counts] as const,
+    ),
+    ...retries.map((event) => [event, false] as const),
   ];
 }
 
@@ -249,8 +269,8 @@ function expirations(config: CheckConfig, world: World, index: number, isReady: 
   return node.running.flatMap((running, to) =>
     running.timers.flatMap((timer, _, timers) => {
       if (!isReady(timer.age, timer.delayRange)) return [];
-      const left = { ...running, timers: timers.filter((other) => other !== timer) };
-      const next = { ...node, running: node.running.with(to, left) };
+      const withoutTimer = { ...running, timers: timers.filter((other) => other !== timer) };
+      const next = { ...node, running: node.running.with(to, withoutTimer) };
       const readsClock = definition.processes[to]?.clock === true;
       const waited = readsClock ? { waited: timer.age * config.time.tickMs } : {};
       const events = [{ to, event: { ...timer.event, ...waited } }];
@@ -268,7 +288,7 @@ function faultsOf(
   mayRestart: boolean,
   isWritten: (age: number) => boolean,
 ): readonly Move[] {
-  const { scope, rangeOf: lawOf, timing } = config;
+  const { scope, rangeOf, timing } = config;
   const node = world.nodes[index] as Node;
   const definition = definitionAt(config, index);
   const isBelow = (fault: Fault): boolean => world.faults[fault] < scope[fault];
@@ -280,30 +300,33 @@ function faultsOf(
   if (!node.up) {
     const { log, durable: durableCount } = node;
     for (let end = durableCount; mayRestart && isBelow('restarts') && end <= log.length; end++) {
-      const found = compact({ ...node, log: log.slice(0, end), durable: end });
-      const { node: next, effects } = started(definition, found, lawOf);
-      const all = stepWithCrashes(config, countFault(world, 'restarts'), index, next, { effects });
-      moves.push(...all.map((move) => ({ ...move, type: 'restart' as const })));
+      const recovered = compact({ ...node, log: log.slice(0, end), durable: end });
+      const { node: next, effects } = started(definition, recovered, rangeOf);
+      const restartMoves = stepWithCrashes(config, countFault(world, 'restarts'), index, next, {
+        effects,
+      });
+      moves.push(...restartMoves.map((move) => ({ ...move, type: 'restart' as const })));
     }
     if (isBelow('diskLosses') && log.length > 0)
       moves.push(faultMove('diskLosses', { ...node, log: [], durable: 0 }));
     return moves;
   }
   if (isBelow('crashes')) moves.push(faultMove('crashes', crashed(node)));
-  const [first, ...writes] = node.writes;
-  if (first === undefined || (timing === 'timed' && !isWritten(node.writeAge))) return moves;
+  const [oldestWrite, ...writes] = node.writes;
+  if (oldestWrite === undefined || (timing === 'timed' && !isWritten(node.writeAge))) return moves;
   const response = (fault: Fault, next: Node, type: string | undefined): readonly Move[] =>
     afterDiskResponse(config, countFault(world, fault), index, next, type);
   if (isBelow('lostForces'))
-    moves.push(...response('lostForces', { ...node, writes }, first.completion));
+    moves.push(...response('lostForces', { ...node, writes }, oldestWrite.completion));
   if (!isBelow('failedWrites')) return moves;
-  if (first.failure === undefined) return [...moves, faultMove('failedWrites', crashed(node))];
+  if (oldestWrite.failure === undefined)
+    return [...moves, faultMove('failedWrites', crashed(node))];
   const rejected = {
     ...node,
-    log: node.log.filter((_: Any, entry) => entry !== first.upTo - 1),
+    log: node.log.filter((_: Any, entry) => entry !== oldestWrite.upTo - 1),
     writes: writes.map((write) => ({ ...write, upTo: write.upTo - 1 })),
   };
-  return [...moves, ...response('failedWrites', rejected, first.failure)];
+  return [...moves, ...response('failedWrites', rejected, oldestWrite.failure)];
 }
 
 function partitions({ scope, nodes }: CheckConfig, world: World): readonly Move[] {

@@ -1,6 +1,6 @@
 /**
- * Nodes as docs/semantics.md describes them in sections 2 to 6, written a second time: XState's own functions
- * and plain objects. It shares no line with the relation.
+ * An independent implementation of nodes as sections 2 to 6 of docs/semantics.md describe them, using XState's own
+ * functions and plain objects. It shares no code with the production transition relation.
  */
 import { type AnyStateMachine, initialTransition, transition } from 'xstate';
 import { applyWrite, recordsIn } from './reference-disk.ts';
@@ -20,9 +20,9 @@ export interface Demand {
   readonly atMost: number;
   /** Whether operations can be retried. */
   readonly again: boolean;
-  /** Whether the number of operations so far matters. */
+  /** Whether the number of operations so far is tracked in the state. */
   readonly counts: boolean;
-  /** The possible operations at that position. */
+  /** The possible operations at a position, counted from 1. */
   readonly anyOf: (number: number) => readonly Any[];
 }
 
@@ -47,7 +47,7 @@ export interface Process {
   readonly demand?: Demand;
   /** Whether it reads the clock of its node. */
   readonly clock: boolean;
-  /** The nodes that the timeout with that number suspects. */
+  /** The nodes that a timeout suspects; `delay` is the number that identifies the timeout. */
   readonly suspects?: (delay: number, context: Any) => readonly string[] | undefined;
 }
 
@@ -91,7 +91,7 @@ interface ForcedWrite {
 
 export interface Node {
   readonly up: boolean;
-  /** The state of each process; undefined if the node is down. */
+  /** The state of each process; empty if the node is down. */
   readonly running: readonly ProcessState[];
   readonly operations: readonly number[];
   readonly log: readonly Any[];
@@ -104,7 +104,7 @@ export interface Node {
   readonly draws: readonly (readonly ChoiceGroup[])[];
   /** The reading of its clock, in ms. */
   readonly reading: number;
-  /** By how many ticks its clock has advanced in each tick, if clocks drift. */
+  /** For drifting clocks: how many ticks the clock advanced in each global tick so far. */
   readonly advances: readonly number[];
   /** The input of each process, if the initial state has inputs and nodes can restart. */
   readonly inputs?: readonly Any[];
@@ -143,8 +143,8 @@ export function canHandle({ running }: Node, process: number, event: Any): boole
   return snapshot?.status === 'active' && snapshot.can(event);
 }
 
-/** The node and its effects after XState has stepped one process. */
-function after(
+/** Applies the result of an XState transition of one process. Returns the updated node and the effects. */
+function applyTransition(
   node: Node,
   process: number,
   [snapshot, actions]: Any,
@@ -169,13 +169,13 @@ function after(
 }
 
 /** Removes an instance that has ended; the process that started it gets an event. */
-function ended(node: Node, process: number, { address, family }: Process) {
+function removeIfEnded(node: Node, process: number, { address, family }: Process) {
   const { snapshot, parent } = node.running[process] as ProcessState;
   if (parent === undefined || snapshot.status !== 'done') return { node, events: [] };
   const from = { family: family?.name, key: family?.key, from: address };
   const event = { type: 'FINISHED', output: snapshot.output, ...from };
-  const left = { ...node, running: node.running.with(process, absent) };
-  return { node: left, events: [{ to: parent, event }] };
+  const withoutInstance = { ...node, running: node.running.with(process, absent) };
+  return { node: withoutInstance, events: [{ to: parent, event }] };
 }
 
 /** Thrown if the processes of a node send each other events forever. */
@@ -198,12 +198,12 @@ export function runNode(
   let points = 0;
   let todo = [...effects];
   const waiting = [...events];
-  const result: Any[] = [];
+  const doneEffects: Any[] = [];
   for (let events = 0; events < 300; ) {
     if (isBlocked(node))
       return {
         node: { ...node, agenda: { effects: todo, events: waiting } },
-        done: result,
+        done: doneEffects,
         crashed: false,
       };
     const effect = todo.shift();
@@ -211,18 +211,18 @@ export function runNode(
       const input = waiting.shift();
       if (input === undefined) {
         const { agenda: _, ...unblocked } = node;
-        return { node: unblocked, done: result, crashed: false };
+        return { node: unblocked, done: doneEffects, crashed: false };
       }
       events++;
       const { to, event } = input;
       const { snapshot } = node.running[to] as Node['running'][number];
       if (snapshot.status !== 'active') continue;
       const { machine, clock } = processes[to] as Process;
-      const text = clock ? { ...event, now: node.reading } : event;
-      const next = after(node, to, transition(machine, snapshot, text), rangeOf);
-      const left = ended(next.node, to, processes[to] as Process);
-      ({ node } = left);
-      waiting.push(...left.events);
+      const timedEvent = clock ? { ...event, now: node.reading } : event;
+      const next = applyTransition(node, to, transition(machine, snapshot, timedEvent), rangeOf);
+      const afterEnd = removeIfEnded(next.node, to, processes[to] as Process);
+      ({ node } = afterEnd);
+      waiting.push(...afterEnd.events);
       todo = next.effects;
       continue;
     }
@@ -236,20 +236,20 @@ export function runNode(
       events++;
       const { machine, recover } = instance;
       const records = recordsIn(node.log, position);
-      const isKnown = recover !== undefined && records.length > 0;
-      const input = isKnown ? recover(records, effect.input) : effect.input;
-      const next = after(node, position, initialTransition(machine, input), rangeOf);
+      const canRecover = recover !== undefined && records.length > 0;
+      const input = canRecover ? recover(records, effect.input) : effect.input;
+      const next = applyTransition(node, position, initialTransition(machine, input), rangeOf);
       const running = { ...(next.node.running[position] as ProcessState), parent: effect.process };
       const withInstance = { ...next.node, running: next.node.running.with(position, running) };
-      const left = ended(withInstance, position, instance);
-      ({ node } = left);
-      waiting.push(...left.events);
+      const afterEnd = removeIfEnded(withInstance, position, instance);
+      ({ node } = afterEnd);
+      waiting.push(...afterEnd.events);
       todo.push(...next.effects);
       continue;
     }
     if (effect.type === 'mark') {
       const { process: emitter, name: mark, data } = effect;
-      result.push({ mark, process: processes[emitter]?.address, data });
+      doneEffects.push({ mark, process: processes[emitter]?.address, data });
       waiting.push(...markEvents(processes, emitter, mark, data));
       continue;
     }
@@ -265,8 +265,8 @@ export function runNode(
       waiting.push({ to, event: { ...effect.message, from } });
       continue;
     }
-    if (points++ === crashAfter) return { node: crashed(node), done: result, crashed: true };
-    if (effect.type === 'send') result.push({ from, to: effect.to, message: effect.message });
+    if (points++ === crashAfter) return { node: crashed(node), done: doneEffects, crashed: true };
+    if (effect.type === 'send') doneEffects.push({ from, to: effect.to, message: effect.message });
     else node = applyWrite(node, effect);
   }
   throw new EndlessLoopError();
@@ -279,8 +279,8 @@ export function markEvents(
   name: string,
   data?: Any,
 ): readonly ProcessEvent[] {
-  const text = { name, ...(data === undefined ? {} : { data }) };
-  const event = { type: 'MARKED', ...text, from: processes[process]?.address };
+  const markFields = { name, ...(data === undefined ? {} : { data }) };
+  const event = { type: 'MARKED', ...markFields, from: processes[process]?.address };
   return processes.flatMap(({ hears }, to) =>
     hears(name) && to !== process ? [{ to, event }] : [],
   );
@@ -298,8 +298,8 @@ export function started(
     if (family !== undefined) continue;
     const input = before.inputs?.[index] ?? declared;
     const isNew = recover === undefined || before.up;
-    const provided = isNew ? input : recover(recordsIn(before.log, index), input);
-    const next = after(node, index, initialTransition(machine, provided), rangeOf);
+    const effectiveInput = isNew ? input : recover(recordsIn(before.log, index), input);
+    const next = applyTransition(node, index, initialTransition(machine, effectiveInput), rangeOf);
     ({ node } = next);
     effects.push(...next.effects);
   }

@@ -185,10 +185,10 @@ export const choiceRecipes: fc.Arbitrary<ReferenceRecipe> = referenceRecipes.map
 /** Clients with operations whose responses are checked. */
 export const clientRecipes: fc.Arbitrary<ReferenceRecipe> = referenceRecipes.map((recipe) => {
   const roles = recipe.roles.map((role, self): Role => {
-    const responses = (actions: readonly Action[]): readonly Action[] =>
-      actions.map(({ kind, x }) => ({ kind: isNotified.has(kind) ? 'answer' : kind, x }));
+    const withResponses = (actions: readonly Action[]): readonly Action[] =>
+      actions.map(({ kind, x }) => ({ kind: replacedByResponse.has(kind) ? 'answer' : kind, x }));
     const rules = role.rules.map((rule, index): Rule => {
-      const actions = responses(rule.actions);
+      const actions = withResponses(rule.actions);
       if (index > 1) return { ...rule, actions };
       const [from, on] = index === 0 ? [0, 'PUT'] : [rule.from, rule.on === 'PUT' ? 'OK' : rule.on];
       const response: Action = { kind: 'answer', x: self };
@@ -201,11 +201,14 @@ export const clientRecipes: fc.Arbitrary<ReferenceRecipe> = referenceRecipes.map
       };
     });
     // Histories grow with each response, so the rest of the system is kept small.
-    const entries = role.entries.map((actions) => responses(actions).slice(0, self));
+    const entries = role.entries.map((actions) => withResponses(actions).slice(0, self));
     return { ...role, rules: rules.slice(0, 4), entries, operations: 2, isImmediate: false };
   });
   const { scope, workload, starts } = recipe;
-  const rarelyOne = { crashes: Math.min(1, scope.crashes), restarts: Math.min(1, scope.restarts) };
+  const atMostOneCrash = {
+    crashes: Math.min(1, scope.crashes),
+    restarts: Math.min(1, scope.restarts),
+  };
   const claims = [...recipe.claims.slice(0, 3), ...recipe.claims.slice(0, 2)].map((claim, index) =>
     index < 3 ? claim : { ...claim, kind: 'linearizable' as const },
   );
@@ -215,12 +218,12 @@ export const clientRecipes: fc.Arbitrary<ReferenceRecipe> = referenceRecipes.map
     claims,
     starts: starts.slice(0, 1),
     nodes: recipe.layout === 'apart' ? 2 : 3,
-    scope: { ...scope, ...rarelyOne, partitions: 0 },
+    scope: { ...scope, ...atMostOneCrash, partitions: 0 },
     workload: workload && { ...workload, atMost: 1 },
   };
 });
 
-const isNotified: ReadonlySet<Action['kind']> = new Set([
+const replacedByResponse: ReadonlySet<Action['kind']> = new Set([
   'mark',
   'note',
   'last',

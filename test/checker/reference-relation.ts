@@ -57,8 +57,8 @@ export function exploreReference(config: CheckConfig, limit: number) {
   const add = (world: World, depth: number): number | undefined => {
     const key = worldKey(config, world);
     const existing = indices.get(key);
-    const observed = config.viewOf?.(world) ?? propertyViewOf(config.nodes, world);
-    const isInside = existing !== undefined || bound?.holds(observed) !== false;
+    const view = config.viewOf?.(world) ?? propertyViewOf(config.nodes, world);
+    const isInside = existing !== undefined || bound?.holds(view) !== false;
     if (isInside || bound?.counted === true) generated++;
     if (!isInside) outOfBounds++;
     if (existing !== undefined || !isInside) return existing;
@@ -66,7 +66,7 @@ export function exploreReference(config: CheckConfig, limit: number) {
     const suspended = () => suspendedIn(config, world);
     return (
       states.push({
-        seen: observed,
+        seen: view,
         depth,
         steps: [],
         possible: new Set(),
@@ -75,8 +75,8 @@ export function exploreReference(config: CheckConfig, limit: number) {
       }) - 1
     );
   };
-  for (const first of initialWorlds(config))
-    if (enabledChoices(config, first, true).length > 0 || add(first, 0) === undefined)
+  for (const initialWorld of initialWorlds(config))
+    if (enabledChoices(config, initialWorld, true).length > 0 || add(initialWorld, 0) === undefined)
       return undefined;
 
   for (let index = 0; index < states.length; index++) {
@@ -90,18 +90,25 @@ export function exploreReference(config: CheckConfig, limit: number) {
     /** A state with an immediate choice belongs to the step that led there. */
     const follow = ({ world: next, action, settles, type }: Move): void => {
       if (action !== undefined) from.possible.add(action);
-      const now = enabledChoices(config, next, true);
-      const all = action === undefined ? settles : [action, ...settles];
-      if (now.length === 0) {
+      const immediateChoices = enabledChoices(config, next, true);
+      const discharged = action === undefined ? settles : [action, ...settles];
+      if (immediateChoices.length === 0) {
         for (const successor of groupChoices(config, next))
-          addEdge(add(successor, from.depth + 1), all, type);
+          addEdge(add(successor, from.depth + 1), discharged, type);
         return;
       }
-      for (const { index: at, begun, processEvent: given, action: chosen } of now) {
-        for (const move of stepWithCrashes(config, next, at, begun, { events: [given] }, chosen))
+      for (const { index: nodeIndex, begun, processEvent, action: chosen } of immediateChoices) {
+        for (const move of stepWithCrashes(
+          config,
+          next,
+          nodeIndex,
+          begun,
+          { events: [processEvent] },
+          chosen,
+        ))
           follow({
             world: move.world,
-            settles: [...all, ...move.settles],
+            settles: [...discharged, ...move.settles],
             ...(type && { type }),
           });
       }
@@ -121,12 +128,12 @@ export function exploreReference(config: CheckConfig, limit: number) {
   return { states, generated, outside: outOfBounds, depth };
 }
 
-/** One state for each initial state and each assignment of the clocks. */
+/** One state for each combination of start inputs and initial clock readings. */
 function initialWorlds(config: CheckConfig): readonly World[] {
-  const { starts, time, scope, rangeOf: lawOf } = config;
+  const { starts, time, scope, rangeOf } = config;
   return starts.flatMap((start) =>
     firstReadings(config).flatMap((readings) => {
-      let first = emptyWorld(config);
+      let world = emptyWorld(config);
       for (const index of config.nodes.keys()) {
         const definition = definitionAt(config, index);
         const inputs = definition.processes.map(({ address }) => start[address]);
@@ -136,13 +143,13 @@ function initialWorlds(config: CheckConfig): readonly World[] {
           reading: (readings[index] ?? 0) * time.tickMs,
           ...(hasInputs ? { inputs } : {}),
         };
-        const { node, effects } = started(definition, before, lawOf);
-        const run = runNode(definition, node, { effects, events: [] }, -1, lawOf);
+        const { node, effects } = started(definition, before, rangeOf);
+        const run = runNode(definition, node, { effects, events: [] }, -1, rangeOf);
         const { inputs: _, ...ready } = run.node;
         const initialNode = hasInputs && scope.restarts > 0 ? { ...ready, inputs } : ready;
-        first = withEffects(config, withNode(first, index, initialNode), run.done);
+        world = withEffects(config, withNode(world, index, initialNode), run.done);
       }
-      return groupChoices(config, first);
+      return groupChoices(config, world);
     }),
   );
 }

@@ -1,6 +1,6 @@
 /**
- * Realistic small systems: a check must agree with their expected verdicts, with runs, and with the second
- * implementation of docs/semantics.md. The same holds for callers with policies.
+ * Realistic small systems: a check must agree with their expected verdicts, with runs, and with the reference
+ * implementation of docs/semantics.md. Callers with policies are compared with the reference implementation too.
  */
 import { describe, expect, test } from 'vitest';
 import {
@@ -34,27 +34,30 @@ type Limits = Parameters<typeof adaptCheck>[1];
 const verdictsOf = ({ properties }: CheckResult) =>
   Object.fromEntries(properties.map(({ name, verdict }) => [name, verdict]));
 
-/** Compares all states of a check without time, and the verdicts, with the reference implementation. */
+/** Compares the state counts and verdicts of a check under asynchronous timing with the reference implementation. */
 function expectSame(system: AnySystem, limits: Limits, instances: readonly string[] = []): void {
   const { question, claims } = adaptCheck(system, limits, instances);
   const reference = exploreReference(question, 1000);
   if (reference === undefined) throw new Error('the system has too many states');
   const scope = { crashes: 0, restarts: 0, copies: 1, ...limits };
   const timing = 'asynchronous';
-  const found = check(system, { timing, scope, reduce: false, stopAtViolation: false });
+  const result = check(system, { timing, scope, reduce: false, stopAtViolation: false });
   const isStrong = (action: string): boolean => /^(?:fire|deliver)/.test(action);
   const verdicts = claims.map((claim) => [
     claim.name,
     referenceVerdict(reference.states, claim, isStrong).verdict,
   ]);
-  expect([found.distinct, found.generated]).toEqual([reference.states.length, reference.generated]);
-  expect(verdictsOf(found)).toEqual(Object.fromEntries(verdicts));
+  expect([result.distinct, result.generated]).toEqual([
+    reference.states.length,
+    reference.generated,
+  ]);
+  expect(verdictsOf(result)).toEqual(Object.fromEntries(verdicts));
 }
 
 describe.each(sampleSystems.map((sample) => ({ ...sample, name: sample.system.name })))(
   '$name',
-  (one) => {
-    const { system, verdicts, instances } = one;
+  (sample) => {
+    const { system, verdicts, instances } = sample;
     test('has the expected verdicts, and no run contradicts them', () => {
       expect(verdictsOf(check(system, { stopAtViolation: false }))).toEqual(verdicts);
       for (let seed = 1; seed <= 5; seed++)
@@ -69,15 +72,15 @@ describe.each(sampleSystems.map((sample) => ({ ...sample, name: sample.system.na
   },
 );
 
-const reference = retry({ attempts: 2, backoff: { kind: 'constant', ms: 10 } });
+const retryPolicy = retry({ attempts: 2, backoff: { kind: 'constant', ms: 10 } });
 const breaker = circuitBreaker({
   window: { kind: 'consecutive', failures: 1 },
   open: constant(50),
 });
 const policies: readonly (readonly Policy[])[] = [
-  [reference],
+  [retryPolicy],
   [breaker],
-  [reference, breaker],
+  [retryPolicy, breaker],
   [timeout({ after: constant(100) })],
   [timeout({ after: constant(100), mode: 'cooperate' })],
   [bulkhead({ limit: 1 })],
@@ -89,11 +92,11 @@ const policies: readonly (readonly Policy[])[] = [
 /** The addresses that instances of families have within these limits. */
 function instancesIn(system: AnySystem, scope: Limits): readonly string[] {
   const instances = new Set<string>();
-  const note = invariant('noted', ({ all }) => {
+  const collectInstances = invariant('noted', ({ all }) => {
     for (const { address } of all) if (address.split('/').length > 2) instances.add(address);
     return true;
   });
-  check({ ...system, properties: [note] } as AnySystem, { scope });
+  check({ ...system, properties: [collectInstances] } as AnySystem, { scope });
   return [...instances];
 }
 

@@ -1,4 +1,4 @@
-/** What nodes do in the second relation: runs with every crash within them, and choices. */
+/** Node steps in the reference implementation: each step with a crash at every crash point, and choices. */
 import {
   type Any,
   type ChoiceGroup,
@@ -52,7 +52,7 @@ export interface OpenChoice {
 export const definitionAt = ({ nodes }: CheckConfig, index: number): NodeDefinition =>
   nodes[index] as NodeDefinition;
 
-/** A step of a node, and every crash within it. */
+/** The moves for one step of a node: the complete step, and the step cut short at each crash point. */
 export function stepWithCrashes(
   config: CheckConfig,
   world: World,
@@ -108,11 +108,11 @@ function choiceGroupsOf({ processes }: NodeDefinition, node: Node): readonly Nod
     );
     const groupOptions = (node.draws[process] ?? []).map(
       (group): readonly (ChoiceGroup | undefined)[] => {
-        const left = group.left.filter(({ choice }) => enabled.includes(choice));
+        const remaining = group.left.filter(({ choice }) => enabled.includes(choice));
         const among = group.among.filter((choice) => enabled.includes(choice));
         return [
-          ...(left.length < group.left.length ? [undefined] : []),
-          ...(left.length > 0 ? [{ among, left }] : []),
+          ...(remaining.length < group.left.length ? [undefined] : []),
+          ...(remaining.length > 0 ? [{ among, left: remaining }] : []),
         ];
       },
     );
@@ -121,19 +121,20 @@ function choiceGroupsOf({ processes }: NodeDefinition, node: Node): readonly Nod
       const among = enabled.filter(
         (choice) => !draws.some((group) => group.among.includes(choice)),
       );
-      const left = among.map((choice) => ({ choice, age: 0 }));
-      const all = isBlocked(node) || among.length === 0 ? draws : [...draws, { among, left }];
-      return all.toSorted((one, other) => (one.among[0] ?? 0) - (other.among[0] ?? 0));
+      const remaining = among.map((choice) => ({ choice, age: 0 }));
+      const groups =
+        isBlocked(node) || among.length === 0 ? draws : [...draws, { among, left: remaining }];
+      return groups.toSorted((a, b) => (a.among[0] ?? 0) - (b.among[0] ?? 0));
     });
   });
-  const all = cartesianProduct(variants);
-  return [...new Map(all.map((draws) => [canonical(draws), draws])).values()];
+  const combinations = cartesianProduct(variants);
+  return [...new Map(combinations.map((draws) => [canonical(draws), draws])).values()];
 }
 
 export const fireAction = ({ processes }: NodeDefinition, process: number, id: string): string =>
   `fire ${processes[process]?.address} ${id}`;
 
-/** The timers of the node that are no longer armed, or armed again. */
+/** The fire actions of the node's timers that were cancelled, fired or restarted between `before` and `node`. */
 export function endedTimers(
   definition: NodeDefinition,
   before: Node,
@@ -175,8 +176,8 @@ function choicesOf(config: CheckConfig, node: Node, index: number, isImmediate: 
         if (isImmediate || config.timing !== 'timed') return [{ ...open, age: 0, isLast: true }];
         const draws = node.draws[to] ?? [];
         return draws.flatMap((group) => {
-          const others = draws.filter((other) => other !== group);
-          const started = { ...node, draws: node.draws.with(to, others) };
+          const otherGroups = draws.filter((other) => other !== group);
+          const started = { ...node, draws: node.draws.with(to, otherGroups) };
           const isLast = group.left.every((item) => item.age >= delayOf(choices, item.choice)[1]);
           return group.left
             .filter(({ choice }) => choice === choiceIndex)
@@ -203,8 +204,8 @@ export function outcomesOf(
   const { node, done } = runNode(definition, started, { effects: [], events }, -1, config.rangeOf);
   const open = choicesOf(config, node, index, true);
   if (open.length === 0) return [{ node, done }];
-  return open.flatMap(({ processEvent: given }) =>
-    outcomesOf(config, index, node, [given]).map((after) => ({
+  return open.flatMap(({ processEvent }) =>
+    outcomesOf(config, index, node, [processEvent]).map((after) => ({
       node: after.node,
       done: [...done, ...after.done],
     })),

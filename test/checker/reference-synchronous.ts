@@ -1,4 +1,7 @@
-/** Synchronous timing in the second relation (section 8 of docs/semantics.md), where no other step is possible. */
+/**
+ * Synchronous timing in the reference implementation (section 8 of docs/semantics.md): which timers can fire when no
+ * urgent step is enabled.
+ */
 import { isBlocked, type Node, type ProcessEvent, type Timer } from './reference-nodes.ts';
 import {
   definitionAt,
@@ -39,10 +42,10 @@ export function dueTimers(
       ),
   );
   const names = new Set(due.map(nameOf));
-  if (canInvoke || due.some((item) => hasEffect(config, world, item))) return names;
+  if (canInvoke || due.some((armedTimer) => hasEffect(config, world, armedTimer))) return names;
   const renewed = new Set(
     due
-      .flatMap((item) => fireOutcomes(config, world, item))
+      .flatMap((armedTimer) => fireOutcomes(config, world, armedTimer))
       .flatMap((outcome) => arrivals(config, world, outcome))
       .flatMap(({ index, before, after }) =>
         after.node.running.flatMap(({ timers }, process) =>
@@ -52,16 +55,19 @@ export function dueTimers(
         ),
       ),
   );
-  for (const one of armed) if (!renewed.has(nameOf(one))) names.add(nameOf(one));
+  for (const armedTimer of armed)
+    if (!renewed.has(nameOf(armedTimer))) names.add(nameOf(armedTimer));
   return names;
 }
 
-/** Whether some timer that suspects the node would change its own node. */
+/** Whether a timer that suspects `downNode` would change the state of its own node by firing. */
 export function isAwaited(config: CheckConfig, world: World, downNode: number): boolean {
   return armedTimers(config, world).some(
-    (item) =>
-      item.suspects?.includes(downNode) === true &&
-      fireOutcomes(config, world, item).some((outcome) => isChanged(outcome, world, item.index)),
+    (armedTimer) =>
+      armedTimer.suspects?.includes(downNode) === true &&
+      fireOutcomes(config, world, armedTimer).some((outcome) =>
+        isChanged(outcome, world, armedTimer.index),
+      ),
   );
 }
 
@@ -91,8 +97,8 @@ function fireOutcomes(
 ) {
   const node = nodes[index] as Node;
   const running = node.running[process] as Node['running'][number];
-  const left = { ...running, timers: running.timers.filter((other) => other !== timer) };
-  const started = { ...node, running: node.running.with(process, left) };
+  const withoutTimer = { ...running, timers: running.timers.filter((other) => other !== timer) };
+  const started = { ...node, running: node.running.with(process, withoutTimer) };
   return outcomesOf(config, index, started, [{ to: process, event: timer.event }]);
 }
 

@@ -1,4 +1,4 @@
-/** The system of a recipe, and the same system as input for the second relation. */
+/** Builds the system of a recipe, and the same system as input for the reference implementation. */
 import {
   type AnySystem,
   constant,
@@ -33,8 +33,8 @@ import type { Claim } from './reference-verdicts.ts';
 import type { CheckConfig, PropertyView } from './reference-worlds.ts';
 
 const predicates: readonly ((
-  one: PropertyView['processes'][number],
-  observed: PropertyView,
+  process: PropertyView['processes'][number],
+  view: PropertyView,
 ) => boolean)[] = [
   ({ value }) => value === 'idle',
   ({ value }) => value === 'busy',
@@ -47,14 +47,14 @@ const predicates: readonly ((
   ({ context }) => context?.last !== undefined,
 ];
 
-const bounds: readonly ((observed: PropertyView) => boolean)[] = [
+const bounds: readonly ((view: PropertyView) => boolean)[] = [
   ({ observed }) => observed < 1,
   ({ processes }) => processes[1]?.value !== 'done',
   ({ processes }) => processes[0]?.up === true,
   ({ inFlight }) => inFlight < 2,
 ];
 
-/** A view of the system as the second relation shows it, with the processes of these addresses. */
+/** Converts a view of the system to the reference implementation's format, with only the processes at `addresses`. */
 function projectView(
   { all, observed, inFlight, records, isUp }: View,
   addresses: Names,
@@ -64,10 +64,10 @@ function projectView(
     observed: observed as number,
     history: [],
     processes: addresses.map((address) => {
-      const one = all.find((other) => other.address === address);
+      const process = all.find((candidate) => candidate.address === address);
       return {
         up: isUp(address.split('/')[0] ?? ''),
-        ...(one?.up === true ? { value: one.value, context: one.context } : {}),
+        ...(process?.up === true ? { value: process.value, context: process.context } : {}),
         records: records(address).durable.length,
       };
     }),
@@ -80,7 +80,7 @@ export function rolesOf({ layout, nodes, roles }: ReferenceRecipe): readonly Rol
   return layout === 'family' ? [x, y, job, job, b] : roles.slice(0, nodes);
 }
 
-/** The system of a recipe, and the equivalent input for the second relation. */
+/** The system of a recipe, and the equivalent input for the reference implementation. */
 export function buildSystems(recipe: ReferenceRecipe): {
   readonly system: AnySystem;
   readonly scope: Readonly<Record<string, unknown>>;
@@ -103,13 +103,13 @@ export function buildSystems(recipe: ReferenceRecipe): {
     drift,
   } = recipe;
   const roles = rolesOf(recipe);
-  const all = names[layout].slice(0, roles.length);
-  const holds = bounds[recipe.within] as (observed: PropertyView) => boolean;
+  const addresses = names[layout].slice(0, roles.length);
+  const holds = bounds[recipe.within] as (view: PropertyView) => boolean;
   const observe = (observed: number, { mark: name }: Any): number =>
     name === 'done' ? Math.min(2, observed + 1) : observed;
   const claims = claimsOf(recipe);
   const referenceProcesses = roles.map((role, self) =>
-    referenceProcessOf(role, self, all, recipe.workload),
+    referenceProcessOf(role, self, addresses, recipe.workload),
   );
   const definitions: readonly NodeDefinition[] =
     layout === 'apart'
@@ -118,15 +118,15 @@ export function buildSystems(recipe: ReferenceRecipe): {
           { name: 'a', processes: referenceProcesses.slice(0, -1) },
           { name: 'b', processes: referenceProcesses.slice(-1) },
         ];
-  const processes = roles.map((role, self) => processOf(recipe, role, self, all));
+  const processes = roles.map((role, self) => processOf(recipe, role, self, addresses));
   const [x, y, job] = processes as [Any, Any, Any];
   const families = layout === 'family' ? { job: defineFamily(familyOf(job)) } : {};
-  const inputs = starts.map((count) => ({ [all[0] ?? 'a']: { count } }));
+  const inputs = starts.map((count) => ({ [addresses[0] ?? 'a']: { count } }));
   const system = defineSystem({
     name: 'random',
     nodes: () =>
       layout === 'apart'
-        ? Object.fromEntries(processes.map((process, self) => [all[self], process]))
+        ? Object.fromEntries(processes.map((process, self) => [addresses[self], process]))
         : { a: defineNode({ processes: { x, y }, families }), b: processes.at(-1) },
     ...(inputs.length === 0 ? {} : { starts: () => inputs }),
     network,
@@ -135,12 +135,14 @@ export function buildSystems(recipe: ReferenceRecipe): {
       initial: 0,
       on: (observed: number, { name }: ObservedMark) => observe(observed, { mark: name }),
     },
-    ...(bound === undefined ? {} : { [bound]: (view: View) => holds(projectView(view, all)) }),
+    ...(bound === undefined
+      ? {}
+      : { [bound]: (view: View) => holds(projectView(view, addresses)) }),
     properties: (builders: Any) =>
       claims.map(({ name, kind, goal, from, without, object }) => {
         if (kind === 'linearizable') return linearizabilityOf(name, object ?? 0);
-        const isGoal = (view: View): boolean => goal(projectView(view, all));
-        const isTrigger = (view: View): boolean => from(projectView(view, all));
+        const isGoal = (view: View): boolean => goal(projectView(view, addresses));
+        const isTrigger = (view: View): boolean => from(projectView(view, addresses));
         const avoids = without && { without: ({ type }: Decision) => type === without };
         if (kind === 'alwaysPossible')
           return builders.alwaysPossible(name, isGoal, { from: isTrigger, ...avoids });
@@ -148,12 +150,12 @@ export function buildSystems(recipe: ReferenceRecipe): {
         if (kind !== 'transition') return builders[kind](name, isGoal);
         return builders.transition(
           name,
-          (one: View, other: View) => !isTrigger(one) || isGoal(other),
+          (before: View, after: View) => !isTrigger(before) || isGoal(after),
         );
       }),
   } as never) as AnySystem;
 
-  const formatRange = ([min, longest]: Range) => `${min}..${longest === Infinity ? '' : longest}`;
+  const formatRange = ([min, max]: Range) => `${min}..${max === Infinity ? '' : max}`;
   const distributions = { latency: formatRange(latency), forceLatency: formatRange(force) };
   const time = { tickMs, ...distributions, ticks, skew, drift: drift.join('/') };
   const end = ticks === undefined ? {} : { ticks };
@@ -195,14 +197,14 @@ function linearizabilityOf(name: string, object: number) {
 function claimsOf(recipe: ReferenceRecipe): readonly Claim[] {
   const { length } = rolesOf(recipe);
   return recipe.claims.map(({ kind, goal, from, without }, index): Claim => {
-    const requested =
+    const predicateOf =
       ([predicateIndex, process]: readonly [number, number]) =>
-      (observed: PropertyView) =>
+      (view: PropertyView) =>
         predicates[predicateIndex]?.(
-          observed.processes[process % length] as PropertyView['processes'][number],
-          observed,
+          view.processes[process % length] as PropertyView['processes'][number],
+          view,
         ) === true;
-    const [isGoal, isTrigger] = [requested(goal), requested(from)];
+    const [isGoal, isTrigger] = [predicateOf(goal), predicateOf(from)];
     if (kind === 'linearizable') {
       const object = goal[0] % objects.length;
       const step = objects[object] as ObjectStep;
@@ -218,9 +220,7 @@ function claimsOf(recipe: ReferenceRecipe): readonly Claim[] {
     }
     // An invariant combines two conditions, since most single ones are false in the initial state.
     const claimed =
-      kind === 'invariant'
-        ? (observed: PropertyView) => !isGoal(observed) || !isTrigger(observed)
-        : isGoal;
+      kind === 'invariant' ? (view: PropertyView) => !isGoal(view) || !isTrigger(view) : isGoal;
     return { name: `${index} ${kind}`, kind, goal: claimed, from: isTrigger, without };
   });
 }
@@ -231,14 +231,16 @@ const handles = (role: Role, event: string): boolean =>
 const isClient = (role: Role): boolean => handles(role, 'PUT') && role.operations > 0;
 
 /** The nodes that a timeout of a process suspects. */
-function suspectedBy(role: Role, self: number, all: Names, index: number) {
+function suspectedBy(role: Role, self: number, addresses: Names, index: number) {
   const nodeOf = (address = ''): string => address.split('/')[0] ?? '';
-  const others = [...new Set(all.map(nodeOf))].filter((name) => name !== nodeOf(all[self]));
+  const otherNodes = [...new Set(addresses.map(nodeOf))].filter(
+    (name) => name !== nodeOf(addresses[self]),
+  );
   const suspects = suspicions[role.suspects[index] ?? 'nobody'];
-  return suspects && ((context: Any) => suspects(context, others));
+  return suspects && ((context: Any) => suspects(context, otherNodes));
 }
 
-/** Operations with one of two counts. Those that are retried have a call id. */
+/** A workload of PUT operations whose `count` is 0 or 1. If operations are retried, each has a call ID. */
 function demandOf(
   { atMost, again }: NonNullable<ReferenceRecipe['workload']>,
   address: string,
@@ -261,9 +263,9 @@ function workloadOf(recipe: ReferenceRecipe): { readonly workload?: Loops } {
   const { workload } = recipe;
   if (workload === undefined) return {};
   const { atMost, again } = workload;
-  const all = names[recipe.layout];
+  const addresses = names[recipe.layout];
   const processes = rolesOf(recipe).flatMap((role, self) => {
-    const address = all[self] ?? 'a';
+    const address = addresses[self] ?? 'a';
     return isClient(role) && address.split('/').length < 3 ? [address] : [];
   });
   if (processes.length === 0) return {};
@@ -282,11 +284,11 @@ function workloadOf(recipe: ReferenceRecipe): { readonly workload?: Loops } {
   return { workload: [loop] };
 }
 
-/** A process in the second relation's format. Its delays are numbers that identify distributions. */
+/** A process in the reference implementation's format. Its delays are numbers that identify distributions. */
 function referenceProcessOf(
   role: Role,
   self: number,
-  all: Names,
+  addresses: Names,
   workload?: ReferenceRecipe['workload'],
 ): Process {
   const { isImmediate, after, clock } = role;
@@ -297,35 +299,39 @@ function referenceProcessOf(
     backoff: ({ context }: Any) => 10 + 10 * context.count,
   };
   const operations = [{ type: 'PUT', count: 1 }, { type: 'PUT' }];
-  const [, name = '', key] = (all[self] ?? '').split('/');
+  const [, name = '', key] = (addresses[self] ?? '').split('/');
   const isInstance = key !== undefined;
   return {
-    address: all[self] ?? 'a',
+    address: addresses[self] ?? 'a',
     hears: () => handles(role, 'MARKED') && !isInstance,
     // All instances of a family have the machine of the first.
-    machine: machineOf(role, isInstance ? 2 : self, all).provide({ delays } as never) as never,
+    machine: machineOf(role, isInstance ? 2 : self, addresses).provide({
+      delays,
+    } as never) as never,
     input: { count: 0 },
     ...(recover === undefined ? {} : { recover }),
     choices: choices.flatMap((type, index): Choice[] => {
       if (!handles(role, type)) return [];
-      const isNow = isImmediate && index === 0;
+      const isImmediateChoice = isImmediate && index === 0;
       const distribution = after[index] ?? [0, 0];
-      return [{ event: { type }, ...(isNow ? { immediate: true } : { after: distribution }) }];
+      return [
+        { event: { type }, ...(isImmediateChoice ? { immediate: true } : { after: distribution }) },
+      ];
     }),
     ...(isInstance ? { family: { name, key } } : {}),
     operations: handles(role, 'PUT') && !isInstance ? operations.slice(0, role.operations) : [],
     ...(workload === undefined || isInstance || !isClient(role)
       ? {}
-      : { demand: demandOf(workload, all[self] ?? 'a') }),
+      : { demand: demandOf(workload, addresses[self] ?? 'a') }),
     clock,
     suspects: (delay, context) =>
-      delay < 1001 ? undefined : suspectedBy(role, self, all, delay - 1001)?.(context),
+      delay < 1001 ? undefined : suspectedBy(role, self, addresses, delay - 1001)?.(context),
   };
 }
 
-const toDistribution = ([min, longest]: Range) => {
-  if (longest === Infinity) return exponential(30, min * tickMs);
-  return min === longest ? constant(min * tickMs) : uniform(min * tickMs, longest * tickMs);
+const toDistribution = ([min, max]: Range) => {
+  if (max === Infinity) return exponential(30, min * tickMs);
+  return min === max ? constant(min * tickMs) : uniform(min * tickMs, max * tickMs);
 };
 
 /** The definition of a family: its instances have no operations, and get their inputs when they are started. */
@@ -334,7 +340,7 @@ function familyOf({ input: _, operations: __, kind: ___, ...options }: Any): Any
 }
 
 /** A process in the package's format. */
-function processOf({ short, long }: ReferenceRecipe, role: Role, self: number, all: Names) {
+function processOf({ short, long }: ReferenceRecipe, role: Role, self: number, addresses: Names) {
   const {
     choices: allChoices,
     operations,
@@ -342,8 +348,8 @@ function processOf({ short, long }: ReferenceRecipe, role: Role, self: number, a
     recover,
     hears,
     clock,
-  } = referenceProcessOf(role, self, all);
-  const machine = machineOf(role, self, all);
+  } = referenceProcessOf(role, self, addresses);
+  const machine = machineOf(role, self, addresses);
   const text = JSON.stringify(machine.config, (_, part) =>
     typeof part === 'function' ? { ...part } : part,
   );
@@ -354,8 +360,8 @@ function processOf({ short, long }: ReferenceRecipe, role: Role, self: number, a
     backoff: ({ context }: Any) => constant(tickMs * (1 + context.count)),
   };
   const suspects = ['short', 'long'].flatMap((name, index): [string, unknown][] => {
-    const requested = suspectedBy(role, self, all, index);
-    return requested === undefined ? [] : [[name, ({ context }: Any) => requested(context)]];
+    const suspectsOf = suspectedBy(role, self, addresses, index);
+    return suspectsOf === undefined ? [] : [[name, ({ context }: Any) => suspectsOf(context)]];
   });
   return defineProcess({
     machine,

@@ -1,10 +1,11 @@
-/** Time in the second relation (section 8 of docs/semantics.md): ticks, and clocks that drift. */
+/** Time in the reference implementation (section 8 of docs/semantics.md): ticks and clock drift. */
 import { isBlocked, type Node, type Range } from './reference-nodes.ts';
 import { delayOf } from './reference-steps.ts';
 import { type CheckConfig, keepsDelivered, type World } from './reference-worlds.ts';
 
-const last = ([min, max]: Range): number => (max === Infinity ? min : max);
-const nextAge = (age: number, distribution: Range): number => Math.min(age + 1, last(distribution));
+const saturationAge = ([min, max]: Range): number => (max === Infinity ? min : max);
+const nextAge = (age: number, distribution: Range): number =>
+  Math.min(age + 1, saturationAge(distribution));
 
 /** The states after a tick, one for each possible advance of the clocks. */
 export function tickSuccessors(config: CheckConfig, world: World): readonly World[] {
@@ -36,7 +37,7 @@ function ageNode(config: CheckConfig, node: Node, index: number, advance: number
     running: node.running.map((running, process) => ({
       ...running,
       timers: running.timers.map((timer) => {
-        const max = processes[process]?.clock === true ? Infinity : last(timer.delayRange);
+        const max = processes[process]?.clock === true ? Infinity : saturationAge(timer.delayRange);
         return { ...timer, age: Math.min(timer.age + advance, max) };
       }),
     })),
@@ -56,30 +57,38 @@ function ageNode(config: CheckConfig, node: Node, index: number, advance: number
 }
 
 /** The possible advances of a clock that keep its error within the bound for every interval that ends now. */
-function advances({ time: { drift } }: CheckConfig, { advances: before }: Node): readonly number[] {
+function advances(
+  { time: { drift } }: CheckConfig,
+  { advances: pastAdvances }: Node,
+): readonly number[] {
   const [k, n] = drift;
   if (k === 0) return [1];
   return [0, 1, 2].filter((advance) => {
-    const all = [...before, advance];
-    return all.every((_, from) => {
-      const window = all.slice(from);
+    const history = [...pastAdvances, advance];
+    return history.every((_, from) => {
+      const window = history.slice(from);
       const error = window.reduce((sum, item) => sum + item - 1, 0);
       return Math.abs(error) <= Math.ceil((k * window.length) / n);
     });
   });
 }
 
-/** The first readings of the clocks that are read: at most `skew` apart, the least of them 0. */
+/**
+ * All combinations of initial clock readings. The clocks that are read are at most `skew` apart, and the lowest reads
+ * 0.
+ */
 export function firstReadings({ nodes, time }: CheckConfig): readonly (readonly number[])[] {
   const readsClock = nodes.map(({ processes }) => processes.some(({ clock }) => clock));
-  const all = readsClock.reduce<readonly (readonly number[])[]>(
-    (before, reads) =>
-      before.flatMap((item) =>
-        [...Array(reads ? time.skew + 1 : 1).keys()].map((reading) => [...item, reading]),
+  const combinations = readsClock.reduce<readonly (readonly number[])[]>(
+    (prefixes, reads) =>
+      prefixes.flatMap((readings) =>
+        [...Array(reads ? time.skew + 1 : 1).keys()].map((reading) => [...readings, reading]),
       ),
     [[]],
   );
   return readsClock.includes(true)
-    ? all.filter((item) => item.some((reading, node) => readsClock[node] === true && reading === 0))
-    : all;
+    ? combinations.filter((readings) =>
+        readings.some((reading, node) => readsClock[node] === true && reading === 0),
+      )
+    : combinations;
 }

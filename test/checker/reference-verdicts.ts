@@ -16,9 +16,9 @@ export interface Claim {
     | 'infinitelyOften'
     | 'eventuallyAlways'
     | 'linearizable';
-  readonly goal: (observed: PropertyView) => boolean;
+  readonly goal: (view: PropertyView) => boolean;
   /** The trigger of a transition, leads-to or always-possible property. */
-  readonly from: (observed: PropertyView) => boolean;
+  readonly from: (view: PropertyView) => boolean;
   /** The type of decision that an always-possible property may not rely on. */
   readonly without: Avoided | undefined;
   /** For a linearizability property: the object that the clients share. */
@@ -31,39 +31,47 @@ interface VerdictResult {
   readonly steps?: number;
 }
 
-/** `isStrong`: whether an action that is enabled infinitely often must be taken infinitely often. */
+/**
+ * `isStrong` tells whether an action is strongly fair: if it is enabled infinitely often, it must be taken infinitely
+ * often.
+ */
 export function referenceVerdict(
   states: readonly Visited[],
   { kind, goal, from, without }: Claim,
   isStrong: (action: string) => boolean,
 ): VerdictResult {
-  const all = [...states.keys()];
+  const allStates = [...states.keys()];
   const isGoal = states.map(({ seen }) => goal(seen));
   const isTrigger = states.map(({ seen }) => from(seen));
-  const isOpen = states.some(({ cut }) => cut);
-  const violatedAt = (isBad: (state: number) => boolean, last = 0): VerdictResult => {
-    const depths = all.filter(isBad).map((state) => (states[state] as Visited).depth + last);
+  const isTruncated = states.some(({ cut }) => cut);
+  const violatedAt = (isBad: (state: number) => boolean, extraSteps = 0): VerdictResult => {
+    const depths = allStates
+      .filter(isBad)
+      .map((state) => (states[state] as Visited).depth + extraSteps);
     return depths.length === 0
       ? { verdict: 'holds' }
       : { verdict: 'violated', steps: Math.min(...depths) };
   };
   const targets = (state: number): number[] => (states[state] as Visited).steps.map(({ to }) => to);
   const canReach = (goals: readonly boolean[]): readonly boolean[] => {
-    const found = [...goals];
+    const reachesGoal = [...goals];
     for (let hasGrown = true; hasGrown; ) {
       hasGrown = false;
-      for (const state of all) {
+      for (const state of allStates) {
         const { steps } = states[state] as Visited;
         const isUsed = ({ type }: Step): boolean => type === undefined || type !== without;
-        if (!found[state] && steps.some((step) => isUsed(step) && found[step.to])) {
-          found[state] = true;
+        if (!reachesGoal[state] && steps.some((step) => isUsed(step) && reachesGoal[step.to])) {
+          reachesGoal[state] = true;
           hasGrown = true;
         }
       }
     }
-    return found;
+    return reachesGoal;
   };
-  /** `violated` if a fair execution stays within the region; otherwise `unknown` if the bounds cut one off. */
+  /**
+   * `violated` if a fair execution stays within the region. Otherwise `unknown` if a step from the region leaves the
+   * bounds, and else `holds`.
+   */
   const livenessVerdict = (
     starts: readonly number[],
     region: readonly boolean[],
@@ -86,37 +94,41 @@ export function referenceVerdict(
       );
     case 'reachable':
       if (isGoal.includes(true)) return { verdict: 'holds' };
-      return { verdict: isOpen ? 'unknown' : 'violated' };
+      return { verdict: isTruncated ? 'unknown' : 'violated' };
     case 'alwaysPossible': {
       // A state beyond the bounds may satisfy the goal.
       const mayReachGoal = canReach(
         isGoal.map((atGoal, state) => atGoal || states[state]?.cut === true),
       );
-      const doomed = violatedAt((state) => isTrigger[state] === true && !mayReachGoal[state]);
-      if (doomed.verdict === 'violated') return doomed;
+      const unreachableResult = violatedAt(
+        (state) => isTrigger[state] === true && !mayReachGoal[state],
+      );
+      if (unreachableResult.verdict === 'violated') return unreachableResult;
       const reachesGoal = canReach(isGoal);
       return {
-        verdict: all.some((state) => isTrigger[state] && !reachesGoal[state]) ? 'unknown' : 'holds',
+        verdict: allStates.some((state) => isTrigger[state] && !reachesGoal[state])
+          ? 'unknown'
+          : 'holds',
       };
     }
     case 'eventually':
       return livenessVerdict(
-        all.filter((state) => states[state]?.depth === 0),
+        allStates.filter((state) => states[state]?.depth === 0),
         notGoal,
       );
     case 'leadsTo':
       return livenessVerdict(
-        all.filter((state) => isTrigger[state]),
+        allStates.filter((state) => isTrigger[state]),
         notGoal,
       );
     case 'infinitelyOften': {
-      const found = livenessVerdict(all, notGoal);
-      return found.verdict === 'holds' && isOpen ? { verdict: 'unknown' } : found;
+      const result = livenessVerdict(allStates, notGoal);
+      return result.verdict === 'holds' && isTruncated ? { verdict: 'unknown' } : result;
     }
     case 'eventuallyAlways':
       return livenessVerdict(
-        all,
-        all.map(() => true),
+        allStates,
+        allStates.map(() => true),
         notGoal,
       );
   }
@@ -134,24 +146,30 @@ function hasFairCycle(
 ): boolean {
   return componentsOf(states, region).some((component) => {
     const members = new Set(component);
-    const at = component.map((state) => states[state] as Visited);
+    const visitedStates = component.map((state) => states[state] as Visited);
     const discharged = new Set(
-      at.flatMap(({ steps }) =>
+      visitedStates.flatMap(({ steps }) =>
         steps.filter(({ to }) => members.has(to)).flatMap((step) => step.settles),
       ),
     );
     const obligations = new Set(
-      at.flatMap(({ possible }) => [...possible].filter((item) => !discharged.has(item))),
+      visitedStates.flatMap(({ possible }) =>
+        [...possible].filter((action) => !discharged.has(action)),
+      ),
     );
-    if ([...obligations].some((item) => at.every(({ possible }) => possible.has(item))))
+    if (
+      [...obligations].some((action) => visitedStates.every(({ possible }) => possible.has(action)))
+    )
       return false;
-    const neverDisabled = (one: string): boolean =>
-      at.every(({ possible, suspended }) => possible.has(one) || suspended().has(one));
-    const strong = [...obligations].filter((item) => isStrong(item) || neverDisabled(item));
+    const neverDisabled = (action: string): boolean =>
+      visitedStates.every(
+        ({ possible, suspended }) => possible.has(action) || suspended().has(action),
+      );
+    const strong = [...obligations].filter((action) => isStrong(action) || neverDisabled(action));
     if (strong.length === 0)
       return accepting === undefined || component.some((state) => accepting[state]);
     const rest = component.filter(
-      (state) => !strong.some((item) => states[state]?.possible.has(item)),
+      (state) => !strong.some((action) => states[state]?.possible.has(action)),
     );
     return hasFairCycle(states, new Set(rest), isStrong, accepting);
   });
@@ -159,34 +177,34 @@ function hasFairCycle(
 
 /** The strongly connected components: states that reach each other (Kosaraju). */
 function componentsOf(states: readonly Visited[], region: ReadonlySet<number>): number[][] {
-  const before = new Map<number, number[]>();
-  const left: number[] = [];
-  const observed = new Set<number>();
+  const predecessors = new Map<number, number[]>();
+  const postOrder: number[] = [];
+  const visited = new Set<number>();
   for (const root of region) {
-    const path = observed.has(root) ? [] : [{ state: root, next: 0 }];
-    observed.add(root);
+    const path = visited.has(root) ? [] : [{ state: root, next: 0 }];
+    visited.add(root);
     for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
       const to = states[top.state]?.steps[top.next++]?.to;
       if (to === undefined) {
-        left.push(top.state);
+        postOrder.push(top.state);
         path.pop();
       } else if (region.has(to)) {
-        before.set(to, [...(before.get(to) ?? []), top.state]);
-        if (!observed.has(to)) path.push({ state: to, next: 0 });
-        observed.add(to);
+        predecessors.set(to, [...(predecessors.get(to) ?? []), top.state]);
+        if (!visited.has(to)) path.push({ state: to, next: 0 });
+        visited.add(to);
       }
     }
   }
   const assigned = new Set<number>();
-  return left.reverse().flatMap((root) => {
+  return postOrder.reverse().flatMap((root) => {
     if (assigned.has(root)) return [];
     assigned.add(root);
     const component = [root];
     for (const state of component)
-      for (const one of before.get(state) ?? [])
-        if (!assigned.has(one)) {
-          assigned.add(one);
-          component.push(one);
+      for (const predecessor of predecessors.get(state) ?? [])
+        if (!assigned.has(predecessor)) {
+          assigned.add(predecessor);
+          component.push(predecessor);
         }
     return [component];
   });

@@ -1,4 +1,6 @@
-/** States of the second relation, what properties see of them, and their canonical texts. */
+/**
+ * The global states of the reference implementation, their views for properties, and their canonical serializations.
+ */
 import { recordsIn } from './reference-disk.ts';
 import { type HistoryMark, historyKey, withMark } from './reference-histories.ts';
 import {
@@ -32,11 +34,11 @@ export interface CheckConfig {
   readonly hasHistory: boolean;
   readonly bound?: {
     readonly counted: boolean;
-    readonly holds: (observed: PropertyView) => boolean;
+    readonly holds: (view: PropertyView) => boolean;
   };
 }
 
-/** The bounds of timed timing; all but the first in ticks. */
+/** The bounds of timed timing. `latency`, `force`, `ticks` and `skew` are in ticks. */
 export interface TimeBounds {
   readonly tickMs: number;
   readonly latency: Range;
@@ -90,13 +92,13 @@ export interface PropertyView {
 
 /** The state before any process has started. */
 export function emptyWorld({ nodes, initial }: CheckConfig): World {
-  const node = { crashes: 0, restarts: 0, partitions: 0 };
-  const disk = { diskLosses: 0, lostForces: 0, failedWrites: 0 };
+  const nodeFaults = { crashes: 0, restarts: 0, partitions: 0 };
+  const diskFaults = { diskLosses: 0, lostForces: 0, failedWrites: 0 };
   return {
     nodes: nodes.map(() => newNode),
     flight: [],
     cut: 0,
-    faults: { ...node, ...disk },
+    faults: { ...nodeFaults, ...diskFaults },
     observed: initial,
     ticks: 0,
     history: [],
@@ -116,8 +118,8 @@ export function laneOf(config: CheckConfig, { from, to }: Pick<Envelope, 'from' 
   return config.order === 'mailbox' ? String(target) : `${nodeOf(config, from)}>${target}`;
 }
 
-export const arePartitioned = ({ cut }: World, one: number, other: number): boolean =>
-  ((cut >> one) & 1) !== ((cut >> other) & 1);
+export const arePartitioned = ({ cut }: World, a: number, b: number): boolean =>
+  ((cut >> a) & 1) !== ((cut >> b) & 1);
 
 export const withNode = (world: World, index: number, node: Node): World => ({
   ...world,
@@ -129,22 +131,22 @@ export const countFault = (world: World, fault: Fault): World => ({
   faults: { ...world.faults, [fault]: world.faults[fault] + 1 },
 });
 
-/** Adds what a run has sent and marked. Equal messages of one step are all kept. */
-export function withEffects(config: CheckConfig, world: World, result: readonly Any[]): World {
+/** Adds the messages and marks of a node's step to the state. Equal messages of one step are all kept. */
+export function withEffects(config: CheckConfig, world: World, effects: readonly Any[]): World {
   const flight = [...world.flight];
-  const times = new Map<string, number>();
+  const sentCounts = new Map<string, number>();
   let { observed, history } = world;
-  for (const one of result) {
-    if (one.mark !== undefined) {
-      observed = config.observe(observed, one);
-      if (config.hasHistory) history = withMark(history, one);
+  for (const effect of effects) {
+    if (effect.mark !== undefined) {
+      observed = config.observe(observed, effect);
+      if (config.hasHistory) history = withMark(history, effect);
       continue;
     }
-    const text = canonical(one);
+    const text = canonical(effect);
     const copyCount = flight.filter(({ age: _, ...sent }) => canonical(sent) === text).length;
-    times.set(text, (times.get(text) ?? 0) + 1);
-    const max = Math.max(config.scope.copies, times.get(text) ?? 0);
-    if (copyCount < (keepsDelivered(config) ? 1 : max)) flight.push({ ...one, age: 0 });
+    sentCounts.set(text, (sentCounts.get(text) ?? 0) + 1);
+    const max = Math.max(config.scope.copies, sentCounts.get(text) ?? 0);
+    if (copyCount < (keepsDelivered(config) ? 1 : max)) flight.push({ ...effect, age: 0 });
   }
   return { ...world, flight, observed, history };
 }
@@ -168,11 +170,8 @@ export function propertyViewOf(
   };
 }
 
-/** A key that is equal exactly if two states are. */
-export function worldKey(
-  config: CheckConfig,
-  { nodes, flight, history, ...others }: World,
-): string {
+/** A key that is equal for two states exactly if the states are equal. */
+export function worldKey(config: CheckConfig, { nodes, flight, history, ...rest }: World): string {
   const lanes: Record<string, string[]> = {};
   for (const envelope of flight) {
     const lane = laneOf(config, envelope);
@@ -180,12 +179,7 @@ export function worldKey(
   }
   if (!isQueue(config)) for (const lane of Object.values(lanes)) lane.sort();
   const isTimed = config.timing === 'timed';
-  return canonical([
-    nodes.map((node) => textOf(node, isTimed)),
-    lanes,
-    others,
-    historyKey(history),
-  ]);
+  return canonical([nodes.map((node) => textOf(node, isTimed)), lanes, rest, historyKey(history)]);
 }
 
 /** The states that each history state has recorded. */
@@ -201,9 +195,9 @@ const keyCaches = { timed: new WeakMap<Node, string>(), untimed: new WeakMap<Nod
 
 export function textOf(node: Node, isTimed: boolean): string {
   const cache = keyCaches[isTimed ? 'timed' : 'untimed'];
-  const before = cache.get(node);
-  if (before !== undefined) return before;
-  const { running, writeAge, draws, ...others } = node;
+  const cached = cache.get(node);
+  if (cached !== undefined) return cached;
+  const { running, writeAge, draws, ...rest } = node;
   const processes = running.map(
     ({ snapshot: { value, context, status, historyValue }, timers, parent }) => [
       value,
@@ -215,7 +209,7 @@ export function textOf(node: Node, isTimed: boolean): string {
     ],
   );
   const ages = isTimed ? [writeAge, draws] : [];
-  const text = canonical([others, processes, ages]);
+  const text = canonical([rest, processes, ages]);
   cache.set(node, text);
   return text;
 }

@@ -1,6 +1,6 @@
 /**
- * A saved search must not be resumed after the system has changed in any state, however rare. The source text stays the
- * same.
+ * A checkpoint must be rejected if the system's behaviour has changed in even a single state. The source text is the
+ * same in these tests, so only behaviour reveals the change.
  */
 import { expect, test } from 'vitest';
 import { assign, createMachine } from 'xstate';

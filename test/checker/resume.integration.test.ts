@@ -19,29 +19,32 @@ import { deepSized } from '../sizes.ts';
 import { MemoryFile } from './memory-file.ts';
 import { propertiesOf, recipes, systemOf } from './random-systems.ts';
 
-/** Repeatedly interrupts and resumes the check, a few budget polls later each time, until it is complete. */
-function checkInParts(system: AnySystem, requested: CheckOptions, polls: number, threads = 1) {
+/**
+ * Interrupts and resumes the check until it is complete. Each part is allowed more progress callbacks than the previous
+ * one.
+ */
+function checkInParts(system: AnySystem, options: CheckOptions, polls: number, threads = 1) {
   let checkpoint: MemoryFile | undefined;
   let reached = 0;
   for (let parts = 1; ; parts++) {
     const next = new MemoryFile();
-    const before = checkpoint;
-    let left = (polls + 1) * parts;
-    let observed: number | undefined;
+    const previous = checkpoint;
+    let pollsLeft = (polls + 1) * parts;
+    let firstDistinct: number | undefined;
     const result: CheckResult = check(system, {
-      ...requested,
+      ...options,
       threads: parts % 2 === 0 ? threads : 1,
       pulse({ distinct }) {
-        observed ??= distinct;
-        return left-- > 0;
+        firstDistinct ??= distinct;
+        return pollsLeft-- > 0;
       },
-      keeping: { from: before && (() => before.source()), to: () => next },
+      keeping: { from: previous && (() => previous.source()), to: () => next },
     });
     // A resumed check does not start over. Without a copy limit there may be several searches.
-    if (requested.scope?.copies !== undefined)
-      expect(observed ?? reached).toBeGreaterThanOrEqual(reached);
+    if (options.scope?.copies !== undefined)
+      expect(firstDistinct ?? reached).toBeGreaterThanOrEqual(reached);
     // A check that has exhausted its state budget will not get further.
-    if (next.parts.length === 0 || left > 0) return { result, parts };
+    if (next.parts.length === 0 || pollsLeft > 0) return { result, parts };
     checkpoint = next;
     reached = result.distinct;
   }
@@ -49,14 +52,14 @@ function checkInParts(system: AnySystem, requested: CheckOptions, polls: number,
 
 describe('a resumed check', () => {
   it('gives the same result as an uninterrupted one on random systems', () => {
-    const observed = { twice: 0, once: 0, whole: 0 };
+    const coverage = { twice: 0, once: 0, whole: 0 };
     fc.assert(
       fc.property(recipes, fc.nat(), fc.nat(20), (recipe, choice, polls) => {
-        const random = systemOf(recipe);
-        const properties = propertiesOf(random, choice);
-        const system = { ...random, properties } as AnySystem;
+        const randomSystem = systemOf(recipe);
+        const properties = propertiesOf(randomSystem, choice);
+        const system = { ...randomSystem, properties } as AnySystem;
         const { copies: _, ...scope } = recipe.scope;
-        const requested = {
+        const options = {
           scope: choice % 2 === 0 ? recipe.scope : scope,
           stopAtViolation: choice % 5 === 0,
           reduce: choice % 7 !== 0,
@@ -64,20 +67,20 @@ describe('a resumed check', () => {
         };
         let full: CheckResult;
         try {
-          full = check(system, requested);
+          full = check(system, options);
         } catch (error) {
-          expect(() => checkInParts(system, requested, polls)).toThrow(
+          expect(() => checkInParts(system, options, polls)).toThrow(
             String((error as Error).message),
           );
           return;
         }
-        const { result, parts } = checkInParts(system, requested, polls);
+        const { result, parts } = checkInParts(system, options, polls);
         expect(JSON.stringify(result)).toBe(JSON.stringify(full));
-        observed[parts > 2 ? 'twice' : parts > 1 ? 'once' : 'whole']++;
+        coverage[parts > 2 ? 'twice' : parts > 1 ? 'once' : 'whole']++;
       }),
       { seed: 3, numRuns: deepSized(2000, 80), endOnFailure: true },
     );
-    expect(observed.twice).toBeGreaterThan(7);
+    expect(coverage.twice).toBeGreaterThan(7);
   });
 
   it.each([
@@ -101,9 +104,9 @@ describe('a resumed check', () => {
     ],
   ] as const)(
     'and on a protocol, with another number of threads: %s',
-    (_, system, requested, polls) => {
-      const full = check(system as AnySystem, requested);
-      const { result, parts } = checkInParts(system as AnySystem, requested, polls, 3);
+    (_, system, options, polls) => {
+      const full = check(system as AnySystem, options);
+      const { result, parts } = checkInParts(system as AnySystem, options, polls, 3);
       expect(parts).toBeGreaterThan(2);
       expect(JSON.stringify(result)).toBe(JSON.stringify(full));
     },
@@ -122,11 +125,11 @@ describe('a resumed check', () => {
         always('none', ({ processes: { p } }) => !p.up || p.context.n < 1),
       ],
     });
-    const requested = { scope: { crashes: 1, copies: 1 }, stopAtViolation: false };
-    const { result, parts } = checkInParts(system as AnySystem, requested, 2);
+    const options = { scope: { crashes: 1, copies: 1 }, stopAtViolation: false };
+    const { result, parts } = checkInParts(system as AnySystem, options, 2);
     expect(parts).toBeGreaterThan(1);
     expect(result.lostContexts).toEqual([{ property: 'none', process: 'p' }]);
-    expect(JSON.stringify(result)).toBe(JSON.stringify(check(system, requested)));
+    expect(JSON.stringify(result)).toBe(JSON.stringify(check(system, options)));
   });
 
   it("restores the timers' fairness obligations", () => {
@@ -170,10 +173,10 @@ describe('a resumed check', () => {
         }),
       ],
     });
-    const requested = { scope: { copies: 1 }, stopAtViolation: false };
-    const { result, parts } = checkInParts(system as AnySystem, requested, 0);
+    const options = { scope: { copies: 1 }, stopAtViolation: false };
+    const { result, parts } = checkInParts(system as AnySystem, options, 0);
     expect(parts).toBeGreaterThan(2);
-    expect(JSON.stringify(result)).toBe(JSON.stringify(check(system, requested)));
+    expect(JSON.stringify(result)).toBe(JSON.stringify(check(system, options)));
   });
 
   it('is rejected if a step or a property has changed', () => {

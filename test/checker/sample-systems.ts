@@ -41,9 +41,9 @@ function sampleSystem(
 ): SampleSystem {
   const nodes = () =>
     Object.fromEntries(
-      Object.entries(processes).map(([address, one]) => [
+      Object.entries(processes).map(([address, definition]) => [
         address,
-        one.kind === 'node' ? one : defineProcess(one),
+        definition.kind === 'node' ? definition : defineProcess(definition),
       ]),
     );
   return {
@@ -175,7 +175,7 @@ const player = (history: 'shallow' | 'deep'): SampleSystem =>
     },
     ({ eventuallyAlways }) =>
       ['verse', 'refrain'].map((part) =>
-        eventuallyAlways(part, ({ all: [one] }: Any) => one.in(`playing.second.${part}`)),
+        eventuallyAlways(part, ({ all: [process] }: Any) => process.in(`playing.second.${part}`)),
       ),
     history === 'deep'
       ? { verse: 'violated', refrain: 'holds' }
@@ -220,14 +220,14 @@ const caller = sampleSystem(
     },
   },
   ({ eventually, invariant, reachable }) => [
-    eventually('gives up', ({ all: [one] }: Any) => one.in('calls.gaveUp')),
+    eventually('gives up', ({ all: [process] }: Any) => process.in('calls.gaveUp')),
     invariant(
       'not before the alarm',
-      ({ all: [one] }: Any) => !one.in('calls.gaveUp') || one.in('alarm.rings'),
+      ({ all: [process] }: Any) => !process.in('calls.gaveUp') || process.in('alarm.rings'),
     ),
     reachable(
       'an alarm in the second wait',
-      ({ all: [one] }: Any) => one.in('alarm.rings') && one.context.tries < 2,
+      ({ all: [process] }: Any) => process.in('alarm.rings') && process.context.tries < 2,
     ),
   ],
   {
@@ -239,7 +239,7 @@ const caller = sampleSystem(
 );
 
 /** Names of Object.prototype properties, names in other scripts, and wildcards. */
-const names = sampleSystem(
+const oddNames = sampleSystem(
   'odd names',
   {
     constructor: {
@@ -260,9 +260,12 @@ const names = sampleSystem(
     valueOf: sends('constructor', 'valueOf', 'order.paid'),
   },
   ({ reachable, alwaysPossible }) => [
-    reachable('a b', ({ all: [one] }: Any) => one.in('a b')),
-    reachable('the wildcard', ({ all: [one] }: Any) => one.context.constructor === 1),
-    alwaysPossible('名前', ({ all: [one] }: Any) => one.in('größe & 名前') || one.in('a b')),
+    reachable('a b', ({ all: [process] }: Any) => process.in('a b')),
+    reachable('the wildcard', ({ all: [process] }: Any) => process.context.constructor === 1),
+    alwaysPossible(
+      '名前',
+      ({ all: [process] }: Any) => process.in('größe & 名前') || process.in('a b'),
+    ),
   ],
   { 'a b': 'holds', 'the wildcard': 'holds', 名前: 'holds' },
 );
@@ -310,10 +313,13 @@ const judge = sampleSystem(
     c: sends('judge', 'no'),
   },
   ({ reachable, eventually, invariant }) => [
-    reachable('passed', ({ all: [one] }: Any) => one.in('count.passed')),
-    reachable('failed', ({ all: [one] }: Any) => one.in('count.failed')),
-    eventually('decided', ({ all: [one] }: Any) => !one.in('count.open')),
-    invariant('glad', ({ all: [one] }: Any) => one.in('mood.glad') === one.in('count.passed')),
+    reachable('passed', ({ all: [process] }: Any) => process.in('count.passed')),
+    reachable('failed', ({ all: [process] }: Any) => process.in('count.failed')),
+    eventually('decided', ({ all: [process] }: Any) => !process.in('count.open')),
+    invariant(
+      'glad',
+      ({ all: [process] }: Any) => process.in('mood.glad') === process.in('count.passed'),
+    ),
   ],
   { passed: 'holds', failed: 'holds', decided: 'holds', glad: 'holds' },
 );
@@ -392,10 +398,16 @@ const courier = sampleSystem(
     },
   },
   ({ eventually, alwaysPossible, invariant, reachable }) => [
-    eventually('there', ({ all: [one] }: Any) => one.in('way.there')),
-    alwaysPossible('in time', ({ all: [one] }: Any) => one.in('way.there') && one.in('shop.open')),
-    invariant('not lost', ({ all: [one] }: Any) => !one.in('way.gone')),
-    reachable('late', ({ all: [one] }: Any) => one.in('way.open') && one.in('shop.shut')),
+    eventually('there', ({ all: [process] }: Any) => process.in('way.there')),
+    alwaysPossible(
+      'in time',
+      ({ all: [process] }: Any) => process.in('way.there') && process.in('shop.open'),
+    ),
+    invariant('not lost', ({ all: [process] }: Any) => !process.in('way.gone')),
+    reachable(
+      'late',
+      ({ all: [process] }: Any) => process.in('way.open') && process.in('shop.shut'),
+    ),
   ],
   { there: 'holds', 'in time': 'violated', 'not lost': 'holds', late: 'holds' },
   timedOptions,
@@ -433,8 +445,8 @@ const office = sampleSystem(
     }),
   },
   ({ eventually, reachable, invariant }) => [
-    eventually('home', ({ all: [one] }: Any) => one.in('home')),
-    reachable('y first', ({ all: [one] }: Any) => one.context.done[0] === 'y'),
+    eventually('home', ({ all: [process] }: Any) => process.in('home')),
+    reachable('y first', ({ all: [process] }: Any) => process.context.done[0] === 'y'),
     invariant('each once', ({ all: [{ context }] }: Any) => {
       return new Set(context.done).size === context.done.length;
     }),
@@ -531,7 +543,7 @@ export const sampleSystems: readonly SampleSystem[] = [
   player('shallow'),
   player('deep'),
   caller,
-  names,
+  oddNames,
   judge,
   clock,
   courier,

@@ -1,6 +1,6 @@
 /**
- * Equal data with different aliasing. A machine can distinguish them by `===`, `includes` and `indexOf`, while a search
- * visits one state for all equal ones.
+ * Equal data with different aliasing. A machine can distinguish such values with `===`, `includes` and `indexOf`,
+ * whereas a search merges equal states into one.
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -51,11 +51,11 @@ const possibleResults = ['true', 'false', '-1', '0', '1', '2', '3', '4'];
 
 test.each([
   ['a machine', readInMachine<Jobs>],
-  ['a machine under timed timing', (one: ChangingData<Jobs>) => readInMachine(one, 'timed')],
-  ['a machine that reads its clock', (one: ChangingData<Jobs>) => readInMachine(one, 'clock')],
+  ['a machine under timed timing', (spec: ChangingData<Jobs>) => readInMachine(spec, 'timed')],
+  ['a machine that reads its clock', (spec: ChangingData<Jobs>) => readInMachine(spec, 'clock')],
   ['an abstract system', readInAbstractSystem<Jobs>],
-])('exactly the behaviours that %s gets from shared objects are found', (_, found) => {
-  let different = 0;
+])('exactly the behaviours that %s gets from shared objects are found', (_, findResults) => {
+  let varyingCount = 0;
   fc.assert(
     fc.property(
       fc.uniqueArray(fc.constantFrom(...changes), { minLength: 2, maxLength: 4 }),
@@ -64,13 +64,13 @@ test.each([
         const initial = { queue: [], current: null };
         const spec = { initial, changes: chosen, read, readable: possibleResults, mostChanges: 4 };
         const expected = readBySequences<Jobs>(spec);
-        expect(found(spec)).toEqual(expected);
-        if (expected.length > 1) different++;
+        expect(findResults(spec)).toEqual(expected);
+        if (expected.length > 1) varyingCount++;
       },
     ),
     { seed: 3, numRuns: deepSized(400, 40) },
   );
-  expect(different).toBeGreaterThan(10);
+  expect(varyingCount).toBeGreaterThan(10);
 });
 
 /** A shop that sends the same order `times` times, and a bank that identifies orders by object identity. */

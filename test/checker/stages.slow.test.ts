@@ -1,4 +1,6 @@
-/** Checks in stages, and the sampling beyond them, on a system whose bug needs a chosen number of steps. */
+/**
+ * Staged checks, and the sampling that follows the last stage, on a system whose bug needs a chosen number of steps.
+ */
 import { expect, test } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { resolveConfig } from '../../src/checker/config.ts';
@@ -142,17 +144,17 @@ test.each([
   ['abc', 0],
   ['bac', 1],
   ['cba', 2],
-])('the order %s needs %i deviations: no lower bound is claimed for it', (wrong, needed) => {
+])('the order %s needs %i deviations: no lower bound is claimed for it', (wrongOrder, needed) => {
   const config = resolveConfig(
-    orderingSystem((order) => order === wrong),
+    orderingSystem((order) => order === wrongOrder),
     {},
   );
   const model = systemWalkable(config, {});
-  const claimed = Array.from({ length: 20 }, (_, steps) =>
+  const results = Array.from({ length: 20 }, (_, steps) =>
     searchDeviations(config, model, { steps, length: 10 }),
   );
-  expect(Math.max(...claimed.map(({ deviations }) => deviations?.count ?? -1))).toBe(needed - 1);
-  expect(claimed.at(-1)?.found?.path).toHaveLength(3);
+  expect(Math.max(...results.map(({ deviations }) => deviations?.count ?? -1))).toBe(needed - 1);
+  expect(results.at(-1)?.found?.path).toHaveLength(3);
 });
 
 test('a result within smaller bounds never turns `unknown` for the declared scope into `holds`', () => {

@@ -16,7 +16,7 @@ import { builtInSystem, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { sized } from '../sizes.ts';
 import { recipes, systemOf } from './random-systems.ts';
 
-const others: readonly Pick<CheckOptions, 'store' | 'order'>[] = [
+const searchModes: readonly Pick<CheckOptions, 'store' | 'order'>[] = [
   { store: 'fingerprints', order: 'breadth-first' },
   { store: 'exact', order: 'depth-first' },
   { store: 'fingerprints', order: 'depth-first' },
@@ -29,24 +29,24 @@ function findings({ distinct, generated, outside, merged, properties }: CheckRes
 
 describe('every store and order', () => {
   it('gives the same results on random systems, and its counterexamples replay', () => {
-    let violated = 0;
+    let counterexampleCount = 0;
     fc.assert(
       fc.property(recipes, (recipe) => {
         const system = systemOf(recipe);
-        const requested = { scope: recipe.scope, stopAtViolation: false, maxStates: 2000 };
-        const exact = check(system, requested);
+        const options = { scope: recipe.scope, stopAtViolation: false, maxStates: 2000 };
+        const exact = check(system, options);
         if (!exact.complete) return;
-        for (const other of others) {
-          const result = check(system, { ...requested, ...other });
+        for (const mode of searchModes) {
+          const result = check(system, { ...options, ...mode });
           expect(findings(result)).toEqual(findings(exact));
-          if (other.order === 'breadth-first') expect(result.levels).toEqual(exact.levels);
+          if (mode.order === 'breadth-first') expect(result.levels).toEqual(exact.levels);
           for (const [index, { counterexample }] of result.properties.entries()) {
             if (counterexample === undefined) continue;
-            violated++;
+            counterexampleCount++;
             const file = counterexample as RunFile;
             expect(replay(system, file).same).toBe(true);
             const shortest = exact.properties[index]?.counterexample as RunFile;
-            if (other.order === 'breadth-first')
+            if (mode.order === 'breadth-first')
               expect(file.decisions.length).toBe(shortest.decisions.length);
             else expect(file.decisions.length).toBeGreaterThanOrEqual(shortest.decisions.length);
           }
@@ -54,19 +54,19 @@ describe('every store and order', () => {
       }),
       { seed: 11, numRuns: sized(150, 40) },
     );
-    expect(violated).toBeGreaterThan(sized(100, 20));
+    expect(counterexampleCount).toBeGreaterThan(sized(100, 20));
   });
 
-  it.each(others)('$store, $order: the published count of two-phase commit', (other) => {
-    const result = check(abstractTwoPhaseCommit, { parameters: { participants: 5 }, ...other });
+  it.each(searchModes)('$store, $order: the published count of two-phase commit', (mode) => {
+    const result = check(abstractTwoPhaseCommit, { parameters: { participants: 5 }, ...mode });
     expect([result.verdict, result.distinct, result.generated]).toEqual(['holds', 8832, 58_146]);
   });
 
-  it.each(others)(
+  it.each(searchModes)(
     '$store, $order: the blocking counterexample of two-phase commit replays',
-    (other) => {
+    (mode) => {
       const system = builtInSystem('two-phase-commit/non-blocking') as AnySystem;
-      const result = check(system, { parameters: { participants: 1 }, ...other });
+      const result = check(system, { parameters: { participants: 1 }, ...mode });
       const { verdict, counterexample } =
         result.properties.find(({ name }) => name === 'non-blocking') ?? {};
       expect(verdict).toBe('violated');
@@ -77,9 +77,9 @@ describe('every store and order', () => {
 
 describe('fingerprints', () => {
   it('report the probability of a missed state, n squared over 2^65', () => {
-    const requested = { parameters: { participants: 5 } };
-    expect(check(abstractTwoPhaseCommit, requested).omission).toBeUndefined();
-    const { omission } = check(abstractTwoPhaseCommit, { ...requested, store: 'fingerprints' });
+    const options = { parameters: { participants: 5 } };
+    expect(check(abstractTwoPhaseCommit, options).omission).toBeUndefined();
+    const { omission } = check(abstractTwoPhaseCommit, { ...options, store: 'fingerprints' });
     expect(omission).toBeCloseTo(8832 ** 2 / 2 ** 65, 20);
   });
 

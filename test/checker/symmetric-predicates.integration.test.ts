@@ -67,11 +67,11 @@ function propertyOf<V>(claim: Claim, members: (view: V) => readonly (string | un
   const predicateOf =
     ({ who, state }: PredicateSpec) =>
     (view: V): boolean => {
-      const responses = members(view).map((item) => item === state);
-      if (who === 'some') return responses.includes(true);
+      const matches = members(view).map((item) => item === state);
+      if (who === 'some') return matches.includes(true);
       return who === 'every'
-        ? !responses.includes(false)
-        : responses.at(who === 'first' ? 0 : -1) === true;
+        ? !matches.includes(false)
+        : matches.at(who === 'first' ? 0 : -1) === true;
     };
   const { kind, main, from, premise } = claim;
   const common = { kind, name: kind, ...(premise && { premise: predicateOf(premise) }) };
@@ -85,17 +85,20 @@ function propertyOf<V>(claim: Claim, members: (view: V) => readonly (string | un
   return { ...common, ...predicates } as unknown as Property<V>;
 }
 
-/** The results of both checks, or the reason why symmetry reduction was rejected. */
+/**
+ * Checks with and without symmetry reduction. Returns 'same' if the verdicts agree and 'refused' if the reduction is
+ * rejected; fails otherwise.
+ */
 function compareChecks(
   system: AnySystem | AnyTransitionSystem,
   options: object,
 ): 'same' | 'refused' {
   const verdicts = ({ properties }: CheckResult) =>
     properties.map(({ verdict, exercised }) => ({ verdict, exercised }));
-  const all = { ...options, stopAtViolation: false };
-  const expected = verdicts(check(system, all));
+  const checkOptions = { ...options, stopAtViolation: false };
+  const expected = verdicts(check(system, checkOptions));
   try {
-    expect(verdicts(check(system, { ...all, symmetry: true }))).toEqual(expected);
+    expect(verdicts(check(system, { ...checkOptions, symmetry: true }))).toEqual(expected);
     return 'same';
   } catch (error) {
     if (!isUserError(error)) throw error;
@@ -104,7 +107,7 @@ function compareChecks(
   }
 }
 
-type Pair = Readonly<Record<string, string>>;
+type MemberStates = Readonly<Record<string, string>>;
 const names = ['x', 'y', 'z'];
 
 /** Symmetric members: each rule moves a member from `from` to `to` if another one is in `beside`. */
@@ -118,47 +121,47 @@ function abstractSystem(
   claim: Claim,
 ) {
   const states = ['a', 'b', 'c'];
-  return defineTransitionSystem<Record<never, never>, Pair>({
+  return defineTransitionSystem<Record<never, never>, MemberStates>({
     name: 'members',
     initial: () => [Object.fromEntries(names.map((name) => [name, 'a']))],
-    next: (now) =>
+    next: (current) =>
       names.flatMap((name) =>
         moves
-          .filter(({ from }) => now[name] === states[from])
+          .filter(({ from }) => current[name] === states[from])
           .filter(
             ({ beside }) =>
               beside === undefined ||
-              names.some((other) => other !== name && now[other] === states[beside]),
+              names.some((other) => other !== name && current[other] === states[beside]),
           )
           .map(({ to }) => ({
             label: `${name} moves`,
-            state: { ...now, [name]: states[to] ?? '' },
+            state: { ...current, [name]: states[to] ?? '' },
           })),
       ),
     symmetry: {
       sets: () => [names],
-      permute: (now, to) =>
+      permute: (current, to) =>
         Object.fromEntries(
           names
-            .map((name) => [to(name), now[name] ?? ''])
+            .map((name) => [to(name), current[name] ?? ''])
             .sort(([a = ''], [b = '']) => (a < b ? -1 : 1)),
         ),
     },
-    properties: [propertyOf<Pair>(claim, (now) => names.map((name) => now[name]))],
+    properties: [propertyOf<MemberStates>(claim, (current) => names.map((name) => current[name]))],
   });
 }
 
 describe('symmetry reduction gives the verdict of the unreduced check, or rejects the system', () => {
   it('of abstract systems', () => {
-    const observed = { same: 0, refused: 0 };
+    const outcomes = { same: 0, refused: 0 };
     fc.assert(
       fc.property(rules, claims, (moves, claim) => {
-        observed[compareChecks(abstractSystem(moves, claim), {})]++;
+        outcomes[compareChecks(abstractSystem(moves, claim), {})]++;
       }),
       { seed: 1, numRuns: 600 },
     );
-    expect(observed.same).toBeGreaterThan(300);
-    expect(observed.refused).toBeGreaterThan(30);
+    expect(outcomes.same).toBeGreaterThan(300);
+    expect(outcomes.refused).toBeGreaterThan(30);
   });
 
   it('when only one of two symmetric members has an unreachable goal', () => {
@@ -176,7 +179,7 @@ describe('symmetry reduction gives the verdict of the unreduced check, or reject
   });
 
   it('of systems of machines', () => {
-    const observed = { same: 0, refused: 0 };
+    const outcomes = { same: 0, refused: 0 };
     fc.assert(
       fc.property(symmetricRecipes, claims, (recipe, claim) => {
         const system = symmetricSystemOf(recipe);
@@ -184,14 +187,14 @@ describe('symmetry reduction gives the verdict of the unreduced check, or reject
           all
             .filter(({ address }) => address !== 'hub')
             .map((item) => (item.up ? String(item.value) : undefined));
-        const requested = { ...system, properties: [propertyOf<View>(claim, members)] };
+        const withClaim = { ...system, properties: [propertyOf<View>(claim, members)] };
         const { scope } = recipe;
-        if (!check(requested, { scope, maxStates: 100, stopAtViolation: false }).complete) return;
-        observed[compareChecks(requested, { scope })]++;
+        if (!check(withClaim, { scope, maxStates: 100, stopAtViolation: false }).complete) return;
+        outcomes[compareChecks(withClaim, { scope })]++;
       }),
       { seed: 1, numRuns: 100 },
     );
-    expect(observed.same).toBeGreaterThan(30);
-    expect(observed.refused).toBeGreaterThan(3);
+    expect(outcomes.same).toBeGreaterThan(30);
+    expect(outcomes.refused).toBeGreaterThan(3);
   });
 });

@@ -10,7 +10,7 @@ import { symmetricRecipes, symmetricSystemOf } from './random-symmetric.ts';
 const limit = 80;
 const runs = sized(400, 75);
 
-function violated(result: CheckResult): readonly string[] {
+function foundProperties(result: CheckResult): readonly string[] {
   return result.properties
     .filter(({ kind, verdict }) => verdict === (kind === 'reachable' ? 'holds' : 'violated'))
     .map(({ name }) => name)
@@ -19,7 +19,7 @@ function violated(result: CheckResult): readonly string[] {
 
 describe('symmetry reduction and a naive unreduced search', () => {
   it('agree on verdicts and depth, and the orbit count matches brute force', () => {
-    const observed = {
+    const coverage = {
       compared: 0,
       smaller: 0,
       crashes: 0,
@@ -40,9 +40,10 @@ describe('symmetry reduction and a naive unreduced search', () => {
         try {
           reduced = check(system, { ...options, reduce: false });
         } catch (error) {
-          // The only case that a crash between two sends leaves undecided; see docs/semantics.md.
+          // The only permitted rejection: symmetry cannot be decided if it depends on a crash between two sends; see
+          // docs/semantics.md.
           expect(String(error)).toContain('depends on a crash between two messages');
-          observed.refused++;
+          coverage.refused++;
           return;
         }
         const names = system.symmetry?.({})[0] as readonly string[];
@@ -52,7 +53,7 @@ describe('symmetry reduction and a naive unreduced search', () => {
         expect(reduced.symmetry).toEqual([names]);
         // Every permutation of a reachable state is reachable, except after a crash between two sends.
         if (scope.crashes === 0) expect(versions).toBe(naive.distinct);
-        expect(violated(reduced)).toEqual(expectedViolations(naive, reduced));
+        expect(foundProperties(reduced)).toEqual(expectedViolations(naive, reduced));
         for (const { name, kind, counterexample } of reduced.properties) {
           if (counterexample === undefined) continue;
           const file = counterexample as RunFile;
@@ -63,25 +64,25 @@ describe('symmetry reduction and a naive unreduced search', () => {
           expect([name, file.decisions.length]).toEqual([name, expected]);
           if (kind !== 'reachable') expect(replayed.violated).toContain(name);
         }
-        // Dominated steps are skipped only in this case.
+        // The dominance reduction applies only to a lossy unordered network.
         if (recipe.order === 'unordered' && recipe.loss)
-          expect(violated(check(system, options))).toEqual(violated(reduced));
-        observed.compared++;
-        if (reduced.distinct < naive.distinct) observed.smaller++;
-        if (scope.crashes > 0) observed.crashes++;
-        if (recipe.hub !== undefined) observed.hubs++;
-        if (recipe.workers === 3) observed.threes++;
-        if (scope.partitions > 0) observed.cuts++;
+          expect(foundProperties(check(system, options))).toEqual(foundProperties(reduced));
+        coverage.compared++;
+        if (reduced.distinct < naive.distinct) coverage.smaller++;
+        if (scope.crashes > 0) coverage.crashes++;
+        if (recipe.hub !== undefined) coverage.hubs++;
+        if (recipe.workers === 3) coverage.threes++;
+        if (scope.partitions > 0) coverage.cuts++;
         orders.add(recipe.order);
       }),
       { seed: 1, numRuns: runs },
     );
     // Ensure that the generator still produces enough small systems of every kind.
-    expect(observed.compared).toBeGreaterThan((3 * runs) / 4);
-    expect(observed.smaller).toBeGreaterThan((2 * runs) / 5);
-    for (const count of [observed.crashes, observed.hubs, observed.threes, observed.cuts])
+    expect(coverage.compared).toBeGreaterThan((3 * runs) / 4);
+    expect(coverage.smaller).toBeGreaterThan((2 * runs) / 5);
+    for (const count of [coverage.crashes, coverage.hubs, coverage.threes, coverage.cuts])
       expect(count).toBeGreaterThan(runs / 6);
     expect(orders.size).toBe(5);
-    expect(observed.refused).toBe(0);
+    expect(coverage.refused).toBe(0);
   }, 300_000);
 });

@@ -19,10 +19,10 @@ import {
   transition,
 } from '../../src/index.ts';
 import { threePhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
-import { from, greetings, type HubContext, names } from './greetings.ts';
+import { greetings, type HubContext, names, senderOf } from './greetings.ts';
 
 describe('an asymmetric system is rejected with an explanation', () => {
-  const text = (system: AnySystem, options = {}): string => {
+  const rejectionOf = (system: AnySystem, options = {}): string => {
     try {
       check(system, { symmetry: true, ...options });
     } catch (error) {
@@ -33,31 +33,31 @@ describe('an asymmetric system is rejected with an explanation', () => {
   };
 
   it('a leader by position', () => {
-    const response = emit(({ context }: { context: HubContext }) =>
+    const greetFirstWorker = emit(({ context }: { context: HubContext }) =>
       send(context.order[0] ?? '', { type: 'HELLO' }),
     );
-    expect(text(greetings({ hub: { actions: { answer: response } } }))).toMatch(
+    expect(rejectionOf(greetings({ hub: { actions: { answer: greetFirstWorker } } }))).toMatch(
       /^"greetings" is not symmetric in w1 and w2: where hub is {.*}, swapping them before a step differs from swapping them after it: "deliver w[123] -> hub HELLO"/,
     );
   });
 
   it('the lowest name wins', () => {
     const recordSender = assign(({ context, event }: { context: HubContext; event: unknown }) => ({
-      seen: [...(context.seen as readonly string[]), from(event)].sort().slice(0, 1),
+      seen: [...(context.seen as readonly string[]), senderOf(event)].sort().slice(0, 1),
     }));
-    expect(text(greetings({ hub: { actions: { hear: recordSender } } }))).toContain(
+    expect(rejectionOf(greetings({ hub: { actions: { hear: recordSender } } }))).toContain(
       'is not symmetric in w',
     );
   });
 
   it('a numeric index per node', () => {
-    expect(text(greetings({ input: (_, index) => ({ index }) }))).toBe(
+    expect(rejectionOf(greetings({ input: (_, index) => ({ index }) }))).toBe(
       '"greetings" is not symmetric in w1 and w2: initially w1 is idle {"index":0}, which with the names swapped would be w1 is idle {"index":1}; check it without symmetry, or declare only nodes that are interchangeable',
     );
   });
 
   it('a node name inside a longer string', () => {
-    expect(text(greetings({ input: (id) => ({ seen: `${id}:3` }) }))).toContain(
+    expect(rejectionOf(greetings({ input: (id) => ({ seen: `${id}:3` }) }))).toContain(
       'context of worker.seen is "w1:3", in which the name of a node is part of a longer string; keep node names as separate strings',
     );
   });
@@ -66,15 +66,15 @@ describe('an asymmetric system is rejected with an explanation', () => {
     const onlyThird = (options: object) => (_: string, index: number) =>
       index === 2 ? options : {};
     const zeroWeight = { choices: [{ event: { type: 'GREET' }, weight: 0 }] };
-    expect(text(greetings({ process: onlyThird(zeroWeight) }))).toMatch(
+    expect(rejectionOf(greetings({ process: onlyThird(zeroWeight) }))).toMatch(
       /w2 and w3.*choose w[23] GREET/,
     );
-    const requested = { operations: [{ type: 'ASK' }] };
-    expect(text(greetings({ process: onlyThird(requested) }))).toMatch(
+    const withOperation = { operations: [{ type: 'ASK' }] };
+    expect(rejectionOf(greetings({ process: onlyThird(withOperation) }))).toMatch(
       /w2 and w3.*invoke w[23] ASK/,
     );
     const recovering = onlyThird({ recover: () => ({ found: true }) });
-    expect(text(greetings({ process: recovering }), { scope: { crashes: 1 } })).toMatch(
+    expect(rejectionOf(greetings({ process: recovering }), { scope: { crashes: 1 } })).toMatch(
       /w2 and w3.*restart w[23]/,
     );
   });
@@ -85,9 +85,9 @@ describe('an asymmetric system is rejected with an explanation', () => {
       initial: 0,
       on: (n: number, { process }: { process: string }) => (process === 'w2' ? 1 : n),
     };
-    expect(text(greetings({ worker: { actions: { note } }, system: { observe } }))).toContain(
-      'the observer computes 1 from [{"name":"greeted","process":"w2"}] instead of 0',
-    );
+    expect(
+      rejectionOf(greetings({ worker: { actions: { note } }, system: { observe } })),
+    ).toContain('the observer computes 1 from [{"name":"greeted","process":"w2"}] instead of 0');
     for (const property of [
       invariant('w3 is no end', ({ all }) => all[3]?.in('done') !== true),
       reachable('w3 is done', ({ all }) => all[3]?.in('done') === true),
@@ -96,18 +96,20 @@ describe('an asymmetric system is rejected with an explanation', () => {
       invariant('true', () => true, { premise: ({ all }) => all[3]?.in('done') === true }),
       invariant('flights', ({ inFlight }) => !inFlight.some((item) => item.from === 'w3')),
     ])
-      expect(text(greetings({ system: { properties: [property] } }))).toContain(
+      expect(rejectionOf(greetings({ system: { properties: [property] } }))).toContain(
         `property "${property.name}" gives one result where`,
       );
     const without = ({ type, node }: { type: string; node?: string }) =>
       type === 'restart' && node === 'w1';
     const property = alwaysPossible('all', () => true, { without: without as never });
     expect(
-      text(greetings({ system: { properties: [property] } }), { scope: { crashes: 1 } }),
+      rejectionOf(greetings({ system: { properties: [property] } }), { scope: { crashes: 1 } }),
     ).toMatch(/property "all" excludes one of .*restart w/);
     const constraint = ({ all }: { all: readonly { in(path: string): boolean }[] }) =>
       all[1]?.in('done') === false;
-    expect(text(greetings({ system: { constraint } }))).toContain('its constraint or boundary');
+    expect(rejectionOf(greetings({ system: { constraint } }))).toContain(
+      'its constraint or boundary',
+    );
   });
 
   it('timeouts that suspect one of them', () => {
@@ -123,7 +125,7 @@ describe('an asymmetric system is rejected with an explanation', () => {
         Object.fromEntries(names.map((id) => [id, defineProcess({ machine, ...timed })])),
       symmetry: () => [names],
     }) as AnySystem;
-    expect(text(system)).toContain('the timeouts suspect different nodes');
+    expect(rejectionOf(system)).toContain('the timeouts suspect different nodes');
   });
 
   it('three-phase commit, which elects the first live site', () => {
@@ -131,43 +133,43 @@ describe('an asymmetric system is rejected with an explanation', () => {
       ...threePhaseCommit,
       symmetry: () => [['p1', 'p2', 'p3']],
     } as AnySystem;
-    expect(text(elected, { maxStates: 20_000 })).toMatch(
+    expect(rejectionOf(elected, { maxStates: 20_000 })).toMatch(
       /^"three-phase-commit" is not symmetric in p1 and p2: where /,
     );
   });
 
   it('two crashes during broadcasts', () => {
     expect(
-      text(twoPhaseCommit, { parameters: { participants: 2 }, scope: { crashes: 2 } }),
+      rejectionOf(twoPhaseCommit, { parameters: { participants: 2 }, scope: { crashes: 2 } }),
     ).toContain('allow one crash at most');
   });
 
   it('options that symmetry reduction does not support', () => {
-    const requested = (changes: object, options = {}) =>
-      text(greetings({ system: changes }), options);
-    expect(requested({ symmetry: undefined })).toContain('it declares none; add `symmetry');
-    expect(requested({ symmetry: () => [['w1', 'w5']] })).toContain(
+    const rejectionWith = (changes: object, options = {}) =>
+      rejectionOf(greetings({ system: changes }), options);
+    expect(rejectionWith({ symmetry: undefined })).toContain('it declares none; add `symmetry');
+    expect(rejectionWith({ symmetry: () => [['w1', 'w5']] })).toContain(
       'names "w5", which is not one of',
     );
     expect(
-      requested({
+      rejectionWith({
         symmetry: () => [
           ['w1', 'w2'],
           ['w2', 'w3'],
         ],
       }),
     ).toContain('names w2 twice');
-    expect(requested({ symmetry: () => [['w1', 'hub']] })).toContain(
+    expect(rejectionWith({ symmetry: () => [['w1', 'hub']] })).toContain(
       'not symmetric in w1 and hub: the first runs worker, the second hub',
     );
-    expect(requested({ properties: [eventually('done', () => true)] })).toContain(
+    expect(rejectionWith({ properties: [eventually('done', () => true)] })).toContain(
       'property "done" is a liveness property',
     );
-    expect(requested({ properties: [linearizable('ok', { model: register })] })).toContain(
+    expect(rejectionWith({ properties: [linearizable('ok', { model: register })] })).toContain(
       'property "ok" adds the client history to the state, which cannot be permuted; check only the other properties, or leave out symmetry',
     );
-    expect(requested({}, { timing: 'timed' })).toContain('under timed timing');
-    expect(requested({}, { counterexamples: 2 })).toContain('request only one');
+    expect(rejectionWith({}, { timing: 'timed' })).toContain('under timed timing');
+    expect(rejectionWith({}, { counterexamples: 2 })).toContain('request only one');
     const members = Array.from({ length: 8 }, (_, index) => `m${index}`);
     expect(() => symmetricSets([members], 'many', members)).toThrow('40320 permutations');
   });

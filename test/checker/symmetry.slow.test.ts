@@ -34,12 +34,12 @@ import {
 import { tcommit } from '../../src/protocols/calibration/index.ts';
 import { abstractTwoPhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
 import {
-  from,
   greetings,
   type Input,
   type Message,
   names,
   orbits,
+  senderOf,
   stepsOf,
   worker,
 } from './greetings.ts';
@@ -73,7 +73,7 @@ describe('a canonical form', () => {
       fc.property(fc.nat(space.size - 1), (index) => {
         const row = new Int32Array(canonical.reached.length);
         row.set(space.row(index));
-        const versions = canonical.versions([row]);
+        const versions = canonical.orbitMembers([row]);
         expect([1, 2, 3, 6]).toContain(versions.length);
         // Each stored row is already canonical, and is a member of its orbit.
         for (const [version] of versions) expect(canonical.of(version as Int32Array)).toEqual(row);
@@ -115,7 +115,7 @@ describe('a canonical form', () => {
       symmetry: () => [memberIds],
     }) as AnySystem;
     // Each of four nodes points to another node (1 to 4) or to none (0). The orbits are counted by brute force.
-    const all = Array.from({ length: 5 ** 4 }, (_, code) =>
+    const assignments = Array.from({ length: 5 ** 4 }, (_, code) =>
       memberIds.map((_, position) => Math.floor(code / 5 ** position) % 5),
     ).filter((friends) => friends.every((friendIndex, position) => friendIndex !== position + 1));
     const orbit = (friends: readonly number[]) =>
@@ -128,32 +128,32 @@ describe('a canonical form', () => {
           return image.join();
         })
         .reduce((min, item) => (item < min ? item : min));
-    expect(check(system).distinct).toBe(all.length);
-    expect(orbits(system).distinct).toBe(new Set(all.map(orbit)).size);
+    expect(check(system).distinct).toBe(assignments.length);
+    expect(orbits(system).distinct).toBe(new Set(assignments.map(orbit)).size);
   });
 
   it('counts no more orbits than states, and at most six states an orbit of three nodes', () => {
     for (const scope of [{}, { crashes: 1 }, { partitions: 1 }]) {
-      const all = check(greetings(), { scope, reduce: false }).distinct;
+      const stateCount = check(greetings(), { scope, reduce: false }).distinct;
       const { distinct } = orbits(greetings(), scope);
-      expect(distinct).toBeLessThan(all);
-      expect(all).toBeLessThanOrEqual(6 * distinct);
+      expect(distinct).toBeLessThan(stateCount);
+      expect(stateCount).toBeLessThanOrEqual(6 * distinct);
     }
   });
 });
 
 describe('names are permuted', () => {
   /** Up to symmetry, a state is a multiset of the three workers' stages. */
-  const plain = orbits(greetings()).distinct;
+  const baselineOrbits = orbits(greetings()).distinct;
 
   it('in lists that are sets sorted by name', () => {
     const recordSender = assign(({ context, event }) => ({
       seen: names.filter(
-        (name) => name === from(event) || (context.seen as readonly string[]).includes(name),
+        (name) => name === senderOf(event) || (context.seen as readonly string[]).includes(name),
       ),
     }));
     const { distinct } = orbits(greetings({ hub: { actions: { hear: recordSender } } }));
-    expect(distinct).toBeGreaterThan(plain);
+    expect(distinct).toBeGreaterThan(baselineOrbits);
     expect(
       check(greetings({ hub: { actions: { hear: recordSender } } }), { reduce: false }).distinct,
     ).toBeGreaterThan(2 * distinct);
@@ -161,18 +161,18 @@ describe('names are permuted', () => {
 
   it('in lists in arrival order, which are detected as sequences', () => {
     const recordSender = assign(({ context, event }) => ({
-      seen: [...(context.seen as readonly string[]), from(event)],
+      seen: [...(context.seen as readonly string[]), senderOf(event)],
     }));
     const system = greetings({ hub: { actions: { hear: recordSender } } });
     const sequences = orbits(system).distinct;
     // All arrival orders form one orbit, with six states in which every greeting was received.
     expect(check(system, { reduce: false }).distinct).toBeGreaterThan(3 * sequences);
-    expect(sequences).toBeGreaterThan(plain);
+    expect(sequences).toBeGreaterThan(baselineOrbits);
   });
 
   it('in keys, messages, records and observer states', () => {
     const recordSender = assign(({ context, event }) => ({
-      seen: { ...(context.seen as object), [from(event)]: from(event) },
+      seen: { ...(context.seen as object), [senderOf(event)]: senderOf(event) },
     }));
     const system = greetings({
       seen: {},
@@ -196,10 +196,10 @@ describe('names are permuted', () => {
       },
     });
     const { distinct, verdict } = orbits(system, { crashes: 1 });
-    const all = check(system, { scope: { crashes: 1 }, reduce: false, maxStates: 200_000 });
-    expect([verdict, all.complete]).toEqual(['holds', true]);
-    expect(all.distinct).toBeGreaterThan(3 * distinct);
-    expect(all.distinct).toBeLessThanOrEqual(6 * distinct);
+    const unreduced = check(system, { scope: { crashes: 1 }, reduce: false, maxStates: 200_000 });
+    expect([verdict, unreduced.complete]).toEqual(['holds', true]);
+    expect(unreduced.distinct).toBeGreaterThan(3 * distinct);
+    expect(unreduced.distinct).toBeLessThanOrEqual(6 * distinct);
   });
 
   it('within each of several sets', () => {
@@ -312,10 +312,10 @@ describe('counterexamples are paths of the transition relation, as short as with
   for (const store of ['exact', 'fingerprints'] as const)
     it(`with ${store === 'exact' ? 'whole states' : 'fingerprints'}`, () => {
       const options = { stopAtViolation: false, reduce: false } as const;
-      const found = check(system, { ...options, store, symmetry: true });
-      const plain = check(system, options);
-      for (const [index, { name, verdict, counterexample }] of found.properties.entries()) {
-        const expected = plain.properties[index];
+      const reduced = check(system, { ...options, store, symmetry: true });
+      const unreduced = check(system, options);
+      for (const [index, { name, verdict, counterexample }] of reduced.properties.entries()) {
+        const expected = unreduced.properties[index];
         expect([name, verdict]).toEqual([name, expected?.verdict]);
         const file = counterexample as RunFile;
         expect(replay(system, file).same).toBe(true);
@@ -325,20 +325,20 @@ describe('counterexamples are paths of the transition relation, as short as with
 
   it('a bug in two-phase commit is shown by a run that replays', () => {
     const options = { parameters: { participants: 2 }, symmetry: true, scope: { crashes: 1 } };
-    const wrong = {
+    const violating = {
       ...twoPhaseCommit,
       properties: [invariant('nobody commits', ({ all }) => !all.some((p) => p.in('committed')))],
     } as AnySystem;
-    const [property] = check(wrong, options).properties;
-    const [plain] = check(wrong, { ...options, symmetry: false }).properties;
+    const [property] = check(violating, options).properties;
+    const [unreduced] = check(violating, { ...options, symmetry: false }).properties;
     const file = property?.counterexample as RunFile;
-    expect(replay(wrong, file)).toMatchObject({ same: true, violated: ['nobody commits'] });
-    expect(file.decisions.length).toBe(stepsOf(plain));
+    expect(replay(violating, file)).toMatchObject({ same: true, violated: ['nobody commits'] });
+    expect(file.decisions.length).toBe(stepsOf(unreduced));
   });
 });
 
 describe('a crash between two messages to different nodes', () => {
-  const twice = setup({}).createMachine({
+  const broadcaster = setup({}).createMachine({
     id: 'twice',
     initial: 'idle',
     states: {
@@ -349,12 +349,12 @@ describe('a crash between two messages to different nodes', () => {
     },
   });
   const sink = setup({}).createMachine({ id: 'deaf' });
-  const text = ({ inFlight }: View) => inFlight.length > 0;
+  const hasInFlight = ({ inFlight }: View) => inFlight.length > 0;
   const broadcast = (without?: (decision: Decision) => boolean) =>
     defineSystem({
       name: 'broadcast',
       nodes: () => ({
-        hub: defineProcess({ machine: twice, operations: [{ type: 'BOTH' }] }),
+        hub: defineProcess({ machine: broadcaster, operations: [{ type: 'BOTH' }] }),
         w1: defineProcess({ machine: sink }),
         w2: defineProcess({ machine: sink }),
       }),
@@ -364,7 +364,7 @@ describe('a crash between two messages to different nodes', () => {
         reachable('one is told', ({ inFlight }) => inFlight.length === 1),
         alwaysPossible(
           'told, or one is down',
-          (view) => text(view) || view.all.some(({ up }) => !up),
+          (view) => hasInFlight(view) || view.all.some(({ up }) => !up),
           without === undefined ? {} : { without },
         ),
       ],
@@ -372,12 +372,12 @@ describe('a crash between two messages to different nodes', () => {
   const scope = { crashes: 1, restarts: 0 };
 
   it('keeps the first messages, which may be to either of two workers', () => {
-    // Six states with the hub up: it has notified none or both, and one of the two or neither is down. Four with the
-    // hub down: it has notified none (before or after starting), the first, or both.
+    // Six states with the hub up: it has notified neither worker or both, and w1, w2 or no worker is down. Four with
+    // the hub down: it has notified neither (crashed before or after the operation began), only w1, or both.
     expect(check(broadcast(), { scope, reduce: false }).distinct).toBe(10);
-    const found = orbits(broadcast(), scope);
-    expect(found).toMatchObject({ distinct: 8, verdict: 'holds' });
-    const file = found.properties[0]?.counterexample as RunFile;
+    const reduced = orbits(broadcast(), scope);
+    expect(reduced).toMatchObject({ distinct: 8, verdict: 'holds' });
+    const file = reduced.properties[0]?.counterexample as RunFile;
     expect(replay(broadcast(), file)).toMatchObject({ same: true });
     expect(file.decisions).toMatchObject([{ decision: { type: 'invoke', crashAfter: 1 } }]);
   });
@@ -413,7 +413,7 @@ describe('a crash between two messages to different nodes', () => {
     const naive = naiveCheck(senderSystem, scope, 3000);
     if (naive === undefined) throw new Error('there are too many states');
     const expectedOrbits = naiveOrbits(instantiate(senderSystem), naive.states, ['w1', 'w2']);
-    // Not every permutation is reachable, since the hub starts with w1, but no orbit may be missing.
+    // The hub sends to w1 first, so not every permutation of a state is reachable. Every orbit must still be found.
     expect(expectedOrbits.versions).toBeGreaterThan(naive.distinct);
     expect(orbits(senderSystem, scope)).toMatchObject({
       distinct: expectedOrbits.orbits,
@@ -425,10 +425,10 @@ describe('a crash between two messages to different nodes', () => {
     const isCrash = ({ type }: Decision) => type === 'crash';
     expect(orbits(broadcast(isCrash), scope).verdict).toBe('holds');
     // Every decision is forbidden except a crash within the step.
-    const onlyWithin = (decision: Decision) =>
+    const allowOnlyMidStepCrash = (decision: Decision) =>
       isCrash(decision) || (decision.type === 'invoke' && decision.crashAfter === undefined);
-    expect(check(broadcast(onlyWithin), { scope, reduce: false }).verdict).toBe('holds');
-    expect(() => orbits(broadcast(onlyWithin), scope)).toThrow(
+    expect(check(broadcast(allowOnlyMidStepCrash), { scope, reduce: false }).verdict).toBe('holds');
+    expect(() => orbits(broadcast(allowOnlyMidStepCrash), scope)).toThrow(
       'whether property "told, or one is down" holds depends on a crash between two messages to different nodes',
     );
     const alwaysTrue = () => true;
@@ -438,7 +438,7 @@ describe('a crash between two messages to different nodes', () => {
 
 describe('a predicate', () => {
   it('is compared only on the values that it reads, not on every permutation of every state', () => {
-    const versions = vi.spyOn(CanonicalRows.prototype, 'versions');
+    const versions = vi.spyOn(CanonicalRows.prototype, 'orbitMembers');
     try {
       const parameters = { participants: 5 };
       const { verdict } = check(abstractTwoPhaseCommit, { parameters, symmetry: true });
@@ -481,8 +481,8 @@ describe('abstract systems', () => {
       name: 'race',
       initial: () => [['idle', 'idle']],
       *next(state: readonly string[]) {
-        for (const [i, one] of state.entries())
-          if (one === 'idle') yield { label: `go ${i}`, state: state.with(i, 'gone') };
+        for (const [i, stage] of state.entries())
+          if (stage === 'idle') yield { label: `go ${i}`, state: state.with(i, 'gone') };
       },
       symmetry: {
         sets: () => [['0', '1']],
@@ -498,11 +498,13 @@ describe('abstract systems', () => {
   });
 
   it('are rejected if a step, an initial state or a property distinguishes members', () => {
-    const first = function* (state: readonly string[]) {
+    const moveFirstOnly = function* (state: readonly string[]) {
       if (state[0] === 'idle') yield { label: 'go', state: state.with(0, 'gone') };
     };
     const checkRace = (changes: object) => () => check(race(changes), { symmetry: true });
-    expect(checkRace({ next: first })).toThrow('"race" is not symmetric in 0, 1: the steps from');
+    expect(checkRace({ next: moveFirstOnly })).toThrow(
+      '"race" is not symmetric in 0, 1: the steps from',
+    );
     expect(checkRace({ initial: () => [['idle', 'gone']] })).toThrow('is an initial state but');
     const properties = [invariant<readonly string[]>('p', (state) => state[0] === 'idle')];
     expect(checkRace({ properties })).toThrow('property "p" gives different results for');

@@ -1,4 +1,4 @@
-/** Timed timing agrees with a naive explorer that keeps ages in plain maps. */
+/** Under timed timing, the checker agrees with a naive explorer that stores ages in plain maps. */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
@@ -27,7 +27,7 @@ import { sized } from '../sizes.ts';
 import { naiveTimed } from './naive-timed.ts';
 import { recipes, type SystemRecipe, systemOf } from './random-systems.ts';
 
-const limit = 400;
+const maxStates = 400;
 const runs = sized(300, 90);
 
 const delayRange: fc.Arbitrary<Distribution> = fc.oneof(
@@ -53,7 +53,7 @@ interface TimedCase {
   readonly ticks: number | null;
 }
 
-const timedRecipes: fc.Arbitrary<TimedCase> = fc
+const timedCases: fc.Arbitrary<TimedCase> = fc
   .record({
     recipe: recipes.map((recipe): SystemRecipe => ({ ...recipe, bound: 'none' })),
     laws: fc.record({ delay: delayRange, after: delayRange, clock: fc.boolean() }),
@@ -61,25 +61,28 @@ const timedRecipes: fc.Arbitrary<TimedCase> = fc
     forceLatency: range,
     ticks: fc.option(fc.nat(4), { freq: 2 }),
   })
-  .map((requested) => ({
-    ...requested,
-    // On such a network, the relation lists decisions by evaluating the machines without a clock.
+  .map((timedCase) => ({
+    ...timedCase,
+    // With `idle: 'disabled'`, the transition relation lists decisions by evaluating the machines without a clock.
     laws: {
-      ...requested.laws,
-      clock: requested.laws.clock && requested.recipe.idle !== 'disabled',
+      ...timedCase.laws,
+      clock: timedCase.laws.clock && timedCase.recipe.idle !== 'disabled',
     },
   }));
 
-/** Clock readings are finite only if time is bounded. */
+/** Bounds time if the system reads clocks, so that the set of clock readings is finite. */
 function scopeOf({ recipe, laws, latency, forceLatency, ticks }: TimedCase) {
   const end = ticks ?? (laws.clock ? 3 : undefined);
   const bounds = { ...recipe.scope, tickMs: 10, latency, forceLatency };
   return end === undefined ? bounds : { ...bounds, ticks: end };
 }
 
-function decided(result: CheckResult, kind: (kind: string) => boolean): readonly string[] {
+function namesWithTrace(
+  result: CheckResult,
+  includesKind: (includesKind: string) => boolean,
+): readonly string[] {
   return result.properties
-    .filter((property) => kind(property.kind))
+    .filter((property) => includesKind(property.kind))
     .filter(
       ({ kind: propertyKind, verdict }) =>
         verdict === (propertyKind === 'reachable' ? 'holds' : 'violated'),
@@ -99,13 +102,13 @@ describe('under timed timing the fast search and the naive one agree', () => {
       orders: new Set<string>(),
     };
     fc.assert(
-      fc.property(timedRecipes, (requested) => {
-        const { recipe, laws } = requested;
+      fc.property(timedCases, (timedCase) => {
+        const { recipe, laws } = timedCase;
         const system = systemOf(recipe, laws);
-        const scope = scopeOf(requested);
-        const naive = naiveTimed(system, scope, laws, limit);
+        const scope = scopeOf(timedCase);
+        const naive = naiveTimed(system, scope, laws, maxStates);
         if (naive === undefined) return;
-        const actual = check(system, { scope, stopAtViolation: false, maxStates: 2 * limit });
+        const actual = check(system, { scope, stopAtViolation: false, maxStates: 2 * maxStates });
         expect(actual.timing).toBe('timed');
         expect([actual.distinct, actual.generated, actual.depth, actual.outside]).toEqual([
           naive.distinct,
@@ -113,9 +116,9 @@ describe('under timed timing the fast search and the naive one agree', () => {
           naive.depth,
           naive.outside,
         ]);
-        expect(decided(actual, (kind) => kind === 'invariant' || kind === 'reachable')).toEqual(
-          Object.keys(naive.found).sort(),
-        );
+        expect(
+          namesWithTrace(actual, (kind) => kind === 'invariant' || kind === 'reachable'),
+        ).toEqual(Object.keys(naive.found).sort());
         const alwaysPossible = actual.properties.find(({ name }) => name === 'n1 in a');
         expect(alwaysPossible?.verdict === 'violated').toBe(naive.impossible.includes('n1 in a'));
         for (const { name, kind, counterexample } of actual.properties) {
@@ -151,16 +154,20 @@ describe('on random systems', () => {
   it('every state under timed timing, without its ages, is also reachable under asynchronous timing', () => {
     let compared = 0;
     fc.assert(
-      fc.property(timedRecipes, (requested) => {
-        const distributions = { ...requested.laws, clock: false };
-        const { recipe } = requested;
+      fc.property(timedCases, (timedCase) => {
+        const distributions = { ...timedCase.laws, clock: false };
+        const { recipe } = timedCase;
         const timed = naiveTimed(
           systemOf(recipe, distributions),
-          scopeOf({ ...requested, laws: distributions }),
+          scopeOf({ ...timedCase, laws: distributions }),
           distributions,
-          limit,
+          maxStates,
         );
-        const untimed = naiveProjections(systemOf(recipe, distributions), recipe.scope, 10 * limit);
+        const untimed = naiveProjections(
+          systemOf(recipe, distributions),
+          recipe.scope,
+          10 * maxStates,
+        );
         if (timed === undefined || untimed === undefined) return;
         compared++;
         for (const state of timed.projections) expect(untimed.has(state)).toBe(true);
@@ -171,16 +178,16 @@ describe('on random systems', () => {
   });
 
   it('wider time bounds only add behaviours', () => {
-    let extra = 0;
+    let widenedCount = 0;
     fc.assert(
-      fc.property(timedRecipes, (requested) => {
-        const distributions = { ...requested.laws, delay: constant(10), clock: false };
+      fc.property(timedCases, (timedCase) => {
+        const distributions = { ...timedCase.laws, delay: constant(10), clock: false };
         // Without faults more of the systems are small, and the network matters in more of them.
         const faultFree = { ...noFaults, copies: 2 };
-        const recipe: SystemRecipe = { ...requested.recipe, scope: faultFree };
+        const recipe: SystemRecipe = { ...timedCase.recipe, scope: faultFree };
         const system = systemOf(recipe, distributions);
         const narrow = {
-          ...requested,
+          ...timedCase,
           recipe,
           laws: distributions,
           latency: '1',
@@ -188,34 +195,35 @@ describe('on random systems', () => {
           ticks: null,
         };
         const wide = { ...narrow, latency: '0..2', forceLatency: '0..2' };
-        const [subset, all] = [narrow, wide].map((item) =>
-          naiveTimed(system, scopeOf(item), distributions, limit),
+        const [narrowResult, wideResult] = [narrow, wide].map((item) =>
+          naiveTimed(system, scopeOf(item), distributions, maxStates),
         );
-        if (subset === undefined || all === undefined) return;
-        for (const state of subset.projections) expect(all.projections.has(state)).toBe(true);
-        if (all.projections.size > subset.projections.size) extra++;
+        if (narrowResult === undefined || wideResult === undefined) return;
+        for (const state of narrowResult.projections)
+          expect(wideResult.projections.has(state)).toBe(true);
+        if (wideResult.projections.size > narrowResult.projections.size) widenedCount++;
       }),
       { seed: 3, numRuns: runs },
     );
-    expect(extra).toBeGreaterThan(runs / 100);
+    expect(widenedCount).toBeGreaterThan(runs / 100);
   });
 
   it('every state of a simulated run is reachable under timed timing', () => {
     let followed = 0;
     fc.assert(
-      fc.property(timedRecipes, fc.nat(1000), (requested, seed) => {
+      fc.property(timedCases, fc.nat(1000), (timedCase, seed) => {
         const distributions = { delay: uniform(10, 20), after: uniform(10, 30), clock: false };
-        const recipe: SystemRecipe = { ...requested.recipe, starts: false };
+        const recipe: SystemRecipe = { ...timedCase.recipe, starts: false };
         const system = systemOf(recipe, distributions);
         const scope = scopeOf({
-          ...requested,
+          ...timedCase,
           recipe,
           laws: distributions,
           latency: '0..2',
           forceLatency: '0..1',
           ticks: null,
         });
-        const timed = naiveTimed(system, { ...scope, copies: 9 }, distributions, limit);
+        const timed = naiveTimed(system, { ...scope, copies: 9 }, distributions, maxStates);
         if (timed === undefined) return;
         const instance = instantiate(system);
         const settings = { latency: uniform(0, 20), forceLatency: uniform(0, 10) };
@@ -243,14 +251,14 @@ function naiveProjections(
   const instance = instantiate(system);
   const scope = fullScope({ ...input }, {}, instance.network);
   const { copies } = scope;
-  const found = new Map<string, State>();
+  const visited = new Map<string, State>();
   const visit = (state: State): void => {
-    found.set(stateKey(instance, state), state);
+    visited.set(stateKey(instance, state), state);
   };
   for (const start of instance.starts.keys())
     visit(initialState(instance, { copies, restarts: scope.restarts, start }).state);
-  for (const state of found.values()) {
-    if (found.size > max) return undefined;
+  for (const state of visited.values()) {
+    if (visited.size > max) return undefined;
     for (const decision of enabledDecisions(instance, state, {
       scope,
       timing: 'asynchronous',
@@ -262,5 +270,5 @@ function naiveProjections(
         visit(apply(instance, state, { ...decision, crashAfter } as Decision, { copies }).state);
     }
   }
-  return new Set(found.keys());
+  return new Set(visited.keys());
 }

@@ -281,7 +281,7 @@ describe('a retry with a deadline', () => {
 });
 
 describe('two-phase commit without faults, with only yes votes', () => {
-  const requested = variant(twoPhaseCommit, 'in-time', {
+  const withGoals = variant(twoPhaseCommit, 'in-time', {
     properties: [
       reachable('times out falsely', ({ processes: { coordinator } }) =>
         coordinator.up ? coordinator.in('aborting') && coordinator.context.no.length === 0 : false,
@@ -290,7 +290,7 @@ describe('two-phase commit without faults, with only yes votes', () => {
     ],
   });
   const verdicts = (latency: string) => {
-    const { complete, properties } = check(requested, {
+    const { complete, properties } = check(withGoals, {
       parameters: { participants: 2, votes: 'yes' },
       timing: 'timed',
       scope: { crashes: 0, loss: false, duplication: false, tickMs: 25, forceLatency: 0, latency },

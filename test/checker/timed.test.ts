@@ -1,4 +1,4 @@
-/** Timed timing piece by piece: bounds, clock drift, timed choices, and invalid input. */
+/** Unit tests of timed timing: bounds, clock drift, timed choices, and invalid input. */
 import { describe, expect, test } from 'vitest';
 import { assign, createMachine, emit, setup, stateIn } from 'xstate';
 import { clocksAfterTick, type NodeClock } from '../../src/checker/timed/node-clock.ts';
@@ -24,7 +24,7 @@ import {
 type Message = { readonly type: 'PING' };
 
 /** Sends a request and gives up after a timeout. The time bounds determine whether the response arrives in time. */
-function race(timeoutDelay: Distribution, reads = false): AnySystem {
+function race(timeoutDelay: Distribution, readsClock = false): AnySystem {
   const requester = setup({
     types: { events: {} as Received<Message>, emitted: {} as Effect<Message> },
     delays: { patience: 100 },
@@ -53,7 +53,7 @@ function race(timeoutDelay: Distribution, reads = false): AnySystem {
       asker: defineProcess({
         machine: requester,
         delays: { patience: timeoutDelay },
-        clock: reads,
+        clock: readsClock,
       }),
       answerer: defineProcess({ machine: responder }),
     }),
@@ -77,10 +77,11 @@ function verdictsOf(
 
 describe('time bounds', () => {
   test('a timeout longer than the round trip never fires, and an equal one may', () => {
-    const longest = (latency: string) => verdictsOf(race(constant(50)), { tickMs: 10, latency });
-    expect(longest('0..2')['gives up']).toBe('violated');
+    const verdictsWithLatency = (latency: string) =>
+      verdictsOf(race(constant(50)), { tickMs: 10, latency });
+    expect(verdictsWithLatency('0..2')['gives up']).toBe('violated');
     // The response and the timeout are due at the same tick, so either may come first.
-    expect(longest('1..3')['gives up']).toBe('holds');
+    expect(verdictsWithLatency('1..3')['gives up']).toBe('holds');
     expect(verdictsOf(race(constant(40)), { tickMs: 10, latency: '2' })).toMatchObject({
       'gives up': 'holds',
       'is answered': 'holds',
@@ -162,7 +163,7 @@ describe('disk faults', () => {
 });
 
 describe('a clock that drifts', () => {
-  const allowed = (advances: readonly number[], k: number, n: number): boolean =>
+  const isWithinDrift = (advances: readonly number[], k: number, n: number): boolean =>
     advances.every((_, from) =>
       advances.slice(from).every((__, length) => {
         const window = advances.slice(from, from + length + 1);
@@ -186,7 +187,9 @@ describe('a clock that drifts', () => {
       ];
       for (let length = 1; length <= 7; length++) {
         const byDefinition = paths.flatMap(({ advances }) =>
-          [0, 1, 2].map((item) => [...advances, item]).filter((all) => allowed(all, k, n)),
+          [0, 1, 2]
+            .map((item) => [...advances, item])
+            .filter((extended) => isWithinDrift(extended, k, n)),
         );
         paths = paths.flatMap(({ advances, clock }) =>
           clocksAfterTick(clock, drift, use).map(({ advance, clock: nextClock }) => ({
@@ -194,8 +197,8 @@ describe('a clock that drifts', () => {
             clock: nextClock,
           })),
         );
-        const sortedStrings = (all: readonly (readonly number[])[]) =>
-          all.map((item) => item.join('')).sort();
+        const sortedStrings = (sequences: readonly (readonly number[])[]) =>
+          sequences.map((item) => item.join('')).sort();
         expect(sortedStrings(paths.map(({ advances }) => advances))).toEqual(
           sortedStrings(byDefinition),
         );
@@ -213,12 +216,12 @@ describe('a clock that drifts', () => {
   ])('by %i in %i has them also if the clock is unused in some ticks', (k, n) => {
     const drift = { numerator: k, denominator: n };
     const length = 6;
-    let all: readonly (readonly number[])[] = [[]];
+    let sequences: readonly (readonly number[])[] = [[]];
     for (let tick = 0; tick < length; tick++)
-      all = all.flatMap((before) => [0, 1, 2].map((advance) => [...before, advance]));
-    all = all.filter((advances) => allowed(advances, k, n));
-    for (let ticks = 0; ticks < 2 ** length; ticks++) {
-      const isUsedIn = (tick: number): boolean => ((ticks >> tick) & 1) === 1;
+      sequences = sequences.flatMap((before) => [0, 1, 2].map((advance) => [...before, advance]));
+    sequences = sequences.filter((advances) => isWithinDrift(advances, k, n));
+    for (let usedTicksMask = 0; usedTicksMask < 2 ** length; usedTicksMask++) {
+      const isUsedIn = (tick: number): boolean => ((usedTicksMask >> tick) & 1) === 1;
       const observed = (advances: readonly number[]): string =>
         advances.filter((_, tick) => isUsedIn(tick)).join('');
       let paths = new Map([['', { seen: '', clock: { reading: 0, fast: 0, slow: 0 } }]]);
@@ -230,19 +233,19 @@ describe('a clock that drifts', () => {
             isRead: false,
             isUsed,
           })) {
-            const one = { seen: isUsed ? `${before}${advance}` : before, clock: nextClock };
-            next.set(JSON.stringify(one), one);
+            const path = { seen: isUsed ? `${before}${advance}` : before, clock: nextClock };
+            next.set(JSON.stringify(path), path);
           }
         paths = next;
       }
-      const found = new Set([...paths.values()].map((item) => item.seen));
-      expect([...found].sort()).toEqual([...new Set(all.map(observed))].sort());
+      const observations = new Set([...paths.values()].map((item) => item.seen));
+      expect([...observations].sort()).toEqual([...new Set(sequences.map(observed))].sort());
     }
   });
 
   test('may be fast again soon, if it has been slow while no timer ran', () => {
     // The first 2-tick timer fires after one tick, the choice takes one tick, and the second timer takes one too.
-    const twice = setup({}).createMachine({
+    const twoTimers = setup({}).createMachine({
       initial: 'first',
       states: {
         first: { after: { 20: 'rests' } },
@@ -255,7 +258,7 @@ describe('a clock that drifts', () => {
       name: 'two timers',
       nodes: () => ({
         one: defineProcess({
-          machine: twice,
+          machine: twoTimers,
           choices: [{ event: { type: 'GO' }, after: constant(10) }],
         }),
       }),
@@ -368,9 +371,12 @@ describe('a choice whose upper bound has passed', () => {
     });
 
   test('was not the selected one: if it is disabled, the other still happens within its bounds', () => {
-    const first = (slow: Distribution) =>
+    const verdictWithSlow = (slow: Distribution) =>
       verdictsOf(expiringSystem(slow, { target: 'closed' }), { tickMs: 10 })['slow begins anew'];
-    expect([first(constant(50)), first(constant(80))]).toEqual(['violated', 'holds']);
+    expect([verdictWithSlow(constant(50)), verdictWithSlow(constant(80))]).toEqual([
+      'violated',
+      'holds',
+    ]);
   });
 
   test('while the node was blocked happens as soon as it resumes, or never', () => {
@@ -482,8 +488,8 @@ describe('invalid input under timed timing gives a one-line error', () => {
       [{ skew: 'some' }, /skew is "some"/],
       [{ latncy: 1 }, /no bound "latncy"; did you mean "latency"\?/],
     ];
-    for (const [scope, sentence] of invalidScopes)
-      expect(() => check(race(constant(50)), { scope: { ...scope } })).toThrow(sentence);
+    for (const [scope, message] of invalidScopes)
+      expect(() => check(race(constant(50)), { scope: { ...scope } })).toThrow(message);
   });
 
   test('a bound on time under another timing, though a system may declare one', () => {

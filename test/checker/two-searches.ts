@@ -22,12 +22,12 @@ function resultOf(system: AnySystem, options: CheckOptions) {
 
 /** Simulates a page whose content security policy forbids WebAssembly. */
 export function withoutWebAssembly<T>(callback: () => T): T {
-  const { WebAssembly: before } = globalThis;
+  const { WebAssembly: originalWebAssembly } = globalThis;
   Object.assign(globalThis, { WebAssembly: undefined });
   try {
     return callback();
   } finally {
-    Object.assign(globalThis, { WebAssembly: before });
+    Object.assign(globalThis, { WebAssembly: originalWebAssembly });
   }
 }
 
@@ -54,8 +54,8 @@ type Size = { readonly initial: number; readonly maximum?: number };
 export function withMemory(sizeOf: (requested: Size) => Size, callback: () => void): void {
   // Use up the memory of a released core, which would otherwise be reused.
   startCore(unusedHost);
-  const { Memory: before } = WebAssembly;
-  const SmallerMemory = class extends before {
+  const { Memory: OriginalMemory } = WebAssembly;
+  const SmallerMemory = class extends OriginalMemory {
     constructor(requested: Size) {
       super(sizeOf(requested));
     }
@@ -64,6 +64,6 @@ export function withMemory(sizeOf: (requested: Size) => Size, callback: () => vo
   try {
     callback();
   } finally {
-    Object.assign(WebAssembly, { Memory: before });
+    Object.assign(WebAssembly, { Memory: OriginalMemory });
   }
 }

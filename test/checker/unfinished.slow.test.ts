@@ -33,7 +33,7 @@ const shop = createMachine({
     published: {},
   },
 });
-/** Stores each copy, so its log has no bound. */
+/** Logs every duplicate, so its log grows without bound. */
 const broker = createMachine({
   on: {
     PUBLISH: { actions: [emit(write('event', 'forced')), emit(send('shop', { type: 'CONFIRM' }))] },
@@ -84,34 +84,34 @@ test('a long but bounded counter is not reported as unbounded', () => {
 });
 
 test('a liveness violation in a partial search is also one in the full search', () => {
-  let early = 0;
+  let earlyVerdicts = 0;
   fc.assert(
     fc.property(recipes, fc.nat(20), (recipe, choice) => {
-      const random = systemOf(recipe);
-      const system = { ...random, properties: propertiesOf(random, choice) ?? [] };
+      const generated = systemOf(recipe);
+      const system = { ...generated, properties: propertiesOf(generated, choice) ?? [] };
       const options = { scope: recipe.scope, stopAtViolation: false };
       const full = check(system, { ...options, maxStates: 1500 });
       if (!full.complete || full.distinct < 8) return;
-      const part = check(system, {
+      const partial = check(system, {
         ...options,
         scope: { ...full.scope },
         maxStates: full.distinct >> 1,
       });
-      for (const [index, { kind, verdict }] of part.properties.entries()) {
+      for (const [index, { kind, verdict }] of partial.properties.entries()) {
         if (verdict === 'unknown') continue;
         expect(verdict).toBe(full.properties[index]?.verdict);
-        if (!['invariant', 'transition', 'reachable'].includes(kind)) early++;
+        if (!['invariant', 'transition', 'reachable'].includes(kind)) earlyVerdicts++;
       }
     }),
     { seed: 42, numRuns: sized(400, 25) },
   );
-  expect(early).toBeGreaterThan(sized(20, 0));
+  expect(earlyVerdicts).toBeGreaterThan(sized(20, 0));
 });
 
 const services = withOrchestrator(defineServices({ a: {}, b: {} }), {
   flow: sequence(task('a'), task('b')),
 });
-const twoSteps = (max: number) =>
+const twoSteps = (maxQueueLength: number) =>
   defineSystem({
     name: 'two-steps',
     nodes: () => ({
@@ -123,7 +123,8 @@ const twoSteps = (max: number) =>
         all.every(
           (item) =>
             !item.up ||
-            ((item.context as { waiting?: unknown[] } | undefined)?.waiting?.length ?? 0) <= max,
+            ((item.context as { waiting?: unknown[] } | undefined)?.waiting?.length ?? 0) <=
+              maxQueueLength,
         ),
       ),
     ],

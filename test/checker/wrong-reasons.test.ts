@@ -52,7 +52,7 @@ const bank = createMachine({
 
 type PropertyBuilders = PropertyKinds<View>;
 
-const payment = (rest: object = {}, bankOverrides: object = {}) =>
+const payment = (overrides: object = {}, bankOverrides: object = {}) =>
   defineSystem({
     name: 'payment',
     nodes: () => ({
@@ -60,10 +60,10 @@ const payment = (rest: object = {}, bankOverrides: object = {}) =>
       bank: defineProcess({ machine: bank, input: { n: 0 }, ...bankOverrides } as never),
     }),
     properties: ({ invariant }: PropertyBuilders) => [invariant('fine', () => true)],
-    ...rest,
+    ...overrides,
   } as never);
 
-const chargedBank = (view: View): { n: number; list?: number[] } => {
+const bankContext = (view: View): { n: number; list?: number[] } => {
   const { context } = view.all.find(({ address }) => address === 'bank') as {
     readonly context?: { n: number };
   };
@@ -94,9 +94,9 @@ test('the system itself is checked, and its second charge is found', () => {
 });
 
 test('a guard that mutates external state', () => {
-  const observed = new Set<string>();
+  const seenEventTypes = new Set<string>();
   const isNew = ({ event }: { event: { type: string } }) =>
-    !observed.has(event.type) && observed.add(event.type).size > 0;
+    !seenEventTypes.has(event.type) && seenEventTypes.add(event.type).size > 0;
   const till = createMachine({
     id: 'till',
     context: { n: 0 },
@@ -183,8 +183,8 @@ describe('a misspelt name that would make the check vacuous', () => {
       () => check(payment({ boundary: () => false })),
       /no initial state is within/,
     ],
-  ])('%s', (_, action, sentence) => {
-    expect(errorMessageOf(action)).toMatch(sentence);
+  ])('%s', (_, action, message) => {
+    expect(errorMessageOf(action)).toMatch(message);
   });
 
   test('choices may be shared between machines, each of which handles its own', () => {
@@ -196,17 +196,17 @@ describe('a misspelt name that would make the check vacuous', () => {
 describe('a user-supplied function', () => {
   let total = 0;
   let highest = 0;
-  const observed = new Set<number>();
+  const seenCounts = new Set<number>();
   const withInvariant = (holds: (view: View) => boolean) =>
     payment({ properties: ({ invariant }: PropertyBuilders) => [invariant('asked', holds)] });
   const withObserver = (initial: unknown, on: (seen: never) => unknown) =>
     payment({ observe: { initial, on } });
   const withRecovery = (recover: (records: never) => unknown) => payment({}, { recover });
   const oneCrash = { scope: { crashes: 1 } };
-  let [requested, predicateCalls, stepCalls] = [0, 0, 0];
+  let [statelessCalls, predicateCalls, stepCalls] = [0, 0, 0];
   const boundCalls = { constraint: 0, boundary: 0 };
   const ladderCalls = { constraint: 0, boundary: 0 };
-  const ladder = (rest: object) =>
+  const ladder = (overrides: object) =>
     defineTransitionSystem({
       name: 'ladder',
       initial: () => [{ n: 0 }],
@@ -214,7 +214,7 @@ describe('a user-supplied function', () => {
       properties: ({ invariant }: PropertyKinds<{ n: number }>) => [
         invariant('low', ({ n }) => n < 10),
       ],
-      ...rest,
+      ...overrides,
     } as never);
 
   test.each<[string, () => unknown, RegExp]>([
@@ -222,9 +222,9 @@ describe('a user-supplied function', () => {
       'an observer that counts in place',
       () =>
         check(
-          withObserver({ n: 0 }, (one: { n: number }) => {
-            one.n++;
-            return one;
+          withObserver({ n: 0 }, (counter: { n: number }) => {
+            counter.n++;
+            return counter;
           }),
         ),
       /the observer of "payment" mutates its arguments/,
@@ -233,9 +233,9 @@ describe('a user-supplied function', () => {
       'an observer that adds to its list',
       () =>
         check(
-          withObserver([], (one: number[]) => {
-            one.push(1);
-            return one;
+          withObserver([], (list: number[]) => {
+            list.push(1);
+            return list;
           }),
         ),
       /observer of "payment" mutates its arguments/,
@@ -277,7 +277,7 @@ describe('a user-supplied function', () => {
       () =>
         check(
           withInvariant((view) => {
-            const { n } = chargedBank(view);
+            const { n } = bankContext(view);
             const grows = n >= highest;
             highest = Math.max(n, highest);
             return grows;
@@ -290,9 +290,9 @@ describe('a user-supplied function', () => {
       () =>
         check(
           withInvariant((view) => {
-            const { n } = chargedBank(view);
-            if (n > 0 && observed.has(n)) return false;
-            observed.add(n);
+            const { n } = bankContext(view);
+            if (n > 0 && seenCounts.has(n)) return false;
+            seenCounts.add(n);
             return true;
           }),
         ),
@@ -300,7 +300,7 @@ describe('a user-supplied function', () => {
     ],
     [
       'a predicate that reads nothing of the state',
-      () => check(withInvariant(() => requested++ < 3)),
+      () => check(withInvariant(() => statelessCalls++ < 3)),
       /"asked" returns true and then false for the same state/,
     ],
     [
@@ -354,7 +354,7 @@ describe('a user-supplied function', () => {
       () =>
         check(
           withInvariant((view) => {
-            chargedBank(view).n = 0;
+            bankContext(view).n = 0;
             return true;
           }),
         ),
@@ -365,24 +365,24 @@ describe('a user-supplied function', () => {
       () =>
         run(
           withInvariant((view) => {
-            chargedBank(view).n = 0;
+            bankContext(view).n = 0;
             return true;
           }),
           { seed: 1 },
         ),
       /"asked" mutates the state that it reads/,
     ],
-  ])('%s is rejected', (_, action, sentence) => {
-    expect(errorMessageOf(action)).toMatch(sentence);
+  ])('%s is rejected', (_, action, message) => {
+    expect(errorMessageOf(action)).toMatch(message);
   });
 });
 
 test('a property with a premise is exercised only if its `from` condition also holds', () => {
-  const never = { from: () => false, premise: () => true };
+  const neverTriggered = { from: () => false, premise: () => true };
   const { properties } = check(
     payment({
       properties: ({ alwaysPossible }: PropertyBuilders) => [
-        alwaysPossible('nothing', () => false, never),
+        alwaysPossible('nothing', () => false, neverTriggered),
       ],
     }),
   );

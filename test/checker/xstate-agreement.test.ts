@@ -46,19 +46,19 @@ const recipes = fc.record({
 
 type Rules = readonly (typeof rule extends fc.Arbitrary<infer R> ? R : never)[];
 
-function machineOf(rules: Rules, other: string): AnyStateMachine {
+function machineOf(rules: Rules, peer: string): AnyStateMachine {
   const config: Record<string, { on: Record<string, unknown>; after: Record<string, unknown> }> =
     {};
   for (const state of states) config[state] = { on: {}, after: {} };
   for (const { from, on, target, sends, counts } of rules) {
-    const actions: unknown[] = sends === undefined ? [] : [emit(send(other, { type: sends }))];
+    const actions: unknown[] = sends === undefined ? [] : [emit(send(peer, { type: sends }))];
     if (counts)
       actions.push(
         assign(({ context }) => ({ count: Math.min(1, (context as { count: number }).count + 1) })),
       );
-    const created = { target, reenter: true, actions };
-    if (on === 'timer') (config[from] as (typeof config)[string]).after.delay = created;
-    else (config[from] as (typeof config)[string]).on[on] = created;
+    const transition = { target, reenter: true, actions };
+    if (on === 'timer') (config[from] as (typeof config)[string]).after.delay = transition;
+    else (config[from] as (typeof config)[string]).on[on] = transition;
   }
   return createMachine(
     { id: 'random', context: { count: 0 }, initial: 'a', states: config } as never,
@@ -76,11 +76,18 @@ it('random small systems have the same states and the same verdicts', {
   fc.assert(
     fc.property(
       recipes,
-      ({ rules, order, loss: requested, goal: [goalNode, value], begin: [from, at] }) => {
-        const loss = requested && order !== 'set';
+      ({
+        rules,
+        order,
+        loss: wantsLoss,
+        goal: [goalNode, goalState],
+        begin: [triggerNode, triggerState],
+      }) => {
+        const loss = wantsLoss && order !== 'set';
         const machines = { n1: machineOf(rules[0], 'n2'), n2: machineOf(rules[1], 'n1') };
         const graph = naiveXState({ machines, order, loss }, 60);
-        // Guessing which deliveries stop being possible doubles the work for each of them.
+        // Limits the strongly fair deliveries: the naive checker guesses which of them stop being enabled, so each
+        // doubles its work.
         const fairnessKinds = Object.values(graph?.fairness ?? {});
         fc.pre(
           graph !== undefined && fairnessKinds.filter((item) => item === 'strong').length <= 6,
@@ -88,17 +95,17 @@ it('random small systems have the same states and the same verdicts', {
         if (graph === undefined) return;
         const violated = naiveVerdicts(
           graph,
-          (now) => now[goalNode] === value,
-          (now) => now[from] === at,
+          (nodeStates) => nodeStates[goalNode] === goalState,
+          (nodeStates) => nodeStates[triggerNode] === triggerState,
         );
         const isGoal = ({ processes }: View): boolean =>
           (processes as View['processes'] & Record<string, { in(path: string): boolean }>)[
             goalNode
-          ]?.in(value) === true;
+          ]?.in(goalState) === true;
         const isTrigger = ({ processes }: View): boolean =>
           (processes as View['processes'] & Record<string, { in(path: string): boolean }>)[
-            from
-          ]?.in(at) === true;
+            triggerNode
+          ]?.in(triggerState) === true;
         const process = (machine: AnyStateMachine) =>
           defineProcess({
             machine,

@@ -25,10 +25,10 @@ interface Step extends EventObject {
 function statesByGraph(
   system: typeof abstractTwoPhaseCommit | typeof twoPhaseCommit,
   parameters: Readonly<Record<string, unknown>>,
-  input: Readonly<Record<string, unknown>>,
+  scopeInput: Readonly<Record<string, unknown>>,
 ): number {
   const instance = instantiate(system, parameters);
-  const scope = fullScope(input, {}, instance.network);
+  const scope = fullScope(scopeInput, {}, instance.network);
   const { copies } = scope;
   const snapshot = (state: State): SystemSnapshot => ({
     status: 'active',

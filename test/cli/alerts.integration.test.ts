@@ -16,14 +16,18 @@ const rules = `groups:
   - alert: Elsewhere
     expr: orders_total > 0
 `;
-const names = `groups:
+const recordingRules = `groups:
 - name: names
   rules:
   - record: orders_total
     expr: requests_total{code="ok"}
 `;
 
-const folder = folderWith({ 'rules.yml': rules, 'names.yml': names, 'quiet.yml': names });
+const folder = folderWith({
+  'rules.yml': rules,
+  'names.yml': recordingRules,
+  'quiet.yml': recordingRules,
+});
 afterAll(() => folder.remove());
 
 // The short incident of the built-in shop: two replicas are down from 1.5 to 3 s.
@@ -101,15 +105,18 @@ describe('the built-in shop', () => {
     JSON.parse((await alerts(`service.yml --runs 1 --minutes 3 --json ${options}`)).out).alerts;
 
   test('is healthy by default, and has the load, errors, latency and severity that are set', async () => {
-    // 2% of an hour is 72 s. With 1% baseline errors and 50% severity, another 1% takes 36 s / 0.495.
+    // 2% of an hour is 72 s. With 1% baseline errors and 50% severity, the remaining 1% (36 s) is reached after 36 s /
+    // 0.495.
     const [burn, many, , , mean] = await figuresWith('');
     expect(burn).toMatchObject({ falseAlarms: 0, delaysMs: [after72s] });
     expect(many.reasons[0].peak).toBeGreaterThan(4);
     expect(mean.reasons[0].peak).toBeCloseTo(0.022, 2);
-    const set = await figuresWith('--load 400 --baseline-errors 1% --severity 50% --latency 200ms');
-    expect(Math.abs(set[0].delaysMs[0] - 82_500)).toBeLessThan(8000);
-    expect(set[1].reasons[0].peak / 202).toBeCloseTo(1.1, 0.5);
-    expect(set[4].reasons[0].peak).toBeCloseTo(0.2, 1);
+    const configured = await figuresWith(
+      '--load 400 --baseline-errors 1% --severity 50% --latency 200ms',
+    );
+    expect(Math.abs(configured[0].delaysMs[0] - 82_500)).toBeLessThan(8000);
+    expect(configured[1].reasons[0].peak / 202).toBeCloseTo(1.1, 0.5);
+    expect(configured[4].reasons[0].peak).toBeCloseTo(0.2, 1);
   });
 
   test('reports no errors while it is down itself, but a proxy does', async () => {
@@ -141,10 +148,10 @@ test('stores after each run the partial result that Ctrl-C would print', async (
 
 test('a recording rule gives a metric the name that the rules know', async () => {
   const { out } = await alerts(`names.yml rules.yml ${shortRun} --json`);
-  const { alerts: found } = JSON.parse(out) as {
+  const { alerts: reports } = JSON.parse(out) as {
     readonly alerts: readonly { readonly alert: string; readonly falseAlarms: number }[];
   };
-  expect(found.find(({ alert }) => alert === 'Elsewhere')?.falseAlarms).toBeGreaterThan(0);
+  expect(reports.find(({ alert }) => alert === 'Elsewhere')?.falseAlarms).toBeGreaterThan(0);
 });
 
 test.runIf(hasTool('promtool'))(
@@ -183,7 +190,7 @@ test('the page has a bar for each alert and loads nothing', async () => {
   expect(html.match(/<rect/g)?.length).toBeGreaterThan(2);
   // Times are drawn relative to the width, so that a phone shows the whole incident without scrolling.
   expect(html).toContain('<figure><svg width="100%"');
-  for (const [, at = ''] of html.matchAll(/<rect x="([^"]+)"/g)) expect(at).toMatch(/^[\d.]+%$/);
+  for (const [, x = ''] of html.matchAll(/<rect x="([^"]+)"/g)) expect(x).toMatch(/^[\d.]+%$/);
 });
 
 test('a remediating monitor is compared with a passive one, on the same seeds', async () => {

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { counterpoint, folderWith, modules, splitArguments } from './terminal.ts';
 
-/** Ends in b, although its property claims that c follows. */
+/** Stops in state b, so its property "eventually c" is violated. */
 const deadEndModule = `
 export const system = {
   kind: 'transition-system', name: 'stops',
@@ -64,8 +64,8 @@ test('a search that stops at a violation explains how to check the other propert
   expect(out.replace(/\s+/g, ' ')).toContain(
     'the properties that are still unknown, fix this violation first, or add --counterexamples 2 --max-states 10000.',
   );
-  const all = await counterpoint([...line, '--counterexamples', '2']);
-  expect(all.out).not.toMatch(/unknown/);
+  const continued = await counterpoint([...line, '--counterexamples', '2']);
+  expect(continued.out).not.toMatch(/unknown/);
 });
 
 describe('check --json', () => {
@@ -288,18 +288,18 @@ describe('check', () => {
 });
 
 describe('check --counterexamples', () => {
-  const config = 'check two-phase-commit/non-blocking --set participants=1 --counterexamples 3';
+  const command = 'check two-phase-commit/non-blocking --set participants=1 --counterexamples 3';
 
   test('--json has them beside the first, and --trace writes each as a run file', async () => {
     const trace = folder.file('ways.jsonl');
-    const { code, out } = await counterpoint(splitArguments(`${config} --trace ${trace} --json`));
+    const { code, out } = await counterpoint(splitArguments(`${command} --trace ${trace} --json`));
     expect(code).toBe(1);
     const { properties } = JSON.parse(out) as {
       properties: { name: string; counterexample?: object; counterexamples?: object[] }[];
     };
-    const found = properties.find(({ name }) => name === 'non-blocking');
-    expect(found?.counterexamples?.length).toBe(3);
-    expect(found?.counterexamples?.[0]).toEqual(found?.counterexample);
+    const property = properties.find(({ name }) => name === 'non-blocking');
+    expect(property?.counterexamples?.length).toBe(3);
+    expect(property?.counterexamples?.[0]).toEqual(property?.counterexample);
     for (const file of ['ways.jsonl', 'ways-2.jsonl', 'ways-3.jsonl']) {
       const replayed = await counterpoint(splitArguments(`replay ${folder.file(file)} --json`));
       expect(replayed.err).toBe('');
@@ -308,7 +308,7 @@ describe('check --counterexamples', () => {
   });
 
   test('without --json the others are listed by their last step', async () => {
-    const { out } = await counterpoint(splitArguments(config));
+    const { out } = await counterpoint(splitArguments(command));
     expect(out).toContain('2 more counterexamples, each the shortest for its kind of last step:');
   });
 

@@ -59,11 +59,11 @@ test.each([
 
 test('workflow reports the default checks with their lines', async () => {
   const { code, out } = await command('workflow renewal.ts#machine --json');
-  const found = JSON.parse(out).findings.map(
+  const findings = JSON.parse(out).findings.map(
     ({ rule, states, location }: { rule: string; states: string[]; location: { line: number } }) =>
       `${location.line} ${rule} ${states}`,
   );
-  expect(found.sort()).toEqual([
+  expect(findings.sort()).toEqual([
     '11 duplicate-effect bill',
     '11 unbounded-wait bill',
     '13 timer-lost pause',

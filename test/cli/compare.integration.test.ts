@@ -62,8 +62,10 @@ describe('compare', () => {
       item.endsWith('.vl.json'),
     );
     expect(specs.length).toBeGreaterThan(1);
-    for (const one of specs) {
-      const spec = JSON.parse(readFileSync(folder.file(`fine/two-phase-commit/${one}`), 'utf8'));
+    for (const specFile of specs) {
+      const spec = JSON.parse(
+        readFileSync(folder.file(`fine/two-phase-commit/${specFile}`), 'utf8'),
+      );
       expect(() => compile(spec)).not.toThrow();
       expect(JSON.stringify(spec)).not.toContain('var(');
     }
@@ -147,8 +149,8 @@ describe('compare', () => {
     ['deployment --set nodes=2', 'nodes is "2"; it must be a whole number from 3 to 9'],
     ['--set nodes=5', 'compare deployment --set'],
     ['--quick --full', 'contradict'],
-  ])('does no work for %s', async (text, message) => {
-    const argv = ['compare', '--out', 'never', ...text.split(' ')];
+  ])('does no work for %s', async (extraArgs, message) => {
+    const argv = ['compare', '--out', 'never', ...extraArgs.split(' ')];
     const { code, err } = await counterpoint(argv, { cwd: folder.path, width: 200 });
     expect({ code, err }).toEqual({ code: 2, err: expect.stringContaining(message) });
     expect(existsSync(folder.file('never'))).toBe(false);

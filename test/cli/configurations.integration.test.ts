@@ -16,8 +16,8 @@ const folder = folderWith({
 });
 afterAll(folder.remove);
 
-async function checked(...text: string[]) {
-  const { code, out, err } = await counterpoint(['check', ...text, '--json']);
+async function checkAsJson(...argv: string[]) {
+  const { code, out, err } = await counterpoint(['check', ...argv, '--json']);
   expect(err).toBe('');
   return { code, ...JSON.parse(out) };
 }
@@ -26,26 +26,29 @@ test.each([
   ['no-up-to-date-check.ts', ['commands=0'], { servers: 3, standing: 's1 s2' }],
   ['half-is-a-majority.ts', [], { servers: 2, standing: '' }],
   ['votes-twice.ts', ['servers=3', 'terms=1'], { servers: 3, standing: '' }],
-])('%s with %j is violated in %j', async (file, set, parameters) => {
-  const input = set.length === 0 ? [] : ['--set', ...set];
-  expect(await checked(folder.file(file), ...input)).toMatchObject({ code: 1, parameters });
+])('%s with %j is violated in %j', async (file, assignments, parameters) => {
+  const setArguments = assignments.length === 0 ? [] : ['--set', ...assignments];
+  expect(await checkAsJson(folder.file(file), ...setArguments)).toMatchObject({
+    code: 1,
+    parameters,
+  });
 });
 
 test('logs of three servers need no servers=3', async () => {
-  const result = await checked('raft/set', '--set', 'logs=1 - -', 'standing=- s1,s2');
+  const result = await checkAsJson('raft/set', '--set', 'logs=1 - -', 'standing=- s1,s2');
   // A regression pin: the count of release 0.1.0.
   expect(result).toMatchObject({ code: 0, distinct: 657 });
   expect(result).not.toHaveProperty('alsoChecked');
 });
 
 test('the other configuration is reported', async () => {
-  const text = ['raft/set', '--set', 'terms=1'];
-  expect(await checked(...text)).toMatchObject({
+  const argv = ['raft/set', '--set', 'terms=1'];
+  expect(await checkAsJson(...argv)).toMatchObject({
     code: 0,
     parameters: { servers: 3 },
     alsoChecked: [{ parameters: { servers: 2, standing: '', commands: 1 }, verdict: 'holds' }],
   });
-  expect((await counterpoint(['check', ...text])).out).toMatch(
+  expect((await counterpoint(['check', ...argv])).out).toMatch(
     /Also checked with servers=2.*: holds, \d+ states/,
   );
 });

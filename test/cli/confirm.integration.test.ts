@@ -42,12 +42,12 @@ describe.concurrent('Spin agrees on', () => {
     test.runIf(hasSpin)(
       `${system.name}, ${participants} participants, ${JSON.stringify(options)}`,
       async () => {
-        const requested = await checkWithBoth(system, { ...options, parameters: { participants } });
-        expect(requested?.spin).toMatchObject({
+        const results = await checkWithBoth(system, { ...options, parameters: { participants } });
+        expect(results?.spin).toMatchObject({
           agreed: true,
-          distinct: requested?.checker.distinct,
+          distinct: results?.checker.distinct,
         });
-        expect(requested?.spin.properties.map(({ name }) => name)).toContain('AC1 agreement');
+        expect(results?.spin.properties.map(({ name }) => name)).toContain('AC1 agreement');
       },
     );
 
@@ -56,33 +56,33 @@ describe.concurrent('Spin agrees on', () => {
   );
   for (const { name } of calibration)
     test.runIf(hasSpin)(`${name}`, async () => {
-      const requested = await checkWithBoth(builtInSystem(name), {});
-      expect(requested?.spin).toMatchObject({
+      const results = await checkWithBoth(builtInSystem(name), {});
+      expect(results?.spin).toMatchObject({
         agreed: true,
-        distinct: requested?.checker.distinct,
+        distinct: results?.checker.distinct,
       });
     });
 
   for (const { name, variation, breaks, parameters, scope } of isFull ? bugs : bugs.slice(0, 4))
     test.runIf(hasSpin)(`two-phase commit with the bug ${name}, which it finds too`, async () => {
       const broken = variant(twoPhaseCommit, name, variation);
-      const requested = await checkWithBoth(broken, { parameters, scope }, 3_000_000);
-      expect(requested?.spin).toMatchObject({
+      const results = await checkWithBoth(broken, { parameters, scope }, 3_000_000);
+      expect(results?.spin).toMatchObject({
         agreed: true,
-        distinct: requested?.checker.distinct,
+        distinct: results?.checker.distinct,
       });
-      const found =
-        requested?.spin.properties.filter(({ verdict }) => verdict === 'violated') ?? [];
+      const violations =
+        results?.spin.properties.filter(({ verdict }) => verdict === 'violated') ?? [];
       // State assertions cannot express a bug that only blocks, or that shows only in a transition.
-      if (found.length === 0)
-        expect(requested?.spin.leftOut.map((item) => item.name)).toContain(breaks[0]);
-      else expect(breaks).toContain(found[0]?.name);
+      if (violations.length === 0)
+        expect(results?.spin.leftOut.map((item) => item.name)).toContain(breaks[0]);
+      else expect(breaks).toContain(violations[0]?.name);
     });
 
   test.runIf(hasSpin)('random systems on every network', { timeout: 600_000 }, async () => {
     const orders = new Set<string>();
     let isBounded = false;
-    let requested = 0;
+    let compared = 0;
     for (const recipe of fc.sample(recipes, { seed: 1, numRuns: 2000 })) {
       const system = systemOf(recipe);
       const { scope, order, bound } = recipe;
@@ -95,12 +95,12 @@ describe.concurrent('Spin agrees on', () => {
       if (!small.complete || small.distinct < 30) continue;
       // In a small sample, every network occurs once before any is repeated.
       if (!isFull && orders.has(order)) continue;
-      const both = await checkWithBoth(system, { scope });
-      expect(both?.spin, JSON.stringify(recipe)).toMatchObject({ agreed: true });
+      const results = await checkWithBoth(system, { scope });
+      expect(results?.spin, JSON.stringify(recipe)).toMatchObject({ agreed: true });
       orders.add(order);
       isBounded ||= bound !== 'none';
-      requested++;
-      if (isFull ? requested >= 300 : orders.size === 5) break;
+      compared++;
+      if (isFull ? compared >= 300 : orders.size === 5) break;
     }
     expect(orders.size).toBe(5);
     expect(isBounded).toBe(true);
@@ -118,27 +118,27 @@ describe('a disagreement with Spin', () => {
   const model = exportPromela(system);
   if (model === undefined) throw new Error('there is no model');
   const [property] = model.properties;
-  const observed = { kind: 'done', transitions: 0, seconds: 0 } as const;
+  const finishedSearch = { kind: 'done', transitions: 0, seconds: 0 } as const;
   const violated = new Set([property?.assertion ?? '']);
 
   test('is reported for a different state count', () => {
-    const response = {
-      ...observed,
+    const spinResult = {
+      ...finishedSearch,
       stored: checkResult.distinct + model.extraStates + 1,
       violated,
     };
-    const { agreed, reason } = compareWithSpin(checkResult, model, '6', response);
+    const { agreed, reason } = compareWithSpin(checkResult, model, '6', spinResult);
     expect(agreed).toBe(false);
     expect(reason).toBe('it stores 14 states, but this check counts 13');
   });
 
   test('is reported for a different verdict', () => {
-    const response = {
-      ...observed,
+    const spinResult = {
+      ...finishedSearch,
       stored: checkResult.distinct + model.extraStates,
       violated: new Set<string>(),
     };
-    const { agreed, reason } = compareWithSpin(checkResult, model, '6', response);
+    const { agreed, reason } = compareWithSpin(checkResult, model, '6', spinResult);
     expect(agreed).toBe(false);
     expect(reason).toBe('no increment is lost is holds in Spin and violated in this check');
   });
@@ -149,20 +149,20 @@ describe('a disagreement with Spin', () => {
       verdict: 'unknown',
       reason: 'late timers',
     }));
-    const response = {
-      ...observed,
+    const spinResult = {
+      ...finishedSearch,
       stored: checkResult.distinct + model.extraStates,
       violated: new Set<string>(),
     };
     const result = { ...checkResult, properties: undecided } as typeof checkResult;
-    const { agreed, properties, leftOut } = compareWithSpin(result, model, '6', response);
+    const { agreed, properties, leftOut } = compareWithSpin(result, model, '6', spinResult);
     expect({ agreed, properties }).toEqual({ agreed: true, properties: [] });
     expect(leftOut.map(({ name }) => name)).toEqual(checkResult.properties.map(({ name }) => name));
   });
 
   test('is not reported if Spin ran out of resources', () => {
-    const response = { kind: 'unknown', reason: 'it ran out of memory' } as const;
-    expect(compareWithSpin(checkResult, model, '6', response)).toMatchObject({ agreed: null });
+    const spinResult = { kind: 'unknown', reason: 'it ran out of memory' } as const;
+    expect(compareWithSpin(checkResult, model, '6', spinResult)).toMatchObject({ agreed: null });
   });
 });
 
@@ -196,8 +196,8 @@ describe('check --confirm spin', () => {
   test.runIf(hasSpin)('exports the copy limit that the check used', async () => {
     const folder = folderWith({ 'twice.ts': modules.twice });
     try {
-      const text = ['check', folder.file('twice.ts'), '--confirm', 'spin', '--json'];
-      const { code, out } = await counterpoint(text);
+      const argv = ['check', folder.file('twice.ts'), '--confirm', 'spin', '--json'];
+      const { code, out } = await counterpoint(argv);
       expect(JSON.parse(out)).toMatchObject({
         scope: { copies: 2 },
         confirmation: { agreed: true },
@@ -209,8 +209,8 @@ describe('check --confirm spin', () => {
   });
 
   test.runIf(hasSpin)('is unknown when the check saw only some of the states', async () => {
-    const text = ['check', 'calibration/two-phase', '--confirm', 'spin', '--max-states', '100'];
-    const { code, out } = await counterpoint(text);
+    const argv = ['check', 'calibration/two-phase', '--confirm', 'spin', '--max-states', '100'];
+    const { code, out } = await counterpoint(argv);
     expect(out).toContain('No confirmation from Spin');
     expect(code).toBe(3);
   });

@@ -6,25 +6,27 @@ import { counterpoint, folderWith, modules } from './terminal.ts';
 describe('the exported model', () => {
   const folder = folderWith({ 'twice.ts': modules.twice });
   afterAll(() => folder.remove());
-  const requested = async (line: string) =>
+  const jsonOf = async (line: string) =>
     JSON.parse((await counterpoint(`${line} --json`.split(' '), { cwd: folder.path })).out);
 
   test('uses the same copy limit for equal messages as the check', async () => {
-    const checked = await requested('check twice.ts');
-    const { distinct } = await requested('check twice.ts --export promela twice.pml');
+    const checked = await jsonOf('check twice.ts');
+    const { distinct } = await jsonOf('check twice.ts --export promela twice.pml');
     expect([checked.scope.copies, checked.distinct]).toEqual([2, distinct]);
     expect(readFileSync(folder.file('twice.pml'), 'utf8')).toContain('copies <= 2');
-    const one = await requested('check twice.ts --scope copies=1 --export promela one.pml');
-    expect(one.distinct).not.toBe(distinct);
+    const singleCopy = await jsonOf('check twice.ts --scope copies=1 --export promela one.pml');
+    expect(singleCopy.distinct).not.toBe(distinct);
   });
 
   test('has the operations of the given workload', async () => {
     const operation = { type: 'REQUEST', service: 'service', call: 'x' };
     folder.write('one.json', JSON.stringify([{ process: 'client1', operation, atMs: 0 }]));
     const faultFreeCheck = 'check service --scope crashes=0 loss=false duplication=false';
-    const defaultResult = await requested(`${faultFreeCheck} --export promela usual.pml`);
-    const one = await requested(`${faultFreeCheck} --workload one.json --export promela one.pml`);
-    expect(one.distinct).toBeLessThan(defaultResult.distinct);
+    const defaultResult = await jsonOf(`${faultFreeCheck} --export promela usual.pml`);
+    const singleOperation = await jsonOf(
+      `${faultFreeCheck} --workload one.json --export promela one.pml`,
+    );
+    expect(singleOperation.distinct).toBeLessThan(defaultResult.distinct);
   });
 
   test('is rejected under timed timing before any work', async () => {

@@ -38,10 +38,10 @@ const recorded = (seed: number): RunFile => {
 
 describe('run files', () => {
   test('read back what was written, whatever decisions there are', async () => {
-    const observed = new Set<string>();
+    const decisionTypes = new Set<string>();
     for (let seed = 1; seed <= 20; seed++) {
       const file = recorded(seed);
-      for (const { decision } of file.decisions) observed.add(decision.type);
+      for (const { decision } of file.decisions) decisionTypes.add(decision.type);
       await writeRunFile('run.jsonl', file, { cwd: folder.path });
       expect(await readRunFile('run.jsonl', { cwd: folder.path })).toEqual(
         JSON.parse(JSON.stringify(file)),
@@ -49,8 +49,8 @@ describe('run files', () => {
     }
     // The round trip tests only the decision types that occurred, so require all of them.
     for (const type of ['deliver', 'drop', 'fire', 'choose', 'invoke', 'durable', 'restart'])
-      expect(observed).toContain(type);
-    for (const type of ['crash', 'loseDisk', 'cut', 'mend']) expect(observed).toContain(type);
+      expect(decisionTypes).toContain(type);
+    for (const type of ['crash', 'loseDisk', 'cut', 'mend']) expect(decisionTypes).toContain(type);
   });
 
   test('are one header, one decision a line, one footer', async () => {
@@ -67,19 +67,19 @@ describe('run files', () => {
     [file.header, ...file.decisions, file.footer].map((line) => JSON.stringify(line));
 
   test('that are truncated are rejected at every length', () => {
-    const full = lines(recorded(1));
-    for (let length = 0; length < full.length; length++)
-      expect(() => parseRunFile(full.slice(0, length).join('\n'), 'cut')).toThrow(
+    const allLines = lines(recorded(1));
+    for (let length = 0; length < allLines.length; length++)
+      expect(() => parseRunFile(allLines.slice(0, length).join('\n'), 'cut')).toThrow(
         /^cut (is empty|ends without a footer)/,
       );
-    expect(parseRunFile(full.join('\n'), 'whole').footer).toEqual(recorded(1).footer);
+    expect(parseRunFile(allLines.join('\n'), 'whole').footer).toEqual(recorded(1).footer);
   });
 
   test('accept any line endings, empty lines and a byte-order mark', () => {
-    const full = lines(recorded(1));
-    const file = parseRunFile(full.join('\n'), 'x');
+    const allLines = lines(recorded(1));
+    const file = parseRunFile(allLines.join('\n'), 'x');
     for (const end of ['\r\n', '\r', '\n\n', '\r\n\r\n'])
-      expect(parseRunFile(`\uFEFF${full.join(end)}${end}`, 'x')).toEqual(file);
+      expect(parseRunFile(`\uFEFF${allLines.join(end)}${end}`, 'x')).toEqual(file);
   });
 
   test.each([
@@ -116,7 +116,7 @@ describe('the schemas of files', () => {
   });
 
   test('cover every field of a header', () => {
-    const full: Required<RunHeader> = {
+    const header: Required<RunHeader> = {
       counterpoint: 'run',
       version: 1,
       origin: 'check',
@@ -143,8 +143,8 @@ describe('the schemas of files', () => {
       release: '0.2.0',
     };
     const { footer } = recorded(1);
-    const text = [full, footer].map((line) => JSON.stringify(line)).join('\n');
-    expect(parseRunFile(text, 'x').header).toEqual(full);
+    const text = [header, footer].map((line) => JSON.stringify(line)).join('\n');
+    expect(parseRunFile(text, 'x').header).toEqual(header);
   });
 });
 
@@ -181,9 +181,9 @@ describe('fault files', () => {
       { fault: 'pause', node: 'p1', forMs: 1, repeat: { everyMs: 5, times: 0 } },
       'repeat.times is 0; it must be a whole number, 1 or more',
     ],
-  ])('%j is rejected with its field', async (fault, text) => {
+  ])('%j is rejected with its field', async (fault, message) => {
     folder.write('wrong.json', JSON.stringify([fault]));
-    await expect(readSchedule('wrong.json', { cwd: folder.path })).rejects.toThrow(text);
+    await expect(readSchedule('wrong.json', { cwd: folder.path })).rejects.toThrow(message);
   });
 });
 

@@ -134,17 +134,17 @@ describe('fuzz', () => {
         `const conditions = ['counterpoint-source', 'module', 'node', 'development|production'];
          export default { resolve: { conditions }, ssr: { resolve: { conditions } } };`,
       );
-      const text = await new Promise<string>((result) => {
+      const output = await new Promise<string>((resolve) => {
         execFile(
           process.execPath,
           ['node_modules/vitest/vitest.mjs', 'run', '--root', join(file, '..'), '--no-color'],
           { cwd: repository },
-          (_, stdout, stderr) => result(`${stdout}${stderr}`),
+          (_, stdout, stderr) => resolve(`${stdout}${stderr}`),
         );
       });
-      expect(text).toMatch(/1 failed/);
-      expect(text).toContain('nobody commits, found by fuzzing');
-      expect(text).toMatch(/\+ +"verdict": "violated"/);
+      expect(output).toMatch(/1 failed/);
+      expect(output).toContain('nobody commits, found by fuzzing');
+      expect(output).toMatch(/\+ +"verdict": "violated"/);
     } finally {
       userFolder.remove();
     }
@@ -155,9 +155,9 @@ describe('fuzz', () => {
       counterpoint(splitArguments(`fuzz two-phase-commit --runs 250 --json --workers ${workers}`), {
         hasThreads: true,
       });
-    const [one, two] = [await fuzzWith(1), await fuzzWith(2)];
-    expect(JSON.parse(one.out).strategies).toHaveProperty('guided');
-    expect(two).toEqual(one);
+    const [oneWorker, twoWorkers] = [await fuzzWith(1), await fuzzWith(2)];
+    expect(JSON.parse(oneWorker.out).strategies).toHaveProperty('guided');
+    expect(twoWorkers).toEqual(oneWorker);
   });
 
   test('a violation of a walk is printed as a test with runWalk', async () => {
@@ -186,10 +186,10 @@ describe('fuzz', () => {
     ['fuzz two-phase-commit --faults nonesuch', /nonesuch/],
     ['fuzz two-phase-commit --scenario nonesuch', /nonesuch/],
     ['fuzz broken.ts --runs 10 --out broken.ts', /would overwrite broken\.ts/],
-  ])('%s is a usage error', async (line, text) => {
+  ])('%s is a usage error', async (line, message) => {
     const { code, out, err } = await counterpoint(splitArguments(line), { cwd: folder.path });
     expect({ code, out }).toEqual({ code: 2, out: '' });
-    expect(err).toMatch(text);
+    expect(err).toMatch(message);
     expect(err.trimEnd().split('\n').length).toBe(1);
   });
 });

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { builtInModel, checkHistory, readHistory } from '../../src/histories/index.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 
-const data = 'docs/histories';
+const historiesFolder = 'docs/histories';
 const stale = `{:process 0, :type :invoke, :f :write, :value 1}
 {:process 0, :type :ok, :f :write, :value 1}
 {:process 1, :type :invoke, :f :read, :value nil}
@@ -59,13 +59,13 @@ describe('history', () => {
     async (file, model, exitCode) => {
       const { code, out, err } = await counterpoint([
         'history',
-        `${data}/${file}`,
+        `${historiesFolder}/${file}`,
         '--model',
         model,
         '--json',
       ]);
       expect({ code, err }).toEqual({ code: exitCode, err: '' });
-      const { operations } = readHistory(readFileSync(`${data}/${file}`, 'utf8'));
+      const { operations } = readHistory(readFileSync(`${historiesFolder}/${file}`, 'utf8'));
       const { partitions: _, ...libraryResult } = checkHistory(operations, builtInModel(model));
       expect(JSON.parse(out)).toEqual(JSON.parse(JSON.stringify({ version: 1, ...libraryResult })));
     },
@@ -73,7 +73,7 @@ describe('history', () => {
 
   test('is unknown, exit 3, when the step budget is exhausted', async () => {
     const { code, out } = await counterpoint(
-      splitArguments(`history ${data}/store.edn --model kv --max-steps 100`),
+      splitArguments(`history ${historiesFolder}/store.edn --model kv --max-steps 100`),
     );
     expect(code).toBe(3);
     expect(out).toContain('unknown: the steps were exhausted');
@@ -156,7 +156,7 @@ describe('history', () => {
   });
 });
 
-/** `%` is the folder. */
+/** `%` stands for the path of the temporary folder. */
 const usageErrors: readonly (readonly [string, RegExp])[] = [
   ['history', /`history` needs a history FILE, or - for standard input/],
   ['history %/good.edn', /checked against a model; add --model register/],
@@ -199,11 +199,11 @@ const usageErrors: readonly (readonly [string, RegExp])[] = [
   ],
 ];
 
-test.each(usageErrors)('counterpoint %s gives a one-line error', async (line, text) => {
+test.each(usageErrors)('counterpoint %s gives a one-line error', async (line, message) => {
   const argv = splitArguments(line.replaceAll('%', folder.path));
   const { code, out, err } = await counterpoint(argv);
   expect({ code, out }).toEqual({ code: 2, out: '' });
   expect(err).toMatch(/^[^\n]+\n$/);
   expect(err).not.toContain('    at ');
-  expect(err.trimEnd()).toMatch(text);
+  expect(err.trimEnd()).toMatch(message);
 });

@@ -42,7 +42,8 @@ test('output is coloured only if the terminal supports it', async () => {
 test('a table loses no characters when it wraps a cell', () => {
   const cells = ['coordinator@before:1:PREPARE', 'recovered, in doubt unfinished', 'x'];
   const text = table(undefined, [cells], { width: 30, hasColour: false });
-  const sortedLetters = (all: string): string => [...all.replace(/\s/g, '')].sort().join('');
+  const sortedLetters = (characters: string): string =>
+    [...characters.replace(/\s/g, '')].sort().join('');
   expect(sortedLetters(text)).toBe(sortedLetters(cells.join('')));
   expect(Math.max(...text.split('\n').map((line) => line.length))).toBeLessThanOrEqual(30);
 });

@@ -4,15 +4,15 @@ import { loadSingleSystem } from '../../src/cli/arguments/built-in-system.ts';
 import { builtInSystems } from '../../src/patterns/index.ts';
 import { sourceOf } from '../structure/sources.ts';
 
-/** Adds all sources and packages that are loaded before the first line of this file runs. */
-function loadedBy(file: string, observed: Set<string>): ReadonlySet<string> {
-  if (observed.has(file)) return observed;
-  observed.add(file);
+/** Adds to `loaded` the file and every source and package that it imports eagerly, directly or indirectly. */
+function loadedBy(file: string, loaded: Set<string>): ReadonlySet<string> {
+  if (loaded.has(file)) return loaded;
+  loaded.add(file);
   for (const { file: next, specifier, isType, isLazy } of sourceOf(file).imports)
     if (isType || isLazy) continue;
-    else if (next === undefined) observed.add(specifier);
-    else loadedBy(next, observed);
-  return observed;
+    else if (next === undefined) loaded.add(specifier);
+    else loadedBy(next, loaded);
+  return loaded;
 }
 
 test('no charts and no built-in systems are loaded before they are needed', () => {

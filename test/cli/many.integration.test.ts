@@ -98,14 +98,16 @@ describe('run --runs', () => {
 
   test('a violation exits with 1, with seeds, the command of one, and its run file', async () => {
     const [path, file] = [folder.file('broken.ts'), folder.file('violation.jsonl')];
-    const requested = `run ${path} --seed 3 --runs 20 --faults crash --trace ${file}`;
-    const { code, out } = await counterpoint(splitArguments(requested), { width: 300 });
+    const commandLine = `run ${path} --seed 3 --runs 20 --faults crash --trace ${file}`;
+    const { code, out } = await counterpoint(splitArguments(commandLine), { width: 300 });
     expect(code).toBe(1);
     const seed = /nobody commits: violated in .* seeds (3\/\d+)/.exec(out)?.[1];
     const command = out.split('\n').find((text) => text.startsWith('  counterpoint run')) ?? '';
     expect(command).toContain(`--seed ${seed} `);
-    const one = await counterpoint(splitArguments(command.trim().replace(/^counterpoint /, '')));
-    expect(one.code).toBe(1);
+    const singleRun = await counterpoint(
+      splitArguments(command.trim().replace(/^counterpoint /, '')),
+    );
+    expect(singleRun.code).toBe(1);
     const replayed = await counterpoint(splitArguments(`replay ${file} --json`));
     expect(replayed.code).toBe(1);
     expect(JSON.parse(replayed.out)).toMatchObject({ seed, violated: ['nobody commits'] });
@@ -119,15 +121,15 @@ describe('run --runs', () => {
   });
 
   test('of two systems compares them seed by seed', async () => {
-    const requested = `run two-phase-commit --seed 1 --runs 12 --against ${folder.file('good.ts')}`;
-    const { code, out } = await counterpoint(splitArguments(requested), { width: 200 });
+    const commandLine = `run two-phase-commit --seed 1 --runs 12 --against ${folder.file('good.ts')}`;
+    const { code, out } = await counterpoint(splitArguments(commandLine), { width: 200 });
     expect(code).toBe(0);
     expect(out).toContain(
       'Compared with two-phase-commit/mine, scenario fault-free on the same seeds: holds',
     );
     // The module's system has two participants, and the built-in one has three.
     expect(out).toMatch(/messages\.sent +12 +8 +-4 +always +12\n/);
-    const { out: text } = await counterpoint(splitArguments(`${requested} --json`));
+    const { out: text } = await counterpoint(splitArguments(`${commandLine} --json`));
     expect(JSON.parse(text)).toMatchObject({
       against: { system: 'two-phase-commit/mine', runs: 12 },
       differences: { 'writes.forced': { mean: -2, low: -2, high: -2, n: 12 } },
@@ -168,7 +170,7 @@ describe('run --runs', () => {
   });
 
   test('interrupted in one thread, it stops without finishing the current batch of runs', async () => {
-    const created: number[] = [];
+    const reportedRunCounts: number[] = [];
     let stop = (): void => {};
     await executeSlices(
       {
@@ -178,7 +180,7 @@ describe('run --runs', () => {
         options: { seed: 1, runs: 100 },
         parts: [{ from: 1, count: 100 }],
         progress: ({ runs }) => {
-          created.push(runs.length);
+          reportedRunCounts.push(runs.length);
           stop();
         },
       },
@@ -190,7 +192,7 @@ describe('run --runs', () => {
         },
       },
     );
-    expect(created).toEqual([1]);
+    expect(reportedRunCounts).toEqual([1]);
   });
 
   test('a single run is reported in the singular', async () => {
@@ -228,11 +230,11 @@ describe('run --runs', () => {
     ['--runs 5 --faults no-such', 'there is no fault preset "no-such"'],
     [`--runs 5 --against ${folder.file('counter.mjs')}`, 'abstract system'],
     ['--runs 5 --set participants=0', 'participants'],
-  ])('%s gives a one-line error', async (options, sentence) => {
+  ])('%s gives a one-line error', async (options, message) => {
     const argv = splitArguments(`run two-phase-commit --seed 1 ${options}`);
     const { code, out, err } = await counterpoint(argv);
     expect({ code, out }).toEqual({ code: 2, out: '' });
-    expect(err).toContain(sentence);
+    expect(err).toContain(message);
     expect(err.trimEnd()).not.toContain('\n');
   });
 

@@ -9,9 +9,9 @@ import { runProgram } from '../examples/pages.ts';
 expect.extend(matchers);
 
 const dualWrite = { parameters: { publish: 'dual-write' } };
-const written: string[] = [];
+const writtenPaths: string[] = [];
 afterAll(() => {
-  for (const path of written) rmSync(path, { force: true });
+  for (const path of writtenPaths) rmSync(path, { force: true });
 });
 
 function failureOf(assertion: () => void) {
@@ -20,7 +20,7 @@ function failureOf(assertion: () => void) {
   } catch (error) {
     const { message } = error as Error;
     const command = /^ {2}npx counterpoint (.*)$/m.exec(message)?.[1]?.split(' ') ?? [];
-    written.push(...command.slice(1, 2));
+    writtenPaths.push(...command.slice(1, 2));
     return { message, command };
   }
   throw new Error('the assertion passed');

@@ -26,7 +26,8 @@ symlinkSync(folder.file('rules.yml'), folder.file('symbolic.csv'));
 linkSync(folder.file('rules.yml'), folder.file('hard.csv'));
 symlinkSync(folder.path, folder.file('here'));
 
-const alerts = 'alerts rules.yml --incident two-phase-commit --scenario coordinator-crash --runs 1';
+const alertsCommand =
+  'alerts rules.yml --incident two-phase-commit --scenario coordinator-crash --runs 1';
 
 test.each([
   'workflow template.yaml#Loan --out template.yaml',
@@ -34,10 +35,10 @@ test.each([
   'run template.yaml#Loan --seed 1 --picture here/template.yaml',
   'workflow template.yaml --input data.json --picture data.json',
   'workflow flows --out page.html',
-  `${alerts} --series rules.yml`,
-  `${alerts} --series symbolic.csv`,
-  `${alerts} --series hard.csv`,
-  `${alerts} --series new.html --out here/new.html`,
+  `${alertsCommand} --series rules.yml`,
+  `${alertsCommand} --series symbolic.csv`,
+  `${alertsCommand} --series hard.csv`,
+  `${alertsCommand} --series new.html --out here/new.html`,
   'check own.mjs --export promela deep.mjs',
   'check own.mjs --export promela data.json',
   'run two-phase-commit --seed 1 --faults faults --trace faults',

@@ -7,12 +7,13 @@ import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { counterpoint, folderWith, root, splitArguments } from './terminal.ts';
 
-const from = (path: string): string => JSON.stringify(pathToFileURL(join(root, path)).href);
+const importSpecifier = (path: string): string =>
+  JSON.stringify(pathToFileURL(join(root, path)).href);
 /** A system with short runs, since a block has 1,000 of them. With delays, some responses are late. */
 const folder = folderWith({
   'ping.ts': `
-    import { emit, setup } from ${from('node_modules/xstate/dist/xstate.esm.js')};
-    import { defineProcess, defineSystem, invariant, send } from ${from('src/index.ts')};
+    import { emit, setup } from ${importSpecifier('node_modules/xstate/dist/xstate.esm.js')};
+    import { defineProcess, defineSystem, invariant, send } from ${importSpecifier('src/index.ts')};
     const asker = setup({ delays: { patience: 100 } }).createMachine({
       initial: 'asking',
       states: {
@@ -65,8 +66,8 @@ const interruptedAfter = (slices: number) => ({
 describe('the parts of many runs', () => {
   test('have the same totals and files, whatever the sharding, order and interruptions', async () => {
     expect((await runParts('whole')).code).toBe(1);
-    const [sum, files] = [await merged('whole'), filesIn('whole')];
-    expect(JSON.parse(sum)).toMatchObject({ runs: 2010, asked: 2010, verdict: 'violated' });
+    const [totals, files] = [await merged('whole'), filesIn('whole')];
+    expect(JSON.parse(totals)).toMatchObject({ runs: 2010, asked: 2010, verdict: 'violated' });
     const splits = fc.integer({ min: 1, max: 3 }).chain((shardCount) =>
       fc.record({
         order: fc.shuffledSubarray(
@@ -84,7 +85,7 @@ describe('the parts of many runs', () => {
         const first = await runParts('parts', order[0], interruptedAfter(stopAfter));
         if (first.out.includes('missing')) interrupted++;
         for (const shard of order) await runParts('parts', shard);
-        expect(await merged('parts')).toBe(sum);
+        expect(await merged('parts')).toBe(totals);
         // A deleted block is recomputed, even with different sharding.
         rmSync(join(folder.file('parts'), lost));
         await runParts('parts');
@@ -115,11 +116,11 @@ describe('the parts of many runs', () => {
   });
 
   test('of other runs, and damaged ones, are rejected', async () => {
-    const other = await counterpoint(
+    const otherSeed = await counterpoint(
       splitArguments('run ping.ts --seed 2 --runs 2010 --faults delay --parts whole'),
       io,
     );
-    expect(other).toMatchObject({
+    expect(otherSeed).toMatchObject({
       code: 2,
       err: 'whole holds results of different runs: seed is 1 there and 2 here; name another folder\n',
     });
@@ -136,15 +137,15 @@ describe('the parts of many runs', () => {
   test('of other code are rejected: an imported file, or the package', async () => {
     folder.write('limit.mjs', 'export const limit = 1;');
     folder.write('uses.ts', "import './limit.mjs'; export { system } from './ping.ts';");
-    const call = (parts: string) =>
+    const runInto = (parts: string) =>
       counterpoint(splitArguments(`run uses.ts --seed 1 --runs 5 --parts ${parts}`), io);
-    expect([(await call('code')).code, (await call('code')).code]).toEqual([0, 0]);
+    expect([(await runInto('code')).code, (await runInto('code')).code]).toEqual([0, 0]);
     cpSync(folder.file('code'), folder.file('older'), { recursive: true });
     const header = readFileSync(folder.file('older/runs.json'), 'utf8');
     folder.write('older/runs.json', header.replace('"own":"', '"own":"0'));
-    expect((await call('older')).err).toContain('the code of Counterpoint');
+    expect((await runInto('older')).err).toContain('the code of Counterpoint');
     folder.write('limit.mjs', 'export const limit = 2;');
-    expect(await call('code')).toMatchObject({
+    expect(await runInto('code')).toMatchObject({
       code: 2,
       err: expect.stringContaining('uses.ts or a file that it uses has changed since'),
     });
@@ -157,10 +158,10 @@ describe('the parts of many runs', () => {
     ['run ping.ts --seed 1 --runs 1500 --parts x --shard 3/3', 'use at most 2 shards'],
     ['run ping.ts --seed 1 --runs 2000000', 'more than 1000000 need --parts DIR'],
     ['merge nowhere', 'nowhere has no runs.json'],
-  ])('%s is rejected with a suggested fix', async (call, text) => {
-    const { code, err } = await counterpoint(splitArguments(call), io);
+  ])('%s is rejected with a suggested fix', async (commandLine, message) => {
+    const { code, err } = await counterpoint(splitArguments(commandLine), io);
     expect(code).toBe(2);
-    expect(err).toContain(text);
+    expect(err).toContain(message);
   });
 });
 
@@ -169,8 +170,8 @@ test('a folder of 0.1.0 is continued only if its blocks can be reproduced', asyn
   const { code: _, ...header } = JSON.parse(filesIn('old')['runs.json'] ?? '');
   const text = `${JSON.stringify({ ...header, release: '0.1.0' })}\n`;
   folder.write('old/runs.json', text);
-  const shardCount = createHash('sha256').update(text).digest('hex').slice(0, 16);
-  const block = { ...JSON.parse(filesIn('old')['block-000000.json'] ?? ''), of: shardCount };
+  const headerHash = createHash('sha256').update(text).digest('hex').slice(0, 16);
+  const block = { ...JSON.parse(filesIn('old')['block-000000.json'] ?? ''), of: headerHash };
 
   folder.write('old/block-000000.json', JSON.stringify({ ...block, digest: '0'.repeat(16) }));
   const before = filesIn('old');

@@ -128,11 +128,11 @@ describe('the process', () => {
     'ends compare on Ctrl-C with exit 3, and a rerun writes to the same folder',
     async () => {
       const out = join(folder, 'report');
-      for (const time of ['first', 'second']) {
+      for (const attempt of ['first', 'second']) {
         const ended = await start(['compare', '--out', out], (err, interrupt) => {
           if (err.includes('%: Two-phase commit')) interrupt();
         });
-        expect(ended.code, time).toBe(3);
+        expect(ended.code, attempt).toBe(3);
         expect(ended.out).toMatch(/^Stopped: the report in/);
         writeFileSync(join(out, 'index.html'), 'the first page, which is written early');
       }

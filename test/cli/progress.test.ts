@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatTaskProgress } from '../../src/cli/output/progress.ts';
 
-const progressAt = (result: number) => ({ what: 'runs', done: result, of: 100 });
+const progressAt = (done: number) => ({ what: 'runs', done, of: 100 });
 
 test.each([
   // No estimate is printed before there is enough data.
@@ -13,6 +13,6 @@ test.each([
   [60, 25, '[###-------] 25 %, about 3 min left: runs'],
   [60, 50, '[#####-----] 50 %, about 60 s left: runs'],
   [90, 95, '[##########] 95 %, a few seconds left: runs'],
-])('after %d s, with %d of 100 done: %s', (seconds, result, text) => {
-  expect(formatTaskProgress(progressAt(result), seconds)).toBe(text);
+])('after %d s, with %d of 100 done: %s', (seconds, done, text) => {
+  expect(formatTaskProgress(progressAt(done), seconds)).toBe(text);
 });

@@ -81,9 +81,9 @@ describe('run --json', () => {
   });
 
   test('a different seed gives a different run', async () => {
-    const one = await json('run two-phase-commit --seed 7 --faults chaos --json');
-    const other = await json('run two-phase-commit --seed 8 --faults chaos --json');
-    expect(one.digest).not.toBe(other.digest);
+    const seed7 = await json('run two-phase-commit --seed 7 --faults chaos --json');
+    const seed8 = await json('run two-phase-commit --seed 8 --faults chaos --json');
+    expect(seed7.digest).not.toBe(seed8.digest);
   });
 
   test.each(Object.keys(presets))('the preset %s is a fault list of the run', async (preset) => {
@@ -104,8 +104,8 @@ test('a swarm run prints its random settings, and is reproducible', async () => 
   expect(out).toContain(`- horizon: ${weather.horizonMs} ms`);
   expect(out).toContain('- everything is healed at');
   expect((await counterpoint(splitArguments(command))).out).toBe(out);
-  const calm = await json('run two-phase-commit --seed 5 --faults chaos --json');
-  expect(calm).not.toHaveProperty('weather');
+  const withoutSwarm = await json('run two-phase-commit --seed 5 --faults chaos --json');
+  expect(withoutSwarm).not.toHaveProperty('weather');
 });
 
 describe('run', () => {
@@ -210,8 +210,8 @@ describe('run', () => {
     expect(out).toMatch(/^violated \(\d+ of \d+ runs\): no step has its effect twice$/m);
     expect(out).toMatch(/^blocked \(\d+ of \d+ runs\): orchestrator is down$/m);
     const command = /^ {2}(?:npx )?counterpoint (run .*)$/m.exec(out)?.[1] ?? '';
-    const text = await counterpoint(splitArguments(command), { width: 300 });
-    expect(text.out).toMatch(/^violated in this run, .*: no step has its effect twice$/m);
+    const rerun = await counterpoint(splitArguments(command), { width: 300 });
+    expect(rerun.out).toMatch(/^violated in this run, .*: no step has its effect twice$/m);
   });
 
   test('--crash all says why the outcome is unknown, unless a violation ended the run', async () => {
@@ -226,13 +226,13 @@ describe('run', () => {
   });
 
   test('nodes that stay down are named if the others have finished', async () => {
-    const participants = 'run two-phase-commit --seed 1 --crash p1@after:1:VOTE';
-    const { out } = await counterpoint(splitArguments(`${participants} --story`), { width: 200 });
+    const crashCommand = 'run two-phase-commit --seed 1 --crash p1@after:1:VOTE';
+    const { out } = await counterpoint(splitArguments(`${crashCommand} --story`), { width: 200 });
     const end = 'nothing is left to wait for between the nodes that are up; p1 is down';
     expect(out).toContain(`recovered: ${end}\n`);
     expect(out).toContain(`The run has recovered: ${end}.`);
-    const full = await counterpoint(splitArguments(`${participants} --for 500`));
-    expect(full.out).toContain('recovered: nothing is left to wait for\n');
+    const restarted = await counterpoint(splitArguments(`${crashCommand} --for 500`));
+    expect(restarted.out).toContain('recovered: nothing is left to wait for\n');
   });
 
   test('clients that never get a response are not reported as always served', async () => {
@@ -247,9 +247,9 @@ describe('run', () => {
     // All operations have the same call id, so each waits for the previous one.
     const operation = { type: 'REQUEST', service: 'service', call: 'x' };
     const arrivals = { kind: 'poisson', perSecond: 600 };
-    const unknownPattern = [{ loop: 'open', arrivals, mix: [{ operation }] }];
+    const workload = [{ loop: 'open', arrivals, mix: [{ operation }] }];
     const file = folder.file('open.json');
-    writeFileSync(file, JSON.stringify(unknownPattern));
+    writeFileSync(file, JSON.stringify(workload));
     const line = `run service --seed 1 --workload ${file}`;
     const { out } = await counterpoint(splitArguments(line), { width: 200 });
     const { operations } = (await json(`${line} --json`)).metrics as Run['metrics'];
@@ -288,14 +288,18 @@ describe('--export', () => {
   });
 
   test('into a file leaves the normal output unchanged, and replay exports the same', async () => {
-    const [file, rerun, trace] = ['run.mmd', 'again.mmd', 'run.jsonl'].map(folder.file) as string[];
+    const [file, replayedFile, trace] = ['run.mmd', 'again.mmd', 'run.jsonl'].map(
+      folder.file,
+    ) as string[];
     const first = await counterpoint(
       splitArguments(`${line} --export mermaid ${file} --trace ${trace} --json`),
     );
     expect(JSON.parse(first.out)).toMatchObject({ outcome: 'blocked' });
-    const second = await counterpoint(splitArguments(`replay ${trace} --export mermaid ${rerun}`));
+    const second = await counterpoint(
+      splitArguments(`replay ${trace} --export mermaid ${replayedFile}`),
+    );
     expect(second.out).toContain('Written for mermaid');
-    expect(readFileSync(rerun ?? '', 'utf8')).toBe(readFileSync(file ?? '', 'utf8'));
+    expect(readFileSync(replayedFile ?? '', 'utf8')).toBe(readFileSync(file ?? '', 'utf8'));
   });
 
   test.each([
@@ -303,10 +307,10 @@ describe('--export', () => {
     ['--export shiviz --json', '--json and --export shiviz both write to standard output'],
     ['--export shiviz a b', 'takes one file but was given a and b'],
     ['--crash all --export shiviz', 'cannot be combined with --export'],
-  ])('%s gives a one-line error', async (options, sentence) => {
+  ])('%s gives a one-line error', async (options, message) => {
     const { code, out, err } = await counterpoint(splitArguments(`${line} ${options}`));
     expect({ code, out }).toEqual({ code: 2, out: '' });
-    expect(err).toContain(sentence);
+    expect(err).toContain(message);
   });
 });
 

@@ -1,4 +1,4 @@
-/** `check --save FILE`: a check that ends early, and the same command again. */
+/** `check --save FILE`: a check that stops early saves a checkpoint, and the same command resumes from it. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
@@ -27,16 +27,16 @@ async function resultOf(line: string) {
 test('resumes until the check is complete, and then removes the file', async () => {
   const file = folder.file('one');
   // Modules that this process loaded for other reasons are not part of the check.
-  const other = folder.file('other.cjs');
-  createRequire(import.meta.url)(other);
+  const unrelatedModule = folder.file('other.cjs');
+  createRequire(import.meta.url)(unrelatedModule);
   const full = await resultOf(checkCommand.replace(' --save', ''));
   expect(full.code).toBe(0);
   const sizes: number[] = [];
-  for (const max of [500, 1500]) {
-    const part = await resultOf(`${checkCommand} ${file} --max-states ${max}`);
-    expect(part).toMatchObject({ code: 3, err: '', saved: true });
+  for (const maxStates of [500, 1500]) {
+    const partial = await resultOf(`${checkCommand} ${file} --max-states ${maxStates}`);
+    expect(partial).toMatchObject({ code: 3, err: '', saved: true });
     sizes.push(readFileSync(file).length);
-    rmSync(other, { force: true });
+    rmSync(unrelatedModule, { force: true });
   }
   expect(sizes[1]).toBeGreaterThan(sizes[0] as number);
   expect(await resultOf(`${checkCommand} ${file}`)).toEqual(full);
@@ -60,10 +60,10 @@ test.each([
     (line: string) => line.replace('commit', 'commit/non-blocking'),
     /system two-phase-commit, but this/,
   ],
-])('rejects the file of %s', async (_, other, message) => {
+])('rejects the file of %s', async (_, changeCommand, message) => {
   const line = `${checkCommand} ${folder.file('other')}`;
   await resultOf(`${line} --max-states 500`);
-  const { code, err } = await resultOf(other(line));
+  const { code, err } = await resultOf(changeCommand(line));
   expect(err).toMatch(message);
   expect(code).toBe(2);
 });
@@ -99,10 +99,10 @@ test('rejects a truncated, damaged or unrelated file, and leaves it unchanged', 
   const file = folder.file('cut');
   const line = `${checkCommand} ${file}`;
   await resultOf(`${line} --max-states 500`);
-  const full = readFileSync(file);
-  const damaged = Buffer.from(full);
-  damaged[full.length >> 1] = (damaged[full.length >> 1] as number) ^ 1;
-  for (const bytes of [damaged, full.subarray(0, full.length - 5), full.subarray(0, 100)]) {
+  const intact = readFileSync(file);
+  const damaged = Buffer.from(intact);
+  damaged[intact.length >> 1] = (damaged[intact.length >> 1] as number) ^ 1;
+  for (const bytes of [damaged, intact.subarray(0, intact.length - 5), intact.subarray(0, 100)]) {
     writeFileSync(file, bytes);
     const { code, err } = await resultOf(line);
     expect(err).toMatch(/cut is (corrupt or truncated|not a checkpoint file); delete it/);

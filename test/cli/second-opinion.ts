@@ -25,10 +25,10 @@ export async function checkWithBoth(
   config: Pick<CheckOptions, 'parameters' | 'scope' | 'timing'>,
   maxStates = 200_000,
 ): Promise<CrossCheck | undefined> {
-  const full = { ...config, maxStates };
-  const checker = check(system as AnySystem, { ...full, reduce: false, stopAtViolation: false });
+  const options = { ...config, maxStates };
+  const checker = check(system as AnySystem, { ...options, reduce: false, stopAtViolation: false });
   if (!checker.complete) return undefined;
-  const model = exportPromela(system, full);
+  const model = exportPromela(system, options);
   if (model === undefined) throw new Error('the check finished, but the export did not');
   const spin = await confirmWithSpin(checker, model, await spinVersion(), {
     onInterrupt: () => () => {},

@@ -1,4 +1,7 @@
-/** `check NAME` without options proves bounds for every built-in system that is too large. */
+/**
+ * For every built-in system that is too large to check in full, `check NAME` without options proves smaller bounds in
+ * stages.
+ */
 import { expect, test } from 'vitest';
 import { checkStages } from '../../src/cli/arguments/built-in-stages.ts';
 import type { CheckResponse } from '../../src/cli/arguments/check-request.ts';

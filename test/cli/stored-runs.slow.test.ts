@@ -1,4 +1,7 @@
-/** Run files after the package, the user's module or the file itself has changed. The files in stored/ are of 0.1.0. */
+/**
+ * Replays run files after the package, the user's module or the file itself has changed. Release 0.1.0 wrote the files
+ * in stored/.
+ */
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -38,7 +41,7 @@ function toLegacyFormat({ header, decisions, footer }: RunFile): RunFile {
   return { header: oldHeader, decisions, footer: oldFooter };
 }
 
-/** An intact file, as code with other behaviour would have written it. */
+/** A file with a valid checksum, as if a version with different behaviour had written it. */
 function resealWith(change: Partial<RunFile>): RunFile {
   const file = { ...fresh, footer: { state: '0'.repeat(16) }, ...change };
   return sealRunFile(
@@ -128,8 +131,8 @@ test('a run that was cut off while busy is not reported as stuck by newer rules'
     { system: busy.system, verdict: 'holds', violated: [], outcome: 'blocked' },
     busy.end,
   );
-  for (const one of [file, toLegacyFormat(file)])
-    expect(await replayJson(one)).toMatchObject({
+  for (const candidate of [file, toLegacyFormat(file)])
+    expect(await replayJson(candidate)).toMatchObject({
       verdict: 'unknown',
       outcome: 'unknown',
       same: true,
@@ -147,14 +150,17 @@ test('the explorer follows a run of a system that reads a clock', () => {
 describe('an edited file does not pass as corrected', () => {
   const shortened = { ...fresh, decisions: fresh.decisions.slice(0, 2) };
   const { checksum: _, ...unsealed } = fresh.footer;
-  const commit = readStored('run-two-phase-commit-swarm');
+  const twoPhaseRun = readStored('run-two-phase-commit-swarm');
   test.each<[string, RunFile]>([
     ['with decisions removed', shortened],
     ['with its checksum removed too', { ...shortened, footer: unsealed }],
     ['with another parameter', { ...fresh, header: { ...fresh.header, parameters: { x: 1 } } }],
     ['with another system', { ...fresh, header: { ...fresh.header, system: 'raft' } }],
     ['of 0.1.0, with decisions removed', toLegacyFormat(shortened)],
-    ['of 0.1.0, of a system that never changed', { ...commit, footer: { state: '0'.repeat(16) } }],
+    [
+      'of 0.1.0, of a system that never changed',
+      { ...twoPhaseRun, footer: { state: '0'.repeat(16) } },
+    ],
   ])('%s', async (_, file) => {
     const { code, out, err } = await replay(file, '--json');
     expect({ code, out }).toEqual({ code: 2, out: '' });
@@ -177,16 +183,16 @@ describe("a run of the user's module", () => {
   test('names a changed import as the cause of a divergence', async () => {
     const main = modules.good.replace('parameters: { participants: 2 }', '...changes');
     // Two folders, because a process imports each file once.
-    const before = folderWith({
+    const originalFolder = folderWith({
       'main.ts': `import { changes } from './changes.ts';${main}`,
       'changes.ts': 'export const changes = {};',
     });
     await counterpoint(splitArguments('run main.ts --seed 1 --trace run.jsonl'), {
-      cwd: before.path,
+      cwd: originalFolder.path,
     });
     for (const name of ['main.ts', 'run.jsonl'])
-      folder.write(name, readFileSync(before.file(name), 'utf8'));
-    before.remove();
+      folder.write(name, readFileSync(originalFolder.file(name), 'utf8'));
+    originalFolder.remove();
     folder.write(
       'changes.ts',
       "export const changes = { patch: { participant: (config) => ({ ...config, initial: 'aborted' }) } };",

@@ -12,7 +12,7 @@ export interface CommandResult {
   readonly err: string;
 }
 
-/** Whether a command prints these depends on the speed of the computer. */
+/** Progress lines: whether a command prints them depends on the speed of the computer. */
 const progressLines = /^[\d,]+ (states, .* to expand, .*|of .* runs?, .* s left)\n/gm;
 
 /** Runs the command in this process, on the simulated terminal that `ioOverrides` describes. */
@@ -70,21 +70,21 @@ export function folderWith(files: Readonly<Record<string, string>>): {
   };
 }
 
-const source = (file: string): string =>
+const importSpecifier = (file: string): string =>
   JSON.stringify(new URL(`../../src/${file}`, import.meta.url).href);
 
 /** Modules as users write them. They are outside the repository, so they import by path. */
 export const modules = {
   /** Two-phase commit under the user's own name. */
   good: `
-    import { variant } from ${source('index.ts')};
-    import { twoPhaseCommit } from ${source('protocols/index.ts')};
+    import { variant } from ${importSpecifier('index.ts')};
+    import { twoPhaseCommit } from ${importSpecifier('protocols/index.ts')};
     export const system = variant(twoPhaseCommit, 'mine', { parameters: { participants: 2 } });
   `,
   /** Two-phase commit without any property. */
   mute: `
-    import { variant } from ${source('index.ts')};
-    import { twoPhaseCommit } from ${source('protocols/index.ts')};
+    import { variant } from ${importSpecifier('index.ts')};
+    import { twoPhaseCommit } from ${importSpecifier('protocols/index.ts')};
     export const system = variant(twoPhaseCommit, 'mute', { properties: [] });
   `,
   /** A counter up to three, whose invariant claims that it stops at two. It needs no import. */
@@ -98,14 +98,14 @@ export const modules = {
   `,
   /** Has a predicate that reads a missing field. */
   thrower: `
-    import { variant, invariant } from ${source('index.ts')};
-    import { twoPhaseCommit } from ${source('protocols/index.ts')};
+    import { variant, invariant } from ${importSpecifier('index.ts')};
+    import { twoPhaseCommit } from ${importSpecifier('protocols/index.ts')};
     const holds = (view) => view.nobody.knows.this;
     export const system = variant(twoPhaseCommit, 'thrower', { properties: [invariant('wrong', holds)] });
   `,
-  /** Returns every message, so that duplicates multiply. */
+  /** Echoes every message, so that duplicates multiply. */
   echo: `
-    import { defineProcess, defineSystem, invariant, send } from ${source('index.ts')};
+    import { defineProcess, defineSystem, invariant, send } from ${importSpecifier('index.ts')};
     import { createMachine, emit } from ${JSON.stringify(import.meta.resolve('xstate'))};
     const echoTo = (peer) => {
       const ping = emit(send(peer, { type: 'PING' }));
@@ -119,9 +119,9 @@ export const modules = {
       properties: [invariant('always', () => true)],
     });
   `,
-  /** Sends the same message twice, and both matter. */
+  /** Sends the same message twice; the goal is reachable only if both copies arrive. */
   twice: `
-    import { defineProcess, defineSystem, send } from ${source('index.ts')};
+    import { defineProcess, defineSystem, send } from ${importSpecifier('index.ts')};
     import { createMachine, emit } from ${JSON.stringify(import.meta.resolve('xstate'))};
     const hit = emit(send('target', { type: 'HIT' }));
     const sender = createMachine({
@@ -143,10 +143,10 @@ export const modules = {
       ],
     });
   `,
-  /** A participant that votes yes and decides alone breaks agreement. */
+  /** Two-phase commit with the false invariant "nobody commits". */
   broken: `
-    import { variant, invariant } from ${source('index.ts')};
-    import { twoPhaseCommit } from ${source('protocols/index.ts')};
+    import { variant, invariant } from ${importSpecifier('index.ts')};
+    import { twoPhaseCommit } from ${importSpecifier('protocols/index.ts')};
     const nobodyCommits = ({ all }) => !all.some((one) => one.in('committed'));
     export const system = variant(twoPhaseCommit, 'broken', {
       properties: [invariant('nobody commits', nobodyCommits)],

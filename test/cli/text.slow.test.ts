@@ -5,16 +5,17 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { decodeText } from '../../src/cli/files/text.ts';
 import { counterpoint, folderWith, modules } from './terminal.ts';
 
-const mark = '\uFEFF';
+const byteOrderMark = '\uFEFF';
 const utf16be = (text: string): Buffer => Buffer.from(text, 'utf16le').swap16();
 
 /** Each encoding in which a text file may be stored. */
-const saved: Readonly<Record<string, (text: string) => Buffer>> = {
+const encoders: Readonly<Record<string, (text: string) => Buffer>> = {
   'UTF-8': (text) => Buffer.from(text),
-  'UTF-8 with a mark': (text) => Buffer.from(mark + text),
-  'UTF-16LE with a mark (PowerShell, Notepad)': (text) => Buffer.from(mark + text, 'utf16le'),
+  'UTF-8 with a mark': (text) => Buffer.from(byteOrderMark + text),
+  'UTF-16LE with a mark (PowerShell, Notepad)': (text) =>
+    Buffer.from(byteOrderMark + text, 'utf16le'),
   'UTF-16LE without a mark': (text) => Buffer.from(text, 'utf16le'),
-  'UTF-16BE with a mark': (text) => utf16be(mark + text),
+  'UTF-16BE with a mark': (text) => utf16be(byteOrderMark + text),
   'UTF-16BE without a mark': utf16be,
 };
 
@@ -25,7 +26,7 @@ describe('files are decoded to the text that was saved', () => {
     .filter((text) => !/[\0\r]/.test(text))
     .map((text) => `[${text}`);
 
-  test.each(Object.entries(saved))('%s, compressed or not', (_, bytesOf) => {
+  test.each(Object.entries(encoders))('%s, compressed or not', (_, bytesOf) => {
     fc.assert(
       fc.property(anyText, (text) => {
         expect(decodeText(bytesOf(text), 'x')).toBe(text);
@@ -47,7 +48,7 @@ describe('files are decoded to the text that was saved', () => {
 
 describe('a file in an unknown encoding is rejected with the position', () => {
   const latin = (text: string): Buffer => Buffer.from(text, 'latin1');
-  const full = gzipSync('[1,2,3]');
+  const gzipped = gzipSync('[1,2,3]');
 
   test.each<readonly [string, Uint8Array, string | RegExp]>([
     [
@@ -73,11 +74,11 @@ describe('a file in an unknown encoding is rejected with the position', () => {
       /^x is UTF-16 with an incomplete/,
     ],
     ['a zip archive', Buffer.from('PK\x03\x04...'), /^x is compressed with zip/],
-    ['gzip in gzip', gzipSync(full), /^x is compressed with gzip twice/],
-    ['half a gzip file', full.subarray(0, 15), /^x is a gzip file that is cut off/],
-    ['a broken gzip file', full.map((byte, at) => (at === 12 ? 255 - byte : byte)), /damaged/],
-  ])('%s', (_, bytes, text) => {
-    expect(() => decodeText(bytes, 'x')).toThrow(text);
+    ['gzip in gzip', gzipSync(gzipped), /^x is compressed with gzip twice/],
+    ['half a gzip file', gzipped.subarray(0, 15), /^x is a gzip file that is cut off/],
+    ['a broken gzip file', gzipped.map((byte, at) => (at === 12 ? 255 - byte : byte)), /damaged/],
+  ])('%s', (_, bytes, message) => {
+    expect(() => decodeText(bytes, 'x')).toThrow(message);
   });
 
   test('two keys that differ in one byte of Windows-1252 never become one', () => {
@@ -92,11 +93,15 @@ describe('a module that Node would misread is rejected with the cause', () => {
   const source = `${modules.counter} // naïve`;
 
   test.each<readonly [string, Uint8Array, RegExp]>([
-    ['UTF-16', Buffer.from(mark + source, 'utf16le'), /is in UTF-16, which Node cannot load/],
+    [
+      'UTF-16',
+      Buffer.from(byteOrderMark + source, 'utf16le'),
+      /is in UTF-16, which Node cannot load/,
+    ],
     ['UTF-16 without a mark', Buffer.from(source, 'utf16le'), /is in UTF-16, which Node/],
     ['gzip', gzipSync(source), /is compressed, which Node cannot load; save it as UTF-8/],
     ['Windows-1252', Buffer.from(source, 'latin1'), /is 0xEF, which is "ï" in Windows-1252/],
-  ])('%s', async (_, bytes, text) => {
+  ])('%s', async (_, bytes, message) => {
     writeFileSync(folder.file('saved.ts'), bytes);
     for (const line of [
       ['check', folder.file('saved.ts')],
@@ -105,13 +110,13 @@ describe('a module that Node would misread is rejected with the cause', () => {
       const { code, err } = await counterpoint(line, {
         input: '{:process 0, :type :invoke, :f :a}',
       });
-      expect(err).toMatch(text);
+      expect(err).toMatch(message);
       expect(code).toBe(2);
     }
   });
 
   test('UTF-8 with a byte-order mark is loaded', async () => {
-    writeFileSync(folder.file('marked.ts'), mark + source);
+    writeFileSync(folder.file('marked.ts'), byteOrderMark + source);
     expect((await counterpoint(['check', folder.file('marked.ts')])).code).toBe(1);
   });
 });

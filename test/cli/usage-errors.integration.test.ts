@@ -16,15 +16,18 @@ const footer = { state: '0123456789abcdef' };
 const lines = (...values: readonly unknown[]): string =>
   values.map((value) => `${typeof value === 'string' ? value : JSON.stringify(value)}\n`).join('');
 
-/** The first system of the README, with one typo. It is outside the repository, so it imports by path. */
-const first = readFileSync(join(root, 'docs/examples/first.ts'), 'utf8').replace(
+/**
+ * The source of the README's first system. `withTypo` adds one typo and, as the copies are outside the repository,
+ * imports by path.
+ */
+const firstExample = readFileSync(join(root, 'docs/examples/first.ts'), 'utf8').replace(
   "'xstate'",
   JSON.stringify(import.meta.resolve('xstate')),
 );
 const indexUrl = JSON.stringify(new URL('../../src/index.ts', import.meta.url).href);
 const withTypo = (right: string, wrong: string): string => {
-  expect(first).toContain(right);
-  return first.replace(right, wrong).replace("'counterpoint'", indexUrl);
+  expect(firstExample).toContain(right);
+  return firstExample.replace(right, wrong).replace("'counterpoint'", indexUrl);
 };
 
 const folder = folderWith({
@@ -51,7 +54,7 @@ const folder = folderWith({
   'default.ts': withTypo('export const system =', 'export default'),
   'other-name.ts': withTypo('export const system', 'export const payment'),
   'package.ts': withTypo("'counterpoint'", "'counterpont'"),
-  'import.ts': first
+  'import.ts': firstExample
     .replaceAll('defineProcess', 'defineProces')
     .replace("'counterpoint'", indexUrl),
   'unimported.ts': withTypo('{ defineProcess, ', '{ '),
@@ -316,20 +319,20 @@ const usageErrors: readonly (readonly [string, RegExp])[] = [
 ];
 
 describe('invalid usage gives a one-line error', () => {
-  test.each(usageErrors)('counterpoint %s', async (line, text) => {
+  test.each(usageErrors)('counterpoint %s', async (line, message) => {
     const argv = splitArguments(line.replaceAll('%', folder.path));
     const { code, out, err } = await counterpoint(argv);
     expect({ code, out }).toEqual({ code: 2, out: '' });
     expect(err).toMatch(/^[^\n]+\n$/);
     expect(err).not.toContain('    at ');
-    expect(err.trimEnd()).toMatch(text);
+    expect(err.trimEnd()).toMatch(message);
   });
 
-  test.each(usageErrors)('and with --json too: counterpoint %s', async (line, text) => {
+  test.each(usageErrors)('and with --json too: counterpoint %s', async (line, message) => {
     const argv = splitArguments(line.replaceAll('%', folder.path));
     const { code, out, err } = await counterpoint([...argv, '--json']);
     expect({ code, out }).toEqual({ code: 2, out: '' });
-    if (argv.length > 1) expect(err.trimEnd()).toMatch(text);
+    if (argv.length > 1) expect(err.trimEnd()).toMatch(message);
   });
 });
 
@@ -337,8 +340,8 @@ test('a file named without its extension is suggested, and not its test', async 
   const userFolder = folderWith({ 'payment.test.ts': '', 'payment.ts': '', 'payment.md': '' });
   const { code, err } = await counterpoint(['check', 'payment'], { cwd: userFolder.path });
   userFolder.remove();
-  const text = 'there is no built-in system "payment"; did you mean the file payment.ts?\n';
-  expect([code, err]).toEqual([2, text]);
+  const message = 'there is no built-in system "payment"; did you mean the file payment.ts?\n';
+  expect([code, err]).toEqual([2, message]);
 });
 
 test('an internal error prints its stack and exits with 70', async () => {
@@ -352,8 +355,8 @@ test('an internal error prints its stack and exits with 70', async () => {
 });
 
 test('an example of the docs is found in a project that has the package installed', async () => {
-  const call = ['check', 'docs/examples/first.ts'];
-  const { code, err } = await counterpoint(call, { cwd: folder.path });
+  const argv = ['check', 'docs/examples/first.ts'];
+  const { code, err } = await counterpoint(argv, { cwd: folder.path });
   const [, path = ''] = /; the copy in this package is (.*)\n$/.exec(err) ?? [];
   expect([code, join(folder.path, path)]).toEqual([2, join(root, 'docs/examples/first.ts')]);
 });

@@ -1,4 +1,4 @@
-// `workflow` as a gate: folders, exit codes, the config file, SARIF, Terraform and locations.
+// `workflow` as a CI gate: folders, exit codes, the config file, SARIF, Terraform and locations.
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
@@ -16,9 +16,9 @@ const hanging = {
   StartAt: 'Begin',
   States: { Begin: { Type: 'Pass', Next: 'Approve' }, Approve: callback },
 };
-const json = JSON.stringify(hanging, null, 2);
+const hangingJson = JSON.stringify(hanging, null, 2);
 const validDefinition = '{"StartAt":"Done","States":{"Done":{"Type":"Succeed"}}}';
-const doubled = processOf(
+const missingJoin = processOf(
   node('parallelGateway', 'fork'),
   tasks('a', 'b', 'Approve'),
   flows('s>fork>a>Approve>e', 'fork>b>Approve'),
@@ -66,18 +66,18 @@ function project(files: Readonly<Record<string, string>>) {
 }
 
 test.each([
-  ['a.asl', json],
+  ['a.asl', hangingJson],
   ['a.yaml', stringify(hanging)],
-  ['definition', json],
+  ['definition', hangingJson],
   [
     'a.json.tftpl',
-    json.replace(
+    hangingJson.replace(
       '"End"',
       `"Parameters": { "Url": "\${lookup(urls, "a")}", "All": \${jsonencode({ a = 1 })} }, "End"`,
     ),
   ],
-  ['a.bpmn20.xml', doubled],
-  ['a.xml', doubled],
+  ['a.bpmn20.xml', missingJoin],
+  ['a.xml', missingJoin],
   [
     'open.json',
     JSON.stringify(
@@ -100,7 +100,7 @@ test.each([
       },
     }),
   ],
-  ['string.yaml', stringify({ Resources: { Shop: machine({ DefinitionString: json }) } })],
+  ['string.yaml', stringify({ Resources: { Shop: machine({ DefinitionString: hangingJson }) } })],
   [
     'cdk.out/Shop.template.json',
     JSON.stringify(
@@ -125,10 +125,10 @@ describe('a folder', () => {
   test('lists what it skips, and that does not fail the command', async () => {
     const { run, data } = project({
       'fine.asl.json': validDefinition,
-      'cdk.out/tree.json': JSON.stringify({ tree: { definitionString: json } }),
-      'README.md': json,
+      'cdk.out/tree.json': JSON.stringify({ tree: { definitionString: hangingJson } }),
+      'README.md': hangingJson,
       'main.tf': 'resource "aws_sfn_state_machine" "a" { definition = file("fine.asl.json") }',
-      'node_modules/a.asl.json': json,
+      'node_modules/a.asl.json': hangingJson,
       'sam.yaml': stringify({
         Resources: {
           Shop: machine({ DefinitionUri: 's3://shop/a.json' }),
@@ -152,7 +152,7 @@ describe('a folder', () => {
 
   test('follows symbolic links, also one that leads back', async () => {
     const { folder, data } = project({
-      'elsewhere/a.json': json,
+      'elsewhere/a.json': hangingJson,
       'here/fine.asl.json': validDefinition,
     });
     symlinkSync('../elsewhere/a.json', folder.file('here/link.json'));
@@ -168,11 +168,11 @@ describe('a folder', () => {
     ['main.tf', 'definition = jsonencode({ StartAt = "A" })', /terraform show -json/],
     [
       'a.json.tftpl',
-      json.replace('"End"', '%{ if a }"Comment": "",%{ endif } "End"'),
+      hangingJson.replace('"End"', '%{ if a }"Comment": "",%{ endif } "End"'),
       /line 11: .*depends on "%\{ if"/,
     ],
     ['plan.json', plan({}), /knows only after apply/],
-    ['broken.json', json.slice(0, -3), /broken.json is neither JSON nor YAML/],
+    ['broken.json', hangingJson.slice(0, -3), /broken.json is neither JSON nor YAML/],
   ])('exits with 2 if %s cannot be read, as the file alone does', async (name, text, reason) => {
     const { run } = project({ [name]: text, 'fine.asl.json': validDefinition });
     expect(await run(name)).toMatchObject({ code: 2, err: expect.stringMatching(reason) });
@@ -183,7 +183,7 @@ describe('a folder', () => {
 
 test('--fail-on sets the lowest severity that fails', async () => {
   const { run } = project({
-    'error.json': json,
+    'error.json': hangingJson,
     'warning.bpmn': processOf(tasks('stray'), flows('s>e')),
   });
   const exitCodes = async (file: string) =>
@@ -201,7 +201,7 @@ describe('the config file', () => {
   const withConfig = (config: object) =>
     project({
       'counterpoint.config.json': JSON.stringify(config),
-      'flows/a.json': json,
+      'flows/a.json': hangingJson,
       'flows/fine.asl.json': validDefinition,
     });
   const reason = 'the manager always answers';
@@ -266,8 +266,8 @@ describe('the config file', () => {
 test('SARIF has each finding with its rule and line, suppressed ones, and what was not read', async () => {
   const config = { suppress: [{ rule: 'missing-join', reason: 'intended' }] };
   const { folder, run } = project({
-    'my flows/a.json': json,
-    'b.bpmn': doubled,
+    'my flows/a.json': hangingJson,
+    'b.bpmn': missingJoin,
     'c.asl': '{',
     'counterpoint.config.json': JSON.stringify(config),
   });
@@ -302,13 +302,13 @@ test('SARIF has each finding with its rule and line, suppressed ones, and what w
 });
 
 test('what Ctrl-C would print has the findings so far, and never says that nothing was found', async () => {
-  const { folder } = project({ 'a.json': json, 'b.asl.json': validDefinition });
-  const kept: string[] = [];
+  const { folder } = project({ 'a.json': hangingJson, 'b.asl.json': validDefinition });
+  const partialReports: string[] = [];
   const noop = () => {};
   await main(['workflow', '.', '--json'], {
     out: noop,
     err: noop,
-    soFar: (text) => kept.push(text),
+    soFar: (text) => partialReports.push(text),
     readInput: async () => '',
     cwd: folder.path,
     width: 100,
@@ -318,9 +318,9 @@ test('what Ctrl-C would print has the findings so far, and never says that nothi
     hasThreads: false,
     onInterrupt: () => noop,
   });
-  expect(JSON.parse(kept[0] as string).workflows).toMatchObject([
+  expect(JSON.parse(partialReports[0] as string).workflows).toMatchObject([
     { isComplete: false },
     { isComplete: false },
   ]);
-  expect(JSON.parse(kept.at(-1) as string).workflows[0].findings).not.toEqual([]);
+  expect(JSON.parse(partialReports.at(-1) as string).workflows[0].findings).not.toEqual([]);
 });

@@ -1,4 +1,4 @@
-// State names in any script, and those of Object.prototype, in every command that takes a workflow.
+// Every command that takes a workflow accepts non-Latin state names, and names of Object.prototype's members.
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
 import { hasTool } from '../prerequisites.ts';

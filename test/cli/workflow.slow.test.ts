@@ -29,17 +29,17 @@ test('an execution has a history', async () => {
 
 describe('a module with compositions', () => {
   const folder = folderWith({
-    // A composition is plain data, whatever made it.
+    // A composition is plain data, so this module needs no import to build one.
     'order.ts': `const task = (service) => ({ kind: 'task', service });
       export const order = { kind: 'sequence', steps: ['reserve', 'pay', 'free'].map(task) };
       export const offer = { kind: 'race', branches: ['a', 'b'].map(task) };`,
     'none.ts': 'export const a = 1;',
   });
   afterAll(() => folder.remove());
-  const requested = (line: string) => counterpoint(splitArguments(line), { cwd: folder.path });
+  const runCommand = (line: string) => counterpoint(splitArguments(line), { cwd: folder.path });
 
   test('is analysed one composition at a time', async () => {
-    const { code, out } = await requested(
+    const { code, out } = await runCommand(
       'workflow order.ts#order --undo pay=free --picture order.svg',
     );
     expect(code).toBe(1);
@@ -48,7 +48,7 @@ describe('a module with compositions', () => {
     );
     expect(out).toContain('free undoes pay');
     expect(readFileSync(folder.file('order.svg'), 'utf8')).toContain('<svg');
-    const { findings } = JSON.parse((await requested('workflow order.ts#offer --json')).out);
+    const { findings } = JSON.parse((await runCommand('workflow order.ts#offer --json')).out);
     expect(findings).toMatchObject([{ kind: 'under way', story: ['b succeeds'] }, {}]);
   });
 
@@ -63,7 +63,7 @@ describe('a module with compositions', () => {
     ['workflow none.ts', /exports no composition; write `export const order = sequence\(/],
     ['check order.ts', /its `offer` is a composition\); `workflow order.ts` checks it/],
   ])('%s is rejected', async (line, reason) => {
-    const { code, err } = await requested(line);
+    const { code, err } = await runCommand(line);
     expect(err).toMatch(reason);
     expect(code).toBe(2);
   });
@@ -79,11 +79,11 @@ describe('a folder of workflows', () => {
     'package.json': '{"name":"shop"}',
   });
   afterAll(() => folder.remove());
-  const requested = (line: string) =>
+  const runWorkflow = (line: string) =>
     counterpoint(['workflow', ...splitArguments(line)], { cwd: folder.path });
 
   test('has a table, data and a page of findings, the worst first', async () => {
-    const { code, out } = await requested('. --out page.html');
+    const { code, out } = await runWorkflow('. --out page.html');
     expect(code).toBe(1);
     expect(out).toContain('1 of 2 workflows can wait forever.');
     expect(out).toMatch(/order\.asl\.json +1 +4\n(.*\n)*template\.yaml#Poll +1/);
@@ -91,7 +91,7 @@ describe('a folder of workflows', () => {
     const page = readFileSync(folder.file('page.html'), 'utf8');
     expect(page).toContain('<li>AwaitPacking gets no response</li>');
     expect(page).toContain('<svg');
-    const { workflows, refused } = JSON.parse((await requested('. --json')).out);
+    const { workflows, refused } = JSON.parse((await runWorkflow('. --json')).out);
     expect(workflows.map((workflow: { readonly file: string }) => workflow.file)).toEqual([
       'order.asl.json',
       'template.yaml#Poll',
@@ -103,37 +103,40 @@ describe('a folder of workflows', () => {
     const caught = { ErrorEquals: ['States.ALL'], Next: 'Lost' };
     const task = { Type: 'Task', Resource: 'a', TimeoutSeconds: 5, Next: 'Done', Catch: [caught] };
     const States = { Ask: task, Done: { Type: 'Succeed' }, Lost: { Type: 'Fail' } };
-    const other = folderWith({ 'two.asl.json': JSON.stringify({ StartAt: 'Ask', States }) });
-    const cwd = other.path;
+    const budgetFolder = folderWith({ 'two.asl.json': JSON.stringify({ StartAt: 'Ask', States }) });
+    const cwd = budgetFolder.path;
     const line = 'workflow . --max-states 1 --out page.html';
     const { code, out } = await counterpoint(splitArguments(line), { cwd });
     expect(code).toBe(3);
     expect(out).toContain(line);
     expect(out).toContain('Nothing found so far in 1 workflow.');
     expect(out.replaceAll('\n', ' ')).toContain('there can be more findings in two.asl.json.');
-    const page = readFileSync(other.file('page.html'), 'utf8');
+    const page = readFileSync(budgetFolder.file('page.html'), 'utf8');
     expect(page).toContain('there can be more findings in two.asl.json.');
     expect(page).not.toContain('Every way was looked at');
-    other.remove();
+    budgetFolder.remove();
   });
 
   test('files in other encodings are read, or named, and never left out', async () => {
-    const other = folderWith({});
+    const encodingsFolder = folderWith({});
     const nonAscii = order.replaceAll('ReserveStock', 'Prüfung');
-    writeFileSync(other.file('utf-16.asl.json'), Buffer.from(`\uFEFF${nonAscii}`, 'utf16le'));
-    writeFileSync(other.file('windows.asl.json'), Buffer.from(nonAscii, 'latin1'));
-    const cwd = other.path;
+    writeFileSync(
+      encodingsFolder.file('utf-16.asl.json'),
+      Buffer.from(`\uFEFF${nonAscii}`, 'utf16le'),
+    );
+    writeFileSync(encodingsFolder.file('windows.asl.json'), Buffer.from(nonAscii, 'latin1'));
+    const cwd = encodingsFolder.path;
     const { out } = await counterpoint(['workflow', '.'], { cwd });
     expect(out).toContain('1 of 1 workflow can wait forever.');
     expect(out).toContain('Not read: windows.asl.json is not in UTF-8');
     expect((await counterpoint(['list', 'utf-16.asl.json'], { cwd })).code).toBe(0);
-    const read = await counterpoint(['check', 'windows.asl.json'], { cwd });
-    expect([read.code, read.err]).toEqual([2, expect.stringContaining('is not in UTF-8')]);
-    other.remove();
+    const checked = await counterpoint(['check', 'windows.asl.json'], { cwd });
+    expect([checked.code, checked.err]).toEqual([2, expect.stringContaining('is not in UTF-8')]);
+    encodingsFolder.remove();
   });
 
   test('a definition is written without the template around it', async () => {
-    expect((await requested('template.yaml#Poll --out poll.asl.json')).code).toBe(0);
+    expect((await runWorkflow('template.yaml#Poll --out poll.asl.json')).code).toBe(0);
     expect(JSON.parse(readFileSync(folder.file('poll.asl.json'), 'utf8'))).toEqual(
       JSON.parse(endless),
     );
@@ -146,33 +149,33 @@ describe('a folder of workflows', () => {
     ['order.asl.json --out order.asl.json', /would overwrite order.asl.json/],
     ['package.json template.yaml --out page.txt', /a file that ends in .html/],
   ])('%s is rejected', async (line, reason) => {
-    const { code, err } = await requested(line);
+    const { code, err } = await runWorkflow(line);
     expect(err).toMatch(reason);
     expect(code).toBe(2);
   });
 });
 
 describe('a workflow file is accepted in place of a system', () => {
-  const requested = (line: string) => counterpoint(splitArguments(line));
+  const runCommand = (line: string) => counterpoint(splitArguments(line));
 
   test('check and run', async () => {
-    const checked = await requested(`check ${file} --json`);
+    const checked = await runCommand(`check ${file} --json`);
     expect(checked.code).toBe(1);
     expect(JSON.parse(checked.out)).toMatchObject({
       system: 'order.asl.json',
       verdict: 'violated',
     });
-    const reliable = await requested(`run ${file} --seed 1 --scenario reliable --json`);
+    const reliable = await runCommand(`run ${file} --seed 1 --scenario reliable --json`);
     expect([reliable.code, JSON.parse(reliable.out).outcome]).toEqual([0, 'recovered']);
   });
 
   test('fuzz prints a test that reads the file', async () => {
-    const { out } = await requested(`fuzz ${file} --runs 8 --seed 1 --set errors=0 silence=40`);
+    const { out } = await runCommand(`fuzz ${file} --runs 8 --seed 1 --set errors=0 silence=40`);
     expect(out).toContain(`readWorkflow(text, 'order.asl.json')`);
   });
 
   test('a BPMN process is checked, and reported with the names in its diagram', async () => {
-    const { code, err } = await requested('check none.bpmn');
+    const { code, err } = await runCommand('check none.bpmn');
     expect([code, err]).toEqual([2, expect.stringContaining('none.bpmn cannot be read')]);
     const elements = [
       '<startEvent id="Event_1"/>',
@@ -198,8 +201,8 @@ describe('a workflow file is accepted in place of a system', () => {
     });
     const { out } = await counterpoint(['check', 'order.bpmn'], { cwd: folder.path });
     // BPMN has no durations, so it cannot be simulated.
-    for (const text of ['run order.bpmn --seed 1', 'fuzz order.bpmn', 'explore order.bpmn'])
-      expect(await counterpoint(text.split(' '), { cwd: folder.path })).toMatchObject({
+    for (const line of ['run order.bpmn --seed 1', 'fuzz order.bpmn', 'explore order.bpmn'])
+      expect(await counterpoint(line.split(' '), { cwd: folder.path })).toMatchObject({
         code: 2,
         err: expect.stringMatching(/^order\.bpmn is in BPMN, .*`check order\.bpmn` explores every/),
       });

@@ -71,36 +71,36 @@ test.each([
     '--export a.txt would overwrite --trace a.txt',
   ],
   ['compare two-phase-commit --quick --out .', 'index.html already exists and was not written by'],
-])('counterpoint %s is rejected, and every file is as it was', async (line, text) => {
+])('counterpoint %s is rejected, and every file is as it was', async (line, message) => {
   const before = readdirSync(folder.path).map((name) => readFileSync(folder.file(name), 'utf8'));
   const { code, err } = await counterpoint(splitArguments(line), io);
   expect(code).toBe(2);
-  expect(err).toContain(text);
+  expect(err).toContain(message);
   const after = readdirSync(folder.path).map((name) => readFileSync(folder.file(name), 'utf8'));
   expect(after).toEqual(before);
 });
 
 describe('a folder that has a report', () => {
-  const all = '{"counterpoint":"comparison","version":2,"seed":1}';
-  const latency = '{"counterpoint":"comparison","version":2,"systems":["latency"],"seed":1}';
-  const comparisonJson = '{"counterpoint":"comparison","version":1,"systems":["a.mjs"]}';
+  const fullReport = '{"counterpoint":"comparison","version":2,"seed":1}';
+  const latencyReport = '{"counterpoint":"comparison","version":2,"systems":["latency"],"seed":1}';
+  const userReport = '{"counterpoint":"comparison","version":1,"systems":["a.mjs"]}';
 
   test.each([
-    ['latency', all, 'compare-latency'],
-    ['latency', comparisonJson, 'compare-latency'],
-    ['latency', latency, '.'],
+    ['latency', fullReport, 'compare-latency'],
+    ['latency', userReport, 'compare-latency'],
+    ['latency', latencyReport, '.'],
     ['latency', '', '.'],
-    ['raft latency', latency, 'compare-latency-raft'],
-    ['', latency, '.'],
-    ['', comparisonJson, '.'],
+    ['raft latency', latencyReport, 'compare-latency-raft'],
+    ['', latencyReport, '.'],
+    ['', userReport, '.'],
   ])(
     'picks the output folder of `compare %s` if it contains %s',
     async (systems, data, expected) => {
       const folder = folderWith({ 'data.json': data });
-      const found = await reportFolder('.', splitArguments(systems), {
+      const outputFolder = await reportFolder('.', splitArguments(systems), {
         cwd: folder.path,
       });
-      expect(found).toBe(expected);
+      expect(outputFolder).toBe(expected);
       folder.remove();
     },
   );
@@ -109,7 +109,11 @@ describe('a folder that has a report', () => {
     ['compare own.mjs --quick --out .', 'compare-own/index.html'],
     ['compare three-phase-commit --quick --out .', 'compare-three-phase-commit/index.html'],
   ])('is not overwritten by `%s`', async (line, page) => {
-    const before = { 'index.html': 'studies', 'data.json': all, 'fault-matrix.html': 'matrix' };
+    const before = {
+      'index.html': 'studies',
+      'data.json': fullReport,
+      'fault-matrix.html': 'matrix',
+    };
     const folder = folderWith({ ...before, 'own.mjs': modules.good });
     for (const _ of ['first', 'again']) {
       const { out } = await counterpoint(splitArguments(line), { cwd: folder.path });
@@ -129,11 +133,11 @@ test.each([
   ['run two-phase-commit --seed 1 --runs 1000000000000', /--runs .*from 1 to 10000000000$/],
   ['run two-phase-commit --seed 1 --runs 9 --workers 1000000', /--workers .*from 1 to 1000$/],
   ['run service --seed 1 --workload users.json', /users is 1000000000; .*from 1 to 100000$/],
-])('counterpoint %s is rejected for exceeding a limit', async (line, text) => {
+])('counterpoint %s is rejected for exceeding a limit', async (line, message) => {
   folder.write('users.json', '[{"loop":"closed","users":1000000000}]');
   const { code, err } = await counterpoint(splitArguments(line), io);
   expect(code).toBe(2);
-  expect(err.trimEnd()).toMatch(text);
+  expect(err.trimEnd()).toMatch(message);
 });
 
 describe('a saved run file', () => {

@@ -45,7 +45,7 @@ function temporaryFolder(): string {
   return folder;
 }
 
-/** Writes a module that lasts for the test. It finds this repository's packages. */
+/** Writes a module that is removed when the test ends, and that can import this repository's packages. */
 export function moduleWith(source: string): string {
   const folder = temporaryFolder();
   symlinkSync(
@@ -56,7 +56,7 @@ export function moduleWith(source: string): string {
   return join(folder, 'workflow.ts');
 }
 
-/** Copies the file into a project that has this package as its `@temporalio/workflow`. */
+/** Copies the file into a project whose `@temporalio/workflow` is the package at `sdk`. */
 export function temporalProject(sdk: string, file: string): string {
   const folder = temporaryFolder();
   mkdirSync(join(folder, 'node_modules/@temporalio'), { recursive: true });
@@ -65,7 +65,7 @@ export function temporalProject(sdk: string, file: string): string {
   return join(folder, 'workflow.ts');
 }
 
-const versions = new Map<string, Host>();
+const hostsByExport = new Map<string, Host>();
 
 /** Takes two exports of one file as two versions of the workflow `order`. */
 export async function deploymentOf(
@@ -77,12 +77,12 @@ export async function deploymentOf(
   const samples = await resolveWorkflowSamples(input);
   const programOf = (name: string) => {
     const key = `${file}#${name}`;
-    if (!versions.has(key)) {
+    if (!hostsByExport.has(key)) {
       const text = readFileSync(file, 'utf8');
       const hostOf = text.includes('@temporalio') ? temporalHost : functionHost;
-      versions.set(key, hostOf(moduleWith(`${text}\nexport const order = ${name};`)));
+      hostsByExport.set(key, hostOf(moduleWith(`${text}\nexport const order = ${name};`)));
     }
-    return durableProgram(versions.get(key) as Host, 'order', samples);
+    return durableProgram(hostsByExport.get(key) as Host, 'order', samples);
   };
   return analyseDeployment(programOf(old), programOf(next), samples);
 }

@@ -21,7 +21,7 @@ interface Behaviour {
   readonly last: { readonly value: unknown; readonly context: unknown } | undefined;
 }
 
-/** Undefined if the machine fails, or arms too many timers to wait for. */
+/** Returns undefined if the machine fails or starts more than 300 timers. */
 function runInActor(machine: AnyStateMachine, types: readonly string[]): Behaviour | undefined {
   const clock = new SimulatedClock();
   const originalSetTimeout = clock.setTimeout.bind(clock);

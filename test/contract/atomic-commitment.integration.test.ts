@@ -52,21 +52,21 @@ describe.each(protocolCases)('%s', (_, protocol) => {
       }
   });
 
-  const requested = withNonBlocking(system);
+  const nonBlockingSystem = withNonBlocking(system);
   test.each(sampled(claims, 2).map((claim) => [claim.says, claim] as const))(
     '%s',
     (_says, claim) => {
       const { violated, maxStates, says, ...checkOptions } = claim;
-      const response = check(requested, {
+      const result = check(nonBlockingSystem, {
         ...checkOptions,
         parameters: { ...parameters, ...checkOptions.parameters },
         stopAtViolation: false,
         maxStates: maxStates ?? 1_000_000,
       });
-      const found = response.properties.filter(({ verdict }) => verdict === 'violated');
-      expect(new Set(found.map(({ name }) => name)), says).toEqual(new Set(violated));
-      for (const { counterexample } of found) expect(counterexample).toBeDefined();
-      if (maxStates === undefined) expect(response.complete).toBe(true);
+      const violations = result.properties.filter(({ verdict }) => verdict === 'violated');
+      expect(new Set(violations.map(({ name }) => name)), says).toEqual(new Set(violated));
+      for (const { counterexample } of violations) expect(counterexample).toBeDefined();
+      if (maxStates === undefined) expect(result.complete).toBe(true);
     },
   );
 
@@ -93,11 +93,11 @@ describe.each(protocolCases)('%s', (_, protocol) => {
     const profiles = sized(200, 40);
     const observed = { recovered: 0, commit: 0, abort: 0 };
     for (let seed = 1; seed <= profiles; seed++) {
-      const size = 1 + (seed % 4);
+      const participantCount = 1 + (seed % 4);
       const votes = seed % 3 === 0 ? 'yes' : 'any';
-      const chosen = { ...parameters, participants: size, votes };
-      const profile = swarm(system, seed, { parameters: chosen });
-      const result = run(system, { seed, parameters: chosen, ...profile });
+      const runParameters = { ...parameters, participants: participantCount, votes };
+      const profile = swarm(system, seed, { parameters: runParameters });
+      const result = run(system, { seed, parameters: runParameters, ...profile });
       expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual([
         'holds',
         false,

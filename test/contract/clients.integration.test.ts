@@ -39,8 +39,8 @@ test.each(Object.keys(requestIdOf))(
       }
     }
     expect(incarnations.map(({ size }) => size > 0)).toEqual([true, true, true]);
-    const all = incarnations.flatMap((incarnation) => [...incarnation]);
-    expect(new Set(all).size).toBe(all.length);
+    const requestIds = incarnations.flatMap((incarnation) => [...incarnation]);
+    expect(new Set(requestIds).size).toBe(requestIds.length);
   },
 );
 

@@ -1,7 +1,7 @@
 /**
  * The contract of every consensus protocol (src/protocols/consensus): agreement, validity and integrity under all
- * tolerated faults, and a decision once faults have healed. To add a protocol, add a row here. Its observer must keep
- * what {@link consensusObserver} keeps.
+ * tolerated faults, and a decision once faults have healed. To add a protocol, add a row here. Its observer must record
+ * the same state as {@link consensusObserver}.
  */
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, type Observer, type Run, run, swarm, variant } from '../../src/index.ts';
@@ -112,9 +112,9 @@ describe.each(implementations)('$name', ({ system, parameters, deciders }) => {
       // A run ends when all live processes have decided; those that are still down may learn later.
       const { decided } = observedIn(result);
       expect(new Set(Object.values(decided)).size).toBe(1);
-      for (const one of deciders)
-        if (result.end.isUp(nodeOf(one)))
-          expect(Object.keys(decided), `seed ${seed}`).toContain(one);
+      for (const decider of deciders)
+        if (result.end.isUp(nodeOf(decider)))
+          expect(Object.keys(decided), `seed ${seed}`).toContain(decider);
     }
   });
 
@@ -130,7 +130,7 @@ describe('the contract suite detects a broken implementation', () => {
     process,
     data: { value },
   });
-  const seen = (...marks: readonly ReturnType<typeof mark>[]): ObservedConsensus =>
+  const observe = (...marks: readonly ReturnType<typeof mark>[]): ObservedConsensus =>
     marks.reduce(
       (observed, item) => (consensusObserver as Observer<ObservedConsensus>).on(observed, item),
       consensusObserver.initial,
@@ -163,11 +163,11 @@ describe('the contract suite detects a broken implementation', () => {
       [],
     ],
   ] as const)('%s', (_, marks, expected) => {
-    expect(violatedIn(seen(...marks))).toEqual(expected);
+    expect(violatedIn(observe(...marks))).toEqual(expected);
   });
 
   test('a protocol whose learners decide what is not chosen', () => {
-    const liar = variant(paxos, 'liar', {
+    const hastyLearners = variant(paxos, 'liar', {
       provide: {
         learner: {
           guards: {
@@ -180,7 +180,7 @@ describe('the contract suite detects a broken implementation', () => {
     });
     const verdicts = Array.from(
       { length: 20 },
-      (_, seed) => run(liar as AnySystem, { seed }).verdict,
+      (_, seed) => run(hastyLearners as AnySystem, { seed }).verdict,
     );
     expect(verdicts).toContain('violated');
   });

@@ -18,14 +18,16 @@ interface Context {
   readonly log: string;
 }
 
-/** A state's eventless transition once `go` is true: its target, and whether it emits a mark. */
+/**
+ * A state's eventless transition once `go` is true: its target, and whether it logs its index (`says`) or only a dot.
+ */
 const eventlessSpec = fc.record({
   target: fc.constantFrom('#a0', '#a1', '#b0', '#b1', '#out', '#past', undefined),
   says: fc.boolean(),
   reenter: fc.boolean(),
 });
 const machineSpec = fc.record({
-  /** By state: a0, a1, b0, b1, then the regions a and b, then both together. */
+  /** Indexed by state: a0, a1, b0, b1, then the regions a and b, then their parallel parent. */
   eventless: fc.array(fc.option(eventlessSpec, { nil: undefined, freq: 2 }), {
     minLength: 7,
     maxLength: 7,
@@ -35,7 +37,10 @@ const machineSpec = fc.record({
 
 type Spec = typeof machineSpec extends fc.Arbitrary<infer T> ? T : never;
 
-/** Two regions, which A and B switch, and what happens in both at once after GO. */
+/**
+ * A machine with two parallel regions. A and B toggle one region each, and GO enables the eventless transitions of both
+ * at once.
+ */
 function machineOf({ eventless, history }: Spec): AnyStateMachine {
   const always = (index: number) => {
     const spec = eventless[index];
@@ -47,15 +52,15 @@ function machineOf({ eventless, history }: Spec): AnyStateMachine {
     // Each transition is taken at most once per step, so that the step terminates.
     const guard = ({ context: { go, log } }: { context: Context }) =>
       go && !log.includes(`${index}`) && log.length < 6;
-    const result = assign(({ context: { log } }: { context: Context }) => ({ log: `${log}.` }));
+    const logDot = assign(({ context: { log } }: { context: Context }) => ({ log: `${log}.` }));
     return {
-      always: { guard, ...(target && { target, reenter }), actions: says ? logEntry : [result] },
+      always: { guard, ...(target && { target, reenter }), actions: says ? logEntry : [logDot] },
     };
   };
-  const state = (id: string, index: number, other: string, event: string) => ({
+  const state = (id: string, index: number, sibling: string, event: string) => ({
     id,
     ...always(index),
-    on: { [event]: `#${other}` },
+    on: { [event]: `#${sibling}` },
   });
   return createMachine({
     id: 'm',
@@ -95,7 +100,7 @@ const activeStates = ({ snapshot }: ProcessState): string =>
   (snapshot._nodes as readonly AnyStateNode[]).map(({ id }) => id).join();
 
 test('two states with the same key behave alike for every event', () => {
-  let [merged, distinguished] = [0, 0];
+  let [keyCollisions, distinguished] = [0, 0];
   fc.assert(
     fc.property(machineSpec, (spec) => {
       const stepper = createStepper(defineProcess({ machine: machineOf(spec) }), 'p');
@@ -114,10 +119,10 @@ test('two states with the same key behave alike for every event', () => {
         const before = state;
         const next = events.map((type) => stepper.step(before, { type }).state);
         const successorKeys = next.map(keyOf).join('\n');
-        const other = successorsByKey.get(key);
-        if (other !== undefined) {
-          merged++;
-          expect(successorKeys).toBe(other);
+        const earlierSuccessorKeys = successorsByKey.get(key);
+        if (earlierSuccessorKeys !== undefined) {
+          keyCollisions++;
+          expect(successorKeys).toBe(earlierSuccessorKeys);
         }
         successorsByKey.set(key, successorKeys);
         queue.push(...next);
@@ -127,7 +132,7 @@ test('two states with the same key behave alike for every event', () => {
     { seed: 7, numRuns: 150 },
   );
   // Entry orders share a key exactly if no step can distinguish them.
-  expect(merged).toBeGreaterThan(100);
+  expect(keyCollisions).toBeGreaterThan(100);
   expect(distinguished).toBeGreaterThan(20);
 });
 

@@ -44,7 +44,10 @@ interface Action {
   readonly params: unknown;
 }
 
-/** The result of the documented functions: effects in order, and timers armed and cancelled. */
+/**
+ * Interprets the actions that XState's `transition()` returns: the effects in order, and the timers that are armed and
+ * cancelled.
+ */
 function interpretActions(
   [snapshot, actions]: [AnyMachineSnapshot, readonly Action[]],
   before: SchedulerState,
@@ -95,33 +98,33 @@ function describeSnapshot(snapshot: AnyMachineSnapshot): unknown {
 function expectSame(step: LocalStep, reference: Reference): void {
   deepStrictEqual(describeSnapshot(step.state.snapshot), describeSnapshot(reference.snapshot));
   deepStrictEqual(step.effects, reference.effects);
-  const actual = (timers: readonly Timer[]): readonly unknown[] =>
+  const toReferenceTimers = (timers: readonly Timer[]): readonly unknown[] =>
     timers.map(({ event, distribution, raisedAs }) => ({
       event,
       ms: (distribution as { readonly ms: number }).ms,
       id: raisedAs,
     }));
-  deepStrictEqual(actual(step.armed), reference.armed);
+  deepStrictEqual(toReferenceTimers(step.armed), reference.armed);
   expect(step.cancelled).toHaveLength(reference.cancelled);
   const sorted = (timers: readonly unknown[]) =>
     timers.map((timer) => JSON.stringify(timer)).sort();
-  deepStrictEqual(sorted(actual(step.state.timers)), sorted(reference.timers.waiting));
+  deepStrictEqual(sorted(toReferenceTimers(step.state.timers)), sorted(reference.timers.waiting));
 }
 
 /** Either both throw or neither does, and our message includes XState's. */
 function runBoth(
-  actual: () => LocalStep,
+  actualStep: () => LocalStep,
   referenceStep: () => Reference,
 ): { readonly step: LocalStep; readonly reference: Reference } | undefined {
   let reference: Reference;
   try {
     reference = referenceStep();
   } catch (error) {
-    expect(actual).toThrow((error as Error).message.slice(0, 40));
+    expect(actualStep).toThrow((error as Error).message.slice(0, 40));
     seen.errors++;
     return undefined;
   }
-  const step = actual();
+  const step = actualStep();
   expectSame(step, reference);
   return { step, reference };
 }
@@ -145,7 +148,7 @@ function walk(machine: AnyStateMachine, choices: readonly number[]): void {
   const noTimers: SchedulerState = { waiting: [], byId: new Map() };
   /** The reference's timers, under the names that our step gives them. */
   const timersByName = new Map<string, ReferenceTimer>();
-  const name = ({ armed }: LocalStep, reference: Reference): void => {
+  const recordTimerNames = ({ armed }: LocalStep, reference: Reference): void => {
     for (const [index, { id }] of armed.entries())
       timersByName.set(id, reference.armed[index] as ReferenceTimer);
   };
@@ -155,7 +158,7 @@ function walk(machine: AnyStateMachine, choices: readonly number[]): void {
   );
   if (first === undefined) return;
   let { step, reference } = first;
-  name(step, reference);
+  recordTimerNames(step, reference);
   for (const choice of choices) {
     if (step.state.snapshot.status !== 'active') {
       // An actor that has ended takes no more events.
@@ -167,12 +170,12 @@ function walk(machine: AnyStateMachine, choices: readonly number[]): void {
     const { timers } = before;
     const timer = choice % 3 === 0 ? timers[choice % timers.length] : undefined;
     const event = timer?.event ?? { type: eventTypes[choice % eventTypes.length] ?? 'A' };
-    let armed = reference.timers;
+    let scheduler = reference.timers;
     const fired = timer === undefined ? undefined : timersByName.get(timer.id);
     if (fired !== undefined) {
-      const byId = new Map(armed.byId);
+      const byId = new Map(scheduler.byId);
       byId.delete(fired.id ?? '');
-      armed = { waiting: armed.waiting.filter((item) => item !== fired), byId };
+      scheduler = { waiting: scheduler.waiting.filter((item) => item !== fired), byId };
     }
     const { snapshot } = reference;
     const next = runBoth(
@@ -180,7 +183,7 @@ function walk(machine: AnyStateMachine, choices: readonly number[]): void {
         timer === undefined
           ? stepper.step(before, event)
           : stepper.fire(before, timer, timer.event),
-      () => interpretActions(transition(machine, snapshot, event) as never, armed),
+      () => interpretActions(transition(machine, snapshot, event) as never, scheduler),
     );
     if (next === undefined) continue;
     // A guard that enqueueActions checks may count as a transition for `can`, so only one implication holds.
@@ -188,7 +191,7 @@ function walk(machine: AnyStateMachine, choices: readonly number[]): void {
     expect(stepper.handles(before, event)).toBe(snapshot.can(event));
     expect(next.step.state.snapshot === before.snapshot).toBe(next.reference.snapshot === snapshot);
     ({ step, reference } = next);
-    name(step, reference);
+    recordTimerNames(step, reference);
     seen.steps++;
     if (timer !== undefined) seen.fired++;
     if (step.effects.length > 0) seen.emits++;

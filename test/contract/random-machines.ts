@@ -97,7 +97,10 @@ const note = (text: string) =>
   assign(({ context }: { context: Context }) => ({ log: [...context.log, text].slice(-4) }));
 const add = (k: number) => assign({ n: ({ context }: { context: Context }) => context.n + k });
 
-/** The actions by number. Raised events are of another type than those sent, so that few loop. */
+/**
+ * The actions, which specs refer to by index. Immediately raised events have a type that tests never send, so that few
+ * machines loop.
+ */
 const actions: readonly unknown[] = [
   add(1),
   add(2),
@@ -142,24 +145,26 @@ const guards: readonly unknown[] = [
   or([and(['isEven', 'isShort']), stateIn('#s3')]),
 ];
 
-/** Builds the machine. The infinite loops that random data makes end with XState's own error. */
+/**
+ * Builds the machine. If the random spec contains an infinite loop, XState's own iteration limit ends it with an error.
+ */
 export function machineOf({ root, provided }: MachineSpec): AnyStateMachine {
   let count = 0;
   const ids: string[] = [];
-  const number = (): string => {
+  const nextId = (): string => {
     const id = `s${count++}`;
     ids.push(id);
     return id;
   };
-  const first = configOf(root, undefined, number);
-  // Targets are numbers into the list of states, which is complete only now.
+  const buildRoot = configOf(root, undefined, nextId);
+  // A target is an index into the list of states, which is complete only now.
   const targets = ids.slice(1);
   const config = {
     id: 's0',
     context: { n: 0, log: [] },
     output: ({ context, event }: { context: Context; event: object }) => ({ n: context.n, event }),
     options: { maxIterations: 20 },
-    ...(first(targets) as object),
+    ...(buildRoot(targets) as object),
   };
   const implementations = {
     actions: {
@@ -196,14 +201,14 @@ export function machineOf({ root, provided }: MachineSpec): AnyStateMachine {
 function configOf(
   spec: NodeSpec,
   parent: Kind | undefined,
-  number: () => string,
+  nextId: () => string,
 ): (targets: readonly string[]) => unknown {
-  const id = number();
+  const id = nextId();
   const kind = validKind(spec, parent);
   const children = kind === 'compound' || kind === 'parallel' ? spec.children : [];
   // A compound state's first child is its initial state, so it is never a history state.
-  const created = children.map((child, index) =>
-    configOf(index === 0 ? { ...child, kind: ordinaryKind(child.kind) } : child, kind, number),
+  const childBuilders = children.map((child, index) =>
+    configOf(index === 0 ? { ...child, kind: ordinaryKind(child.kind) } : child, kind, nextId),
   );
   return (targets) => {
     if (kind === 'shallow' || kind === 'deep') return { id, type: 'history', history: kind };
@@ -224,7 +229,9 @@ function configOf(
         entry,
         output: ({ context }: { context: Context }) => ({ id, n: context.n }),
       };
-    const states = Object.fromEntries(created.map((child, index) => [`c${index}`, child(targets)]));
+    const states = Object.fromEntries(
+      childBuilders.map((child, index) => [`c${index}`, child(targets)]),
+    );
     return {
       ...(parent === undefined ? {} : { id }),
       ...(kind === 'parallel' ? { type: 'parallel' } : {}),
@@ -236,7 +243,10 @@ function configOf(
       entry,
       exit: spec.exit.map((action) => actions[action]),
       on: Object.fromEntries(
-        Object.entries(spec.on).map(([type, all]) => [type, all.map((to) => transition(to))]),
+        Object.entries(spec.on).map(([type, transitions]) => [
+          type,
+          transitions.map((to) => transition(to)),
+        ]),
       ),
       after: Object.fromEntries(spec.after.map(([delay, to]) => [delay, transition(to)])),
       // With an unguarded `always` transition, most machines would loop forever.

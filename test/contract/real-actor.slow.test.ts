@@ -24,7 +24,7 @@ interface Context {
 }
 
 /** Actions on timers. Some timers share an id, some have none, and one uses an event type as its id. */
-const timing = [
+const timerActions = [
   raise({ type: 'X' }, { delay: 7 }),
   raise({ type: 'X' }, { delay: 12 }),
   raise({ type: 'X' }, { delay: 5, id: 'x' }),
@@ -36,7 +36,7 @@ const timing = [
   cancel('Y'),
 ] as const;
 
-const actionsSpec = fc.array(fc.nat(timing.length - 1), { maxLength: 3 });
+const actionsSpec = fc.array(fc.nat(timerActions.length - 1), { maxLength: 3 });
 const stateSpec = fc.record({
   entry: actionsSpec,
   exit: actionsSpec,
@@ -54,7 +54,7 @@ const machineSpec = fc.array(fc.array(stateSpec, { minLength: 2, maxLength: 2 })
 });
 type Spec = typeof machineSpec extends fc.Arbitrary<infer T> ? T : never;
 
-/** After this many marks, a machine ignores further events and becomes idle. */
+/** After `maxMarks` marks, the machine ignores further events and becomes idle. */
 function machineOf(regions: Spec, maxMarks: number): AnyStateMachine {
   const guard = ({ context: { log } }: { context: Context }) => log.length < maxMarks;
   const states = regions.map((region, r) => {
@@ -70,11 +70,12 @@ function machineOf(regions: Spec, maxMarks: number): AnyStateMachine {
           actions: [
             assign(({ context: { log } }: { context: Context }) => ({ log: log + note[0] })),
             emit(mark(note)),
-            ...actions.map((action) => timing[action]),
+            ...actions.map((action) => timerActions[action]),
           ],
         };
       };
-      const actionsAt = (actions: readonly number[]) => actions.map((action) => timing[action]);
+      const actionsAt = (actions: readonly number[]) =>
+        actions.map((action) => timerActions[action]);
       return [
         `s${s}`,
         {
@@ -131,7 +132,7 @@ function runWithStepper(machine: AnyStateMachine): Behaviour {
     for (const effect of step.effects) if (effect.type === 'mark') marks.push([now, effect.name]);
     const { state } = step;
     expect([...due.keys()].sort()).toEqual(state.timers.map(({ id }) => id).sort());
-    const [next] = [...due].sort(([, one], [, other]) => one - other);
+    const [next] = [...due].sort(([, leftMs], [, rightMs]) => leftMs - rightMs);
     const timer = state.timers.find(({ id }) => id === next?.[0]);
     if (next === undefined || timer === undefined || next[1] > horizonMs) {
       const { value, context } = state.snapshot;
@@ -143,14 +144,14 @@ function runWithStepper(machine: AnyStateMachine): Behaviour {
   }
 }
 
-const systemOf = (machine: AnyStateMachine, end?: string) =>
+const systemOf = (machine: AnyStateMachine, finalLog?: string) =>
   defineSystem({
     name: 'one machine',
     nodes: () => ({ p: defineProcess({ machine }) }),
     properties: ({ invariant }) => [
       invariant('it ends otherwise', ({ processes: { p } }) => {
         const { log } = (p as unknown as { readonly context: Context }).context;
-        return log !== end;
+        return log !== finalLog;
       }),
     ],
   });

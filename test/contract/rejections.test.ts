@@ -198,9 +198,9 @@ const definitionErrors: Readonly<Record<string, readonly [AnyStateMachine, RegEx
 
 for (const [subject, [machine, pattern]] of Object.entries(definitionErrors))
   test(`${subject} is rejected when the system is instantiated`, () => {
-    const sentence = errorMessageOf(() => startAndSend(defineProcess({ machine })));
-    expect(sentence).toMatch(pattern);
-    expect(sentence).toMatch(/^machine "naughty", state "ready": /);
+    const message = errorMessageOf(() => startAndSend(defineProcess({ machine })));
+    expect(message).toMatch(pattern);
+    expect(message).toMatch(/^machine "naughty", state "ready": /);
   });
 
 const withAssigned = (context: () => unknown): AnyStateMachine =>
@@ -413,9 +413,9 @@ const stepErrors: Readonly<Record<string, readonly [Process, RegExp]>> = {
 
 for (const [subject, [process, pattern]] of Object.entries(stepErrors))
   test(`${subject} is rejected in the step, by machine, state and event`, () => {
-    const sentence = errorMessageOf(() => startAndSend(process));
-    expect(sentence).toMatch(pattern);
-    expect(sentence).toMatch(/^p \(machine "naughty"\) in "ready" could not handle GO: /);
+    const message = errorMessageOf(() => startAndSend(process));
+    expect(message).toMatch(pattern);
+    expect(message).toMatch(/^p \(machine "naughty"\) in "ready" could not handle GO: /);
   });
 
 test('a message with its own `from` field is rejected, since that field is reserved for the sender', () => {
@@ -431,8 +431,8 @@ test('a message with its own `from` field is rejected, since that field is reser
 });
 
 test('a guard that depends on an external variable is rejected when it is evaluated', () => {
-  let requested = 0;
-  const guard = () => ++requested % 2 === 1;
+  let guardCalls = 0;
+  const guard = () => ++guardCalls % 2 === 1;
   const states = { ready: { on: { GO: { guard, target: 'other' } } }, other: {} };
   expect(
     errorMessageOf(() =>
@@ -444,8 +444,8 @@ test('a guard that depends on an external variable is rejected when it is evalua
 });
 
 test('an external variable that changes later is detected by repeating the first step', () => {
-  let turns = 0;
-  const machine = machineWithAction(assign({ n: () => (++turns > 8 ? 1 : 0) }));
+  let assignCalls = 0;
+  const machine = machineWithAction(assign({ n: () => (++assignCalls > 8 ? 1 : 0) }));
   expect(
     errorMessageOf(() => {
       for (let round = 0; round < 9; round++) startAndSend(defineProcess({ machine }));

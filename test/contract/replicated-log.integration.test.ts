@@ -4,7 +4,7 @@
  * has applied.
  *
  * To add a protocol, add a row here with a planted bug for each guarantee, which the contract must find. Its observer
- * must keep what {@link replicatedLogObserver} keeps. The first row is a minimal log: a sequencer that numbers
+ * must record the same state as {@link replicatedLogObserver}. The first row is a minimal log: a sequencer that numbers
  * commands, and followers that apply them in that order.
  */
 import { describe, expect, test } from 'vitest';
@@ -64,7 +64,7 @@ const sequencer = setup({
   on: { PROPOSE: { actions: ['number', 'markProposed', 'append'] } },
 });
 
-/** A command that arrives out of order waits for its turn. */
+/** Buffers commands that arrive out of order, and applies them by index. */
 const follower = setup({
   types: {
     context: {} as { readonly applied: number; readonly waiting: Readonly<Record<number, string>> },
@@ -163,7 +163,7 @@ function laggards({ end }: Run, replicas: readonly string[]): readonly string[] 
 
 describe.each(implementations)('$what', ({ system, parameters, replicas, bugs }) => {
   // Every system has its own swarm tests, so a few shared profiles suffice here.
-  const fewer = 2;
+  const quickSeedCount = 2;
 
   test('declares the properties of the contract', () => {
     for (const property of contract) expect(system.properties).toContain(property);
@@ -174,11 +174,12 @@ describe.each(implementations)('$what', ({ system, parameters, replicas, bugs })
     const { applied, proposed } = end.observed as ObservedLog;
     expect(verdict).toBe('holds');
     expect(proposed.length).toBeGreaterThan(1);
-    for (const one of replicas) expect(applied[one]).toEqual(expect.arrayContaining([...proposed]));
+    for (const replica of replicas)
+      expect(applied[replica]).toEqual(expect.arrayContaining([...proposed]));
   });
 
   test('under all faults of its fault model it is safe and never stuck', () => {
-    for (let seed = 1; seed <= sized(20, fewer); seed++) {
+    for (let seed = 1; seed <= sized(20, quickSeedCount); seed++) {
       const result = run(system, { seed, parameters, ...swarm(system, seed, { parameters }) });
       expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual([
         'holds',
@@ -188,7 +189,7 @@ describe.each(implementations)('$what', ({ system, parameters, replicas, bugs })
   });
 
   test('once faults have healed, every live replica has applied everything that any replica has', () => {
-    for (let seed = 1; seed <= sized(20, fewer); seed++) {
+    for (let seed = 1; seed <= sized(20, quickSeedCount); seed++) {
       const { faults, ...settings } = swarm(system, seed, { parameters });
       // A swarm profile may leave some faults in place, so heal all of them here.
       const transient = faults.filter(({ fault }) => fault !== 'heal');
@@ -206,20 +207,17 @@ describe.each(implementations)('$what', ({ system, parameters, replicas, bugs })
     }
   });
 
-  test.each(bugs)('$promised is violated by: $mutation', (error) => {
-    const requested = { seed: 1, ...error.run, parameters: { ...parameters, ...error.parameters } };
+  test.each(bugs)('$promised is violated by: $mutation', (bug) => {
+    const options = { seed: 1, ...bug.run, parameters: { ...parameters, ...bug.parameters } };
     // Check only the contract, since the protocol's other properties may be violated first.
     const contractOnly = { properties: contract } as object;
-    const buggyRun = run(
-      variant(system, 'broken', { ...error.variation, ...contractOnly }),
-      requested,
-    );
-    const right = run(variant(system, 'right', contractOnly), requested);
+    const buggyRun = run(variant(system, 'broken', { ...bug.variation, ...contractOnly }), options);
+    const correctRun = run(variant(system, 'right', contractOnly), options);
     const violated = buggyRun.properties.filter(({ verdict }) => verdict === 'violated');
-    expect([right.verdict, laggards(right, replicas)]).toEqual(['holds', []]);
-    if (error.promised === 'catching up')
+    expect([correctRun.verdict, laggards(correctRun, replicas)]).toEqual(['holds', []]);
+    if (bug.promised === 'catching up')
       expect([buggyRun.outcome, laggards(buggyRun, replicas)]).toEqual(['stuck', ['s3']]);
-    else expect(violated.map(({ name }) => name)).toContain(error.promised);
+    else expect(violated.map(({ name }) => name)).toContain(bug.promised);
   });
 });
 

@@ -41,13 +41,13 @@ function listedForm(decision: Decision): string {
 
 function simulateRun(system: AnySystem, seed: number, preset: string) {
   // A run that names no scenario takes the first, with its parameters.
-  const [first] = Object.values(system.scenarios ?? {});
-  const instance = instantiate(system, { ...first?.parameters });
+  const [firstScenario] = Object.values(system.scenarios ?? {});
+  const instance = instantiate(system, { ...firstScenario?.parameters });
   try {
     const faults = presetSchedule(instance, preset, seed);
     const result = run(system, { seed, faults, horizonMs: sized(1500, 800), trace: true });
-    const requested = withWorkload(instantiate(system, result.parameters), result);
-    return { instance: requested, trace: result.trace };
+    const workloadInstance = withWorkload(instantiate(system, result.parameters), result);
+    return { instance: workloadInstance, trace: result.trace };
   } catch (error) {
     // Presets that lose messages are rejected for a lossless network.
     if (error instanceof UserError) return undefined;
@@ -92,8 +92,11 @@ describe.each(sampled(systems, 3).map((system) => ({ name: system.name, system }
               // never delivered.
               const isLostInSet = decision.type === 'drop' && instance.network.order === 'set';
               if (decision.type !== 'cut' && decision.type !== 'mend' && !isLostInSet) {
-                const all = enabledDecisions(instance, state, { scope, timing: 'asynchronous' });
-                expect(all.map(listedForm)).toContain(listedForm(decision));
+                const enabled = enabledDecisions(instance, state, {
+                  scope,
+                  timing: 'asynchronous',
+                });
+                expect(enabled.map(listedForm)).toContain(listedForm(decision));
                 decisions++;
               }
               ({ state } = apply(instance, state, decision, { copies: 99 }));

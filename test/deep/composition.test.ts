@@ -16,7 +16,7 @@ test('compositions follow their semantics', () => {
   );
 });
 
-test.each(Object.entries(laws))('%s', (_, distribution) => {
-  const { failed, counterexample: example } = counterexample(distribution, 150);
+test.each(Object.entries(laws))('%s', (_, law) => {
+  const { failed, counterexample: example } = counterexample(law, 150);
   expect({ failed, example }).toMatchObject({ failed: false });
 });

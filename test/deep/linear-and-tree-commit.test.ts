@@ -8,10 +8,10 @@ test.each([
   [linearCommit as AnySystem, () => ({})],
   [treeCommit as AnySystem, (seed: number) => ({ fanOut: 1 + (seed % 4) })],
 ] as const)('$name: no run is stuck under 10,000 swarm profiles', (system, extraParameters) => {
-  const observed = expectRelativeExplained(system, 10_000, extraParameters);
-  console.log(system.name, Object.fromEntries(observed));
+  const counts = expectRelativeExplained(system, 10_000, extraParameters);
+  console.log(system.name, Object.fromEntries(counts));
   for (const subject of ['recovered', 'blocked', 'commit', 'abort'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(50);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(50);
 });
 
 const reliable = { loss: false, duplication: false };

@@ -7,10 +7,10 @@ import { expectLocksExplained } from '../protocols/two-phase-commit/locks-explai
 const system = lockedCommit as AnySystem;
 
 test('serializable, and never stuck, under 10,000 swarm profiles', () => {
-  const observed = expectLocksExplained(10_000);
-  console.log(Object.fromEntries(observed));
+  const counts = expectLocksExplained(10_000);
+  console.log(Object.fromEntries(counts));
   for (const subject of ['recovered', 'blocked', 'commit', 'abort'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(50);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(50);
 });
 
 test.each([

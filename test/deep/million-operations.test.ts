@@ -6,8 +6,8 @@ import { clients } from '../simulator/loop-workshop.ts';
 
 test('memory stays below 200 MB, and every operation gets a response', { timeout: 900_000 }, () => {
   const operations = 1_000_000;
-  const before = process.memoryUsage().rss;
-  let max = before;
+  const initialRss = process.memoryUsage().rss;
+  let peakRss = initialRss;
   const histograms = hdrHistograms();
   const result = run(clients, {
     seed: 1,
@@ -30,7 +30,7 @@ test('memory stays below 200 MB, and every operation gets a response', { timeout
         ...rest,
         record(durationUs) {
           record(durationUs);
-          if (++count % 10_000 === 0) max = Math.max(max, process.memoryUsage().rss);
+          if (++count % 10_000 === 0) peakRss = Math.max(peakRss, process.memoryUsage().rss);
         },
       };
     },
@@ -40,6 +40,6 @@ test('memory stays below 200 MB, and every operation gets a response', { timeout
     returned: operations,
     attempts: operations,
   });
-  console.log(`${Math.round((max - before) / 1e6)} MB more than before`);
-  expect(max - before).toBeLessThan(200e6);
+  console.log(`${Math.round((peakRss - initialRss) / 1e6)} MB more than before`);
+  expect(peakRss - initialRss).toBeLessThan(200e6);
 });

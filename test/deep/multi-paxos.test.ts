@@ -5,10 +5,10 @@ import { multiPaxosOverSet } from '../../src/protocols/index.ts';
 import { expectExplained } from '../protocols/multi-paxos/explained.ts';
 
 test('the contract and the invariants hold and no run is stuck under 1,000 swarm profiles', () => {
-  const observed = expectExplained(1000);
-  console.log(Object.fromEntries(observed));
+  const counts = expectExplained(1000);
+  console.log(Object.fromEntries(counts));
   for (const subject of ['recovered', 'blocked', 'applied', 'all exercised'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(10);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(10);
 });
 
 test('one leader, three servers', () => {

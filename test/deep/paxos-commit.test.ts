@@ -11,9 +11,9 @@ const placements = ['apart', 'leader-is-acceptor', 'co-located'] as const;
 test.each(systems)(
   '$name: AC1 to AC3 hold and no run is stuck under 3,000 swarm profiles',
   (system) => {
-    const observed = new Map<string, number>();
+    const counts = new Map<string, number>();
     const count = (subject: string): void => {
-      observed.set(subject, (observed.get(subject) ?? 0) + 1);
+      counts.set(subject, (counts.get(subject) ?? 0) + 1);
     };
     for (let seed = 1; seed <= 3000; seed++) {
       const parameters = {
@@ -37,9 +37,9 @@ test.each(systems)(
       const { decided } = result.end.observed as { readonly decided: Record<string, string> };
       for (const decision of new Set(Object.values(decided))) count(decision);
     }
-    console.log(system.name, Object.fromEntries(observed));
+    console.log(system.name, Object.fromEntries(counts));
     for (const subject of ['recovered', 'blocked', 'commit', 'abort'])
-      expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(15);
+      expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(15);
   },
 );
 
@@ -74,15 +74,15 @@ describe('with arbitrary timeouts it is safe and makes progress', () => {
   ] as const)(
     '%s',
     (_, system, parameters, crashes) => {
-      const response = check(system as AnySystem, {
+      const result = check(system as AnySystem, {
         parameters,
         scope: { crashes },
         stopAtViolation: false,
         maxStates: 12_000_000,
       });
-      console.log(system.name, parameters, crashes, response.distinct);
-      expect(response.complete).toBe(true);
-      const notHolding = response.properties.filter(({ verdict }) => verdict !== 'holds');
+      console.log(system.name, parameters, crashes, result.distinct);
+      expect(result.complete).toBe(true);
+      const notHolding = result.properties.filter(({ verdict }) => verdict !== 'holds');
       // With its only leader or acceptor down permanently, it must block.
       expect(notHolding.filter(({ name }) => name !== 'non-blocking')).toEqual([]);
     },

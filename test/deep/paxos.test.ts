@@ -5,10 +5,10 @@ import { paxosOverSet } from '../../src/protocols/index.ts';
 import { expectExplained } from '../protocols/paxos/explained.ts';
 
 test('all invariants hold and no run is stuck under 10,000 swarm profiles', () => {
-  const observed = expectExplained(10_000);
-  console.log(Object.fromEntries(observed));
+  const counts = expectExplained(10_000);
+  console.log(Object.fromEntries(counts));
   for (const subject of ['recovered', '"v1"', '"v2"', '"v3"'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(200);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(200);
 });
 
 const configs: readonly (readonly [string, CheckOptions])[] = [

@@ -10,7 +10,7 @@ import {
   countBreakerFirstWindow,
   truncatedRetry,
 } from '../patterns/services/closed-forms.ts';
-import { holds } from '../patterns/services/queue.ts';
+import { isInInterval } from '../patterns/services/queue.ts';
 
 test.each([
   [0.2, 3],
@@ -19,15 +19,17 @@ test.each([
 ])('500 calls that fail with probability %d, of %d attempts at most', (p, n) => {
   const observed = measureRetry(p, n, 500);
   const expected = truncatedRetry(p, n);
-  expect(holds(observed.meanAttempts, expected.meanAttempts)).toBe(true);
-  expect(holds(observed.probabilityOfFailure, expected.probabilityOfFailure)).toBe(true);
+  expect(isInInterval(observed.meanAttempts, expected.meanAttempts)).toBe(true);
+  expect(isInInterval(observed.probabilityOfFailure, expected.probabilityOfFailure)).toBe(true);
 });
 
 test.each([
   [0.5, 5, 1800],
   [0.2, 3, 4000],
 ])('a breaker whose calls fail with probability %d, of %d failures in a row', (p, n, calls) => {
-  expect(holds(measureConsecutive(p, n, calls, 10), consecutiveBreaker(p, n).meanCalls)).toBe(true);
+  expect(
+    isInInterval(measureConsecutive(p, n, calls, 10), consecutiveBreaker(p, n).meanCalls),
+  ).toBe(true);
 });
 
 test.each([
@@ -38,13 +40,13 @@ test.each([
   'a window of %d with a ratio of %d and failures with probability %d, in %d breakers',
   (n, t, p, callers) => {
     const { probability } = countBreakerFirstWindow(n, t, p);
-    expect(holds(measureFirstWindow(p, n, t, callers), probability)).toBe(true);
+    expect(isInInterval(measureFirstWindow(p, n, t, callers), probability)).toBe(true);
   },
 );
 
 test('a breaker that opens only above its ratio has another probability (control)', () => {
   const { probability } = countBreakerFirstWindow(10, 0.5, 0.4);
   const above = measureFirstWindow(0.4, 10, 0.5, 60, { above: true });
-  expect(holds(above, probability)).toBe(false);
-  expect(holds(above, countBreakerFirstWindow(10, 0.6, 0.4).probability)).toBe(true);
+  expect(isInInterval(above, probability)).toBe(false);
+  expect(isInInterval(above, countBreakerFirstWindow(10, 0.6, 0.4).probability)).toBe(true);
 });

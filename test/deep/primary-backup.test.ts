@@ -1,4 +1,4 @@
-/** Two thousand swarm profiles of primary-backup, the bugs that take long, and the proofs. */
+/** Two thousand swarm profiles of primary-backup, the planted bugs that are slow to find, and the proofs. */
 import { describe, expect, it, test } from 'vitest';
 import { type AnySystem, check } from '../../src/index.ts';
 import { primaryBackupOverSet } from '../../src/protocols/index.ts';
@@ -9,10 +9,10 @@ import { expectExplained } from '../protocols/primary-backup/explained.ts';
 const overSet = primaryBackupOverSet as AnySystem;
 
 test('no property is violated and no run is stuck under 2,000 swarm profiles', () => {
-  const observed = expectExplained(2000);
-  console.log(Object.fromEntries(observed));
+  const counts = expectExplained(2000);
+  console.log(Object.fromEntries(counts));
   for (const subject of ['recovered', 'blocked', 'went on'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(20);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(20);
 });
 
 describe('the checker finds every planted bug of primary-backup', () => {
@@ -23,9 +23,9 @@ describe('the checker finds every planted bug of primary-backup', () => {
 });
 
 describe('the correct protocol passes', () => {
-  const one = bugs.filter(({ parameters }) => parameters.clients === 1);
+  const singleClientBugs = bugs.filter(({ parameters }) => parameters.clients === 1);
   const configs = new Map(
-    one.map((bug) => [JSON.stringify(checkOptionsOf(bug)), checkOptionsOf(bug)]),
+    singleClientBugs.map((bug) => [JSON.stringify(checkOptionsOf(bug)), checkOptionsOf(bug)]),
   );
   it.each([...configs])('%s', (_, config) => {
     const { verdict, complete, distinct } = check(overSet, { ...config, maxStates: 10_000_000 });

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { constant, uniform } from '../../src/index.ts';
 import { Digest } from '../../src/model/data/digest.ts';
 import { createStreams } from '../../src/simulator/random.ts';
-import { type Figures, holds, measured, unitMs } from '../patterns/services/queue.ts';
+import { type Figures, isInInterval, measured, unitMs } from '../patterns/services/queue.ts';
 import { type Row, rows } from '../patterns/services/rows.ts';
 
 const { draw } = createStreams('queueing', new Digest());
@@ -17,7 +17,7 @@ function expectAgreement({ queue, expected }: Row, customers: number): void {
   const figures = measured({ ...queue, customers }, 20, 'deep');
   for (const [name, value] of Object.entries(expected)) {
     const figure = figures[name as keyof Figures];
-    expect(holds(figure, value), `${name} ${value}: ${JSON.stringify(figure)}`).toBe(true);
+    expect(isInInterval(figure, value), `${name} ${value}: ${JSON.stringify(figure)}`).toBe(true);
   }
 }
 
@@ -40,7 +40,7 @@ describe('the worked values', () => {
 });
 
 describe('random parameters', () => {
-  const random: readonly Row[] = [
+  const randomRows: readonly Row[] = [
     rows.mm1(between(0.2, 0.6)),
     rows.erlangC(between(1, 1.8), 3),
     rows.erlangB(between(0.5, 4), 3),
@@ -49,7 +49,7 @@ describe('random parameters', () => {
     rows.erlangA(between(0.5, 1.5), between(0.2, 1)),
     rows.feedback(between(0.2, 0.4), between(0.1, 0.4)),
   ];
-  test.each(random.map((row) => [row] as const))('$name', { timeout: 600_000 }, (row) =>
+  test.each(randomRows.map((row) => [row] as const))('$name', { timeout: 600_000 }, (row) =>
     expectAgreement(row, 3000),
   );
 });

@@ -11,7 +11,7 @@ const systems = [
 
 describe.each(systems)('$name', (system) => {
   test('AC1 to AC3 hold and no run is stuck under 3,000 swarm profiles', () => {
-    const observed: Record<string, number> = {};
+    const counts: Record<string, number> = {};
     for (let seed = 1; seed <= 3000; seed++) {
       const votes = seed % 3 === 0 ? 'yes' : 'any';
       const parameters = { participants: 1 + (seed % 5), votes };
@@ -26,11 +26,11 @@ describe.each(systems)('$name', (system) => {
         );
       const { decided } = result.end.observed as { readonly decided: Record<string, string> };
       for (const subject of [result.outcome, ...new Set(Object.values(decided))])
-        observed[subject] = (observed[subject] ?? 0) + 1;
+        counts[subject] = (counts[subject] ?? 0) + 1;
     }
-    console.log(system.name, observed);
+    console.log(system.name, counts);
     for (const subject of ['recovered', 'commit', 'abort'])
-      expect(observed[subject] ?? 0, subject).toBeGreaterThan(15);
+      expect(counts[subject] ?? 0, subject).toBeGreaterThan(15);
   });
 
   const allVoteYes = (participants: number, elections: number) => ({
@@ -68,10 +68,10 @@ describe.each(systems)('$name', (system) => {
   });
 
   test('a coordinator that never queries a site again after its acknowledgement may not learn the decision', () => {
-    const deaf = variant(system, 'asks-no-more', {
+    const withoutInquiries = variant(system, 'asks-no-more', {
       provide: { coordinator: { actions: { inquireOfAcknowledged: assign({}) } } },
     });
-    const { properties } = check(deaf, {
+    const { properties } = check(withoutInquiries, {
       parameters: allVoteYes(2, 1),
       scope: { crashes: 0, partitions: 1 },
     });

@@ -24,9 +24,9 @@ test(
 test.each(wideArea.map((item) => [item.says, item] as const))(
   '2,000 elections over a wide area, %s',
   oneHourTimeout,
-  (text, one) => {
-    const { rows } = measureWideArea(one, 2000, 1);
-    console.log(text, rows.map(({ name, foundMs }) => `${name} ${Math.round(foundMs)}`).join(' '));
+  (title, wideAreaCase) => {
+    const { rows } = measureWideArea(wideAreaCase, 2000, 1);
+    console.log(title, rows.map(({ name, foundMs }) => `${name} ${Math.round(foundMs)}`).join(' '));
     expect(rows.filter(({ mayBeWithin }) => !mayBeWithin)).toEqual([]);
   },
 );
@@ -51,9 +51,12 @@ describe('figure 16', () => {
     () => {
       const slower = { latency: uniform(1, 6), force: uniform(1, 14) };
       const missed = (id: string): readonly string[] => {
-        const one = figure16.find((row) => `${row.minTimeoutMs}-${row.maxTimeoutMs}` === id);
-        if (one === undefined) throw new Error(`no row ${id}`);
-        const { rows } = measureCrash(one, 1000, 1, { ...crashElection(one), ...slower });
+        const crashCase = figure16.find((row) => `${row.minTimeoutMs}-${row.maxTimeoutMs}` === id);
+        if (crashCase === undefined) throw new Error(`no row ${id}`);
+        const { rows } = measureCrash(crashCase, 1000, 1, {
+          ...crashElection(crashCase),
+          ...slower,
+        });
         return rows
           .filter(({ name }) => ['mean', 'p25', 'p50'].includes(name))
           .filter(

@@ -1,4 +1,7 @@
-/** Five hundred swarm profiles of Raft whose members change, the proofs and the bugs that take longest. */
+/**
+ * Five hundred swarm profiles of Raft with membership changes, and the proofs and planted bugs that take longest to
+ * check.
+ */
 import { expect, test } from 'vitest';
 import { type AnySystem, check, type RunFile, replay, variant } from '../../src/index.ts';
 import { raftMembersOverSet } from '../../src/protocols/index.ts';
@@ -7,10 +10,10 @@ import { expectMembersExplained } from '../protocols/raft/members-explained.ts';
 import { largeMembershipChecks } from '../protocols/raft/membership-configs.ts';
 
 test('safe, and never stuck, under 500 swarm profiles', { timeout: 3_600_000 }, () => {
-  const observed = expectMembersExplained(500);
-  console.log(Object.fromEntries(observed));
+  const counts = expectMembersExplained(500);
+  console.log(Object.fromEntries(counts));
   for (const subject of ['recovered', 'several leaders', 'members changed', 'joint'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(25);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(25);
 });
 
 test.each(largeMembershipChecks)('%s', { timeout: 3_600_000 }, (subject, options) => {
@@ -28,14 +31,14 @@ test.each(largeBugs)(
   { timeout: 3_600_000 },
   ({ name, variation, breaks, parameters, scope }) => {
     const broken = variant(raftMembersOverSet as AnySystem, name, variation) as AnySystem;
-    const found = check(broken, { parameters, scope });
-    const violated = found.properties.find(({ verdict }) => verdict === 'violated');
+    const buggyResult = check(broken, { parameters, scope });
+    const violated = buggyResult.properties.find(({ verdict }) => verdict === 'violated');
     expect(breaks).toContain(violated?.name);
     const { counterexample } = violated as { readonly counterexample: RunFile };
     expect(replay(broken, counterexample).violated).toContain(violated?.name);
-    console.log(name, found.distinct);
+    console.log(name, buggyResult.distinct);
     // Search twice as many states as the bug needed, to show that the rule is what prevents it.
-    const maxStates = 2 * found.distinct;
+    const maxStates = 2 * buggyResult.distinct;
     const correctResult = check(raftMembersOverSet as AnySystem, { parameters, scope, maxStates });
     expect(correctResult.properties.filter(({ verdict }) => verdict === 'violated')).toEqual([]);
   },

@@ -9,10 +9,10 @@ test.each([3, 5])(
   '%d servers: safe, and never stuck, under 500 swarm profiles',
   { timeout: 3_600_000 },
   (servers) => {
-    const observed = expectExplained(servers, 500);
-    console.log(servers, Object.fromEntries(observed));
+    const counts = expectExplained(servers, 500);
+    console.log(servers, Object.fromEntries(counts));
     for (const subject of ['recovered', 'blocked', 'several leaders'])
-      expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(2);
+      expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(2);
   },
 );
 
@@ -20,10 +20,10 @@ test.each([3, 5])(
   '%d servers that compact their logs: safe, and never stuck, under 100 swarm profiles',
   { timeout: 3_600_000 },
   (servers) => {
-    const observed = expectExplained(servers, 100, { snapshotEvery: 1 });
-    console.log(servers, Object.fromEntries(observed));
+    const counts = expectExplained(servers, 100, { snapshotEvery: 1 });
+    console.log(servers, Object.fromEntries(counts));
     for (const subject of ['recovered', 'several leaders', 'snapshot installed'])
-      expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(2);
+      expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(2);
   },
 );
 

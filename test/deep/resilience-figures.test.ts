@@ -65,8 +65,8 @@ describe('an overload that retries keep alive', () => {
   test.each(mitigationCases.map((item) => [item.name, item] as const))(
     '%s',
     oneHourTimeout,
-    (_, one) => {
-      const cells = mitigationCells([measureMitigation(one, 10, 400, 'deep')]);
+    (_, mitigation) => {
+      const cells = mitigationCells([measureMitigation(mitigation, 10, 400, 'deep')]);
       expect(cells.filter(({ isEqual }) => !isEqual)).toEqual([]);
     },
   );

@@ -28,22 +28,22 @@ function goodShares(system: AnySystem, policy: string, seed: number) {
     trace: true,
   });
   expect(result.verdict).toBe('holds');
-  const requested = new Map<string, number>();
+  const invokedAtMs = new Map<string, number>();
   const good = { before: 0, after: 0 };
-  const all = { before: 0, after: 0 };
+  const invoked = { before: 0, after: 0 };
   for (const { atUs = 0, effects } of result.trace)
     for (const effect of effects) {
       if (effect.type !== 'mark' || effect.process !== 'shop/client') continue;
       const { call = '' } = (effect.data ?? {}) as { readonly call?: string };
-      if (effect.name === 'invoked') requested.set(call, atUs / 1000);
-      const at = requested.get(call) ?? 0;
-      // The last second and a half, which begins two seconds after the trigger has ended.
-      const phase = at < 900 ? 'before' : at > 3500 ? 'after' : undefined;
+      if (effect.name === 'invoked') invokedAtMs.set(call, atUs / 1000);
+      const startMs = invokedAtMs.get(call) ?? 0;
+      // `after` covers the last 1.5 s of arrivals, which begin 2 s after the trigger has ended.
+      const phase = startMs < 900 ? 'before' : startMs > 3500 ? 'after' : undefined;
       if (phase === undefined) continue;
-      if (effect.name === 'invoked') all[phase]++;
-      if (effect.name === 'returned' && atUs / 1000 - at <= 1000) good[phase]++;
+      if (effect.name === 'invoked') invoked[phase]++;
+      if (effect.name === 'returned' && atUs / 1000 - startMs <= 1000) good[phase]++;
     }
-  return { before: good.before / all.before, after: good.after / all.after };
+  return { before: good.before / invoked.before, after: good.after / invoked.after };
 }
 
 describe.each([1, 3])('seed %d', (seed) => {

@@ -8,9 +8,9 @@ test.each([
   ['kv-raft', kvRaft as AnySystem, appliedByRaft],
   ['kv-multi-paxos', kvMultiPaxos as AnySystem, appliedByMultiPaxos],
 ] as const)('%s under 150 swarm profiles', (_, system, appliedBy) => {
-  const observed = expectStore(system, appliedBy, 150);
-  console.log(Object.fromEntries(observed));
+  const counts = expectStore(system, appliedBy, 150);
+  console.log(Object.fromEntries(counts));
   const faults = ['partition', 'crash', 'pause', 'clock-jump', 'clock-drift', 'failed-write'];
   for (const subject of ['writes kept', 'retried', ...faults, 'read-error', 'slow-disk'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(7);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(7);
 });

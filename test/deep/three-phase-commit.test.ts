@@ -5,10 +5,10 @@ import { threePhaseCommit } from '../../src/protocols/index.ts';
 import { expectExplained } from '../protocols/three-phase-commit/explained.ts';
 
 test('AC1 to AC3 hold and no run is stuck under 10,000 swarm profiles', () => {
-  const observed = expectExplained(10_000);
-  console.log(Object.fromEntries(observed));
+  const counts = expectExplained(10_000);
+  console.log(Object.fromEntries(counts));
   for (const subject of ['recovered', 'commit', 'abort'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(50);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(50);
 });
 
 test.each([

@@ -24,8 +24,8 @@ test('every action has a row', () => {
 test('the page lists the actions for which remediation flaps forever', () => {
   const rows = remediationNames.map((action) => {
     const { properties } = check(actingSystem, { parameters: { act: action } });
-    const verdictOf = (requested: string) =>
-      properties.find(({ name }) => name === requested)?.verdict;
+    const verdictOf = (propertyName: string) =>
+      properties.find(({ name }) => name === propertyName)?.verdict;
     return [
       `\`${action}\``,
       { holds: 'yes', violated: '**no**: it flaps forever', unknown: 'unknown' }[

@@ -8,10 +8,10 @@ import { blocksOf, root, runProgram } from './pages.ts';
 
 const page = 'docs/api.md';
 const folder = 'docs/examples/api';
-const text = (file: string): string => readFileSync(join(root, file), 'utf8');
+const readText = (file: string): string => readFileSync(join(root, file), 'utf8');
 
 test.each(readdirSync(join(root, folder)))('the page shows %s unchanged', (name) => {
-  expect(blocksOf(page, name)).toEqual([text(`${folder}/${name}`)]);
+  expect(blocksOf(page, name)).toEqual([readText(`${folder}/${name}`)]);
 });
 
 test.each(['check', 'services', 'files'])('%s.ts prints what the page quotes', async (name) => {
@@ -33,7 +33,7 @@ test('every function in the tables is exported', async () => {
     import('counterpoint/workflows'),
   ]);
   const exported = new Set(entryPoints.flatMap(Object.keys));
-  const firstColumn = text(page).match(/^\| [^|]+/gm) ?? [];
+  const firstColumn = readText(page).match(/^\| [^|]+/gm) ?? [];
   const names = [...firstColumn.join().matchAll(/`(\w+)\(/g)].map(([, name = '']) => name);
   expect(names.length).toBeGreaterThan(30);
   expect(names.filter((name) => !exported.has(name))).toEqual([]);

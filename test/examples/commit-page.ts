@@ -3,7 +3,10 @@ import { type AnySystem, type CheckOptions, check, describeScope, run } from 'co
 import { expect } from 'vitest';
 import { markdownTable } from './generated.ts';
 
-/** Fault-free commits; `formula` yields the messages and the forced writes that the papers give. */
+/**
+ * A table of the costs of fault-free commits. `formula` gives the published numbers of messages and forced writes,
+ * which must match.
+ */
 export function costsTable(
   system: AnySystem,
   formula: (participants: number) => readonly [messages: number, forced: number],

@@ -86,16 +86,19 @@ describe('the pages of linear and tree two-phase commit', () => {
       costsTable(linearCommit, (n) => [2 * n, 2 * n + 1]),
     );
     const system: AnySystem = linearCommit;
-    const requested = variant(system, 'non-blocking', { properties: [nonBlocking] });
+    const nonBlockingSystem = variant(system, 'non-blocking', { properties: [nonBlocking] });
     const twoParticipants = { participants: 2 };
     const table = checksTable([
       [system, { parameters: { participants: 3 }, timing: 'synchronous', scope: crashes(0) }],
       [system, { parameters: twoParticipants }],
       [system, { parameters: { participants: 1 }, scope: { crashes: 2 } }],
       [system, { parameters: twoParticipants, scope: { crashes: 0, partitions: 1 } }],
-      [requested, { parameters: twoParticipants, scope: crashes(1) }],
-      [requested, { parameters: { ...twoParticipants, cooperative: true }, scope: crashes(1) }],
-      [requested, { parameters: { participants: 1 }, scope: crashes(2) }],
+      [nonBlockingSystem, { parameters: twoParticipants, scope: crashes(1) }],
+      [
+        nonBlockingSystem,
+        { parameters: { ...twoParticipants, cooperative: true }, scope: crashes(1) },
+      ],
+      [nonBlockingSystem, { parameters: { participants: 1 }, scope: crashes(2) }],
       [system, { parameters: twoParticipants, scope: { ...crashes(1), diskLosses: 1 } }],
     ]);
     expectGenerated(page, 'checks', table);
@@ -111,7 +114,7 @@ describe('the pages of linear and tree two-phase commit', () => {
       costsTable(treeCommit, (n) => [4 * n, 2 * n + 1]),
     );
     const system: AnySystem = treeCommit;
-    const requested = variant(system, 'non-blocking', { properties: [nonBlocking] });
+    const nonBlockingSystem = variant(system, 'non-blocking', { properties: [nonBlocking] });
     const twoParticipants = { participants: 2, fanOut: 1 };
     const table = checksTable([
       [system, { parameters: { participants: 3 }, timing: 'synchronous', scope: crashes(0) }],
@@ -124,7 +127,7 @@ describe('the pages of linear and tree two-phase commit', () => {
           scope: { ...crashes(0), partitions: 1 },
         },
       ],
-      [requested, { parameters: twoParticipants, scope: crashes(1) }],
+      [nonBlockingSystem, { parameters: twoParticipants, scope: crashes(1) }],
       [system, { parameters: { participants: 1 }, scope: { ...crashes(1), diskLosses: 1 } }],
     ]);
     expectGenerated(page, 'checks', table);
@@ -147,17 +150,18 @@ describe('the page of transactions under locks', () => {
         scenario === 'storage-loss' ? 'violated' : 'holds',
       ]);
       const { decided } = end.observed as { readonly decided: Readonly<Record<string, string>> };
-      const ended = (decision: string, namePattern: RegExp): number =>
-        Object.entries(decided).filter(([name, one]) => one === decision && namePattern.test(name))
-          .length;
+      const countDecided = (decision: string, namePattern: RegExp): number =>
+        Object.entries(decided).filter(
+          ([name, value]) => value === decision && namePattern.test(name),
+        ).length;
       const { lockWait, inDoubt } = metrics.spans;
       const ms = (value: number | null | undefined): string =>
         value === null || value === undefined ? 'none' : `${Math.round(value)} ms`;
       return [
         `\`${scenario}\``,
         description,
-        `${ended('commit', /^c1/)}, ${ended('commit', /^c[2-9]/)}`,
-        `${ended('abort', /^c1/)}, ${ended('abort', /^c[2-9]/)}`,
+        `${countDecided('commit', /^c1/)}, ${countDecided('commit', /^c[2-9]/)}`,
+        `${countDecided('abort', /^c1/)}, ${countDecided('abort', /^c[2-9]/)}`,
         `${ms(lockWait?.meanMs)}, ${ms(lockWait?.maxMs)}`,
         ms(inDoubt?.maxMs),
         verdict === 'violated' ? 'money violated' : (reason ?? outcome),

@@ -44,11 +44,11 @@ function errorsOf(programs: readonly ErrorCase[]): Map<string, string> {
   return new Map(
     programs.map(({ name }) => {
       const file = program.getSourceFile(pathOf(name));
-      const all = [
+      const diagnostics = [
         ...program.getSyntacticDiagnostics(file),
         ...program.getSemanticDiagnostics(file),
       ];
-      return [name, all.map(formatDiagnostic).join('')];
+      return [name, diagnostics.map(formatDiagnostic).join('')];
     }),
   );
 }
@@ -56,21 +56,21 @@ function errorsOf(programs: readonly ErrorCase[]): Map<string, string> {
 function formatDiagnostic({ file, start, code, messageText }: ts.Diagnostic): string {
   const at = file && start !== undefined ? file.getLineAndCharacterOfPosition(start) : undefined;
   const location = at === undefined ? '' : `${at.line + 1}:${at.character + 1} `;
-  const sentence = ts.flattenDiagnosticMessageText(messageText, '\n');
-  return `${location}TS${code} ${sentence.replaceAll(root, '')}\n`;
+  const message = ts.flattenDiagnosticMessageText(messageText, '\n');
+  return `${location}TS${code} ${message.replaceAll(root, '')}\n`;
 }
 
 describe('the compiler reports', () => {
-  let found = new Map<string, string>();
+  let errorsByName = new Map<string, string>();
   beforeAll(() => {
-    found = errorsOf(errorCases);
+    errorsByName = errorsOf(errorCases);
     if (process.env.UPDATE_GOLDEN !== '1') return;
     for (const { name, source } of errorCases)
-      writeFileSync(join(folder, `${name}.txt`), source + divider + (found.get(name) ?? ''));
+      writeFileSync(join(folder, `${name}.txt`), source + divider + (errorsByName.get(name) ?? ''));
   });
 
   test.each(errorCases)('$name', ({ name, errors }) => {
-    const text = found.get(name) ?? '';
+    const text = errorsByName.get(name) ?? '';
     if (process.env.UPDATE_GOLDEN !== '1') expect(text).toBe(errors);
     expect(text).not.toBe('');
   });

@@ -44,8 +44,8 @@ test('the trip is unsound, as the page says', async () => {
 test('the diagram matches the machines', () => {
   const { machine, families } = compile(order, 'order');
   expectPinned(stateDiagram(machine), 'test/golden/composition-chart.txt');
-  const items = Object.values(families).map((part) => stateDiagram(part.machine));
-  expectGenerated(page, 'chart', items.join('\n'));
+  const diagrams = Object.values(families).map((part) => stateDiagram(part.machine));
+  expectGenerated(page, 'chart', diagrams.join('\n'));
 });
 
 test.skipIf(!isFull)("the README lists the checker's verdicts", () => {
@@ -63,8 +63,8 @@ test('the README lists the outcome of each scenario', () => {
     ([scenario, { description }]) => {
       const { metrics, outcome, reason } = run(compositionSystem, { seed: 1, scenario });
       const { arrived, returned, errors, latency } = metrics.operations;
-      const input = metrics.marks['call-abandoned'] ?? 0;
-      const counts = [arrived, returned, errors, input];
+      const abandoned = metrics.marks['call-abandoned'] ?? 0;
+      const counts = [arrived, returned, errors, abandoned];
       const outcomeText = reason ?? outcome;
       return [
         `\`${scenario}\``,

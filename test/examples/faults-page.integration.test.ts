@@ -23,7 +23,7 @@ test('every fault has a row: meaning, decisions, and which other tools have it',
 });
 
 test('every field of every fault is in a row, with the faults that have it', () => {
-  const all = Object.keys(catalogue);
+  const faultNames = Object.keys(catalogue);
   const owners = new Map<string, string[]>();
   for (const [name, { fields }] of Object.entries(catalogue))
     for (const [key, { meaning, words }] of Object.entries(fields)) {
@@ -35,7 +35,7 @@ test('every field of every fault is in a row, with the faults that have it', () 
   const formatNames = (names: readonly string[]) => names.map((name) => `\`${name}\``).join(', ');
   const rows = [...owners].map(([row, faults]) => {
     const [key = '', meaning = ''] = row.split('|');
-    const others = all.filter((name) => !faults.includes(name));
+    const others = faultNames.filter((name) => !faults.includes(name));
     return [
       key,
       faults.length > 10 ? `all but ${formatNames(others)}` : formatNames(faults),
@@ -46,13 +46,14 @@ test('every field of every fault is in a row, with the faults that have it', () 
 });
 
 test('the page names every preset, and `list presets` describes it', async () => {
-  const all = Object.entries(presets);
-  const names = all.map(
+  const presetEntries = Object.entries(presets);
+  const names = presetEntries.map(
     ([name, { isBeyond }]) => `\`${name}\`${isBeyond === true ? ' (beyond)' : ''}`,
   );
   expectGenerated(page, 'presets', names.join(', '));
   const listed = (await counterpoint(['list', 'presets'])).out.replace(/\s+/g, ' ');
-  for (const [name, { description }] of all) expect(listed).toContain(`${name} ${description}`);
+  for (const [name, { description }] of presetEntries)
+    expect(listed).toContain(`${name} ${description}`);
 });
 
 test('its schedule runs, and the run recovers', () => {

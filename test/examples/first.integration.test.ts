@@ -1,7 +1,8 @@
 /**
- * A new user's first system: a retry charges twice; a bank that deduplicates in memory does not until it crashes; one
- * that reads its log never does. The command's output for the three is kept in docs/examples/first.txt, which pages
- * quote. UPDATE_GOLDEN=1 rewrites it.
+ * A new user's first system, in three versions. In the first, a retry charges twice. In the second, the bank
+ * deduplicates in memory, which works until it crashes. In the third, the bank recovers from its log and never charges
+ * twice. The command's output for the three is kept in docs/examples/first.txt, which pages quote. UPDATE_GOLDEN=1
+ * rewrites it.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +10,7 @@ import { expect, test } from 'vitest';
 import { counterpoint, root, splitArguments } from '../cli/terminal.ts';
 import { expectPinned } from '../reports/golden.ts';
 
-const lines: Readonly<Record<string, 0 | 1>> = {
+const exitCodes: Readonly<Record<string, 0 | 1>> = {
   'check docs/examples/first.ts': 1,
   'check docs/examples/first-with-context.ts': 0,
   'check docs/examples/first-with-context.ts --scope crashes=1': 1,
@@ -25,13 +26,13 @@ function quotedParagraphs(printed: string): string {
 }
 
 test('the first system charges twice, and is fixed in two steps', async () => {
-  const text: string[] = [];
-  for (const [line, expected] of Object.entries(lines)) {
+  const transcripts: string[] = [];
+  for (const [line, expected] of Object.entries(exitCodes)) {
     const { code, out } = await counterpoint(splitArguments(line));
     expect({ line, code }).toEqual({ line, code: expected });
-    text.push(`$ npx counterpoint ${line}\n\n${quotedParagraphs(out)}\n`);
+    transcripts.push(`$ npx counterpoint ${line}\n\n${quotedParagraphs(out)}\n`);
   }
-  expectPinned(text.join('\n'), 'docs/examples/first.txt');
+  expectPinned(transcripts.join('\n'), 'docs/examples/first.txt');
 });
 
 test('adding the log takes one more line than using the context', () => {

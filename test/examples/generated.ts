@@ -15,9 +15,9 @@ function findSection(page: string, name: string) {
   const path = join(root, page);
   const content = readFileSync(path, 'utf8');
   const startMarker = `<!-- generated: ${name} -->\n`;
-  const end = '<!-- end of generated -->';
+  const endMarker = '<!-- end of generated -->';
   const from = content.indexOf(startMarker) + startMarker.length;
-  const to = content.indexOf(end, from);
+  const to = content.indexOf(endMarker, from);
   expect(from >= startMarker.length && to >= from, `${page} has a part called ${name}`).toBe(true);
   return { path, whole: content, from, to };
 }
@@ -25,10 +25,10 @@ function findSection(page: string, name: string) {
 /** Expects the named generated section of the page to equal `text`. */
 export function expectGenerated(page: string, name: string, text: string): void {
   const { path, whole, from, to } = findSection(page, name);
-  const created = `\n${text.trimEnd()}\n\n`;
-  if (process.env.UPDATE_GOLDEN === '1' && whole.slice(from, to) !== created)
-    writeFileSync(path, whole.slice(0, from) + created + whole.slice(to));
-  else expect(whole.slice(from, to)).toBe(created);
+  const expected = `\n${text.trimEnd()}\n\n`;
+  if (process.env.UPDATE_GOLDEN === '1' && whole.slice(from, to) !== expected)
+    writeFileSync(path, whole.slice(0, from) + expected + whole.slice(to));
+  else expect(whole.slice(from, to)).toBe(expected);
 }
 
 /** A Markdown table. */

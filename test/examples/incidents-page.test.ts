@@ -40,8 +40,8 @@ test.skipIf(!isFull)("the page lists the checker's verdicts", () => {
     const { properties, scope, distinct, verdict, complete, parameters } = result;
     expect({ complete, verdict }).toEqual({ complete: true, verdict: 'holds' });
     const exercised = properties.filter((property) => property.exercised).map(({ name }) => name);
-    const text = scope === undefined ? '' : describeScope(scope);
-    return [`\`${parameters.policy}\``, text, distinct, exercised.join(', ')];
+    const scopeText = scope === undefined ? '' : describeScope(scope);
+    return [`\`${parameters.policy}\``, scopeText, distinct, exercised.join(', ')];
   });
   const head = ['policy', 'scope', 'states', 'holds'];
   expectGenerated(page, 'checks', markdownTable(head, rows));

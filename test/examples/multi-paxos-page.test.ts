@@ -31,7 +31,7 @@ test('shows the current state diagrams', () => {
 
 test('counts what a slot and a leader change cost, as the papers do (paxos-costs.json)', () => {
   const rows = [1, 3, 5, 7, 9].map((servers) => {
-    const [one, two] = [1, 2].map(
+    const [oneCommand, twoCommands] = [1, 2].map(
       (commands) =>
         run(multiPaxos, {
           seed: 1,
@@ -41,15 +41,15 @@ test('counts what a slot and a leader change cost, as the papers do (paxos-costs
           forceLatency: constant(5),
         }).metrics,
     );
-    const sent = (metrics: typeof one, types: readonly string[]): number =>
+    const sent = (metrics: typeof oneCommand, types: readonly string[]): number =>
       types.reduce((sum, type) => sum + (metrics?.messagesByType[type]?.sent ?? 0), 0);
-    const slot = sent(two, ['2a', '2b']) - sent(one, ['2a', '2b']);
-    const slotForces = (two?.writes.forced ?? 0) - (one?.writes.forced ?? 0);
-    const change = sent(one, ['1a', '1b']);
-    const changeForces = (one?.writes.forced ?? 0) - slotForces;
+    const slot = sent(twoCommands, ['2a', '2b']) - sent(oneCommand, ['2a', '2b']);
+    const slotForces = (twoCommands?.writes.forced ?? 0) - (oneCommand?.writes.forced ?? 0);
+    const change = sent(oneCommand, ['1a', '1b']);
+    const changeForces = (oneCommand?.writes.forced ?? 0) - slotForces;
     expect([slot, slotForces]).toEqual([2 * (servers - 1), servers]);
     expect([change, changeForces]).toEqual([2 * (servers - 1), servers]);
-    const response = `${one?.operations.latency.maxMs} ms`;
+    const response = `${oneCommand?.operations.latency.maxMs} ms`;
     return [servers, slot, slotForces, response, change, changeForces];
   });
   const head = [
@@ -91,16 +91,16 @@ test.skipIf(!isFull)("lists the checker's verdicts", () => {
     { parameters: { servers: 2, phase1Quorum: 2, phase2Quorum: 1 }, scope: { crashes: 0 } },
   ];
   const rows = configs.map((options) => {
-    const requested = check(multiPaxosOverSet as AnySystem, { ...options, maxStates: 50_000 });
-    expect([requested.verdict, requested.complete]).toEqual(['holds', true]);
-    const { servers, ballots, commands, phase1Quorum, phase2Quorum } = requested.parameters;
+    const result = check(multiPaxosOverSet as AnySystem, { ...options, maxStates: 50_000 });
+    expect([result.verdict, result.complete]).toEqual(['holds', true]);
+    const { servers, ballots, commands, phase1Quorum, phase2Quorum } = result.parameters;
     return [
       `${servers}, ${ballots}, ${commands}`,
       phase1Quorum === 0 ? 'majorities' : `${phase1Quorum} and ${phase2Quorum}`,
-      requested.scope === undefined ? '' : describeScope(requested.scope),
-      requested.timing ?? '',
-      requested.distinct,
-      requested.verdict,
+      result.scope === undefined ? '' : describeScope(result.scope),
+      result.timing ?? '',
+      result.distinct,
+      result.verdict,
     ];
   });
   const head = ['servers, ballots, commands', 'quorums', 'scope', 'timing', 'states', 'verdict'];
@@ -109,12 +109,12 @@ test.skipIf(!isFull)("lists the checker's verdicts", () => {
 
 test('names the planted bugs, which test/bugs/multi-paxos.slow.test.ts has the checker find', () => {
   const rows = [...bugs, halfQuorums].map(({ name, mutation, parameters, scope, breaks }) => {
-    const input = Object.entries({ ...parameters, ...scope });
+    const settings = Object.entries({ ...parameters, ...scope });
     return [
       `\`${name}\``,
       mutation,
       breaks.join(' or '),
-      input.map(([key, value]) => `${key}=${value}`).join(', '),
+      settings.map(([key, value]) => `${key}=${value}`).join(', '),
     ];
   });
   const head = ['bug', 'the change', 'violates', 'found with'];
@@ -125,9 +125,9 @@ test('shows how a new leader adopts a vote that only one server has', () => {
   const text = story(run(system, { seed: 1, scenario: 'leader-crash-partial-2a', trace: true }));
   const [first, last] = ['     400 ms', ' 930.093 ms'].map((time) => text.indexOf(`\n${time}`));
   expect([first === -1, last === -1]).toEqual([false, false]);
-  const part = text.slice((first ?? 0) + 1, last);
+  const excerpt = text.slice((first ?? 0) + 1, last);
   // The vote of the dead leader's ballot is reported, proposed again and chosen.
-  expect(part).toContain('sends 1b (ballot 3, votes');
-  expect(part).toContain('applied: index 1, command c1.1');
-  expectGenerated(page, 'story', `\`\`\`text\n${part}\n\`\`\``);
+  expect(excerpt).toContain('sends 1b (ballot 3, votes');
+  expect(excerpt).toContain('applied: index 1, command c1.1');
+  expectGenerated(page, 'story', `\`\`\`text\n${excerpt}\n\`\`\``);
 });

@@ -93,8 +93,8 @@ test("the page lists the checker's verdicts on replication by atomic commit", ()
       scope: { crashes },
     });
     const violated = properties.filter((property) => property.verdict === 'violated');
-    const found = violated.map(({ name }) => name).join(', ') || 'nothing';
-    return [coordination, timing, crashes, verdict, found];
+    const violatedNames = violated.map(({ name }) => name).join(', ') || 'nothing';
+    return [coordination, timing, crashes, verdict, violatedNames];
   });
   const head = ['coordination', 'timing', 'crashes', 'verdict', 'what is violated'];
   expectGenerated(page, 'commitment-checks', markdownTable(head, rows));
@@ -108,7 +108,7 @@ test('the page says how orchestrators differ when one fails', async () => {
     progress: () => {},
   });
   expect(cells.filter(({ isEqual }) => !isEqual)).toEqual([]);
-  const text = {
+  const faultLabels = {
     nothing: 'nothing',
     crash: 'leader down for 0.5 s',
     loss: 'leader down permanently',
@@ -116,12 +116,12 @@ test('the page says how orchestrators differ when one fails', async () => {
     cut: 'leader isolated for 0.5 s',
   };
   const rows = faultCases.map((faultCase) => [
-    text[faultCase],
+    faultLabels[faultCase],
     ...data.rows.map((row) => {
-      const found = row.happenings.find((candidate) => candidate.happening === faultCase);
-      if (found === undefined) return '';
-      if (found.property !== null) return `violates *${found.property}*`;
-      return found.silenceMs === null ? 'forever' : `${found.silenceMs.mean.toFixed(0)} ms`;
+      const outcome = row.happenings.find((candidate) => candidate.happening === faultCase);
+      if (outcome === undefined) return '';
+      if (outcome.property !== null) return `violates *${outcome.property}*`;
+      return outcome.silenceMs === null ? 'forever' : `${outcome.silenceMs.mean.toFixed(0)} ms`;
     }),
   ]);
   const costsOf = (name: 'messagesPerOrder' | 'forcedWritesPerOrder') =>

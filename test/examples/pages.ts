@@ -8,8 +8,10 @@ export const root = fileURLToPath(new URL('../..', import.meta.url));
 
 /** The code blocks of a page that have this tag after their language. */
 export function blocksOf(page: string, name: string): readonly string[] {
-  const found = readFileSync(join(root, page), 'utf8').matchAll(/^```\w+ (\S+)\n([\s\S]*?)^```$/gm);
-  return [...found].filter((match) => match[1] === name).map((match) => match[2] ?? '');
+  const blocks = readFileSync(join(root, page), 'utf8').matchAll(
+    /^```\w+ (\S+)\n([\s\S]*?)^```$/gm,
+  );
+  return [...blocks].filter((match) => match[1] === name).map((match) => match[2] ?? '');
 }
 
 /** The command lines that a page shows in indented blocks. */
@@ -23,14 +25,14 @@ export interface ProcessResult {
   readonly printed: string;
 }
 
-/** Starts a program of the repository, or the command when `program` is absent. */
-export function runProgram(text: readonly string[], program?: string): Promise<ProcessResult> {
-  const options =
+/** Runs a program of the repository with these arguments, or the `counterpoint` command if `program` is absent. */
+export function runProgram(argv: readonly string[], program?: string): Promise<ProcessResult> {
+  const nodeArguments =
     program === undefined
-      ? ['bin/counterpoint.mjs', ...text]
-      : ['--conditions=counterpoint-source', '--import', 'tsx', program, ...text];
+      ? ['bin/counterpoint.mjs', ...argv]
+      : ['--conditions=counterpoint-source', '--import', 'tsx', program, ...argv];
   return new Promise((resolve) => {
-    execFile(process.execPath, options, { cwd: root }, (error, stdout, stderr) => {
+    execFile(process.execPath, nodeArguments, { cwd: root }, (error, stdout, stderr) => {
       const code = typeof error?.code === 'number' ? error.code : 0;
       resolve({ code, printed: code === 0 || code === 1 ? stdout : stdout + stderr });
     });

@@ -19,7 +19,10 @@ const accountings = {
 } as const;
 const types = ['BEGIN_COMMIT', 'PREPARE', 'PHASE_2A', 'PHASE_2B', 'COMMIT'] as const;
 
-/** Three and five participants; delays with messages of 1 ms and writes that take no time. */
+/**
+ * The costs of each placement with three and five participants. Delays count message hops: a message takes 1 ms and a
+ * write takes no time.
+ */
 export function placementsTable(): string {
   const rows = protocols.flatMap(([name, system]) =>
     placements.flatMap((placement) =>

@@ -28,14 +28,14 @@ test('counts what a chosen value costs', () => {
       { placement: 'apart', thrifty: true, learners: 0 },
       { placement: 'together', thrifty: false, learners: 0 },
       { placement: 'together', thrifty: false, learners: acceptors },
-    ].map((input) => {
-      const parameters = { proposers: 1, acceptors, ...input };
+    ].map((layout) => {
+      const parameters = { proposers: 1, acceptors, ...layout };
       const { metrics } = run(paxos as AnySystem, { seed: 1, scenario: 'fault-free', parameters });
       return [
         acceptors,
-        input.placement,
-        input.thrifty ? 'a quorum' : 'all',
-        input.learners === 0 ? 'the proposer' : 'every node',
+        layout.placement,
+        layout.thrifty ? 'a quorum' : 'all',
+        layout.learners === 0 ? 'the proposer' : 'every node',
         metrics.messages.sent,
         metrics.writes.forced,
         `${metrics.operations.latency.maxMs} ms`,
@@ -69,29 +69,32 @@ test('lists the outcome of each scenario: only a lost disk is outside the fault 
 });
 
 test.skipIf(!isFull)("lists the checker's verdicts", () => {
-  const set = paxosOverSet as AnySystem;
+  const overSet = paxosOverSet as AnySystem;
   const readOne = { acceptors: 2, phase1Quorum: 1, phase2Quorum: 2 };
   const configs: readonly (readonly [AnySystem, CheckOptions])[] = [
-    [set, { parameters: { acceptors: 2 }, scope: { crashes: 0 } }],
-    [set, { parameters: { proposers: 1, acceptors: 2 }, scope: { crashes: 1 } }],
-    [set, { parameters: { proposers: 1 }, scope: { crashes: 0, partitions: 1 } }],
-    [set, { parameters: readOne, scope: { crashes: 1 } }],
+    [overSet, { parameters: { acceptors: 2 }, scope: { crashes: 0 } }],
+    [overSet, { parameters: { proposers: 1, acceptors: 2 }, scope: { crashes: 1 } }],
+    [overSet, { parameters: { proposers: 1 }, scope: { crashes: 0, partitions: 1 } }],
+    [overSet, { parameters: readOne, scope: { crashes: 1 } }],
     [progressQuestion as AnySystem, { scope: { crashes: 0 } }],
-    [set, { parameters: readOne, scope: { crashes: 1, diskLosses: 1 } }],
-    [set, { parameters: { ...readOne, ballots: 3 }, scope: { crashes: 1, lostForces: 1 } }],
-    [set, { parameters: { ...readOne, phase2Quorum: 1, mayMiss: true }, scope: { crashes: 0 } }],
+    [overSet, { parameters: readOne, scope: { crashes: 1, diskLosses: 1 } }],
+    [overSet, { parameters: { ...readOne, ballots: 3 }, scope: { crashes: 1, lostForces: 1 } }],
+    [
+      overSet,
+      { parameters: { ...readOne, phase2Quorum: 1, mayMiss: true }, scope: { crashes: 0 } },
+    ],
   ];
   const rows = configs.map(([system, options]) => {
-    const requested = check(system, { ...options, stopAtViolation: false, maxStates: 50_000 });
-    const { proposers, acceptors, ballots, phase1Quorum, phase2Quorum } = requested.parameters;
-    const violated = requested.properties.filter(({ verdict }) => verdict === 'violated');
+    const result = check(system, { ...options, stopAtViolation: false, maxStates: 50_000 });
+    const { proposers, acceptors, ballots, phase1Quorum, phase2Quorum } = result.parameters;
+    const violated = result.properties.filter(({ verdict }) => verdict === 'violated');
     return [
       `\`${system.name}\``,
       `${proposers}, ${acceptors}, ${ballots}`,
       phase1Quorum === 0 ? 'majorities' : `${phase1Quorum} and ${phase2Quorum}`,
-      requested.scope === undefined ? '' : describeScope(requested.scope),
-      requested.distinct,
-      requested.verdict,
+      result.scope === undefined ? '' : describeScope(result.scope),
+      result.distinct,
+      result.verdict,
       violated.map(({ name }) => name).join(', '),
     ];
   });

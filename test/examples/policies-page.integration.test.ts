@@ -50,8 +50,8 @@ test('nestings.ts prints the two counts: 4 and 12 calls', async () => {
 });
 
 test.each(commandsOf(page))('%s', async (line) => {
-  const text = line.split(' ').map((word) => files.get(word) ?? word);
-  const { code, printed } = await runProgram(text);
+  const argv = line.split(' ').map((word) => files.get(word) ?? word);
+  const { code, printed } = await runProgram(argv);
   expect({ code, printed }).toMatchObject({ code: 3 });
   expect(printed).toContain('unknown: no property was evaluated');
   expect(printed).toMatch(/operations +\d+ of \d+ returned/);
@@ -99,15 +99,15 @@ function formatValue(value: unknown): string {
 const anchor = (heading: string) => heading.toLowerCase().replaceAll(' ', '-');
 
 test('the page has all policies with all their defaults', () => {
-  const rows = catalogue.map(([heading, { kind, options }, input, subject]) => [
+  const rows = catalogue.map(([heading, { kind, options }, required, description]) => [
     `[${kind}](../${readme}#${anchor(heading)})`,
-    subject,
-    input
+    description,
+    required
       .filter((name) => name !== 'attempts')
       .map((name) => `\`${name}\``)
       .join(', ') || '',
     Object.entries(options)
-      .filter(([name]) => !input.includes(name))
+      .filter(([name]) => !required.includes(name))
       .map(([name, value]) => `\`${name}\` ${formatValue(value)}`)
       .join('; '),
   ]);

@@ -52,14 +52,20 @@ test.skipIf(!isFull)("lists the checker's verdicts", () => {
     },
   ];
   const rows = configs.map((config) => {
-    const requested = check(primaryBackupOverSet as AnySystem, config);
-    const { verdict, complete, distinct, depth, properties } = requested;
+    const result = check(primaryBackupOverSet as AnySystem, config);
+    const { verdict, complete, distinct, depth, properties } = result;
     expect([verdict, complete]).toEqual(['holds', true]);
     expect(properties.filter(({ exercised }) => !exercised)).toEqual([]);
-    const input = Object.entries(config.parameters ?? {}).map(
+    const assignments = Object.entries(config.parameters ?? {}).map(
       ([name, value]) => `${name}=${value}`,
     );
-    return [`\`${input.join(' ')}\``, Number(config.scope?.crashes), verdict, distinct, depth];
+    return [
+      `\`${assignments.join(' ')}\``,
+      Number(config.scope?.crashes),
+      verdict,
+      distinct,
+      depth,
+    ];
   });
   const head = ['parameters', 'crashes', 'verdict', 'states', 'depth'];
   expectGenerated(page, 'checks', markdownTable(head, rows));
@@ -67,8 +73,8 @@ test.skipIf(!isFull)("lists the checker's verdicts", () => {
 
 test('lists the planted bugs, with the lengths of their counterexamples', () => {
   const rows = bugs.map(({ name, mutation, breaks: [property = ''] }) => {
-    const text = new URL(`../bugs/stories/primary-backup/${name}.txt`, import.meta.url);
-    const steps = readFileSync(text, 'utf8').matchAll(/^ +(\d+)\. {2}/gm);
+    const traceUrl = new URL(`../bugs/stories/primary-backup/${name}.txt`, import.meta.url);
+    const steps = readFileSync(traceUrl, 'utf8').matchAll(/^ +(\d+)\. {2}/gm);
     return [mutation, property, Math.max(...[...steps].map(([, step]) => Number(step)))];
   });
   expectGenerated(page, 'bugs', markdownTable(['bug', 'what breaks', 'steps'], rows));

@@ -1,4 +1,5 @@
-// docs/public-workflows.md matches the command's findings in the files, which are stored next to the repository.
+// docs/public-workflows.md matches what the command finds in the public workflow files, which are stored next to the
+// repository.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -98,13 +99,13 @@ const workflows: readonly PublicWorkflow[] = [
 
 test.runIf(hasSharedData('workflows'))('the findings are those of the page', async () => {
   const rows: string[][] = [];
-  for (const { title, impact: means, source, file, last } of workflows) {
+  for (const { title, impact, source, file, last } of workflows) {
     const [report] = await reportsOf(readFileSync(join(shared, file), 'utf8'), file);
     const { findings = [] } = report ?? {};
-    const found = findings.find(({ story }) => story.at(-1) === last);
-    if (found === undefined) throw new Error(`no story of ${file} ends with "${last}"`);
+    const finding = findings.find(({ story }) => story.at(-1) === last);
+    if (finding === undefined) throw new Error(`no story of ${file} ends with "${last}"`);
     const link = `[${title}](https://github.com/${source})`;
-    rows.push([link, means, found.story.join(' → '), String(findings.length)]);
+    rows.push([link, impact, finding.story.join(' → '), String(findings.length)]);
   }
   const text = markdownTable(['workflow', 'what can happen', 'counterexample', 'findings'], rows);
   expectGenerated('docs/public-workflows.md', 'workflows', text);

@@ -6,10 +6,10 @@ import { pageIndex } from '../../src/studies/front/page-index.ts';
 import { commandsOf, root } from './pages.ts';
 
 const page = 'README.zh.md';
-const text = (file: string): string => readFileSync(join(root, file), 'utf8');
+const readText = (file: string): string => readFileSync(join(root, file), 'utf8');
 /** The command blocks, with the trailing description removed from each line. */
 const npmLines = (file: string): readonly string[] =>
-  [...text(file).matchAll(/^ {4}(npm .*?)(?: {2,}.*)?$/gm)].map(([, line = '']) => line);
+  [...readText(file).matchAll(/^ {4}(npm .*?)(?: {2,}.*)?$/gm)].map(([, line = '']) => line);
 
 test('its commands are those of README.md, which run in a test of their own', () => {
   const english = commandsOf('README.md').map((line) => line.replace(/ {2,}.*/, ''));
@@ -20,7 +20,7 @@ test('its commands are those of README.md, which run in a test of their own', ()
 });
 
 test('its charts are studies of the command', () => {
-  const studies = [...text(page).matchAll(/`(?:npx counterpoint )?(compare[^`]*)`/g)]
+  const studies = [...readText(page).matchAll(/`(?:npx counterpoint )?(compare[^`]*)`/g)]
     .map(([, command = '']) => command)
     .filter((command) => command !== 'compare');
   expect(studies.length).toBeGreaterThan(5);
@@ -28,8 +28,8 @@ test('its charts are studies of the command', () => {
 });
 
 test('its glossary has the terms of docs/terms.md, in their order', () => {
-  const terms = [...text('docs/terms.md').matchAll(/^\| ([^|]+) \|/gm)].map(([, term]) => term);
-  const chinese = [...text(page).matchAll(/^\| [^|]+ \| ([^|]+) \| [^|]+ \|$/gm)].map(
+  const terms = [...readText('docs/terms.md').matchAll(/^\| ([^|]+) \|/gm)].map(([, term]) => term);
+  const chinese = [...readText(page).matchAll(/^\| [^|]+ \| ([^|]+) \| [^|]+ \|$/gm)].map(
     ([, term]) => term,
   );
   expect(chinese.slice(chinese.indexOf('English') + 1)).toEqual(terms.slice(1));

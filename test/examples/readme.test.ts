@@ -5,15 +5,15 @@ import { describe, expect, test } from 'vitest';
 import { blocksOf, commandsOf, root, runProgram } from './pages.ts';
 
 const page = 'README.md';
-const text = (file: string): string => readFileSync(join(root, file), 'utf8');
+const readText = (file: string): string => readFileSync(join(root, file), 'utf8');
 
 test("the first system matches the example file, and its output matches the command's", () => {
   const [program = ''] = blocksOf(page, 'first.ts');
   const [message = ''] = blocksOf(page, 'says');
-  expect(program).toBe(text('docs/examples/first.ts'));
+  expect(program).toBe(readText('docs/examples/first.ts'));
   // The command's output for the example is pinned in a file, which a separate test compares.
   for (const line of message.trimEnd().split('\n'))
-    expect(text('docs/examples/first.txt')).toContain(`${line}\n`);
+    expect(readText('docs/examples/first.txt')).toContain(`${line}\n`);
 });
 
 describe('the commands of the page', () => {
@@ -32,14 +32,16 @@ describe('the commands of the page', () => {
   });
 
   test('npm scripts of the page exist', () => {
-    const { scripts } = JSON.parse(text('package.json'));
+    const { scripts } = JSON.parse(readText('package.json'));
     expect(scripts).toMatchObject({ start: expect.any(String), test: expect.any(String) });
   });
 });
 
 test('its images are valid image files', () => {
-  const pictures = [...text(page).matchAll(/!\[[^\]]*\]\(([^)]+)\)/g)].map(([, path = '']) => path);
+  const pictures = [...readText(page).matchAll(/!\[[^\]]*\]\(([^)]+)\)/g)].map(
+    ([, path = '']) => path,
+  );
   expect(pictures.length).toBeGreaterThan(0);
   for (const path of pictures)
-    expect(text(path)).toMatch(path.endsWith('.png') ? /^.PNG/ : /^<svg/);
+    expect(readText(path)).toMatch(path.endsWith('.png') ? /^.PNG/ : /^<svg/);
 });

@@ -17,13 +17,13 @@ test('the excerpts are in the programs', () => {
 });
 
 test('the commands succeed, except for the dual write, and print what the page shows', async () => {
-  let all = '';
+  let output = '';
   for (const line of commandsOf(page)) {
     const { code, printed } = await runProgram(line.split(' '));
     expect({ line, code, printed }).toMatchObject({ code: line.includes('dual-write') ? 1 : 0 });
-    all += printed;
+    output += printed;
   }
-  for (const text of blocksOf(page, 'says')) expect(all).toContain(text);
+  for (const text of blocksOf(page, 'says')) expect(output).toContain(text);
 });
 
 test('without the `outcome-unknown` handler a paid order is released, and the short trace shows the timeout', async () => {
@@ -40,11 +40,13 @@ test('under Raft the check has a second orchestrator ship an order that the firs
     const isShipping = all.some(({ address }) => address === 'orchestrator2/step/order:first:3@2');
     return observed === true && isShipping && records('ship/desk').durable.length > 0;
   });
-  const requested = variant(system as AnySystem, 'failover', { properties: [failsOver as never] });
+  const failoverSystem = variant(system as AnySystem, 'failover', {
+    properties: [failsOver as never],
+  });
   const options = {
     parameters: { engine: 'raft' },
     timing: 'synchronous',
     scope: { crashes: 0 },
   } as const;
-  expect(check(requested as AnySystem, options).verdict).toBe('holds');
+  expect(check(failoverSystem as AnySystem, options).verdict).toBe('holds');
 });

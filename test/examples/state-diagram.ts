@@ -3,7 +3,7 @@
 import { type AnyStateMachine, type AnyStateNode, type AnyTransitionDefinition, not } from 'xstate';
 import { markdownTable } from './generated.ts';
 
-/** The states and the transitions that change them. */
+/** A Mermaid diagram of the states and of the transitions that have a target. */
 export function stateDiagram(machine: AnyStateMachine): string {
   const lines = ['```mermaid', 'stateDiagram-v2'];
   const visit = (node: AnyStateNode, indent: string): void => {
@@ -31,7 +31,7 @@ export function stateDiagram(machine: AnyStateMachine): string {
   return lines.join('\n');
 }
 
-/** Every transition, those that stay in their state included, with guards and actions by name. */
+/** A table of all transitions, including targetless ones, with the names of their guards and actions. */
 export function transitionTable(machine: AnyStateMachine): string {
   const rows: string[][] = [];
   const visit = (node: AnyStateNode): void => {
@@ -65,7 +65,7 @@ function causeOf({ eventType }: AnyTransitionDefinition): string {
   return delay === undefined ? eventType : `after ${delay}`;
 }
 
-/** `[isFirstVote and isYes]`, or nothing. */
+/** The guard's label, such as `[isFirstVote and isYes]`; empty if there is no guard. */
 function guardOf({ guard }: AnyTransitionDefinition): string {
   if (guard === undefined) return '';
   return `[${guardName(guard)}]`;
@@ -84,7 +84,8 @@ function guardName(guard: unknown): string {
 
 /** XState identifies its guard combinators by their `check` function. */
 function isNegation(guard: unknown): boolean {
-  const checkOf = (one: unknown): unknown => (one as { readonly check?: unknown }).check;
+  const checkOf = (candidate: unknown): unknown =>
+    (candidate as { readonly check?: unknown }).check;
   return checkOf(guard) !== undefined && checkOf(guard) === checkOf(not('any'));
 }
 

@@ -5,25 +5,28 @@ import { afterAll, expect, test } from 'vitest';
 import { verifyWorkflow } from '../../src/cli/vitest/matchers.ts';
 import { blocksOf, commandsOf, createUserFolder, root, runProgram } from './pages.ts';
 
-const [functions, temporal] = ['docs/async-functions.md', 'docs/temporal.md'];
+const [functionsPage, temporalPage] = ['docs/async-functions.md', 'docs/temporal.md'];
 const example = (file: string): string => readFileSync(join(root, 'docs/examples', file), 'utf8');
 const folder = createUserFolder();
 afterAll(() => folder.remove());
 
 test.each([
-  [functions, 'order.ts'],
-  [functions, 'order.samples.ts'],
-  [functions, 'order-system.ts'],
-  [temporal, 'temporal-trip.ts'],
+  [functionsPage, 'order.ts'],
+  [functionsPage, 'order.samples.ts'],
+  [functionsPage, 'order-system.ts'],
+  [temporalPage, 'temporal-trip.ts'],
 ])('%s shows %s', (page, file) => expect(blocksOf(page, file)).toEqual([example(file)]));
 
-test.each([functions, temporal])('the first command of %s prints its finding', async (page) => {
-  const { code, printed } = await runProgram(commandsOf(page)[0]?.split(' ') ?? []);
-  expect([code, printed]).toEqual([1, expect.stringContaining(blocksOf(page, 'says')[0] ?? '?')]);
-});
+test.each([functionsPage, temporalPage])(
+  'the first command of %s prints its finding',
+  async (page) => {
+    const { code, printed } = await runProgram(commandsOf(page)[0]?.split(' ') ?? []);
+    expect([code, printed]).toEqual([1, expect.stringContaining(blocksOf(page, 'says')[0] ?? '?')]);
+  },
+);
 
 test('the function runs on the orchestrator under random faults', async () => {
-  const { code, printed } = await runProgram(commandsOf(functions)[1]?.split(' ') ?? []);
+  const { code, printed } = await runProgram(commandsOf(functionsPage)[1]?.split(' ') ?? []);
   expect(code, printed).toBe(0);
 });
 

@@ -6,11 +6,11 @@ const page = 'docs/workflows.md';
 
 test('the example has the findings that the page shows, and can be executed', async () => {
   const commands = commandsOf(page);
-  const [check = ''] = commands;
-  const run = commands.find((command) => command.includes(' --mocks ')) ?? '';
+  const [checkCommand = ''] = commands;
+  const runCommand = commands.find((command) => command.includes(' --mocks ')) ?? '';
   const [text = ''] = blocksOf(page, 'says');
-  const { code, printed } = await runProgram(check.split(' '));
+  const { code, printed } = await runProgram(checkCommand.split(' '));
   expect(code).toBe(1);
   expect(printed).toContain(text);
-  expect((await runProgram(run.split(' '))).code).toBe(0);
+  expect((await runProgram(runCommand.split(' '))).code).toBe(0);
 });

@@ -18,10 +18,10 @@ const files = new Map(
 test.each(names)(
   '%s is a workload file, and all its operations complete in a run',
   async (name) => {
-    const requested = await readWorkload(files.get(name) ?? '', { cwd: root });
+    const workloadOptions = await readWorkload(files.get(name) ?? '', { cwd: root });
     const { verdict, outcome, metrics } = run(serviceSystem, {
       seed: 1,
-      ...requested,
+      ...workloadOptions,
       horizonMs: 100_000,
     });
     expect({ verdict, outcome }).toEqual({ verdict: 'holds', outcome: 'recovered' });
@@ -35,9 +35,9 @@ describe('the commands of the page', () => {
   test('are not empty', () => expect(commands.length).toBe(4));
 
   test.each(commands)('%s', async (line) => {
-    let argv = line;
-    for (const [name, file] of files) argv = argv.replace(` ${name}`, ` ${file}`);
-    const { code, err } = await counterpoint(splitArguments(argv), { cwd: root });
+    let commandLine = line;
+    for (const [name, file] of files) commandLine = commandLine.replace(` ${name}`, ` ${file}`);
+    const { code, err } = await counterpoint(splitArguments(commandLine), { cwd: root });
     expect({ code, err }).toMatchObject({ code: 0 });
   });
 });

@@ -10,7 +10,7 @@ import { blocksOf, commandsOf, createUserFolder, root, runProgram } from './page
 const page = 'docs/xstate-machines.md';
 const folder = createUserFolder();
 afterAll(() => folder.remove());
-const [findings = '', exported = '', , system = ''] = commandsOf(page);
+const [findingsCommand = '', exportCommand = '', , systemCommand = ''] = commandsOf(page);
 
 test.each(['checkout.ts', 'checkout.samples.ts', 'checkout-system.ts'])(
   '%s is the example',
@@ -20,11 +20,11 @@ test.each(['checkout.ts', 'checkout.samples.ts', 'checkout-system.ts'])(
 );
 
 test('the command finds the missing compensation', async () => {
-  const { code, printed } = await runProgram(findings.split(' '));
+  const { code, printed } = await runProgram(findingsCommand.split(' '));
   expect(code).toBe(1);
   expect(printed).toContain(blocksOf(page, 'says')[0]);
   for (const readme of ['README.md', 'README.zh.md']) {
-    expect(commandsOf(readme)).toContain(findings);
+    expect(commandsOf(readme)).toContain(findingsCommand);
     expect(blocksOf(readme, 'finds')).toEqual(blocksOf(page, 'says'));
   }
 });
@@ -38,7 +38,7 @@ test('so does verifyWorkflow, for the machine and for its file', async () => {
 
 test('the exported test has a case for each finding', async () => {
   const file = folder.file('checkout.regression.ts', '');
-  await runProgram(exported.split(' ').with(-1, file));
+  await runProgram(exportCommand.split(' ').with(-1, file));
   expect(
     readFileSync(join(root, file), 'utf8')
       .match(/(?<=^test\(')[^']+/gm)
@@ -47,6 +47,6 @@ test('the exported test has a case for each finding', async () => {
 });
 
 test('in the larger system, a crash repeats the charge', async () => {
-  const { code, printed } = await runProgram(system.split(' '));
+  const { code, printed } = await runProgram(systemCommand.split(' '));
   expect([code, printed]).toEqual([1, expect.stringContaining('charged once')]);
 });

@@ -68,14 +68,14 @@ describe.skipIf(!hasTool('chromium'))('the cluster view', () => {
     return page;
   }
 
-  async function explore(system: string, ...set: readonly string[]): Promise<string> {
-    const line = ['explore', system, '--set', ...set, '--out', `${system}.html`];
+  async function explore(system: string, ...assignments: readonly string[]): Promise<string> {
+    const line = ['explore', system, '--set', ...assignments, '--out', `${system}.html`];
     const file = folder.file(`${system}.html`);
     if (!existsSync(file)) expect((await counterpoint(line, { cwd: folder.path })).code).toBe(0);
     return pathToFileURL(file).href;
   }
 
-  /** A fresh page on the link shows the same nodes and the same status. */
+  /** Expects the copied link to open a new page with the same nodes and the same status. */
   async function expectLinkToOpen(page: Page): Promise<void> {
     await press(page, 'Copy link');
     const url = await page.getByRole('link', { name: 'Link to this run' }).getAttribute('href');

@@ -11,7 +11,7 @@ import { builtInSystem, builtInSystems } from '../../src/patterns/index.ts';
 import { raft, raftOverSet, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { sampled } from '../sizes.ts';
 
-/** Uses a handler as the view does. */
+/** Drives a cluster handler with the requests that the view would send. */
 function createViewer(system: AnySystem, options?: ClusterOptions) {
   const handle = clusterHandler(system, options);
   let response = handle({ type: 'frames' });
@@ -84,7 +84,7 @@ describe('a run of Raft', () => {
     expect(replay(raft, view.file())).toMatchObject({ same: true, violated: [] });
     const reopened = createViewer(raft, { file: view.file(), atMs: 2500 });
     expect(reopened.frame()).toEqual(view.frame());
-    for (const one of [view, reopened]) one.playTo(2800);
+    for (const viewer of [view, reopened]) viewer.playTo(2800);
     expect(reopened.file().decisions).toEqual(view.file().decisions);
   });
 

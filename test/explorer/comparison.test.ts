@@ -20,8 +20,8 @@ const runScenario = (scenario: string, seed = 1): RunFile =>
     }),
   );
 const [faultFree, crash] = [runScenario('fault-free'), runScenario('coordinator-crash')];
-const compareRuns = (one: RunFile, other: RunFile) => {
-  const session = withComparison(openFile(twoPhaseCommit, one), other, 'other.jsonl');
+const compareRuns = (file: RunFile, otherFile: RunFile) => {
+  const session = withComparison(openFile(twoPhaseCommit, file), otherFile, 'other.jsonl');
   return [session, session.other?.session ?? session] as const;
 };
 const folder = folderWith({
@@ -33,10 +33,10 @@ afterAll(() => folder.remove());
 describe('two runs of two-phase commit', () => {
   test('first diverge where the coordinator crashes', () => {
     const [left, right] = compareRuns(faultFree, crash);
-    const { same, here: one, there: other } = comparisonOf(left, right);
+    const { same, here: stepHere, there: stepThere } = comparisonOf(left, right);
     expect(faultFree.decisions.slice(0, same)).toEqual(crash.decisions.slice(0, same));
-    expect(one).toBe('coordinator: the write of commit (notify p1 and p2) completes');
-    expect(other).toContain('before it sends COMMIT to p1');
+    expect(stepHere).toBe('coordinator: the write of commit (notify p1 and p2) completes');
+    expect(stepThere).toContain('before it sends COMMIT to p1');
     const differencesAt = (step: number) =>
       nodesAfter(left, right, step).flatMap(({ node, differs }) => (differs ? [node] : []));
     expect(differencesAt(same)).toEqual([]);
@@ -49,9 +49,9 @@ describe('two runs of two-phase commit', () => {
       'Both runs take the same steps.',
     );
     const [full] = compareRuns(faultFree, faultFree);
-    const part = { ...full, path: full.path.slice(0, 5) };
-    expect(comparisonOf(part, full).sentence).toContain('then this run ends');
-    expect(comparisonOf(full, part).sentence).toContain('then the other run ends');
+    const prefix = { ...full, path: full.path.slice(0, 5) };
+    expect(comparisonOf(prefix, full).sentence).toContain('then this run ends');
+    expect(comparisonOf(full, prefix).sentence).toContain('then the other run ends');
   });
 
   test('are drawn identically up to the first difference, which is at the same height in both', () => {
@@ -75,8 +75,8 @@ describe('two runs of two-phase commit', () => {
 });
 
 test('a run of another system is rejected', () => {
-  const other = runFileOf(run(paxos, { seed: 1, trace: true }));
-  expect(() => compareRuns(faultFree, other)).toThrow('other.jsonl is a run of "paxos"');
+  const paxosRun = runFileOf(run(paxos, { seed: 1, trace: true }));
+  expect(() => compareRuns(faultFree, paxosRun)).toThrow('other.jsonl is a run of "paxos"');
 });
 
 test('a page takes the text of a run file, and rejects others', () => {

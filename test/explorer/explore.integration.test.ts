@@ -16,13 +16,13 @@ afterAll(() => folder.remove());
 /** Starts the command, inspects what it serves, and sends Ctrl-C. */
 async function serveAndInspect(line: string) {
   let interrupt = (): void => {};
-  let printed = (_: string): void => {};
+  let resolveOutput = (_: string): void => {};
   const out = new Promise<string>((resolve) => {
-    printed = resolve;
+    resolveOutput = resolve;
   });
   const ended = counterpoint(['explore', ...splitArguments(line)], {
     cwd: folder.path,
-    out: printed,
+    out: resolveOutput,
     onInterrupt: (stop) => {
       interrupt = stop;
       return () => {};
@@ -102,12 +102,12 @@ describe('explore', () => {
     ['two-phase-commit --scope crash=1', /^a scope has no bound "crash"/],
     ['two-phase-commit --set n=1', /has no parameter "n"/],
     ['run.jsonl --set participants=1', /^--set applies only to a SYSTEM; run\.jsonl is a run file/],
-  ])('%s gives a one-line error, exit 2', async (line, text) => {
+  ])('%s gives a one-line error, exit 2', async (line, message) => {
     const { code, out, err } = await counterpoint(['explore', ...splitArguments(line)], {
       cwd: folder.path,
     });
     expect({ code, out }).toEqual({ code: 2, out: '' });
-    expect(err.trimEnd()).toMatch(text);
+    expect(err.trimEnd()).toMatch(message);
     expect(err.trimEnd()).not.toContain('\n');
   });
 });

@@ -52,10 +52,10 @@ test.each([
   ['two-phase-commit --out page.html --port 80', '--out writes a page that needs no server'],
   ['two-phase-commit --out nowhere/page.html', 'its folder does not exist'],
   ['good.ts --out good.ts', '--out good.ts would overwrite good.ts'],
-])('explore %s is rejected', async (line, text) => {
+])('explore %s is rejected', async (line, message) => {
   const { code, err } = await counterpoint(['explore', ...line.split(' ')], { cwd: folder.path });
   expect(code).toBe(2);
-  expect(err).toContain(text);
+  expect(err).toContain(message);
 });
 
 describe.skipIf(!hasChromium)('in a browser', () => {
@@ -102,8 +102,8 @@ describe.skipIf(!hasChromium)('in a browser', () => {
   });
 
   test('a violation is searched for within the page, and put on the path', async () => {
-    const set = ['--set', 'participants=2', '--scope', 'restarts=0'];
-    const line = ['explore', 'two-phase-commit', ...set, '--out', 'find.html'];
+    const options = ['--set', 'participants=2', '--scope', 'restarts=0'];
+    const line = ['explore', 'two-phase-commit', ...options, '--out', 'find.html'];
     expect((await counterpoint(line, { cwd: folder.path })).code).toBe(0);
     const problems: string[] = [];
     const page = await openPage(pathToFileURL(folder.file('find.html')).href, problems);

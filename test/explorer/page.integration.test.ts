@@ -21,7 +21,10 @@ afterAll(async () => {
   for (const server of servers) await server.close();
 });
 
-/** A page on a session; it fails the test on any error or blocked resource. */
+/**
+ * Serves the session and opens its page. `errors` collects page errors and blocked resources, for the test to assert
+ * on.
+ */
 async function openPage(
   session: ReturnType<typeof openSession>,
   width = 1280,
@@ -35,7 +38,7 @@ async function openPage(
   return { page, errors };
 }
 
-const position = (page: Page, text: string): Promise<void> =>
+const waitForPosition = (page: Page, text: string): Promise<void> =>
   page.locator('#position', { hasText: text }).waitFor();
 
 /** Clicks the first decision with that label, and waits until the step has been taken. */
@@ -47,7 +50,7 @@ async function choose(page: Page, label: string | RegExp): Promise<void> {
     .click();
   // waitForFunction evaluates strings in the page, which its content security policy forbids.
   const step = Number(/^step (\d+)/.exec(before ?? '')?.[1]) + 1;
-  await position(page, `step ${step} of ${step}`);
+  await waitForPosition(page, `step ${step} of ${step}`);
 }
 
 /** Waits for the diagram of the step that is shown. */
@@ -61,12 +64,14 @@ describe.skipIf(!hasChromium)('the page', () => {
       openSession(twoPhaseCommit, { parameters: { participants: 2, votes: 'yes' } }),
     );
     await choose(page, 'coordinator starts the request BEGIN');
-    for (const one of ['p1', 'p2']) await choose(page, `${one} receives PREPARE from coordinator`);
-    for (const one of ['p1', 'p2']) await choose(page, `${one} chooses CAN_COMMIT`);
+    for (const participant of ['p1', 'p2'])
+      await choose(page, `${participant} receives PREPARE from coordinator`);
+    for (const participant of ['p1', 'p2']) await choose(page, `${participant} chooses CAN_COMMIT`);
     await node(page, 'p1').getByText('waiting for its disk').waitFor();
-    for (const one of ['p1', 'p2']) await choose(page, `${one}: the write of prepared completes`);
-    for (const one of ['p1', 'p2'])
-      await choose(page, `coordinator receives VOTE (yes) from ${one}`);
+    for (const participant of ['p1', 'p2'])
+      await choose(page, `${participant}: the write of prepared completes`);
+    for (const participant of ['p1', 'p2'])
+      await choose(page, `coordinator receives VOTE (yes) from ${participant}`);
     await node(page, 'coordinator').getByText('waiting for its disk').waitFor();
     await choose(page, /^coordinator crashes$/);
     await node(page, 'coordinator').getByText('down', { exact: true }).waitFor();
@@ -75,11 +80,11 @@ describe.skipIf(!hasChromium)('the page', () => {
     );
 
     await page.locator('#undo').click();
-    await position(page, 'step 9 of 10');
+    await waitForPosition(page, 'step 9 of 10');
     await page.locator('#run-on').click();
     await page.locator('#ending', { hasText: 'Settled: nothing is left to wait for.' }).waitFor();
-    for (const one of ['p1', 'p2'])
-      expect(await node(page, one).locator('.value').textContent()).toBe('committed');
+    for (const participant of ['p1', 'p2'])
+      expect(await node(page, participant).locator('.value').textContent()).toBe('committed');
     expect(await page.locator('[data-property="AC1 agreement"]').textContent()).toContain('holds');
     expect(await page.locator('#story-text').textContent()).toContain('coordinator invokes BEGIN');
     await waitForDiagram(page);
@@ -93,23 +98,23 @@ describe.skipIf(!hasChromium)('the page', () => {
   test('is used by keyboard alone', async () => {
     const { page, errors } = await openPage(openSession(twoPhaseCommit));
     await page.keyboard.press('1');
-    await position(page, 'step 1 of 1');
+    await waitForPosition(page, 'step 1 of 1');
     await page.keyboard.press('ArrowLeft');
-    await position(page, 'step 0 of 1');
+    await waitForPosition(page, 'step 0 of 1');
     await page.keyboard.press('ArrowRight');
-    await position(page, 'step 1 of 1');
+    await waitForPosition(page, 'step 1 of 1');
     await page.keyboard.press('r');
-    await position(page, 'step 2 of 2');
+    await waitForPosition(page, 'step 2 of 2');
     await page.keyboard.press('Home');
-    await position(page, 'step 0 of 2');
+    await waitForPosition(page, 'step 0 of 2');
     await page.keyboard.press('End');
-    await position(page, 'step 2 of 2');
+    await waitForPosition(page, 'step 2 of 2');
     await page.keyboard.press('n');
     expect(await page.evaluate('document.activeElement.id')).toBe('next-heading');
     await page.keyboard.press('Tab');
     expect(await page.evaluate('document.activeElement.className')).toContain('offer');
     await page.keyboard.press('Enter');
-    await position(page, 'step 3 of 3');
+    await waitForPosition(page, 'step 3 of 3');
     expect(await page.evaluate('document.activeElement.id')).toBe('next-heading');
     expect(errors).toEqual([]);
     await page.close();
@@ -140,7 +145,7 @@ describe.skipIf(!hasChromium)('the page', () => {
     await page.locator('#run-on').click();
     await page.locator('#ending', { hasText: /^Settled: nothing/ }).waitFor();
     await page.getByLabel('Step', { exact: true }).fill('3');
-    await position(page, 'step 3 of');
+    await waitForPosition(page, 'step 3 of');
     await waitForDiagram(page);
     const width = () => page.evaluate("document.getElementById('picture').clientWidth");
     const before = (await width()) as number;
@@ -163,7 +168,7 @@ describe.skipIf(!hasChromium)('the page', () => {
     expect(third?.step).toBeGreaterThan(0);
     const at = { x: 60, y: ((third?.y ?? 0) + 3) * scale };
     await page.locator('#picture').click({ position: at });
-    await position(page, `step ${third?.step} of`);
+    await waitForPosition(page, `step ${third?.step} of`);
     expect(errors).toEqual([]);
     await page.close();
   });
@@ -174,11 +179,11 @@ describe.skipIf(!hasChromium)('the page', () => {
     const { page, errors } = await openPage(openFile(twoPhaseCommit, runFileOf(recorded)));
     await page.getByText('On the path of a recorded run').waitFor();
     await page.locator('.ahead').click();
-    await position(page, 'step 1 of');
+    await waitForPosition(page, 'step 1 of');
     await choose(page, 'p1 crashes');
     await page.getByText('This path left the file’s path after step 1.').waitFor();
     await page.getByRole('button', { name: 'Back to the file’s path' }).click();
-    await position(page, `step 1 of ${recorded.trace.length}`);
+    await waitForPosition(page, `step 1 of ${recorded.trace.length}`);
     expect(errors).toEqual([]);
     await page.close();
   });

@@ -26,11 +26,11 @@ const localSearcher =
   });
 
 /** A session's controller, called as the page's script calls it. */
-function pageOn(system: AnySystem, session: Parameters<typeof openFile>[1] | object, input = {}) {
+function pageOn(system: AnySystem, session: Parameters<typeof openFile>[1] | object, options = {}) {
   const openedSession =
     'header' in session
-      ? openFile(system, session as RunFile, input)
-      : openSession(system, { ...session, ...input });
+      ? openFile(system, session as RunFile, options)
+      : openSession(system, { ...session, ...options });
   const controller = new SessionController(openedSession, localSearcher(system));
   const postAction = (name: string, body = {}) =>
     controller.dispatch(name, { version: controller.finding().version, ...body });
@@ -50,7 +50,7 @@ function pageOn(system: AnySystem, session: Parameters<typeof openFile>[1] | obj
   return { controller, act: postAction, take, find, search };
 }
 
-const voted = [
+const votingSteps = [
   'coordinator starts the request BEGIN',
   'p1 receives PREPARE from coordinator',
   'p2 receives PREPARE from coordinator',
@@ -64,29 +64,32 @@ const parameters = { participants: 2, votes: 'yes' } as const;
 describe('after the coordinator of two-phase commit has crashed following the votes', () => {
   test('no safety property can be violated, but no participant can decide without its restart', async () => {
     const { take, find } = pageOn(twoPhaseCommit, { parameters });
-    for (const step of [...voted, 'coordinator crashes']) take(step);
-    const found = await find();
-    expect(found?.words).toMatch(/^No run from here violates a property: \d+ states are reachable/);
-    expect(found?.within).toMatch(
+    for (const step of [...votingSteps, 'coordinator crashes']) take(step);
+    const finding = await find();
+    expect(finding?.words).toMatch(
+      /^No run from here violates a property: \d+ states are reachable/,
+    );
+    expect(finding?.within).toMatch(
       /^asynchronous timing, no more crashes, at most 1 restart, no partitions, /,
     );
 
-    const forever = pageOn(twoPhaseCommit, { parameters, scope: { restarts: 0 } });
-    for (const step of [...voted, 'coordinator crashes']) forever.take(step);
-    const blocked = await forever.find('AC5 termination');
+    const noRestarts = pageOn(twoPhaseCommit, { parameters, scope: { restarts: 0 } });
+    for (const step of [...votingSteps, 'coordinator crashes']) noRestarts.take(step);
+    const blocked = await noRestarts.find('AC5 termination');
     expect(blocked?.words).toBe('AC5 termination is violated here.');
     expect(blocked?.results[0]?.note).toBe('from this state its goal can no longer be reached');
   });
 });
 
 describe('a violation of three-phase commit', () => {
-  const input = { scope: { partitions: 1, crashes: 0 }, timing: 'asynchronous' } as const;
+  const options = { scope: { partitions: 1, crashes: 0 }, timing: 'asynchronous' } as const;
 
   test('extends the path, and every step of it is enabled', async () => {
-    const page = pageOn(threePhaseCommit, { parameters }, input);
-    for (const step of voted) page.take(step);
-    const found = await page.find('AC1 agreement');
-    const [, steps] = /can be violated: (\d+) more steps lead there/.exec(found?.words ?? '') ?? [];
+    const page = pageOn(threePhaseCommit, { parameters }, options);
+    for (const step of votingSteps) page.take(step);
+    const finding = await page.find('AC1 agreement');
+    const [, steps] =
+      /can be violated: (\d+) more steps lead there/.exec(finding?.words ?? '') ?? [];
     const state = page.controller.state();
     expect([state.position, state.last]).toEqual([7, 7 + Number(steps)]);
     const end = page.act('jump', { step: state.last });
@@ -95,13 +98,13 @@ describe('a violation of three-phase commit', () => {
   });
 
   test('is not shown automatically if the user has moved on', async () => {
-    const page = pageOn(threePhaseCommit, { parameters }, input);
-    for (const step of voted.slice(0, 3)) page.take(step);
+    const page = pageOn(threePhaseCommit, { parameters }, options);
+    for (const step of votingSteps.slice(0, 3)) page.take(step);
     const pendingSearch = page.find('AC1 agreement');
     page.act('undo');
-    const found = await pendingSearch;
+    const finding = await pendingSearch;
     expect(page.controller.state()).toMatchObject({ position: 2, last: 3 });
-    expect(found?.words).not.toContain('Forward');
+    expect(finding?.words).not.toContain('Forward');
     expect(page.act('show', { property: 'AC1 agreement' }).position).toBe(3);
     expect(page.controller.state().last).toBeGreaterThan(8);
     expect(() => page.act('show', { property: 'AC2 finality' })).toThrow('no run to show');
@@ -111,8 +114,8 @@ describe('a violation of three-phase commit', () => {
 test('of two searches only the later one puts a run on the path', async () => {
   const page = pageOn(twoPhaseCommit, { parameters, scope: { restarts: 0 } });
   page.act('find', { property: 'AC5 termination' });
-  const found = await page.find('AC1 agreement');
-  expect(found?.results).toMatchObject([{ name: 'AC1 agreement', status: 'holds' }]);
+  const finding = await page.find('AC1 agreement');
+  expect(finding?.results).toMatchObject([{ name: 'AC1 agreement', status: 'holds' }]);
   expect(page.controller.state().last).toBe(0);
   await page.find('AC5 termination');
   expect(page.controller.state().last).toBeGreaterThan(0);
@@ -125,9 +128,9 @@ test('a search follows a simulated run, on which equal messages were in flight',
   const file = runFileOf(result);
   const page = pageOn(twoPhaseCommit, file);
   page.act('jump', { step: file.decisions.length });
-  const found = await page.find('AC1 agreement');
-  expect(found?.words).toContain('No run from here violates AC1 agreement');
-  expect(found?.within).toContain('at most 2 equal messages in flight');
+  const finding = await page.find('AC1 agreement');
+  expect(finding?.words).toContain('No run from here violates AC1 agreement');
+  expect(finding?.within).toContain('at most 2 equal messages in flight');
 });
 
 test('a lasso shows where its cycle begins', async () => {
@@ -151,8 +154,8 @@ test('a lasso shows where its cycle begins', async () => {
     ],
   }) as AnySystem;
   const page = pageOn(system, {});
-  const found = await page.find();
-  expect(found?.results[0]?.note).toMatch(/by an infinite run: .* repeat.* forever/);
+  const finding = await page.find();
+  expect(finding?.results[0]?.note).toMatch(/by an infinite run: .* repeat.* forever/);
   expect(page.controller.state().history.filter(({ beginsCycle }) => beginsCycle)).toHaveLength(1);
 });
 
@@ -193,24 +196,24 @@ describe('a check in stages', () => {
 
   test('reports the states of each stage, the parameters that it keeps, and what it leaves out', async () => {
     const page = pageOn(twoPhaseCommit, { parameters: { participants: 5, votes: 'yes' }, stages });
-    const found = await page.search('stages');
+    const finding = await page.search('stages');
     const { distinct } = check(twoPhaseCommit, { parameters, scope: reliable });
-    expect(found?.words).toContain('none violates a property');
-    expect(found?.results).toMatchObject([
+    expect(finding?.words).toContain('none violates a property');
+    expect(finding?.results).toMatchObject([
       { name: '1 participant, votes = yes', status: 'holds' },
       {
         name: '2 participants, votes = yes',
         note: `${distinct.toLocaleString('en')} states, asynchronous timing`,
       },
     ]);
-    expect(found?.notes.join()).toContain('AC5 termination');
+    expect(finding?.notes.join()).toContain('AC5 termination');
   });
 
   test('keeps a disabled rule, and opens its counterexample with the parameters of the stage', async () => {
     const page = pageOn(twoPhaseCommit, { parameters: { disable: 'wait-in-doubt' }, stages });
-    const found = await page.search('stages');
-    expect(found?.words).toBe('durability is violated in stage 1 of 2.');
-    const { last, nodes } = page.act('show', { property: found?.results[0]?.name });
+    const finding = await page.search('stages');
+    expect(finding?.words).toBe('durability is violated in stage 1 of 2.');
+    const { last, nodes } = page.act('show', { property: finding?.results[0]?.name });
     expect(nodes.map(({ id }) => id)).toEqual(['coordinator', 'p1']);
     const { properties } = page.act('jump', { step: last });
     expect(properties.find(({ name }) => name === 'durability')?.status).toBe('violated');

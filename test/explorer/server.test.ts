@@ -137,7 +137,7 @@ describe('a bad request', () => {
     ['POST', '/undo', jsonHeaders, '{"version":-1}', 409, 'changed in another window'],
   ] as const)(
     '%s %s %j gives a one-line error',
-    async (method, path, headers, body, status, text) => {
+    async (method, path, headers, body, status, message) => {
       const before = await state();
       const httpResponse = await sendRequest(method, path, {
         headers,
@@ -145,7 +145,7 @@ describe('a bad request', () => {
       });
       expect(httpResponse.status).toBe(status);
       const { error } = JSON.parse(httpResponse.text) as { readonly error: string };
-      expect(error).toContain(text);
+      expect(error).toContain(message);
       expect(error).not.toContain('\n');
       expect((await state()).version).toBe(before.version);
     },

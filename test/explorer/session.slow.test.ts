@@ -212,9 +212,12 @@ describe('a run file', () => {
 
   test('of the checker names its property, and keeps its copy limit', () => {
     const result = check(nonBlockingQuestion, { parameters: { participants: 1 } });
-    const found = result.properties.find(({ name }) => name === 'non-blocking')?.counterexample;
-    if (found === undefined || !('header' in found)) throw new Error('no counterexample');
-    const session = openFile(nonBlockingQuestion, found);
+    const counterexample = result.properties.find(
+      ({ name }) => name === 'non-blocking',
+    )?.counterexample;
+    if (counterexample === undefined || !('header' in counterexample))
+      throw new Error('no counterexample');
+    const session = openFile(nonBlockingQuestion, counterexample);
     const { shown } = present(jumpTo(session, session.path.length - 1));
     expect(shown.origin).toMatchObject({ kind: 'counterexample', property: 'non-blocking' });
     expect(shown.properties.at(-1)).toMatchObject({ status: 'open' });
@@ -231,9 +234,9 @@ describe('a run file', () => {
     expect(() =>
       openFile(nonBlockingQuestion, { ...file, footer: { state: '0'.repeat(16) } }),
     ).toThrow(/diverges: .* the final state differs from the recording/);
-    const crash = { decision: { type: 'mend' as const } };
-    const twice = { ...file, decisions: [crash, ...file.decisions.slice(1)] };
-    expect(() => openFile(twoPhaseCommit, twice)).toThrow(/diverges: .* at decision \d+ of/);
+    const healDecision = { decision: { type: 'mend' as const } };
+    const diverging = { ...file, decisions: [healDecision, ...file.decisions.slice(1)] };
+    expect(() => openFile(twoPhaseCommit, diverging)).toThrow(/diverges: .* at decision \d+ of/);
   });
 });
 

@@ -36,7 +36,7 @@ const caller = setup({ types, delays: { again: 50 } }).createMachine({
   },
 });
 
-/** Charges first and remembers it afterwards, so that a crash in between charges twice. */
+/** Charges first and logs the charge afterwards, so that a crash in between leads to a second charge. */
 const payment = setup({
   types: { ...types, context: {} as { charged: boolean }, input: {} as { charged: boolean } },
   guards: { isNew: ({ context }) => !context.charged },
@@ -126,9 +126,9 @@ describe('an exception in a run', () => {
   test('is reported with its seed and run file, and fuzzing continues', () => {
     const { verdict, runs, violations } = fuzz(fragile, { runs: 20 });
     expect([verdict, runs]).toEqual(['violated', 20]);
-    const found = violations.find(({ property }) => property === 'error');
-    expect(found?.error).toContain('no second charge expected');
-    const { seed = 0, faults = [], weather, runFile } = found ?? {};
+    const violation = violations.find(({ property }) => property === 'error');
+    expect(violation?.error).toContain('no second charge expected');
+    const { seed = 0, faults = [], weather, runFile } = violation ?? {};
     expect(() => run(fragile, { seed, faults, ...weather, horizonMs: 10_000 })).toThrow(
       'no second charge expected',
     );
@@ -160,7 +160,7 @@ test('the retries of a workload are kept: operations are resent', () => {
     seed: 1,
     numRuns: 50,
   });
-  const runs = generated.map((one) => run(clients, one).metrics.operations);
+  const runs = generated.map((scenario) => run(clients, scenario).metrics.operations);
   expect(runs.some(({ attempts, invoked }) => attempts > invoked)).toBe(true);
   expect(Math.max(...runs.map(({ invoked }) => invoked))).toBeLessThanOrEqual(10);
 });

@@ -26,7 +26,7 @@ const leaky = variant(tillSystem, 'leaky', {
 });
 
 function countPassed({ trace }: Run): number {
-  return trace.flatMap(({ effects }) => effects).filter((one) => 'passed' in one).length;
+  return trace.flatMap(({ effects }) => effects).filter((effect) => 'passed' in effect).length;
 }
 
 describe('operations', () => {
@@ -37,7 +37,7 @@ describe('operations', () => {
       expect(JSON.parse(JSON.stringify(planned))).toEqual(planned);
       lengths.add(planned.length);
       for (const process of ['c1', 'c2']) {
-        const processOperations = planned.filter((one) => one.process === process);
+        const processOperations = planned.filter((entry) => entry.process === process);
         expect(processOperations.map(({ operation }) => operation.type)).toEqual(
           names.slice(0, processOperations.length),
         );
@@ -50,7 +50,7 @@ describe('operations', () => {
     const countOverdrafts = (order: 'declared' | 'any'): number =>
       fc
         .sample(scenarios(tillSystem, { order, atMost: 0 }), { seed: 1, numRuns: 100 })
-        .filter((one) => run(tillSystem, one).verdict === 'violated').length;
+        .filter((scenario) => run(tillSystem, scenario).verdict === 'violated').length;
     expect(countOverdrafts('declared')).toBe(0);
     expect(countOverdrafts('any')).toBeGreaterThan(10);
   });
@@ -153,13 +153,13 @@ describe('coverage', () => {
   });
 
   test('recording changes no run, and reports what a run covered', () => {
-    const { record: watched } = recordCoverage(instantiate(tillSystem));
+    const { record: withCoverage } = recordCoverage(instantiate(tillSystem));
     for (let seed = 0; seed < 10; seed++) {
       const plain = run(tillSystem, { seed, trace: true });
-      const seen = watched(() => run(tillSystem, { seed, trace: true }));
-      expect(seen.digest).toBe(plain.digest);
+      const recorded = withCoverage(() => run(tillSystem, { seed, trace: true }));
+      expect(recorded.digest).toBe(plain.digest);
       expect(countPassed(plain)).toBe(0);
-      expect(countPassed(seen)).toBeGreaterThan(0);
+      expect(countPassed(recorded)).toBeGreaterThan(0);
     }
   });
 });

@@ -48,10 +48,10 @@ describe('operations generated from a workload', () => {
   });
 
   test('follow the weights of their types, and cover every key', () => {
-    const all = sampled.flat().filter(({ process }) => process === 'c1');
-    const writes = all.filter(({ operation }) => operation.type === 'WRITE');
-    expect(writes.length / all.length).toBeGreaterThan(0.15);
-    expect(writes.length / all.length).toBeLessThan(0.35);
+    const openLoopOperations = sampled.flat().filter(({ process }) => process === 'c1');
+    const writes = openLoopOperations.filter(({ operation }) => operation.type === 'WRITE');
+    expect(writes.length / openLoopOperations.length).toBeGreaterThan(0.15);
+    expect(writes.length / openLoopOperations.length).toBeLessThan(0.35);
     const keys = writes.map(({ operation }) => (operation as unknown as { key: string }).key);
     expect([...new Set(keys)].sort()).toEqual(['k1', 'k2', 'k3']);
   });
@@ -70,17 +70,18 @@ describe('operations generated from a workload', () => {
   });
 
   test("come from the scenario's workload if it has one", () => {
-    const all = fc.sample(operations(serviceSystem, { scenario: 'quiet', operationsAtMost: 9 }), {
+    const plans = fc.sample(operations(serviceSystem, { scenario: 'quiet', operationsAtMost: 9 }), {
       seed: 4,
       numRuns: 20,
     });
-    const planned = all.find(({ length }) => length > 5) ?? [];
+    const planned = plans.find(({ length }) => length > 5) ?? [];
     expect(planned[0]).toMatchObject({ process: 'client1', atMs: expect.any(Number) });
     const generated = fc.sample(scenarios(serviceSystem, { scenario: 'quiet' }), {
       seed: 4,
       numRuns: 5,
     });
-    for (const one of generated) expect(run(serviceSystem, one).verdict).not.toBe('unknown');
+    for (const scenario of generated)
+      expect(run(serviceSystem, scenario).verdict).not.toBe('unknown');
   });
 
   test('reject an invalid bound', () => {
@@ -98,10 +99,10 @@ test('fuzzing a workload finds a violation, and shrinks it to the necessary oper
     runs: 60,
     seed: 2,
   });
-  const found = violations.find(({ property }) => property === 'one effect a key');
-  expect(found?.operations).toHaveLength(1);
-  expect(found?.faults.map(({ fault }) => fault)).toEqual(['duplication']);
-  expect(found && replay(serviceSystem, found.runFile)).toMatchObject({
+  const violation = violations.find(({ property }) => property === 'one effect a key');
+  expect(violation?.operations).toHaveLength(1);
+  expect(violation?.faults.map(({ fault }) => fault)).toEqual(['duplication']);
+  expect(violation && replay(serviceSystem, violation.runFile)).toMatchObject({
     violated: ['one effect a key'],
   });
 });

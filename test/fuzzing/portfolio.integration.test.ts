@@ -69,10 +69,10 @@ const register = defineSystem({
   properties: ({ invariant }) => [
     invariant(
       'no rollback',
-      ({ processes: { store: one }, parameters, faults }) =>
+      ({ processes: { store: storeView }, parameters, faults }) =>
         faults.crashes > 0 ||
-        !one.up ||
-        one.context.highest - one.context.version <= parameters.lag,
+        !storeView.up ||
+        storeView.context.highest - storeView.context.version <= parameters.lag,
     ),
   ],
 });
@@ -99,15 +99,15 @@ describe('a bug that needs a very late message', () => {
 
   test.each(['nemesis', 'walks', 'guided'] as const)('is found and shrunk by %s', (strategy) => {
     const options = { strategies: [strategy], runs: 150 };
-    const found = firstViolation(acceptsStale, options);
-    expect(found).toMatchObject({ property: 'no rollback', strategy });
+    const violation = firstViolation(acceptsStale, options);
+    expect(violation).toMatchObject({ property: 'no rollback', strategy });
     // The minimum is three timeouts and two deliveries. A later pair of versions needs more timeouts.
-    expect(found.decisions.filter(({ type }) => type !== 'fire')).toHaveLength(2);
-    expect(replay(acceptsStale, found.runFile)).toMatchObject({
+    expect(violation.decisions.filter(({ type }) => type !== 'fire')).toHaveLength(2);
+    expect(replay(acceptsStale, violation.runFile)).toMatchObject({
       same: true,
       violated: ['no rollback'],
     });
-    expect(firstViolation(acceptsStale, options)).toEqual(found);
+    expect(firstViolation(acceptsStale, options)).toEqual(violation);
     expect(fuzz(register, options).verdict).toBe('holds');
   });
 
@@ -123,13 +123,13 @@ describe('a bug that needs a very late message', () => {
   test('is found and shrunk by fast-check', () => {
     const isSafe = fc.property(
       walks(acceptsStale),
-      (one) => runWalk(acceptsStale, one).verdict === 'holds',
+      (candidate) => runWalk(acceptsStale, candidate).verdict === 'holds',
     );
     const [walk] = fc.check(isSafe, { seed: 1 }).counterexample ?? [];
     expect(walk?.decisions.filter(({ type }) => type !== 'fire')).toHaveLength(2);
     const survives = fc.property(
       nemesisRuns(acceptsStale),
-      (one) => run(acceptsStale, one).verdict !== 'violated',
+      (runOptions) => run(acceptsStale, runOptions).verdict !== 'violated',
     );
     const [options] = fc.check(survives, { seed: 1, numRuns: 300 }).counterexample ?? [];
     if (options === undefined) throw new Error('fast-check found no counterexample');
@@ -148,13 +148,13 @@ test('an exception in a walk is a violation, whose run file ends before it', () 
       return true;
     },
   );
-  const found = firstViolation(throwing, { strategies: ['walks'] });
-  expect(found).toMatchObject({
+  const violation = firstViolation(throwing, { strategies: ['walks'] });
+  expect(violation).toMatchObject({
     property: 'error',
     error: expect.stringContaining('out of order'),
   });
-  expect(replay(throwing, found.runFile as RunFile).same).toBe(true);
-  expect(() => runWalk(throwing, found.walk ?? { decisions: [] })).toThrow('out of order');
+  expect(replay(throwing, violation.runFile as RunFile).same).toBe(true);
+  expect(() => runWalk(throwing, violation.walk ?? { decisions: [] })).toThrow('out of order');
 });
 
 test('a conditional claim is evaluated only under its conditions', () => {
@@ -177,7 +177,7 @@ describe('declared parameters', () => {
     new Set(
       fc
         .sample(walks(system, { parameters }), { seed: 1, numRuns: 20 })
-        .map((one) => one.parameters?.lag),
+        .map((walk) => walk.parameters?.lag),
     );
 
   test('are drawn, unless the user or a variant sets them', () => {

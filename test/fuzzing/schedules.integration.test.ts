@@ -32,8 +32,8 @@ const sample = (arbitrary: fc.Arbitrary<Schedule>, numRuns = 500) =>
 /** The duration of a fault; undefined if it is permanent. */
 const durationOf = (fault: Fault): number | undefined =>
   'forMs' in fault ? fault.forMs : undefined;
-const kindsIn = (all: readonly Schedule[]) =>
-  [...new Set(all.flat().map(({ fault }) => fault))].sort();
+const kindsIn = (sampled: readonly Schedule[]) =>
+  [...new Set(sampled.flat().map(({ fault }) => fault))].sort();
 
 test('every schedule is valid for the system, and is plain data', () => {
   for (const faults of sample(schedules(twoPhaseCommit), 100)) {
@@ -88,28 +88,30 @@ test("the fault kinds default to the system's fault model, unless others are req
 });
 
 test.each(faultKinds)('%s is generated on request, as valid plain data', (kind) => {
-  const all = sample(schedules(twoPhaseCommit, { kinds: [kind], crashPoints: false }), 200);
-  expect(kindsIn(all)).toEqual([kind]);
-  for (const faults of all) {
+  const sampled = sample(schedules(twoPhaseCommit, { kinds: [kind], crashPoints: false }), 200);
+  expect(kindsIn(sampled)).toEqual([kind]);
+  for (const faults of sampled) {
     expect(JSON.parse(JSON.stringify(faults))).toEqual(faults);
     run(twoPhaseCommit, { seed: 1, faults, horizonMs: 1 });
   }
   // Every field in the catalogue is generated, except crash points (taken from a run), disk loss, and fields that wait
   // for a process to emit a mark or to crash.
-  const left = ['point', 'loseDisk', 'nodes', 'mark', 'takesMs', 'untilCrash'];
-  const fields = Object.keys(catalogue[kind].fields).filter((field) => !left.includes(field));
-  const usedFields = new Set(all.flat().flatMap((fault) => Object.keys(fault)));
+  const notGenerated = ['point', 'loseDisk', 'nodes', 'mark', 'takesMs', 'untilCrash'];
+  const fields = Object.keys(catalogue[kind].fields).filter(
+    (field) => !notGenerated.includes(field),
+  );
+  const usedFields = new Set(sampled.flat().flatMap((fault) => Object.keys(fault)));
   const links = kind === 'partition' || kind === 'hold' ? ['links'] : [];
-  for (const field of fields.filter((one) => !links.includes(one)))
+  for (const field of fields.filter((name) => !links.includes(name)))
     expect(usedFields).toContain(field);
 });
 
 test.each(faultKinds)('%s shrinks to one early, mild fault with few fields', (kind) => {
-  const never = fc.property(
+  const hasNoFaults = fc.property(
     schedules(twoPhaseCommit, { kinds: [kind], crashPoints: false }),
     (faults) => faults.length === 0,
   );
-  const { counterexample } = fc.check(never, { seed: 1 });
+  const { counterexample } = fc.check(hasNoFaults, { seed: 1 });
   const [fault] = counterexample?.[0] ?? [];
   expect(counterexample?.[0]).toHaveLength(1);
   expect(fault).toMatchObject({ fault: kind, atMs: 0 });
@@ -145,8 +147,8 @@ test('the parameters determine the nodes', () => {
 });
 
 test('every fault ends with `everyFaultEnds`, and some are permanent otherwise', () => {
-  const permanentFaults = (all: readonly Schedule[]) =>
-    all.flat().filter((fault) => durationOf(fault) === undefined).length;
+  const permanentFaults = (sampled: readonly Schedule[]) =>
+    sampled.flat().filter((fault) => durationOf(fault) === undefined).length;
   expect(permanentFaults(sample(schedules(twoPhaseCommit, { everyFaultEnds: true })))).toBe(0);
   expect(permanentFaults(sample(schedules(twoPhaseCommit)))).toBeGreaterThan(0);
 });

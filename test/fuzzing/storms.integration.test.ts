@@ -12,7 +12,7 @@ const server = createMachine({
 });
 
 /** The client retries on a timer and, with `isEager`, also at once after each rejection. */
-function systemOf(isEager: boolean, retryMs: number) {
+function retrySystem(isEager: boolean, retryMs: number) {
   const client = createMachine({
     id: 'client',
     initial: 'waiting',
@@ -33,20 +33,20 @@ function systemOf(isEager: boolean, retryMs: number) {
 }
 
 test('a message storm is reported as stuck long before the horizon', () => {
-  const { done, stormAtMs } = runUntilStorm(systemOf(true, 50), { seed: 1, horizonMs: 600_000 });
+  const { done, stormAtMs } = runUntilStorm(retrySystem(true, 50), { seed: 1, horizonMs: 600_000 });
   expect([done.outcome, done.virtualMs]).toEqual(['stuck', stormAtMs]);
   expect(done.metrics.messages.sent).toBeLessThan(40_000);
 });
 
 test('heavy traffic at a constant rate runs to its horizon', () => {
-  const system = systemOf(false, 1);
+  const system = retrySystem(false, 1);
   const { done, stormAtMs } = runUntilStorm(system, { seed: 1 });
   expect(done.metrics.messages.sent).toBeGreaterThan(16_384);
   expect([stormAtMs, done.digest]).toEqual([undefined, run(system, { seed: 1 }).digest]);
 });
 
 test('fuzz reports it, with a run file that replays', () => {
-  const system = systemOf(true, 50);
+  const system = retrySystem(true, 50);
   const [violation] = fuzz(system, { runs: 1, faults: [] }).violations;
   expect(violation?.property).toBe('stuck');
   expect(replay(system, violation?.runFile as never).ending?.outcome).toBe('stuck');
@@ -55,7 +55,7 @@ test('fuzz reports it, with a run file that replays', () => {
 test('a run that has settled continues through a storm, to a later violation', () => {
   const bounded = invariant('bounded traffic', ({ inFlight }) => inFlight.length < 60);
   const system = defineSystem({
-    ...systemOf(true, 50),
+    ...retrySystem(true, 50),
     settled: () => true,
     properties: [bounded],
   });
@@ -64,25 +64,25 @@ test('a run that has settled continues through a storm, to a later violation', (
   expect([done.verdict, stormAtMs]).toEqual(['violated', undefined]);
 });
 
-const multiplying = defineSystem({
-  ...systemOf(true, 5000),
+const duplicatingSystem = defineSystem({
+  ...retrySystem(true, 5000),
   network: { duplication: true },
   settled: () => true,
 });
 const duplication = [{ fault: 'duplication', probability: 0.5, atMs: 0 }] as const;
 
 test('a run whose traffic is multiplied by duplicates ends early, although it has settled', () => {
-  const { done, stormAtMs } = runUntilStorm(multiplying, { seed: 1, faults: duplication });
+  const { done, stormAtMs } = runUntilStorm(duplicatingSystem, { seed: 1, faults: duplication });
   expect([done.verdict, done.virtualMs]).toEqual(['holds', stormAtMs]);
   expect(done.metrics.messages.sent).toBeLessThan(40_000);
 });
 
 test('fuzz counts the runs that were cut short without a violation, and no others', () => {
-  const truncated = fuzz(multiplying, { runs: 2, faults: duplication });
+  const truncated = fuzz(duplicatingSystem, { runs: 2, faults: duplication });
   expect(truncated).toMatchObject({ verdict: 'holds', runs: 2, truncatedRuns: 2 });
-  const complete = fuzz(multiplying, { runs: 2, faults: [] });
+  const complete = fuzz(duplicatingSystem, { runs: 2, faults: [] });
   expect(complete).toMatchObject({ verdict: 'holds', runs: 2, truncatedRuns: 0 });
-  const stuck = fuzz(systemOf(true, 50), { runs: 1, faults: [] });
+  const stuck = fuzz(retrySystem(true, 50), { runs: 1, faults: [] });
   expect(stuck).toMatchObject({ verdict: 'violated', runs: 1, truncatedRuns: 0 });
 });
 

@@ -12,21 +12,21 @@ describe.each(Object.entries(subjects))('random histories of a %s', (name, subje
   const { model } = subject;
 
   test('have the same verdict as a brute-force search', () => {
-    const observed = { holds: 0, violated: 0, unknown: 0, pending: 0 };
+    const counts = { holds: 0, violated: 0, unknown: 0, pending: 0 };
     fc.assert(
       fc.property(histories(subject), (operations) => {
         const { verdict } = checkHistory(operations, model);
-        observed[verdict]++;
-        if (operations.some(({ returned }) => returned === undefined)) observed.pending++;
+        counts[verdict]++;
+        if (operations.some(({ returned }) => returned === undefined)) counts.pending++;
         expect(verdict).toBe(naiveCheck(operations, model) ? 'holds' : 'violated');
       }),
       { seed: 14_81, numRuns },
     );
-    // Otherwise the agreement would prove little.
-    expect(observed.holds, name).toBeGreaterThan(numRuns / 10);
-    expect(observed.violated, name).toBeGreaterThan(numRuns / 10);
-    expect(observed.pending, name).toBeGreaterThan(numRuns / 3);
-    expect(observed.unknown, name).toBe(0);
+    // Every kind of history must occur often, or the agreement would prove little.
+    expect(counts.holds, name).toBeGreaterThan(numRuns / 10);
+    expect(counts.violated, name).toBeGreaterThan(numRuns / 10);
+    expect(counts.pending, name).toBeGreaterThan(numRuns / 3);
+    expect(counts.unknown, name).toBe(0);
   });
 
   test('are explained by legal orders, and by the shortest prefix without one', () => {
@@ -65,13 +65,13 @@ describe.each(Object.entries(subjects))('random histories of a %s', (name, subje
   test('are searched identically in increments and in one call', () => {
     fc.assert(
       fc.property(histories(subject), (operations) => {
-        const full = new Search(model, operations);
-        const slow = new Search(model, operations);
-        full.run(1_000_000);
-        while (slow.progress === 'open') slow.run(1);
-        expect(slow.progress).toBe(full.progress);
-        expect(slow.steps).toBe(full.steps);
-        expect(slow.furthest).toEqual(full.furthest);
+        const singleRun = new Search(model, operations);
+        const incremental = new Search(model, operations);
+        singleRun.run(1_000_000);
+        while (incremental.progress === 'open') incremental.run(1);
+        expect(incremental.progress).toBe(singleRun.progress);
+        expect(incremental.steps).toBe(singleRun.steps);
+        expect(incremental.furthest).toEqual(singleRun.furthest);
       }),
       { seed: 14_83, numRuns: numRuns / 3 },
     );
@@ -79,20 +79,20 @@ describe.each(Object.entries(subjects))('random histories of a %s', (name, subje
 });
 
 /**
- * The history up to a point in time; a call that returns exactly then may count as completed or not. Pending calls keep
- * their eventual response.
+ * The history up to time `at`. A call that returns exactly at `at` counts as completed only if `isInclusive`. Pending
+ * calls keep their eventual response.
  */
 function truncateAt(
   operations: readonly Operation[],
   at: number,
-  isIncluded: boolean,
+  isInclusive: boolean,
 ): readonly Operation[] {
   return operations
     .filter(({ invoked }) => invoked <= at)
     .map((operation) => {
       const { returned, ...call } = operation;
-      const isKnown = returned !== undefined && (isIncluded ? returned <= at : returned < at);
-      return isKnown ? operation : call;
+      const hasReturned = returned !== undefined && (isInclusive ? returned <= at : returned < at);
+      return hasReturned ? operation : call;
     });
 }
 

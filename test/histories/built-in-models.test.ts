@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { builtInModel, checkHistory, readHistory } from '../../src/histories/index.ts';
 
-/** One event a line, `0 :invoke :read nil`, as in Jepsen's history.txt. */
+/** Checks a history with one event per line, such as `0 :invoke :read nil`, as in Jepsen's history.txt. */
 function verdict(model: string, ...lines: readonly string[]): string {
   return checkHistory(readHistory(lines.join('\n')).operations, builtInModel(model)).verdict;
 }
@@ -25,10 +25,12 @@ describe('a mutex', () => {
   });
 
   test('may have been released by a client that never got a response', () => {
-    const lost = ['1 :invoke :release nil', '1 :info :release nil'];
+    const pendingRelease = ['1 :invoke :release nil', '1 :info :release nil'];
     const acquire = sequential('acquire nil');
-    expect(verdict('mutex', ...acquire, ...lost, ...acquire)).toBe('holds');
-    expect(verdict('mutex', ...acquire, ...lost, ...acquire, ...acquire)).toBe('violated');
+    expect(verdict('mutex', ...acquire, ...pendingRelease, ...acquire)).toBe('holds');
+    expect(verdict('mutex', ...acquire, ...pendingRelease, ...acquire, ...acquire)).toBe(
+      'violated',
+    );
   });
 });
 
@@ -64,23 +66,23 @@ test('a counter returns the sum', () => {
 });
 
 describe('a bank', () => {
-  const first = sequential('read nil -> {0 10, 1 0}');
+  const initialRead = sequential('read nil -> {0 10, 1 0}');
   const transfer = sequential('transfer {:from 0, :to 1, :amount 4}');
 
   test('conserves the total balance, which the first read determines', () => {
-    expect(verdict('bank', ...first, ...transfer, ...sequential('read nil -> {0 6, 1 4}'))).toBe(
-      'holds',
-    );
-    expect(verdict('bank', ...first, ...transfer, ...sequential('read nil -> {0 6, 1 0}'))).toBe(
-      'violated',
-    );
+    expect(
+      verdict('bank', ...initialRead, ...transfer, ...sequential('read nil -> {0 6, 1 4}')),
+    ).toBe('holds');
+    expect(
+      verdict('bank', ...initialRead, ...transfer, ...sequential('read nil -> {0 6, 1 0}')),
+    ).toBe('violated');
     expect(
       verdict('bank', ...transfer, ...sequential('read nil -> [6 4]', 'read nil -> [6 4]')),
     ).toBe('holds');
   });
 
   test('has no account below zero', () => {
-    expect(verdict('bank', ...first, ...transfer, ...transfer, ...transfer)).toBe('violated');
+    expect(verdict('bank', ...initialRead, ...transfer, ...transfer, ...transfer)).toBe('violated');
     expect(verdict('bank', ...sequential('read nil -> {0 -1, 1 11}'))).toBe('violated');
   });
 });

@@ -4,12 +4,12 @@ import { describe, expect, test } from 'vitest';
 import { history, model } from '../../docs/examples/6-own-model.ts';
 import { builtInModels, checkHistory, type Operation } from '../../src/histories/index.ts';
 
-const text = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
-const page = text('../../docs/histories.md');
+const readText = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
+const page = readText('../../docs/histories.md');
 
 describe('the page', () => {
   test('shows the example file unchanged', () => {
-    const program = text('../../docs/examples/6-own-model.ts');
+    const program = readText('../../docs/examples/6-own-model.ts');
     expect(page).toContain(program.slice(program.indexOf('import {')).trimEnd());
   });
 

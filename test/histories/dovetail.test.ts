@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkHistory, register as known, type Operation } from '../../src/histories/index.ts';
 
-/** Without the pruning that lets the search skip most of these orders. */
+/** The register model without its pruning, which would let the search skip most of these orders. */
 const { outlook: _, ...register } = known;
 
 /**
@@ -45,8 +45,8 @@ describe('a history with one bad key among twenty that are too hard', () => {
     const result = checkHistory([...hard, ...bad], register);
     expect(result.explanation?.key).toBe('bad');
     expect(result.steps).toBeLessThanOrEqual(21 * (1000 + 2000 + 4000 + 8000));
-    const input = result.partitions.slice(0, -1).map(({ steps }) => steps);
-    expect(input).toEqual(Array(20).fill(1000 + 2000 + 4000 + 8000));
+    const hardKeySteps = result.partitions.slice(0, -1).map(({ steps }) => steps);
+    expect(hardKeySteps).toEqual(Array(20).fill(1000 + 2000 + 4000 + 8000));
   });
 
   test('would not be found key by key: the first key alone takes over a million steps', () => {

@@ -6,22 +6,25 @@ import { exported, operationsOf, textOf } from './exported.ts';
 
 const folder = new URL('../../docs/histories/', import.meta.url);
 
-describe.each(exported)('$file', (one) => {
+describe.each(exported)('$file', (history) => {
   test('matches what its run produces', () => {
-    const text = textOf(one);
+    const text = textOf(history);
     if (process.env.UPDATE_GOLDEN === '1') {
       mkdirSync(folder, { recursive: true });
-      writeFileSync(new URL(one.file, folder), text);
+      writeFileSync(new URL(history.file, folder), text);
     }
-    expect(readFileSync(new URL(one.file, folder), 'utf8')).toBe(text);
+    expect(readFileSync(new URL(history.file, folder), 'utf8')).toBe(text);
   });
 
-  test(`with model ${one.model}: ${one.verdict}`, () => {
-    const { operations } = readHistory(readFileSync(new URL(one.file, folder), 'utf8'), one.file);
-    const { verdict, explanation } = checkHistory(operations, builtInModel(one.model));
-    expect(verdict).toBe(one.verdict);
+  test(`with model ${history.model}: ${history.verdict}`, () => {
+    const { operations } = readHistory(
+      readFileSync(new URL(history.file, folder), 'utf8'),
+      history.file,
+    );
+    const { verdict, explanation } = checkHistory(operations, builtInModel(history.model));
+    expect(verdict).toBe(history.verdict);
     expect(explanation === undefined).toBe(verdict === 'holds');
-    // After a write and read round trip, it equals the history that the system's property checked.
-    expect(checkHistory(operationsOf(one), builtInModel(one.model)).verdict).toBe(verdict);
+    // The original history, before the round trip through the file, has the same verdict.
+    expect(checkHistory(operationsOf(history), builtInModel(history.model)).verdict).toBe(verdict);
   });
 });

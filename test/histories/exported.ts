@@ -23,8 +23,8 @@ export interface ExportedHistory {
   readonly options: RunOptions;
 }
 
-/** Clients of a store that append, put and get for a while. */
-const clients = { clients: 5, operations: 24, keys: 2 };
+/** Workload parameters of the key-value store: its clients append, put and get. */
+const workload = { clients: 5, operations: 24, keys: 2 };
 
 export const exported: readonly ExportedHistory[] = [
   {
@@ -33,7 +33,7 @@ export const exported: readonly ExportedHistory[] = [
     model: 'kv',
     verdict: 'holds',
     about: 'A key-value store on Raft whose messages are lost now and then',
-    options: { seed: 1, scenario: 'lost-messages', parameters: clients },
+    options: { seed: 1, scenario: 'lost-messages', parameters: workload },
   },
   {
     file: 'store-without-sessions.edn',
@@ -41,7 +41,7 @@ export const exported: readonly ExportedHistory[] = [
     model: 'kv',
     verdict: 'violated',
     about: 'The same store, but it does not notice that a client repeats a request',
-    options: { seed: 1, scenario: 'lost-messages', parameters: { ...clients, sessions: false } },
+    options: { seed: 1, scenario: 'lost-messages', parameters: { ...workload, sessions: false } },
   },
   {
     file: 'register.edn',
@@ -66,12 +66,12 @@ export function operationsOf({ system: name, options }: ExportedHistory): readon
   const system = builtInSystem(name) as AnySystem;
   let observed: ClientHistory = {};
   const properties = system.properties as readonly { readonly kind: string }[];
-  const requested = properties.find(({ kind }) => kind === 'linearizable') as Linearizable<View>;
+  const property = properties.find(({ kind }) => kind === 'linearizable') as Linearizable<View>;
   const capturing: Linearizable<View> = {
-    ...requested,
+    ...property,
     judge: (view) => {
       observed = view.history;
-      return requested.judge(view);
+      return property.judge(view);
     },
   };
   run(variant(system, 'watched', { properties: [capturing] }) as AnySystem, options);
@@ -80,7 +80,7 @@ export function operationsOf({ system: name, options }: ExportedHistory): readon
 
 export function textOf(exported: ExportedHistory): string {
   const { seed, scenario, parameters = {} } = exported.options;
-  const set = Object.entries(parameters).map(([key, value]) => ` --set ${key}=${value}`);
-  const command = `run ${exported.system} --seed ${seed}${scenario === undefined ? '' : ` --scenario ${scenario}`}${set.join('')}`;
+  const setFlags = Object.entries(parameters).map(([key, value]) => ` --set ${key}=${value}`);
+  const command = `run ${exported.system} --seed ${seed}${scenario === undefined ? '' : ` --scenario ${scenario}`}${setFlags.join('')}`;
   return `; ${exported.about}\n; ${command}\n${writeHistory(operationsOf(exported))}`;
 }

@@ -13,7 +13,7 @@ const events = [
   '7\t:invoke\t:cas\t[77 3]',
   '7\t:fail\t:cas\t[77 3]\t:conn-closed',
 ];
-const read = [
+const expectedOperations = [
   { process: 2, f: 'write', input: 77 },
   { process: 4, f: 'cas', input: [77, 1], output: false },
   { process: 7, f: 'read', output: 77 },
@@ -24,7 +24,7 @@ describe("Jepsen's text", () => {
     const text = events.join('\n').replace('timed out', 'timed out\n  at java.net.Socket\n');
     const { format, operations, failed } = readHistory(text);
     expect(format).toBe('jepsen-text');
-    expect(operations).toMatchObject(read);
+    expect(operations).toMatchObject(expectedOperations);
     expect(failed).toMatchObject([{ operation: { f: 'cas', input: [77, 3] } }]);
   });
 
@@ -39,18 +39,18 @@ describe("Jepsen's text", () => {
       (event: string) => `INFO [2019-11-25 19:18:32,708] jepsen worker 2 - jepsen.util ${event}`,
     ],
   ])('jepsen.log as written %s is read, ignoring unrelated lines', (_, line) => {
-    const others = [
+    const unrelatedLines = [
       line('x').replace(/jepsen\.util.*/, 'jepsen.core: Running test:'),
       '{:remote',
       ' #jepsen.control.retry.Remote{:conn nil}}',
     ];
     const text = [
-      ...others,
+      ...unrelatedLines,
       ...events.flatMap((event) => [line(event), 'java.net.SocketException']),
     ];
     const { format, operations, lines } = readHistory(text.join('\n'));
     expect(format).toBe('jepsen-log');
-    expect(operations).toMatchObject(read);
+    expect(operations).toMatchObject(expectedOperations);
     expect(lines[0]).toBe(6);
   });
 
@@ -62,7 +62,7 @@ describe("Jepsen's text", () => {
 });
 
 describe("porcupine's operations", () => {
-  /** Nanoseconds since 1970, which differ only beyond the precision of a JavaScript number. */
+  /** Timestamps in nanoseconds since 1970, which differ only in digits that a JavaScript number cannot represent. */
   const at = (time: number): string => `17000000001234567${time}`;
   const operation = (input: string, output: string, from: number, to: number | string): string =>
     `{"ClientId":${from % 3},"Input":${input},"Call":${at(from)},"Output":${output},"Return":${typeof to === 'string' ? to : at(to)}}`;

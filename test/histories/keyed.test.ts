@@ -2,15 +2,18 @@
 import { describe, expect, test } from 'vitest';
 import { checkHistory, readHistory, register } from '../../src/histories/index.ts';
 
-/** `0 write [0 4]` is invoked, and returns the same value or the one after the arrow. */
+/**
+ * Expands each line, such as `0 write [0 4]`, to an invocation and a response. The response has the value after `->`,
+ * or else the invoked value.
+ */
 function history(...lines: readonly string[]): string {
   return lines
     .map((line) => {
       const [, process, f, value, response = value] =
         /^(\d+) (\S+) (.*?)(?: -> (.*))?$/.exec(line) ?? [];
-      const map = (type: string, input = '') =>
+      const ednEvent = (type: string, input = '') =>
         `{:process ${process}, :type :${type}, :f :${f}, :value ${input}}\n`;
-      return map('invoke', value) + map('ok', response);
+      return ednEvent('invoke', value) + ednEvent('ok', response);
     })
     .join('');
 }
@@ -57,12 +60,12 @@ describe('values that begin with a key', () => {
   });
 
   test('need a flag if no read reveals the format', () => {
-    const open = history('0 write [0 4]', '1 write [1 4]', '0 cas [0 [4 2]]');
-    expect(() => verdict(open)).toThrow(
+    const ambiguous = history('0 write [0 4]', '1 write [1 4]', '0 cas [0 [4 2]]');
+    expect(() => verdict(ambiguous)).toThrow(
       /^FILE line 1: \[0,4\] may be one value, or a key and .* add --keyed .* else --no-keyed$/,
     );
-    expect(verdict(open, true)).toBe('holds');
-    expect(verdict(open, false)).toBe('violated');
+    expect(verdict(ambiguous, true)).toBe('holds');
+    expect(verdict(ambiguous, false)).toBe('violated');
   });
 
   test('are rejected where some have a key and others none', () => {

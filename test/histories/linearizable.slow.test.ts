@@ -46,20 +46,23 @@ const steps = fc.array(
   { maxLength: 14 },
 );
 
-/** Invocations and responses as marks, and the same with real times. A client's fourth kind of step abandons a call. */
+/**
+ * Builds the same history twice: from marks, without times, and as operations with times. A step whose two values are
+ * both 2 abandons the client's pending call.
+ */
 function recorded(list: readonly Step[]) {
   let history: ClientHistory = {};
   const operations: Operation[] = [];
-  const open = new Map<string, number>();
+  const pendingByProcess = new Map<string, number>();
   for (const [time, { client, call, value, other }] of list.entries()) {
     const process = `c${client}`;
-    const at = open.get(process);
+    const pendingIndex = pendingByProcess.get(process);
     const isAbandoned = other === 2 && value === 2;
-    if (at === undefined || isAbandoned) {
+    if (pendingIndex === undefined || isAbandoned) {
       const input = call === 'read' ? undefined : call === 'cas' ? [value, other] : value;
       const data = input === undefined ? { type: call } : { type: call, input };
       history = withMark(history, { name: 'invoked', process, data });
-      open.set(process, operations.length);
+      pendingByProcess.set(process, operations.length);
       operations.push({
         process,
         f: call,
@@ -68,16 +71,21 @@ function recorded(list: readonly Step[]) {
       });
       continue;
     }
-    const created = operations[at] as Operation;
-    const output = created.f === 'write' ? undefined : created.f === 'cas' ? value > 0 : value;
+    const invocation = operations[pendingIndex] as Operation;
+    const output =
+      invocation.f === 'write' ? undefined : invocation.f === 'cas' ? value > 0 : value;
     history = withMark(
       history,
       output === undefined
         ? { name: 'returned', process }
         : { name: 'returned', process, data: { output } },
     );
-    operations[at] = { ...created, returned: time, ...(output === undefined ? {} : { output }) };
-    open.delete(process);
+    operations[pendingIndex] = {
+      ...invocation,
+      returned: time,
+      ...(output === undefined ? {} : { output }),
+    };
+    pendingByProcess.delete(process);
   }
   return { history, operations };
 }
@@ -100,27 +108,27 @@ describe('a history without times', () => {
   });
 
   it('keeps only the real-time order of responses and invocations', () => {
-    const precedes = (all: readonly Pick<Operation, 'invoked' | 'returned'>[]) =>
-      all.map((a) => all.map((b) => a.returned !== undefined && a.returned < b.invoked));
-    let merged = 0;
-    const observed = new Map<string, string>();
+    const precedes = (calls: readonly Pick<Operation, 'invoked' | 'returned'>[]) =>
+      calls.map((a) => calls.map((b) => a.returned !== undefined && a.returned < b.invoked));
+    let historyCollisions = 0;
+    const timedByHistory = new Map<string, string>();
     fc.assert(
       fc.property(steps, (list) => {
         const { history, operations } = recorded(list);
         const timed = timedCalls(history);
         expect(timed.length).toBe(operations.length);
         // Both are in invocation order; calls between the same two responses may be swapped.
-        const count = (table: readonly (readonly boolean[])[]) =>
+        const rowCounts = (table: readonly (readonly boolean[])[]) =>
           table.map((row) => row.filter(Boolean).length).sort();
-        expect(count(precedes(timed))).toEqual(count(precedes(operations)));
+        expect(rowCounts(precedes(timed))).toEqual(rowCounts(precedes(operations)));
         const key = canonical(history);
         const times = canonical(operations);
-        if (observed.has(key) && observed.get(key) !== times) merged++;
-        observed.set(key, times);
+        if (timedByHistory.has(key) && timedByHistory.get(key) !== times) historyCollisions++;
+        timedByHistory.set(key, times);
       }),
       { seed: 7, numRuns: 1000 },
     );
-    expect(merged).toBeGreaterThan(10);
+    expect(historyCollisions).toBeGreaterThan(10);
   });
 });
 
@@ -161,10 +169,10 @@ describe('of the published register systems', () => {
       blocked: { process: 'client1', operation: 'read() -> null' },
       order: [{ operation: 'write("A")', leaves: 'A' }, { operation: 'write("B") -> ?' }],
     });
-    const text = replay(singleCopy, property?.counterexample as RunFile);
-    expect(text.violated).toEqual(['linearizable']);
-    expect(text.explanations.linearizable).toEqual(property?.explanation);
-    expect(story(text, { width: 1000 })).toContain(
+    const replayed = replay(singleCopy, property?.counterexample as RunFile);
+    expect(replayed.violated).toEqual(['linearizable']);
+    expect(replayed.explanations.linearizable).toEqual(property?.explanation);
+    expect(story(replayed, { width: 1000 })).toContain(
       'read() -> null of process client1 cannot be linearized',
     );
   });
@@ -278,7 +286,7 @@ describe('of systems whose operations are invoked', () => {
   });
 
   it('without a response the property is not exercised', () => {
-    const lost = { ...storeSystem('synchronous'), network: { loss: true, reliable: [] } };
+    const lossySystem = { ...storeSystem('synchronous'), network: { loss: true, reliable: [] } };
     const silent = defineSystem({
       name: 'silent',
       nodes: () => ({
@@ -287,7 +295,7 @@ describe('of systems whose operations are invoked', () => {
       }),
       properties: [linearizable('linearizable', { model: kv })],
     });
-    expect(check(lost).properties[0]?.exercised).toBe(true);
+    expect(check(lossySystem).properties[0]?.exercised).toBe(true);
     expect(check(silent).properties[0]).toMatchObject({ verdict: 'holds', exercised: false });
     expect(run(silent, { seed: 1, horizonMs: 500 }).properties[0]).toMatchObject({
       verdict: 'holds',

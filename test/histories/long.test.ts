@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { checkHistory, type Operation, register } from '../../src/histories/index.ts';
 import { MemoryBudget } from '../../src/histories/search/memory.ts';
 import { Search } from '../../src/histories/search/search.ts';
-import { numbers, registerHistory } from './simulated-histories.ts';
+import { registerHistory, seededRandom } from './simulated-histories.ts';
 
 /** The same model, without the register-specific pruning. */
 const { outlook: _, ...plainModel } = register;
@@ -38,21 +38,21 @@ describe('a long history', () => {
 });
 
 test('the register-specific pruning changes no verdict', () => {
-  const random = numbers(5);
+  const random = seededRandom(5);
   const verdicts = { holds: 0, violated: 0, unknown: 0 };
   for (let seed = 0; seed < 600; seed++) {
     const shape = { operations: 5 + random(25), clients: 2 + random(4), lostOneIn: 6 };
     const valid = registerHistory(random(2) === 0 ? { ...shape, values: 3 } : shape, seed);
     const corruptIndex = random(valid.length);
-    const history = valid.map((item, index) =>
-      index === corruptIndex && item.f === 'read' && item.returned !== undefined
-        ? { ...item, output: (valid[random(valid.length)] as Operation).input ?? null }
-        : item,
+    const history = valid.map((operation, index) =>
+      index === corruptIndex && operation.f === 'read' && operation.returned !== undefined
+        ? { ...operation, output: (valid[random(valid.length)] as Operation).input ?? null }
+        : operation,
     );
     const { verdict, explanation } = checkHistory(history, register);
-    const slow = checkHistory(history, plainModel);
-    expect(verdict).toBe(slow.verdict);
-    expect(explanation?.blocked).toBe(slow.explanation?.blocked);
+    const unpruned = checkHistory(history, plainModel);
+    expect(verdict).toBe(unpruned.verdict);
+    expect(explanation?.blocked).toBe(unpruned.explanation?.blocked);
     verdicts[verdict]++;
   }
   expect(verdicts.holds).toBeGreaterThan(150);

@@ -37,13 +37,13 @@ describe.skipIf(!hasRecordedData)('a key-value history in which', () => {
 
   test.each(kvFiles)('an append that was seen is dropped is violated: %s', (file) => {
     const operations = recorded(file);
-    // Every text is appended once.
+    // Every appended string is unique.
     const observed = operations.filter(
       ({ f, key, input }) =>
         f === 'append' &&
         operations.some(
           (operation) =>
-            operation.key === key && operation.f === 'get' && holds(operation.output, input),
+            operation.key === key && operation.f === 'get' && containsText(operation.output, input),
         ),
     );
     const sampled = sampleEvenly(observed, 60);
@@ -87,6 +87,6 @@ function sampleEvenly<T>(list: readonly T[], count: number): readonly T[] {
   return list.filter((_, index) => index % stride === 0);
 }
 
-function holds(text: Operation['output'], part: Operation['input']): boolean {
+function containsText(text: Operation['output'], part: Operation['input']): boolean {
   return typeof text === 'string' && typeof part === 'string' && text.includes(part);
 }

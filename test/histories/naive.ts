@@ -22,13 +22,15 @@ function respectsRealTime(order: readonly Operation[]): boolean {
   );
 }
 
-/** The states in which the order may end, each key with a state of its own. */
+/** The possible final states after running the operations in this order. Each key has a separate state. */
 function finalStates<State>(order: readonly Operation[], model: Model<State>): readonly unknown[] {
   let candidates: readonly Readonly<Record<string, State>>[] = [{}];
   for (const operation of order) {
     const key = JSON.stringify(model.key?.(operation) ?? null);
-    candidates = candidates.flatMap((world) =>
-      model.step(world[key] ?? model.init, operation).map((state) => ({ ...world, [key]: state })),
+    candidates = candidates.flatMap((stateByKey) =>
+      model
+        .step(stateByKey[key] ?? model.init, operation)
+        .map((state) => ({ ...stateByKey, [key]: state })),
     );
   }
   return candidates;

@@ -70,7 +70,7 @@ export const subjects: Readonly<Record<string, Subject>> = {
           callOf('append', letter, nil),
         ),
       )
-      .map(([key, subject]) => ({ ...subject, key })),
+      .map(([key, call]) => ({ ...call, key })),
   },
   dice: {
     model: randomCounter,

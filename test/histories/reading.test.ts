@@ -67,7 +67,7 @@ describe('EDN maps', () => {
     '{:process 0, :type :ok, :f :append, :key "0", :value "x"}',
     '{:process 1, :type :invoke, :f :get, :key "0", :value nil}',
   ];
-  const read = [
+  const expectedOperations = [
     { process: 0, f: 'append', key: '0', input: 'x', output: 'x', invoked: 0, returned: 1 },
     { process: 1, f: 'get', key: '0', input: null, invoked: 2 },
   ];
@@ -80,7 +80,7 @@ describe('EDN maps', () => {
     ['with the tag of newer Jepsens', maps.map((map) => `#jepsen.history.Op${map}`).join('\n')],
     ['with discarded forms', `#_{:a 1} [${maps[0]} #_ :ignored ${maps.slice(1).join('')}]`],
   ])('%s', (_, text) => {
-    expect(readHistory(text)).toMatchObject({ format: 'edn', operations: read });
+    expect(readHistory(text)).toMatchObject({ format: 'edn', operations: expectedOperations });
   });
 
   test('record the line of each call', () => {
@@ -146,7 +146,7 @@ describe('EDN maps', () => {
 describe('JSON maps', () => {
   const call = '{"process":0,"type":"invoke","f":"read","value":null}';
   const response = '{"process":0,"type":":ok","f":":read","value":{"a}":[1,"\\"{"]}}';
-  const read = [
+  const expectedOperations = [
     { process: 0, f: 'read', input: null, output: { 'a}': [1, '"{'] }, invoked: 0, returned: 1 },
   ];
 
@@ -155,7 +155,7 @@ describe('JSON maps', () => {
     ['in a list', `[\n  ${call},\n  ${response}\n]`],
     ['with the nemesis', `[{"process":"nemesis","type":"info","f":"x"},${call},${response}]`],
   ])('%s', (_, text) => {
-    expect(readHistory(text)).toMatchObject({ format: 'json', operations: read });
+    expect(readHistory(text)).toMatchObject({ format: 'json', operations: expectedOperations });
   });
 
   test('may name their processes', () => {
@@ -255,15 +255,15 @@ describe('an invalid history is reported with its line and value', () => {
     ],
     ['[{"process":0,"type":"invoke","f":"read"},\n oops]', /line 2: "oops]" is not an operation/],
   ])('%#: %s', (text, message) => {
-    let output = '';
+    let actualMessage = '';
     try {
       readHistory(text, 'FILE');
     } catch (error) {
       expect((error as Error).name).toBe('UserMistake');
-      output = (error as Error).message;
+      actualMessage = (error as Error).message;
     }
-    expect(output).toMatch(message);
-    expect(output).toMatch(/^[^\n]+$/);
+    expect(actualMessage).toMatch(message);
+    expect(actualMessage).toMatch(/^[^\n]+$/);
   });
 });
 
@@ -300,8 +300,10 @@ describe('an operation that the model does not support is rejected', () => {
     expect(check({ name: 'x', init: 0, step: () => [], key: 'k' })).toThrow(
       /a key that is not a function/,
     );
-    const list = { name: 'x', init: 0, step: () => 5 };
-    expect(() => checkHistory([call], list as never)).toThrow(/step returned number for read\(\)/);
+    const nonListModel = { name: 'x', init: 0, step: () => 5 };
+    expect(() => checkHistory([call], nonListModel as never)).toThrow(
+      /step returned number for read\(\)/,
+    );
     const nan = { name: 'x', init: 0, step: () => [Number.NaN] };
     expect(() => checkHistory([call], nan)).toThrow(/a state of model "x" is NaN/);
   });

@@ -59,7 +59,10 @@ describe.skipIf(!hasRecordedData)('the recorded histories', () => {
   });
 });
 
-/** A pending call keeps its response, but may never take effect. The etcd logs count time in lines. */
+/**
+ * The history up to time `at`, which the etcd logs measure in lines. A call that becomes pending keeps its response,
+ * but need not take effect.
+ */
 function truncateAt(operations: readonly Operation[], at: number): readonly Operation[] {
   return operations
     .filter(({ invoked }) => invoked <= at)

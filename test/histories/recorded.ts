@@ -25,7 +25,7 @@ export function textOf(file: string): string {
 export const expected: Readonly<Record<string, 'linearizable' | 'not-linearizable'>> =
   hasRecordedData ? JSON.parse(textOf('expected.json')) : {};
 
-/** Without the data, one placeholder, so that a table of tests over the files is still reported as skipped. */
+/** Holds one placeholder if the data is missing, so that `test.each` over the files is still reported as skipped. */
 export const recordedFiles = hasRecordedData ? Object.keys(expected) : ['each recorded history'];
 
 export function recorded(file: string): readonly Operation[] {

@@ -1,8 +1,8 @@
 /** Histories of a correct register, as seen by clients that call at random times. */
 import type { Operation } from '../../src/histories/index.ts';
 
-/** Numbers from 0 up to `bound`, the same for each seed (a linear congruential generator). */
-export function numbers(seed: number): (bound: number) => number {
+/** A seeded linear congruential generator of integers in [0, bound). */
+export function seededRandom(seed: number): (bound: number) => number {
   let state = seed;
   return (bound) => {
     state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
@@ -10,10 +10,10 @@ export function numbers(seed: number): (bound: number) => number {
   };
 }
 
-export interface Shape {
+export interface HistoryOptions {
   readonly operations: number;
   readonly clients: number;
-  /** The number of distinct values that are written. By default every write has its own. */
+  /** The number of distinct values that are written. By default every write has a unique value. */
   readonly values?: number;
   /** One in this many operations never returns. */
   readonly lostOneIn?: number;
@@ -21,10 +21,10 @@ export interface Shape {
 
 /** Each operation takes effect at a random time between its invocation and its response. */
 export function registerHistory(
-  { operations, clients, values, lostOneIn }: Shape,
+  { operations, clients, values, lostOneIn }: HistoryOptions,
   seed: number,
 ): readonly Operation[] {
-  const random = numbers(seed);
+  const random = seededRandom(seed);
   const freeAt = Array(clients).fill(0) as number[];
   const effects: { at: number; operation: Operation; isLost: boolean; end: number }[] = [];
   for (let index = 0; index < operations; index++) {

@@ -43,11 +43,11 @@ function applyMark(
 ): ClientHistory {
   if (name === 'invoked') {
     const snapshot: Record<string, number> = {};
-    for (const [other, { completed }] of Object.entries(history))
-      if (other !== process && completed.length > 0) snapshot[other] = completed.length - 1;
+    for (const [peer, { completed }] of Object.entries(history))
+      if (peer !== process && completed.length > 0) snapshot[peer] = completed.length - 1;
     return { ...client, open: { operation: data as Operation, snapshot } };
   }
-  // Clients ignore replies that they do not await, so that a return always has its invocation.
+  // Clients ignore replies that they do not await, so every response has a matching invocation.
   if (client.open === null) throw new Error(`invariant broken: ${process} has nothing in flight`);
   const { result = null } = (data ?? {}) as { readonly result?: string | null };
   return { completed: [...client.completed, { ...client.open, result }], open: null };
@@ -57,26 +57,26 @@ function applyMark(
 type Progress = Readonly<Record<string, number>>;
 
 /**
- * Whether the operations can be put in one order that a register explains: each between its invocation
- * and its return (so not before what its snapshot saw completed), those in flight anywhere after their
- * invocation or not at all (Herlihy and Wing, Linearizability, 1990).
+ * Whether some sequential order of the operations is legal for a register (Herlihy and Wing, Linearizability, 1990).
+ * Each operation must follow those that had completed when it was invoked (its snapshot). A pending operation may take
+ * effect at any time after its invocation, or never.
  */
 export function isLinearizable(history: History): boolean {
   const clients = Object.entries(history);
-  const search = (result: Progress, value: string | null): boolean => {
+  const search = (progress: Progress, value: string | null): boolean => {
     const isAllDone = clients.every(
-      ([name, { completed }]) => (result[name] ?? 0) >= completed.length,
+      ([name, { completed }]) => (progress[name] ?? 0) >= completed.length,
     );
     if (isAllDone) return true;
     for (const [name, { completed, open }] of clients) {
-      const position = result[name] ?? 0;
+      const position = progress[name] ?? 0;
       const next = completed[position] ?? (position === completed.length ? open : null);
-      if (next === null || !hasSeen(next, result)) continue;
+      if (next === null || !hasAllPredecessors(next, progress)) continue;
       const { operation } = next;
       const returnedValue = 'result' in next ? (next as Completed).result : value;
       if (operation.type === 'read' && returnedValue !== value) continue;
-      const after = operation.type === 'write' ? operation.value : value;
-      if (search({ ...result, [name]: position + 1 }, after)) return true;
+      const nextValue = operation.type === 'write' ? operation.value : value;
+      if (search({ ...progress, [name]: position + 1 }, nextValue)) return true;
     }
     return false;
   };
@@ -84,6 +84,6 @@ export function isLinearizable(history: History): boolean {
 }
 
 /** Whether the order already contains every operation that completed before this one was invoked. */
-function hasSeen({ snapshot }: Invoked, result: Progress): boolean {
-  return Object.entries(snapshot).every(([client, last]) => (result[client] ?? 0) > last);
+function hasAllPredecessors({ snapshot }: Invoked, progress: Progress): boolean {
+  return Object.entries(snapshot).every(([client, last]) => (progress[client] ?? 0) > last);
 }

@@ -13,8 +13,8 @@ import { UserError } from '../../src/model/data/errors.ts';
 const event = (type: string, f: string, value: string, extraFields = ''): string =>
   `{:process 0, :type :${type}, ${extraFields} :f :${f}, :value ${value}}\n`;
 
-/** As Clojure prints exceptions, objects, regular expressions and numbers. */
-const printed = [
+/** Exceptions, objects, regular expressions and numbers, as Clojure prints them. */
+const clojureForms = [
   'java.net.SocketTimeoutException',
   '{:via [{:type java.io.IOException, :at [jepsen.client$fn__4571 invoke "client.clj" 57]}]}',
   '#object[clojure.lang.Atom "0x4e09c3b0" {:status :ready, :val #{"n2" "n1"}}]',
@@ -42,7 +42,7 @@ const printed = [
 ];
 
 describe('an unused field', () => {
-  test.each(printed)('may hold %s', (text) => {
+  test.each(clojureForms)('may hold %s', (text) => {
     const history =
       event('invoke', 'write', '1') +
       event('ok', 'write', '1', `:exception ${text}, :error ${text}`) +
@@ -60,10 +60,12 @@ describe('an unused field', () => {
     const { form } = fc.letrec<{ form: string }>((tie) => ({
       form: fc.oneof(
         { depthSize: 'small' },
-        fc.constantFrom(...printed),
-        fc.array(tie('form'), { maxLength: 4 }).map((all) => `(${all.join(' ')}\n)`),
-        fc.array(tie('form'), { maxLength: 4 }).map((all) => `#java.util.List [${all.join(', ')}]`),
-        fc.array(tie('form'), { maxLength: 4 }).map((all) => `{${all.join(' ')}}`),
+        fc.constantFrom(...clojureForms),
+        fc.array(tie('form'), { maxLength: 4 }).map((forms) => `(${forms.join(' ')}\n)`),
+        fc
+          .array(tie('form'), { maxLength: 4 })
+          .map((forms) => `#java.util.List [${forms.join(', ')}]`),
+        fc.array(tie('form'), { maxLength: 4 }).map((forms) => `{${forms.join(' ')}}`),
       ),
     }));
     fc.assert(
@@ -86,7 +88,7 @@ describe('an unused field', () => {
 
 test('any text is either read or rejected with a one-line error', () => {
   const piece = fc.constantFrom(
-    ...printed,
+    ...clojureForms,
 
     '{',
     '}',
@@ -119,12 +121,12 @@ test('any text is either read or rejected with a one-line error', () => {
     event('invoke', 'read', 'nil').trim(),
     event('invoke', 'read', 'nil') + event('ok', 'read', '1'),
   );
-  let read = 0;
+  let acceptedCount = 0;
   fc.assert(
     fc.property(fc.array(piece, { maxLength: 12 }), (pieces) => {
       try {
         readHistory(pieces.join(''), 'FILE');
-        read++;
+        acceptedCount++;
       } catch (error) {
         expect(error).toBeInstanceOf(UserError);
         expect((error as Error).message).toMatch(/^FILE [^\n]+$/);
@@ -132,7 +134,7 @@ test('any text is either read or rejected with a one-line error', () => {
     }),
     { seed: 18_4, numRuns: 3000 },
   );
-  expect(read).toBeGreaterThan(10);
+  expect(acceptedCount).toBeGreaterThan(10);
 });
 
 describe('numbers', () => {
@@ -194,7 +196,7 @@ describe('a failed write', () => {
     event('invoke', 'write', '637') +
     event('ok', 'write', '637') +
     failed
-      .map((item) => event('invoke', 'write', `${item}`) + event('fail', 'write', 'nil'))
+      .map((value) => event('invoke', 'write', `${value}`) + event('fail', 'write', 'nil'))
       .join('') +
     read;
 

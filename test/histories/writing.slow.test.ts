@@ -33,27 +33,29 @@ describe('a history survives a write and read round trip', () => {
 
   test.each(Object.entries(subjects))('random histories of a %s', (_, subject) => {
     const numRuns = 500;
-    let exact = 0;
+    let comparedCount = 0;
     fc.assert(
-      fc.property(histories(subject), (random) => {
-        // A call with an input and an empty response is written with that input, as Jepsen does.
-        const operations = sortOperations(random).map((item) =>
-          item.output === null && item.input !== null ? { ...item, output: item.input } : item,
+      fc.property(histories(subject), (generated) => {
+        // If a call has an input and a null output, its response is written with the input as the value, as in Jepsen.
+        const operations = sortOperations(generated).map((operation) =>
+          operation.output === null && operation.input !== null
+            ? { ...operation, output: operation.input }
+            : operation,
         );
         const parsed = roundTrip(operations);
-        const isKnown = operations.every(
+        const areCasResultsKnown = operations.every(
           (operation) =>
             operation.f !== 'cas' ||
             operation.returned === undefined ||
             operation.output !== undefined,
         );
-        if (!isKnown) return;
-        exact++;
+        if (!areCasResultsKnown) return;
+        comparedCount++;
         expect(parsed).toEqual(operations);
       }),
       { seed: 14_84, numRuns },
     );
-    expect(exact).toBeGreaterThan(numRuns / 2);
+    expect(comparedCount).toBeGreaterThan(numRuns / 2);
   });
 
   test('with names, keywords, unusual values and processes that continue after a pending call', () => {

@@ -10,7 +10,10 @@ export const solutions: Readonly<Record<string, Rules>> = {
   '3-commit-rule': commitRule,
 };
 
-/** Grades the reference solution with some rules replaced, on one requirement (from 1) or on all. */
+/**
+ * Grades the reference solution with some rules replaced. `requirement` (1-based) selects a single requirement; the
+ * default is all.
+ */
 export function gradeOf(lab: string, rules: Rules, requirement?: number): Grade {
   const fullLab = labs[lab] as Lab;
   const requirements = fullLab.requirements.filter(

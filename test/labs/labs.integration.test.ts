@@ -1,6 +1,6 @@
 /**
- * The graders give the reference solutions full marks, and wrong solutions fewer, each for its own reason. Here a wrong
- * solution is graded on one requirement; test/deep/labs.test.ts grades it on all.
+ * The graders give the reference solutions full marks and the wrong solutions fewer, each with a distinct reason. Here
+ * a wrong solution is graded on one requirement; test/deep/labs.test.ts grades it on all.
  */
 import { expect, test } from 'vitest';
 import { gradeText } from '../../src/cli/output/lab-output.ts';
@@ -26,7 +26,7 @@ test('a rule that is right in one case gets those points, also with the earlier 
   expect(points).toEqual([2, 0]);
 });
 
-const reasons = new Set<string>();
+const seenFeedback = new Set<string>();
 
 test.each(wrongSolutions)('$lab: $bug', ({ lab, rules, fails: [first], reason }) => {
   const grade = gradeOf(lab, rules, first);
@@ -35,10 +35,10 @@ test.each(wrongSolutions)('$lab: $bug', ({ lab, rules, fails: [first], reason })
   expect(failure?.reason).toContain(reason);
   // No other wrong solution gets the same feedback.
   const feedback = JSON.stringify([lab, first, failure]);
-  expect(reasons.has(feedback)).toBe(false);
-  reasons.add(feedback);
+  expect(seenFeedback.has(feedback)).toBe(false);
+  seenFeedback.add(feedback);
   for (const line of gradeText(grade, 80).split('\n')) expect(line.length).toBeLessThanOrEqual(80);
-  // The editor plays a counterexample on the system of the failed test.
+  // The counterexample must replay on the system of the failed test, because the editor replays it there.
   const tests = labs[lab]?.requirements[first - 1]?.tests({ ...solutions[lab], ...rules });
   const system = tests?.[failure?.test ?? 0]?.system;
   if (failure?.file !== undefined)

@@ -31,8 +31,8 @@ const requirementsOf: Readonly<Record<string, readonly number[]>> = {
 };
 
 function losesPoints({ lab, rule, rules }: Mutant): boolean {
-  const all = (labs[lab] as Lab).requirements.map((_, index) => index + 1);
-  return (requirementsOf[rule] ?? all).some(
+  const allRequirements = (labs[lab] as Lab).requirements.map((_, index) => index + 1);
+  return (requirementsOf[rule] ?? allRequirements).some(
     (requirement) => gradeOf(lab, rules, requirement).points === 0,
   );
 }

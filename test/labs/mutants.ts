@@ -21,11 +21,19 @@ const literalGroups = [
   ['end', 'commit', 'abort'],
   ['COMMIT', 'ABORT'],
 ];
-const numbers = ['uncertain', 'committable', 'sites', 'term', 'currentTerm', 'copies', 'servers'];
+const numericVariables = [
+  'uncertain',
+  'committable',
+  'sites',
+  'term',
+  'currentTerm',
+  'copies',
+  'servers',
+];
 
-const othersOf = (value: string, groups: readonly (readonly string[])[]): readonly string[] =>
+const alternativesOf = (value: string, groups: readonly (readonly string[])[]): readonly string[] =>
   [...new Set(groups.flatMap((group) => (group.includes(value) ? group : [])))].filter(
-    (other) => other !== value,
+    (alternative) => alternative !== value,
   );
 
 function replacementsOf(node: ts.Node): readonly string[] {
@@ -33,13 +41,15 @@ function replacementsOf(node: ts.Node): readonly string[] {
   if (ts.isBinaryExpression(node)) {
     const operator = node.operatorToken.getText();
     const [left, right] = [node.left.getText(), node.right.getText()];
-    const swapped = othersOf(operator, operatorGroups).map((other) => `${left} ${other} ${right}`);
+    const swapped = alternativesOf(operator, operatorGroups).map(
+      (alternative) => `${left} ${alternative} ${right}`,
+    );
     return [...swapped, ...(comparisons.includes(operator) ? ['true', 'false'] : [left, right])];
   }
   if (ts.isNumericLiteral(node)) return [`${Number(text) - 1}`, `${Number(text) + 1}`];
   if (ts.isStringLiteral(node))
-    return othersOf(node.text, literalGroups).map((other) => `'${other}'`);
-  if (ts.isIdentifier(node) && numbers.includes(text))
+    return alternativesOf(node.text, literalGroups).map((alternative) => `'${alternative}'`);
+  if (ts.isIdentifier(node) && numericVariables.includes(text))
     return [`${text} - 1`, `${text} + 1`, '3', '4'];
   if (text === 'one.notify') return ['[]', `${text}.slice(1)`, `${text}.slice(0, 1)`];
   if (text === 'one.record') return ["'commit'", "'abort'"];

@@ -9,15 +9,15 @@ export interface WrongSolution {
   readonly bug: string;
   /** The rules that differ from the reference solution. */
   readonly rules: Rules;
-  /** The numbers of the requirements that it fails, from 1. */
+  /** The 1-based numbers of the requirements that the solution fails. */
   readonly fails: readonly [number, ...number[]];
-  /** Why it fails the first of them. */
+  /** Text expected in the failure reason of the first failed requirement. */
   readonly reason: string;
 }
 
-const majority = ({ uncertain, committable, sites }: Responses): boolean =>
+const hasMajority = ({ uncertain, committable, sites }: Responses): boolean =>
   2 * (uncertain + committable) > sites;
-const byState = ({ committable }: Responses) => (committable > 0 ? 'commit' : 'abort');
+const decideByState = ({ committable }: Responses) => (committable > 0 ? 'commit' : 'abort');
 
 const firstDecision = (records: readonly CoordinatorRecord[]) =>
   records.find(
@@ -74,8 +74,11 @@ export const wrongSolutions: readonly WrongSolution[] = [
     bug: 'A coordinator without a record commits.',
     rules: {
       restartCoordinator: (records: readonly CoordinatorRecord[]) => {
-        const found = firstDecision(records);
-        return { decision: found?.record ?? 'commit', notify: found?.notify ?? [] };
+        const decisionRecord = firstDecision(records);
+        return {
+          decision: decisionRecord?.record ?? 'commit',
+          notify: decisionRecord?.notify ?? [],
+        };
       },
     },
     fails: [4],
@@ -98,8 +101,11 @@ export const wrongSolutions: readonly WrongSolution[] = [
     bug: 'A coordinator keeps its decision and notifies only the first participant.',
     rules: {
       restartCoordinator: (records: readonly CoordinatorRecord[]) => {
-        const found = firstDecision(records);
-        return { decision: found?.record ?? 'abort', notify: found?.notify.slice(0, 1) ?? [] };
+        const decisionRecord = firstDecision(records);
+        return {
+          decision: decisionRecord?.record ?? 'abort',
+          notify: decisionRecord?.notify.slice(0, 1) ?? [],
+        };
       },
     },
     fails: [5],
@@ -122,7 +128,7 @@ export const wrongSolutions: readonly WrongSolution[] = [
   {
     lab: '2-partition',
     bug: 'The rule of three-phase commit: the silent are dead.',
-    rules: { decide: byState },
+    rules: { decide: decideByState },
     fails: [4, 5],
     reason: '"agreement"',
   },
@@ -136,7 +142,7 @@ export const wrongSolutions: readonly WrongSolution[] = [
   {
     lab: '2-partition',
     bug: 'A coordinator of a majority always commits.',
-    rules: { decide: (responses: Responses) => (majority(responses) ? 'commit' : 'wait') },
+    rules: { decide: (responses: Responses) => (hasMajority(responses) ? 'commit' : 'wait') },
     fails: [3, 4],
     reason: '"agreement"',
   },
@@ -147,7 +153,7 @@ export const wrongSolutions: readonly WrongSolution[] = [
       decide: (responses: Responses) =>
         2 * (responses.uncertain + responses.committable) < responses.sites
           ? 'wait'
-          : byState(responses),
+          : decideByState(responses),
     },
     fails: [5],
     reason: '"agreement"',
@@ -157,7 +163,7 @@ export const wrongSolutions: readonly WrongSolution[] = [
     bug: 'Two responses are enough, however many sites there are.',
     rules: {
       decide: (responses: Responses) =>
-        responses.uncertain + responses.committable < 2 ? 'wait' : byState(responses),
+        responses.uncertain + responses.committable < 2 ? 'wait' : decideByState(responses),
     },
     fails: [5],
     reason: 'With 4 sites',
@@ -167,7 +173,9 @@ export const wrongSolutions: readonly WrongSolution[] = [
     bug: 'A coordinator waits until all have responded.',
     rules: {
       decide: (responses: Responses) =>
-        responses.uncertain + responses.committable < responses.sites ? 'wait' : byState(responses),
+        responses.uncertain + responses.committable < responses.sites
+          ? 'wait'
+          : decideByState(responses),
     },
     fails: [3, 4],
     reason: 'the majority decides',
@@ -230,7 +238,7 @@ export const wrongSolutions: readonly WrongSolution[] = [
       decide: (responses: Responses) =>
         responses.uncertain + responses.committable < Math.max(2, responses.sites - 1)
           ? 'wait'
-          : byState(responses),
+          : decideByState(responses),
     },
     fails: [4],
     reason: 'of 5 sites, your rule waits',

@@ -1,4 +1,4 @@
-/** Lost forces and failed writes: which effects of a step still happen, and what a restart recovers. */
+/** Lost forced writes and failed writes: which effects of a step still happen, and what a restart recovers. */
 import { describe, expect, test } from 'vitest';
 import { emit } from 'xstate';
 import {
@@ -15,7 +15,7 @@ import {
 import { type Actions, choices, go, inFlight, machineWithActions, runOf } from './one-step.ts';
 
 /** A process that runs the actions on GO, marks the outcome of its writes, and writes again on AGAIN. */
-function disk(actions: Actions): AnySystem {
+function diskSystem(actions: Actions): AnySystem {
   const on = {
     GO: actions,
     AGAIN: [emit(write('again', 'forced'))],
@@ -46,7 +46,7 @@ const restart = (tail: number): Decision => ({ type: 'restart', node: 'a', tail 
 test('a property cannot change a list of records in place, however long it is', () => {
   for (const length of [2, 33, 100]) {
     const writes = Array.from({ length }, (_, i) => emit(write(`${i}`, 'unforced')));
-    const { view } = runOf(disk(writes), choose);
+    const { view } = runOf(diskSystem(writes), choose);
     const records = view.records('a').tail as unknown[];
     expect(records).toHaveLength(length);
     expect(() => records.sort()).toThrow(TypeError);
@@ -54,7 +54,10 @@ test('a property cannot change a list of records in place, however long it is', 
 });
 
 describe('a lost forced write', () => {
-  const forcedWriteSystem = disk([emit(write('f', 'forced')), emit(send('b', { type: 'X' }))]);
+  const forcedWriteSystem = diskSystem([
+    emit(write('f', 'forced')),
+    emit(send('b', { type: 'X' })),
+  ]);
 
   test('looks like a completed write to the machine', () => {
     const { lines, state, view } = runOf(forcedWriteSystem, choose, lost);
@@ -76,8 +79,12 @@ describe('a lost forced write', () => {
   });
 
   test('still sends its completion event', () => {
-    const text = disk([emit(write('f', 'forced', 'SAVED'))]);
-    expect(runOf(text, choose, lost).lines).toEqual(['durable', 'a gets SAVED', 'mark saved']);
+    const completionEventSystem = diskSystem([emit(write('f', 'forced', 'SAVED'))]);
+    expect(runOf(completionEventSystem, choose, lost).lines).toEqual([
+      'durable',
+      'a gets SAVED',
+      'mark saved',
+    ]);
   });
 
   test('is repaired by a later successful forced write', () => {
@@ -91,19 +98,19 @@ describe('a lost forced write', () => {
   });
 
   test('of a compaction may leave the old records after a crash', () => {
-    const compacting = disk([
+    const compacting = diskSystem([
       emit(write('old', 'forced')),
       emit(replaceRecords(['new'])),
       emit(send('b', { type: 'X' })),
     ]);
-    const both = [choose, durable, lost, crash] as const;
-    expect(runOf(compacting, ...both, restart(0)).view.records('a').durable).toEqual(['old']);
-    expect(runOf(compacting, ...both, restart(1)).view.records('a').durable).toEqual(['new']);
+    const untilCrash = [choose, durable, lost, crash] as const;
+    expect(runOf(compacting, ...untilCrash, restart(0)).view.records('a').durable).toEqual(['old']);
+    expect(runOf(compacting, ...untilCrash, restart(1)).view.records('a').durable).toEqual(['new']);
   });
 });
 
 describe('a failed write without a failure event', () => {
-  const blockingSystem = disk([
+  const blockingSystem = diskSystem([
     emit(write('f', 'forced')),
     emit(mark('after')),
     emit(send('b', { type: 'X' })),
@@ -125,8 +132,8 @@ describe('a failed write without a failure event', () => {
   });
 
   test('stops also a node that only waits for a completion event', () => {
-    const text = disk([emit(write('f', 'forced', 'SAVED'))]);
-    expect(runOf(text, choose, failed).view.isUp('a')).toBe(false);
+    const completionEventSystem = diskSystem([emit(write('f', 'forced', 'SAVED'))]);
+    expect(runOf(completionEventSystem, choose, failed).view.isUp('a')).toBe(false);
   });
 
   test('has no crash points between effects', () => {
@@ -137,34 +144,37 @@ describe('a failed write without a failure event', () => {
 });
 
 describe('a failed write with a failure event', () => {
-  const text = disk([
+  const failureEventSystem = diskSystem([
     emit(write('lingers', 'unforced')),
     emit(write('f', 'forced', 'SAVED', 'FAILED')),
     emit(write('g', 'forced', 'SAVED', 'FAILED')),
   ]);
 
   test('notifies its process, omits the record, and leaves other processes unchanged', () => {
-    const { lines, view, state } = runOf(text, choose, failed);
+    const { lines, view, state } = runOf(failureEventSystem, choose, failed);
     expect(lines).toEqual(['failed', 'a gets FAILED', 'mark failed', 'send b SORRY']);
     expect(inFlight(state)).toEqual(['SORRY']);
     expect(view.records('a')).toEqual({ durable: [], tail: ['lingers', 'g'] });
-    expect(runOf(text, choose, failed, durable).view.records('a')).toEqual({
+    expect(runOf(failureEventSystem, choose, failed, durable).view.records('a')).toEqual({
       durable: ['lingers', 'g'],
       tail: [],
     });
-    expect(runOf(text, choose, durable, failed).view.records('a')).toEqual({
+    expect(runOf(failureEventSystem, choose, durable, failed).view.records('a')).toEqual({
       durable: ['lingers', 'f'],
       tail: [],
     });
   });
 
   test('is not found by a restart', () => {
-    const { view } = runOf(text, choose, failed, failed, crash, restart(1));
+    const { view } = runOf(failureEventSystem, choose, failed, failed, crash, restart(1));
     expect(view.records('a').durable).toEqual(['lingers']);
   });
 
   test('may be interrupted by a crash like any step', () => {
-    const { view, state, lines } = runOf(text, choose, { ...failed, crashAfter: 0 } as Decision);
+    const { view, state, lines } = runOf(failureEventSystem, choose, {
+      ...failed,
+      crashAfter: 0,
+    } as Decision);
     expect(lines).toEqual(['failed', 'a gets FAILED', 'mark failed']);
     expect(view.isUp('a')).toBe(false);
     expect(inFlight(state)).toEqual([]);
@@ -172,7 +182,7 @@ describe('a failed write with a failure event', () => {
   });
 
   test('waits like a completion while another forced write blocks the node', () => {
-    const queuedWriteSystem = disk([
+    const queuedWriteSystem = diskSystem([
       emit(write('f', 'forced', 'SAVED', 'FAILED')),
       emit(write('g', 'forced')),
       emit(send('b', { type: 'X' })),
@@ -190,7 +200,7 @@ describe('a failed write with a failure event', () => {
   });
 
   test('keeps the records that a compaction would have replaced', () => {
-    const compacting = disk([
+    const compacting = diskSystem([
       emit(write('old', 'forced')),
       emit(replaceRecords(['new'], 'SAVED', 'FAILED')),
     ]);
@@ -199,7 +209,7 @@ describe('a failed write with a failure event', () => {
   });
 
   test('needs a completion event too, since a blocked node cannot receive an event', () => {
-    const failureOnlySystem = disk([emit(write('f', 'forced', undefined, 'FAILED'))]);
+    const failureOnlySystem = diskSystem([emit(write('f', 'forced', undefined, 'FAILED'))]);
     expect(() => runOf(failureOnlySystem, choose)).toThrow(
       'a names the failure event "FAILED" of a write without a completion event',
     );

@@ -18,7 +18,7 @@ const faultyRun = (seed: number): Run =>
     trace: true,
   });
 
-/** For each event all events before it, by walking back along the two kinds of edges. */
+/** Returns, for each event, the events that happened before it, following program order and send-to-receive edges. */
 function happenedBefore(
   { trace }: Run,
   events: readonly NodeEvent[],
@@ -26,7 +26,7 @@ function happenedBefore(
   const inFlight: { readonly message: string; readonly sentBy: number }[] = [];
   const latestOf = new Map<string, number>();
   const before: Set<number>[] = [];
-  const text = (envelope: { from: string; to: string; message: object }): string =>
+  const messageKey = (envelope: { from: string; to: string; message: object }): string =>
     JSON.stringify([envelope.from, envelope.to, envelope.message]);
   const consume = (message: string, isDuplicate: boolean): number => {
     const position = inFlight.findIndex((candidate) => candidate.message === message);
@@ -44,7 +44,8 @@ function happenedBefore(
     const { node, effects } = events[event] as NodeEvent;
     latestOf.set(node, event);
     for (const effect of effects)
-      if (effect.type === 'send') inFlight.push({ message: text(effect.envelope), sentBy: event });
+      if (effect.type === 'send')
+        inFlight.push({ message: messageKey(effect.envelope), sentBy: event });
   };
   const latest = (node: string): readonly number[] => {
     const event = latestOf.get(node);
@@ -54,21 +55,21 @@ function happenedBefore(
   for (let event = 0; event < starts; event++) recordEvent(event, []);
   let event = starts;
   for (const [index, { decision }] of trace.entries()) {
-    if (decision.type === 'drop') consume(text(decision), false);
+    if (decision.type === 'drop') consume(messageKey(decision), false);
     if (events[event]?.index !== index) continue;
     const causes = [...latest(events[event]?.node ?? '')];
     if (decision.type === 'deliver')
-      causes.push(consume(text(decision), decision.duplicate === true));
+      causes.push(consume(messageKey(decision), decision.duplicate === true));
     recordEvent(event++, causes);
   }
   expect(before).toHaveLength(events.length);
   return before;
 }
 
-function isLess(one: VectorClock, other: VectorClock): boolean {
-  const nodes = [...new Set([...Object.keys(one), ...Object.keys(other)])];
-  const isAtMost = nodes.every((node) => (one[node] ?? 0) <= (other[node] ?? 0));
-  return isAtMost && nodes.some((node) => (one[node] ?? 0) < (other[node] ?? 0));
+function isLess(left: VectorClock, right: VectorClock): boolean {
+  const nodes = [...new Set([...Object.keys(left), ...Object.keys(right)])];
+  const isAtMost = nodes.every((node) => (left[node] ?? 0) <= (right[node] ?? 0));
+  return isAtMost && nodes.some((node) => (left[node] ?? 0) < (right[node] ?? 0));
 }
 
 test('e happened before f exactly when the clock of e is less than that of f', () => {
@@ -79,9 +80,10 @@ test('e happened before f exactly when the clock of e is less than that of f', (
     const events = nodeEvents(result);
     const before = happenedBefore(result, events);
     for (const [f, { clock }] of events.entries())
-      for (const [eventIndex, { clock: other }] of events.entries()) {
+      for (const [eventIndex, { clock: otherClock }] of events.entries()) {
         const isBefore = before[f]?.has(eventIndex) === true;
-        if (isLess(other, clock) !== isBefore) expect.fail(`seed ${seed}: ${eventIndex} and ${f}`);
+        if (isLess(otherClock, clock) !== isBefore)
+          expect.fail(`seed ${seed}: ${eventIndex} and ${f}`);
         if (isBefore) ordered++;
         else if (before[eventIndex]?.has(f) !== true) concurrent++;
       }
@@ -95,8 +97,8 @@ test('a node counts each of its own events once, and no other node counts them',
     for (const { node, clock } of nodeEvents(faultyRun(seed))) {
       counts.set(node, (counts.get(node) ?? 0) + 1);
       expect(clock[node]).toBe(counts.get(node));
-      for (const [other, count] of Object.entries(clock))
-        expect(count).toBeLessThanOrEqual(counts.get(other) ?? 0);
+      for (const [peer, count] of Object.entries(clock))
+        expect(count).toBeLessThanOrEqual(counts.get(peer) ?? 0);
     }
   }
 });

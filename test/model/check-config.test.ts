@@ -122,7 +122,7 @@ describe('synchronous timing', () => {
     ]);
     // Before BEGIN, the operation is still enabled.
     expect(timers(enabledIn(stateAfter(), 'synchronous'))).toEqual([]);
-    // An in-doubt participant keeps inquiring without a response, which changes nothing.
+    // An in-doubt participant keeps inquiring and gets no response, so its inquiries do not count as progress.
     const inDoubt = stateAfter(
       begin,
       prepare('p1'),
@@ -162,34 +162,34 @@ describe('synchronous timing', () => {
 });
 
 describe('a scope', () => {
-  const count = (state: State, scope: Scope, subject: RegExp): number =>
-    enabledIn(state, 'asynchronous', scope).filter((line) => subject.test(line)).length;
+  const countEnabled = (state: State, scope: Scope, pattern: RegExp): number =>
+    enabledIn(state, 'asynchronous', scope).filter((line) => pattern.test(line)).length;
 
   test('bounds crashes, restarts, partitions, disk losses, loss and duplication', () => {
     const down = stateAfter({ type: 'crash', node: 'p1' });
     const cut = stateAfter({ type: 'cut', links: [['p1', 'p2']] }, { type: 'mend' });
-    expect(count(stateAfter(), {}, /^crash/)).toBe(0);
-    expect(count(stateAfter(), { crashes: 1 }, /^crash/)).toBe(3);
-    expect(count(down, { crashes: 1 }, /^crash/)).toBe(0);
-    expect(count(down, { crashes: 2 }, /^crash/)).toBe(2);
-    expect(count(down, { crashes: 1 }, /^restart/)).toBe(1);
-    expect(count(down, { crashes: 1, restarts: 0 }, /^restart/)).toBe(0);
-    expect(count(stateAfter(), { partitions: 1 }, /^cut/)).toBe(3);
-    expect(count(cut, { partitions: 1 }, /^cut/)).toBe(0);
-    expect(count(stateAfter(begin), {}, /^drop/)).toBe(0);
-    expect(count(stateAfter(begin), { loss: true }, /^drop/)).toBe(2);
-    expect(count(stateAfter(begin), { duplication: true }, /copy stays/)).toBe(2);
+    expect(countEnabled(stateAfter(), {}, /^crash/)).toBe(0);
+    expect(countEnabled(stateAfter(), { crashes: 1 }, /^crash/)).toBe(3);
+    expect(countEnabled(down, { crashes: 1 }, /^crash/)).toBe(0);
+    expect(countEnabled(down, { crashes: 2 }, /^crash/)).toBe(2);
+    expect(countEnabled(down, { crashes: 1 }, /^restart/)).toBe(1);
+    expect(countEnabled(down, { crashes: 1, restarts: 0 }, /^restart/)).toBe(0);
+    expect(countEnabled(stateAfter(), { partitions: 1 }, /^cut/)).toBe(3);
+    expect(countEnabled(cut, { partitions: 1 }, /^cut/)).toBe(0);
+    expect(countEnabled(stateAfter(begin), {}, /^drop/)).toBe(0);
+    expect(countEnabled(stateAfter(begin), { loss: true }, /^drop/)).toBe(2);
+    expect(countEnabled(stateAfter(begin), { duplication: true }, /copy stays/)).toBe(2);
   });
 
   test('enables the loss of a non-empty disk while its node is down', () => {
     const choose: Decision = { type: 'choose', process: 'p1', event: { type: 'CAN_COMMIT' } };
     const crash: Decision = { type: 'crash', node: 'p1' };
     const written = stateAfter(begin, prepare('p1'), choose, crash);
-    expect(count(written, { diskLosses: 1 }, /^lose/)).toBe(1);
-    expect(count(written, {}, /^lose/)).toBe(0);
-    expect(count(stateAfter(crash), { diskLosses: 1 }, /^lose/)).toBe(0);
+    expect(countEnabled(written, { diskLosses: 1 }, /^lose/)).toBe(1);
+    expect(countEnabled(written, {}, /^lose/)).toBe(0);
+    expect(countEnabled(stateAfter(crash), { diskLosses: 1 }, /^lose/)).toBe(0);
     // The node's only record was being forced, so a restart may or may not recover it.
-    expect(count(written, { crashes: 1 }, /^restart/)).toBe(2);
+    expect(countEnabled(written, { crashes: 1 }, /^restart/)).toBe(2);
   });
 
   test('enables the loss of undeliverable messages even on a reliable network', () => {
@@ -231,8 +231,8 @@ describe('a scope', () => {
     [{ loss: 'perhaps' }, /loss is "perhaps"; it must be true or false/],
   ];
   test('that is invalid gives a one-line error', () => {
-    for (const [scope, sentence] of invalidInputs)
-      expect(() => fullScope(scope as never, {}, networkSemantics({}, 'x'))).toThrow(sentence);
+    for (const [scope, message] of invalidInputs)
+      expect(() => fullScope(scope as never, {}, networkSemantics({}, 'x'))).toThrow(message);
   });
 });
 
@@ -275,6 +275,6 @@ describe('parameters', () => {
     [{ constructor: 1 }, /has no parameter "constructor"/],
   ];
   test('that are invalid give a one-line error', () => {
-    for (const [input, sentence] of invalidInputs) expect(() => values(input)).toThrow(sentence);
+    for (const [input, message] of invalidInputs) expect(() => values(input)).toThrow(message);
   });
 });

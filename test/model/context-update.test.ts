@@ -13,7 +13,10 @@ const rareKey = fc.constantFrom<string | symbol>(
 );
 const anyValue = fc.oneof(fc.constantFrom(undefined, 0, -0, Object), fc.jsonValue({ maxDepth: 1 }));
 
-/** Long series of updates to known fields, so that a copy is compiled, with a new key in between. */
+/**
+ * Each entry expands to a series of updates to an existing field, long enough that the updater compiles a copy
+ * function. The entry's key, if any, is set near the end of the series.
+ */
 const updates = fc.array(fc.record({ key: fc.option(rareKey), value: anyValue }), {
   minLength: 1,
   maxLength: 4,
@@ -32,13 +35,13 @@ function newUpdater(context: Context): (update: object) => Context {
 test('an updated context has the keys, key order and values that Object.assign gives', () => {
   fc.assert(
     fc.property(updates, (series) => {
-      const updated = newUpdater(fields);
+      const applyUpdate = newUpdater(fields);
       let expected: Context = fields;
       for (const { key, value } of series)
         for (let step = 0; step < 60; step++) {
           const update = step === 55 && key !== null ? { [key]: value } : { c: step };
           expected = Object.assign({}, expected, update);
-          const context = updated(update);
+          const context = applyUpdate(update);
           if (step < 54) continue;
           expect(Reflect.ownKeys(context)).toEqual(Reflect.ownKeys(expected));
           for (const name of Reflect.ownKeys(expected))
@@ -50,23 +53,23 @@ test('an updated context has the keys, key order and values that Object.assign g
 });
 
 test('an update that changes no field keeps the context', () => {
-  const updated = newUpdater(fields);
-  const first = updated({ a: 5 });
-  expect(updated({ a: 5, b: 1 })).toBe(first);
-  expect(updated({ a: 6 })).not.toBe(first);
+  const applyUpdate = newUpdater(fields);
+  const first = applyUpdate({ a: 5 });
+  expect(applyUpdate({ a: 5, b: 1 })).toBe(first);
+  expect(applyUpdate({ a: 6 })).not.toBe(first);
 });
 
-const unchanged = assign({ isSame: ({ context }) => context.isSame });
+const noOpAssign = assign({ isSame: ({ context }) => context.isSame });
 const eventWith = (context: object) => ({ type: 'COMPARE', data: [{ context }] });
 
 test.each([
-  ['before', [raise(({ context }) => eventWith(context)), unchanged], false],
-  ['after', [unchanged, raise(({ context }) => eventWith(context))], true],
+  ['before', [raise(({ context }) => eventWith(context)), noOpAssign], false],
+  ['after', [noOpAssign, raise(({ context }) => eventWith(context))], true],
   [
     'around',
     [
       enqueueActions(({ context, enqueue }) => {
-        enqueue(unchanged);
+        enqueue(noOpAssign);
         enqueue.raise(eventWith(context));
       }),
     ],
@@ -77,7 +80,7 @@ test.each([
   (_, actions, isSame) => {
     const machine = createMachine({
       context: { isSame: null as boolean | null },
-      entry: unchanged as never,
+      entry: noOpAssign as never,
       on: {
         GO: { actions: actions as never },
         COMPARE: {

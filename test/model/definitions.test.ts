@@ -30,7 +30,8 @@ const door = defineSystem({
   properties: ({ invariant }) => [invariant('shut', ({ processes }) => !processes.door.in('open'))],
 });
 
-const errorOf = (variation: Variation) => () => instantiate(variant(door, 'other', variation));
+const instantiating = (variation: Variation) => () =>
+  instantiate(variant(door, 'other', variation));
 
 test('a variant replaces a rule by its name', () => {
   const open = variant(door, 'open', { provide: { door: { guards: { mayOpen: () => true } } } });
@@ -38,10 +39,10 @@ test('a variant replaces a rule by its name', () => {
 });
 
 test('a variant that misspells a rule would change nothing, and is rejected', () => {
-  expect(errorOf({ provide: { door: { guards: { mayOpne: () => true } } } })).toThrow(
+  expect(instantiating({ provide: { door: { guards: { mayOpne: () => true } } } })).toThrow(
     'a variant changes "mayOpne", which is not among the guards of machine "door"; did you mean "mayOpen"?',
   );
-  expect(errorOf({ provide: { door: { delays: { patence: 1 } } } })).toThrow(
+  expect(instantiating({ provide: { door: { delays: { patence: 1 } } } })).toThrow(
     'not among the delays of machine "door"; did you mean "patience"?',
   );
 });
@@ -60,11 +61,11 @@ test('a variant that patches the machine may bring rules of its own', () => {
 });
 
 test('property names must be unique, in a list and in a function', () => {
-  const sentence = 'has two properties called "same"; property names must be unique';
+  const message = 'has two properties called "same"; property names must be unique';
   const nodes = () => ({ door: defineProcess({ machine }) });
   const sameNamed = () => invariant('same', () => true);
   expect(() => defineSystem({ name: 'x', nodes, properties: [sameNamed(), sameNamed()] })).toThrow(
-    sentence,
+    message,
   );
   expect(() =>
     defineTransitionSystem({
@@ -73,10 +74,8 @@ test('property names must be unique, in a list and in a function', () => {
       next: () => [],
       properties: ({ invariant }) => [invariant('same', () => true), invariant('same', () => true)],
     }),
-  ).toThrow(sentence);
-  expect(() => variant(door, 'twice', { properties: [sameNamed(), sameNamed()] })).toThrow(
-    sentence,
-  );
+  ).toThrow(message);
+  expect(() => variant(door, 'twice', { properties: [sameNamed(), sameNamed()] })).toThrow(message);
 });
 
 test('a transition system has no decisions, so it rejects the `without` option', () => {

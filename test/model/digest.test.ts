@@ -3,23 +3,25 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Digest } from '../../src/model/data/digest.ts';
 
-const digestOf = (...all: readonly unknown[]): string => {
+const digestOf = (...values: readonly unknown[]): string => {
   const digest = new Digest();
-  for (const one of all) digest.data(one);
+  for (const value of values) digest.data(value);
   return digest.hex();
 };
 
 test('a long list has the same digest whatever lists came before it', () => {
-  const words = Array.from({ length: 30 }, (_, number) => ({
+  const elements = Array.from({ length: 30 }, (_, number) => ({
     number,
     in: [{ text: `${number}` }],
   }));
-  const lists = fc.array(fc.array(fc.constantFrom(...words), { minLength: 10, maxLength: 40 }));
+  const lists = fc.array(fc.array(fc.constantFrom(...elements), { minLength: 10, maxLength: 40 }));
   fc.assert(
     fc.property(lists, (inputs) => {
-      const all = inputs.flatMap((list) => [list, [...words.slice(0, 20), ...list]]);
+      const allLists = inputs.flatMap((list) => [list, [...elements.slice(0, 20), ...list]]);
       // Deep copies consist of new objects, so they bypass the cache.
-      expect(digestOf(...all)).toBe(digestOf(...all.map((list) => structuredClone(list))));
+      expect(digestOf(...allLists)).toBe(
+        digestOf(...allLists.map((list) => structuredClone(list))),
+      );
     }),
     { seed: 1 },
   );

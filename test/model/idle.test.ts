@@ -1,9 +1,12 @@
-/** Which messages wait on a network with the idle rule `wait`: those that cause no transition. */
+/** On a network with the idle rule `wait`, a message stays queued while it would cause no transition. */
 import { expect, test } from 'vitest';
 import { createMachine, emit } from 'xstate';
 import { check, defineProcess, defineSystem, send } from '../../src/index.ts';
 
-/** Whether BAD arrives behind FIRST, in a queue whose head waits until it causes a transition. */
+/**
+ * Whether BAD, queued behind FIRST, can break the receiver. The head of the queue is consumed only if it causes a
+ * transition.
+ */
 function isBadReached(states: object): boolean {
   const messages = ['FIRST', 'BAD'].map((type) => emit(send('receiver', { type }) as never));
   const system = defineSystem({

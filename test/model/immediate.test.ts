@@ -21,7 +21,7 @@ import {
   send,
 } from '../../src/index.ts';
 
-/** Sends one request. The response has the same form as the request. */
+/** Sends one request and waits for the response. */
 const clientMachine = setup({ types: { emitted: {} as Effect } }).createMachine({
   id: 'asking',
   initial: 'waiting',
@@ -135,13 +135,13 @@ describe('an immediate choice', () => {
   test('is drawn by weight in a run, at the time of the step', () => {
     const outcomes = new Set<string>();
     for (let seed = 1; seed <= 20; seed++) {
-      const created = run(service, { seed, trace: true });
-      const [delivered, chosen] = created.trace;
+      const result = run(service, { seed, trace: true });
+      const [delivered, chosen] = result.trace;
       expect([delivered?.decision.type, chosen?.decision.type]).toEqual(['deliver', 'choose']);
       expect(chosen?.atUs).toBe(delivered?.atUs);
-      const text = replay(service, runFileOf(created));
-      expect(text.same).toBe(true);
-      outcomes.add(text.violated.join());
+      const replayed = replay(service, runFileOf(result));
+      expect(replayed.same).toBe(true);
+      outcomes.add(replayed.violated.join());
     }
     expect([...outcomes].sort()).toEqual(['', 'it never fails']);
   });
@@ -155,10 +155,10 @@ describe('an immediate choice', () => {
   });
 
   test('that leads to itself gives a one-line error, by a check and by a run', () => {
-    const sentence =
+    const message =
       'service takes more than 100 immediate choices in a row (last: SUCCEED); an immediate choice must lead to a state without one';
     const again = { parameters: { again: true } };
-    expect(() => check(service, again)).toThrow(sentence);
+    expect(() => check(service, again)).toThrow(message);
     // A run eventually samples a failure, which ends the sequence of choices.
     expect(() => run(service, { seed: 1, ...again })).not.toThrow();
   });

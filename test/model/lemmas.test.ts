@@ -1,4 +1,4 @@
-/** Lemmas: invariants that only the parameter `lemmas` adds, and that `fuzz` evaluates by default. */
+/** Lemmas: invariants that are evaluated only with the parameter `lemmas`, which `fuzz` sets by default. */
 import { check, defineProcess, defineSystem, invariant, replay, run, variant } from 'counterpoint';
 import { fuzz } from 'counterpoint/fuzzing';
 import { expect, test } from 'vitest';
@@ -11,7 +11,7 @@ const machine = createMachine({
 });
 const nodes = () => ({ valve: defineProcess({ machine }) });
 const safe = invariant('safe', () => true);
-const tight = invariant('tight', ({ all }) => !all.some((item) => item.in('leaking')));
+const tight = invariant('tight', ({ all }) => !all.some((process) => process.in('leaking')));
 const system = defineSystem({ name: 'pipe', nodes, properties: [safe], lemmas: [tight] });
 const withLemmas = { lemmas: true } as never;
 
@@ -37,8 +37,8 @@ test('fuzz finds a violated lemma, and its run file replays', () => {
 test('fuzz leaves them out on request, and for a variant with other properties', () => {
   const withoutLemmas = fuzz(system, { runs: 80, parameters: { lemmas: false } as never });
   expect(verdicts(withoutLemmas)).toEqual(['safe holds']);
-  const other = variant(system, 'other', { properties: [safe] });
-  expect(verdicts(fuzz(other, { runs: 80 }))).toEqual(['safe holds']);
+  const withOtherProperties = variant(system, 'other', { properties: [safe] });
+  expect(verdicts(fuzz(withOtherProperties, { runs: 80 }))).toEqual(['safe holds']);
 });
 
 test.each([
@@ -54,20 +54,20 @@ test.each([
 });
 
 test('the observer is extended only while lemmas are evaluated', () => {
-  const counting = defineSystem({
+  const observedSystem = defineSystem({
     name: 'pipe',
     nodes,
     observe: { initial: { isExtended: false as boolean }, on: (observed) => observed },
     observeForLemmas: ({ on }) => ({ initial: { isExtended: true }, on }),
     lemmas: [safe],
   });
-  expect(run(counting, { seed: 1 }).end.observed).toEqual({ isExtended: false });
-  expect(run(counting, { seed: 1, parameters: withLemmas }).end.observed).toEqual({
+  expect(run(observedSystem, { seed: 1 }).end.observed).toEqual({ isExtended: false });
+  expect(run(observedSystem, { seed: 1, parameters: withLemmas }).end.observed).toEqual({
     isExtended: true,
   });
-  expect(() => defineSystem({ name: 'pipe', nodes, observeForLemmas: (one) => one })).toThrow(
-    /add observe/,
-  );
+  expect(() =>
+    defineSystem({ name: 'pipe', nodes, observeForLemmas: (observer) => observer }),
+  ).toThrow(/add observe/);
 });
 
 test('`nodes` gets only the declared parameters', () => {

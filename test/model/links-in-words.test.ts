@@ -2,8 +2,8 @@
 import { expect, test } from 'vitest';
 import { needsAllNodes } from '../../src/index.ts';
 
-/** Nodes a, b and c, with these links cut. */
-const waitsFor = (...cut: readonly string[]) =>
+/** The blocking reason for nodes a, b and c when the given links are cut. */
+const blockingReason = (...cut: readonly string[]) =>
   needsAllNodes({
     all: ['a', 'b', 'c'].map((node) => ({ node })),
     isUp: () => true,
@@ -16,5 +16,5 @@ test.each([
   [['ab', 'ba', 'ac', 'ca'], 'the links between a and b and c are cut'],
   [['ab', 'ba', 'ac'], 'the links between a and b; from a to c are cut'],
 ])('%j', (cut, text) => {
-  expect(waitsFor(...cut)).toBe(text);
+  expect(blockingReason(...cut)).toBe(text);
 });

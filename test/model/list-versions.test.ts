@@ -51,9 +51,11 @@ test('versions of a list have the elements, common prefixes and folds of plain c
         const next = spliced(isFrozen ? Object.freeze(list) : list, start, deleted, items);
         const expected = list.toSpliced(start, deleted, ...items);
         expect(ids(next)).toBe(expected.map(({ id }) => ` ${id}`).join(''));
-        for (const other of lists) {
-          const first = next.findIndex((element, index) => element !== other[index]);
-          expect(commonPrefixLength(other, next)).toBe(first < 0 ? next.length : first);
+        for (const version of lists) {
+          const firstDifference = next.findIndex((element, index) => element !== version[index]);
+          expect(commonPrefixLength(version, next)).toBe(
+            firstDifference < 0 ? next.length : firstDifference,
+          );
         }
         lists.push(next);
       }

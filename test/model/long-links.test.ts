@@ -20,8 +20,11 @@ import {
 
 const network = networkSemantics({}, 'test');
 
-/** One of ten messages. Some are sent again, as the same object or as an equal one. */
-function sent(number: number): RoutedEnvelope {
+/**
+ * Builds an envelope. For a multiple of three the message is a new object; otherwise it is one of ten shared objects,
+ * so messages repeat.
+ */
+function envelopeOf(number: number): RoutedEnvelope {
   const message = number % 3 === 0 ? { type: 'M', number } : (messages[number % 10] as never);
   return { from: 'a', to: `b/${number % 2}`, message, source: 0, target: 0 };
 }
@@ -32,23 +35,27 @@ const step = fc.record({ state: fc.nat(1000), send: fc.boolean(), which: fc.nat(
 test('a long link holds the same messages as a list that is copied', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
-      const first = Array.from({ length: 270 }, (_, number) => sent(number));
+      const first = Array.from({ length: 270 }, (_, number) => envelopeOf(number));
       const states = [{ flight: [[first]] as Parameters<typeof removeFromFlight>[0], list: first }];
       for (const [number, { state, send, which }] of steps.entries()) {
         // Usually continue from the newest state, and sometimes from an older one.
         const { flight, list } = (states[state] ?? states.at(-1)) as (typeof states)[number];
         if (send) {
-          const envelope = sent(300 + number);
+          const envelope = envelopeOf(300 + number);
           const after = addToFlight(flight, network, envelope, Number.POSITIVE_INFINITY);
           states.push({ flight: after, list: [...list, envelope] });
           continue;
         }
-        const one = list[which % list.length] as RoutedEnvelope;
-        const deliverable = findDeliverable(flight[0]?.[0] ?? [], network, one) as RoutedEnvelope;
+        const chosen = list[which % list.length] as RoutedEnvelope;
+        const deliverable = findDeliverable(
+          flight[0]?.[0] ?? [],
+          network,
+          chosen,
+        ) as RoutedEnvelope;
         expect(deliverable).toBe(
-          list.find(({ message, to }) => message === one.message && to === one.to),
+          list.find(({ message, to }) => message === chosen.message && to === chosen.to),
         );
-        const rest = list.filter((other) => other !== deliverable);
+        const rest = list.filter((envelope) => envelope !== deliverable);
         states.push({ flight: removeFromFlight(flight, network, deliverable), list: rest });
       }
       for (const { flight, list } of states) {
@@ -63,8 +70,8 @@ test('a long link holds the same messages as a list that is copied', () => {
 });
 
 test('an equal message is found, too, as in a run that is replayed', () => {
-  const link = Array.from({ length: 300 }, (_, number) => sent(3 * number));
-  const inFlight = addToFlight([[link]], network, sent(1), Number.POSITIVE_INFINITY);
+  const link = Array.from({ length: 300 }, (_, number) => envelopeOf(3 * number));
+  const inFlight = addToFlight([[link]], network, envelopeOf(1), Number.POSITIVE_INFINITY);
   const named = { from: 'a', to: 'b/1', message: { type: 'M', number: 3 } };
   expect(findDeliverable(inFlight[0]?.[0] ?? [], network, named)).toBe(link[1]);
 });
@@ -88,10 +95,12 @@ test('a state with a long link is plain data: it can be cloned and written as JS
     to: 'b',
     message,
   });
-  for (const [state, left] of [
+  for (const [state, remainingTypes] of [
     [first, types],
     [second, types.toSpliced(7, 1)],
   ] as const)
     for (const copy of [structuredClone(state.flight), JSON.parse(JSON.stringify(state.flight))])
-      expect((copy as typeof state.flight).flat(2).map((item) => item.message.type)).toEqual(left);
+      expect(
+        (copy as typeof state.flight).flat(2).map((envelope) => envelope.message.type),
+      ).toEqual(remainingTypes);
 });

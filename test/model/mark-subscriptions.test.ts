@@ -19,7 +19,10 @@ const subscriber = (name: string) =>
     MARKED: [emit(({ event }: { readonly event: object }) => mark(`${name} heard`, event))],
   });
 
-/** A process `a` that runs the actions, and subscribed and unsubscribed processes on its node and on another one. */
+/**
+ * A process `a` that runs the actions. Its node also has a subscribed and an unsubscribed process; another node has a
+ * subscriber to all marks.
+ */
 const system = (actions: Actions, hears: 'all' | readonly string[]): AnySystem =>
   defineSystem({
     name: 'ears',

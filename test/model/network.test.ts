@@ -47,9 +47,9 @@ const commands: fc.Arbitrary<readonly Command[]> = fc.array(
 function compare(
   options: NetworkOptions,
   copies: number,
-  /** Selects the deliverable messages among those to one target, given in order of sending. */
+  /** Selects the deliverable messages from those addressed to one target, which are given in sending order. */
   expected: (waiting: readonly RoutedEnvelope[]) => readonly RoutedEnvelope[],
-  /** The maximum number of copies of a message. */
+  /** The maximum number of copies of a message in the reference list. */
   maxCopies = copies,
 ): void {
   const network = semantics(options);
@@ -62,24 +62,26 @@ function compare(
         const envelope = envelopeOf(source, target, type);
         const lane = () => inFlight[laneOf(network, envelope)]?.[target] ?? [];
         if (take) {
-          const found = findDeliverable(lane(), network, { ...envelope });
-          const deliverable = expected(sent.filter((item) => item.target === target)).map(text);
-          expect(found !== undefined).toBe(deliverable.includes(text(envelope)));
-          if (found === undefined) continue;
-          inFlight = removeFromFlight(inFlight, network, found);
+          const match = findDeliverable(lane(), network, { ...envelope });
+          const deliverable = expected(sent.filter((candidate) => candidate.target === target)).map(
+            text,
+          );
+          expect(match !== undefined).toBe(deliverable.includes(text(envelope)));
+          if (match === undefined) continue;
+          inFlight = removeFromFlight(inFlight, network, match);
           const index = sent.findIndex((candidate) => text(candidate) === text(envelope));
           sent = sent.toSpliced(index, 1);
         } else {
           inFlight = addToFlight(inFlight, network, envelope, copies);
-          if (sent.filter((item) => text(item) === text(envelope)).length < maxCopies)
+          if (sent.filter((candidate) => text(candidate) === text(envelope)).length < maxCopies)
             sent = [...sent, envelope];
         }
         for (let to = 0; to < 3; to++) {
-          const now = inFlight
+          const actual = inFlight
             .flatMap((row) => deliverableEnvelopes(row[to] ?? [], network))
             .map(text);
-          const waiting = sent.filter((item) => item.target === to);
-          expect(now.sort()).toEqual([...new Set(expected(waiting).map(text))].sort());
+          const waiting = sent.filter((candidate) => candidate.target === to);
+          expect(actual.sort()).toEqual([...new Set(expected(waiting).map(text))].sort());
         }
         expect(inFlight.flat(2).map(text).sort()).toEqual(sent.map(text).sort());
       }
@@ -89,19 +91,21 @@ function compare(
 }
 
 const heads = (waiting: readonly RoutedEnvelope[]): readonly RoutedEnvelope[] =>
-  waiting.filter((item, i) => waiting.findIndex(({ source }) => source === item.source) === i);
+  waiting.filter(
+    (envelope, i) => waiting.findIndex(({ source }) => source === envelope.source) === i,
+  );
 
 describe('what may be delivered next', () => {
   test('is every message on an unordered network', () =>
-    compare({ order: 'unordered' }, Number.POSITIVE_INFINITY, (all) => all));
+    compare({ order: 'unordered' }, Number.POSITIVE_INFINITY, (waiting) => waiting));
   test('is every message up to a limit of copies', () =>
-    compare({ order: 'unordered' }, 2, (all) => all));
+    compare({ order: 'unordered' }, 2, (waiting) => waiting));
   test('is the oldest of each link on a FIFO network', () =>
     compare({ order: 'fifo' }, Number.POSITIVE_INFINITY, heads));
   test('is the oldest of all senders in a mailbox', () =>
-    compare({ order: 'mailbox' }, Number.POSITIVE_INFINITY, (all) => all.slice(0, 1)));
+    compare({ order: 'mailbox' }, Number.POSITIVE_INFINITY, (waiting) => waiting.slice(0, 1)));
   test('is one copy of each message that was ever sent, in a set', () =>
-    compare({ order: 'set' }, Number.POSITIVE_INFINITY, (all) => all, 1));
+    compare({ order: 'set' }, Number.POSITIVE_INFINITY, (waiting) => waiting, 1));
 });
 
 test('a queue can lose a message at any position, or only its head, as configured', () => {
@@ -129,8 +133,8 @@ const invalidOptions: readonly (readonly [object, RegExp])[] = [
 ];
 
 test('an invalid network gives a one-line error that names the system', () => {
-  for (const [options, sentence] of invalidOptions) {
-    expect(() => semantics(options as NetworkOptions)).toThrow(sentence);
+  for (const [options, message] of invalidOptions) {
+    expect(() => semantics(options as NetworkOptions)).toThrow(message);
     expect(() => semantics(options as NetworkOptions)).toThrow(/^system "test": /);
   }
 });

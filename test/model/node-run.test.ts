@@ -38,14 +38,16 @@ describe('effects of one step', () => {
       emit(mark('between')),
       emit(send(['b', 'b'], { type: 'Y' })),
     ];
-    const all = ['send b X', 'unforced u', 'send b Y', 'send b Y'];
-    for (let crashAfter = 0; crashAfter < all.length; crashAfter++) {
+    const allEffects = ['send b X', 'unforced u', 'send b Y', 'send b Y'];
+    for (let crashAfter = 0; crashAfter < allEffects.length; crashAfter++) {
       const { lines, state, view } = runOf(system(actions), { ...choose, crashAfter } as Decision);
-      const points = lines.filter((line) => /send|forced/.test(line));
-      expect(points).toEqual(all.slice(0, crashAfter));
+      const executedEffects = lines.filter((line) => /send|forced/.test(line));
+      expect(executedEffects).toEqual(allEffects.slice(0, crashAfter));
       expect(lines.includes('mark between')).toBe(crashAfter >= 2);
       expect(view.isUp('a')).toBe(false);
-      expect(inFlight(state)).toHaveLength(points.filter((line) => line.startsWith('send')).length);
+      expect(inFlight(state)).toHaveLength(
+        executedEffects.filter((line) => line.startsWith('send')).length,
+      );
       expect(view.faults.crashes).toBe(1);
     }
   });

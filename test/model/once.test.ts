@@ -18,11 +18,11 @@ test('lists that extend each other, diverge, or restart', () => {
   );
   const lists = fc.array(fc.array(fc.constantFrom(...args), { maxLength: 6 }), { minLength: 2 });
   fc.assert(
-    fc.property(lists, (all) => {
-      for (const list of all)
+    fc.property(lists, (listSequence) => {
+      for (const list of listSequence)
         for (let length = 1; length <= list.length; length++) {
-          const part = list.slice(0, length);
-          expect(textOf(part)).toBe(part.map(({ number }) => number).join(''));
+          const prefix = list.slice(0, length);
+          expect(textOf(prefix)).toBe(prefix.map(({ number }) => number).join(''));
         }
     }),
     { seed: 1 },
@@ -38,14 +38,14 @@ test('a cached rule holds exactly when no position violates it, whatever was eva
   const lists = fc.record({ a: list, b: list, c: list }, { requiredKeys: ['a'] });
   let violations = 0;
   fc.assert(
-    fc.property(fc.array(lists, { minLength: 2 }), (all) => {
-      for (const one of all) {
-        const logs = Object.values(one) as string[][];
+    fc.property(fc.array(lists, { minLength: 2 }), (states) => {
+      for (const state of states) {
+        const logs = Object.values(state) as string[][];
         const holds = logs.every((log) =>
-          logs.every((other) => log.every((text, index) => (other[index] ?? text) === text)),
+          logs.every((otherLog) => log.every((text, index) => (otherLog[index] ?? text) === text)),
         );
         if (!holds) violations++;
-        expect(rule(one as Readonly<Record<string, string[]>>)).toBe(holds);
+        expect(rule(state as Readonly<Record<string, string[]>>)).toBe(holds);
       }
     }),
     { seed: 1 },
@@ -54,19 +54,19 @@ test('a cached rule holds exactly when no position violates it, whatever was eva
 });
 
 test('each pair is evaluated once, in order', () => {
-  const requested: string[] = [];
+  const evaluatedPairs: string[] = [];
   const [a, b] = [{ name: 'a' }, { name: 'b' }];
-  const memoized = memoizePair((one: typeof a, other: typeof a) => {
-    requested.push(`${one.name}${other.name}`);
+  const memoized = memoizePair((first: typeof a, second: typeof a) => {
+    evaluatedPairs.push(`${first.name}${second.name}`);
     return undefined;
   });
-  for (const [one, other] of [
+  for (const [first, second] of [
     [a, b],
     [b, a],
     [a, b],
   ] as const)
-    memoized(one, other);
-  expect(requested).toEqual(['ab', 'ba']);
+    memoized(first, second);
+  expect(evaluatedPairs).toEqual(['ab', 'ba']);
 });
 
 test('a write is lost exactly when too few logs have it, however logs and responses change', () => {
@@ -82,14 +82,14 @@ test('a write is lost exactly when too few logs have it, however logs and respon
   }));
   const subset = fc.subarray([0, 1, 2, 3, 4]);
   const states = fc.record({ answered: subset, logs: fc.tuple(subset, subset, subset) });
-  type Seen = {
+  type TestView = {
     readonly history: never;
     readonly logs: readonly (readonly { readonly command: (typeof commands)[number] }[])[];
   };
-  const property = acknowledgedWritesKept<Seen>(({ logs }) => ({ logs, needed: 2 }));
+  const property = acknowledgedWritesKept<TestView>(({ logs }) => ({ logs, needed: 2 }));
   fc.assert(
-    fc.property(fc.array(states, { minLength: 1, maxLength: 8 }), (all) => {
-      for (const { answered, logs } of all) {
+    fc.property(fc.array(states, { minLength: 1, maxLength: 8 }), (stateSequence) => {
+      for (const { answered, logs } of stateSequence) {
         const returned = answered.map((number) => calls[number]);
         const history = { c1: { returned, open: null, abandoned: [] } } as never;
         const entries = logs.map((log) =>

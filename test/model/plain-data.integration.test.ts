@@ -64,8 +64,8 @@ const invalidValues: readonly (readonly [unknown, RegExp])[] = [
 ];
 
 test('what is not plain data is rejected, with the path to it', () => {
-  for (const [bad, sentence] of invalidValues)
-    expect(() => canonical(bad, 'context')).toThrow(sentence);
+  for (const [bad, message] of invalidValues)
+    expect(() => canonical(bad, 'context')).toThrow(message);
 });
 
 test('a context that contains itself is rejected', () => {
@@ -93,14 +93,14 @@ test('digests differ exactly when the values differ', () => {
 
 test('a digest of long strings uses all 64 bits', () => {
   // With a single 32-bit hash, this many strings would have about ten collisions.
-  const observed = new Set<string>();
+  const digests = new Set<string>();
   for (let i = 0; i < 300_000; i++) {
     const digest = new Digest();
     const scattered = Math.imul(i, 0x9e3779b1) >>> 0;
     digest.text(`key ${scattered.toString(36)} of ${i} ${(scattered % 9973).toString(7)}`);
-    observed.add(digest.hex());
+    digests.add(digest.hex());
   }
-  expect(observed.size).toBe(300_000);
+  expect(digests.size).toBe(300_000);
 });
 
 test('all bits of a number affect the digest, at any size and sign', () => {

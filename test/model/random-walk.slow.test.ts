@@ -1,4 +1,4 @@
-/** The walk lists its own candidates for speed, so `enabledDecisions` is its oracle. */
+/** For speed, `RandomWalk` enumerates candidate decisions itself; `enabledDecisions` is the oracle for it. */
 import seedrandom from 'seedrandom';
 import { expect, test } from 'vitest';
 import { canonical } from '../../src/model/data/plain-data.ts';
@@ -14,7 +14,7 @@ import { sized } from '../sizes.ts';
 
 const everyFault = { crashes: 2, partitions: 1, diskLosses: 1, lostForces: 1, failedWrites: 1 };
 
-/** The types of the decisions that the walks took, each of which must be enabled. */
+/** Runs random walks, asserts that every decision taken is enabled, and returns the decision types. */
 function typesWalked(name: string, bounds: object, walks: number): readonly string[] {
   const instance = instantiate(builtInSystem(name) as AnySystem);
   const timing = instance.timing === 'synchronous' ? 'synchronous' : 'asynchronous';
@@ -29,7 +29,9 @@ function typesWalked(name: string, bounds: object, walks: number): readonly stri
         const { crashAfter, ...baseDecision } = decision as Decision & {
           readonly crashAfter?: number;
         };
-        const enabled = enabledDecisions(instance, state, config).map((item) => canonical(item));
+        const enabled = enabledDecisions(instance, state, config).map((candidate) =>
+          canonical(candidate),
+        );
         expect(enabled).toContain(canonical(baseDecision));
         ({ state } = apply(instance, state, decision));
         expect(state.faults.crashes).toBeLessThanOrEqual(config.scope.crashes);

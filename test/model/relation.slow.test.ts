@@ -1,6 +1,6 @@
 /**
- * The relation and its enabled decisions agree: what is listed can be applied, and what is not listed
- * cannot, or changes nothing.
+ * The transition relation agrees with `enabledDecisions`: a listed decision can be applied, and an unlisted decision is
+ * rejected or changes nothing.
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -34,17 +34,18 @@ const keyOf = (decision: Decision): string => {
   );
 };
 
-/** The states of a random walk, with the decisions that were possible in each. */
+/** The states of a random walk, in which `choices` selects among the enabled decisions. */
 function walk(instance: Instance, choices: readonly number[], loss: boolean): State[] {
   const scope = fullScope({ ...wideScope, loss, duplication: loss }, {}, instance.network);
   const states = [initialState(instance).state];
   for (const choice of choices) {
     const state = states.at(-1) as State;
     const enabled = enabledDecisions(instance, state, { scope, timing: 'asynchronous' });
-    // Fault decisions are numerous, so without a bias towards steps a walk would be mostly partitions and crashes.
-    const steps = enabled.filter(({ type }) => !/drop|crash|cut|lose|fail/.test(type));
-    const list = choice % 5 === 0 || steps.length === 0 ? enabled : steps;
-    const decision = list[choice % list.length];
+    // Fault decisions are numerous, so without a bias towards other decisions a walk would be mostly partitions and
+    // crashes.
+    const nonFaults = enabled.filter(({ type }) => !/drop|crash|cut|lose|fail/.test(type));
+    const candidates = choice % 5 === 0 || nonFaults.length === 0 ? enabled : nonFaults;
+    const decision = candidates[choice % candidates.length];
     if (decision === undefined) break;
     states.push(apply(instance, state, decision, { copies: 3 }).state);
   }
@@ -156,7 +157,7 @@ const impossible: readonly (readonly [Decision, RegExp])[] = [
   [{ type: 'cut', links: [['p1', 'nobody']] }, /no node "nobody"; expected one of coordinator, p1/],
 ];
 
-for (const [decision, sentence] of impossible)
+for (const [decision, message] of impossible)
   test(`"${describeDecision(decision)}" is rejected at the start in one sentence`, () => {
     const instance = instantiate(twoPhaseCommit);
     const { state } = initialState(instance);
@@ -164,7 +165,7 @@ for (const [decision, sentence] of impossible)
       apply(instance, state, decision);
     } catch (error) {
       expect(isUserError(error)).toBe(true);
-      expect((error as Error).message).toMatch(sentence);
+      expect((error as Error).message).toMatch(message);
       return;
     }
     throw new Error('it was applied');

@@ -74,7 +74,7 @@ describe('two states', () => {
   });
 
   test('that remember the same states in another order have the same key', () => {
-    const both = createMachine({
+    const parallelMachine = createMachine({
       id: 'both',
       initial: 'in',
       states: {
@@ -90,15 +90,15 @@ describe('two states', () => {
         out: { on: { BACK: 'in.past' } },
       },
     });
-    const stepper = createStepper(defineProcess({ machine: both }), 'p');
+    const stepper = createStepper(defineProcess({ machine: parallelMachine }), 'p');
     const { state } = stepper.step(stepper.start(undefined).state, { type: 'OUT' });
     const [[id, remembered] = ['', []]] = Object.entries(state.snapshot.historyValue);
     const reversed = { [id]: [...(remembered as readonly unknown[])].reverse() };
     const snapshot = { ...state.snapshot, historyValue: reversed } as typeof state.snapshot;
-    const keyWith = (one: typeof state): string =>
+    const keyWith = (processState: typeof state): string =>
       nodeKey({
         up: true,
-        running: [{ address: 'p', state: one }],
+        running: [{ address: 'p', state: processState }],
         operations: [],
         disk: emptyDisk,
       });
@@ -136,11 +136,13 @@ test('keys of random machines are equal exactly when all relevant parts are', ()
           const history = Object.entries(historyValue)
             .map(([id, nodes]) => [
               id,
-              ...(nodes as readonly { readonly id: string }[]).map((item) => item.id).sort(),
+              ...(nodes as readonly { readonly id: string }[])
+                .map((stateNode) => stateNode.id)
+                .sort(),
             ])
             .sort();
-          const subject = [value, context, status, output ?? null, history, state.timers];
-          observed.push({ key: nodeKey(node), what: JSON.stringify(subject) });
+          const relevantParts = [value, context, status, output ?? null, history, state.timers];
+          observed.push({ key: nodeKey(node), what: JSON.stringify(relevantParts) });
           const timer = choice % 3 === 0 ? state.timers[0] : undefined;
           const type = eventTypes[choice % eventTypes.length] ?? 'A';
           ({ state } =
@@ -151,10 +153,10 @@ test('keys of random machines are equal exactly when all relevant parts are', ()
       } catch {
         // A machine that loops forever throws, which ends the walk.
       }
-      for (const [i, one] of observed.entries())
-        for (const other of observed.slice(0, i)) {
-          expect(one.key === other.key).toBe(one.what === other.what);
-          if (one.key === other.key) equal++;
+      for (const [i, later] of observed.entries())
+        for (const earlier of observed.slice(0, i)) {
+          expect(later.key === earlier.key).toBe(later.what === earlier.what);
+          if (later.key === earlier.key) equal++;
           else different++;
         }
     }),
@@ -196,8 +198,12 @@ describe('messages in flight', () => {
   });
 
   test('are counted with their multiplicity, except in a set', () => {
-    const twice = (order: NetworkOptions['order'] & string): boolean =>
+    const countsCopies = (order: NetworkOptions['order'] & string): boolean =>
       keyAfter({ order }, 'LEFT', 'LEFT') !== keyAfter({ order }, 'LEFT');
-    expect([twice('unordered'), twice('fifo'), twice('set')]).toEqual([true, true, false]);
+    expect([countsCopies('unordered'), countsCopies('fifo'), countsCopies('set')]).toEqual([
+      true,
+      true,
+      false,
+    ]);
   });
 });

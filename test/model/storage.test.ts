@@ -30,8 +30,8 @@ const command: fc.Arbitrary<Command> = fc.oneof(
 );
 
 /**
- * The reference model: all writes, how many of them are durable, and which forces are in progress. Compactions are
- * applied only when records are read.
+ * The reference model: all writes, how many of them are durable, and which forced writes are in progress. Compactions
+ * are applied only when records are read.
  */
 interface Reference {
   writes: { readonly process: string; readonly record?: number; readonly records?: number[] }[];
@@ -49,7 +49,7 @@ function read(writes: Reference['writes'], process: string): number[] {
   return records;
 }
 
-/** Applies one command to the disk and to the reference. The command's number is the record. */
+/** Applies one command to the disk and to the reference model. `number` is used as the value of the written record. */
 function applyCommand(disk: Disk, reference: Reference, command: Command, number: number): Disk {
   switch (command.do) {
     case 'write': {
@@ -75,7 +75,7 @@ function applyCommand(disk: Disk, reference: Reference, command: Command, number
       const force = reference.forces.shift();
       if (force === undefined) return disk;
       reference.writes = reference.writes.toSpliced(force - 1, 1);
-      reference.forces = reference.forces.map((other) => other - 1);
+      reference.forces = reference.forces.map((position) => position - 1);
       return failWrite(disk);
     }
     case 'complete': {
@@ -85,8 +85,8 @@ function applyCommand(disk: Disk, reference: Reference, command: Command, number
       return completeWrite(disk);
     }
     case 'crash': {
-      // After a compaction the two tails have different lengths but the same end, so both lose the same number of
-      // entries from the end.
+      // After a compaction, the tails of the disk and the reference differ in length but end in the same entries, so
+      // both lose the same number of entries from the end.
       const lost = command.tail % (tailLength(disk) + 1);
       reference.writes = reference.writes.slice(0, reference.writes.length - lost);
       reference.durable = reference.writes.length;
@@ -176,11 +176,13 @@ test('forcing a record makes every earlier one durable, those of other processes
 test('disks derived from the same disk do not share later records', () => {
   const record = (number: number) => ({ kind: 'record', process: 'a', record: number }) as const;
   const common = appendEntry(appendEntry(emptyDisk, record(1)), record(2));
-  const one = appendEntry(common, record(3));
-  const other = appendEntry(appendEntry(diskAfterRestart(common, 1), record(4)), record(5));
+  const firstBranch = appendEntry(common, record(3));
+  const secondBranch = appendEntry(appendEntry(diskAfterRestart(common, 1), record(4)), record(5));
   expect(recordsOf(common, 'a')).toEqual([1, 2]);
-  expect(recordsOf(one, 'a')).toEqual([1, 2, 3]);
-  expect(recordsOf(other, 'a')).toEqual([1, 4, 5]);
-  expect(one.log.map((entry) => entry.kind === 'record' && entry.record)).toEqual([1, 2, 3]);
-  expect({ ...other, writes: [] }.log).toHaveLength(3);
+  expect(recordsOf(firstBranch, 'a')).toEqual([1, 2, 3]);
+  expect(recordsOf(secondBranch, 'a')).toEqual([1, 4, 5]);
+  expect(firstBranch.log.map((entry) => entry.kind === 'record' && entry.record)).toEqual([
+    1, 2, 3,
+  ]);
+  expect({ ...secondBranch, writes: [] }.log).toHaveLength(3);
 });

@@ -151,8 +151,8 @@ describe('a variant', () => {
     ],
   ];
   test('that names an unknown machine or rule is rejected', () => {
-    for (const [variation, sentence] of invalidVariations)
-      expect(() => instantiate(vary(variation))).toThrow(sentence);
+    for (const [variation, message] of invalidVariations)
+      expect(() => instantiate(vary(variation))).toThrow(message);
   });
 });
 
@@ -222,7 +222,7 @@ describe('a definition', () => {
     instantiate(
       defineSystem({ name: 'wrong', nodes: () => nodes as Record<string, Process>, ...overrides }),
     );
-  const text: readonly (readonly [() => unknown, RegExp])[] = [
+  const invalidDefinitions: readonly (readonly [() => unknown, RegExp])[] = [
     [() => define({}), /"wrong" has no nodes with the parameters \{\}; it needs at least one/],
     [() => define({ 'a/b': node }), /node "a\/b" of "wrong": a node's name may contain only/],
     [() => define({ a: machine }), /node "a" of "wrong" is neither a process nor a node/],
@@ -245,7 +245,7 @@ describe('a definition', () => {
     ],
   ];
   test('that is invalid gives a one-line error', () => {
-    for (const [action, sentence] of text) expect(action).toThrow(sentence);
+    for (const [action, message] of invalidDefinitions) expect(action).toThrow(message);
   });
 
   test('may send to a process of the same node by its short name, which wins over a node’s', () => {

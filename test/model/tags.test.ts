@@ -33,15 +33,17 @@ const sale = defineSystem({
     bank: defineProcess({ machine: bank }),
   }),
   properties: ({ invariant }) => [
-    invariant('tags are those of XState', ({ processes: { shop: one } }) => {
-      if (!one.up) return !one.hasTag('busy') && !one.hasTag('seller');
-      const snapshot = shop.resolveState({ value: one.value, context: {} });
-      return ['seller', 'busy', 'unpaid'].every((tag) => one.hasTag(tag) === snapshot.hasTag(tag));
+    invariant('tags are those of XState', ({ processes: { shop: process } }) => {
+      if (!process.up) return !process.hasTag('busy') && !process.hasTag('seller');
+      const snapshot = shop.resolveState({ value: process.value, context: {} });
+      return ['seller', 'busy', 'unpaid'].every(
+        (tag) => process.hasTag(tag) === snapshot.hasTag(tag),
+      );
     }),
-    invariant('somebody is busy', ({ all }) => all.some((item) => item.hasTag('busy'))),
+    invariant('somebody is busy', ({ all }) => all.some((process) => process.hasTag('busy'))),
     invariant('the same by states', ({ all }) =>
-      all.some((item) =>
-        ['order.asking', 'order.paid.packing', 'door.open'].some((path) => item.in(path)),
+      all.some((process) =>
+        ['order.asking', 'order.paid.packing', 'door.open'].some((path) => process.in(path)),
       ),
     ),
   ],
@@ -63,7 +65,7 @@ describe('tags in predicates', () => {
     const misspelt = defineSystem({
       ...sale,
       properties: ({ invariant }) => [
-        invariant('nobody is bussy', ({ all }) => all.every((item) => !item.hasTag('bussy'))),
+        invariant('nobody is bussy', ({ all }) => all.every((process) => !process.hasTag('bussy'))),
       ],
     });
     const reason =

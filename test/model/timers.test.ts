@@ -1,4 +1,4 @@
-/** Timers of one process: what their names are, and that names do not multiply the states of a check. */
+/** How the timers of a process are named. The names must not increase the number of states in a check. */
 import { expect, test } from 'vitest';
 import { assign, createMachine, raise } from 'xstate';
 import { check, defineProcess, defineSystem } from '../../src/index.ts';
@@ -21,8 +21,8 @@ test('a timer is named after its id, or else its event, and is numbered if that 
     raised({ type: 'EXPIRED' }, 'deadline'),
   ];
   let timers: readonly Timer[] = [];
-  const names = requested.map((item) => {
-    const after = addTimer(timers, item);
+  const names = requested.map((request) => {
+    const after = addTimer(timers, request);
     ({ timers } = after);
     return after.timer.id;
   });
@@ -31,10 +31,10 @@ test('a timer is named after its id, or else its event, and is numbered if that 
 
 test('the short name is enough for the only timer that has it', () => {
   const job = (number: number) => raised({ type: 'EXPIRED', job: number } as Timer['event']);
-  const { timers: one } = addTimer([], job(1));
-  const { timers: two } = addTimer(one, job(2));
-  expect(findTimer(one, 'EXPIRED')?.id).toBe('EXPIRED {"job":1}');
-  expect(findTimer(two, 'EXPIRED')).toBeUndefined();
+  const { timers: oneTimer } = addTimer([], job(1));
+  const { timers: twoTimers } = addTimer(oneTimer, job(2));
+  expect(findTimer(oneTimer, 'EXPIRED')?.id).toBe('EXPIRED {"job":1}');
+  expect(findTimer(twoTimers, 'EXPIRED')).toBeUndefined();
 });
 
 test('four deadlines that begin and end in any order have three states each', () => {

@@ -6,7 +6,8 @@ import { createStepper } from '../../src/model/machine/local-step.ts';
 import { defineProcess } from '../../src/model/machine/process.ts';
 
 test('a machine with more configurations than its table holds keeps stepping correctly', () => {
-  // The order of entry is part of a configuration, so nearly every step of this machine is a new entry.
+  // A configuration includes the order in which its states were entered, so nearly every step of this machine adds a
+  // table entry.
   const regions = [...'abcdefg'];
   const toggle = (type: string) => ({
     initial: 'off',

@@ -17,15 +17,15 @@ import {
 const machine = createMachine({ id: 'bank', initial: 'open', states: { open: {} } });
 const process = defineProcess({ machine });
 
-/** Any object, as JavaScript passes it. */
+/** Bypasses type checking, as a JavaScript caller would. */
 const asUntyped = (input: unknown): never => input as never;
 const system = (overrides: object) =>
   defineSystem(asUntyped({ name: 'payment', nodes: () => ({ bank: process }), ...overrides }));
-const abstract = (overrides: object) =>
+const abstractSystem = (overrides: object) =>
   defineTransitionSystem(
     asUntyped({ name: 'counter', initial: () => [0], next: () => [], ...overrides }),
   );
-const property = (input: unknown) => system({ properties: [input] });
+const systemWithProperty = (input: unknown) => system({ properties: [input] });
 
 const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegExp]>> = {
   'a field of a system': [
@@ -81,12 +81,12 @@ const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegEx
   'no nodes': [() => system({ nodes: undefined }), /nodes is undefined; it must be a function/],
   'no definition': [() => defineSystem(asUntyped(undefined)), /defineSystem was given undefined/],
   'an option of a property': [
-    () => property(invariant('small', () => true, asUntyped({ premis: () => true }))),
+    () => systemWithProperty(invariant('small', () => true, asUntyped({ premis: () => true }))),
     /property "small" .* has no field "premis"; did you mean "premise"\?/,
   ],
   'a predicate that returns nothing': [
     () =>
-      property(
+      systemWithProperty(
         invariant(
           'small',
           asUntyped(({ observed }: { observed: number }) => {
@@ -98,7 +98,7 @@ const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegEx
   ],
   'a predicate that is async': [
     () =>
-      property(
+      systemWithProperty(
         invariant(
           'small',
           asUntyped(async () => true),
@@ -106,7 +106,10 @@ const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegEx
       ),
     /property "small" .*the predicate is async/,
   ],
-  'a function among the properties': [() => property(() => true), /has .* among its properties/],
+  'a function among the properties': [
+    () => systemWithProperty(() => true),
+    /has .* among its properties/,
+  ],
   'properties that are an object': [
     () => system({ properties: { small: () => true } }),
     /properties is .*it must be a list/,
@@ -116,7 +119,7 @@ const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegEx
     /variant "payment\/lossy" has no field "netwrok"; did you mean "network"\?/,
   ],
   'a field of an abstract system': [
-    () => abstract({ boundry: () => true }),
+    () => abstractSystem({ boundry: () => true }),
     /system "counter" has no field "boundry"; did you mean "boundary"\?/,
   ],
   'a field of a process': [
@@ -165,7 +168,7 @@ const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegEx
   ],
 };
 
-for (const [subject, [define, text]] of Object.entries(invalidDefinitions))
+for (const [subject, [define, message]] of Object.entries(invalidDefinitions))
   test(`${subject} is rejected with a one-line error`, () => {
     let thrown: unknown;
     try {
@@ -174,7 +177,7 @@ for (const [subject, [define, text]] of Object.entries(invalidDefinitions))
       thrown = error;
     }
     expect(isUserError(thrown), String(thrown)).toBe(true);
-    expect((thrown as Error).message).toMatch(text);
+    expect((thrown as Error).message).toMatch(message);
   });
 
 test('a defined process and a defined system may be spread into another', () => {

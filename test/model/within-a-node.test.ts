@@ -116,13 +116,13 @@ describe('sends within a node', () => {
 
   test('carry the address of their sender', () => {
     // A set, because some steps run twice to check that they are deterministic.
-    const observed = new Set<string>();
+    const senders = new Set<string>();
     const recordEvent = assign(({ event }: ActionArgs) => {
-      observed.add((event as ActionArgs['event'] & { readonly from: string }).from);
+      senders.add((event as ActionArgs['event'] & { readonly from: string }).from);
       return {};
     });
     runOf(colocatedSystem([emit(send('b', { type: 'X' }))], [recordEvent]), choose);
-    expect([...observed]).toEqual(['n/a']);
+    expect([...senders]).toEqual(['n/a']);
   });
 });
 

@@ -53,7 +53,7 @@ const master = setup({
     awake: {
       on: {
         ORDER: {
-          // A copy of an order must not start its job again.
+          // A duplicated order must not start its job again.
           guard: ({ context, event }) => !context.started.includes(event.item),
           actions: [
             assign({ started: ({ context, event }) => [...context.started, event.item].sort() }),
@@ -89,7 +89,7 @@ const master = setup({
   },
 });
 
-/** Logs each message, and sends itself an event after every second one. */
+/** Logs each note with a forced write, then sends GO to the job that the note names. */
 const clerk = setup({
   types: {
     context: {} as { readonly notes: readonly string[] },
@@ -115,7 +115,7 @@ const clerk = setup({
   },
 });
 
-/** A job that starts working when it is allowed to, and ends after its delay. */
+/** A job that starts working on GO, and ends after its delay or on HURRY. */
 const job = setup({
   types: {
     context: {} as { readonly item: string },

@@ -21,7 +21,7 @@ const rules = readRules(
   'rules.yml',
 );
 
-const exported: AnySystem = {
+const systemWithExporters: AnySystem = {
   ...incidentSystem,
   nodes: (input: never) =>
     Object.fromEntries(
@@ -50,9 +50,9 @@ test('exporters that are never scraped change no other decision of a run', () =>
       fc.constantFrom(...Object.keys(scenarios)),
       fc.constantFrom('none', 'retry,timeout', 'breaker,timeout'),
       (...input) => {
-        const found = decisions(exported, ...input);
-        expect(found.length).toBeGreaterThan(100);
-        expect(found).toEqual(decisions(incidentSystem, ...input));
+        const actual = decisions(systemWithExporters, ...input);
+        expect(actual.length).toBeGreaterThan(100);
+        expect(actual).toEqual(decisions(incidentSystem, ...input));
       },
     ),
     { seed: 3, numRuns: 4 },
@@ -93,19 +93,19 @@ describe('a monitor in the system', () => {
           atMs,
           valuesOf(series, expression, atMs),
         ]);
-    const text = result.trace.flatMap(({ atUs = 0, effects }) =>
+    const alertMarks = result.trace.flatMap(({ atUs = 0, effects }) =>
       effects.flatMap((effect) =>
         effect.type === 'mark' && effect.name === 'alerted' ? [[effect.data, atUs / 1000]] : [],
       ),
     );
-    const [down, held] = ['Down', 'Held'].map(
+    const [downFiringMs, heldFiringMs] = ['Down', 'Held'].map(
       (name) => alerts.find(({ alert }) => alert.rule.name === name)?.firingMs as number,
     );
     // The scrape of the node that is down times out after two thirds of the interval.
     const timeoutMs = 1000 / 3;
-    expect(text).toEqual([
-      [{ alert: 'Down' }, expect.closeTo((down as number) + timeoutMs, 0)],
-      [{ alert: 'Held' }, expect.closeTo((held as number) + timeoutMs, 0)],
+    expect(alertMarks).toEqual([
+      [{ alert: 'Down' }, expect.closeTo((downFiringMs as number) + timeoutMs, 0)],
+      [{ alert: 'Held' }, expect.closeTo((heldFiringMs as number) + timeoutMs, 0)],
     ]);
   });
 

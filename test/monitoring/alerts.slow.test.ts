@@ -44,20 +44,20 @@ describe('random samples', () => {
     });
     watchSeries(store, readRules(rules, 'rules.yml'), 60_000, 49 * 60_000);
     const minutes = Array.from({ length: 50 }, (_, index) => index);
-    const configs = minutes.map((atMinutes) => ({ expression: 'ALERTS', atMinutes }));
-    const text = queryPromtool(series, configs, rules);
+    const queries = minutes.map((atMinutes) => ({ expression: 'ALERTS', atMinutes }));
+    const promtoolOutputs = queryPromtool(series, queries, rules);
     const statesOf = (output: string): readonly string[] =>
       [...output.matchAll(/a="(\d+)", alertname="(\w+)", alertstate="(\w+)"/g)]
-        .map(([, ...text]) => text.join(' '))
+        .map(([, ...groups]) => groups.join(' '))
         .sort();
     let compared = 0;
     for (const minute of minutes) {
       const actual = evaluate('ALERTS', store, minute * 60_000);
-      const found = actual.type === 'vector' ? actual.samples : [];
-      const states = found.map(
+      const actualSamples = actual.type === 'vector' ? actual.samples : [];
+      const states = actualSamples.map(
         ({ labels: { a, alertname, alertstate } }) => `${a} ${alertname} ${alertstate}`,
       );
-      expect(states.sort()).toEqual(statesOf(text[minute] as string));
+      expect(states.sort()).toEqual(statesOf(promtoolOutputs[minute] as string));
       compared += 3 * series.length;
     }
     expect(compared).toBeGreaterThan(10_000);
@@ -125,14 +125,14 @@ describe('a total outage at a 99.9 % SLO crosses each burn-rate threshold at the
         readonly burnRate: { readonly rows: readonly BurnRate[] };
       })
     : undefined;
-  const pages: BurnRate = {
+  const defaultRow: BurnRate = {
     sloPeriodDays: 30,
     budgetFraction: 0.02,
     longWindow: '1h',
     shortWindow: '5m',
     factor: 14.4,
   };
-  test.each(oracle?.burnRate.rows ?? [pages])('$factor over $longWindow', (row) => {
+  test.each(oracle?.burnRate.rows ?? [defaultRow])('$factor over $longWindow', (row) => {
     const { sloPeriodDays, budgetFraction, longWindow, shortWindow, factor } = row;
     const longMs = durationMs(longWindow) as number;
     expect((budgetFraction * sloPeriodDays * 86_400_000) / longMs).toBeCloseTo(factor, 6);
@@ -146,11 +146,11 @@ describe('a total outage at a 99.9 % SLO crosses each burn-rate threshold at the
     const burnRateExpression = (window: string): string =>
       `increase(bad[${window}]) / increase(all[${window}]) > ${factor} * 0.001`;
     const rule = `${burnRateExpression(longWindow)} and ${burnRateExpression(shortWindow)}`;
-    const first = Array.from({ length: 100 }, (_, step) => step).find((step) => {
+    const firstFiringStep = Array.from({ length: 100 }, (_, step) => step).find((step) => {
       const value = evaluate(rule, store, (3600 + step) * stepMs);
       return value.type === 'vector' && value.samples.length > 0;
     });
-    expect(first).toBe(Math.floor(factor * 3.6) + 1);
+    expect(firstFiringStep).toBe(Math.floor(factor * 3.6) + 1);
   });
 });
 

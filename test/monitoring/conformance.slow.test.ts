@@ -19,7 +19,8 @@ test.runIf(hasSharedData('monitoring/promqltest'))(
       .filter((file) => file.endsWith('.test'))
       .flatMap((file) => runScript(readFileSync(join(folder, file), 'utf8')));
     expect(outcomes.filter(({ result }) => result === 'wrong')).toEqual([]);
-    // A regression pin: rejecting more queries would also give no wrong results.
+    // Pins the number of passing queries: otherwise rejecting more queries would go unnoticed, since a rejection is not
+    // a wrong result.
     expect(outcomes.filter(({ result }) => result === 'passed').length).toBeGreaterThanOrEqual(793);
   },
 );
@@ -61,7 +62,7 @@ test('a printed expression is read as the same expression', () => {
   const astOf = (text: string): string => JSON.stringify(parseExpression(text));
   fc.assert(
     fc.property(expressions, (text) => {
-      // After a bare `group_left`, parentheses hold labels: the generated text is invalid.
+      // Skips invalid text: parentheses after a bare `group_left` are parsed as its label list.
       fc.pre(!text.includes('group_left ('));
       expect(astOf(describeExpression(parseExpression(text)))).toBe(astOf(text));
     }),
@@ -93,7 +94,7 @@ test('the indexed rate of a long window equals that of a copy of its samples', (
         if (index < 300 || index % 20 !== 0) continue;
         const window = evaluate('x[290s]', store, index * 1000);
         const copy = new SeriesStore();
-        if (window.type === 'matrix') for (const one of window.windows) copy.put(one);
+        if (window.type === 'matrix') for (const series of window.windows) copy.put(series);
         const rate = (source: SeriesStore) => instantSamples('rate(x[290s])', source, index * 1000);
         expect(rate(store)).toEqual(rate(copy));
       }

@@ -4,7 +4,7 @@ import { durationMs } from '../../src/monitoring/index.ts';
 import { instantSamples } from '../../src/monitoring/promql/evaluate.ts';
 import { figuresOf, loadEvery, minute, siteIncident, storeDown } from './site.ts';
 
-const down = '{ alert: Down, expr: up == 0, for: 1m }';
+const downRule = '{ alert: Down, expr: up == 0, for: 1m }';
 const ratio = (window: string): string =>
   `sum(rate(http_requests_total{code=~"5.."}[${window}])) / sum(rate(http_requests_total[${window}]))`;
 
@@ -24,7 +24,7 @@ test('burn-rate alerts fire within one scrape and one evaluation interval of the
     expect(delaysMs).toHaveLength(3);
     for (const ms of delaysMs) {
       const lateMs = ms - limit * (durationMs(window) as number);
-      // Allow 3 s for one request more or less. The samples in a window also span one scrape interval less than the
+      // Allow 3 s, the time between two requests. Also, the samples in a window span one scrape interval less than the
       // window.
       expect(lateMs).toBeGreaterThan(-3000 - limit * 15_000);
       expect(lateMs).toBeLessThan(30_000);
@@ -78,9 +78,10 @@ test('the history repeats only the time in which the load is on', () => {
 });
 
 test('the first two runs have the best and the worst phase', () => {
-  const [first, second, ...others] = figuresOf(down, { runs: 4 }).alerts[0]?.delaysMs ?? [];
+  const [first, second, ...remainingDelaysMs] =
+    figuresOf(downRule, { runs: 4 }).alerts[0]?.delaysMs ?? [];
   expect([first, second]).toEqual([60_001, 89_998]);
-  for (const ms of others) expect(Math.abs(ms - 75_000)).toBeLessThan(15_000);
+  for (const ms of remainingDelaysMs) expect(Math.abs(ms - 75_000)).toBeLessThan(15_000);
 });
 
 test('a window as long as the scrape interval never has a rate', () => {
@@ -98,7 +99,7 @@ describe('the incident starts', () => {
   test('at a crash whose point is reached during the run', () => {
     const point = { moment: 'before', nth: 100, message: 'VALUE' } as const;
     const faults = [{ fault: 'crash', node: 'store', point, forMs: minute }] as const;
-    const { startMs, endMs } = figuresOf(down, { incident: siteIncident({ faults }) });
+    const { startMs, endMs } = figuresOf(downRule, { incident: siteIncident({ faults }) });
     expect(Math.abs(startMs - 298_500)).toBeLessThan(1600);
     expect(endMs - startMs).toBeCloseTo(minute);
   });
@@ -108,7 +109,7 @@ describe('the incident starts', () => {
       { ...loadEvery(6000), fromMs: 5000 },
       { ...loadEvery(6000), fromMs: 8000 },
     ];
-    expect(figuresOf(down, { incident: siteIncident({ workload }) }).startMs).toBe(10 * minute);
+    expect(figuresOf(downRule, { incident: siteIncident({ workload }) }).startMs).toBe(10 * minute);
   });
 
   test('at the crash, and ends at a restart', () => {
@@ -116,7 +117,7 @@ describe('the incident starts', () => {
       { fault: 'crash', node: 'store', atMs: minute },
       { fault: 'restart', node: 'store', atMs: 4 * minute },
     ] as const;
-    expect(figuresOf(down, { incident: siteIncident({ faults }) })).toMatchObject({
+    expect(figuresOf(downRule, { incident: siteIncident({ faults }) })).toMatchObject({
       startMs: minute,
       endMs: 4 * minute,
     });
@@ -126,14 +127,14 @@ describe('the incident starts', () => {
     const faults = [
       { fault: 'crash', node: 'store', point: { moment: 'before', nth: 9999, message: 'VALUE' } },
     ] as const;
-    expect(() => figuresOf(down, { incident: siteIncident({ faults }) })).toThrow(
+    expect(() => figuresOf(downRule, { incident: siteIncident({ faults }) })).toThrow(
       /no fault of the scenario outage happens/,
     );
   });
 });
 
 test('each value of `for` sees only its own ALERTS', () => {
-  const rules = `${down}, { alert: Escalate, expr: 'count(ALERTS{alertname="Down", alertstate="firing"}) > 0' }`;
+  const rules = `${downRule}, { alert: Escalate, expr: 'count(ALERTS{alertname="Down", alertstate="firing"}) > 0' }`;
   const { alerts } = figuresOf(rules, { forMs: [minute, 4 * minute] });
   expect(alerts.map(({ delaysMs }) => Math.round((delaysMs[0] ?? 0) / minute))).toEqual([
     1, 2, 4, 8,
@@ -142,7 +143,7 @@ test('each value of `for` sees only its own ALERTS', () => {
 
 test('firings and flaps are counted', () => {
   const faults = [10, 12, 14, 16, 18, 20].map((at) => storeDown(at * minute, 100_000));
-  expect(figuresOf(down, { incident: siteIncident({ faults }) }).alerts).toMatchObject([
+  expect(figuresOf(downRule, { incident: siteIncident({ faults }) }).alerts).toMatchObject([
     { firings: [6], flaps: [5] },
   ]);
 });
@@ -154,9 +155,9 @@ test('a condition that always holds is a false alarm, however long `for` is', ()
 
 test('detectors learn only from values before the incident', () => {
   const failures = 'sum(rate(requests_total{code!="ok"}[1m]))';
-  const [, noBaseline] = figuresOf(down, { detect: failures }).alerts;
+  const [, noBaseline] = figuresOf(downRule, { detect: failures }).alerts;
   expect(noBaseline).toMatchObject({ delaysMs: [], reasons: [{ kind: 'no-baseline' }] });
   const incident = siteIncident({ faults: [storeDown(minute, 10 * minute)] });
-  const [, early] = figuresOf(down, { incident, detect: `${failures} or vector(0)` }).alerts;
+  const [, early] = figuresOf(downRule, { incident, detect: `${failures} or vector(0)` }).alerts;
   expect(early?.delaysMs[0]).toBeLessThan(31_000);
 });

@@ -53,9 +53,9 @@ describe.each(Object.entries(detectors))('%s', (_, createDetector) => {
   test('learns first, is quiet in normal times, and finds a large shift at once', () => {
     const next = normals('usual');
     const detector = createDetector();
-    const text = Array.from({ length: 60 }, () => detector(100 + next()));
-    expect(text[0]).toBe('unknown');
-    expect(text.slice(-20).filter((item) => item === 'alarm').length).toBeLessThanOrEqual(1);
+    const outputs = Array.from({ length: 60 }, () => detector(100 + next()));
+    expect(outputs[0]).toBe('unknown');
+    expect(outputs.slice(-20).filter((output) => output === 'alarm').length).toBeLessThanOrEqual(1);
     const later = Array.from({ length: 5 }, () => detector(115 + next()));
     expect(later).toContain('alarm');
   });
@@ -65,8 +65,8 @@ test('a seasonal pattern is normal, and its absence is an anomaly', () => {
   const next = normals('season');
   const load = (hour: number): number => 100 + 50 * Math.sin((2 * Math.PI * hour) / 24) + next();
   const detector = holtWinters({ period: 24 });
-  const days = Array.from({ length: 24 * 10 }, (_, hour) => detector(load(hour)));
-  expect(days.slice(24 * 5).filter((day) => day === 'alarm')).toEqual([]);
+  const outputs = Array.from({ length: 24 * 10 }, (_, hour) => detector(load(hour)));
+  expect(outputs.slice(24 * 5).filter((output) => output === 'alarm')).toEqual([]);
   // Report the mean load at peak time, which a detector without seasonality considers normal.
   for (let hour = 0; hour < 6; hour++) detector(load(hour));
   expect(detector(100)).toBe('alarm');

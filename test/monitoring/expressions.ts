@@ -1,13 +1,12 @@
 // Random PromQL expressions over a few series, for comparisons with promtool.
 import fc from 'fast-check';
 
-const values = [
+const rangeFunctions = [
   'rate increase delta irate idelta deriv changes resets avg_over_time min_over_time max_over_time sum_over_time',
   'count_over_time last_over_time present_over_time stddev_over_time stdvar_over_time absent_over_time',
 ].flatMap((names) => names.split(' '));
-const functions = 'abs ceil floor exp sqrt ln log2 sgn sin deg absent sort timestamp round'.split(
-  ' ',
-);
+const instantFunctions =
+  'abs ceil floor exp sqrt ln log2 sgn sin deg absent sort timestamp round'.split(' ');
 const operators = '+ - * / % ^ == != > < >= <= and or unless'
   .split(' ')
   .concat('> bool', '== bool');
@@ -78,10 +77,10 @@ export const expressions: fc.Arbitrary<string> = fc.letrec<{
       { maxDepth: 3 },
       selector,
       fc
-        .tuple(fc.constantFrom(...values), tie('window'))
+        .tuple(fc.constantFrom(...rangeFunctions), tie('window'))
         .map(([name, operand]) => `${name}(${operand})`),
       fc
-        .tuple(fc.constantFrom(...functions), vector)
+        .tuple(fc.constantFrom(...instantFunctions), vector)
         .map(([name, operand]) => `${name}(${operand})`),
       fc.tuple(number, tie('window')).map(([q, operand]) => `quantile_over_time(${q}, ${operand})`),
       fc.tuple(tie('window'), number).map(([operand, t]) => `predict_linear(${operand}, ${t})`),

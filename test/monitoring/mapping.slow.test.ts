@@ -23,30 +23,34 @@ const alertOn = (expression: string, extraFields = '') =>
   `{ alert: A, expr: '${expression}'${extraFields} }`;
 const analyse = (rules: string, changes: Partial<AlertAnalysis> = {}) =>
   figuresOf(rules, { incident, ...changes });
-const ratio = (part: string, all: string): string =>
-  `sum(rate(${part}[5m])) / sum(rate(${all}[5m]))`;
-const errors = (metric: string, failed: string, commonLabels = ''): string =>
+const ratio = (part: string, total: string): string =>
+  `sum(rate(${part}[5m])) / sum(rate(${total}[5m]))`;
+const errorRatio = (metric: string, failed: string, commonLabels = ''): string =>
   ratio(`${metric}{${failed},${commonLabels}}`, `${metric}{${commonLabels}}`);
 
 // Every request fails and takes 40 ms instead of at most 30. Each ratio passes 0.44 after about 130 s, which the scrape
 // at 135 s sees.
 test.each([
-  errors('http_requests_total', 'status=~"5.."', 'job="api", handler!~"/health.*"'),
-  errors('http_request_duration_seconds_count', 'code=~"(5..|429)"', 'job=~"shop-(eu|us)-[0-9]+"'),
-  errors('flask_http_request_total', 'status="503"'),
-  errors('http_server_requests_seconds_count', 'outcome="SERVER_ERROR", exception!="None"'),
-  errors(
+  errorRatio('http_requests_total', 'status=~"5.."', 'job="api", handler!~"/health.*"'),
+  errorRatio(
+    'http_request_duration_seconds_count',
+    'code=~"(5..|429)"',
+    'job=~"shop-(eu|us)-[0-9]+"',
+  ),
+  errorRatio('flask_http_request_total', 'status="503"'),
+  errorRatio('http_server_requests_seconds_count', 'outcome="SERVER_ERROR", exception!="None"'),
+  errorRatio(
     'http_server_request_duration_seconds_count',
     'http_response_status_code=~"5.*"',
     'service_name="cart"',
   ),
-  errors('http_server_request_duration_seconds_count', 'error_type!=""'),
-  errors('traces_span_metrics_calls_total', 'status_code="STATUS_CODE_ERROR"'),
-  errors('rpc_server_duration_milliseconds_count', 'rpc_grpc_status_code!="0"'),
-  errors('istio_requests_total', 'response_code=~"5.*"', 'reporter="destination"'),
-  errors('nginx_ingress_controller_requests', 'status!~"[1-4].*"', 'ingress!=""'),
-  errors('haproxy_backend_http_responses_total', 'code="5xx"'),
-  errors('api_requests_total', 'kind="failure"'),
+  errorRatio('http_server_request_duration_seconds_count', 'error_type!=""'),
+  errorRatio('traces_span_metrics_calls_total', 'status_code="STATUS_CODE_ERROR"'),
+  errorRatio('rpc_server_duration_milliseconds_count', 'rpc_grpc_status_code!="0"'),
+  errorRatio('istio_requests_total', 'response_code=~"5.*"', 'reporter="destination"'),
+  errorRatio('nginx_ingress_controller_requests', 'status!~"[1-4].*"', 'ingress!=""'),
+  errorRatio('haproxy_backend_http_responses_total', 'code="5xx"'),
+  errorRatio('api_requests_total', 'kind="failure"'),
   ratio('grpc_server_handled_total{grpc_code=~"Unknown|Internal"}', 'grpc_server_started_total'),
   ratio('shop_errors_total', 'shop_http_requests_total'),
   `1 - ${ratio('http_requests_total{code=~"2.."}', 'http_requests_total')}`,
@@ -67,7 +71,7 @@ test('a matcher on a recorded series reaches the metric that it is recorded from
 });
 
 test('rules in the shape that Pyrra generates have their four weeks of history', () => {
-  const slow = (window: string): string =>
+  const slowRatio = (window: string): string =>
     `(sum(rate(api_request_seconds_count{job="api"}[${window}])) - sum(rate(api_request_seconds_bucket{job="api", le="0.035"}[${window}]))) / sum(rate(api_request_seconds_count{job="api"}[${window}]))`;
   const rules = `groups:
 - name: alerts
@@ -81,8 +85,8 @@ test('rules in the shape that Pyrra generates have their four weeks of history',
 - name: burn
   interval: 30s
   rules:
-  - { record: 'api:burnrate5m', expr: '${slow('5m')}', labels: { slo: a } }
-  - { record: 'api:burnrate1h', expr: '${slow('1h')}', labels: { slo: a } }`;
+  - { record: 'api:burnrate5m', expr: '${slowRatio('5m')}', labels: { slo: a } }
+  - { record: 'api:burnrate1h', expr: '${slowRatio('1h')}', labels: { slo: a } }`;
   const [absent, burn, month] = analyse(rules).alerts;
   expect(absent).toMatchObject({ status: 'did-not-fire', falseAlarms: 0 });
   // 7% of an hour is 252 s. The rule is next recorded at 270 s, after the alert's group has been evaluated.
@@ -136,7 +140,7 @@ test('the user overrides the kind, the node and the status values', () => {
     statuses: [parseStatusOverride('state=paid,lost')],
   };
   const rules = [
-    `${errors('orders_total', 'state="lost"')} > 0.44`,
+    `${errorRatio('orders_total', 'state="lost"')} > 0.44`,
     'up{job="db"} == 0',
     'http_requests_total > 0',
   ];
@@ -151,20 +155,20 @@ test('a label value that is found satisfies its matcher, whatever the pattern', 
   const pieces = fc.constantFrom(
     ...'a 5 . .* .+ | ( ) (?i) (?: [0-9] [^a] \\d \\. {2} ? ^ $ [[:alpha:]] \\ ['.split(' '),
   );
-  let found = 0;
+  let matchCount = 0;
   fc.assert(
     fc.property(fc.array(pieces, { maxLength: 6 }), (parts) => {
       try {
         const matcher = matcherOf('a', '=~', parts.join(''));
         const value = valueMatching([matcher], []);
-        if (value !== undefined) found += Number(matcher.matches(value));
+        if (value !== undefined) matchCount += Number(matcher.matches(value));
       } catch (error) {
         if (!(error instanceof UserError)) throw error;
       }
     }),
     { seed: 1, numRuns: 1000 },
   );
-  expect(found).toBeGreaterThan(400);
+  expect(matchCount).toBeGreaterThan(400);
 });
 
 describe('a silent alert has a reason', () => {
@@ -180,7 +184,7 @@ describe('a silent alert has a reason', () => {
       { matcher: 'status="500"', values: [] },
     ],
     [
-      `${errors('http_requests_total', 'code=~"4.."')} > 0.1`,
+      `${errorRatio('http_requests_total', 'code=~"4.."')} > 0.1`,
       'not-simulated',
       { kind: 'unused-status' },
     ],

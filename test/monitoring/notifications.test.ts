@@ -100,7 +100,7 @@ describe('expectations', () => {
   const rules = figures.alerts.flatMap((alert) => alert.rule ?? []);
   const verdicts = (text: string): string =>
     parseExpectations(text, rules, defaultAlertmanager)
-      .map((item) => checkExpectation(item, figures).verdict)
+      .map((expectation) => checkExpectation(expectation, figures).verdict)
       .join(' ');
 
   // Down fires after 1m in the first run and 1m30s in the second; the page follows 30 s later.

@@ -13,9 +13,9 @@ function storeOf(
   series: readonly { readonly series: string; readonly values: string }[],
 ): SeriesStore {
   const store = new SeriesStore();
-  for (const one of series)
-    for (const [minute, value] of parseValues(one.values).entries())
-      if (value !== undefined) store.add(parseLabels(one.series), minute * 60_000, value);
+  for (const input of series)
+    for (const [minute, value] of parseValues(input.values).entries())
+      if (value !== undefined) store.add(parseLabels(input.series), minute * 60_000, value);
   return store;
 }
 
@@ -59,17 +59,17 @@ function textOf(samples: readonly (readonly [labels: string, value: number])[]):
 test.runIf(hasTool('promtool'))(
   'random expressions have the values that promtool gives them',
   () => {
-    const configs = fc
+    const queries = fc
       .sample(fc.tuple(expressions, fc.integer({ min: 0, max: 20 })), { seed: 7, numRuns: 800 })
       .map(([expression, atMinutes]) => ({ expression, atMinutes }));
-    const text = queryPromtool(inputSeries, configs);
-    expect(text.length).toBe(configs.length);
-    const mismatches = configs.flatMap(({ expression, atMinutes }, index) => {
-      const [actual, other] = [
+    const promtoolOutputs = queryPromtool(inputSeries, queries);
+    expect(promtoolOutputs.length).toBe(queries.length);
+    const mismatches = queries.flatMap(({ expression, atMinutes }, index) => {
+      const [actual, expected] = [
         evaluateLocally(expression, atMinutes),
-        parsePromtoolOutput(text[index] as string),
+        parsePromtoolOutput(promtoolOutputs[index] as string),
       ];
-      return actual === other ? [] : [{ expression, atMinutes, own: actual, other }];
+      return actual === expected ? [] : [{ expression, atMinutes, own: actual, other: expected }];
     });
     expect(mismatches).toEqual([]);
   },
@@ -110,10 +110,10 @@ describe('quantiles', () => {
         fc.double({ noNaN: true, min: 0, max: 1 }),
         (values, q) => {
           const sorted = [...values].sort((a, b) => a - b);
-          const found = quantileOf(q, values);
+          const quantile = quantileOf(q, values);
           const rank = q * (values.length - 1);
-          expect(found).toBeGreaterThanOrEqual(sorted[Math.floor(rank)] as number);
-          expect(found).toBeLessThanOrEqual(
+          expect(quantile).toBeGreaterThanOrEqual(sorted[Math.floor(rank)] as number);
+          expect(quantile).toBeLessThanOrEqual(
             sorted[Math.min(Math.ceil(rank), values.length - 1)] as number,
           );
         },
@@ -130,7 +130,7 @@ describe('quantiles', () => {
         fc.double({ noNaN: true, min: 0.01, max: 1 }),
         (values, q) => {
           const count = (bound: number) => values.filter((value) => value <= bound).length;
-          const found = bucketQuantile(
+          const quantile = bucketQuantile(
             q,
             buckets.map((upperBound) => ({ upperBound, count: count(upperBound) })),
           );
@@ -138,8 +138,8 @@ describe('quantiles', () => {
             Math.ceil(q * values.length - 1e-9) - 1
           ] as number;
           const bucketIndex = buckets.findIndex((bound) => exact <= bound);
-          expect(found).toBeLessThanOrEqual(buckets[bucketIndex] as number);
-          expect(found).toBeGreaterThanOrEqual(buckets[bucketIndex - 1] ?? 0);
+          expect(quantile).toBeLessThanOrEqual(buckets[bucketIndex] as number);
+          expect(quantile).toBeGreaterThanOrEqual(buckets[bucketIndex - 1] ?? 0);
         },
       ),
       { seed: 1 },

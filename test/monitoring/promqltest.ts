@@ -68,7 +68,7 @@ function runEval(
       : query
           .replace(/@\s*start\(\)/g, `@ ${timeOf(from as string) / 1000}`)
           .replace(/@\s*end\(\)/g, `@ ${timeOf(to as string) / 1000}`);
-  const found = new Map<string, (number | undefined)[]>();
+  const actual = new Map<string, (number | undefined)[]>();
   try {
     for (const [index, atMs] of times.entries()) {
       const value = evaluate(parseExpression(text, 3), source, atMs, { version: 3 });
@@ -78,13 +78,13 @@ function runEval(
       }
       if (value.type === 'matrix')
         for (const { labels, values } of value.windows)
-          found.set(describeLabels(labels), [...values]);
+          actual.set(describeLabels(labels), [...values]);
       else
-        for (const one of value.type === 'scalar' ? [{ labels: {}, ...value }] : value.samples) {
-          const key = describeLabels(one.labels);
-          const points = found.get(key) ?? [];
-          points[index] = one.value;
-          found.set(key, points);
+        for (const sample of value.type === 'scalar' ? [{ labels: {}, ...value }] : value.samples) {
+          const key = describeLabels(sample.labels);
+          const points = actual.get(key) ?? [];
+          points[index] = sample.value;
+          actual.set(key, points);
         }
     }
   } catch (error) {
@@ -94,23 +94,25 @@ function runEval(
     return { query, result, detail: error.message };
   }
   const expected: Points = new Map();
-  for (const [series, values] of body.filter((item) => !/^expect\b/.test(item)).map(splitSeries)) {
+  for (const [series, values] of body
+    .filter((bodyLine) => !/^expect\b/.test(bodyLine))
+    .map(splitSeries)) {
     if (values.includes('{{')) return { query, result: 'wrong', detail: 'a native histogram' };
-    const points = parseValues(values).filter((item) => !expects('range') || item !== undefined);
+    const points = parseValues(values).filter((point) => !expects('range') || point !== undefined);
     expected.set(describeLabels(/^(\{\s*\})?$/.test(series) ? {} : parseLabels(series)), points);
   }
-  const isOrdered = !expects('ordered') || `${[...expected.keys()]}` === `${[...found.keys()]}`;
-  if (!mustFail && isOrdered && areEqual(expected, found)) return { query, result: 'passed' };
+  const isOrdered = !expects('ordered') || `${[...expected.keys()]}` === `${[...actual.keys()]}`;
+  if (!mustFail && isOrdered && areEqual(expected, actual)) return { query, result: 'passed' };
   const formatPoints = (points: Points): string => [...points].join('; ');
   return {
     query,
     result: 'wrong',
-    detail: `expected ${formatPoints(expected)}, found ${formatPoints(found)}`,
+    detail: `expected ${formatPoints(expected)}, found ${formatPoints(actual)}`,
   };
 }
 
-/** With the relative tolerance of Prometheus's test runner. */
-function areEqual(expected: Points, found: Points): boolean {
+/** Compares series with the relative tolerance of Prometheus's test runner. */
+function areEqual(expected: Points, actual: Points): boolean {
   const isClose = (a: unknown, b: unknown): boolean =>
     a === b ||
     Object.is(a, b) ||
@@ -118,13 +120,13 @@ function areEqual(expected: Points, found: Points): boolean {
       typeof b === 'number' &&
       Math.abs(a - b) / (Math.abs(a) + Math.abs(b)) < 1e-6);
   return (
-    expected.size === found.size &&
+    expected.size === actual.size &&
     [...expected].every(([key, points]) => {
-      const others = found.get(key);
+      const actualPoints = actual.get(key);
       return (
-        others !== undefined &&
-        others.length <= points.length &&
-        points.every((point, index) => isClose(point, others[index]))
+        actualPoints !== undefined &&
+        actualPoints.length <= points.length &&
+        points.every((point, index) => isClose(point, actualPoints[index]))
       );
     })
   );

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** A series in the notation of promtool: one value a minute, `_` for none, `stale` for its end. */
+/** A series in promtool's notation: one value per minute, `_` for a missing sample, `stale` for a stale marker. */
 export interface InputSeries {
   readonly series: string;
   readonly values: string;
@@ -18,7 +18,7 @@ export interface Query {
 /** promtool's result for each query: its samples as strings, or its error. */
 export function queryPromtool(
   series: readonly InputSeries[],
-  configs: readonly Query[],
+  queries: readonly Query[],
   rules?: string,
 ): readonly string[] {
   const folder = mkdtempSync(join(tmpdir(), 'promtool-'));
@@ -30,7 +30,7 @@ export function queryPromtool(
       {
         interval: '1m',
         input_series: series,
-        promql_expr_test: configs.map(({ expression, atMinutes }) => ({
+        promql_expr_test: queries.map(({ expression, atMinutes }) => ({
           expr: expression,
           eval_time: `${atMinutes}m`,
           // Expecting an impossible sample makes promtool print the samples that it found.

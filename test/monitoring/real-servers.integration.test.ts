@@ -1,5 +1,6 @@
-// A real Prometheus and Alertmanager fire and notify when the simulation says. All measured times are those that the
-// servers recorded, and the tolerance grows by the delays that they recorded, so a busy machine does not fail the test.
+// A real Prometheus and Alertmanager fire and notify at the times that the simulation predicts. The test uses the
+// servers' own timestamps and widens its tolerance by the delays that they recorded, so a busy machine does not fail
+// it.
 import { expect, test } from 'vitest';
 import { readAlertmanagerConfig } from '../../src/monitoring/notifications/alertmanager-config.ts';
 import { hasTool } from '../prerequisites.ts';
@@ -59,7 +60,7 @@ test.runIf(hasTool('prometheus') && hasTool('alertmanager'))(
     const scrapeSeconds =
       seriesNamed('scrape_duration_seconds')[0]?.values.map(([, value]) => Number(value)) ?? [];
     const skippedMs = [...seriesNamed('up'), ...seriesNamed('heartbeat')].reduce(
-      (sum, item) => sum + longestGapMs(item) - 1000,
+      (sum, stored) => sum + longestGapMs(stored) - 1000,
       0,
     );
     // An evaluation misses a scrape that is still in progress, and then sees it one interval later.
@@ -88,10 +89,10 @@ test.runIf(hasTool('prometheus') && hasTool('alertmanager'))(
       return firstMs;
     });
 
-    const logTimes = (...text: readonly string[]): readonly number[] =>
+    const logTimes = (...words: readonly string[]): readonly number[] =>
       log
         .split('\n')
-        .filter((line) => text.every((word) => line.includes(word)))
+        .filter((line) => words.every((word) => line.includes(word)))
         .map((line) => Date.parse(/^ts=(\S+)/.exec(line)?.[1] ?? ''));
     const deliveryMs = (logTimes('msg="Received alert"')[0] as number) - Math.min(...firedMs);
     for (const [receiver, count] of [
@@ -117,7 +118,7 @@ test.runIf(hasTool('prometheus') && hasTool('alertmanager'))(
       const timesMs = logTimes('msg="Notify success"', `receiver=${receiver}`);
       expect(timesMs).toHaveLength(count);
       for (const [index, atMs] of timesMs.entries()) {
-        const flushMs = Math.max(...logTimes('msg=flushing').filter((item) => item <= atMs));
+        const flushMs = Math.max(...logTimes('msg=flushing').filter((timeMs) => timeMs <= atMs));
         const delaysMs = runs.flatMap((run) => run[index]?.delayMs ?? []);
         expectNear(
           `notification ${index + 1} of ${receiver}`,

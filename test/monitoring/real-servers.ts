@@ -11,7 +11,7 @@ export interface Script {
   readonly rules: string;
   readonly alertmanager: (webhook: string) => string;
   readonly perSecond: number;
-  /** From the first scrape to the outage. */
+  /** The time from the first scrape to the start of the outage. */
   readonly healthyMs: number;
   readonly outageMs: number;
   /** The run ends when this many receivers have been notified that all alerts are resolved. */
@@ -48,7 +48,7 @@ export async function runRealServers(script: Script) {
     response.end();
   });
 
-  /** The server picks a free port and logs it. */
+  /** Starts a server and waits until it logs the free port that it has picked. */
   async function start(command: string, flags: readonly string[]) {
     const child = spawn(command, ['--web.listen-address=127.0.0.1:0', ...flags], {
       cwd: folder.path,

@@ -53,7 +53,7 @@ export function siteIncident(changes: Partial<Scenario> = {}) {
   return scenarioIncident('outage', { system, scenario, parameters: {} });
 }
 
-/** `rules` are the items of one group, or a whole file. */
+/** Analyses the alerts of `rules`, which is either the comma-separated rules of one group or a whole rule file. */
 export function figuresOf(rules: string, changes: Partial<AlertAnalysis> = {}) {
   const text = rules.startsWith('groups:') ? rules : `groups: [{ name: g, rules: [${rules}] }]`;
   const analysis = { incident: siteIncident(), seed: 1, runs: 1, scrapeMs: 15_000, ...changes };

@@ -68,9 +68,14 @@ describe('cells', () => {
   });
 
   test('reveal their source on request if the fence says folded or worker', () => {
-    const [folded, aside] = cellsOf('```ts folded\na;\n```\n```ts worker\nb;\n```');
+    const [folded, workerCell] = cellsOf('```ts folded\na;\n```\n```ts worker\nb;\n```');
     expect(folded).toMatchObject({ value: 'a;', pinned: false, isFolded: true });
-    expect(aside).toMatchObject({ value: 'b;', pinned: false, isFolded: true, isInWorker: true });
+    expect(workerCell).toMatchObject({
+      value: 'b;',
+      pinned: false,
+      isFolded: true,
+      isInWorker: true,
+    });
   });
 
   test('ask for predictions, which are forms in the page', () => {

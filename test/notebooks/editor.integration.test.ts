@@ -1,4 +1,4 @@
-/** The editor in a browser, and its examples as modules for the command. */
+/** Tests the editor in a browser, and that the CLI gives the same results for its examples. */
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
@@ -63,7 +63,7 @@ describeLessons(['playground', 'lab-3'], (open) => {
     expect(download.suggestedFilename()).toBe('raft-voting.ts');
     expect(readFileSync(await download.path(), 'utf8')).toBe(source);
 
-    // The link has no code: on the original rules its run is impossible.
+    // The link does not include the edited code, and its run cannot be replayed on the original rules.
     await press(page, 'Reset');
     await page.reload();
     await expect.poll(() => status(page), pollOptions).toContain('does not replay on the code');
@@ -72,11 +72,11 @@ describeLessons(['playground', 'lab-3'], (open) => {
 
   test('an error is marked at its line, an infinite loop can be stopped, and run and fuzz work', async () => {
     const { page, close } = await open('playground');
-    const first = 'docs/examples/first.ts';
+    const examplePath = 'docs/examples/first.ts';
     await replaceCode(
       page,
       edited(
-        first,
+        examplePath,
         "CHARGED: 'paid'",
         "CHARGED: { target: 'paid', guard: ({ context }) => context.a.b }",
       ),

@@ -1,10 +1,12 @@
-/** The editor's jobs, without a browser: every error has its line, and options are read as the command reads them. */
+/**
+ * The editor's jobs, without a browser: every error reports its line, and options are parsed as the CLI parses them.
+ */
 import { describe, expect, test } from 'vitest';
 import { runJob } from '../../notebooks/editor/job.ts';
 import { type Problem, pairsOf, type Report } from '../../notebooks/editor/protocol.ts';
 import { textOf } from '../../notebooks/kit/course.ts';
 
-const first = textOf('docs/examples/first.ts');
+const exampleSource = textOf('docs/examples/first.ts');
 const settings = { set: '', scope: '', scenario: '', seed: '1' };
 Error.stackTraceLimit = 100;
 
@@ -17,7 +19,7 @@ async function outcomeOf(
 }
 
 test('the README’s first example violates its invariant, with a run to play', async () => {
-  const { verdict, findings } = (await outcomeOf(first)) as Report;
+  const { verdict, findings } = (await outcomeOf(exampleSource)) as Report;
   expect(verdict).toBe('violated');
   expect(findings.map(({ run }) => run?.decisions.length)).toEqual([5]);
 });
@@ -60,14 +62,14 @@ describe('an error is reported at its line', () => {
       /durabel|length/,
     ],
   ])('%s', async (_, original, broken, message) => {
-    const line = first.split('\n').findIndex((text) => text.includes(original)) + 1;
+    const line = exampleSource.split('\n').findIndex((text) => text.includes(original)) + 1;
     expect(line).toBeGreaterThan(0);
-    const problem = await outcomeOf(first.replace(original, broken));
+    const problem = await outcomeOf(exampleSource.replace(original, broken));
     expect(problem).toEqual({ line, message: expect.stringMatching(message) });
   });
 
   test('an import that the package does not export', async () => {
-    expect(await outcomeOf(first.replaceAll('defineProcess', 'defineProces'))).toEqual({
+    expect(await outcomeOf(exampleSource.replaceAll('defineProcess', 'defineProces'))).toEqual({
       line: 1,
       message: 'counterpoint does not export "defineProces"; did you mean "defineProcess"?',
     });

@@ -1,4 +1,4 @@
-/** Builds lessons and opens them in a browser, for the tests of all lessons and those of a single one. */
+/** Builds lessons and opens them in a browser. Shared by the all-lessons test and the per-lesson tests. */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -40,7 +40,7 @@ export interface OpenLesson {
 }
 
 interface PageOptions {
-  /** Whether experiments stay covered until a prediction is made. */
+  /** Whether experiments stay hidden until the reader makes a prediction. */
   readonly isCovered?: boolean;
   readonly width?: number;
   readonly colorScheme?: 'light' | 'dark';

@@ -21,14 +21,14 @@ const services = withResources(defineServices({ mail: {} }), { stock: {} });
 const workflows = { notify: task('mail') };
 const central = withOrchestrator(services, workflows).nodes;
 const named = withOrchestrator(services, workflows, { id: 'engine' }).nodes;
-const several = withOrchestrators(services, workflows).nodes;
+const replicated = withOrchestrators(services, workflows).nodes;
 
 export const present: readonly Node[] = [
   central.orchestrator,
   central.mail,
   central.stock,
   named.engine,
-  several.orchestrator1,
+  replicated.orchestrator1,
   withCompositions(services, workflows).nodes.notify,
 ];
 
@@ -36,7 +36,7 @@ export const absent = [
   // @ts-expect-error: a workflow is no node
   central.notify,
   // @ts-expect-error: nor under several orchestrators
-  several.notify,
+  replicated.notify,
   // @ts-expect-error: the node has another name
   named.orchestrator,
 ];

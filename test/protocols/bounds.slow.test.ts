@@ -16,11 +16,11 @@ test.each([
 ])('%s with %i servers is never stuck', (name, servers) => {
   const system = builtInSystem(name) as AnySystem;
   const parameters = { servers };
-  const all = fc.sample(schedules(system, { parameters }), {
+  const faultSchedules = fc.sample(schedules(system, { parameters }), {
     seed: 1,
     numRuns: sized(name.startsWith('raft') ? 40 : 8, 1),
   });
-  const outcomes = all.map(
+  const outcomes = faultSchedules.map(
     (faults, index) => run(system, { seed: index + 4, parameters, faults }).outcome,
   );
   expect(outcomes).not.toContain('stuck');

@@ -26,12 +26,15 @@ function defaultsOf(system: ReturnType<typeof builtInSystem>) {
 }
 
 test('no default of a built-in system changes (a new system or parameter is no change)', () => {
-  const now = Object.fromEntries(builtInSystems().map((item) => [item.name, defaultsOf(item)]));
-  if (process.env.UPDATE_GOLDEN === '1') writeFileSync(pinned, `${JSON.stringify(now, null, 2)}\n`);
-  const before: typeof now = JSON.parse(readFileSync(pinned, 'utf8'));
-  expect(now).toMatchObject(before);
+  const current = Object.fromEntries(
+    builtInSystems().map((system) => [system.name, defaultsOf(system)]),
+  );
+  if (process.env.UPDATE_GOLDEN === '1')
+    writeFileSync(pinned, `${JSON.stringify(current, null, 2)}\n`);
+  const before: typeof current = JSON.parse(readFileSync(pinned, 'utf8'));
+  expect(current).toMatchObject(before);
   for (const [name, { scope }] of Object.entries(before))
-    expect(now[name]?.scope, name).toEqual(scope);
+    expect(current[name]?.scope, name).toEqual(scope);
 });
 
 describe('the size of a cluster is inferred', () => {
@@ -56,8 +59,8 @@ describe('the size of a cluster is inferred', () => {
     expect(instantiate(variant(system, 'own', { parameters: input })).parameters).toMatchObject(
       expected,
     );
-    for (const one of configurationsOf(system, input))
-      expect(() => instantiate(system, one)).not.toThrow();
+    for (const configuration of configurationsOf(system, input))
+      expect(() => instantiate(system, configuration)).not.toThrow();
   });
 
   test('but a given size that contradicts the logs is rejected', () => {

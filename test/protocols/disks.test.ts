@@ -20,12 +20,14 @@ test('Multi-Paxos: the last vote in each slot, as if the server had never stoppe
         const entries = slots.map((slot) => ({ slot, command }));
         return { record: 'votes', ballot, entries };
       });
-      const alive = records.reduce<ReturnType<typeof withVotes>>(
-        (accumulated, item) =>
-          item.record === 'votes' ? withVotes(accumulated, item.ballot, item.entries) : accumulated,
+      const withoutRestart = records.reduce<ReturnType<typeof withVotes>>(
+        (accumulated, record) =>
+          record.record === 'votes'
+            ? withVotes(accumulated, record.ballot, record.entries)
+            : accumulated,
         [],
       );
-      expect(recoveredServer(records).votes).toEqual(alive);
+      expect(recoveredServer(records).votes).toEqual(withoutRestart);
     }),
     { seed: 1 },
   );
@@ -47,9 +49,9 @@ test('Raft: recovered entries overwrite those that they replace, and later ones 
         records.push({ record: 'entries', after, entries });
         log = withEntries(upTo(log, after), after, entries) as readonly Entry[];
       }
-      const first = { term: 0, votedFor: null, log: [] };
-      expect(recoverState(records, first)).toEqual({ ...first, log });
-      expect(first.log).toEqual([]);
+      const initialState = { term: 0, votedFor: null, log: [] };
+      expect(recoverState(records, initialState)).toEqual({ ...initialState, log });
+      expect(initialState.log).toEqual([]);
     }),
     { seed: 1 },
   );

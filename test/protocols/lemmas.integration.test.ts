@@ -142,8 +142,8 @@ function expectViolation(system: AnySystem, lemma: string): void {
   const focused = { ...safetyOnly, properties: [], lemmas };
   const strategies: StrategyName[] = system.timing === 'timed' ? ['nemesis'] : ['nemesis', 'walks'];
   const { violations } = fuzz(focused, { strategies });
-  const found = violations.find(({ property }) => property === lemma);
-  expect(replay(focused, found?.runFile as never).violated).toContain(lemma);
+  const violation = violations.find(({ property }) => property === lemma);
+  expect(replay(focused, violation?.runFile as never).violated).toContain(lemma);
 }
 
 test.for(leaseBugs)('$name lets a deposed leader use its lease', (bug) => {

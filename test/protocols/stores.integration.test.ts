@@ -12,9 +12,9 @@ test.each([
 ] as const)(
   '%s is linearizable, loses no acknowledged write, and blocks only for a stated reason',
   (_, system, appliedBy, seeds) => {
-    const observed = expectStore(system, appliedBy, seeds);
+    const counts = expectStore(system, appliedBy, seeds);
     for (const subject of ['writes kept', 'retried', 'partition', 'crash', 'pause', 'failed-write'])
-      expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(1);
+      expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(1);
   },
 );
 

@@ -27,33 +27,37 @@ export const storeWorkload = [
 export function swarmRunOfStore(system: AnySystem, seed: number): Run {
   const parameters = { servers: seed % 2 === 0 ? 3 : 5, clients: 3 };
   const profile = swarm(system, seed, { parameters });
-  const requested = (horizonMs: number, faults = profile.faults): Run =>
+  const runUntil = (horizonMs: number, faults = profile.faults): Run =>
     run(system, { seed, parameters, ...profile, faults, horizonMs, workload: storeWorkload });
-  const firstRun = requested(profile.horizonMs);
+  const firstRun = runUntil(profile.horizonMs);
   if (firstRun.outcome !== 'stuck') return firstRun;
   // Give more time to a run that is merely slow, because of a slow disk or many elections.
-  const finalRun = requested(profile.horizonMs + 60_000);
+  const finalRun = runUntil(profile.horizonMs + 60_000);
   const isSafe = finalRun.properties.every(({ verdict }) => verdict === 'holds');
   if (finalRun.outcome !== 'stuck' || !isSafe) return finalRun;
-  // A disk that stays slower than election timeouts breaks Raft's timing requirement (5.6): terms outrun votes.
+  // A disk that stays slower than the election timeout breaks Raft's timing requirement (5.6): a new term starts before
+  // the votes are durable.
   const withoutSlowDisks = profile.faults.filter(({ fault }) => fault !== 'slow-disk');
-  return requested(profile.horizonMs + 60_000, withoutSlowDisks);
+  return runUntil(profile.horizonMs + 60_000, withoutSlowDisks);
 }
 
 /** Returns the commands that a server has applied, given its context. */
 export type AppliedBy = (context: unknown) => readonly unknown[];
 
-/** The acknowledged writes that some most up-to-date live server has not applied; all of them if no server is up. */
+/**
+ * The acknowledged writes missing from any live server with the longest applied log. If no server is up, every
+ * acknowledged write counts as lost.
+ */
 export function lostWrites(result: Run, appliedBy: AppliedBy): readonly string[] {
   const logs = result.end.all
     .filter(({ address }) => address.startsWith('s'))
     .flatMap((server) => (server.up ? [appliedBy(server.context)] : []));
   const longest = Math.max(0, ...logs.map((log) => log.length));
-  const complete = logs
+  const writeSets = logs
     .filter((log) => log.length === longest)
     .map((log) => writesIn(log as never));
   return acknowledgedWrites(result.end.history).filter(
-    (write) => complete.length === 0 || complete.some((writeSet) => !writeSet.has(write)),
+    (write) => writeSets.length === 0 || writeSets.some((writeSet) => !writeSet.has(write)),
   );
 }
 
@@ -63,9 +67,9 @@ export function expectStore(
   appliedBy: AppliedBy,
   seeds: number,
 ): ReadonlyMap<string, number> {
-  const observed = new Map<string, number>();
+  const counts = new Map<string, number>();
   const count = (subject: string): void => {
-    observed.set(subject, (observed.get(subject) ?? 0) + 1);
+    counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
   for (let seed = 1; seed <= seeds; seed++) {
     const result = swarmRunOfStore(system, seed);
@@ -78,7 +82,7 @@ export function expectStore(
     for (const kind of new Set(result.faults.map(({ fault }) => fault))) count(kind);
     if (result.metrics.operations.attempts > result.metrics.operations.invoked) count('retried');
   }
-  return observed;
+  return counts;
 }
 
 export const appliedByRaft: AppliedBy = (context) => {

@@ -1,6 +1,6 @@
 /**
- * Transition coverage: `@xstate/graph` explores each machine of a protocol alone, from its first start, with the events
- * that it receives in simulated runs. A drop means that a transition has become unreachable.
+ * Transition coverage: `@xstate/graph` explores each machine of a protocol in isolation, from its initial state, with
+ * the events that it receives in simulated runs. A drop in coverage means that a transition has become unreachable.
  */
 import { adjacencyMapToArray, getAdjacencyMap, toDirectedGraph } from '@xstate/graph';
 import { expect, test } from 'vitest';
@@ -19,7 +19,7 @@ function transitionsOf(node: AnyStateMachine | AnyStateNode): readonly unknown[]
   ];
 }
 
-function takenFrom(
+function takenTransitions(
   machine: AnyStateMachine,
   input: unknown,
   events: readonly AnyEventObject[],
@@ -28,10 +28,10 @@ function takenFrom(
   const serializeState = (snapshot: AnyMachineSnapshot): string => {
     const value = JSON.stringify(snapshot.value);
     const context = JSON.stringify(snapshot.context);
-    const observed = contexts.get(value) ?? new Set();
-    contexts.set(value, observed);
-    if (observed.size < contextsPerState) observed.add(context);
-    return observed.has(context) ? value + context : value;
+    const expandedContexts = contexts.get(value) ?? new Set();
+    contexts.set(value, expandedContexts);
+    if (expandedContexts.size < contextsPerState) expandedContexts.add(context);
+    return expandedContexts.has(context) ? value + context : value;
   };
   return adjacencyMapToArray(getAdjacencyMap(machine, { input, events, serializeState })).flatMap(
     ({ state, event }) => machine.getTransitionData(state as AnyMachineSnapshot, event),
@@ -53,7 +53,9 @@ function coverageOf(system: AnySystem): Record<string, number> {
   for (const { address, process } of instantiate(system).nodes.flatMap((node) => node.processes)) {
     const { machine, input } = process;
     if (machine.id in coverage) continue;
-    const taken = new Set(takenFrom(machine, input, [...(received.get(address)?.values() ?? [])]));
+    const taken = new Set(
+      takenTransitions(machine, input, [...(received.get(address)?.values() ?? [])]),
+    );
     coverage[machine.id] = new Set(
       transitionsOf(machine).filter((transition) => taken.has(transition)),
     ).size;
@@ -61,7 +63,8 @@ function coverageOf(system: AnySystem): Record<string, number> {
   return coverage;
 }
 
-// Regression pins from our own output. Recovery, Raft's extensions and eventless transitions are not explored.
+// The minimums are regression baselines from our own output. Recovery, Raft's extensions and eventless transitions are
+// not explored.
 test.each([
   ['two-phase-commit', { coordinator: 14, participant: 15 }],
   ['three-phase-commit', { coordinator: 14, participant: 21 }],

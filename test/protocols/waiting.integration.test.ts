@@ -1,6 +1,6 @@
 /**
  * The outcome of a run that does not finish: blocked if the waiting process reaches no node that could help, and stuck
- * (a violation) if one could and does not. A server that never responds shows the difference.
+ * (a violation) if it reaches such a node but gets no help. A server that never responds tests the distinction.
  */
 import { describe, expect, test } from 'vitest';
 import { type AnyStateMachine, assign } from 'xstate';
@@ -116,7 +116,7 @@ test('an unserved client that can reach a leader is stuck, even if another serve
 });
 
 describe('Raft in detail', () => {
-  const many = ' s1,s2,s3'.repeat(10);
+  const laterCandidates = ' s1,s2,s3'.repeat(10);
   const star: readonly Fault[] = [
     { fault: 'partition', links: bidirectional(['s2', 's3']), atMs: 0 },
     { fault: 'crash', node: 's4', atMs: 0 },
@@ -125,22 +125,25 @@ describe('Raft in detail', () => {
   const noClients = { servers: 5, clients: 0, commands: 0 };
 
   test('a server that alone reaches a majority is elected if none of their logs is ahead of its own', () => {
-    const requested = (logs: string) =>
+    const outcomeWithLogs = (logs: string) =>
       outcomeOf(raft as AnySystem, { ...noClients, logs }, star)[0];
-    expect([requested('1 1 1 - -'), requested('- 1 1 - -')]).toEqual(['recovered', 'blocked']);
+    expect([outcomeWithLogs('1 1 1 - -'), outcomeWithLogs('- 1 1 - -')]).toEqual([
+      'recovered',
+      'blocked',
+    ]);
   });
 
   test('a server that deposes every leader is a reason for blocking, unless PreVote and CheckQuorum are on', () => {
     const { faults } = raft.scenarios?.['partial-links'] ?? {};
-    const requested = (rules: object) =>
+    const outcomeWithRules = (rules: object) =>
       outcomeOf(
         unresponsive(raft as AnySystem),
         { servers: 5, ...rules },
         (faults ?? []) as Fault[],
       );
-    expect(requested({})[1]).toMatch(/deposes leaders with ever higher terms$/);
+    expect(outcomeWithRules({})[1]).toMatch(/deposes leaders with ever higher terms$/);
     for (const rules of [{ preVote: true }, { checkQuorum: true }])
-      expect(requested(rules)[0]).toBe('stuck');
+      expect(outcomeWithRules(rules)[0]).toBe('stuck');
   });
 
   test('a leader that receives nothing still suppresses elections, unless CheckQuorum is on', () => {
@@ -150,9 +153,13 @@ describe('Raft in detail', () => {
         ['s3', 's1'],
       ]),
     ];
-    const requested = (checkQuorum: boolean) =>
-      outcomeOf(raft as AnySystem, { checkQuorum, standing: `s1${many}`, clients: 1 }, cutLink)[1];
-    expect(requested(false)).toBe('no server that could be elected reaches a majority');
-    expect(requested(true)).toBe('s1 reaches no leader of a majority');
+    const blockingReason = (checkQuorum: boolean) =>
+      outcomeOf(
+        raft as AnySystem,
+        { checkQuorum, standing: `s1${laterCandidates}`, clients: 1 },
+        cutLink,
+      )[1];
+    expect(blockingReason(false)).toBe('no server that could be elected reaches a majority');
+    expect(blockingReason(true)).toBe('s1 reaches no leader of a majority');
   });
 });

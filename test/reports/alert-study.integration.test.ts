@@ -1,4 +1,4 @@
-/** The page on alerts and incidents: its rules are those of the docs, and its numbers those of `alerts`. */
+/** The page on alerts and incidents uses the rules from the docs, and reports the same numbers as `alerts`. */
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { htmlOf } from '../../src/reports/page/html.ts';

@@ -1,4 +1,4 @@
-/** Inspects a page in a browser: errors, requests, sideways scrolling, and text contrast. */
+/** Inspects a page in a browser: errors, requests, horizontal scrolling, and text contrast. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,7 +13,7 @@ export const hasBrowser = hasTool('chromium');
 
 export type Viewport = readonly [scheme: 'light' | 'dark', width: number];
 
-/** Opens the page at each size and colour scheme, expects no problem, and returns the number of drawings. */
+/** Opens the page in each viewport, expects no problems, and returns the number of SVG elements in each. */
 export async function inspectPage(
   html: string,
   viewports: readonly Viewport[],
@@ -48,7 +48,7 @@ async function inspectAt(
   const url = pathToFileURL(file).href;
   await page.goto(url);
   // A string, because these tests have no DOM types.
-  const observed = (await page.evaluate(`({
+  const rendered = (await page.evaluate(`({
     scroll: document.documentElement.scrollWidth,
     paper: getComputedStyle(document.body).backgroundColor,
     inks: [...new Set([getComputedStyle(document.body).color,
@@ -58,15 +58,15 @@ async function inspectAt(
   const label = `${scheme}, ${width} px`;
   expect(problems, label).toEqual([]);
   expect(requests, label).toEqual([url]);
-  expect(observed.scroll, label).toBeLessThanOrEqual(width);
-  if (observed.drawings > 0) expect(observed.inks.length, label).toBeGreaterThan(1);
-  for (const textColour of observed.inks)
+  expect(rendered.scroll, label).toBeLessThanOrEqual(width);
+  if (rendered.drawings > 0) expect(rendered.inks.length, label).toBeGreaterThan(1);
+  for (const textColour of rendered.inks)
     expect(
-      contrast(textColour, observed.paper),
-      `${textColour} on ${observed.paper}`,
+      contrast(textColour, rendered.paper),
+      `${textColour} on ${rendered.paper}`,
     ).toBeGreaterThan(4.5);
-  expect(luminance(observed.paper) > 0.5, label).toBe(scheme === 'light');
-  return observed.drawings;
+  expect(luminance(rendered.paper) > 0.5, label).toBe(scheme === 'light');
+  return rendered.drawings;
 }
 
 /** Relative luminance and contrast as WCAG 2.2 defines them. */
@@ -79,6 +79,6 @@ function luminance(rgb: string): number {
 }
 
 function contrast(a: string, b: string): number {
-  const [dark = 0, light = 0] = [luminance(a), luminance(b)].sort((one, other) => one - other);
+  const [dark = 0, light = 0] = [luminance(a), luminance(b)].sort((left, right) => left - right);
   return (light + 0.05) / (dark + 0.05);
 }

@@ -21,7 +21,7 @@ describe('the last sentences of a counterexample', () => {
   it('give the claim, and only the facts that its predicate read', () => {
     const claim = invariant<View>(
       'decided',
-      ({ all, isUp }) => isUp('coordinator') || all.every((item) => item.in('committed')),
+      ({ all, isUp }) => isUp('coordinator') || all.every((process) => process.in('committed')),
       { description: 'Everybody commits.' },
     );
     expect(contradictionSentence(claim, end)).toBe(
@@ -31,7 +31,7 @@ describe('the last sentences of a counterexample', () => {
 
   it('name processes in the same state together', () => {
     const claim = eventually<View>('forgotten', ({ all }) =>
-      all.some((item) => item.in('released')),
+      all.some((process) => process.in('released')),
     );
     expect(contradictionSentence(claim, end)).toBe(
       'Here coordinator is down, and p1, p2 and p3 are in prepared.',
@@ -50,18 +50,18 @@ describe('the last sentences of a counterexample', () => {
   });
 
   it('come from predicates that give the same results as in the search', () => {
-    let requested = 0;
+    let comparedCount = 0;
     for (const name of ['two-phase-commit', 'paxos-commit', 'raft', 'primary-backup', 'service']) {
       const system = builtInSystem(name) as AnySystem;
-      const { end: last } = run(system, { seed: 1 });
-      const watched = watchedView(last, () => {});
+      const { end: finalView } = run(system, { seed: 1 });
+      const watched = watchedView(finalView, () => {});
       for (const property of system.properties as readonly Property[]) {
         if (property.kind !== 'invariant' && property.kind !== 'alwaysPossible') continue;
         const holds = property.kind === 'invariant' ? property.holds : property.goal;
-        expect([property.name, holds(watched)]).toEqual([property.name, holds(last)]);
-        requested++;
+        expect([property.name, holds(watched)]).toEqual([property.name, holds(finalView)]);
+        comparedCount++;
       }
     }
-    expect(requested).toBeGreaterThan(30);
+    expect(comparedCount).toBeGreaterThan(30);
   });
 });

@@ -29,7 +29,7 @@ const plot = {
   ...picture('<svg width="100"><rect fill="var(--cp-amber)"/></svg>', 'one point'),
   specification: '{"mark":"point"}',
 };
-const numbers = documentOf(
+const sampleDocument = documentOf(
   'Numbers | all',
   paragraph(['It is ', withTone('holds', 'one'), ', see ', link('other.html', 'more'), '.']),
   figure([plot], ['n = 1. ', dataFile('rows.json', 1)]),
@@ -38,7 +38,9 @@ const numbers = documentOf(
 );
 
 test('Markdown has the text, and its pictures, specifications and data as files', () => {
-  const files = new Map(markdownFiles('numbers', numbers).map(({ file, text }) => [file, text]));
+  const files = new Map(
+    markdownFiles('numbers', sampleDocument).map(({ file, text }) => [file, text]),
+  );
   expect([...files.keys()]).toEqual([
     'numbers.md',
     'numbers/picture-1.svg',
@@ -70,7 +72,7 @@ The end.
 });
 
 test('HTML embeds the data, aligns numbers, and has scripts only if it needs them', () => {
-  const html = htmlOf(numbers);
+  const html = htmlOf(sampleDocument);
   expect(html).toContain('<a download="rows.json" href="data:application/json;base64,MQ==">');
   expect(html).toContain('<td>a|b</td><td class="number">1</td>');
   expect(html).toContain('<script>');
@@ -91,9 +93,9 @@ test('no text changes the structure of either page', () => {
     markdownFiles('a', document)[0]
       ?.text.replace(/\\./g, '')
       .replace(/[^\n|*[\]`<]/g, '');
-  const sign = fc.constantFrom(...'<>&"|*[]`\\\n#- a');
+  const specialCharacter = fc.constantFrom(...'<>&"|*[]`\\\n#- a');
   fc.assert(
-    fc.property(fc.string({ unit: sign, minLength: 1 }), (text) => {
+    fc.property(fc.string({ unit: specialCharacter, minLength: 1 }), (text) => {
       expect(tagsOf(withText(text))).toEqual(tagsOf(withText('x')));
       expect(markupOf(withText(text))).toBe(markupOf(withText('x')));
     }),

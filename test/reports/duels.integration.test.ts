@@ -28,17 +28,17 @@ describe('two proposers', () => {
   });
 
   test('the model without machines has the closed form too, from many runs', () => {
-    for (const [backOff, ms] of [
+    for (const [backOff, backoffMs] of [
       ['none', 0],
       ['fixed', 5],
     ] as const) {
       const duel: Duel = { proposers: 2, acceptors: 3, backOff };
-      const endless = Array.from({ length: 4000 }, (_, i) => referenceDuel(duel, `m/${i}`)).filter(
-        ({ decidedMs }) => decidedMs === undefined,
-      ).length;
-      const { low, high } = binomialRange(4000, livelockProbability(ms), 0.999);
-      expect(endless).toBeGreaterThanOrEqual(low);
-      expect(endless).toBeLessThanOrEqual(high);
+      const livelockCount = Array.from({ length: 4000 }, (_, i) =>
+        referenceDuel(duel, `m/${i}`),
+      ).filter(({ decidedMs }) => decidedMs === undefined).length;
+      const { low, high } = binomialRange(4000, livelockProbability(backoffMs), 0.999);
+      expect(livelockCount).toBeGreaterThanOrEqual(low);
+      expect(livelockCount).toBeLessThanOrEqual(high);
     }
   });
 
@@ -61,15 +61,15 @@ describe('with random backoff', () => {
 
   test('duels differ significantly from those with one more proposer, and from those without backoff', () => {
     const row = measureDuel({ proposers: 2, backOff: 'random' }, 120, 3000, 1);
-    for (const other of [
+    for (const otherDuel of [
       { proposers: 3, backOff: 'random' },
       { proposers: 2, backOff: 'none' },
     ] as const) {
-      const claimed = measureDuel(other, 1, 3000, 1).undecided.map(({ expected }, index) => ({
+      const claimed = measureDuel(otherDuel, 1, 3000, 1).undecided.map(({ expected }, index) => ({
         ...(row.undecided[index] as (typeof row.undecided)[number]),
         allowed: binomialRange(120, expected.share, 0.999),
       }));
-      expect(claimed.every(isAllowed), JSON.stringify(other)).toBe(false);
+      expect(claimed.every(isAllowed), JSON.stringify(otherDuel)).toBe(false);
     }
     expect(row.undecided.at(-1)?.found.count).toBe(0);
     expect(duelHorizonMs).toBe(row.undecided.at(-1)?.afterMs);
@@ -86,7 +86,7 @@ test('the formulas on the page are those of the papers, and its rounds those of 
   ] as const;
   expect(costCases).toHaveLength(ids.length);
   for (const [index, [id, messages, forced]] of ids.entries()) {
-    const found = oracle.costs.find((cost) => cost.id === id) as
+    const formulas = oracle.costs.find((cost) => cost.id === id) as
       | Record<string, unknown>
       | undefined;
     for (const n of costSizes) {
@@ -94,8 +94,8 @@ test('the formulas on the page are those of the papers, and its rounds those of 
       const { messages: actual, forced: actualForced } = costCases[
         index
       ] as (typeof costCases)[number];
-      expect(actual(n)).toBe(evaluate(String(found?.[messages]), variables));
-      expect(actualForced(n)).toBe(evaluate(String(found?.[forced]), variables));
+      expect(actual(n)).toBe(evaluate(String(formulas?.[messages]), variables));
+      expect(actualForced(n)).toBe(evaluate(String(formulas?.[forced]), variables));
     }
   }
   for (const { n, k, prepareMessages } of oracle.duellingProposers.rows) {

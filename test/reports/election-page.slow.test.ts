@@ -1,4 +1,4 @@
-/** The page of Raft's elections, from few runs: its required content, and that it can report a mismatch. */
+/** Builds the Raft elections page from a small sample, and tests its required content and mismatch reporting. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { htmlOf } from '../../src/reports/page/html.ts';
 import { compare, pagesOf } from '../../src/studies/index.ts';

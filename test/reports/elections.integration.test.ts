@@ -73,11 +73,11 @@ describe('what the page shows as published', () => {
   });
 
   test('are the published election times', () => {
-    for (const one of wideArea) {
-      const row = published.availSim.rows.find(({ id }) => id === one.id);
+    for (const setting of wideArea) {
+      const row = published.availSim.rows.find(({ id }) => id === setting.id);
       expect(row?.published).toMatchObject({
-        mean: one.published.mean,
-        ...one.published.percentilesMs,
+        mean: setting.published.mean,
+        ...setting.published.percentilesMs,
       });
     }
     for (const { minTimeoutMs: min, maxTimeoutMs: max, published: times } of figure16) {
@@ -125,26 +125,26 @@ describe('split votes', () => {
 });
 
 describe.skipIf(!isFull)('election times over a wide area', () => {
-  test.each(sampled(wideArea, 3).map((item) => [item.says, item] as const))(
+  test.each(sampled(wideArea, 3).map((setting) => [setting.says, setting] as const))(
     '%s: mean and percentiles within 3 % of the published ones, p99 within 10 %',
-    (_, one) => {
-      const { rows } = measureWideArea(one, 600, 1);
+    (_, setting) => {
+      const { rows } = measureWideArea(setting, 600, 1);
       expect(rows).toHaveLength(8);
       expect(rows.filter(({ mayBeWithin }) => !mayBeWithin)).toEqual([]);
     },
   );
 
   test('with one server down differ significantly from those with all up', () => {
-    const [all, oneDown] = wideArea as readonly [(typeof wideArea)[0], (typeof wideArea)[0]];
-    const { rows } = measureWideArea({ ...oneDown, published: all.published }, 600, 1);
+    const [allUp, oneDown] = wideArea as readonly [(typeof wideArea)[0], (typeof wideArea)[0]];
+    const { rows } = measureWideArea({ ...oneDown, published: allUp.published }, 600, 1);
     const outOfRange = rows.filter(({ mayBeWithin }) => !mayBeWithin).map(({ name }) => name);
     expect(outOfRange).toContain('mean');
     expect(outOfRange).toContain('p90');
   });
 
   test('end with the same leader as a run that lasts 16 more heartbeats, as the model’s author requires', () => {
-    for (const one of wideArea) {
-      const election = wideAreaElection(one);
+    for (const setting of wideArea) {
+      const election = wideAreaElection(setting);
       for (let seed = 1; seed <= 20; seed++) {
         const sinceMs = runUntilResult(election, seed, stableSinceMs);
         const later = electionRun(election, seed, sinceMs + 18 * election.heartbeatMs);
@@ -157,7 +157,7 @@ describe.skipIf(!isFull)('election times over a wide area', () => {
 });
 
 describe('figure 16', () => {
-  const measured = figure16.map((item) => measureCrash(item, 300, 1));
+  const measured = figure16.map((setting) => measureCrash(setting, 300, 1));
 
   test('percentiles and means are within 15 % of the published ones, or 5 ms', () => {
     for (const { says, rows } of measured)
@@ -168,7 +168,7 @@ describe('figure 16', () => {
   });
 
   test('a time outside its tolerance is not called equal, however few the runs', () => {
-    const rows = measured.flatMap((item) => item.rows);
+    const rows = measured.flatMap((measurement) => measurement.rows);
     const outOfRange = rows.filter(
       (row) => Math.abs(row.foundMs - row.publishedMs) > row.toleranceMs,
     );
@@ -180,14 +180,14 @@ describe('figure 16', () => {
     const cells = orderCells('', measured);
     expect(cells).toHaveLength(7 + figure16.length);
     expect(cells.filter(({ isEqual }) => !isEqual)).toEqual([]);
-    const [fast, ...others] = measured;
+    const [fast, ...slowerSettings] = measured;
     const swapped = orderCells('', [
-      { ...others[0], rows: fast?.rows ?? [] } as (typeof measured)[0],
+      { ...slowerSettings[0], rows: fast?.rows ?? [] } as (typeof measured)[0],
       ...measured.slice(2),
     ]);
     expect(swapped.every(({ isEqual }) => isEqual)).toBe(true);
     const slower = { ...fast, rows: fast?.rows.map((row) => ({ ...row, foundMs: 9999 })) };
-    const wrong = orderCells('', [slower as (typeof measured)[0], ...others]);
+    const wrong = orderCells('', [slower as (typeof measured)[0], ...slowerSettings]);
     expect(wrong.filter(({ isEqual }) => !isEqual).length).toBeGreaterThan(4);
   });
 

@@ -13,12 +13,12 @@ describe('a log for ShiViz', () => {
   test.each(scenarios)('of %s is read whole by its expression, with the clocks', (scenario) => {
     const result = tracedRun(scenario);
     const log = shiviz(result);
-    const read = [...log.matchAll(new RegExp(shivizExpression, 'g'))];
-    expect(read.map(([full]) => `${full}\n`).join('')).toBe(log);
-    expect(read.map(({ groups }) => [groups?.host, JSON.parse(groups?.clock ?? '')])).toEqual(
+    const matches = [...log.matchAll(new RegExp(shivizExpression, 'g'))];
+    expect(matches.map(([full]) => `${full}\n`).join('')).toBe(log);
+    expect(matches.map(({ groups }) => [groups?.host, JSON.parse(groups?.clock ?? '')])).toEqual(
       nodeEvents(result).map(({ node, clock }) => [node, clock]),
     );
-    for (const { groups } of read) expect(groups?.event).not.toBe('');
+    for (const { groups } of matches) expect(groups?.event).not.toBe('');
   });
 
   test('is that of the replayed file too', () => {
@@ -73,10 +73,10 @@ describe('a Mermaid sequence diagram', () => {
 
   test('escapes text that Mermaid would read as syntax', () => {
     const result = tracedRun('fault-free');
-    const odd = { type: 'A;B#<i>\n' };
+    const messageWithSyntax = { type: 'A;B#<i>\n' };
     const trace = result.trace.map((entry) =>
       entry.decision.type === 'deliver'
-        ? { ...entry, decision: { ...entry.decision, message: odd } }
+        ? { ...entry, decision: { ...entry.decision, message: messageWithSyntax } }
         : entry,
     );
     expect(mermaid({ ...result, trace } as Run)).toContain(': 10 ms: A#59;B#35;#60;i#62; \n');
@@ -92,6 +92,6 @@ describe('a Mermaid sequence diagram', () => {
 
 test('neither can be made from a run that recorded no effects', () => {
   for (const trace of ['off', 'decisions'] as const)
-    for (const exported of [shiviz, mermaid])
-      expect(() => exported(run(twoPhaseCommit, { seed: 1, trace }))).toThrow(UserError);
+    for (const exporter of [shiviz, mermaid])
+      expect(() => exporter(run(twoPhaseCommit, { seed: 1, trace }))).toThrow(UserError);
 });

@@ -1,4 +1,4 @@
-/** The pages on duels and on resilience, from few runs: their required content, and their readability. */
+/** Builds the duels and resilience pages from a small sample, and tests their required content and readability. */
 import { beforeAll, describe, expect, test } from 'vitest';
 import { htmlOf } from '../../src/reports/page/html.ts';
 import { duelFigures, duelParts } from '../../src/studies/paxos/duel-figures.ts';
@@ -65,8 +65,8 @@ describe.each([
       ['light', 1400],
       ['dark', 390],
     ];
-    const observed = await inspectPage(pages[name]?.html ?? '', viewports);
-    expect(observed).toEqual(viewports.map(() => drawings));
+    const drawingCounts = await inspectPage(pages[name]?.html ?? '', viewports);
+    expect(drawingCounts).toEqual(viewports.map(() => drawings));
   });
 });
 

@@ -47,8 +47,8 @@ describe('a contrast', () => {
     [{ a: 2 }, '[a, b]'],
     [{ a: 1, b: 2 }, '[b]'],
     [{ a: 1, b: 1 }, '[]'],
-  ])('rejects %j against { a: 1, b: 1 } as a comparison of a', (other, varied) => {
-    expect(() => contrast('a', arm({ a: 1, b: 1 }, 0), arm(other, 9))).toThrow(varied);
+  ])('rejects %j against { a: 1, b: 1 } as a comparison of a', (treatment, varied) => {
+    expect(() => contrast('a', arm({ a: 1, b: 1 }, 0), arm(treatment, 9))).toThrow(varied);
   });
 });
 
@@ -63,27 +63,27 @@ describe('the effect of a policy', () => {
     }) as IncidentRow;
   const dataOf = (...incidents: IncidentRow[]) =>
     ({ seed: 1, incidents }) as unknown as ComparisonData;
-  const others = [row('none', 0.74), row('timeout', 0.35)];
+  const baselineRows = [row('none', 0.74), row('timeout', 0.35)];
 
   test('is measured against a list that is in the study too', () => {
-    for (const policy of comparedPolicies().filter((item) => item !== 'none'))
+    for (const policy of comparedPolicies().filter((name) => name !== 'none'))
       expect(comparedPolicies()).toContain(baselineOf(policy));
   });
 
   test('does not include that of the timeout', () => {
     const retries = row('retry,timeout', 0.23, estimateOf(-0.12, 0.02));
-    expect(retryFinding(dataOf(...others, retries))).toMatchObject({
+    expect(retryFinding(dataOf(...baselineRows, retries))).toMatchObject({
       title: 'Retries lowered availability',
       says: expect.stringContaining('lowered availability from 35 % to 23 %'),
     });
-    expect(() => retryFinding(dataOf(...others, { ...retries, baseline: 'none' }))).toThrow(
+    expect(() => retryFinding(dataOf(...baselineRows, { ...retries, baseline: 'none' }))).toThrow(
       'varies',
     );
   });
 
   test('is no finding if it is not significant', () => {
     const retries = row('retry,timeout', 0.23, estimateOf(-0.12, 0.2));
-    expect(retryFinding(dataOf(...others, retries))).toBeUndefined();
+    expect(retryFinding(dataOf(...baselineRows, retries))).toBeUndefined();
     const storm = (served: number, effect: Estimate) =>
       stormFinding(
         dataOf(

@@ -20,15 +20,15 @@ describe('folding', () => {
   it('loses no step: unfolding restores the list', () => {
     const moments = fc.array(fc.constantFrom('a', 'b', 'c'), { maxLength: 60 });
     fc.assert(
-      fc.property(moments, (text) => {
+      fc.property(moments, (keys) => {
         const unfolded: string[] = [];
-        for (const part of foldRepetitions(text)) {
-          if (part.kind === 'moment') unfolded.push(text[part.index] ?? '');
+        for (const part of foldRepetitions(keys)) {
+          if (part.kind === 'moment') unfolded.push(keys[part.index] ?? '');
           else
             for (let time = 0; time < part.times; time++)
               unfolded.push(...unfolded.slice(unfolded.length - part.length));
         }
-        expect(unfolded).toEqual(text);
+        expect(unfolded).toEqual(keys);
       }),
       { seed: 1, numRuns: 500 },
     );

@@ -1,6 +1,6 @@
 /**
  * Golden files: output is compared with a file that UPDATE_GOLDEN=1 rewrites, so that a change of behaviour shows as a
- * diff. The files are our own output: regression pins, not oracles.
+ * diff. The files are our own output: regression baselines, not independent oracles.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';

@@ -7,16 +7,16 @@ type Data = Required<ComparisonData>;
 
 export function onlyRow<T>(
   rows: readonly T[] | undefined,
-  requested: Partial<Record<keyof T, unknown>>,
+  criteria: Partial<Record<keyof T, unknown>>,
 ): T {
-  const found = (rows ?? []).filter((row) =>
-    Object.entries(requested).every(([key, value]) => row[key as keyof T] === value),
+  const matchingRows = (rows ?? []).filter((row) =>
+    Object.entries(criteria).every(([key, value]) => row[key as keyof T] === value),
   );
-  expect(found).toHaveLength(1);
-  return found[0] as T;
+  expect(matchingRows).toHaveLength(1);
+  return matchingRows[0] as T;
 }
 
-const available = (data: Data, scenario: string, policy: string): number =>
+const availabilityPercent = (data: Data, scenario: string, policy: string): number =>
   100 * (onlyRow(data.incidents, { scenario, policy }).good?.mean ?? Number.NaN);
 
 /** The numbers of each finding, in the order of its sentences. */
@@ -35,7 +35,7 @@ export const headlines: Readonly<Record<string, (data: Data) => readonly (number
     },
     etcd(data) {
       const { rows } = data.validation;
-      const error = (key: 'p50Ms' | 'p90Ms') =>
+      const maxErrorPercent = (key: 'p50Ms' | 'p90Ms') =>
         Math.ceil(
           Math.max(
             ...rows.map((row) => Math.abs((100 * row.ticks[key]) / row.measured[key] - 100)),
@@ -45,8 +45,8 @@ export const headlines: Readonly<Record<string, (data: Data) => readonly (number
       return [
         200 * rows.length,
         rows.length,
-        error('p50Ms'),
-        error('p90Ms'),
+        maxErrorPercent('p50Ms'),
+        maxErrorPercent('p90Ms'),
         rows.length - rejected.length,
       ];
     },
@@ -85,8 +85,11 @@ export const headlines: Readonly<Record<string, (data: Data) => readonly (number
     retries(data) {
       const pairs = [...new Set(data.incidents.map(({ scenario }) => scenario))]
         .map(
-          (item) =>
-            [available(data, item, 'timeout'), available(data, item, 'retry,timeout')] as const,
+          (scenario) =>
+            [
+              availabilityPercent(data, scenario, 'timeout'),
+              availabilityPercent(data, scenario, 'retry,timeout'),
+            ] as const,
         )
         .sort(([a, b], [c, d]) => d - c - (b - a));
       return [...(pairs[0] ?? []), ...(pairs.at(-1) ?? [])];
@@ -94,7 +97,7 @@ export const headlines: Readonly<Record<string, (data: Data) => readonly (number
     metastable: (data) => [
       (100 * 700) / 6000,
       ...['none', 'timeout', 'breaker,timeout'].map((policy) =>
-        available(data, 'retry-storm', policy),
+        availabilityPercent(data, 'retry-storm', policy),
       ),
     ],
     alerts(data) {

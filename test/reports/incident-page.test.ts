@@ -1,4 +1,4 @@
-/** The page of incidents, from few runs: its required content, and that a claim can be refuted. */
+/** Builds the incidents page from a small sample, and tests its required content and that a claim can be refuted. */
 import { describe, expect, test } from 'vitest';
 import { incidentClaims } from '../../src/patterns/incidents/claims.ts';
 import { comparedPolicies } from '../../src/patterns/incidents/policies.ts';

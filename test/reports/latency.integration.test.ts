@@ -23,17 +23,20 @@ describe('the time until the response', () => {
   // Gray and Lamport 2006; Skeen 1981; Lamport 2001; Ongaro and Ousterhout 2014.
   test.prop([fc.constantFrom(...latencyProtocols), fc.integer({ min: 1, max: 40 }), fc.integer()], {
     numRuns: 30,
-  })('is the delays and forced writes of the paper, one after the other', (one, delayMs, seed) => {
-    const [messages, writes] = {
-      'Two-phase commit': [2, 2],
-      'Three-phase commit': [4, 2],
-      Paxos: [4, 2],
-      'Multi-Paxos': [2, 1],
-      Raft: [2, 1],
-    }[one.name] as [number, number];
-    const { foundMs } = measureDelay(one, delayMs, seed);
-    expect(foundMs).toBeCloseTo(messages * delayMs + writes * fsyncMs, 2);
-  });
+  })(
+    'is the delays and forced writes of the paper, one after the other',
+    (protocol, delayMs, seed) => {
+      const [messages, writes] = {
+        'Two-phase commit': [2, 2],
+        'Three-phase commit': [4, 2],
+        Paxos: [4, 2],
+        'Multi-Paxos': [2, 1],
+        Raft: [2, 1],
+      }[protocol.name] as [number, number];
+      const { foundMs } = measureDelay(protocol, delayMs, seed);
+      expect(foundMs).toBeCloseTo(messages * delayMs + writes * fsyncMs, 2);
+    },
+  );
 
   plain('is that of the farthest node, or of the one that completes a majority', () => {
     const roundTrips = [70, 10, 72, 15];
@@ -57,8 +60,8 @@ describe('the time until the response', () => {
     expect(inTime.count).toBeGreaterThanOrEqual(allowed.low);
     expect(inTime.count).toBeLessThanOrEqual(allowed.high);
     // Negative control: a protocol that waits for a majority falls outside the range.
-    const other = measureLoss(protocolNamed('Paxos'), 0.1, { runs: 60, seed: 1 });
-    expect(other.inTime.count).toBeGreaterThan(allowed.high);
+    const paxosResult = measureLoss(protocolNamed('Paxos'), 0.1, { runs: 60, seed: 1 });
+    expect(paxosResult.inTime.count).toBeGreaterThan(allowed.high);
   });
 });
 

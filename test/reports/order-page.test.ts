@@ -1,4 +1,4 @@
-/** The page "Saga or two-phase commit?", from few runs. */
+/** Tests the page "Saga or two-phase commit?", built from a small sample. */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { htmlOf } from '../../src/reports/page/html.ts';
@@ -64,14 +64,14 @@ test('the latency distribution has the percentiles that were given', () => {
         samplesMs: readonly number[];
       };
       const sorted = distribution.samplesMs.toSorted((a, b) => a - b);
-      for (const [at, expected] of [
+      for (const [probability, expected] of [
         [0.5, p50Ms],
         [0.95, p95Ms],
         [0.99, p99Ms],
       ] as const) {
-        const found = quantile(sorted, at);
-        const next = quantile(sorted, at + 0.004);
-        expect(found).toBeLessThanOrEqual(expected + 0.001);
+        const actual = quantile(sorted, probability);
+        const next = quantile(sorted, probability + 0.004);
+        expect(actual).toBeLessThanOrEqual(expected + 0.001);
         expect(next).toBeGreaterThanOrEqual(expected - 0.001);
       }
     }),
@@ -82,6 +82,6 @@ test.each([
   [{ p50Ms: 100, p95Ms: 50 }, 'a higher percentile cannot be lower'],
   [{ p98Ms: 1 }, 'no parameter "p98Ms"; did you mean "p95Ms"?'],
   [{ perSecond: 0 }, 'it must be a whole number from 1 to 100'],
-])('%j is rejected', (input, sentence) => {
-  expect(() => assumptionsFrom(input)).toThrow(sentence);
+])('%j is rejected', (input, message) => {
+  expect(() => assumptionsFrom(input)).toThrow(message);
 });

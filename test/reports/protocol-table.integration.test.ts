@@ -36,7 +36,7 @@ describe('five nodes, 7 ms apart, with fsyncs of 3 ms', () => {
   });
 
   test('send as many messages as the formulas give', () => {
-    // Paxos Commit: (N + 1)(F + 3) - 4 in the paper, and F + 1 more here, whose leader is on no acceptor's node.
+    // Paxos Commit: (N + 1)(F + 3) - 4 in the paper, plus 2 here because the leader shares no node with an acceptor.
     expect(rows.map(({ messages }) => messages)).toEqual([3 * 5, 5 * 5, 6 * 5 - 4 + 2, 8, 8, 6]);
   });
 
@@ -56,7 +56,7 @@ describe('five nodes, 7 ms apart, with fsyncs of 3 ms', () => {
 test('loss aborts commits, and a log without group commit is limited by its disk', () => {
   const rows = rowsOf({ lossPercent: 5, fsyncMs: 10, perSecond: 300 }, 250);
   const rowOf = (name: string) => rows.find(({ protocol }) => protocol === name);
-  // One of six messages is lost in 1 - 0.95^6 = 26 % of the transactions.
+  // At least one of six messages is lost in 1 - 0.95^6 = 26 % of the transactions.
   expect((rowOf('Two-phase commit')?.failed ?? 0) / 250).toBeCloseTo(0.26, 1);
   expect(rowOf('Two-phase commit')?.isLoaded).toBe(false);
   // One fsync of 10 ms for each command: about 100 per second.

@@ -20,8 +20,8 @@ describe('a commit between regions', () => {
       const trips = followers
         .map((follower) => roundTripMs(leader, follower))
         .sort((a, b) => a - b);
-      const nearest = trips[Math.floor(placement.servers.length / 2) - 1] ?? Number.NaN;
-      const expected = roundTripMs(placement.client, leader) + nearest;
+      const quorumRoundTripMs = trips[Math.floor(placement.servers.length / 2) - 1] ?? Number.NaN;
+      const expected = roundTripMs(placement.client, leader) + quorumRoundTripMs;
       expect(Math.abs(row.minMs - expected)).toBeLessThan(0.004);
       expect(Math.abs(row.maxMs - expected)).toBeLessThan(0.004);
       expect(isExact(row)).toBe(true);
@@ -36,9 +36,9 @@ describe('a commit between regions', () => {
   });
 
   test('does not depend on the seed', () => {
-    const [one] = placements;
-    if (one === undefined) throw new Error('no placement');
-    const { minMs, maxMs } = measureCommits(one, 2, 'another');
+    const [placement] = placements;
+    if (placement === undefined) throw new Error('no placement');
+    const { minMs, maxMs } = measureCommits(placement, 2, 'another');
     expect({ minMs, maxMs }).toEqual({ minMs: 10.59, maxMs: 10.59 });
   });
 });

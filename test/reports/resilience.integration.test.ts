@@ -148,9 +148,11 @@ describe('an overload that retries keep alive', () => {
           candidate.arrivalRate === row.arrivalRate && candidate.resends === row.resends,
       ) as (typeof metastableRows)[number];
       for (let seed = 1; seed <= 2; seed++) {
-        const responded = timelyResponsesUs(overload, arrivalsUs(overload, seed));
+        const responseTimesUs = timelyResponsesUs(overload, arrivalsUs(overload, seed));
         for (const [from, to, { mean, deviation }] of windows)
-          expect(Math.abs(goodput(responded, from, to) - mean)).toBeLessThanOrEqual(4 * deviation);
+          expect(Math.abs(goodput(responseTimesUs, from, to) - mean)).toBeLessThanOrEqual(
+            4 * deviation,
+          );
       }
     },
   );
@@ -172,16 +174,23 @@ describe('an overload that retries keep alive', () => {
       expect(actual.answeredUs).toEqual(timelyResponsesUs(overload, actual.arrivalsUs, 'done'));
       expect(actual.answeredUs.length).toBeGreaterThan(25);
       // Negative control: without the freeze, the response times differ.
-      const other = { ...overload, freezeSeconds: 0 };
-      expect(timelyResponsesUs(other, actual.arrivalsUs, 'done')).not.toEqual(actual.answeredUs);
+      const withoutFreeze = { ...overload, freezeSeconds: 0 };
+      expect(timelyResponsesUs(withoutFreeze, actual.arrivalsUs, 'done')).not.toEqual(
+        actual.answeredUs,
+      );
     }
   });
 
   test('is possible if the load is below the service rate only without retries (mu = 300: from 150 to 300)', () => {
-    const at = (arrivalRate: number, resends = 1): boolean =>
+    const isVulnerableAt = (arrivalRate: number, resends = 1): boolean =>
       isVulnerable(overloadOf({ arrivalRate, resends }));
-    expect([149, 151, 299, 301].map((rate) => at(rate))).toEqual([false, true, true, false]);
-    expect(at(280, 0)).toBe(false);
+    expect([149, 151, 299, 301].map((rate) => isVulnerableAt(rate))).toEqual([
+      false,
+      true,
+      true,
+      false,
+    ]);
+    expect(isVulnerableAt(280, 0)).toBe(false);
   });
 
   test('needs a freeze whose backlog cannot be served within the timeout', () => {
@@ -223,15 +232,15 @@ describe('tails', () => {
     const claimed = tails
       .filter(({ hedged }) => !hedged)
       .map((row) => {
-        const other = tails.find((tail) => tail.hedged && tail.overMs === row.overMs);
-        return { ...row, allowed: (other ?? row).allowed };
+        const hedgedRow = tails.find((tail) => tail.hedged && tail.overMs === row.overMs);
+        return { ...row, allowed: (hedgedRow ?? row).allowed };
       });
     expect(claimed.every(isTailAllowed)).toBe(false);
   });
 
   test('the closed form is that of one call before the hedge delay, and of two after it', () => {
-    const halves = (ms: number): number => 2 ** -ms;
-    expect([0, 1, 2, 3, 5].map((ms) => hedgedTail(halves, 2, ms))).toEqual([
+    const exponentialTail = (ms: number): number => 2 ** -ms;
+    expect([0, 1, 2, 3, 5].map((ms) => hedgedTail(exponentialTail, 2, ms))).toEqual([
       1, 0.5, 0.25, 0.0625, 0.00390625,
     ]);
   });

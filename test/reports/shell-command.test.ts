@@ -5,9 +5,9 @@ import { shellCommand } from '../../src/reports/page/shell-command.ts';
 
 test.skipIf(process.platform === 'win32')('sh reads a printed command back as its words', () => {
   const unit = fc.constantFrom(...'a -@,%!$`"\'\\\n*?~#;&|<>(){}=订');
-  const text = fc.sample(fc.string({ unit, maxLength: 5 }), { seed: 1, numRuns: 2000 });
-  const input = `printf '%s\\0' ${shellCommand(text, false)}`;
-  expect(execFileSync('sh', { input, encoding: 'utf8' }).split('\0').slice(0, -1)).toEqual(text);
+  const words = fc.sample(fc.string({ unit, maxLength: 5 }), { seed: 1, numRuns: 2000 });
+  const input = `printf '%s\\0' ${shellCommand(words, false)}`;
+  expect(execFileSync('sh', { input, encoding: 'utf8' }).split('\0').slice(0, -1)).toEqual(words);
 });
 
 test.each([

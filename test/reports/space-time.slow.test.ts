@@ -36,12 +36,12 @@ const wordsOf = (svg: string): string =>
     .join(' ');
 
 function overlaps(texts: readonly Text[]): readonly string[] {
-  const found: string[] = [];
+  const collisions: string[] = [];
   for (const [index, a] of texts.entries())
     for (const b of texts.slice(index + 1))
       if (a.left < b.right && b.left < a.right && Math.abs(a.baseline - b.baseline) < 12)
-        found.push(`${a.content} / ${b.content}`);
-  return found;
+        collisions.push(`${a.content} / ${b.content}`);
+  return collisions;
 }
 
 describe('a space-time diagram', () => {
@@ -94,13 +94,13 @@ describe('a space-time diagram', () => {
         ...svg.matchAll(/ y="([\d.]+)"[^>]*class="moment"[^>]*data-when="([\d.]+) ms"/g),
       ];
       expect(moments.length).toBeGreaterThan(10);
-      const parts = moments.slice(1).map(([, y, at], index) => {
+      const intervals = moments.slice(1).map(([, y, at], index) => {
         const [, y0, at0] = moments[index] as RegExpExecArray;
         return { px: Number(y) - Number(y0), ms: Number(at) - Number(at0) };
       });
-      const scale = parts.reduce((sum, { px }) => sum + px, 0) / (result.virtualMs || 1);
+      const scale = intervals.reduce((sum, { px }) => sum + px, 0) / (result.virtualMs || 1);
       expect(svg).not.toContain(' later</text>');
-      for (const { px, ms } of parts) expect(px).toBeCloseTo(ms * scale, 0);
+      for (const { px, ms } of intervals) expect(px).toBeCloseTo(ms * scale, 0);
     }
   });
 
@@ -114,9 +114,9 @@ describe('a space-time diagram', () => {
     ].map(([, y, at]) => ({ y: Number(y), ms: Number(at) }));
     const [start, sent, written, responded] = positions;
     expect(positions.map(({ ms }) => ms)).toEqual([0, 20, 25, 45]);
-    const first = (sent?.y ?? 0) - (start?.y ?? 0);
-    expect(first).toBeGreaterThan(0);
-    expect((responded?.y ?? 0) - (written?.y ?? 0)).toBeCloseTo(first, 0);
+    const firstHopPx = (sent?.y ?? 0) - (start?.y ?? 0);
+    expect(firstHopPx).toBeGreaterThan(0);
+    expect((responded?.y ?? 0) - (written?.y ?? 0)).toBeCloseTo(firstHopPx, 0);
   });
 
   it('leaves out long quiet stretches, and says how long they are', () => {
@@ -161,8 +161,8 @@ describe('a space-time diagram', () => {
     });
     const svg = spaceTimeSvg(result, { rows: 8 });
     expect(svg).toContain('are left out here');
-    const last = result.trace.at(-1)?.atUs ?? 0;
-    expect(svg).toContain(`data-when="${last / 1000} ms"`);
+    const lastAtUs = result.trace.at(-1)?.atUs ?? 0;
+    expect(svg).toContain(`data-when="${lastAtUs / 1000} ms"`);
     expect(svg).toContain('AC1 agreement violated');
   });
 

@@ -1,6 +1,6 @@
 /**
- * Snapshots of each chart's Vega-Lite specification, built from a little data, so that a change of scale, axis or
- * colour shows as a diff. The files are our own output: regression pins, not oracles.
+ * Snapshots of each chart's Vega-Lite specification, built from minimal data, so that a change of scale, axis or colour
+ * shows as a diff. The files are our own output: regression baselines, not independent oracles.
  */
 
 import type { TopLevelSpec } from 'vega-lite';
@@ -226,7 +226,7 @@ const charts: Readonly<Record<string, TopLevelSpec>> = {
   ]),
 };
 
-/** The last digits of a power differ between versions of V8. */
+/** Rounds numbers, because the last digits of `Math.pow` results differ between versions of V8. */
 const rounded = (_: string, value: unknown): unknown =>
   typeof value === 'number' ? Number(value.toPrecision(9)) : value;
 

@@ -42,16 +42,16 @@ describe.runIf(hasBrowser)('a diagram on a page', () => {
 
   test('shows the current step and the state of each node, by keyboard', async () => {
     const tab = await openPage(page('run', picture), 1280);
-    const now = tab.locator('.now');
-    expect(await now.textContent()).toContain('blocked: p1, p2, p3 are in doubt');
+    const currentStep = tab.locator('.now');
+    expect(await currentStep.textContent()).toContain('blocked: p1, p2, p3 are in doubt');
     await tab.getByLabel('Moment of the run').focus();
     for (let step = 0; step < 4; step++) await tab.keyboard.press('ArrowLeft');
-    const text = await now.textContent();
+    const text = await currentStep.textContent();
     expect(text).toContain('coordinator: down');
     expect(text).toContain('p1: prepared');
     expect(text).toContain('crashes before it sends');
     await tab.keyboard.press('Home');
-    expect(await now.textContent()).toContain('coordinator: idle');
+    expect(await currentStep.textContent()).toContain('coordinator: idle');
     await tab.close();
   });
 
@@ -70,8 +70,8 @@ describe.runIf(hasBrowser)('a diagram on a page', () => {
 
   test('shows all nodes on a phone, and is zoomed by keys and buttons', async () => {
     const tab = await openPage(page('run', picture), 400);
-    const last = await tab.locator('.heads text').last().boundingBox();
-    expect((last?.x ?? 400) + (last?.width ?? 0)).toBeLessThan(400);
+    const lastHeaderBox = await tab.locator('.heads text').last().boundingBox();
+    expect((lastHeaderBox?.x ?? 400) + (lastHeaderBox?.width ?? 0)).toBeLessThan(400);
     expect(await zoomOf(tab)).toBeGreaterThan(0.65);
     await tab.getByRole('button', { name: 'Fit' }).click();
     await tab.locator('.scroll').focus();

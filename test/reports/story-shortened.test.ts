@@ -18,22 +18,28 @@ const blocks = fc.array(
 describe('a shortened story', () => {
   it('keeps every fault and both ends, counts what it leaves out, and fits where that is possible', () => {
     fc.assert(
-      fc.property(blocks, fc.integer({ min: 1, max: 60 }), (all, maxLines) => {
-        const text = elideFaultFreeMoments(all, maxLines);
-        const kept = text.filter((item) => 'lines' in item);
-        const left = text.reduce((sum, item) => sum + ('left' in item ? item.left : 0), 0);
+      fc.property(blocks, fc.integer({ min: 1, max: 60 }), (inputBlocks, maxLines) => {
+        const shortened = elideFaultFreeMoments(inputBlocks, maxLines);
+        const kept = shortened.filter((item) => 'lines' in item);
+        const omittedMoments = shortened.reduce(
+          (sum, item) => sum + ('left' in item ? item.left : 0),
+          0,
+        );
         const momentsIn = (items: readonly { readonly moments: number }[]): number =>
           items.reduce((sum, { moments }) => sum + moments, 0);
-        expect(momentsIn(kept) + left).toBe(momentsIn(all));
-        expect(all.filter(({ isNeeded }) => isNeeded).every((item) => kept.includes(item))).toBe(
-          true,
+        expect(momentsIn(kept) + omittedMoments).toBe(momentsIn(inputBlocks));
+        expect(
+          inputBlocks.filter(({ isNeeded }) => isNeeded).every((item) => kept.includes(item)),
+        ).toBe(true);
+        expect([kept[0], kept.at(-1)]).toEqual([inputBlocks[0], inputBlocks.at(-1)]);
+        const totalLines = inputBlocks.reduce((sum, { lines }) => sum + lines.length, 0);
+        if (totalLines <= maxLines) expect(omittedMoments).toBe(0);
+        const lines = shortened.reduce(
+          (sum, item) => sum + ('left' in item ? 1 : item.lines.length),
+          0,
         );
-        expect([kept[0], kept.at(-1)]).toEqual([all[0], all.at(-1)]);
-        const totalLines = all.reduce((sum, { lines }) => sum + lines.length, 0);
-        if (totalLines <= maxLines) expect(left).toBe(0);
-        const lines = text.reduce((sum, item) => sum + ('left' in item ? 1 : item.lines.length), 0);
-        const needed = all.filter(
-          ({ isNeeded }, index) => isNeeded || index === 0 || index >= all.length - 2,
+        const needed = inputBlocks.filter(
+          ({ isNeeded }, index) => isNeeded || index === 0 || index >= inputBlocks.length - 2,
         );
         const minLines = needed.reduce(
           (sum, { lines: momentLines }) => sum + momentLines.length,

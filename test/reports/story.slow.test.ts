@@ -28,8 +28,8 @@ describe('a story', () => {
   });
 
   it('shows what a restarted node recovers from its disk', () => {
-    const found = storyOf('coordinator-crash-and-return').replace(/\s+/g, ' ');
-    expect(found).toContain('finds the record commit (notify p1, p2 and p3) on its disk');
+    const text = storyOf('coordinator-crash-and-return').replace(/\s+/g, ' ');
+    expect(text).toContain('finds the record commit (notify p1, p2 and p3) on its disk');
     expect(storyOf('coordinator-crash-undecided')).toContain('finds nothing on its disk');
   });
 
@@ -41,16 +41,22 @@ describe('a story', () => {
     ] as const;
     const parameters = { participants: 2, votes: 'yes' } as const;
     const text = story(run(twoPhaseCommit, { seed: 1, faults, parameters, trace: true }));
-    const read = text.replace(/\s+/g, ' ');
-    expect(read).toContain('The disk of p1 acknowledges forced writes without persisting them');
-    expect(read).toContain('The disk of p1 acknowledges the record prepared without persisting it');
-    expect(read).toContain('1 record that the disk had acknowledged is gone');
-    expect(read).toContain('The disk of p2 fails to write the record prepared, and p2 stops.');
+    const singleLine = text.replace(/\s+/g, ' ');
+    expect(singleLine).toContain(
+      'The disk of p1 acknowledges forced writes without persisting them',
+    );
+    expect(singleLine).toContain(
+      'The disk of p1 acknowledges the record prepared without persisting it',
+    );
+    expect(singleLine).toContain('1 record that the disk had acknowledged is gone');
+    expect(singleLine).toContain(
+      'The disk of p2 fails to write the record prepared, and p2 stops.',
+    );
   });
 
   it('names who acts after a restart, where that is a process of the node', () => {
-    const created = run(centralOrchestrator, { seed: 1, scenario: 'crash', trace: true });
-    const text = story(created).replace(/\s+/g, ' ');
+    const result = run(centralOrchestrator, { seed: 1, scenario: 'crash', trace: true });
+    const text = story(result).replace(/\s+/g, ' ');
     expect(text).toMatch(/orchestrator restarts and finds [^;]*; orchestrator\/desk goes to/);
   });
 
@@ -97,24 +103,21 @@ describe('a story', () => {
   });
 
   it('merges simultaneous actions of several processes, but preserves the order of each', () => {
-    const output = (process: string, type: string): TraceEntry => {
+    const choiceEntry = (process: string, type: string): TraceEntry => {
       const event = { type };
       const step = { type: 'step', process, event, before: 'a', after: 'a' } as const;
       return { atUs: 0, decision: { type: 'choose', process, event }, effects: [step] };
     };
-    const text = (...entries: readonly TraceEntry[]): readonly string[] =>
+    const describeActs = (...entries: readonly TraceEntry[]): readonly string[] =>
       actsOf(entries, timersAndDisks([])).map(({ actors, opening }) =>
         opening.kind === 'choose' ? `${actors.join('+')} ${opening.event}` : opening.kind,
       );
-    expect(text(output('p1', 'X'), output('p2', 'Y'), output('p2', 'X'))).toEqual([
-      'p1 X',
-      'p2 Y',
-      'p2 X',
-    ]);
-    expect(text(output('p1', 'X'), output('p1', 'Y'), output('p2', 'X'))).toEqual([
-      'p1+p2 X',
-      'p1 Y',
-    ]);
+    expect(
+      describeActs(choiceEntry('p1', 'X'), choiceEntry('p2', 'Y'), choiceEntry('p2', 'X')),
+    ).toEqual(['p1 X', 'p2 Y', 'p2 X']);
+    expect(
+      describeActs(choiceEntry('p1', 'X'), choiceEntry('p1', 'Y'), choiceEntry('p2', 'X')),
+    ).toEqual(['p1+p2 X', 'p1 Y']);
   });
 
   it('of a counterexample numbers its steps, since the checker has no time', () => {

@@ -18,8 +18,8 @@ const sampleOf = (values: readonly number[]) => values.map((ms) => ({ ms, rounds
 
 test('the Kolmogorov-Smirnov distance is that of its definition, with ties too', () => {
   const values = fc.array(fc.integer({ min: 0, max: 9 }), { minLength: 1 });
-  const empiricalCdf = (all: number[], x: number) =>
-    all.filter((item) => item <= x).length / all.length;
+  const empiricalCdf = (sample: number[], x: number) =>
+    sample.filter((value) => value <= x).length / sample.length;
   fc.assert(
     fc.property(values, values, (a, b) => {
       const expected = Math.max(
@@ -32,13 +32,13 @@ test('the Kolmogorov-Smirnov distance is that of its definition, with ties too',
 });
 
 test('with ticks, about one election in (ticks per timeout) needs a second round; without, almost none', () => {
-  const secondRounds = (ticks: boolean): number =>
+  const secondRoundShare = (ticks: boolean): number =>
     predictFailovers(
       { members: 3, electionMs: 1000, heartbeatMs: 200 },
       { ticks, runs: 400, seed: 1 },
     ).filter(({ rounds }) => rounds > 1).length / 400;
-  expect(secondRounds(false)).toBeLessThan(0.02);
-  expect(secondRounds(true)).toBeCloseTo(1 / 5, 1);
+  expect(secondRoundShare(false)).toBeLessThan(0.02);
+  expect(secondRoundShare(true)).toBeCloseTo(1 / 5, 1);
 });
 
 test('the docs have the prediction next to the recorded measurement', () => {
@@ -52,7 +52,7 @@ test('a tick must be shorter than the election timeout', () => {
 
 test.runIf(hasTool('etcd'))('real etcd fails over, and its folder is removed', async () => {
   const folders = () =>
-    readdirSync(tmpdir()).filter((item) => item.startsWith('counterpoint-etcd-'));
+    readdirSync(tmpdir()).filter((name) => name.startsWith('counterpoint-etcd-'));
   const before = folders();
   const setting = { members: 3, electionMs: 1000, heartbeatMs: 100 };
   const { failoversMs, rounds } = await measureEtcd(setting, { kills: 2 });

@@ -1,4 +1,4 @@
-/** Whether a text is well-formed XML: tags nest, attributes are quoted once each, text is escaped. */
+/** Asserts that a string is well-formed XML: tags nest, attributes are quoted and unique, and text is escaped. */
 import { expect } from 'vitest';
 
 export function expectWellFormed(xml: string): void {

@@ -160,19 +160,19 @@ describe('a trip that is left half booked', () => {
     ],
   });
   const violatedNames = ['who gives up frees the hotel', 'all or nothing', 'all or nothing again'];
-  const verdictsIn = ({ properties }: Pick<ReturnType<typeof run>, 'properties'>) =>
+  const violatedIn = ({ properties }: Pick<ReturnType<typeof run>, 'properties'>) =>
     properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
 
   test('violates what a check finds violated, in those runs in which the flight is full', () => {
-    expect(verdictsIn(check(trip, { stopAtViolation: false }) as never)).toEqual(violatedNames);
+    expect(violatedIn(check(trip, { stopAtViolation: false }) as never)).toEqual(violatedNames);
     const runs = Array.from({ length: 20 }, (_, seed) => run(trip, { seed, trace: true }));
-    for (const one of runs) {
+    for (const result of runs) {
       const isHalfBooked =
-        one.end.processes.hotel?.in('taken') && !one.end.processes.flight?.in('taken');
-      expect(verdictsIn(one)).toEqual(isHalfBooked ? violatedNames : []);
-      expect(one.properties).toHaveLength(4);
-      const hasGivenUp = one.end.processes.agency?.in('given up') === true;
-      expect(one.properties[1]).toMatchObject({ name: violatedNames[0], exercised: hasGivenUp });
+        result.end.processes.hotel?.in('taken') && !result.end.processes.flight?.in('taken');
+      expect(violatedIn(result)).toEqual(isHalfBooked ? violatedNames : []);
+      expect(result.properties).toHaveLength(4);
+      const hasGivenUp = result.end.processes.agency?.in('given up') === true;
+      expect(result.properties[1]).toMatchObject({ name: violatedNames[0], exercised: hasGivenUp });
     }
     const violatingRun = runs.find(
       ({ verdict }) => verdict === 'violated',
@@ -203,30 +203,36 @@ describe('a trip that is left half booked', () => {
 
 test('a check without faults confirms every dead end that a run reports', () => {
   const distributions = { delay: constant(10), after: constant(1), clock: false };
-  const kinds = new Map(['alwaysPossible', 'eventually', 'leadsTo'].map((kind) => [kind, 0]));
+  const comparedByKind = new Map(
+    ['alwaysPossible', 'eventually', 'leadsTo'].map((kind) => [kind, 0]),
+  );
   fc.assert(
     fc.property(recipes, fc.nat(1000), (recipe, seed) => {
-      const random = systemOf(
+      const randomSystem = systemOf(
         normalizeRecipe({ ...recipe, bound: 'none', starts: false }),
         distributions,
       );
-      const system = { ...random, properties: propertiesOf(random, 1) } as AnySystem;
+      const system = { ...randomSystem, properties: propertiesOf(randomSystem, 1) } as AnySystem;
       const { properties } = run(system, { seed, horizonMs: 2000 });
-      const lost = properties.filter(
-        ({ kind, verdict }) => kinds.has(kind) && verdict === 'violated',
+      const violatedInRun = properties.filter(
+        ({ kind, verdict }) => comparedByKind.has(kind) && verdict === 'violated',
       );
-      if (lost.length === 0) return;
+      if (violatedInRun.length === 0) return;
       const scope = { crashes: 0, copies: 3 };
-      const requested = { scope, timing: 'asynchronous', stopAtViolation: false } as const;
-      const found = check(system, { ...requested, maxStates: 100_000 });
-      const violated = found.properties.flatMap((property) =>
+      const options = { scope, timing: 'asynchronous', stopAtViolation: false } as const;
+      const checkResult = check(system, { ...options, maxStates: 100_000 });
+      const violatedInCheck = checkResult.properties.flatMap((property) =>
         property.verdict === 'violated' ? property.name : [],
       );
-      if (!found.complete) return;
-      for (const { kind } of lost) kinds.set(kind, (kinds.get(kind) ?? 0) + 1);
-      expect(violated).toEqual(expect.arrayContaining(lost.map(({ name }) => name)));
+      if (!checkResult.complete) return;
+      for (const { kind } of violatedInRun)
+        comparedByKind.set(kind, (comparedByKind.get(kind) ?? 0) + 1);
+      expect(violatedInCheck).toEqual(
+        expect.arrayContaining(violatedInRun.map(({ name }) => name)),
+      );
     }),
     { seed: 1, numRuns: deepSized(3000, 300) },
   );
-  for (const compared of kinds.values()) expect(compared).toBeGreaterThan(deepSized(50, 5));
+  for (const compared of comparedByKind.values())
+    expect(compared).toBeGreaterThan(deepSized(50, 5));
 });

@@ -1,13 +1,14 @@
 /**
- * Golden digests. A regression pin: the values were copied from our own output, and only show that runs are unchanged.
- * Changing the model, the simulator or two-phase commit may change them; review the cause before updating them.
+ * Golden digests, as a regression baseline: the values were copied from our own output, and only show that runs are
+ * unchanged. Changing the model, the simulator or two-phase commit may change them; review the cause before updating
+ * them.
  */
 import { expect, test } from 'vitest';
 import { exponential, run, uniform } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 import pinned from './digests.json' with { type: 'json' };
 
-const { 'random weather': randomFaults, ...scenarios } = pinned;
+const { 'random weather': randomSettingsDigest, ...scenarios } = pinned;
 
 for (const [scenario, digest] of Object.entries(scenarios))
   test(`${scenario} with seed 7 matches its pinned digest`, () => {
@@ -25,7 +26,7 @@ test('a run with random settings and seed 7 matches its pinned digest', () => {
       { fault: 'crash', node: 'coordinator', atMs: 30, forMs: 100 },
     ],
   });
-  expect(result.digest).toBe(randomFaults);
+  expect(result.digest).toBe(randomSettingsDigest);
 });
 
 test('every scenario has a pinned digest, and all digests differ', () => {

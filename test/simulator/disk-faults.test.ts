@@ -12,7 +12,10 @@ import {
 } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 
-/** 10 ms a message, 5 ms a forced write: p1 forces its vote from 10 to 15 ms, the decision from 40 to 45. */
+/**
+ * A message takes 10 ms and a forced write 5 ms, so p1 forces its vote from 10 to 15 ms and the decision from 40 to 45
+ * ms.
+ */
 const settings = { latency: constant(10), forceLatency: constant(5), horizonMs: 3000 } as const;
 const runWithFaults = (faults: Schedule, seed = 1): Run =>
   run(twoPhaseCommit, {
@@ -80,7 +83,7 @@ describe('failed writes', () => {
     const failedWrite = { fault: 'failed-write', node: 'p1', forMs: 60 } as const;
     const waiting = runWithFaults([failedWrite, { fault: 'crash', node: 'p1', point: after }]);
     expect(waiting.unreached).toHaveLength(1);
-    // PREPARE, the choice and the failed write are its first three decisions.
+    // p1's first three decisions are the delivery of PREPARE, its vote choice and the failed write.
     const third = { moment: 'after', nth: 3, any: 'decision' } as const;
     const dead = runWithFaults([
       failedWrite,
@@ -142,13 +145,14 @@ describe('lost forced writes', () => {
 describe('two-phase commit without stable storage', () => {
   const violatedBy = (preset: string): readonly string[] => {
     const instance = instantiate(twoPhaseCommit);
-    const found = new Set<string>();
+    const violatedNames = new Set<string>();
     for (let seed = 0; seed < 150; seed++) {
       const faults = presetSchedule(instance, preset, seed);
       const { properties } = run(twoPhaseCommit, { seed, faults });
-      for (const { name, verdict } of properties) if (verdict === 'violated') found.add(name);
+      for (const { name, verdict } of properties)
+        if (verdict === 'violated') violatedNames.add(name);
     }
-    return [...found].sort();
+    return [...violatedNames].sort();
   };
 
   test.each(['lost-force', 'disk-loss'])('is broken by %s in a simulated run', (preset) => {
@@ -160,13 +164,18 @@ describe('two-phase commit without stable storage', () => {
   });
 
   const config = { parameters: { participants: 1, votes: 'yes' } } as const;
-  const requested = (scope: Readonly<Record<string, unknown>>) =>
+  const checkWithin = (scope: Readonly<Record<string, unknown>>) =>
     check(twoPhaseCommit, { ...config, scope, stopAtViolation: false, maxStates: 400_000 });
 
   test.each([{ lostForces: 1 }, { diskLosses: 1 }])(
     'is broken within %o and one crash, as the checker finds',
-    (bad) => {
-      const { properties } = requested({ crashes: 1, loss: false, duplication: false, ...bad });
+    (diskFault) => {
+      const { properties } = checkWithin({
+        crashes: 1,
+        loss: false,
+        duplication: false,
+        ...diskFault,
+      });
       const violated = properties.filter(({ verdict }) => verdict === 'violated');
       expect(violated.map(({ name }) => name)).toEqual(
         expect.arrayContaining(['AC1 agreement', 'durability']),
@@ -175,7 +184,7 @@ describe('two-phase commit without stable storage', () => {
   );
 
   test('holds within two failed writes', () => {
-    const result = requested({ crashes: 0, failedWrites: 2, loss: false, duplication: false });
+    const result = checkWithin({ crashes: 0, failedWrites: 2, loss: false, duplication: false });
     expect([result.verdict, result.complete]).toEqual(['holds', true]);
   });
 });

@@ -22,21 +22,19 @@ const sampleOf = (distribution: Distribution, seed = 1): number[] => {
 /**
  * The Kolmogorov-Smirnov statistic: the largest distance between the empirical and the expected distribution function.
  */
-function ksStatistic(values: readonly number[], probability: (ms: number) => number): number {
+function ksStatistic(values: readonly number[], cdf: (ms: number) => number): number {
   const sorted = values.toSorted((a, b) => a - b);
-  return Math.max(
-    ...sorted.map((ms, index) => Math.abs(probability(ms) - (index + 0.5) / sorted.length)),
-  );
+  return Math.max(...sorted.map((ms, index) => Math.abs(cdf(ms) - (index + 0.5) / sorted.length)));
 }
 
 /** The critical value for 20,000 draws, exceeded by one seed in 10^9: sqrt(-ln(10^-9 / 2) / 2 / n). */
 const critical = Math.sqrt(-Math.log(1e-9 / 2) / 2 / count);
 
 /** The normal distribution function, by the series of its density (Marsaglia 2004). */
-function normal(x: number): number {
-  let [sum, term, before] = [x, x, 0];
-  for (let i = 3; sum !== before; i += 2) {
-    before = sum;
+function normalCdf(x: number): number {
+  let [sum, term, previousSum] = [x, x, 0];
+  for (let i = 3; sum !== previousSum; i += 2) {
+    previousSum = sum;
     term *= (x * x) / i;
     sum += term;
   }
@@ -46,22 +44,22 @@ function normal(x: number): number {
 const distributions: readonly (readonly [Distribution, (ms: number) => number])[] = [
   [uniform(5, 15), (ms) => (ms - 5) / 10],
   [exponential(10), (ms) => 1 - Math.exp(-ms / 10)],
-  [logNormal(20, 0.5), (ms) => normal(Math.log(ms / 20) / 0.5)],
-  [logNormal(20, 1.2, 30), (ms) => (ms <= 30 ? 0 : normal(Math.log((ms - 30) / 20) / 1.2))],
+  [logNormal(20, 0.5), (ms) => normalCdf(Math.log(ms / 20) / 0.5)],
+  [logNormal(20, 1.2, 30), (ms) => (ms <= 30 ? 0 : normalCdf(Math.log((ms - 30) / 20) / 1.2))],
   [pareto(10, 1.5), (ms) => 1 - (10 / ms) ** 1.5],
   [pareto(1, 0.7), (ms) => 1 - ms ** -0.7],
 ];
 
 describe('samples', () => {
-  for (const [distribution, probability] of distributions)
+  for (const [distribution, cdf] of distributions)
     test(`of "${describeDistribution(distribution)}" follow that distribution`, () => {
-      expect(ksStatistic(sampleOf(distribution), probability)).toBeLessThan(critical);
+      expect(ksStatistic(sampleOf(distribution), cdf)).toBeLessThan(critical);
     });
 
   test('of another distribution fail this test (negative control)', () => {
     for (const [index, [distribution]] of distributions.entries()) {
-      const [, other] = distributions[(index + 1) % distributions.length] ?? [];
-      expect(ksStatistic(sampleOf(distribution), other ?? (() => 0))).toBeGreaterThan(critical);
+      const [, otherCdf] = distributions[(index + 1) % distributions.length] ?? [];
+      expect(ksStatistic(sampleOf(distribution), otherCdf ?? (() => 0))).toBeGreaterThan(critical);
     }
     expect(
       ksStatistic(sampleOf(logNormal(20, 0.52)), distributions[2]?.[1] ?? (() => 0)),
@@ -106,5 +104,5 @@ test('an invalid distribution gives a one-line error', () => {
     [() => empirical([]), /empirical\(\.\.\.\): the list of samples is empty/],
     [() => empirical([1, -2]), /sample 2 is -2; it must be/],
   ];
-  for (const [action, sentence] of invalidCases) expect(action).toThrow(sentence);
+  for (const [action, message] of invalidCases) expect(action).toThrow(message);
 });

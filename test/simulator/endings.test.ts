@@ -1,4 +1,4 @@
-/** A run reports only what it knows about its end. */
+/** A run reports a definite outcome only if its final state justifies it, and `unknown` otherwise. */
 import {
   type AnySystem,
   constant,
@@ -61,8 +61,10 @@ const shop = defineSystem({
   }),
   network: { loss: true },
 });
-const mute = variant(shop, 'mute', { provide: { bank: { actions: { answer: assign({}) } } } });
-const lost = [{ fault: 'loss', probability: 1, forMs: 20 }] as const;
+const unresponsive = variant(shop, 'mute', {
+  provide: { bank: { actions: { answer: assign({}) } } },
+});
+const initialLoss = [{ fault: 'loss', probability: 1, forMs: 20 }] as const;
 
 test('a waiting process is not reported as stuck if a violation ended the run', () => {
   const buggy = defineSystem({
@@ -78,7 +80,7 @@ test('a waiting process is not reported as stuck if a violation ended the run', 
 });
 
 describe('a system that does not say when it is blocked', () => {
-  const asking = defineSystem({
+  const withSettled = defineSystem({
     ...shop,
     name: 'asking',
     settled: ({ processes }) => processes.client.in('paid'),
@@ -105,27 +107,29 @@ describe('a system that does not say when it is blocked', () => {
     ['the node comes back', [{ ...crash, forMs: 500 }], { outcome: 'recovered' }],
     ['the cut ends', [{ ...cut, forMs: 500 }], { outcome: 'recovered' }],
   ] as const)('waits: %s', (_, faults, ending) => {
-    const result = run(asking, { seed: 1, faults, trace: true });
+    const result = run(withSettled, { seed: 1, faults, trace: true });
     expect(result).toMatchObject(ending);
-    expect(replay(asking, runFileOf(result)).ending).toMatchObject(ending);
+    expect(replay(withSettled, runFileOf(result)).ending).toMatchObject(ending);
   });
 
   test('is stuck when it waits though all nodes are up and connected', () => {
-    const silent = variant(asking, 'silent', {
+    const silent = variant(withSettled, 'silent', {
       provide: { bank: { actions: { answer: assign({}) } } },
     });
     expect(run(silent, { seed: 1 }).outcome).toBe('stuck');
-    const waiting = defineSystem({ ...asking, name: 'waiting', blocked: needsAllNodes });
+    const waiting = defineSystem({ ...withSettled, name: 'waiting', blocked: needsAllNodes });
     expect(run(waiting, { seed: 1, faults: [crash] })).toMatchObject({
       outcome: 'blocked',
       reason: 'bank is down',
     });
-    const always = defineSystem({ ...asking, name: 'always', blocked: () => undefined });
-    expect(run(always, { seed: 1, faults: [crash] }).outcome).toBe('stuck');
+    const neverBlocked = defineSystem({ ...withSettled, name: 'always', blocked: () => undefined });
+    expect(run(neverBlocked, { seed: 1, faults: [crash] }).outcome).toBe('stuck');
   });
 
   test('is healed completely by a swarm profile, and must then recover', () => {
-    const healFaults = Array.from({ length: 40 }, (_, seed) => swarm(asking, seed).faults.at(-1));
+    const healFaults = Array.from({ length: 40 }, (_, seed) =>
+      swarm(withSettled, seed).faults.at(-1),
+    );
     expect(healFaults.filter((fault) => fault?.fault !== 'heal' || 'nodes' in fault)).toEqual([]);
   });
 });
@@ -136,11 +140,16 @@ describe('a system without `settled`', () => {
   });
 
   test.each([
-    ['a client still asks at the horizon', mute, {}, /^the run ended at its horizon of 10000 ms/],
+    [
+      'a client still asks at the horizon',
+      unresponsive,
+      {},
+      /^the run ended at its horizon of 10000 ms/,
+    ],
     [
       'a client waits for a message that was lost',
       shop,
-      { faults: lost },
+      { faults: initialLoss },
       /^nothing more can happen/,
     ],
     [
@@ -172,19 +181,23 @@ describe('a system without `settled`', () => {
         alwaysPossible('paid', ({ processes }) => processes.client?.in('paid') === true),
       ],
     });
-    expect(run(withGoal, { seed: 1, faults: lost }).outcome).toBe('recovered');
-    const once = run(withGoal, { seed: 1, faults: lost, parameters: { patient: true } });
-    expect(once.reason).toBe('nothing more can happen, and "paid" is not reached');
+    expect(run(withGoal, { seed: 1, faults: initialLoss }).outcome).toBe('recovered');
+    const withoutRetries = run(withGoal, {
+      seed: 1,
+      faults: initialLoss,
+      parameters: { patient: true },
+    });
+    expect(withoutRetries.reason).toBe('nothing more can happen, and "paid" is not reached');
   });
 });
 
 describe('a horizon', () => {
-  const late = [{ fault: 'crash', node: 'p1', atMs: 20_000 }] as const;
+  const lateCrash = [{ fault: 'crash', node: 'p1', atMs: 20_000 }] as const;
 
   test('that is not given is extended past the last fault and the last operation', () => {
-    expect(run(twoPhaseCommit, { seed: 1, faults: late }).metrics.crashes).toBe(1);
-    const once = { fault: 'partition', groups: [['p1']], forMs: 1 } as const;
-    const faults = [{ ...once, repeat: { everyMs: 1000, times: 25 } }];
+    expect(run(twoPhaseCommit, { seed: 1, faults: lateCrash }).metrics.crashes).toBe(1);
+    const briefPartition = { fault: 'partition', groups: [['p1']], forMs: 1 } as const;
+    const faults = [{ ...briefPartition, repeat: { everyMs: 1000, times: 25 } }];
     const { trace } = run(twoPhaseCommit, { seed: 1, faults, trace: true });
     expect(trace.filter(({ decision }) => decision.type === 'cut')).toHaveLength(25);
     const get = { process: 'c1', operation: { type: 'GET', key: 'k1' } } as const;
@@ -195,7 +208,7 @@ describe('a horizon', () => {
   });
 
   test('that comes before a fault leaves the outcome unknown, and says which fault', () => {
-    const result = run(twoPhaseCommit, { seed: 1, faults: late, horizonMs: 5000 });
+    const result = run(twoPhaseCommit, { seed: 1, faults: lateCrash, horizonMs: 5000 });
     expect([result.verdict, result.outcome, result.reason]).toEqual([
       'holds',
       'unknown',
@@ -216,9 +229,9 @@ describe('a horizon', () => {
 
   test('soon after a fault gives unknown, not stuck', () => {
     const faults = [{ fault: 'loss', probability: 1, atMs: 0, forMs: 950 }] as const;
-    const at = (horizonMs: number) =>
+    const runUntil = (horizonMs: number) =>
       run(kvRaft as AnySystem, { seed: 1, think: constant(0), faults, horizonMs });
-    expect([at(1000).verdict, at(1000).outcome]).toEqual(['unknown', 'unknown']);
-    expect(at(5000).outcome).toBe('recovered');
+    expect([runUntil(1000).verdict, runUntil(1000).outcome]).toEqual(['unknown', 'unknown']);
+    expect(runUntil(5000).outcome).toBe('recovered');
   });
 });

@@ -26,7 +26,7 @@ test('the queue returns events in the order of a stably sorted array', () => {
           } else {
             const event = { at, number };
             queue.push(event);
-            if (sorted.some((other) => other.at === at)) ties++;
+            if (sorted.some((queued) => queued.at === at)) ties++;
             sorted = [...sorted, event].sort((a, b) => a.at - b.at || a.number - b.number);
           }
           expect(queue.size).toBe(sorted.length);

@@ -13,7 +13,7 @@ import {
 } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 
-/** 10 ms a message, 5 ms a forced write: PREPARE arrives at 10, the votes at 25, COMMIT at 40. */
+/** A message takes 10 ms and a forced write 5 ms, so PREPARE arrives at 10 ms, the votes at 25 and COMMIT at 40. */
 const settings = { latency: constant(10), forceLatency: constant(5), horizonMs: 1000 } as const;
 const runWithFaults = (faults: Schedule, seed = 1, participants = 2): Run =>
   run(twoPhaseCommit, {
@@ -51,7 +51,7 @@ describe('a crash point', () => {
     ['after', 1, 'PREPARE', 'p1', '10 crash p1'],
     ['before', 2, 'VOTE', 'coordinator', '25 crash coordinator'],
     ['after', 2, 'VOTE', 'coordinator', '25 crash coordinator'],
-    // Forced records: before the record is written; after it is durable.
+    // Forced records: `before` crashes before the record is written, and `after` once it is durable.
     ['before', 1, 'prepared', 'p1', '10 choose p1 CAN_COMMIT, crash after 0'],
     ['after', 1, 'prepared', 'p1', '15 durable p1, crash after 0'],
     [
@@ -74,11 +74,11 @@ describe('a crash point', () => {
     });
 
   test('before a receive withholds the message, and after it lets the node handle it', () => {
-    const records = (moment: 'before' | 'after') => {
+    const crashAtCommit = (moment: 'before' | 'after') => {
       const point = { moment, nth: 1, message: 'COMMIT' } as const;
       return runWithFaults([{ fault: 'crash', node: 'p1', point }]);
     };
-    const [before, after] = [records('before'), records('after')];
+    const [before, after] = [crashAtCommit('before'), crashAtCommit('after')];
     const isCommit = ({ message, to }: { message: { type: string }; to: string }): boolean =>
       message.type === 'COMMIT' && to === 'p1';
     expect(decisionsOf(before, 'deliver').filter(isCommit)).toEqual([]);
@@ -133,8 +133,10 @@ describe('a restart', () => {
       const { tail = -1 } = restart ?? {};
       tails.add(tail);
       // If its end record survived, the coordinator forgets the transaction. Otherwise it resends the decision.
-      const forgot = lines(result).filter((line) => /^1\d\d deliver coordinator/.test(line)).length;
-      expect(forgot > 0).toBe(tail === 0);
+      const resentCount = lines(result).filter((line) =>
+        /^1\d\d deliver coordinator/.test(line),
+      ).length;
+      expect(resentCount > 0).toBe(tail === 0);
     }
     expect([...tails].sort()).toEqual([0, 1]);
   });
@@ -173,9 +175,9 @@ describe('a partition', () => {
     );
     const groups = [['p1', 'p2'], ['p3'], ['coordinator', 'p4']];
     const side = (id: string): number => groups.findIndex((group) => group.includes(id));
-    const all = groups.flat();
-    const expected = all.flatMap((a) =>
-      all.flatMap((b) => (side(a) === side(b) ? [] : [`${a} ${b}`])),
+    const nodes = groups.flat();
+    const expected = nodes.flatMap((a) =>
+      nodes.flatMap((b) => (side(a) === side(b) ? [] : [`${a} ${b}`])),
     );
     expect(cut?.links.map((link) => link.join(' ')).sort()).toEqual(expected.sort());
   });
@@ -188,8 +190,8 @@ describe('a partition', () => {
       expect([from, to]).toContain('p1');
       expect(cause).toBe('cut');
     }
-    const other = decisionsOf(result, 'deliver').filter(({ to }) => to === 'p2');
-    expect(other.length).toBeGreaterThan(0);
+    const deliveriesToP2 = decisionsOf(result, 'deliver').filter(({ to }) => to === 'p2');
+    expect(deliveriesToP2.length).toBeGreaterThan(0);
   });
 
   test('that ends keeps the links cut that another partition still cuts', () => {
@@ -197,8 +199,8 @@ describe('a partition', () => {
       { fault: 'partition', groups: [['p1']], atMs: 0, forMs: 300 },
       { fault: 'partition', groups: [['p1', 'p2']], atMs: 0, forMs: 5 },
     ]);
-    const [first] = decisionsOf(result, 'mend');
-    const healed = first?.links?.map((link) => link.join(' ')).sort();
+    const [firstHeal] = decisionsOf(result, 'mend');
+    const healed = firstHeal?.links?.map((link) => link.join(' ')).sort();
     expect(healed).toEqual(['coordinator p2', 'p2 coordinator']);
     for (const line of lines(result)) expect(line).not.toMatch(/^[12]\d\d deliver .*\bp1\b/);
     expect(result.outcome).toBe('recovered');
@@ -225,16 +227,18 @@ describe('loss and duplication', () => {
     const { rolled, loss } = rates([{ fault: 'loss', probability: 0.3, atMs: 0 }]);
     expect(Math.abs(loss - 0.3)).toBeLessThan(margin(0.3, rolled));
     expect(margin(0.3, rolled), 'enough messages to tell').toBeLessThan(0.06);
-    const copies = rates([{ fault: 'duplication', probability: 0.3, atMs: 0 }]);
-    expect(Math.abs(copies.duplication - 0.3)).toBeLessThan(margin(0.3, copies.rolled));
+    const duplicationRates = rates([{ fault: 'duplication', probability: 0.3, atMs: 0 }]);
+    expect(Math.abs(duplicationRates.duplication - 0.3)).toBeLessThan(
+      margin(0.3, duplicationRates.rolled),
+    );
   });
 
   test('of two concurrent faults combine both probabilities', () => {
-    const two = rates([
+    const combinedRates = rates([
       { fault: 'loss', probability: 0.3, atMs: 0 },
       { fault: 'loss', probability: 0.2, atMs: 0 },
     ]);
-    expect(Math.abs(two.loss - 0.44)).toBeLessThan(margin(0.44, two.rolled));
+    expect(Math.abs(combinedRates.loss - 0.44)).toBeLessThan(margin(0.44, combinedRates.rolled));
   });
 
   test('end when the fault ends, and the end of one leaves the other', () => {
@@ -260,11 +264,11 @@ test('packet loss loses no message: each loss of a packet doubles the wait befor
       if (decision.type === 'deliver' && decision.message.type === 'PREPARE')
         waits.set(atUs / 1000 - 10, (waits.get(atUs / 1000 - 10) ?? 0) + 1);
   }
-  const count = (ms: number): number => (waits.get(ms) ?? 0) / 600;
+  const shareWithWait = (ms: number): number => (waits.get(ms) ?? 0) / 600;
   expect([...waits.keys()].sort((a, b) => a - b).slice(0, 3)).toEqual([0, 200, 600]);
   // Five standard errors of a proportion in a sample of 600.
-  expect(Math.abs(count(0) - 0.7)).toBeLessThan(0.095);
-  expect(Math.abs(count(200) - 0.21)).toBeLessThan(0.085);
+  expect(Math.abs(shareWithWait(0) - 0.7)).toBeLessThan(0.095);
+  expect(Math.abs(shareWithWait(200) - 0.21)).toBeLessThan(0.085);
 });
 
 describe('presets', () => {
@@ -339,6 +343,6 @@ const invalidFaults: readonly (readonly [object, RegExp])[] = [
 ];
 
 test('an invalid fault gives a one-line error', () => {
-  for (const [fault, sentence] of invalidFaults)
-    expect(() => runWithFaults([fault as never])).toThrow(sentence);
+  for (const [fault, message] of invalidFaults)
+    expect(() => runWithFaults([fault as never])).toThrow(message);
 });

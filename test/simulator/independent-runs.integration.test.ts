@@ -22,7 +22,7 @@ import { deepSized } from '../sizes.ts';
 function resultOf(system: AnySystem, options: RunOptions): unknown {
   try {
     const { trace: _, traceLevel: __, end, start: ___, ...result } = run(system, options);
-    return { ...result, contexts: end.all.map((item) => (item.up ? item.context : null)) };
+    return { ...result, contexts: end.all.map((process) => (process.up ? process.context : null)) };
   } catch (error) {
     // A run is rejected if zero-delay choices keep it from ever ending.
     if (error instanceof UserError) return error.message;
@@ -155,7 +155,7 @@ test('a caller may mutate the final state of a run', () => {
     nodes: () => ({ a: defineProcess({ machine }), b: defineProcess({ machine }) }),
   });
   for (let seed = 1; seed <= 4; seed++) {
-    const [a, b] = run(system, { seed }).end.all.map((item) => item.up && item.context);
+    const [a, b] = run(system, { seed }).end.all.map((process) => process.up && process.context);
     expect(a).toEqual({ names: ['b', 'a'], same: ['b', 'a'] });
     expect(a.names).toBe(a.same);
     expect(b.names).toEqual(['b', 'a', 'c', 'c']);

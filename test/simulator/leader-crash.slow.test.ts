@@ -5,14 +5,14 @@ import { defineServices, task } from '../../src/patterns/index.ts';
 import { raft, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { idempotentService, shop } from '../patterns/orchestrators/shop.ts';
 
-const leader = (atMs: number, forMs = 600): Fault => ({
+const leaderCrash = (atMs: number, forMs = 600): Fault => ({
   fault: 'crash',
   node: 'leader',
   atMs,
   forMs,
 });
 
-function crashes(system: unknown, faults: readonly Fault[], seed = 1) {
+function crashesAndRestarts(system: unknown, faults: readonly Fault[], seed = 1) {
   const { trace } = run(system as AnySystem, { seed, faults, horizonMs: 2000, trace: 'decisions' });
   return trace.flatMap(({ decision, atUs = 0 }) =>
     decision.type === 'crash' || decision.type === 'restart'
@@ -26,7 +26,7 @@ test.each([1, 2, 3])('it hits the Raft leader, which restarts: seed %i', (seed) 
   const node = end.all.find(
     (candidate) => candidate.node.startsWith('s') && candidate.in('leader'),
   )?.node;
-  expect(crashes(raft, [leader(1000)], seed)).toEqual([
+  expect(crashesAndRestarts(raft, [leaderCrash(1000)], seed)).toEqual([
     [node, 1000],
     [node, 1600],
   ]);
@@ -36,16 +36,21 @@ test('it waits until an orchestrator leads, and the next one hits its successor'
   const system = shop('raft', defineServices({ mail: idempotentService() }), {
     order: task('mail'),
   });
-  const [first, second] = crashes(system, [leader(0, 5000), leader(900, 5000)]);
+  const [first, second] = crashesAndRestarts(system, [
+    leaderCrash(0, 5000),
+    leaderCrash(900, 5000),
+  ]);
   expect(first).toEqual(['orchestrator1', expect.toSatisfy((ms: number) => ms > 150)]);
   expect(second?.[0]).toMatch(/^orchestrator[23]$/);
 });
 
 test('it is rejected without leaders, and at a point', () => {
   const { primaries: _, ...leaderless } = twoPhaseCommit;
-  expect(() => crashes(leaderless, [leader(5)])).toThrow('does not say which node leads');
+  expect(() => crashesAndRestarts(leaderless, [leaderCrash(5)])).toThrow(
+    'does not say which node leads',
+  );
   const point = { moment: 'before', nth: 1, any: 'send' } as const;
-  expect(() => crashes(raft, [{ fault: 'crash', node: 'leader', point }])).toThrow(
+  expect(() => crashesAndRestarts(raft, [{ fault: 'crash', node: 'leader', point }])).toThrow(
     'only at a time',
   );
 });

@@ -201,13 +201,13 @@ describe('regions', () => {
       { otherwise: 'ap-southeast-2', scatter: false },
     );
     const result = traced({ latency });
-    const between = (a: string, b: string): number =>
+    const oneWayMs = (a: string, b: string): number =>
       (awsRegions.meanMs[awsRegions.regions.indexOf(a)]?.[awsRegions.regions.indexOf(b)] ?? 0) / 2;
     const rounded = (ms: number): number => Math.round(ms * 1000) / 1000;
-    expect(arrivals(result, 'near')[0]).toBe(rounded(between('eu-west-1', 'eu-west-1')));
-    expect(arrivals(result, 'far')[0]).toBe(rounded(between('eu-west-1', 'ap-southeast-2')));
+    expect(arrivals(result, 'near')[0]).toBe(rounded(oneWayMs('eu-west-1', 'eu-west-1')));
+    expect(arrivals(result, 'far')[0]).toBe(rounded(oneWayMs('eu-west-1', 'ap-southeast-2')));
     // From the published latency table: row eu-west-1, column ap-southeast-2.
-    expect(between('eu-west-1', 'ap-southeast-2')).toBe(253.657 / 2);
+    expect(oneWayMs('eu-west-1', 'ap-southeast-2')).toBe(253.657 / 2);
   });
 
   test('scatter above half the shortest round trip, with the measured mean and deviation', () => {
@@ -252,7 +252,7 @@ describe('regions', () => {
 
 test('invalid link rules give a one-line error', () => {
   const links = (rule: object) => () => traced({ links: [rule as LinkRule] });
-  const set = variant(burst, 'set', { network: { order: 'set' } });
+  const setNetwork = variant(burst, 'set', { network: { order: 'set' } });
   const invalidCases: readonly (readonly [() => unknown, RegExp])[] = [
     [links({ from: 'sorce' }), /no node "sorce"; did you mean "source"\?/],
     [links({ latncy: constant(1) }), /link rule 1: there is no "latncy"; did you mean "latency"\?/],
@@ -264,7 +264,10 @@ test('invalid link rules give a one-line error', () => {
       () => traced({ links: [{ fifo: false }] }, fifo),
       /the network is fifo, which keeps the order/,
     ],
-    [() => traced({ links: [{ msPerByte: 1, capacity: 1 }] }, set), /a set network has no queues/],
+    [
+      () => traced({ links: [{ msPerByte: 1, capacity: 1 }] }, setNetwork),
+      /a set network has no queues/,
+    ],
     [() => traced({ messageBytes: { ITEM: -4 } }), /messageBytes of ITEM is -4/],
     [() => traced({ latency: regions({ source: 'eu-west-1' }) }), /has no region for node "near"/],
     [() => regions({ source: 'eu-west-11' }), /no measured region "eu-west-11"; did you mean/],
@@ -283,7 +286,7 @@ test('invalid link rules give a one-line error', () => {
       /no node "p9"/,
     ],
   ];
-  for (const [action, sentence] of invalidCases) expect(action).toThrow(sentence);
+  for (const [action, message] of invalidCases) expect(action).toThrow(message);
 });
 
 test('a message type may be the name of an Object.prototype method', () => {

@@ -9,7 +9,7 @@ import { createStreams } from '../../src/simulator/random.ts';
 import { arrivalTimes } from '../../src/simulator/workload/arrivals.ts';
 import { drawValue } from '../../src/simulator/workload/operation-mix.ts';
 
-/** Times in ms. */
+/** The arrival times in ms. */
 function timesOf(arrivals: Arrivals, untilMs: number, seed = 1, fromMs = 0): number[] {
   const streams = createStreams(seed, new Digest());
   const span = { from: fromMs * 1000, until: untilMs * 1000 };
@@ -75,8 +75,8 @@ describe('arrivals', () => {
         (time) => time / 300,
       ),
     ).toBe(true);
-    const both = timesOf({ ...bursts, offPerSecond: 20 }, 50_000);
-    const off = both.filter((time) => time % 1000 > 300).length;
+    const withOffRate = timesOf({ ...bursts, offPerSecond: 20 }, 50_000);
+    const off = withOffRate.filter((time) => time % 1000 > 300).length;
     expect(isPoisson(off, 20 * 0.7 * 50)).toBe(true);
   });
 
@@ -150,7 +150,7 @@ describe('keys', () => {
    * Pearson's chi-squared statistic over the first nine ranks and the rest. With 9 degrees of freedom, the 99.9 %
    * critical value is 27.9.
    */
-  const distance = (
+  const chiSquared = (
     counts: ReadonlyMap<unknown, number>,
     draws: number,
     share: (i: number) => number,
@@ -183,21 +183,21 @@ describe('keys', () => {
       [20, 0.5],
     ] as const) {
       const counts = countsOf({ kind: 'zipf', keys, exponent }, draws);
-      expect(distance(counts, draws, zipf(keys, exponent))).toBeLessThan(27.9);
+      expect(chiSquared(counts, draws, zipf(keys, exponent))).toBeLessThan(27.9);
       // Negative control: a distribution that is only slightly flatter.
-      expect(distance(counts, draws, zipf(keys, exponent - 0.1))).toBeGreaterThan(27.9);
+      expect(chiSquared(counts, draws, zipf(keys, exponent - 0.1))).toBeGreaterThan(27.9);
     }
     const byDefault = countsOf({ kind: 'zipf', keys: 100 }, draws);
-    expect(distance(byDefault, draws, zipf(100, 0.99))).toBeLessThan(27.9);
+    expect(chiSquared(byDefault, draws, zipf(100, 0.99))).toBeLessThan(27.9);
   });
 
   test('of a uniform distribution are equally frequent', () => {
     const draws = 20_000;
     const counts = countsOf({ kind: 'uniform', keys: 20, prefix: 'k' }, draws);
-    expect(distance(counts, draws, () => 1 / 20)).toBeLessThan(27.9);
+    expect(chiSquared(counts, draws, () => 1 / 20)).toBeLessThan(27.9);
     expect(counts.size).toBe(20);
     expect(
-      distance(countsOf({ kind: 'zipf', keys: 20, exponent: 0 }, draws), draws, () => 1 / 20),
+      chiSquared(countsOf({ kind: 'zipf', keys: 20, exponent: 0 }, draws), draws, () => 1 / 20),
     ).toBeLessThan(27.9);
   });
 

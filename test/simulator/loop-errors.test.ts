@@ -9,7 +9,7 @@ import { clients, runWorkload } from './loop-workshop.ts';
 const poisson = { kind: 'poisson', perSecond: 10 };
 
 describe('an invalid workload', () => {
-  const message = (...loops: readonly object[]): string => {
+  const errorMessage = (...loops: readonly object[]): string => {
     try {
       runWorkload(loops as unknown as Loops);
     } catch (error) {
@@ -20,53 +20,57 @@ describe('an invalid workload', () => {
   const open = (overrides: object) => ({ loop: 'open', arrivals: poisson, ...overrides });
 
   test('is reported with the value and the valid values', () => {
-    expect(message({ loop: 'ajar' })).toBe(
+    expect(errorMessage({ loop: 'ajar' })).toBe(
       'loop 1: loop is "ajar"; it must be one of closed, open',
     );
-    expect(message(open({ processes: ['c2'] }))).toBe(
+    expect(errorMessage(open({ processes: ['c2'] }))).toBe(
       'loop 1 targets "c2", which declares no operations; did you mean "c1"?',
     );
-    expect(message(open({ mix: [{ operation: { type: 'RAED' } }] }))).toBe(
+    expect(errorMessage(open({ mix: [{ operation: { type: 'RAED' } }] }))).toBe(
       'loop 1 sends c1 the operation "RAED", which it does not declare; did you mean "READ"?',
     );
-    expect(message(open({ mix: [{ operation: { type: 'READ' }, weight: -1 }] }))).toBe(
+    expect(errorMessage(open({ mix: [{ operation: { type: 'READ' }, weight: -1 }] }))).toBe(
       'loop 1: mix[0].weight is -1; it must be a number, zero or more',
     );
-    expect(message(open({ mix: [{ operation: { type: 'READ' }, weight: 0 }] }))).toBe(
+    expect(errorMessage(open({ mix: [{ operation: { type: 'READ' }, weight: 0 }] }))).toBe(
       'loop 1 has no operation with a positive weight; give one in its mix the weight 1',
     );
-    expect(message(open({ operations: 0 }))).toBe(
+    expect(errorMessage(open({ operations: 0 }))).toBe(
       'loop 1: operations is 0; it must be a whole number, 1 or more',
     );
-    expect(message(open({ fromMs: 10, untilMs: 5 }))).toBe(
+    expect(errorMessage(open({ fromMs: 10, untilMs: 5 }))).toBe(
       'loop 1: untilMs is 5; it must not come before fromMs, 10',
     );
-    expect(message({ loop: 'open', arrivals: { kind: 'poisson', perSecond: 0 } })).toBe(
+    expect(errorMessage({ loop: 'open', arrivals: { kind: 'poisson', perSecond: 0 } })).toBe(
       'loop 1: arrivals.perSecond is 0; it must be a number above zero',
     );
-    expect(message({ loop: 'open', arrivals: { kind: 'fish' } })).toBe(
+    expect(errorMessage({ loop: 'open', arrivals: { kind: 'fish' } })).toBe(
       'loop 1: arrivals.kind is "fish"; it must be one of poisson, constant, renewal, bursts, diurnal',
     );
-    expect(message({ loop: 'open' })).toBe('loop 1: arrivals is missing');
+    expect(errorMessage({ loop: 'open' })).toBe('loop 1: arrivals is missing');
     expect(
-      message({ loop: 'open', arrivals: { kind: 'diurnal', perSecond: 1, amplitude: 2 } }),
+      errorMessage({ loop: 'open', arrivals: { kind: 'diurnal', perSecond: 1, amplitude: 2 } }),
     ).toBe('loop 1: arrivals.amplitude is 2; it must be a number from 0 to 1');
-    expect(message(open({ fields: { key: { kind: 'zipf', keys: 0 } } }))).toBe(
+    expect(errorMessage(open({ fields: { key: { kind: 'zipf', keys: 0 } } }))).toBe(
       'loop 1: fields.key.keys is 0; it must be a whole number, 1 or more',
     );
     expect(
-      message(open({ fields: { key: { kind: 'values', values: [1], weights: [1, 2] } } })),
+      errorMessage(open({ fields: { key: { kind: 'values', values: [1], weights: [1, 2] } } })),
     ).toBe(
       'loop 1: field key of READ: weights are [1,2]; they must be 1 numbers, zero or more and not all zero, one for each value',
     );
-    expect(message({ loop: 'closed', users: 3 })).toBe(
+    expect(errorMessage({ loop: 'closed', users: 3 })).toBe(
       'loop 1 has 3 users, so each operation needs its own "call", and READ has none; add "fields":{"call":{"kind":"serial"}}',
     );
-    expect(message(open({ retries: { attempts: 3 } }))).toContain('loop 1 has retries, so each');
-    expect(message(open({ fields: { call: { kind: 'serial' } }, retries: { attempts: 1 } }))).toBe(
+    expect(errorMessage(open({ retries: { attempts: 3 } }))).toContain(
+      'loop 1 has retries, so each',
+    );
+    expect(
+      errorMessage(open({ fields: { call: { kind: 'serial' } }, retries: { attempts: 1 } })),
+    ).toBe(
       'loop 1: retries.attempts is 1 and there is no timeoutMs, so nothing is ever retried or given up; allow more attempts, or give a timeoutMs',
     );
-    expect(message(open({}), open({ name: '1' }))).toBe(
+    expect(errorMessage(open({}), open({ name: '1' }))).toBe(
       'two loops are called "1"; loop names must be unique',
     );
   });
@@ -74,7 +78,7 @@ describe('an invalid workload', () => {
   test('with zero-length bursts gives a one-line error', () => {
     const zeroDelay = { kind: 'constant', ms: 0 };
     expect(
-      message({
+      errorMessage({
         loop: 'open',
         arrivals: { ...poisson, kind: 'bursts', on: zeroDelay, off: zeroDelay },
       }),
@@ -96,16 +100,20 @@ describe('an invalid workload', () => {
 });
 
 describe('operations that arrive at times', () => {
-  const at = (atMs: number | undefined, type = 'READ') => ({
+  const operationAt = (atMs: number | undefined, type = 'READ') => ({
     process: 'c1',
     operation: { type },
     ...(atMs === undefined ? {} : { atMs }),
   });
-  const runOperations = (...operations: readonly ReturnType<typeof at>[]) =>
+  const runOperations = (...operations: readonly ReturnType<typeof operationAt>[]) =>
     run(clients, { seed: 1, operations, trace: true, latency: { kind: 'constant', ms: 10 } });
 
   test('wait at their client, and count from their arrival', () => {
-    const { metrics, trace } = runOperations(at(5), at(6, 'WRITE'), at(100));
+    const { metrics, trace } = runOperations(
+      operationAt(5),
+      operationAt(6, 'WRITE'),
+      operationAt(100),
+    );
     const starts = trace.flatMap(({ atUs = 0, decision }) =>
       decision.type === 'invoke' ? [`${decision.operation.type} ${atUs / 1000}`] : [],
     );
@@ -114,13 +122,13 @@ describe('operations that arrive at times', () => {
   });
 
   test('must be in time order, and either all or none of a process have a time', () => {
-    expect(() => runOperations(at(5), at(4))).toThrow(
+    expect(() => runOperations(operationAt(5), operationAt(4))).toThrow(
       'operation 2 (READ of c1) arrives at 4 ms, before the previous operation of c1 (5 ms)',
     );
-    expect(() => runOperations(at(5), at(undefined))).toThrow(
+    expect(() => runOperations(operationAt(5), operationAt(undefined))).toThrow(
       'operation 2 (READ of c1) has no atMs, unlike the one before it',
     );
-    expect(() => runOperations(at(-1))).toThrow('atMs is -1');
+    expect(() => runOperations(operationAt(-1))).toThrow('atMs is -1');
   });
 });
 

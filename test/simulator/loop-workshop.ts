@@ -68,7 +68,8 @@ const concurrentClient = setup({
 });
 
 /**
- * Responds immediately. The first `failures` responses to a call are failures, and a given number of calls is ignored.
+ * Responds immediately. For each call id, attempts up to number `silences` are ignored, and any other attempts up to
+ * number `failures` get a failure response.
  */
 const server = setup({
   types: {
@@ -133,7 +134,7 @@ export function runWorkload(
   return run(clients, { seed: 1, latency: constant(10), horizonMs: 1000, workload, ...overrides });
 }
 
-/** When operations were started, in ms, and what they were. */
+/** The operations that a run started, each with its process and start time in ms. */
 export function startsOf(result: ReturnType<typeof runWorkload>) {
   return result.trace.flatMap(({ atUs = 0, decision }) =>
     decision.type === 'invoke'

@@ -76,19 +76,19 @@ describe('an open loop', () => {
   });
 
   test('generates the same arrivals and operations whatever the system does', () => {
-    const observed = (overrides: Parameters<typeof runWorkload>[1]) => {
+    const arrivalsWith = (overrides: Parameters<typeof runWorkload>[1]) => {
       const { metrics, trace } = runWorkload(poisson, { trace: true, ...overrides });
       const { arrived } = metrics.operations;
       const starts = startsOf({ trace } as never).map(({ operation }) => operation.type);
       return { arrived, starts };
     };
-    const plain = observed({});
+    const plain = arrivalsWith({});
     expect(plain.arrived).toBeGreaterThan(15);
-    const slow = observed({ latency: constant(30) });
-    const lossy = observed({ faults: [{ fault: 'loss', probability: 0.5 }] });
-    for (const other of [slow, lossy]) {
-      expect(other.arrived).toBe(plain.arrived);
-      expect(other.starts).toEqual(plain.starts.slice(0, other.starts.length));
+    const slow = arrivalsWith({ latency: constant(30) });
+    const lossy = arrivalsWith({ faults: [{ fault: 'loss', probability: 0.5 }] });
+    for (const perturbed of [slow, lossy]) {
+      expect(perturbed.arrived).toBe(plain.arrived);
+      expect(perturbed.starts).toEqual(plain.starts.slice(0, perturbed.starts.length));
     }
     expect(slow.starts.length).toBeGreaterThan(8);
   });
@@ -105,13 +105,13 @@ describe('an open loop', () => {
 });
 
 describe('a closed loop', () => {
-  const users = (count: number, overrides: Partial<Loop> = {}): Loops => [
+  const closedLoop = (count: number, overrides: Partial<Loop> = {}): Loops => [
     { loop: 'closed', users: count, think: constant(30), fields: serial, ...overrides } as Loop,
   ];
 
   test('has each user wait for the response and think', () => {
     // A cycle takes 30 ms of thinking and 20 of waiting.
-    const { metrics } = runWorkload(users(3), {
+    const { metrics } = runWorkload(closedLoop(3), {
       parameters: { concurrent: true },
       horizonMs: 1000,
     });
@@ -128,7 +128,7 @@ describe('a closed loop', () => {
 
   test('issues the configured number of operations', () => {
     for (const count of [1, 2, 3, 5]) {
-      const { metrics } = runWorkload(users(count, { operations: 4 }), {
+      const { metrics } = runWorkload(closedLoop(count, { operations: 4 }), {
         parameters: { concurrent: true, clients: 2 },
       });
       expect(metrics.operations.returned).toBe(8);
@@ -136,7 +136,7 @@ describe('a closed loop', () => {
   });
 
   test('continues after a crash of its client, whose users got no response', () => {
-    const { metrics } = runWorkload(users(2, { operations: 6 }), {
+    const { metrics } = runWorkload(closedLoop(2, { operations: 6 }), {
       parameters: { concurrent: true },
       faults: [{ fault: 'crash', node: 'c1', atMs: 35, forMs: 100 }],
     });
@@ -203,7 +203,7 @@ describe('retries', () => {
 });
 
 describe('a mix', () => {
-  const types = (mix: Loop['mix'], overrides: Partial<Loop> = {}) =>
+  const sampleOperations = (mix: Loop['mix'], overrides: Partial<Loop> = {}) =>
     startsOf(
       runWorkload(
         everyMs(1, { ...overrides, mix, fields: { ...serial, ...overrides.fields } } as Loop),
@@ -216,20 +216,20 @@ describe('a mix', () => {
     ).map(({ operation }) => operation as { type: string; key?: string });
 
   test('has its operations as often as their weights say', () => {
-    const sample = types([
+    const sample = sampleOperations([
       { operation: { type: 'READ' }, weight: 9 },
       { operation: { type: 'WRITE' }, weight: 1 },
     ]);
     const writes = sample.filter(({ type }) => type === 'WRITE').length;
-    // 5,000 draws of one in ten: the standard deviation is 21.
+    // 5,000 draws with probability 0.1: the standard deviation is 21.
     expect(Math.abs(writes - 500)).toBeLessThan(85);
-    expect(types([{ operation: { type: 'READ' } }]).every(({ type }) => type === 'READ')).toBe(
-      true,
-    );
+    expect(
+      sampleOperations([{ operation: { type: 'READ' } }]).every(({ type }) => type === 'READ'),
+    ).toBe(true);
   });
 
   test('draws fields by their distributions, for all operations or for one kind', () => {
-    const sample = types(
+    const sample = sampleOperations(
       [
         { operation: { type: 'READ' } },
         { operation: { type: 'WRITE' }, fields: { key: { kind: 'values', values: ['x'] } } },
@@ -237,7 +237,9 @@ describe('a mix', () => {
       { fields: { key: { kind: 'uniform', keys: 3 } } },
     );
     const keys = (type: string) =>
-      [...new Set(sample.filter((item) => item.type === type).map(({ key }) => key))].sort();
+      [
+        ...new Set(sample.filter((operation) => operation.type === type).map(({ key }) => key)),
+      ].sort();
     expect(keys('READ')).toEqual(['k1', 'k2', 'k3']);
     expect(keys('WRITE')).toEqual(['x']);
   });
@@ -263,12 +265,12 @@ describe('a run with a workload', () => {
       retries: { attempts: 2, timeoutMs: 15 },
     },
   ];
-  const faulty = { trace: true, parameters: { concurrent: true, clients: 2 } } as const;
+  const tracedOptions = { trace: true, parameters: { concurrent: true, clients: 2 } } as const;
 
   test('is reproducible, and replays from its file', () => {
     for (const seed of [1, 2, 3]) {
-      const result = runWorkload(workload, { seed, ...faulty });
-      expect(runWorkload(workload, { seed, ...faulty }).digest).toBe(result.digest);
+      const result = runWorkload(workload, { seed, ...tracedOptions });
+      expect(runWorkload(workload, { seed, ...tracedOptions }).digest).toBe(result.digest);
       const { header, decisions, footer } = runFileOf(result);
       const text = [header, ...decisions, footer].map((line) => JSON.stringify(line)).join('\n');
       expect(replay(clients, parseRunFile(text, 'x'))).toMatchObject({ same: true });
@@ -276,33 +278,39 @@ describe('a run with a workload', () => {
   });
 
   test('issues only operations that the workload declares', () => {
-    const { header, decisions, footer } = runFileOf(runWorkload(workload, faulty));
-    const first = decisions.findIndex(({ decision }) => decision.type === 'invoke');
-    const changed = (operation: object) => () =>
+    const { header, decisions, footer } = runFileOf(runWorkload(workload, tracedOptions));
+    const invokeIndex = decisions.findIndex(({ decision }) => decision.type === 'invoke');
+    const replayWith = (operation: object) => () =>
       replay(clients, {
         header,
-        decisions: decisions.with(first, {
-          decision: { ...decisions[first]?.decision, operation } as never,
+        decisions: decisions.with(invokeIndex, {
+          decision: { ...decisions[invokeIndex]?.decision, operation } as never,
         }),
         footer,
       });
-    const decision = decisions[first]?.decision;
+    const decision = decisions[invokeIndex]?.decision;
     const operation = decision?.type === 'invoke' ? decision.operation : {};
-    expect(changed({ ...operation, key: 'k11' })).toThrow('the workload has no such operation');
-    expect(changed({ ...operation, call: 'c1#2' })).toThrow('the workload has no such operation');
-    expect(changed({ ...operation, more: 1 })).toThrow('the workload has no such operation');
-    expect(changed({ ...operation, type: 'STEAL' })).toThrow('the workload has no such operation');
+    expect(replayWith({ ...operation, key: 'k11' })).toThrow('the workload has no such operation');
+    expect(replayWith({ ...operation, call: 'c1#2' })).toThrow(
+      'the workload has no such operation',
+    );
+    expect(replayWith({ ...operation, more: 1 })).toThrow('the workload has no such operation');
+    expect(replayWith({ ...operation, type: 'STEAL' })).toThrow(
+      'the workload has no such operation',
+    );
   });
 
   test('is not changed by a fault that never triggers', () => {
     const lateFault: Fault = { fault: 'loss', probability: 0.5, atMs: 900_000 };
-    const plain = runWorkload(workload, faulty);
-    expect(runWorkload(workload, { ...faulty, faults: [lateFault] }).digest).toBe(plain.digest);
+    const plain = runWorkload(workload, tracedOptions);
+    expect(runWorkload(workload, { ...tracedOptions, faults: [lateFault] }).digest).toBe(
+      plain.digest,
+    );
   });
 });
 
 describe('a check with a workload', () => {
-  const checked = (overrides: Partial<Loop>, parameters: object = { concurrent: true }) =>
+  const checkWith = (overrides: Partial<Loop>, parameters: object = { concurrent: true }) =>
     check(clients, {
       parameters,
       workload: [
@@ -313,17 +321,17 @@ describe('a check with a workload', () => {
 
   test('tries each of its operations, and the state space stays finite', () => {
     // A sequential client has three states: idle, waiting, and response sent. They do not record the kind of operation.
-    expect(checked({}, {})).toMatchObject({ complete: true, verdict: 'holds', distinct: 3 });
+    expect(checkWith({}, {})).toMatchObject({ complete: true, verdict: 'holds', distinct: 3 });
   });
 
   test('counts them where they are bounded: n operations in any order', () => {
     // The initial idle state, and then the three states for each operation, distinguished by the count.
     for (const operations of [1, 2, 3])
-      expect(checked({ operations }, {}).distinct).toBe(1 + 3 * operations);
+      expect(checkWith({ operations }, {}).distinct).toBe(1 + 3 * operations);
   });
 
   test('rejects a workload with too many possible operations', () => {
-    expect(() => checked({ fields: { key: { kind: 'zipf', keys: 5000 } } })).toThrow(
+    expect(() => checkWith({ fields: { key: { kind: 'zipf', keys: 5000 } } })).toThrow(
       'c1 has more than 1000 possible next operations',
     );
   });

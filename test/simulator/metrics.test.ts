@@ -33,7 +33,7 @@ describe('the counts of a run', () => {
       );
       const drops = trace.flatMap(({ decision }) => (decision.type === 'drop' ? [decision] : []));
       const countMessages = (
-        matches: (one: { from: string; to: string; message: Message }) => boolean,
+        matches: (envelope: { from: string; to: string; message: Message }) => boolean,
       ) => ({
         delivered: deliveries.filter(matches).length,
         duplicated: deliveries.filter(
@@ -76,16 +76,19 @@ describe('the counts of a run', () => {
   test('of spans match the trace, with open spans lasting until the end of the run', () => {
     for (let seed = 0; seed < 20; seed++) {
       const { metrics, trace, virtualMs } = faultyRun(seed);
-      const observed = spansIn(trace, { from: 'uncertain', to: 'certain' });
-      const lengths = observed.map(({ fromMs, toMs }) => (toMs ?? virtualMs) - fromMs);
+      const spans = spansIn(trace, { from: 'uncertain', to: 'certain' });
+      const lengths = spans.map(({ fromMs, toMs }) => (toMs ?? virtualMs) - fromMs);
       const { count, open, maxMs, meanMs, byProcess } = metrics.spans.inDoubt ?? { byProcess: {} };
-      expect(count).toBe(observed.length);
-      expect(open).toBe(observed.filter(({ toMs }) => toMs === null).length);
-      if (observed.length === 0) continue;
+      expect(count).toBe(spans.length);
+      expect(open).toBe(spans.filter(({ toMs }) => toMs === null).length);
+      if (spans.length === 0) continue;
       expect(maxMs).toBeCloseTo(Math.max(...lengths), 6);
-      expect(meanMs).toBeCloseTo(lengths.reduce((sum, item) => sum + item, 0) / observed.length, 6);
-      for (const [process, selected] of Object.entries(byProcess))
-        expect(selected.count).toBe(observed.filter((item) => item.process === process).length);
+      expect(meanMs).toBeCloseTo(
+        lengths.reduce((sum, length) => sum + length, 0) / spans.length,
+        6,
+      );
+      for (const [process, processSpans] of Object.entries(byProcess))
+        expect(processSpans.count).toBe(spans.filter((span) => span.process === process).length);
     }
   });
 });
@@ -109,12 +112,14 @@ describe('the availability of a node', () => {
     expect(upMs([{ fault: 'crash', node: 'p1', atMs: 100, forMs: 400 }])).toBe(2600);
     expect(upMs([{ fault: 'crash', node: 'p1', atMs: 2000 }])).toBe(2000);
     expect(upMs([{ fault: 'pause', node: 'p1', atMs: 100, forMs: 250 }])).toBe(2750);
-    const both: Fault[] = [
+    const overlappingPauses: Fault[] = [
       { fault: 'pause', node: 'p1', atMs: 100, forMs: 300 },
       { fault: 'pause', node: 'p1', atMs: 200, forMs: 300 },
     ];
-    expect(upMs(both)).toBe(2600);
-    expect(upMs([...both, { fault: 'crash', node: 'p1', atMs: 300, forMs: 400 }])).toBe(2400);
+    expect(upMs(overlappingPauses)).toBe(2600);
+    expect(
+      upMs([...overlappingPauses, { fault: 'crash', node: 'p1', atMs: 300, forMs: 400 }]),
+    ).toBe(2400);
   });
 });
 

@@ -26,14 +26,14 @@ import { abstractTwoPhaseCommit } from '../../src/protocols/index.ts';
 import { createStreams } from '../../src/simulator/random.ts';
 import { workshop } from '../model/workshop.ts';
 
-type Number = { readonly type: 'NUMBER'; readonly value: number };
+type NumberMessage = { readonly type: 'NUMBER'; readonly value: number };
 
 /** Sends the numbers 1 to 20 to everyone, one each time that its timer fires. */
 const sender = setup({
   types: {
     context: {} as { readonly next: number; readonly to: readonly string[] },
     input: {} as { readonly to: readonly string[] },
-    emitted: {} as Effect<Number>,
+    emitted: {} as Effect<NumberMessage>,
   },
   delays: { pause: 1 },
 }).createMachine({
@@ -60,7 +60,7 @@ const sender = setup({
 const receiver = setup({
   types: {
     context: {} as { readonly got: readonly number[] },
-    events: {} as Received<Number>,
+    events: {} as Received<NumberMessage>,
     emitted: {} as Effect,
   },
 }).createMachine({
@@ -83,33 +83,38 @@ const numbers = defineSystem({
   }),
 });
 
-const got = ({ end }: Run, address: string): readonly number[] => {
+const receivedNumbers = ({ end }: Run, address: string): readonly number[] => {
   const process = end.all.find((candidate) => candidate.address === address);
   return process?.up === true ? (process.context as { readonly got: readonly number[] }).got : [];
 };
-const order = (network: 'fifo' | 'unordered') =>
+const withOrder = (network: 'fifo' | 'unordered') =>
   variant(numbers, network, { network: { order: network, loss: true, duplication: true } });
 const latency = exponential(5);
-const noise: Schedule = [
+const lossAndDuplication: Schedule = [
   { fault: 'loss', probability: 0.3, atMs: 0 },
   { fault: 'duplication', probability: 0.3, atMs: 0 },
 ];
-const copies: Schedule = noise.slice(1);
+const duplicationOnly: Schedule = lossAndDuplication.slice(1);
 const isSorted = (values: readonly number[]): boolean =>
   values.every((value, index) => index === 0 || value >= (values[index - 1] ?? 0));
 
-/** Replays the run from its file: the relation must allow every decision, and the final state must be the same. */
+/**
+ * Replays the run from its file: the transition relation must allow every decision, and the final state must be the
+ * same.
+ */
 function expectReplayable(system: Parameters<typeof replay>[0], result: Run): void {
   expect(replay(system, runFileOf(result)).same).toBe(true);
 }
 
 describe('a FIFO network', () => {
-  const system = order('fifo');
+  const system = withOrder('fifo');
   test('keeps the order of each link, whatever the latencies', () => {
     for (let seed = 0; seed < 30; seed++) {
       const result = run(system, { seed, latency, trace: true });
       for (const receiver of ['r1', 'r2'])
-        expect(got(result, receiver)).toEqual(Array.from({ length: 20 }, (_, i) => i + 1));
+        expect(receivedNumbers(result, receiver)).toEqual(
+          Array.from({ length: 20 }, (_, i) => i + 1),
+        );
       expectReplayable(system, result);
     }
   });
@@ -121,20 +126,20 @@ describe('a FIFO network', () => {
       const streams = createStreams(seed, new Digest());
       const expected: number[] = [];
       const arrived: number[] = [];
-      let before = 0;
-      const sent = (effects: readonly Executed[], atUs: number): void => {
+      let previousArrivalUs = 0;
+      const recordSends = (effects: readonly Executed[], atUs: number): void => {
         for (const effect of effects)
           if (effect.type === 'send' && effect.envelope.to === 'r1') {
             const sampledUs = atUs + streams.duration('latency', 's->r1', latency);
-            if (before > sampledUs) waited++;
-            before = Math.max(before, sampledUs);
-            expected.push(before);
+            if (previousArrivalUs > sampledUs) waited++;
+            previousArrivalUs = Math.max(previousArrivalUs, sampledUs);
+            expected.push(previousArrivalUs);
           }
       };
-      sent(result.start, 0);
+      recordSends(result.start, 0);
       for (const { atUs = 0, decision, effects } of result.trace) {
         if (decision.type === 'deliver' && decision.to === 'r1') arrived.push(atUs);
-        sent(effects, atUs);
+        recordSends(effects, atUs);
       }
       expect(arrived).toEqual(expected);
     }
@@ -144,8 +149,9 @@ describe('a FIFO network', () => {
   test('also keeps it under loss and duplication: duplicates are adjacent', () => {
     let [lost, duplicated] = [0, 0];
     for (let seed = 0; seed < 30; seed++) {
-      const result = run(system, { seed, latency, faults: noise, trace: true });
-      for (const receiver of ['r1', 'r2']) expect(isSorted(got(result, receiver))).toBe(true);
+      const result = run(system, { seed, latency, faults: lossAndDuplication, trace: true });
+      for (const receiver of ['r1', 'r2'])
+        expect(isSorted(receivedNumbers(result, receiver))).toBe(true);
       const { messages } = result.metrics;
       expect(result.end.inFlight).toEqual([]);
       expect(messages.sent + messages.duplicated).toBe(messages.delivered + messages.dropped);
@@ -158,19 +164,24 @@ describe('a FIFO network', () => {
 });
 
 test('an unordered network does reorder (negative control)', () => {
-  const system = order('unordered');
+  const system = withOrder('unordered');
   const reordered = Array.from({ length: 30 }, (_, seed) => {
-    const result = run(system, { seed, latency, faults: noise, trace: true });
+    const result = run(system, { seed, latency, faults: lossAndDuplication, trace: true });
     expectReplayable(system, result);
-    return !isSorted(got(result, 'r1'));
+    return !isSorted(receivedNumbers(result, 'r1'));
   });
-  expect(reordered.filter((item) => item).length).toBeGreaterThan(20);
+  expect(reordered.filter((isReordered) => isReordered).length).toBeGreaterThan(20);
 });
 
 describe('a set network', () => {
   test('keeps every message, drops none, and the abstract protocol ends on it', () => {
     for (let seed = 0; seed < 40; seed++) {
-      const result = run(abstractTwoPhaseCommit, { seed, latency, faults: copies, trace: true });
+      const result = run(abstractTwoPhaseCommit, {
+        seed,
+        latency,
+        faults: duplicationOnly,
+        trace: true,
+      });
       expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
       expect(result.metrics.messages.dropped + result.metrics.messages.duplicated).toBe(0);
       const sent = result.trace.flatMap(({ effects }) =>
@@ -187,18 +198,18 @@ describe('nodes with several processes and families', () => {
     const faults: Schedule = [
       { fault: 'crash', node: 'shop', atMs: 25, forMs: 20 },
       { fault: 'crash', node: 'client', atMs: 60, forMs: 5 },
-      ...noise,
+      ...lossAndDuplication,
     ];
-    const marks = new Set<string>();
+    const effectTypes = new Set<string>();
     for (let seed = 0; seed < 60; seed++) {
       const options = { seed, latency, faults, parameters: { orders: 4 }, horizonMs: 400 };
       const result = run(workshop, { ...options, trace: true });
       expect(run(workshop, options).digest).toBe(result.digest);
       expectReplayable(workshop, result);
-      for (const { effects } of result.trace) for (const { type } of effects) marks.add(type);
+      for (const { effects } of result.trace) for (const { type } of effects) effectTypes.add(type);
     }
     for (const type of ['start', 'stop', 'local', 'replace', 'durable', 'cancel'])
-      expect(marks, 'the workshop does everything').toContain(type);
+      expect(effectTypes, 'the workshop does everything').toContain(type);
   });
 });
 
@@ -303,16 +314,16 @@ describe('an infinite loop', () => {
   test('that multiplies messages gives a one-line error', () => {
     const sendHundred = (to: string) =>
       Array.from({ length: 100 }, () => emit(send(to, { type: 'HELLO' })));
-    const first = createMachine({
+    const machineA = createMachine({
       entry: sendHundred('b'),
       on: { HELLO: { actions: sendHundred('b') } },
     });
-    const other = createMachine({ on: { HELLO: { actions: sendHundred('a') } } });
+    const machineB = createMachine({ on: { HELLO: { actions: sendHundred('a') } } });
     const flood = defineSystem({
       name: 'flood',
       nodes: () => ({
-        a: defineProcess({ machine: first }),
-        b: defineProcess({ machine: other }),
+        a: defineProcess({ machine: machineA }),
+        b: defineProcess({ machine: machineB }),
       }),
     });
     expect(() => run(flood, { seed: 1 })).toThrow(

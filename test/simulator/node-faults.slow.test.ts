@@ -17,7 +17,7 @@ import {
 } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
 
-/** 10 ms a message, 5 ms a forced write: PREPARE arrives at 10, the votes at 25, COMMIT at 40. */
+/** A message takes 10 ms and a forced write 5 ms, so PREPARE arrives at 10 ms, the votes at 25 and COMMIT at 40. */
 const runWithFaults = (faults: Schedule, seed = 1, participants = 2): Run => {
   const result = run(twoPhaseCommit, {
     seed,
@@ -40,26 +40,29 @@ const decisionsOf = (result: Run, node: string): string[] =>
 const outcomes = ({ metrics, outcome }: Run) => [metrics.crashes, metrics.restarts, outcome];
 
 describe('a restart that a process requests by a mark', () => {
-  const requested = { fault: 'restart', mark: 'uncertain', takesMs: 50 } as const;
+  const restartOnMark = { fault: 'restart', mark: 'uncertain', takesMs: 50 } as const;
   const [voted = ''] = lines(runWithFaults([])).filter((line) => line.includes('durable p2'));
-  const at = Number.parseFloat(voted);
+  const votedAtMs = Number.parseFloat(voted);
 
   test('stops a node that is up, and takes its time', () => {
-    const result = runWithFaults([{ ...requested, node: 'coordinator' }]);
+    const result = runWithFaults([{ ...restartOnMark, node: 'coordinator' }]);
     const coordinatorLines = lines(result).filter((line) =>
       /(crash|restart) coordinator/.test(line),
     );
-    expect(coordinatorLines.map((line) => Number.parseFloat(line))).toEqual([at, at + 50]);
+    expect(coordinatorLines.map((line) => Number.parseFloat(line))).toEqual([
+      votedAtMs,
+      votedAtMs + 50,
+    ]);
     expect(outcomes(result)).toEqual([1, 1, 'recovered']);
   });
 
   test('restarts a node that is down', () => {
     const result = runWithFaults([
       { fault: 'crash', node: 'p1', atMs: 12, forMs: 1000 },
-      { ...requested, node: 'p1' },
+      { ...restartOnMark, node: 'p1' },
     ]);
     const [restartLine = ''] = lines(result).filter((line) => line.includes('restart p1'));
-    expect(Number.parseFloat(restartLine)).toBe(at + 50);
+    expect(Number.parseFloat(restartLine)).toBe(votedAtMs + 50);
   });
 });
 
@@ -91,15 +94,15 @@ describe('a paused node', () => {
   });
 
   test('handles its overdue timer and its messages in either order, depending on the seed', () => {
-    const first = new Set<string>();
+    const firstDecisionTypes = new Set<string>();
     for (let seed = 0; seed < 30; seed++) {
       const result = runWithFaults([{ fault: 'pause', node: 'p1', atMs: 3, forMs: 400 }], seed);
       const [decisionLine = ''] = decisionsOf(result, 'p1').filter((line) =>
         line.startsWith('403'),
       );
-      first.add(decisionLine.split(' ')[1] ?? '');
+      firstDecisionTypes.add(decisionLine.split(' ')[1] ?? '');
     }
-    expect(first).toEqual(new Set(['deliver', 'fire']));
+    expect(firstDecisionTypes).toEqual(new Set(['deliver', 'fire']));
   });
 
   test('that crashes is no longer paused after its restart', () => {
@@ -327,7 +330,7 @@ describe('a crash point of any kind', () => {
 });
 
 describe('several crash points of one node', () => {
-  const at = (nth: number, message: string, forMs?: number): Fault => ({
+  const crashBefore = (nth: number, message: string, forMs?: number): Fault => ({
     fault: 'crash',
     node: 'coordinator',
     point: { moment: 'before', nth, message },
@@ -335,7 +338,7 @@ describe('several crash points of one node', () => {
   });
 
   test('all trigger, each in its turn', () => {
-    const result = runWithFaults([at(1, 'COMMIT', 50), at(2, 'COMMIT')]);
+    const result = runWithFaults([crashBefore(1, 'COMMIT', 50), crashBefore(2, 'COMMIT')]);
     const crashes = lines(result).filter((line) => line.includes('crash'));
     expect(crashes).toHaveLength(2);
     expect(crashes[0]).toBe('30 durable coordinator, crash after 0');
@@ -350,13 +353,13 @@ describe('several crash points of one node', () => {
   });
 
   test('trigger in the order in which the points are reached, whatever the order of the schedule', () => {
-    const one = runWithFaults([at(2, 'COMMIT', 50), at(1, 'PREPARE', 50)]);
-    const other = runWithFaults([at(1, 'PREPARE', 50), at(2, 'COMMIT', 50)]);
-    expect(lines(one)).toEqual(lines(other));
+    const reversed = runWithFaults([crashBefore(2, 'COMMIT', 50), crashBefore(1, 'PREPARE', 50)]);
+    const inOrder = runWithFaults([crashBefore(1, 'PREPARE', 50), crashBefore(2, 'COMMIT', 50)]);
+    expect(lines(reversed)).toEqual(lines(inOrder));
   });
 
   test('count only effects that happened, not a send that the first crash prevented', () => {
-    const result = runWithFaults([at(1, 'commit', 20), at(1, 'COMMIT')]);
+    const result = runWithFaults([crashBefore(1, 'commit', 20), crashBefore(1, 'COMMIT')]);
     // The coordinator crashes before its commit record and presumes abort, so no COMMIT is ever sent.
     expect(result.unreached.map(({ point }) => point?.message)).toEqual(['COMMIT']);
   });
@@ -365,14 +368,14 @@ describe('several crash points of one node', () => {
 describe('the unforced records that survive a crash', () => {
   const point = { moment: 'after', nth: 1, message: 'end' } as const;
   const tails = (tail: 'drawn' | 'lost' | 'kept' | 'torn'): Set<number> => {
-    const found = new Set<number>();
+    const tailLengths = new Set<number>();
     for (let seed = 0; seed < 20; seed++)
       for (const { decision } of runWithFaults(
         [{ fault: 'crash', node: 'coordinator', point, forMs: 50, tail }],
         seed,
       ).trace)
-        if (decision.type === 'restart') found.add(decision.tail);
-    return found;
+        if (decision.type === 'restart') tailLengths.add(decision.tail);
+    return tailLengths;
   };
   test('are those that the fault specifies; a torn record is discarded', () => {
     expect(tails('drawn')).toEqual(new Set([0, 1]));
@@ -383,7 +386,7 @@ describe('the unforced records that survive a crash', () => {
 });
 
 describe('healing', () => {
-  const hostile: Schedule = [
+  const permanentFaults: Schedule = [
     { fault: 'crash', node: 'coordinator', point: { moment: 'before', nth: 1, message: 'COMMIT' } },
     { fault: 'pause', node: 'p1', atMs: 30 },
     { fault: 'partition', groups: [['p2']], atMs: 32 },
@@ -392,8 +395,8 @@ describe('healing', () => {
   ];
 
   test('ends all active faults, so a blocked system recovers', () => {
-    expect(runWithFaults(hostile).outcome).toBe('blocked');
-    const result = runWithFaults([...hostile, { fault: 'heal', atMs: 700 }]);
+    expect(runWithFaults(permanentFaults).outcome).toBe('blocked');
+    const result = runWithFaults([...permanentFaults, { fault: 'heal', atMs: 700 }]);
     expect(outcomes(result)).toEqual([1, 1, 'recovered']);
     expect(result.virtualMs).toBeLessThan(1500);
   });
@@ -410,8 +413,8 @@ describe('healing', () => {
   });
 
   test('of some nodes leaves the faults of the others and of their links in place', () => {
-    const core: Fault = { fault: 'heal', atMs: 700, nodes: ['p1', 'p2'] };
-    const result = runWithFaults([...hostile, core]);
+    const partialHeal: Fault = { fault: 'heal', atMs: 700, nodes: ['p1', 'p2'] };
+    const result = runWithFaults([...permanentFaults, partialHeal]);
     expect(outcomes(result)).toEqual([1, 0, 'blocked']);
     const healed = result.trace.flatMap(({ decision }) =>
       decision.type === 'mend' ? (decision.links ?? []) : [],

@@ -172,13 +172,13 @@ describe('memory', () => {
 
   test('does not grow with the run: a hundred times the operations need as many metrics', () => {
     const faults: Schedule = [{ fault: 'loss', probability: 0.1 }];
-    const requested = (lookUps: number) =>
+    const metricsFor = (lookUps: number) =>
       runLookups(faults, {
         parameters: { lookUps },
         horizonMs: 1e6,
         histograms: hdrHistograms(),
       });
-    const [few, many] = [requested(20), requested(2000)];
+    const [few, many] = [metricsFor(20), metricsFor(2000)];
     expect(many.operations.returned).toBe(4000);
     expect(countLeaves(many)).toBe(countLeaves(few));
   });

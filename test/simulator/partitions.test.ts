@@ -1,4 +1,4 @@
-/** Partition shapes, and links that hold messages back. */
+/** Partition shapes, and links that hold messages until a fault ends. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { setup } from 'xstate';
@@ -141,7 +141,7 @@ describe('groups with a direction', () => {
   });
 });
 
-/** 10 ms a message, 5 ms a forced write: PREPARE arrives at 10, the votes at 25, COMMIT at 40. */
+/** A message takes 10 ms and a forced write 5 ms, so PREPARE arrives at 10 ms, the votes at 25 and COMMIT at 40. */
 const runWithFaults = (
   faults: Schedule,
   baseSystem = twoPhaseCommit as typeof twoPhaseCommit,
@@ -157,8 +157,8 @@ const runWithFaults = (
   expect(replay(baseSystem, runFileOf(result)).same).toBe(true);
   return result;
 };
-const times = ({ trace }: Run, requested: (decision: Decision) => boolean): number[] =>
-  trace.filter(({ decision }) => requested(decision)).map(({ atUs = 0 }) => atUs / 1000);
+const times = ({ trace }: Run, matches: (decision: Decision) => boolean): number[] =>
+  trace.filter(({ decision }) => matches(decision)).map(({ atUs = 0 }) => atUs / 1000);
 const delivered = (type: string, to: string) => (decision: Decision) =>
   decision.type === 'deliver' && decision.message.type === type && decision.to === to;
 
@@ -190,7 +190,7 @@ describe('held links', () => {
     );
     expect(types[0]).toBe('PREPARE');
     expect(types.length).toBeGreaterThan(1);
-    const byTime = times(result, (one) => one.type === 'deliver' && one.to === 'p1');
+    const byTime = times(result, (decision) => decision.type === 'deliver' && decision.to === 'p1');
     expect(byTime[0]).toBe(305);
   });
 

@@ -17,7 +17,7 @@ const readers: Readonly<Record<string, (view: View) => unknown>> = {
   observed: (view) => view.observed,
   history: (view) => view.history,
   faults: (view) => view.faults,
-  all: (view) => view.all.map((one) => one.up && [one.value, one.context]),
+  all: (view) => view.all.map((process) => process.up && [process.value, process.context]),
   processes: (view) => view.processes.s2?.up,
   inFlight: (view) => view.inFlight.map(({ to }) => to),
   isUp: (view) => servers.map(view.isUp),
@@ -40,7 +40,8 @@ function statesOfRun(): readonly State[] {
 }
 
 const states = statesOfRun();
-const withoutRepeats = (all: readonly string[]) => all.filter((one, at) => one !== all[at - 1]);
+const withoutRepeats = (values: readonly string[]) =>
+  values.filter((value, index) => value !== values[index - 1]);
 
 test.each(Object.entries(readers))('a predicate sees every change of %s', (_, read) => {
   const text = (view: View): string => JSON.stringify(read(view));
@@ -48,7 +49,7 @@ test.each(Object.entries(readers))('a predicate sees every change of %s', (_, re
   const seenPairs: string[] = [];
   const monitors = [
     invariant<View>('state', (view) => seen.push(text(view)) > 0),
-    transition<View>('step', (one, next) => seenPairs.push(text(one) + text(next)) > 0),
+    transition<View>('step', (previous, next) => seenPairs.push(text(previous) + text(next)) > 0),
   ].map((property) => new PropertyMonitor(property));
   const cache = new LatestViews();
   let before: StateView | undefined;
@@ -58,11 +59,11 @@ test.each(Object.entries(readers))('a predicate sees every change of %s', (_, re
     for (const monitor of monitors) monitor.update(before, view, changed);
     before = view;
   }
-  const all = states.map((state) => text(viewOf(instance, state)));
-  expect(withoutRepeats(seen)).toEqual(withoutRepeats(all));
+  const expected = states.map((state) => text(viewOf(instance, state)));
+  expect(withoutRepeats(seen)).toEqual(withoutRepeats(expected));
   expect(withoutRepeats(seenPairs)).toEqual(
-    withoutRepeats(all.slice(1).map((one, at) => all[at] + one)),
+    withoutRepeats(expected.slice(1).map((value, index) => expected[index] + value)),
   );
   expect(seen.length).toBeLessThan(states.length);
-  expect(new Set(all).size).toBeGreaterThan(1);
+  expect(new Set(expected).size).toBeGreaterThan(1);
 });

@@ -1,4 +1,4 @@
-/** Random streams: named, independent of each other, the same on every machine; and what they sample. */
+/** Random streams are named, mutually independent and the same on every machine. Also tests their sampled durations. */
 import { describe, expect, test } from 'vitest';
 import { Digest } from '../../src/model/data/digest.ts';
 import {
@@ -20,7 +20,7 @@ function draws(seed: Seed, owner: string, count: number): number[] {
 
 describe('streams', () => {
   test('give the pinned first hundred draws', () => {
-    // A regression pin: these numbers are seedrandom.alea's and were copied from our own output.
+    // A regression baseline: these numbers come from seedrandom.alea and were copied from our own output.
     for (const { seed, owner, draws: expected } of pinned)
       expect(draws(seed, owner, expected.length)).toEqual(expected);
     expect(pinned.map(({ draws }) => draws.length)).toEqual([100, 100]);
@@ -38,11 +38,11 @@ describe('streams', () => {
   });
 
   test('of adjacent seeds and names are uncorrelated', () => {
-    const all = [1, 2, 3, '1'].flatMap((seed) =>
+    const sequences = [1, 2, 3, '1'].flatMap((seed) =>
       ['a', 'b', 'ab'].map((name) => draws(seed, name, 20).join()),
     );
     // A string of digits is the same seed as the number; all other streams differ.
-    expect(new Set(all).size).toBe(9);
+    expect(new Set(sequences).size).toBe(9);
     const numbers = [1, 2, 3].flatMap((seed) => draws(seed, 'a', 200));
     expect(new Set(numbers).size).toBe(600);
   });
@@ -81,7 +81,7 @@ describe('durations', () => {
     const values = sample(uniform(5, 15));
     expect(Math.min(...values)).toBeGreaterThanOrEqual(5000);
     expect(Math.max(...values)).toBeLessThan(15_001);
-    // The mean of 20,000 has a standard error of 20 us; five of them are allowed.
+    // The mean of 20,000 samples has a standard error of 20 us; five standard errors are allowed.
     expect(Math.abs(mean(values) - 10_000)).toBeLessThan(100);
     for (let quarter = 0; quarter < 4; quarter++) {
       const low = 5000 + quarter * 2500;
@@ -116,7 +116,7 @@ describe('invalid input', () => {
     [() => validateSeed(undefined), /the seed is undefined/],
   ];
   test('gives a one-line error', () => {
-    for (const [action, sentence] of invalidCases) expect(action).toThrow(sentence);
+    for (const [action, message] of invalidCases) expect(action).toThrow(message);
   });
 
   test('and distributions have a text description', () => {

@@ -22,9 +22,9 @@ test('divide one metric by another, and are absent if the denominator is zero', 
     slowness: (latency.meanMs ?? 0) / (latency.maxMs ?? 0),
     sleepy: 0,
   });
-  const many = runMany(system, { seed: 1, runs: 3, ...short });
-  expect(many.figures['ratios.answered']?.n).toBe(3);
-  expect(many.figures['ratios.restless']).toBeUndefined();
+  const summary = runMany(system, { seed: 1, runs: 3, ...short });
+  expect(summary.figures['ratios.answered']?.n).toBe(3);
+  expect(summary.figures['ratios.restless']).toBeUndefined();
 });
 
 test('goodput leaves out what comes too late', () => {
@@ -36,12 +36,12 @@ test('goodput leaves out what comes too late', () => {
 });
 
 test('with an unknown metric are rejected, with the nearest name', () => {
-  const requested = (metric: string) => () =>
+  const runWithMetric = (metric: string) => () =>
     run(withRatios({ bad: { of: metric, per: 'operations.arrived' } }), { seed: 1, ...short });
-  expect(requested('operations.arived')).toThrow(
+  expect(runWithMetric('operations.arived')).toThrow(
     'ratio "bad": "operations.arived" is not a metric of a run; did you mean "arrived"?',
   );
-  expect(requested('operations')).toThrow('"operations" is not a metric');
-  expect(requested('operations.latency.meanMs.x')).toThrow('is not a metric');
-  expect(requested('nothing.at.all')).toThrow('is not a metric');
+  expect(runWithMetric('operations')).toThrow('"operations" is not a metric');
+  expect(runWithMetric('operations.latency.meanMs.x')).toThrow('is not a metric');
+  expect(runWithMetric('nothing.at.all')).toThrow('is not a metric');
 });

@@ -13,10 +13,10 @@ import { describe, expect, test } from 'vitest';
 import { assign, emit, setup } from 'xstate';
 
 /**
- * A caller sends two requests. The callee counts them in its context, in the representation given by `first` and
- * `next`.
+ * A caller sends two requests. The callee counts them in its context, in the representation given by `initialCount` and
+ * `increment`.
  */
-function countingSystem<T>(first: T, next: (count: T) => T, record = 'called') {
+function countingSystem<T>(initialCount: T, increment: (count: T) => T, record = 'called') {
   const types = { events: {} as { readonly type: string }, emitted: {} as Effect };
   const caller = setup({ types }).createMachine({
     initial: 'first',
@@ -27,11 +27,11 @@ function countingSystem<T>(first: T, next: (count: T) => T, record = 'called') {
     },
   });
   const callee = setup({ types: { ...types, context: {} as { count: T } } }).createMachine({
-    context: { count: first },
+    context: { count: initialCount },
     on: {
       CALL: {
         actions: [
-          assign({ count: ({ context }) => next(context.count) }),
+          assign({ count: ({ context }) => increment(context.count) }),
           emit(write(record, 'unforced')),
           emit(send('caller', { type: 'DONE' })),
         ],
@@ -71,7 +71,7 @@ describe('a run that was recorded before a context changed its structure', () =>
   });
 
   test('differs if the system writes something else', () => {
-    const other = countingSystem(0, (count) => count + 1, 'asked');
-    expect(replay(other, file).same).toBe(false);
+    const withOtherRecord = countingSystem(0, (count) => count + 1, 'asked');
+    expect(replay(withOtherRecord, file).same).toBe(false);
   });
 });

@@ -83,11 +83,11 @@ test('after an orchestrator crash at any point, an early end gives the same work
     const faults: Schedule = [{ fault: 'crash', node: 'orchestrator', point }];
     const options = { seed: nth, parameters: { engine: 'central' }, faults };
     const [short, long] = [run(system, options), run(longHorizon, options)];
-    const text = ({ outcome, verdict, end }: typeof short) => [
+    const finalState = ({ outcome, verdict, end }: typeof short) => [
       outcome,
       verdict,
-      ...end.all.map((item) => (item.up ? item.value : 'down')),
+      ...end.all.map((process) => (process.up ? process.value : 'down')),
     ];
-    expect(text(short)).toEqual(text(long));
+    expect(finalState(short)).toEqual(finalState(long));
   }
 });

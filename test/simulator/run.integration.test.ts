@@ -28,10 +28,17 @@ const traced = (seed: number, faults: Schedule): Run =>
   run(twoPhaseCommit, { seed, faults, ...settings, parameters: { votes: 'any' }, trace: true });
 
 const instance = instantiate(twoPhaseCommit, { votes: 'any' });
-const text = ({ from, to, message }: { from: string; to: string; message: object }): string =>
-  `${from} ${to} ${JSON.stringify(message)}`;
+const envelopeKey = ({
+  from,
+  to,
+  message,
+}: {
+  from: string;
+  to: string;
+  message: object;
+}): string => `${from} ${to} ${JSON.stringify(message)}`;
 
-/** A copy, so that no cache keyed by the first run's objects applies. */
+/** Clones the decisions, so that caches keyed by the first run's objects are bypassed. */
 const copyDecisions = (entries: readonly TraceEntry[]): TraceEntry['decision'][] =>
   entries.map(({ decision }) => structuredClone(decision));
 
@@ -39,14 +46,14 @@ describe('a run', () => {
   test('is reproducible: digest, trace, metrics', () => {
     fc.assert(
       fc.property(seed, schedule, (seed, faults) => {
-        const [one, two] = [traced(seed, faults), traced(seed, faults)];
-        expect(two.digest).toBe(one.digest);
-        expect(two.stateDigest).toBe(one.stateDigest);
-        expect(two.trace.map(({ decision }) => describeDecision(decision))).toEqual(
-          one.trace.map(({ decision }) => describeDecision(decision)),
+        const [firstRun, secondRun] = [traced(seed, faults), traced(seed, faults)];
+        expect(secondRun.digest).toBe(firstRun.digest);
+        expect(secondRun.stateDigest).toBe(firstRun.stateDigest);
+        expect(secondRun.trace.map(({ decision }) => describeDecision(decision))).toEqual(
+          firstRun.trace.map(({ decision }) => describeDecision(decision)),
         );
-        expect(two.metrics).toEqual(one.metrics);
-        expect(two.virtualMs).toBe(one.virtualMs);
+        expect(secondRun.metrics).toEqual(firstRun.metrics);
+        expect(secondRun.virtualMs).toBe(firstRun.virtualMs);
       }),
       { seed: 51, numRuns: sized(200, 50) },
     );
@@ -92,30 +99,31 @@ describe('a run', () => {
       fc.property(seed, schedule, (seed, faults) => {
         const result = traced(seed, faults);
         const inFlight = new Map<string, number>();
-        const change = (key: string, delta: number): void => {
+        const adjustInFlight = (key: string, delta: number): void => {
           inFlight.set(key, (inFlight.get(key) ?? 0) + delta);
         };
-        const sends = (effects: readonly Executed[]): void => {
+        const countSends = (effects: readonly Executed[]): void => {
           for (const effect of effects)
-            if (effect.type === 'send') change(text(effect.envelope), 1);
+            if (effect.type === 'send') adjustInFlight(envelopeKey(effect.envelope), 1);
         };
-        sends(result.start);
+        countSends(result.start);
         for (const { decision, effects } of result.trace) {
           if (decision.type === 'deliver' || decision.type === 'drop') {
-            expect(inFlight.get(text(decision)) ?? 0, describeDecision(decision)).toBeGreaterThan(
-              0,
-            );
+            expect(
+              inFlight.get(envelopeKey(decision)) ?? 0,
+              describeDecision(decision),
+            ).toBeGreaterThan(0);
             if (decision.type === 'drop') expect(decision.cause).toMatch(/^(loss|cut|down)$/);
             const isDuplicate = decision.type === 'deliver' && decision.duplicate === true;
-            if (!isDuplicate) change(text(decision), -1);
+            if (!isDuplicate) adjustInFlight(envelopeKey(decision), -1);
           }
-          sends(effects);
+          countSends(effects);
         }
-        const left = [...inFlight.values()].reduce((a, b) => a + b, 0);
-        expect(left).toBe(result.end.inFlight.length);
+        const stillInFlight = [...inFlight.values()].reduce((a, b) => a + b, 0);
+        expect(stillInFlight).toBe(result.end.inFlight.length);
         const { messages } = result.metrics;
         expect(messages.sent + messages.duplicated).toBe(
-          messages.delivered + messages.dropped + left,
+          messages.delivered + messages.dropped + stillInFlight,
         );
         const byType = Object.values(result.metrics.messagesByType);
         for (const key of ['sent', 'delivered', 'duplicated', 'dropped'] as const)
@@ -140,12 +148,12 @@ describe('a run', () => {
           if (decision.type === 'restart') restarts++;
           for (const { id, index } of instance.nodes) {
             const disk = state.nodes[index]?.disk;
-            const now = (disk?.log.slice(0, disk.durable) ?? []).map((entry) =>
+            const durableNow = (disk?.log.slice(0, disk.durable) ?? []).map((entry) =>
               JSON.stringify(entry),
             );
             const before = durable.get(id) ?? [];
-            expect(now.slice(0, before.length)).toEqual(before);
-            durable.set(id, now);
+            expect(durableNow.slice(0, before.length)).toEqual(before);
+            durable.set(id, durableNow);
           }
         }
       }),
@@ -201,10 +209,10 @@ describe('a fault that is added', () => {
   test('does not lengthen a run, though it is planned for later', () => {
     const later: Schedule = [{ fault: 'loss', probability: 0.5, atMs: 700 }];
     const parameters = { votes: 'yes' as const };
-    const ended = (faults: Schedule): number =>
+    const endTimeMs = (faults: Schedule): number =>
       run(twoPhaseCommit, { seed: 1, faults, parameters }).virtualMs;
-    expect(ended([])).toBe(55);
-    expect(ended(later)).toBe(55);
+    expect(endTimeMs([])).toBe(55);
+    expect(endTimeMs(later)).toBe(55);
   });
 
   test('does not change the random samples of unaffected parts', () => {
@@ -242,8 +250,10 @@ describe('time', () => {
       parameters: { votes: 'yes', participants: 1 },
       trace: true,
     });
-    const at = result.trace.map(({ atUs = 0, decision }) => `${atUs / 1000} ${decision.type}`);
-    expect(at).toEqual([
+    const timeline = result.trace.map(
+      ({ atUs = 0, decision }) => `${atUs / 1000} ${decision.type}`,
+    );
+    expect(timeline).toEqual([
       '0 invoke',
       '7 deliver',
       '7 choose',

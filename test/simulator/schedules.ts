@@ -7,16 +7,16 @@ const node = fc.constantFrom(...ids);
 const tenths = (max: number) => fc.integer({ min: 0, max: max * 10 }).map((value) => value / 10);
 const atMs = tenths(120);
 const forMs = tenths(600);
-const data = { noNullPrototype: true } as const;
+const recordOptions = { noNullPrototype: true } as const;
 
-/** A record some of whose fields may be absent, as in a file. */
+/** An arbitrary record whose `optional` fields may be absent, as in a schedule file. */
 function records<T>(
   required: { readonly [K in keyof T]?: fc.Arbitrary<unknown> },
   optional: { readonly [K in keyof T]?: fc.Arbitrary<unknown> } = {},
 ): fc.Arbitrary<T> {
-  const all = { ...required, ...optional } as Record<string, fc.Arbitrary<unknown>>;
-  return fc.record(all, {
-    ...data,
+  const fields = { ...required, ...optional } as Record<string, fc.Arbitrary<unknown>>;
+  return fc.record(fields, {
+    ...recordOptions,
     requiredKeys: Object.keys(required),
   }) as unknown as fc.Arbitrary<T>;
 }
@@ -55,7 +55,7 @@ const factor = fc.integer({ min: 1, max: 60 }).map((value) => value / 4);
 const byMs = fc.integer({ min: -400, max: 400 });
 const span = { atMs, forMs };
 
-const plain: fc.Arbitrary<Fault> = fc.oneof(
+const nonRepeatingFault: fc.Arbitrary<Fault> = fc.oneof(
   records<Fault & { fault: 'crash' }>(
     { fault: fc.constant('crash'), node, atMs },
     { forMs, loseDisk: fc.constant(false), tail: fc.constantFrom('drawn', 'lost', 'kept', 'torn') },
@@ -115,13 +115,13 @@ const plain: fc.Arbitrary<Fault> = fc.oneof(
   records<Fault & { fault: 'heal' }>({ fault: fc.constant('heal') }, { atMs, nodes: nodeSubset }),
 );
 
-/** A fault that ends may repeat. */
+/** Any fault. One with a duration may also repeat, unless it is a crash. */
 const fault: fc.Arbitrary<Fault> = fc
-  .tuple(plain, fc.integer({ min: 0, max: 6 }), fc.integer({ min: 1, max: 100 }))
-  .map(([one, times, gapMs]): Fault => {
-    const repeats = times > 1 && 'forMs' in one && one.fault !== 'crash';
-    if (!repeats || one.forMs === undefined) return one;
-    return { ...one, repeat: { everyMs: one.forMs + gapMs, times } };
+  .tuple(nonRepeatingFault, fc.integer({ min: 0, max: 6 }), fc.integer({ min: 1, max: 100 }))
+  .map(([base, times, gapMs]): Fault => {
+    const repeats = times > 1 && 'forMs' in base && base.fault !== 'crash';
+    if (!repeats || base.forMs === undefined) return base;
+    return { ...base, repeat: { everyMs: base.forMs + gapMs, times } };
   });
 
 /** At most five faults. */

@@ -52,14 +52,15 @@ describe('a profile', () => {
   });
 
   test('differs by seed, and most kinds of faults are absent from most', () => {
-    const all = profiles(hardened);
-    expect(new Set(all.map((profile) => JSON.stringify(profile))).size).toBe(300);
-    const present = faultKinds.filter(
+    const hardenedProfiles = profiles(hardened);
+    expect(new Set(hardenedProfiles.map((profile) => JSON.stringify(profile))).size).toBe(300);
+    const expectedKinds = faultKinds.filter(
       (kind) => !['heal', 'restart'].includes(kind) && catalogue[kind].needs !== 'a request',
     );
-    for (const kind of present) {
+    for (const kind of expectedKinds) {
       const share =
-        all.filter(({ faults }) => faults.some(({ fault }) => fault === kind)).length / 300;
+        hardenedProfiles.filter(({ faults }) => faults.some(({ fault }) => fault === kind)).length /
+        300;
       expect(share, kind).toBeGreaterThan(0.2);
       // Timed crashes, crash points and crashes with disk loss each have their own probability.
       expect(share, kind).toBeLessThan(kind === 'crash' ? 0.75 : 0.4);
@@ -106,11 +107,11 @@ describe('a profile', () => {
 
   test('uses a separate random stream for each setting, so adding a kind changes no other', () => {
     // Removing duplication from a system leaves the other faults of its profiles unchanged.
-    const without = variant(baseSystem, 'once', { network: { loss: true } });
+    const withoutDuplication = variant(baseSystem, 'once', { network: { loss: true } });
     for (let seed = 0; seed < 100; seed++) {
-      const rest = (system: AnySystem): readonly Fault[] =>
+      const otherFaults = (system: AnySystem): readonly Fault[] =>
         swarm(system, seed).faults.filter(({ fault }) => fault !== 'duplication');
-      expect(rest(without)).toEqual(rest(baseSystem));
+      expect(otherFaults(withoutDuplication)).toEqual(otherFaults(baseSystem));
     }
   });
 });
@@ -149,9 +150,9 @@ describe('the fault model of the system', () => {
     expect(losses(baseSystem)).toEqual([]);
     expect(losses(hardened).length).toBeGreaterThan(30);
     // The other random choices are the same with and without these faults.
-    const rest = ({ faults }: Profile): readonly Fault[] =>
+    const otherFaults = ({ faults }: Profile): readonly Fault[] =>
       faults.filter((fault) => !diskFaults.includes(fault.fault) && !('loseDisk' in fault));
-    expect(profiles(hardened).map(rest)).toEqual(profiles(baseSystem).map(rest));
+    expect(profiles(hardened).map(otherFaults)).toEqual(profiles(baseSystem).map(otherFaults));
   });
 
   test('limits its timing faults: under synchronous timing there are no slowdowns, delays or clock errors', () => {
@@ -160,12 +161,12 @@ describe('the fault model of the system', () => {
   });
 
   test('limits partial healing: all nodes heal unless the system declares when it may block', () => {
-    const cores = (system: AnySystem) =>
+    const partialHealCount = (system: AnySystem) =>
       profiles(system).filter(({ faults }) => {
         const healFault = faults.at(-1);
         return healFault?.fault === 'heal' && healFault.nodes !== undefined;
       }).length;
-    expect(cores(baseSystem)).toBe(0);
-    expect(cores(twoPhaseCommit)).toBeGreaterThan(30);
+    expect(partialHealCount(baseSystem)).toBe(0);
+    expect(partialHealCount(twoPhaseCommit)).toBeGreaterThan(30);
   });
 });

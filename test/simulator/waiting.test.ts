@@ -26,13 +26,13 @@ const actions = fc.array(
 test('time-based availability matches its definition, counted microsecond by microsecond', () => {
   fc.assert(
     fc.property(actions, fc.integer({ min: 0, max: 12 }), fc.nat(30), (list, limit, rest) => {
-      const waiting = new AvailabilityTracker(limit);
-      const requested: Request[] = [];
+      const tracker = new AvailabilityTracker(limit);
+      const requests: Request[] = [];
       const inProgress = new Map<string, OpenOperation>();
       let now = 0;
       for (const { after, client, isAnswer } of list) {
         now += after;
-        const open = requested.find(
+        const open = requests.find(
           (candidate) => candidate.client === client && candidate.to === undefined,
         );
         if (open !== undefined) {
@@ -41,26 +41,27 @@ test('time-based availability matches its definition, counted microsecond by mic
         }
         const current = inProgress.get(client);
         // A client's next request abandons the previous one.
-        const inTime = current && waiting.ended(current, now);
+        const inTime = current && tracker.ended(current, now);
         expect(inTime).toBe(open && now - open.from <= limit);
         inProgress.delete(client);
         if (isAnswer) continue;
-        inProgress.set(client, waiting.addOperation(client, 'x', now));
-        requested.push({ client, from: now, to: undefined, answered: false });
+        inProgress.set(client, tracker.addOperation(client, 'x', now));
+        requests.push({ client, from: now, to: undefined, answered: false });
       }
       const end = now + rest;
-      const clients = [...new Set(requested.map(({ client }) => client))];
+      const clients = [...new Set(requests.map(({ client }) => client))];
       /** Whether, during the microsecond that starts at t, the client has been waiting for longer than the limit. */
       const isLate = (client: string, t: number): boolean =>
-        requested.some(
-          (item) => item.client === client && item.from + limit <= t && t < (item.to ?? end),
+        requests.some(
+          (request) =>
+            request.client === client && request.from + limit <= t && t < (request.to ?? end),
         );
       const times = Array.from({ length: end }, (_, t) => t);
       const share = (isServed: (t: number) => boolean): number =>
         end === 0 ? 1 : times.filter(isServed).length / end;
-      if (clients.length === 0) expect(waiting.shares(end)).toBeUndefined();
+      if (clients.length === 0) expect(tracker.shares(end)).toBeUndefined();
       else {
-        const { everyClient, someClient } = waiting.shares(end) ?? {};
+        const { everyClient, someClient } = tracker.shares(end) ?? {};
         expect(everyClient).toBeCloseTo(
           share((t) => clients.every((client) => !isLate(client, t))),
           9,
@@ -71,13 +72,13 @@ test('time-based availability matches its definition, counted microsecond by mic
         );
       }
       for (const client of clients)
-        expect(waiting.shareOf(client, end)).toBeCloseTo(
+        expect(tracker.shareOf(client, end)).toBeCloseTo(
           share((t) => !isLate(client, t)),
           9,
         );
-      const open = requested.filter(({ to }) => to === undefined);
+      const open = requests.filter(({ to }) => to === undefined);
       expect(
-        waiting
+        tracker
           .openOperations(end)
           .map(({ late }) => late)
           .sort(),

@@ -12,7 +12,7 @@ const planned = (process: string, type: string, afterMs?: number): PlannedOperat
   ...(afterMs === undefined ? {} : { afterMs }),
 });
 
-/** `c1 PAY_IN 12` for each operation that was started, with the time in ms. */
+/** One line for each started operation, with its time in ms, such as `c1 PAY_IN 12`. */
 function started(operations: Workload | undefined): readonly string[] {
   const { trace } = run(tillSystem, {
     seed: 1,
@@ -46,8 +46,8 @@ describe('a workload', () => {
   });
 
   test('that equals the declared operations, without gaps, changes no random sample', () => {
-    const operations = ['c1', 'c2'].flatMap((item) =>
-      ['PAY_IN', 'TAKE_OUT', 'PAY_IN'].map((type) => planned(item, type)),
+    const operations = ['c1', 'c2'].flatMap((client) =>
+      ['PAY_IN', 'TAKE_OUT', 'PAY_IN'].map((type) => planned(client, type)),
     );
     expect(run(tillSystem, { seed: 7, operations }).digest).toBe(
       run(tillSystem, { seed: 7 }).digest,

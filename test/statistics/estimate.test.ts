@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { estimate, proportionEstimate } from '../../src/statistics/estimate.ts';
 
 describe('the confidence interval of a mean', () => {
-  // Percentage points of t for 0.975, as in any table (Fisher and Yates 1938, table III).
+  // The 0.975 quantiles of Student's t distribution (Fisher and Yates 1938, table III).
   test.each([
     [2, 12.706],
     [3, 4.303],
@@ -25,7 +25,7 @@ describe('the confidence interval of a mean', () => {
     expect(estimate([])).toBeUndefined();
   });
 
-  /** The share of 2,000 samples whose interval holds the true mean. */
+  /** The share of 2,000 samples whose interval contains the true mean. */
   const coverage = (shrunkBy: number): number => {
     const draw = seedrandom.alea('coverage');
     const normal = (): number =>
@@ -53,10 +53,10 @@ describe('the confidence interval of a proportion', () => {
     [0, 20, 0, 0.1611],
     [1, 29, 0.0061, 0.1718],
   ])('%i of %i is the Wilson interval', (count, total, low, high) => {
-    const found = proportionEstimate(count, total);
-    expect(found.low).toBeCloseTo(low, 4);
-    expect(found.high).toBeCloseTo(high, 4);
-    expect(found.share).toBe(count / total);
+    const interval = proportionEstimate(count, total);
+    expect(interval.low).toBeCloseTo(low, 4);
+    expect(interval.high).toBeCloseTo(high, 4);
+    expect(interval.share).toBe(count / total);
   });
 
   test('stays within 0 and 1, and reaches them where all or none are counted', () => {

@@ -17,8 +17,8 @@ test('every percentile is that of the sorted list, to a thousandth', () => {
       const sorted = list.toSorted((a, b) => a - b);
       // Nearest rank: the smallest value that at least `percent` % of the values do not exceed.
       const exact = sorted[Math.ceil((percent / 100) * list.length - 1e-9) - 1] ?? 0;
-      const found = histogram.percentile?.(percent) ?? 0;
-      expect(Math.abs(found - exact)).toBeLessThanOrEqual(Math.max(0.5, exact / 1000));
+      const actual = histogram.percentile?.(percent) ?? 0;
+      expect(Math.abs(actual - exact)).toBeLessThanOrEqual(Math.max(0.5, exact / 1000));
     }),
     { seed: 1, numRuns: 100 },
   );
@@ -32,8 +32,8 @@ test('also of very many durations from microseconds to months', () => {
   list.sort((a, b) => a - b);
   for (const percent of [50, 90, 99, 99.9, 100]) {
     const exact = list[Math.ceil((percent / 100) * list.length - 1e-9) - 1] ?? 0;
-    const found = histogram.percentile?.(percent) ?? 0;
-    expect(Math.abs(found / exact - 1), `p${percent}`).toBeLessThan(1e-3);
+    const actual = histogram.percentile?.(percent) ?? 0;
+    expect(Math.abs(actual / exact - 1), `p${percent}`).toBeLessThan(1e-3);
   }
 });
 

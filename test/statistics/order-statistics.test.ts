@@ -32,9 +32,9 @@ describe('quantiles', () => {
   const sorted = Array.from({ length: 100 }, (_, index) => index + 1);
 
   test('are the smallest sample value that the given share does not exceed', () => {
-    expect([0, 0.01, 0.011, 0.5, 0.99, 1].map((at) => quantile(sorted, at))).toEqual([
-      1, 1, 2, 50, 99, 100,
-    ]);
+    expect(
+      [0, 0.01, 0.011, 0.5, 0.99, 1].map((probability) => quantile(sorted, probability)),
+    ).toEqual([1, 1, 2, 50, 99, 100]);
     expect(() => quantile([], 0.5)).toThrow('no samples');
   });
 
@@ -45,20 +45,20 @@ describe('quantiles', () => {
       exponential: (u: number) => -Math.log(1 - u),
     };
     for (const [name, distribution] of Object.entries(distributions))
-      for (const at of [0.05, 0.5, 0.9]) {
+      for (const probability of [0.05, 0.5, 0.9]) {
         let covered = 0;
         const trials = 400;
         for (let trial = 0; trial < trials; trial++) {
           const samples = Array.from({ length: 200 }, () => distribution(draw())).sort(
             (a, b) => a - b,
           );
-          const { low, high } = quantileEstimate(samples, at, 0.95);
-          if (low <= distribution(at) && distribution(at) <= high) covered++;
+          const { low, high } = quantileEstimate(samples, probability, 0.95);
+          if (low <= distribution(probability) && distribution(probability) <= high) covered++;
         }
         const allowed = binomialRange(trials, 0.95, 0.999);
         // The interval is conservative, since counts are integers: its coverage is at least nominal, but below 100 %.
-        expect(covered, `${name} at ${at}`).toBeGreaterThanOrEqual(allowed.low);
-        expect(covered, `${name} at ${at}`).toBeLessThan(trials);
+        expect(covered, `${name} at ${probability}`).toBeGreaterThanOrEqual(allowed.low);
+        expect(covered, `${name} at ${probability}`).toBeLessThan(trials);
       }
   });
 });

@@ -26,7 +26,9 @@ const swarm: ManyOptions = {
 
 /** A property that some commits violate. */
 const rarelyViolated = variant(twoPhaseCommit, 'rarely', {
-  properties: [invariant('nobody commits', ({ all }) => !all.some((item) => item.in('committed')))],
+  properties: [
+    invariant('nobody commits', ({ all }) => !all.some((process) => process.in('committed'))),
+  ],
 });
 
 describe('slices', () => {
@@ -88,8 +90,8 @@ describe('slices', () => {
   });
 
   test('of another seed are different runs, even if their indices overlap', () => {
-    const other = runMany(twoPhaseCommit, { ...swarm, seed: 2 } as never);
-    expect(other.digest).not.toBe(full.digest);
+    const otherSeed = runMany(twoPhaseCommit, { ...swarm, seed: 2 } as never);
+    expect(otherSeed.digest).not.toBe(full.digest);
     const digests = new Set([
       ...slice(1, 40).runs.map(({ digest }) => digest),
       ...runSlice(twoPhaseCommit, { ...swarm, seed: 2 }, 1, 40).runs.map(({ digest }) => digest),
@@ -125,9 +127,9 @@ describe('the runs', () => {
     const { figures, distributions } = runMany(twoPhaseCommit, swarm as never);
     const { runs } = runSlice(twoPhaseCommit, swarm, 1, 40);
     const valuesOf = (name: string): number[] =>
-      runs.map((run) => run.figures[name] ?? null).filter((item) => item !== null);
+      runs.map((run) => run.figures[name] ?? null).filter((value) => value !== null);
     const mean = (values: readonly number[]): number =>
-      values.reduce((sum, item) => sum + item, 0) / values.length;
+      values.reduce((sum, value) => sum + value, 0) / values.length;
     expect(figures['messages.sent']?.mean).toBeCloseTo(mean(valuesOf('messages.sent')), 9);
     const latencies = valuesOf('operations.latency.maxMs');
     expect(latencies.length).toBeLessThan(40);
@@ -150,27 +152,34 @@ describe('the runs', () => {
   });
 
   test('with an invalid count or seed are rejected', () => {
-    for (const bad of [{ runs: 0 }, { runs: 1.5 }, { preset: 'no-such' }, { scenario: 'no-such' }])
-      expect(() => runMany(twoPhaseCommit, { ...swarm, ...bad } as never)).toThrow(UserError);
+    for (const invalidOptions of [
+      { runs: 0 },
+      { runs: 1.5 },
+      { preset: 'no-such' },
+      { scenario: 'no-such' },
+    ])
+      expect(() => runMany(twoPhaseCommit, { ...swarm, ...invalidOptions } as never)).toThrow(
+        UserError,
+      );
   });
 });
 
 describe('paired comparison', () => {
   const settings: ManyOptions = { seed: 1, runs: 30, preset: 'loss' };
-  const created = (options: object): readonly Slice[] => [
+  const slicesWith = (options: object): readonly Slice[] => [
     runSlice(twoPhaseCommit, { ...settings, ...options }, 1, 30),
   ];
 
   test('of a system with itself finds no difference in any pair', () => {
-    for (const one of Object.values(differencesOf(created({}), created({}))))
-      expect(one).toMatchObject({ mean: 0, low: 0, high: 0, min: 0, max: 0 });
+    for (const difference of Object.values(differencesOf(slicesWith({}), slicesWith({}))))
+      expect(difference).toMatchObject({ mean: 0, low: 0, high: 0, min: 0, max: 0 });
   });
 
   test('finds the cost of one more participant in each run: four messages and two forced writes', () => {
     const faultFree = { preset: 'none' };
     const differences = differencesOf(
-      created({ ...faultFree, parameters: { participants: 2 } }),
-      created({ ...faultFree, parameters: { participants: 3 } }),
+      slicesWith({ ...faultFree, parameters: { participants: 2 } }),
+      slicesWith({ ...faultFree, parameters: { participants: 3 } }),
     );
     const exactEstimate = (mean: number) => ({
       mean,
@@ -185,7 +194,7 @@ describe('paired comparison', () => {
   });
 
   test('counts a message type that was never sent as zero, and omits metrics that one system lacks', () => {
-    const voting = (votes: string) => created({ preset: 'none', parameters: { votes } });
+    const voting = (votes: string) => slicesWith({ preset: 'none', parameters: { votes } });
     const [anyVotes, yesVotes] = [voting('any'), voting('yes')];
     const commits = (slices: readonly Slice[]): number =>
       slices
@@ -204,13 +213,18 @@ describe('paired comparison', () => {
   });
 
   test('has a narrower interval than an unpaired one, because both systems got the same settings', () => {
-    const [one, other] = [created({}), created({ parameters: { cooperative: true } })];
-    const unpaired = [one, other].map(
+    const [baseline, treatment] = [
+      slicesWith({}),
+      slicesWith({ parameters: { cooperative: true } }),
+    ];
+    const unpaired = [baseline, treatment].map(
       (slices) => summaryOf(twoPhaseCommit, settings, slices).figures['messages.sent'],
     );
     const width = (low = 0, high = 0): number => high - low;
-    const paired = differencesOf(one, other)['messages.sent'];
-    const sum = Math.hypot(...unpaired.map((figure) => width(figure?.low ?? 0, figure?.high ?? 0)));
-    expect(width(paired?.low ?? 0, paired?.high ?? 0)).toBeLessThan(sum);
+    const paired = differencesOf(baseline, treatment)['messages.sent'];
+    const unpairedWidth = Math.hypot(
+      ...unpaired.map((figure) => width(figure?.low ?? 0, figure?.high ?? 0)),
+    );
+    expect(width(paired?.low ?? 0, paired?.high ?? 0)).toBeLessThan(unpairedWidth);
   });
 });

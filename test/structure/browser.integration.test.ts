@@ -1,4 +1,4 @@
-/** The core and the protocols run in a browser as they are, and give the digests that Node gives. */
+/** The core and the protocols run unmodified in a browser, and give the same digests as in Node. */
 
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';

@@ -86,8 +86,8 @@ function layerViolations({ file, imports }: Pick<Source, 'file' | 'imports'>): s
 }
 
 /** Each import cycle, as a path. */
-function cyclesOf(all: readonly Source[]): string[] {
-  const byFile = new Map(all.map((source) => [source.file, source]));
+function cyclesOf(modules: readonly Source[]): string[] {
+  const byFile = new Map(modules.map((source) => [source.file, source]));
   const finished = new Set<string>();
   const cycles: string[] = [];
   const visit = (file: string, path: readonly string[]): void => {
@@ -97,7 +97,7 @@ function cyclesOf(all: readonly Source[]): string[] {
       if (next !== undefined && byFile.has(next)) visit(next, [...path, file]);
     finished.add(file);
   };
-  for (const { file } of all) visit(file, []);
+  for (const { file } of modules) visit(file, []);
   return cycles;
 }
 
@@ -144,10 +144,10 @@ describe('imports', () => {
 /** The packages that the file loads, transitively, through imports that the compiler does not erase. */
 function transitivePackages(entry: string): Set<string> {
   const packages = new Set<string>();
-  const observed = new Set<string>();
+  const visited = new Set<string>();
   const visit = (file: string): void => {
-    if (observed.has(file)) return;
-    observed.add(file);
+    if (visited.has(file)) return;
+    visited.add(file);
     for (const { specifier, file: target, isType } of sourceOf(file).imports) {
       if (isType) continue;
       if (target === undefined) packages.add(specifier);
@@ -155,7 +155,7 @@ function transitivePackages(entry: string): Set<string> {
     }
   };
   visit(entry);
-  expect(observed.size).toBeGreaterThan(10);
+  expect(visited.size).toBeGreaterThan(10);
   return packages;
 }
 
@@ -163,11 +163,11 @@ describe('every folder of src', () => {
   test('describes its purpose in its README.md or index.ts', () => {
     const folders = new Set(sources.map(({ file }) => file.slice(0, file.lastIndexOf('/'))));
     for (const folder of folders) {
-      const first = ['README.md', 'index.ts']
+      const overviewFile = ['README.md', 'index.ts']
         .map((name) => join(root, folder, name))
         .find(existsSync);
-      expect(first, folder).toBeDefined();
-      expect(readFileSync(first ?? '', 'utf8'), folder).toMatch(/^(# .+|\/\*\*)/);
+      expect(overviewFile, folder).toBeDefined();
+      expect(readFileSync(overviewFile ?? '', 'utf8'), folder).toMatch(/^(# .+|\/\*\*)/);
     }
   });
 });
@@ -181,13 +181,15 @@ describe('the pure modules', () => {
   });
 
   test('the built-in protocols load no more than that', () => {
-    const known = ['seedrandom', 'xstate', 'fast-check'];
-    for (const name of transitivePackages('src/protocols/index.ts')) expect(known).toContain(name);
+    const allowedPackages = ['seedrandom', 'xstate', 'fast-check'];
+    for (const name of transitivePackages('src/protocols/index.ts'))
+      expect(allowedPackages).toContain(name);
   });
 
   test('statistics load only two further libraries', () => {
-    const known = ['seedrandom', 'xstate', 'hdr-histogram-js', 'jstat'];
-    for (const name of transitivePackages('src/statistics/index.ts')) expect(known).toContain(name);
+    const allowedPackages = ['seedrandom', 'xstate', 'hdr-histogram-js', 'jstat'];
+    for (const name of transitivePackages('src/statistics/index.ts'))
+      expect(allowedPackages).toContain(name);
   });
 
   test('the folders up to patterns import nothing of Node', () => {
@@ -224,11 +226,11 @@ describe('tests', () => {
 
   test('are neither skipped nor focused', () => {
     // A test that needs a tool may use `runIf` or `skipIf`.
-    const marks =
+    const skippedOrFocused =
       /\b(?:test|it|describe|suite)\.(?:only|skip|todo|fails)\b|\b(?:fit|xit|xdescribe|fdescribe)\(/;
     for (const { file, text } of tests)
-      expect(codeOf(text).match(marks)?.[0], file).toBeUndefined();
-    expect('describe.only(').toMatch(marks);
+      expect(codeOf(text).match(skippedOrFocused)?.[0], file).toBeUndefined();
+    expect('describe.only(').toMatch(skippedOrFocused);
   });
 
   test('do not need the network, the wall clock or a folder outside the repository', () => {

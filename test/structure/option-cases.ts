@@ -1,4 +1,4 @@
-/** The exported functions: an example of the options of each one that takes any, and the names of the others. */
+/** Lists every exported function: with example options if it takes any, and otherwise by name only. */
 
 import { createMachine } from 'xstate';
 import { machineProcess } from '../../src/code/index.ts';
@@ -15,7 +15,7 @@ interface OptionCase {
   /** Valid options that include every nested option object. */
   readonly options: object;
   readonly call: (options: never) => unknown;
-  /** The valid call takes seconds; other tests make it. */
+  /** Skips the call with valid options, which takes seconds and is covered by other tests. */
   readonly isCostly?: true;
 }
 

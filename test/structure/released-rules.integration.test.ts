@@ -1,4 +1,7 @@
-/** A user's variant names guards, actions and delays of built-in machines, so those of every release must stay. */
+/**
+ * Users' variants refer to the guards, actions and delays of built-in machines by name, so every released name must
+ * keep working.
+ */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { type AnySystem, instantiate, isUserError } from '../../src/index.ts';

@@ -65,7 +65,7 @@ export function importsOf(file: string, text: string): readonly Import[] {
   return imports;
 }
 
-/** `import type`, `export type`, and lists of nothing but types, leave nothing to load. */
+/** Whether the compiler erases the declaration: `import type`, `export type`, or a list of only types. */
 function isErased(node: ts.ImportDeclaration | ts.ExportDeclaration): boolean {
   if (ts.isExportDeclaration(node)) {
     if (node.isTypeOnly) return true;

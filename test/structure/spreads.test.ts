@@ -6,18 +6,18 @@ import { expect, test } from 'vitest';
 import { filesBelow, root } from './sources.ts';
 
 function spreadLiterals(text: string): readonly string[] {
-  const found: string[] = [];
-  if (!/\.\.\.[{[]/.test(text)) return found;
+  const spreads: string[] = [];
+  if (!/\.\.\.[{[]/.test(text)) return spreads;
   const file = ts.createSourceFile('file.ts', text, ts.ScriptTarget.Latest);
   const visit = (node: ts.Node): void => {
     const isOfLiteral =
       (ts.isSpreadAssignment(node) && ts.isObjectLiteralExpression(node.expression)) ||
       (ts.isSpreadElement(node) && ts.isArrayLiteralExpression(node.expression));
-    if (isOfLiteral) found.push(node.getText(file));
+    if (isOfLiteral) spreads.push(node.getText(file));
     ts.forEachChild(node, visit);
   };
   visit(file);
-  return found;
+  return spreads;
 }
 
 test('the rule finds spreads of literals, and no others', () => {
@@ -26,8 +26,8 @@ test('the rule finds spreads of literals, and no others', () => {
 });
 
 test('no source file spreads a literal', () => {
-  const found = filesBelow('src').flatMap((file) =>
+  const violations = filesBelow('src').flatMap((file) =>
     spreadLiterals(readFileSync(join(root, file), 'utf8')).map((spread) => `${file}: ${spread}`),
   );
-  expect(found).toEqual([]);
+  expect(violations).toEqual([]);
 });

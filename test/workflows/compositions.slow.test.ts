@@ -1,6 +1,6 @@
 /**
- * The findings of `workflow` for a composition: each bug with its shortest counterexample, and none that a run
- * contradicts.
+ * The findings of `workflow` for a composition: each bug is reported with its shortest counterexample, and no run
+ * contradicts the findings.
  */
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -39,7 +39,9 @@ describe('a composition', () => {
     ['an atomic step', sequence(a, atomic([b, c]))],
     ['a saga', attempt(task('charge')).catch(sequence(task('refund'), fail('unpaid')))],
   ])('of %s has no finding except a failing compensation', (_, composition) => {
-    expect(findingsOf(composition).filter((one) => !one.endsWith('refund fails'))).toEqual([]);
+    expect(findingsOf(composition).filter((finding) => !finding.endsWith('refund fails'))).toEqual(
+      [],
+    );
   });
 
   test.each<readonly [string, Composition, readonly string[]]>([
@@ -101,21 +103,24 @@ describe('a composition', () => {
 /** The composition with an id for each task, so that its calls can be told apart by their keys. */
 function withTaskIds(root: Composition): { composition: Composition; ids: readonly string[] } {
   const ids: string[] = [];
-  const change = (part: unknown): unknown => {
-    if (Array.isArray(part)) return part.map(change);
+  const assignIds = (part: unknown): unknown => {
+    if (Array.isArray(part)) return part.map(assignIds);
     if (typeof part !== 'object' || part === null) return part;
     const inner = Object.fromEntries(
-      Object.entries(part).map(([name, value]) => [name, name === 'delay' ? value : change(value)]),
+      Object.entries(part).map(([name, value]) => [
+        name,
+        name === 'delay' ? value : assignIds(value),
+      ]),
     );
     if (inner.kind !== 'task') return inner;
     ids.push(`t${ids.length}`);
     return withId(ids.at(-1) as string, inner as never);
   };
-  return { composition: change(root) as Composition, ids };
+  return { composition: assignIds(root) as Composition, ids };
 }
 
 test('a run never does what the findings exclude', () => {
-  let seen = 0;
+  let comparedCount = 0;
   fc.assert(
     fc.property(compositions, behaviours, fc.nat(9), (plan, { seed, failPercent }, data) => {
       const { composition, ids } = withTaskIds(plan);
@@ -126,13 +131,13 @@ test('a run never does what the findings exclude', () => {
         behaviour(seed, failPercent),
       );
       const has = (kind: string, state?: string) =>
-        findings.some((one) => one.kind === kind && one.states[0] === state);
+        findings.some((finding) => finding.kind === kind && finding.states[0] === state);
       const idOf = (key: string) =>
         ids.find((id) => key.split('.').at(-1)?.split(':').at(-1) === id);
       if (!isComplete) return;
-      seen++;
+      comparedCount++;
       for (const { key } of calls) expect(has('unreachable', idOf(key)), key).toBe(false);
-      for (const key of cancelled.filter((one) => idOf(one) !== undefined))
+      for (const key of cancelled.filter((callKey) => idOf(callKey) !== undefined))
         expect(has('under way', idOf(key)), key).toBe(true);
       if (result !== 'none' && 'output' in result) expect(has('unreachable')).toBe(false);
       // A race fails with the list of all errors, whatever they are.
@@ -141,5 +146,5 @@ test('a run never does what the findings exclude', () => {
     }),
     { numRuns: 25, seed: 1 },
   );
-  expect(seen).toBeGreaterThan(15);
+  expect(comparedCount).toBeGreaterThan(15);
 });

@@ -1,4 +1,5 @@
-// The executor is tested against recordings of AWS. Whatever it does under random services, the other drivers must allow.
+// Differential tests. The executor is validated against AWS recordings, so it is the reference: the other drivers must
+// allow every execution that it produces with random services.
 import { expect, test } from 'vitest';
 import { createStepper, type LocalStep } from '../../src/model/machine/local-step.ts';
 import type { Process } from '../../src/model/machine/process.ts';
@@ -47,7 +48,10 @@ const cases = Array.from({ length: deepSized(600, 80) }, (_, seed) => {
 const isResponse = ({ type }: HistoryEvent): boolean =>
   /^(Task|LambdaFunction)(Succeeded|Failed|TimedOut)$/.test(type);
 
-/** A field that is missing from the real data, which no other driver knows. */
+/**
+ * Whether the execution hit an error caused by concrete data, such as a missing field. The other drivers do not model
+ * data.
+ */
 const hasDataError = ({ events }: ExecutionResult): boolean =>
   events.some(
     ({ type, cause }) =>
@@ -61,9 +65,9 @@ test('the executions cover every final status', () => {
   expect(new Set(statuses)).toEqual(new Set(['SUCCEEDED', 'FAILED', 'TIMED_OUT', 'WAITING']));
 });
 
-/** Where a state leads, at its own level. `succeeded` is the last result of a task. */
+/** The vertices that can follow a state within its own branch. `succeeded` is the result of a task's last attempt. */
 function exits(from: Vertex, succeeded: boolean | undefined): readonly Vertex[] {
-  const found: Vertex[] = [];
+  const successors: Vertex[] = [];
   const visited = new Set([from]);
   for (const vertex of visited)
     for (const edge of vertex.out) {
@@ -72,39 +76,41 @@ function exits(from: Vertex, succeeded: boolean | undefined): readonly Vertex[] 
       if (kind === 'deadline' || kind === 'cancel') continue;
       if (!isSameLevel || isRetry === true || (to.phase !== 'input' && to.phase !== 'ended'))
         visited.add(to);
-      else if (succeeded === undefined || succeeded === takesEffect(edge)) found.push(to);
+      else if (succeeded === undefined || succeeded === takesEffect(edge)) successors.push(to);
     }
-  return found;
+  return successors;
 }
 
-/** The first state that the graph does not allow. Each branch is followed on its own, as the graph does. */
+/**
+ * The first step of the execution that the graph does not allow. Branches are followed independently, as in the graph.
+ */
 function deviation(graph: Graph, paths: PathGraph, execution: ExecutionResult): string | undefined {
-  const at = new Map<string, readonly Vertex[]>();
+  const positions = new Map<string, readonly Vertex[]>();
   const results = new Map<string, boolean>();
   const next = (vertices: readonly Vertex[]) =>
-    vertices.flatMap((one) => exits(one, results.get(one.node?.name ?? '')));
+    vertices.flatMap((vertex) => exits(vertex, results.get(vertex.node?.name ?? '')));
   for (const event of execution.events) {
     const node = graph.all.get(event.stateName ?? '');
     if (node === undefined) continue;
     if (isResponse(event)) results.set(node.name, event.type.endsWith('Succeeded'));
     if (/^(Parallel|Map)StateStarted$/.test(event.type))
-      for (const branch of node.machines.keys()) at.delete(`${node.name} ${branch}`);
+      for (const branch of node.machines.keys()) positions.delete(`${node.name} ${branch}`);
     if (!event.type.endsWith('StateEntered')) continue;
     const key = `${node.parent?.name} ${node.branch}`;
-    const before = at.get(key);
+    const before = positions.get(key);
     const starts = paths.vertices.filter(
-      (one) => one === paths.initial || one.in.some(({ kind }) => kind === 'fork'),
+      (vertex) => vertex === paths.initial || vertex.in.some(({ kind }) => kind === 'fork'),
     );
-    const now = [...new Set(before === undefined ? starts : next(before))].filter(
-      (one) => one.node === node,
+    const candidates = [...new Set(before === undefined ? starts : next(before))].filter(
+      (vertex) => vertex.node === node,
     );
-    if (now.length === 0) return `event ${event.id}: ${node.name}`;
-    at.set(key, now);
+    if (candidates.length === 0) return `event ${event.id}: ${node.name}`;
+    positions.set(key, candidates);
     results.delete(node.name);
   }
   const { status } = execution;
   if (status === 'WAITING' || status === 'TIMED_OUT' || hasDataError(execution)) return undefined;
-  const ends = next(at.get('undefined 0') ?? []).filter(({ phase }) => phase === 'ended');
+  const ends = next(positions.get('undefined 0') ?? []).filter(({ phase }) => phase === 'ended');
   return ends.some(({ failure }) => (failure === undefined) === (status === 'SUCCEEDED'))
     ? undefined
     : status;
@@ -123,12 +129,13 @@ test('every hang, lost compensation and repeated effect of an execution has a fi
   for (const { seed, definition, graph, executions } of cases) {
     const { findings, undoing } = workflowFindings(definition);
     const kinds = new Set(findings.map(({ kind }) => kind));
-    const loops = JSON.stringify(definition).includes('"Choice"');
+    const mayLoop = JSON.stringify(definition).includes('"Choice"');
     for (const execution of executions) {
       const { status, events, error } = execution;
       const count = (task: string) =>
         events.filter(
-          (one) => isResponse(one) && one.stateName === task && one.type.endsWith('Succeeded'),
+          (event) =>
+            isResponse(event) && event.stateName === task && event.type.endsWith('Succeeded'),
         ).length;
       if (status === 'WAITING' && ++seen.hangs) expect(kinds, `seed ${seed}`).toContain('waits');
       const isUncompensated = [...undoing].some(
@@ -139,7 +146,7 @@ test('every hang, lost compensation and repeated effect of an execution has a fi
         error !== 'States.Runtime' &&
         !hasDataError(execution) &&
         isUncompensated &&
-        !loops &&
+        !mayLoop &&
         ++seen.leaks
       )
         expect(
@@ -150,7 +157,8 @@ test('every hang, lost compensation and repeated effect of an execution has a fi
       const isRepeated = [...graph.all.keys()].some(
         (task) => task.startsWith('Ship') && count(task) > 1,
       );
-      if (isRepeated && !loops && ++seen.repeats) expect(kinds, `seed ${seed}`).toContain('twice');
+      if (isRepeated && !mayLoop && ++seen.repeats)
+        expect(kinds, `seed ${seed}`).toContain('twice');
     }
   }
   for (const count of Object.values(seen)) expect(count).toBeGreaterThan(0);
@@ -245,7 +253,7 @@ function centralPort(driver: Driver): Port {
 }
 
 /** The first event that the engine does not accept. */
-function rejected(
+function firstRejectedEvent(
   graph: Graph,
   port: Port,
   { events, status }: ExecutionResult,
@@ -257,9 +265,10 @@ function rejected(
     if (/Scheduled$|^(Parallel|Map)StateStarted$/.test(type)) port.expire(name, 'backoff');
     if (type === 'ChoiceStateEntered') {
       const exit = events.find(
-        (one) => one.previousEventId === id && one.type === 'ChoiceStateExited',
+        (candidate) => candidate.previousEventId === id && candidate.type === 'ChoiceStateExited',
       );
-      const next = exit && events.find((one) => one.previousEventId === exit.id)?.stateName;
+      const next =
+        exit && events.find((candidate) => candidate.previousEventId === exit.id)?.stateName;
       if (exit === undefined || next !== undefined)
         port.decide(next === undefined ? `no rule of ${name} holds` : `${name} chooses ${next}`);
     }
@@ -285,9 +294,11 @@ test.each([
 ])('every execution is a run of the %s engine', (_, portOf) => {
   let compared = 0;
   for (const { seed, graph, executions } of cases)
-    for (const execution of executions.filter((one) => !hasDataError(one)).slice(0, 3)) {
+    for (const execution of executions
+      .filter((candidate) => !hasDataError(candidate))
+      .slice(0, 3)) {
       expect(
-        rejected(graph, portOf(new Driver(graph, 1)), execution),
+        firstRejectedEvent(graph, portOf(new Driver(graph, 1)), execution),
         `seed ${seed}`,
       ).toBeUndefined();
       compared++;

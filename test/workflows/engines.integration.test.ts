@@ -14,7 +14,7 @@ const verdictsOf = (definition: object, parameters: object, scope: object = {}) 
     maxStates: 5000,
   });
   const verdicts: Readonly<Record<string, string>> = Object.fromEntries(
-    properties.map((one) => [one.name, one.verdict]),
+    properties.map((property) => [property.name, property.verdict]),
   );
   return { complete: String(complete), ...verdicts };
 };
@@ -42,7 +42,7 @@ test('a run resumes after a crash, and repeats no effect if tasks deduplicate ca
   expect([verdict, metrics.marks.done, metrics.marks.recovered]).toEqual(['holds', 2, 1]);
 });
 
-const single = (state: object) => ({ StartAt: 'Call', States: { Call: state } });
+const singleState = (state: object) => ({ StartAt: 'Call', States: { Call: state } });
 
 describe.each(['managed', 'central'])('the %s engine', (engine) => {
   const simulate = (definition: object, parameters: object, seed = 1) =>
@@ -53,7 +53,7 @@ describe.each(['managed', 'central'])('the %s engine', (engine) => {
 
   test.each([
     ['Parallel', { Branches: [order] }],
-    ['Map', { ItemProcessor: single(task('a', { End: true })) }],
+    ['Map', { ItemProcessor: singleState(task('a', { End: true })) }],
   ])('repeats what had succeeded when a %s is retried', (Type, parts) => {
     const All = { Type, ...parts, Retry: [{ ErrorEquals: ['States.ALL'] }], End: true };
     const { properties } = check(
@@ -97,9 +97,9 @@ describe.each(['managed', 'central'])('the %s engine', (engine) => {
 
   test('detects a silent worker by its heartbeat timeout, not its task timeout', () => {
     const Call = task('a', { HeartbeatSeconds: 5, TimeoutSeconds: 3600, End: true });
-    expect(Math.round(simulate(single(Call), { errors: 0, silence: 100 }).virtualMs / 1000)).toBe(
-      5,
-    );
+    expect(
+      Math.round(simulate(singleState(Call), { errors: 0, silence: 100 }).virtualMs / 1000),
+    ).toBe(5);
   });
 
   test('counts the attempts of each Retrier separately', () => {
@@ -107,8 +107,8 @@ describe.each(['managed', 'central'])('the %s engine', (engine) => {
     const calls = Array.from(
       { length: 20 },
       (_, seed) =>
-        simulate(single(task('a', { Retry, End: true })), { errors: 100 }, seed).metrics.nodes.Call
-          ?.messages.sent ?? 0,
+        simulate(singleState(task('a', { Retry, End: true })), { errors: 100 }, seed).metrics.nodes
+          .Call?.messages.sent ?? 0,
     );
     expect(Math.max(...calls)).toBe(3);
   });

@@ -41,17 +41,17 @@ describe('an order that waits for its parcel to be packed', () => {
   test('has only notes when each step has a timeout and a Catch', () => {
     const fixed = JSON.parse(order) as { States: Record<string, Record<string, unknown>> };
     const { States: states } = fixed;
-    const all = (next: string) => [
+    const catchAll = (next: string) => [
       { ErrorEquals: ['States.ALL'], ResultPath: '$.error', Next: next },
     ];
     const manyRetries = [{ ErrorEquals: ['States.ALL'], MaxAttempts: 99 }];
-    states.ChargeCard = { ...states.ChargeCard, Catch: all('RefundCard') };
+    states.ChargeCard = { ...states.ChargeCard, Catch: catchAll('RefundCard') };
     states.AwaitPacking = {
       ...states.AwaitPacking,
       TimeoutSeconds: 3600,
-      Catch: all('RefundCard'),
+      Catch: catchAll('RefundCard'),
     };
-    // A compensation that fails is told to a person.
+    // A compensation that exhausts its retries needs manual intervention, which is reported only as a note.
     for (const name of ['RefundCard', 'ReleaseStock'])
       states[name] = { ...states[name], Retry: manyRetries };
     const { findings } = workflowFindings(readWorkflow(JSON.stringify(fixed), 'order'));
@@ -81,7 +81,7 @@ describe('an order that waits for its parcel to be packed', () => {
 });
 
 describe('pairing tasks with compensations', () => {
-  /** A payment, then stock, whose Catcher undoes the payment. */
+  /** A payment, followed by a stock reservation whose Catcher runs the payment's compensation. */
   const sagaOf = (pay: string, compensation: string) => ({
     StartAt: pay,
     States: {
@@ -137,8 +137,8 @@ describe.runIf(hasWorkflows)('public workflow files', () => {
   });
 
   test('the travel saga fails after its last text message, with everything booked and paid', () => {
-    const last = halfDone('public/02-travel-saga.asl.json').map((story) => story.at(-1));
-    expect(last).toContain('SendingSMSSuccess fails');
+    const lastSteps = halfDone('public/02-travel-saga.asl.json').map((story) => story.at(-1));
+    expect(lastSteps).toContain('SendingSMSSuccess fails');
   });
 
   test('a failure of the work leaves the semaphore locked', () => {

@@ -1,8 +1,8 @@
-// Random definitions: every type of state, both query languages, loops, handlers, and states within states.
+// Random definitions with every state type, both query languages, loops, error handlers and nested states.
 import fc from 'fast-check';
 import type { JsonObject } from '../../src/workflows/data/json.ts';
 
-/** What is drawn for one state; its place in the chain is decided later. */
+/** The random choices for one state. Its position in the chain of states is decided later. */
 interface StateSpec {
   readonly type: 'Task' | 'Pass' | 'Wait' | 'Choice' | 'Map' | 'Parallel';
   readonly handlers: number;
@@ -27,7 +27,7 @@ const stateSpec = (types: readonly StateSpec['type'][], depth: number): fc.Arbit
         : fc.constant([]),
   });
 
-/** Names say what a task does, so that `UndoStep1` is known to undo `Step1`. */
+/** Task names start with a verb, so the analysis infers that `DeleteStep0` compensates `CreateStep0`. */
 export function definitions(
   types: readonly StateSpec['type'][],
   maxStates = 5,
@@ -45,17 +45,17 @@ export function definitions(
     }));
 }
 
-function machineOf(specs: readonly StateSpec[], prefix: string, isQuery: boolean): JsonObject {
+function machineOf(specs: readonly StateSpec[], prefix: string, isJsonata: boolean): JsonObject {
   const nameOf = (index: number): string =>
     `${specs[index]?.type === 'Task' ? 'Create' : ''}Step${prefix}${index}`;
   const compensation = `DeleteStep${prefix}0`;
   const states: Record<string, JsonObject> = {};
-  for (const [index, one] of specs.entries()) {
+  for (const [index, spec] of specs.entries()) {
     const next = index + 1 < specs.length ? { Next: nameOf(index + 1) } : { End: true };
-    states[nameOf(index)] = { ...stateOf(one, `${prefix}${index}x`, isQuery), ...next };
-    if (one.type === 'Choice') {
-      const target = nameOf(one.jump % specs.length);
-      const rule = isQuery
+    states[nameOf(index)] = { ...stateOf(spec, `${prefix}${index}x`, isJsonata), ...next };
+    if (spec.type === 'Choice') {
+      const target = nameOf(spec.jump % specs.length);
+      const rule = isJsonata
         ? { Condition: '{% $states.input.a = 1 %}' }
         : { Variable: '$.a', NumericEquals: 1 };
       states[nameOf(index)] = {
@@ -64,7 +64,7 @@ function machineOf(specs: readonly StateSpec[], prefix: string, isQuery: boolean
         Default: 'Next' in next ? next.Next : `Done${prefix}`,
       };
     }
-    if (['Task', 'Map', 'Parallel'].includes(one.type) && one.handlers % 2 === 1)
+    if (['Task', 'Map', 'Parallel'].includes(spec.type) && spec.handlers % 2 === 1)
       states[nameOf(index)] = {
         ...states[nameOf(index)],
         Catch: [{ ErrorEquals: ['States.ALL'], Next: compensation }],
@@ -82,34 +82,34 @@ function machineOf(specs: readonly StateSpec[], prefix: string, isQuery: boolean
   };
 }
 
-function stateOf(one: StateSpec, prefix: string, isQuery: boolean): JsonObject {
-  const retry = one.handlers >= 2 && {
+function stateOf(spec: StateSpec, prefix: string, isJsonata: boolean): JsonObject {
+  const retry = spec.handlers >= 2 && {
     Retry: [{ ErrorEquals: ['States.TaskFailed'], MaxAttempts: 2, JitterStrategy: 'FULL' }],
   };
-  switch (one.type) {
+  switch (spec.type) {
     case 'Task':
       return {
         Type: 'Task',
         ...retry,
-        ...(one.limit !== undefined && { TimeoutSeconds: one.limit }),
-        Resource: one.isCallback ? 'arn:aws:states:::sqs:sendMessage.waitForTaskToken' : 'do',
-        ...(isQuery
+        ...(spec.limit !== undefined && { TimeoutSeconds: spec.limit }),
+        Resource: spec.isCallback ? 'arn:aws:states:::sqs:sendMessage.waitForTaskToken' : 'do',
+        ...(isJsonata
           ? { Arguments: { a: '{% 1 + 1 %}' } }
           : { Parameters: { 'a.$': '$.a' }, ResultPath: null }),
       };
     case 'Wait':
-      return { Type: 'Wait', Seconds: one.limit ?? 1 };
+      return { Type: 'Wait', Seconds: spec.limit ?? 1 };
     case 'Map':
-      return { Type: 'Map', ...retry, ItemProcessor: machineOf(one.inner, prefix, isQuery) };
+      return { Type: 'Map', ...retry, ItemProcessor: machineOf(spec.inner, prefix, isJsonata) };
     case 'Parallel': {
       const branch = (number: number): JsonObject =>
-        machineOf(one.inner, `${prefix}${number}y`, isQuery);
+        machineOf(spec.inner, `${prefix}${number}y`, isJsonata);
       return { Type: 'Parallel', ...retry, Branches: [branch(1), branch(2)] };
     }
     default:
       return {
         Type: 'Pass',
-        ...(isQuery ? { Output: '{% $states.input %}' } : { Result: { a: 1 } }),
+        ...(isJsonata ? { Output: '{% $states.input %}' } : { Result: { a: 1 } }),
       };
   }
 }

@@ -1,4 +1,4 @@
-// An error that is caught, after which the execution succeeds without reporting it.
+// Hidden failures: an error is caught, and the execution then succeeds without reporting it.
 import { describe, expect, test } from 'vitest';
 import {
   answering,
@@ -23,7 +23,7 @@ const read = (definition: object) => readWorkflow(JSON.stringify(definition), 't
 const hiddenIn = (definition: object) =>
   workflowFindings(read(definition)).findings.filter(({ kind }) => kind === 'hidden');
 
-/** The execution in which charging fails, and nothing else. */
+/** Executes the definition so that only the Charge task fails. */
 function runFailedCharge(definition: object) {
   const services: Services = (call) =>
     call.stateName === 'Charge'
@@ -91,8 +91,9 @@ describe('a hidden failure is found, and the execution matches the finding', () 
       },
     ],
   ])('%s', (_, definition) => {
-    const [{ states, story } = { states: [], story: [] }, ...others] = hiddenIn(definition);
-    expect([states, others]).toEqual([['Charge'], []]);
+    const [{ states, story } = { states: [], story: [] }, ...furtherFindings] =
+      hiddenIn(definition);
+    expect([states, furtherFindings]).toEqual([['Charge'], []]);
     expect(story[0]).toBe('Charge fails');
     expect(runFailedCharge(definition)).toEqual({ status: 'SUCCEEDED', isTold: false });
   });

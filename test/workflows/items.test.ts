@@ -1,4 +1,4 @@
-// What one item of a Map has done can stay when another one fails.
+// The effects of one Map item can remain uncompensated when another item fails.
 import { expect, test } from 'vitest';
 import { check } from '../../src/index.ts';
 import { executedWorkflow } from '../../src/workflows/engines/index.ts';
@@ -12,7 +12,7 @@ const task = (Next: string | undefined, fields: object = {}) => ({
 });
 const caught = (Next: string) => ({ Catch: [{ ErrorEquals: ['States.ALL'], Next }] });
 
-/** An item that fails is undone, and ends the workflow. */
+/** A Map in which a failing item compensates its own charge and then fails the workflow. */
 const orders = (fields: object) =>
   readWorkflow(
     JSON.stringify({
@@ -96,7 +96,7 @@ test('a task after the Map compensates the effects of all items', () => {
 });
 
 test.each(['managed', 'central'])('a check with the engine %s gives the same result', (engine) => {
-  const verdictWith = (parameters: object) => {
+  const counterexampleWith = (parameters: object) => {
     const system = executedWorkflow(orders({}), 'orders');
     const { properties } = check(system, {
       parameters: { engine, errors: 5, ...parameters },
@@ -104,8 +104,8 @@ test.each(['managed', 'central'])('a check with the engine %s gives the same res
     });
     return properties.find(({ name }) => name === 'nothing stays half done')?.counterexample;
   };
-  const [two, one] = [verdictWith({}), verdictWith({ items: 1 })];
-  expect(JSON.stringify(two)).toContain('ChargeCard-of-item-1');
-  // With one item, only a refund that fails leaves something.
-  expect(JSON.stringify(one)).toContain('fail: another error');
+  const [twoItems, singleItem] = [counterexampleWith({}), counterexampleWith({ items: 1 })];
+  expect(JSON.stringify(twoItems)).toContain('ChargeCard-of-item-1');
+  // With one item, an effect remains uncompensated only if the refund fails.
+  expect(JSON.stringify(singleItem)).toContain('fail: another error');
 });

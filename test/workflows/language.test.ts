@@ -1,4 +1,5 @@
-// Amazon States Language beyond the recorded executions: templates around a definition, distributed Maps, heartbeats.
+// Amazon States Language features that the recorded executions do not cover: templates that embed a definition,
+// distributed Maps, and heartbeats.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
@@ -83,17 +84,21 @@ describe('a definition within a template', () => {
   });
 
   test('must be named if there are two; an external one is reported with its file', () => {
-    const one = resource(`DefinitionString: '${inner}'`);
-    const two = `${one}${one.replace('Resources:\n', '').replace('Order', 'Refund')}`;
-    expect(() => readWorkflow(two, 't.yaml')).toThrow(/t.yaml#Order, t.yaml#Refund/);
+    const singleMachine = resource(`DefinitionString: '${inner}'`);
+    const twoMachines = `${singleMachine}${singleMachine.replace('Resources:\n', '').replace('Order', 'Refund')}`;
+    expect(() => readWorkflow(twoMachines, 't.yaml')).toThrow(/t.yaml#Order, t.yaml#Refund/);
     expect(() => readWorkflow(resource('DefinitionUri: order.asl.json'), 't.yaml')).toThrow(
       /the definition of Order is in order.asl.json; give that file/,
     );
     const external = resource('DefinitionUri: far.json').replace('Order', 'Far');
-    const both = `${one}\n${external.replace('Resources:\n', '')}`;
-    expect(() => readWorkflow(both, 't.yaml')).toThrow(/name .*t.yaml#Order, or far.json for Far/);
-    expect(() => readWorkflow(both, 't.yaml#Far')).toThrow(/Far is in far.json; give that file/);
-    expect(readWorkflow(both, 't.yaml#Order').StartAt).toBe('A');
+    const inlineAndExternal = `${singleMachine}\n${external.replace('Resources:\n', '')}`;
+    expect(() => readWorkflow(inlineAndExternal, 't.yaml')).toThrow(
+      /name .*t.yaml#Order, or far.json for Far/,
+    );
+    expect(() => readWorkflow(inlineAndExternal, 't.yaml#Far')).toThrow(
+      /Far is in far.json; give that file/,
+    );
+    expect(readWorkflow(inlineAndExternal, 't.yaml#Order').StartAt).toBe('A');
   });
 });
 
@@ -249,10 +254,10 @@ test('an infinite loop ends as it does on Step Functions', () => {
 });
 
 test('any generated definition is executed to its end', () => {
-  const all = definitions(['Task', 'Pass', 'Wait', 'Choice', 'Map', 'Parallel'], 4);
+  const anyDefinition = definitions(['Task', 'Pass', 'Wait', 'Choice', 'Map', 'Parallel'], 4);
   const outcomes = fc.array(fc.constantFrom('return', 'throw', 'never'), { minLength: 1 });
   fc.assert(
-    fc.property(all, outcomes, (definition, kinds) => {
+    fc.property(anyDefinition, outcomes, (definition, kinds) => {
       let calls = 0;
       const services: Services = (call) => {
         const kind = kinds[calls++ % kinds.length];
@@ -260,8 +265,8 @@ test('any generated definition is executed to its end', () => {
           ? answering(call)
           : { result: { kind: kind as 'throw' | 'never' } };
       };
-      const read = readWorkflow(JSON.stringify(definition), 'generated');
-      const { status, events } = execute(read, { services, input: [{ a: 2 }] });
+      const parsed = readWorkflow(JSON.stringify(definition), 'generated');
+      const { status, events } = execute(parsed, { services, input: [{ a: 2 }] });
       expect(events.at(-1)?.type.startsWith('Execution')).toBe(status !== 'WAITING');
     }),
     { seed: 4, numRuns: 40 },
@@ -330,10 +335,10 @@ describe('findings', () => {
       ['First', 'Undo'],
       ['Second', 'Undo'],
     ]);
-    const stories = workflowFindings(machine(states), { undoing: compensations }).findings.flatMap(
-      ({ kind, story }) => (kind === 'half done' ? [story.at(-1)] : []),
-    );
-    expect(stories).toEqual(['Second fails', 'Undo fails']);
+    const finalSteps = workflowFindings(machine(states), {
+      undoing: compensations,
+    }).findings.flatMap(({ kind, story }) => (kind === 'half done' ? [story.at(-1)] : []));
+    expect(finalSteps).toEqual(['Second fails', 'Undo fails']);
   });
 });
 

@@ -14,12 +14,12 @@ const findingsOf = (text: string) =>
       `${kind}: ${states.join(', ')}${story.length > 0 ? ` (${story.at(-1)})` : ''}`,
   );
 
-const shared = sharedPath('workflows/public/08-ev-charging.workflow.yaml');
+const examplePath = sharedPath('workflows/public/08-ev-charging.workflow.yaml');
 test.runIf(hasSharedData('workflows/public'))(
   'the example of the specification charges a session that just began',
   () => {
     const { findings, isComplete } = workflowFindings(
-      readWorkflow(readFileSync(shared, 'utf8'), shared),
+      readWorkflow(readFileSync(examplePath, 'utf8'), examplePath),
     );
     expect(isComplete).toBe(true);
     const messages = findings.map(({ what }) => what).join('\n');
@@ -51,11 +51,12 @@ describe('the same checks as for States Language', () => {
         `      try: [{ reserveStock: { call: http } }, { chargeCard: { call: http } }]`,
         `      catch: { ${errors}do: [{ releaseStock: { call: http } }, { sorry: { raise: { error: { status: 400 } } } }] }`,
       ].join('\n');
-    const last = (text: string) => findingsOf(text).filter((one) => one.startsWith('half done'));
-    expect(last(tryCatch(''))).toEqual([
+    const halfDoneFindings = (text: string) =>
+      findingsOf(text).filter((finding) => finding.startsWith('half done'));
+    expect(halfDoneFindings(tryCatch(''))).toEqual([
       'half done: releaseStock, reserveStock (releaseStock fails)',
     ]);
-    expect(last(tryCatch('errors: { with: { status: 503 } }, '))).toEqual([
+    expect(halfDoneFindings(tryCatch('errors: { with: { status: 503 } }, '))).toEqual([
       'half done: chargeCard, reserveStock (chargeCard fails)',
       'half done: releaseStock, reserveStock (releaseStock fails)',
     ]);
@@ -115,8 +116,10 @@ describe('the order of tasks', () => {
   });
 
   test('the tasks for each event of a `listen` are checked', () => {
-    const each = ['acquireLock', 'work', 'releaseLock'].map((name) => `{ ${name}: { ${post} } }`);
-    const text = `do: [{ orders: { timeout: { after: PT1H }, listen: { to: {} }, foreach: { do: [${each}] } } }]`;
+    const perEventTasks = ['acquireLock', 'work', 'releaseLock'].map(
+      (name) => `{ ${name}: { ${post} } }`,
+    );
+    const text = `do: [{ orders: { timeout: { after: PT1H }, listen: { to: {} }, foreach: { do: [${perEventTasks}] } } }]`;
     expect(workflowFindings(read(text)).findings.map(({ kind }) => kind)).toContain('half done');
   });
 

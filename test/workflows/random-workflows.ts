@@ -122,7 +122,10 @@ export function randomWorkflow(seed: number, size = 3): MachineDefinition {
   return readWorkflow(JSON.stringify(definition), `seed ${seed}`);
 }
 
-/** Latencies differ, so that branches interleave. Only a task with a limit or a callback stays silent. */
+/**
+ * Services with random latencies, so that branches interleave. Only a task for which `canHang` is true may never
+ * respond.
+ */
 export function randomServices(seed: number, canHang: (task: string) => boolean): Services {
   const random = seedrandom.alea(`services ${seed}`);
   return ({ stateName }) => {

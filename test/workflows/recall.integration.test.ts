@@ -1,4 +1,4 @@
-// Recall on public workflows. The table is that of docs/workflow-defects.md.
+// Measures the recall of the analysis on mutants of public workflows, and checks the table in docs/workflow-defects.md.
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { expectGenerated } from '../examples/generated.ts';

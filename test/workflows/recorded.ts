@@ -1,4 +1,4 @@
-// Executions recorded on the real service, and how a history is compared with them.
+// Loads executions recorded on AWS Step Functions, and compares the executor's histories with them.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Json, JsonObject } from '../../src/workflows/data/json.ts';
@@ -66,11 +66,11 @@ export const choiceTables: readonly ChoiceTable[] = !hasHistories
 function servicesOf(stubs: readonly Stub[] = []): Services {
   return ({ stateName, attempt, visit, iterations }) => {
     const stub = stubs.find(
-      (one) =>
-        one.stateName === stateName &&
-        one.attempt === attempt &&
-        (one.visit ?? 1) === visit &&
-        (one.iterations ?? []).join() === iterations.join(),
+      (candidate) =>
+        candidate.stateName === stateName &&
+        candidate.attempt === attempt &&
+        (candidate.visit ?? 1) === visit &&
+        (candidate.iterations ?? []).join() === iterations.join(),
     );
     if (stub === undefined)
       throw new Error(`no stub for ${stateName} ${attempt} ${visit} ${iterations}`);
@@ -108,29 +108,29 @@ function normalize(value: unknown): unknown {
   return Object.fromEntries(
     Object.entries(value)
       .filter(([name]) => name !== 'RedriveCount')
-      .map(([name, one]) => [name, normalize(one)]),
+      .map(([name, fieldValue]) => [name, normalize(fieldValue)]),
   );
 }
 
 const masked = '<masked>';
 
-function isSame(expected: unknown, found: unknown): boolean {
+function isSame(expected: unknown, actual: unknown): boolean {
   if (expected === masked) return true;
   if (Array.isArray(expected))
     return (
-      Array.isArray(found) &&
-      expected.length === found.length &&
-      expected.every((one, index) => isSame(one, found[index]))
+      Array.isArray(actual) &&
+      expected.length === actual.length &&
+      expected.every((element, index) => isSame(element, actual[index]))
     );
-  if (typeof expected !== 'object' || expected === null) return expected === found;
-  if (typeof found !== 'object' || found === null || Array.isArray(found)) return false;
+  if (typeof expected !== 'object' || expected === null) return expected === actual;
+  if (typeof actual !== 'object' || actual === null || Array.isArray(actual)) return false;
   if (masked in expected) return true;
   const names = Object.keys(expected);
   return (
-    names.length === Object.keys(found).length &&
+    names.length === Object.keys(actual).length &&
     names.every(
       (name) =>
-        name in found && isSame((expected as JsonObject)[name], (found as JsonObject)[name]),
+        name in actual && isSame((expected as JsonObject)[name], (actual as JsonObject)[name]),
     )
   );
 }
@@ -151,9 +151,9 @@ const comparedFields = [
   'location',
 ] as const;
 
-/** Errors whose causes are prose of the service. */
+/** Errors whose `cause` is free text written by Step Functions, which is not compared. */
 const freeTextErrors = ['States.Runtime', 'States.QueryEvaluationError'];
-/** In concurrent sections these are not recorded, or depend on timing. */
+/** In concurrent sections, these events are not recorded or depend on timing. */
 const unorderedEvents = [
   'ParallelStateSucceeded',
   'ParallelStateFailed',
@@ -163,11 +163,11 @@ const unorderedEvents = [
 
 function eventDifference(expected: JsonObject, event: HistoryEvent): string | undefined {
   for (const name of comparedFields) {
-    const [expectedValue, found] = [normalize(expected[name]), normalize(event[name])];
+    const [expectedValue, actualValue] = [normalize(expected[name]), normalize(event[name])];
     if (name === 'cause' && freeTextErrors.includes(String(expected.error))) continue;
     if (name === 'stateName' && expectedValue === undefined) continue;
-    if (!isSame(expectedValue, found))
-      return `${String(expected.type)} ${name}: expected ${JSON.stringify(expectedValue)}, found ${JSON.stringify(found)}`;
+    if (!isSame(expectedValue, actualValue))
+      return `${String(expected.type)} ${name}: expected ${JSON.stringify(expectedValue)}, found ${JSON.stringify(actualValue)}`;
   }
   return undefined;
 }
@@ -180,22 +180,26 @@ export function differenceOf(recorded: RecordedCase, result: ExecutionResult): s
   if (expected.events === null) return undefined;
   if (!features.includes('concurrent')) {
     for (const [index, event] of expected.events.entries()) {
-      const found = result.events[index];
-      if (found === undefined) return `no event ${index + 1} ${String(event.type)}`;
-      const difference = eventDifference(event, found);
+      const actual = result.events[index];
+      if (actual === undefined) return `no event ${index + 1} ${String(event.type)}`;
+      const difference = eventDifference(event, actual);
       if (difference !== undefined) return `event ${index + 1}: ${difference}`;
     }
     return expected.events.length === result.events.length
       ? undefined
       : `${result.events.length} events, expected ${expected.events.length}`;
   }
-  // Events of branches interleave freely: each expected one must be there, and no other.
-  const left = result.events.filter(({ type }) => !unorderedEvents.includes(type));
+  // Events of branches interleave freely, so the histories are compared as multisets.
+  const unmatched = result.events.filter(({ type }) => !unorderedEvents.includes(type));
   for (const event of expected.events) {
     if (unorderedEvents.includes(String(event.type))) continue;
-    const position = left.findIndex((one) => eventDifference(event, one) === undefined);
+    const position = unmatched.findIndex(
+      (candidate) => eventDifference(event, candidate) === undefined,
+    );
     if (position < 0) return `not found: ${JSON.stringify(event).slice(0, 300)}`;
-    left.splice(position, 1);
+    unmatched.splice(position, 1);
   }
-  return left.length === 0 ? undefined : `too many: ${left.map(({ type }) => type).join(', ')}`;
+  return unmatched.length === 0
+    ? undefined
+    : `too many: ${unmatched.map(({ type }) => type).join(', ')}`;
 }

@@ -1,4 +1,4 @@
-/** Templates as people write them: YAML that only CloudFormation accepts, and the parts of `serverless.yml`. */
+/** Real-world templates: YAML that only CloudFormation accepts, and fragments of `serverless.yml`. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readWorkflow, readWorkflows } from '../../src/workflows/index.ts';

@@ -1,4 +1,5 @@
-// A check explores all interleavings of the branches, and the findings follow one branch at a time. Their results agree.
+// A check explores all interleavings of the branches, while the static analysis follows one branch at a time. Their
+// results must agree.
 import { expect, test } from 'vitest';
 import { check } from '../../src/index.ts';
 import { executedWorkflow } from '../../src/workflows/engines/index.ts';
@@ -10,7 +11,7 @@ test.each([
   ['managed', deepSized(200, 40)],
   ['central', deepSized(50, 15)],
 ])('a check under the %s engine agrees with the findings', (engine, count) => {
-  const seen = new Set<string>();
+  const seenVerdicts = new Set<string>();
   for (let seed = 0; seed < count; seed++) {
     const definition = randomWorkflow(seed, 2);
     if (JSON.stringify(definition).length > 2500) continue;
@@ -22,14 +23,16 @@ test.each([
     });
     const hasFinding = (pattern: RegExp): boolean =>
       findings.some(({ rule, what }) => pattern.test(`${rule}: ${what}`));
-    /** `proves`: findings that imply a violation. `explains`: findings of which a violation implies one. */
+    /**
+     * A finding that matches `proves` implies a violation, and a violation implies a finding that matches `explains`.
+     */
     const compare = (name: string, proves: RegExp, explains: RegExp): void => {
-      const verdict = properties.find((one) => one.name === name)?.verdict;
+      const verdict = properties.find((property) => property.name === name)?.verdict;
       if (verdict === 'holds')
         expect(hasFinding(proves), `seed ${seed}: ${name} holds`).toBe(false);
       if (verdict === 'violated')
         expect(hasFinding(explains), `seed ${seed}: ${name} is violated`).toBe(true);
-      seen.add(`${name}: ${verdict}`);
+      seenVerdicts.add(`${name}: ${verdict}`);
     };
     compare(
       'it never waits forever',
@@ -44,7 +47,9 @@ test.each([
     compare('no step has its effect twice', /^no finding/, /^duplicate-effect|loop/);
   }
   for (const name of ['it never waits forever', 'nothing stays half done'])
-    expect([...seen]).toEqual(expect.arrayContaining([`${name}: holds`, `${name}: violated`]));
+    expect([...seenVerdicts]).toEqual(
+      expect.arrayContaining([`${name}: holds`, `${name}: violated`]),
+    );
 });
 
 test('a check of a chain, in which hundreds of links come into use one by one, counts every state once', () => {

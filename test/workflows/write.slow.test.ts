@@ -1,4 +1,4 @@
-// A definition that is written and read again is the same.
+// Writing a definition and reading it back gives the same definition.
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
@@ -13,7 +13,7 @@ import { recordedCases } from './recorded.ts';
 const roundTrip = (definition: MachineDefinition, format: 'json' | 'yaml'): MachineDefinition =>
   readWorkflow(writeWorkflow(definition, format), `test.${format}`);
 
-/** Texts that a careless writer changes: what looks like another type, a tag, an anchor, or a placeholder. */
+/** Strings that a naive serializer corrupts, because they look like another type, a tag, an anchor or a placeholder. */
 const trickyStrings = fc.oneof(
   fc.string({ unit: 'grapheme' }),
   fc.constantFrom(
@@ -45,10 +45,10 @@ const trickyStrings = fc.oneof(
 
 describe.each(['json', 'yaml'] as const)('as %s', (format) => {
   test('generated definitions survive a round trip, whatever strings they contain', () => {
-    const all = definitions(['Task', 'Pass', 'Wait', 'Choice', 'Map', 'Parallel']);
+    const anyDefinition = definitions(['Task', 'Pass', 'Wait', 'Choice', 'Map', 'Parallel']);
     fc.assert(
       fc.property(
-        all,
+        anyDefinition,
         trickyStrings,
         fc.dictionary(trickyStrings, fc.jsonValue()),
         (definition, text, value) => {
@@ -66,9 +66,9 @@ describe.each(['json', 'yaml'] as const)('as %s', (format) => {
               Extra: { Type: 'Pass', Result: value, End: true },
             },
           } as unknown as MachineDefinition;
-          const read = roundTrip(changed, format);
-          expect(read).toEqual(JSON.parse(JSON.stringify(changed)));
-          expect(JSON.stringify(read)).toBe(JSON.stringify(changed));
+          const parsed = roundTrip(changed, format);
+          expect(parsed).toEqual(JSON.parse(JSON.stringify(changed)));
+          expect(JSON.stringify(parsed)).toBe(JSON.stringify(changed));
         },
       ),
       { seed: 7, numRuns: deepSized(500, 40) },
@@ -88,11 +88,14 @@ describe.each(['json', 'yaml'] as const)('as %s', (format) => {
     'public and recorded definitions survive a round trip',
     () => {
       const files = readdirSync(folder).filter((file) => !file.endsWith('.md'));
-      const read = files.map((file) =>
+      const publicDefinitions = files.map((file) =>
         readWorkflow(readFileSync(join(folder, file), 'utf8'), file),
       );
-      for (const one of [...read, ...recordedCases.map(({ definition }) => definition)])
-        expect(roundTrip(one, format)).toEqual(one);
+      for (const original of [
+        ...publicDefinitions,
+        ...recordedCases.map(({ definition }) => definition),
+      ])
+        expect(roundTrip(original, format)).toEqual(original);
     },
   );
 });

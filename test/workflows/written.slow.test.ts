@@ -1,4 +1,4 @@
-// What an execution gives is what the specification says, and what others measured on the service.
+// Execution results match the specification, and third-party measurements on AWS Step Functions.
 import { describe, expect, test } from 'vitest';
 import { answering, execute, readWorkflow, workflowFindings } from '../../src/workflows/index.ts';
 import {
@@ -28,16 +28,16 @@ describe.each(Object.entries({ dataFlow, functions, choices, errors, maps, expre
       const failure = result.error ?? (result.status === 'SUCCEEDED' ? undefined : result.status);
       expect(failure ?? result.output).toEqual(error ?? output);
       if (seconds !== undefined) expect(result.durationMs).toBe(seconds * 1000);
-      // Each of them can be looked at, too.
+      // The static analysis must also complete on every case.
       expect(workflowFindings(definition).isComplete).toBe(true);
     });
   },
 );
 
-/** A line of YAML that holds the one before it many times. */
+/** A YAML line that references the previous line's anchor nine times, as in a billion laughs attack. */
 const repeated = (name: string): string => {
-  const before = String.fromCharCode(name.charCodeAt(0) - 1);
-  return `${name}: &${name} [${Array(9).fill(`*${before}`).join(', ')}]`;
+  const previousName = String.fromCharCode(name.charCodeAt(0) - 1);
+  return `${name}: &${name} [${Array(9).fill(`*${previousName}`).join(', ')}]`;
 };
 
 describe('what Step Functions rejects is rejected with the location', () => {
@@ -45,8 +45,8 @@ describe('what Step Functions rejects is rejected with the location', () => {
     try {
       machineOf({ states: { A: { End: true, ...state } }, machine });
       return 'accepted';
-    } catch (invalidCase) {
-      return (invalidCase as Error).message;
+    } catch (error) {
+      return (error as Error).message;
     }
   };
   const jsonata = { QueryLanguage: 'JSONata' };

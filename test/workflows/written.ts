@@ -1,12 +1,12 @@
-// Definitions as users write them, and what the service does with them. Where a comment names no other source, the
-// expectation is that of the Amazon States Language specification (states-language.net) or of the developer guide.
-// "Recorded" are executions of the service that others published: github.com/sustinbebustin/understudy (November 2026).
+// Handwritten definitions, and their expected results on AWS Step Functions. Unless a comment names another source, the
+// expectation comes from the Amazon States Language specification (states-language.net) or the developer guide.
+// "Recorded" refers to real executions published at github.com/sustinbebustin/understudy (November 2026).
 import { answering, type Json, type Services } from '../../src/workflows/index.ts';
 
 export interface WorkflowCase {
   readonly states: Readonly<Record<string, object>>;
   readonly input?: Json;
-  /** What the execution gives, or the name of the error that it ends with. */
+  /** The expected output. An execution that fails has `error`, the expected error name, instead. */
   readonly output?: Json;
   readonly error?: string;
   readonly seconds?: number;
@@ -22,30 +22,30 @@ export const task = (fields: object = {}) => ({
   ...('Next' in fields ? fields : { ...fields, ...end }),
 });
 const pass = (fields: object) => ({ Type: 'Pass', ...end, ...fields });
-const one = (state: object) => ({ StartAt: 'Inner', States: { Inner: state } });
+const singleStateMachine = (state: object) => ({ StartAt: 'Inner', States: { Inner: state } });
 const caughtBy = (error: string, overrides: object = {}) => ({
   Next: 'Caught',
   Catch: [{ ErrorEquals: [error], Next: 'Caught', ...overrides }],
 });
 const Caught = { Type: 'Succeed' };
-/** A state within a Parallel that takes every error it can. */
+/** Wraps a state in a Parallel that catches `States.ALL`. */
 const guarded = (state: object) => ({
-  P: { Type: 'Parallel', Branches: [one(state)], ...caughtBy('States.ALL') },
+  P: { Type: 'Parallel', Branches: [singleStateMachine(state)], ...caughtBy('States.ALL') },
   Caught,
 });
 /** The tasks fail with these errors in turn, and then succeed. */
 const failing = (...errors: readonly string[]): Services => {
-  const left = [...errors];
+  const remaining = [...errors];
   return (call) => {
-    const error = left.shift();
+    const error = remaining.shift();
     return error === undefined ? answering(call) : { result: { kind: 'throw', error } };
   };
 };
 const hanging: Services = () => ({ result: { kind: 'never' } });
-const after =
+const respondingAfter =
   (seconds: number): Services =>
   (call) => ({ ...answering(call), afterMs: seconds * 1000 });
-const call = (text: string, input: Json, output: Json): WorkflowCase => ({
+const intrinsicCase = (text: string, input: Json, output: Json): WorkflowCase => ({
   states: { A: pass({ Parameters: { 'r.$': text } }) },
   input,
   output: { r: output },
@@ -121,7 +121,7 @@ export const dataFlow: Readonly<Record<string, WorkflowCase>> = {
         Type: 'Parallel',
         ...end,
         ResultSelector: { 'all.$': '$', 'x.$': '$x' },
-        Branches: [one(pass({ Parameters: { 'y.$': '$y' }, Assign: { z: 5 } }))],
+        Branches: [singleStateMachine(pass({ Parameters: { 'y.$': '$y' }, Assign: { z: 5 } }))],
       },
     },
     output: { all: [{ y: 1 }], x: 2 },
@@ -155,41 +155,46 @@ export const dataFlow: Readonly<Record<string, WorkflowCase>> = {
 };
 
 export const functions: Readonly<Record<string, WorkflowCase>> = {
-  'Format with escapes': call(
+  'Format with escapes': intrinsicCase(
     "States.Format('\\{\\} \\'{}\\' \\\\{} {}', $.a, $.b, null)",
     { a: 'x', b: { c: [1, 'd'] } },
     "{} 'x' \\{c=[1, d]} null",
   ),
-  'Format with a template from the input': call(
+  'Format with a template from the input': intrinsicCase(
     'States.Format($.template, $.name)',
     { template: 'My name is {}.', name: 'Arnav' },
     'My name is Arnav.',
   ),
-  'calls within calls': call(
+  'calls within calls': intrinsicCase(
     "States.ArrayGetItem(States.StringSplit($.a, '-.'), States.MathAdd(States.ArrayLength(States.StringSplit($.a, '-.')), -1))",
     { a: 'b-c.d' },
     'd',
   ),
-  'a part of an array': call('States.ArrayPartition($.a, 4)', { a: [1, 2, 3, 4, 5, 6, 7, 8, 9] }, [
-    [1, 2, 3, 4],
-    [5, 6, 7, 8],
-    [9],
-  ]),
-  'a range': call('States.ArrayRange(1, 9, 2)', {}, [1, 3, 5, 7, 9]),
-  'a sum is that of rounded numbers': call('States.MathAdd(1.5, -2.5)', {}, 0),
-  'JSON as text and back': call('States.StringToJson(States.JsonToString($.a))', { a: [1, null] }, [
-    1,
-    null,
-  ]),
-  'a shallow merge': call(
+  'a part of an array': intrinsicCase(
+    'States.ArrayPartition($.a, 4)',
+    { a: [1, 2, 3, 4, 5, 6, 7, 8, 9] },
+    [[1, 2, 3, 4], [5, 6, 7, 8], [9]],
+  ),
+  'a range': intrinsicCase('States.ArrayRange(1, 9, 2)', {}, [1, 3, 5, 7, 9]),
+  'a sum is that of rounded numbers': intrinsicCase('States.MathAdd(1.5, -2.5)', {}, 0),
+  'JSON as text and back': intrinsicCase(
+    'States.StringToJson(States.JsonToString($.a))',
+    { a: [1, null] },
+    [1, null],
+  ),
+  'a shallow merge': intrinsicCase(
     'States.JsonMerge($.a, $.b, false)',
     { a: { x: { y: 1 }, z: 1 }, b: { x: {} } },
     { x: {}, z: 1 },
   ),
-  'a hash': call("States.Hash('a', 'MD5')", {}, '0cc175b9c0f1b6a831c399e269772661'),
-  'base 64': call("States.Base64Decode(States.Base64Encode('é a'))", {}, 'é a'),
-  // This and the next: recorded.
-  'an element behind the end is null': call('States.ArrayGetItem($.a, 5)', { a: [1] }, null),
+  'a hash': intrinsicCase("States.Hash('a', 'MD5')", {}, '0cc175b9c0f1b6a831c399e269772661'),
+  'base 64': intrinsicCase("States.Base64Decode(States.Base64Encode('é a'))", {}, 'é a'),
+  // Recorded, as are the cases that follow in this table.
+  'an element behind the end is null': intrinsicCase(
+    'States.ArrayGetItem($.a, 5)',
+    { a: [1] },
+    null,
+  ),
   ...Object.fromEntries(
     [
       'States.ArrayGetItem($.a, -1)',
@@ -209,7 +214,7 @@ export const functions: Readonly<Record<string, WorkflowCase>> = {
   ),
 };
 
-const chosen = (rule: object, input: Json, holds: boolean): WorkflowCase => ({
+const choiceCase = (rule: object, input: Json, holds: boolean): WorkflowCase => ({
   states: {
     C: { Type: 'Choice', Choices: [{ ...rule, Next: 'Yes' }], Default: 'No' },
     Yes: pass({ Result: true }),
@@ -218,7 +223,7 @@ const chosen = (rule: object, input: Json, holds: boolean): WorkflowCase => ({
   input,
   output: holds,
 });
-const at = (Variable: string, rule: object) => ({ Variable, ...rule });
+const ruleOn = (Variable: string, rule: object) => ({ Variable, ...rule });
 
 export const choices: Readonly<Record<string, WorkflowCase>> = {
   'a pattern with many stars, in no time': {
@@ -234,35 +239,43 @@ export const choices: Readonly<Record<string, WorkflowCase>> = {
     input: 'a'.repeat(1000),
     output: 'it does not',
   },
-  'And, Or and Not': chosen(
+  'And, Or and Not': choiceCase(
     {
       And: [
-        { Or: [at('$.a', { NumericGreaterThan: 5 }), at('$.b', { BooleanEquals: true })] },
-        { Not: at('$.c', { IsPresent: true }) },
+        { Or: [ruleOn('$.a', { NumericGreaterThan: 5 }), ruleOn('$.b', { BooleanEquals: true })] },
+        { Not: ruleOn('$.c', { IsPresent: true }) },
       ],
     },
     { a: 1, b: true },
     true,
   ),
-  'a number in a text is no number': chosen(at('$.a', { NumericEquals: 1 }), { a: '1' }, false),
-  'texts by code units': chosen(at('$.a', { StringLessThanPath: '$.b' }), { a: 'Z', b: 'a' }, true),
-  'a pattern with an escaped star': chosen(
-    at('$.a', { StringMatches: 'log-*\\*.txt' }),
+  'a number in a text is no number': choiceCase(
+    ruleOn('$.a', { NumericEquals: 1 }),
+    { a: '1' },
+    false,
+  ),
+  'texts by code units': choiceCase(
+    ruleOn('$.a', { StringLessThanPath: '$.b' }),
+    { a: 'Z', b: 'a' },
+    true,
+  ),
+  'a pattern with an escaped star': choiceCase(
+    ruleOn('$.a', { StringMatches: 'log-*\\*.txt' }),
     { a: 'log-1.2*.txt' },
     true,
   ),
-  'times in other zones': chosen(
-    at('$.a', { TimestampEquals: '2026-03-01T12:00:00Z' }),
+  'times in other zones': choiceCase(
+    ruleOn('$.a', { TimestampEquals: '2026-03-01T12:00:00Z' }),
     { a: '2026-03-01T13:00:00+01:00' },
     true,
   ),
-  'null is there': chosen(at('$.a', { IsPresent: true }), { a: null }, true),
-  'a time is a text, too': chosen(
-    { And: [at('$.a', { IsString: true }), at('$.a', { IsTimestamp: true })] },
+  'null is there': choiceCase(ruleOn('$.a', { IsPresent: true }), { a: null }, true),
+  'a time is a text, too': choiceCase(
+    { And: [ruleOn('$.a', { IsString: true }), ruleOn('$.a', { IsTimestamp: true })] },
     { a: '2026-03-01T12:00:00Z' },
     true,
   ),
-  // Recorded. The specification has an error of its own for it.
+  // Recorded. The specification defines a separate error for this case (States.NoChoiceMatched).
   'no rule holds: nothing takes that error': {
     states: {
       P: {
@@ -272,7 +285,10 @@ export const choices: Readonly<Record<string, WorkflowCase>> = {
           {
             StartAt: 'C',
             States: {
-              C: { Type: 'Choice', Choices: [{ ...at('$.x', { NumericEquals: 1 }), Next: 'S' }] },
+              C: {
+                Type: 'Choice',
+                Choices: [{ ...ruleOn('$.x', { NumericEquals: 1 }), Next: 'S' }],
+              },
               S: { Type: 'Succeed' },
             },
           },
@@ -292,7 +308,7 @@ const retrying = (retry: readonly object[], ...errors: readonly string[]): Workf
   },
   services: failing(...errors),
 });
-const all = { ErrorEquals: ['States.ALL'] };
+const allErrors = { ErrorEquals: ['States.ALL'] };
 
 export const errors: Readonly<Record<string, WorkflowCase>> = {
   'each Retrier counts for itself': {
@@ -311,7 +327,7 @@ export const errors: Readonly<Record<string, WorkflowCase>> = {
   },
   'the greatest delay': {
     ...retrying(
-      [{ ...all, IntervalSeconds: 3, BackoffRate: 2, MaxDelaySeconds: 5 }],
+      [{ ...allErrors, IntervalSeconds: 3, BackoffRate: 2, MaxDelaySeconds: 5 }],
       'A',
       'A',
       'A',
@@ -322,7 +338,7 @@ export const errors: Readonly<Record<string, WorkflowCase>> = {
   // Recorded.
   'delays are whole seconds': {
     ...retrying(
-      [{ ...all, IntervalSeconds: 1, BackoffRate: 1.5, MaxAttempts: 4 }],
+      [{ ...allErrors, IntervalSeconds: 1, BackoffRate: 1.5, MaxAttempts: 4 }],
       'A',
       'A',
       'A',
@@ -332,7 +348,7 @@ export const errors: Readonly<Record<string, WorkflowCase>> = {
     seconds: 1 + 1 + 2 + 3,
   },
   'a Retrier without attempts keeps the later ones away': {
-    ...retrying([{ ErrorEquals: ['A'], MaxAttempts: 0 }, all], 'A'),
+    ...retrying([{ ErrorEquals: ['A'], MaxAttempts: 0 }, allErrors], 'A'),
     output: 'caught',
     seconds: 0,
   },
@@ -342,7 +358,7 @@ export const errors: Readonly<Record<string, WorkflowCase>> = {
         Catch: [
           { ErrorEquals: ['States.Timeout'], Next: 'Late' },
           { ErrorEquals: ['Odd'], Next: 'Odd', ResultPath: '$.why' },
-          { ...all, Next: 'Late' },
+          { ...allErrors, Next: 'Late' },
         ],
       }),
       Late: { Type: 'Fail' },
@@ -377,7 +393,7 @@ export const errors: Readonly<Record<string, WorkflowCase>> = {
     services: ({ input }) => ({ submitted: {}, result: { kind: 'return', value: input } }),
     output: { token: 'token-A-1' },
   },
-  // Recorded: a path may lead to digits in a text.
+  // Recorded: a path may select a numeric string.
   'a Wait by paths': {
     states: {
       A: { Type: 'Wait', SecondsPath: '$.s', Next: 'B' },
@@ -389,12 +405,12 @@ export const errors: Readonly<Record<string, WorkflowCase>> = {
   },
 };
 
-const each = (state: object, mode?: string) => ({
+const itemProcessor = (state: object, mode?: string) => ({
   ...(mode !== undefined && { ProcessorConfig: { Mode: mode, ExecutionType: 'STANDARD' } }),
-  ...one(state),
+  ...singleStateMachine(state),
 });
 const mapped = (fields: object, state: object = { Type: 'Succeed' }, mode?: string) => ({
-  M: { Type: 'Map', ...end, ItemProcessor: each(state, mode), ...fields },
+  M: { Type: 'Map', ...end, ItemProcessor: itemProcessor(state, mode), ...fields },
 });
 const tolerant = (
   fields: object,
@@ -429,7 +445,7 @@ export const maps: Readonly<Record<string, WorkflowCase>> = {
     states: mapped({ MaxConcurrency: 1 }, task()),
     input: [1, 2, 3],
     output: [1, 2, 3],
-    services: after(2),
+    services: respondingAfter(2),
     seconds: 6,
   },
   'at most 40 at once': {
@@ -437,7 +453,7 @@ export const maps: Readonly<Record<string, WorkflowCase>> = {
 
     input: Array.from({ length: 41 }, (_, i) => i),
     output: { n: 41 },
-    services: after(2),
+    services: respondingAfter(2),
     seconds: 4,
   },
   'a Map in a Map': {
@@ -541,7 +557,7 @@ export const expressions: Readonly<Record<string, WorkflowCase>> = {
     ...jsonata,
     states: {
       A: task({
-        Retry: [{ ...all, MaxAttempts: 1 }],
+        Retry: [{ ...allErrors, MaxAttempts: 1 }],
         ...caughtBy('Odd', {
           Output: '{% [$states.errorOutput.Error, $states.context.State.RetryCount] %}',
         }),
@@ -555,7 +571,7 @@ export const expressions: Readonly<Record<string, WorkflowCase>> = {
     ...query('$states.input.none', null),
     error: 'States.QueryEvaluationError',
   },
-  // These, too.
+  // Also measured on AWS Step Functions by the authors of the test tool sfnx.
   'numbers of a range are cut': query('$range(1.4, 5.6, 2.2)', [1, 3, 5]),
   'a range of one': query('$range(1, 9, 9)', 1),
   'a part of 2.6': query('$partition([1..5], 2.6)', [[1, 2], [3, 4], [5]]),

@@ -53,9 +53,9 @@ export class CoreReader
   #installed: readonly InstalledTree[] = [];
   #statePredicateCount = 0;
   /** Placeholder trees for predicates that read histories, which have no decision tree. */
-  readonly #trees = new Map<object, DecisionTree>();
+  readonly #placeholderTrees = new Map<object, DecisionTree>();
   /** A buffer for encoding one decision tree node: its function id, its column, and its inline branches. */
-  readonly #node = new Int32Array(3 + inlineBranchCount)
+  readonly #nodeBuffer = new Int32Array(3 + inlineBranchCount)
     .fill(resultCodes.notCached)
     .fill(inlineBranchCount, 2, 3);
   readonly #forbiddenOf: (lost: Decisions) => number;
@@ -79,7 +79,7 @@ export class CoreReader
     const { core, tables, pool } = this.#options;
     core.reportAll(0);
     tables.addLinks();
-    this.#watch();
+    this.#syncWatchedPredicates();
     const [end, resultTable] = pool?.at(from, core.needsAll()) ?? [to, 0];
     try {
       return this.#advance(from, Math.min(to, end), maxRows, resultTable);
@@ -115,7 +115,7 @@ export class CoreReader
     this.#callbacks.outside(this.#options.core.sourceNow(), target);
   }
 
-  /** Evaluates one predicate after a miss in its decision tree. The other predicates are usually cached. */
+  /** Evaluates one predicate after a cache miss in its decision tree. The other predicates usually hit their caches. */
   evaluate(functionId: number, isStepPredicate: number): number {
     pollBudget(8);
     const installed = this.#installed[
@@ -127,7 +127,7 @@ export class CoreReader
       isStepPredicate === 1 ? view(core.sourceNow()) : target,
       target,
     );
-    rows.memory[installed.at] = this.#wordOf(
+    rows.memory[installed.at] = this.#encodeNode(
       installed.tree,
       installed.tree.root,
       installed.isStepPredicate,
@@ -136,17 +136,17 @@ export class CoreReader
   }
 
   evaluateState(index: number, isSample: number): number {
-    if (isSample === 1) this.#compare(false);
+    if (isSample === 1) this.#verifyCachedResults(false);
     const marks = this.#callbacks.state(index);
-    this.#watch();
+    this.#syncWatchedPredicates();
     return marks;
   }
 
   evaluateStep(target: number, label: number, isSample: number): void {
     const { core, tables } = this.#options;
-    if (isSample === 1) this.#compare(true);
+    if (isSample === 1) this.#verifyCachedResults(true);
     this.#callbacks.step(core.sourceNow(), target, tables.label(label));
-    this.#watch();
+    this.#syncWatchedPredicates();
   }
 
   partsOfLosses(): number {
@@ -178,7 +178,7 @@ export class CoreReader
   }
 
   /** Copies the predicates that can still change a verdict to the core, and updates the roots of their trees. */
-  #watch(): void {
+  #syncWatchedPredicates(): void {
     const { core, rows, tables } = this.#options;
     const watched = this.#callbacks.watched();
     if (watched !== this.#watched) {
@@ -213,36 +213,43 @@ export class CoreReader
       core.watch(stateTable, stepTable);
     }
     for (const { tree, isStepPredicate, at } of this.#installed)
-      rows.memory[at] = this.#wordOf(tree, tree.root, isStepPredicate);
+      rows.memory[at] = this.#encodeNode(tree, tree.root, isStepPredicate);
   }
 
   #treeOf(predicate: (state: never, after: never) => boolean): DecisionTree {
-    const cached = treeOf(predicate) ?? this.#trees.get(predicate);
+    const cached = treeOf(predicate) ?? this.#placeholderTrees.get(predicate);
     if (cached !== undefined) return cached;
     const memoized = cachedPredicate(
       this.#options.queries,
       predicate as unknown as Parameters<typeof cachedPredicate>[1],
     );
     const tree = treeOf(memoized) as DecisionTree;
-    this.#trees.set(predicate, tree);
+    this.#placeholderTrees.set(predicate, tree);
     return tree;
   }
 
   /** Encodes a decision tree node for the core: a result code for a leaf, or else the address of the node's copy. */
-  #wordOf(tree: DecisionTree, node: Branch | undefined, isStepPredicate: boolean): number {
+  #encodeNode(tree: DecisionTree, node: Branch | undefined, isStepPredicate: boolean): number {
     if (node === undefined) return resultCodes.unknown;
     if (typeof node === 'boolean') return node ? resultCodes.yes : resultCodes.no;
     if (node.number === 0) {
       const { tables } = this.#options;
       const { column, side } = node.query;
-      this.#node[0] = tables.function((value) => this.#next(tree, node, value, isStepPredicate));
-      this.#node[1] = isStepPredicate && side === 0 ? ~column : column;
-      node.number = tables.write(this.#node);
+      this.#nodeBuffer[0] = tables.function((value) =>
+        this.#resolveBranch(tree, node, value, isStepPredicate),
+      );
+      this.#nodeBuffer[1] = isStepPredicate && side === 0 ? ~column : column;
+      node.number = tables.write(this.#nodeBuffer);
     }
     return node.number;
   }
 
-  #next(tree: DecisionTree, node: InnerNode, value: number, isStepPredicate: boolean): number {
+  #resolveBranch(
+    tree: DecisionTree,
+    node: InnerNode,
+    value: number,
+    isStepPredicate: boolean,
+  ): number {
     const result = node.query.of(value);
     if (node.after(result) === undefined) {
       const { core, view } = this.#options;
@@ -251,7 +258,7 @@ export class CoreReader
       tree.evaluate(isStepPredicate ? view(core.sourceNow()) : target, target);
     }
     // The tree has no root if caching was disabled for its predicate.
-    return this.#wordOf(
+    return this.#encodeNode(
       tree,
       tree.root === undefined ? undefined : node.after(result),
       isStepPredicate,
@@ -259,11 +266,11 @@ export class CoreReader
   }
 
   /** Re-evaluates the cached predicates, to detect a predicate that depends on data outside the model's state. */
-  #compare(isStepPredicate: boolean): void {
+  #verifyCachedResults(isStepPredicate: boolean): void {
     const { core, view } = this.#options;
     const target = view(core.targetNow());
     const source = isStepPredicate ? view(core.sourceNow()) : target;
-    for (const one of this.#installed)
-      if (one.isStepPredicate === isStepPredicate) one.tree.compare(source, target);
+    for (const installed of this.#installed)
+      if (installed.isStepPredicate === isStepPredicate) installed.tree.compare(source, target);
   }
 }

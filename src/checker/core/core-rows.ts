@@ -17,7 +17,7 @@ const smallRowCount = 1 << 12;
  * Beyond this many columns, new ones are preallocated, since adding each separately would cost a pass over all rows.
  */
 const preallocationThreshold = 512;
-const spareBits = 3;
+const minPreallocatedBits = 3;
 /** The maximum number of bits that a column gets after an overflow, in addition to its one spare bit. */
 const maxExtraBits = 3;
 /** The largest column mask. It leaves out the sign bit, because the core compares values as signed integers. */
@@ -29,17 +29,17 @@ const rowsPerSlab = 16;
 
 export class CoreRows implements Rows {
   readonly #core: Core;
-  readonly #chunks: number;
+  readonly #chunkTable: number;
   readonly #maxColumns: number;
   readonly #onAddColumn: () => void;
   #layout: RowLayout;
   /** The width of each column in bits, from which the layout is computed. */
   #widths: readonly number[] = [];
   /** The columns that have overflowed after the table became large. */
-  readonly #outgrown = new Set<number>();
-  /** The number of allocated columns (`#columns`), and of columns in use (`#requested`). */
+  readonly #overflowedColumns = new Set<number>();
+  /** The number of allocated columns. Only the first `#usedColumns` of them are in use. */
   #columns = 0;
-  #requested = 0;
+  #usedColumns = 0;
   /** A view of the core's memory as 32-bit words. */
   memory: Int32Array;
   /** Always true: the core compares whole rows, so it does not track changes. */
@@ -55,8 +55,8 @@ export class CoreRows implements Rows {
     this.#layout = new RowLayout([]);
     core.prepare(maxColumns);
     this.memory = new Int32Array(core.memory.buffer);
-    this.#chunks = core.chunkTable();
-    while (this.#requested < columns) this.addColumn();
+    this.#chunkTable = core.chunkTable();
+    while (this.#usedColumns < columns) this.addColumn();
   }
 
   get size(): number {
@@ -69,7 +69,7 @@ export class CoreRows implements Rows {
   }
 
   addColumn(): number {
-    if (this.#requested === this.#columns) {
+    if (this.#usedColumns === this.#columns) {
       this.#onAddColumn();
       const spare = this.#columns < preallocationThreshold ? 0 : this.#columns >> 3;
       const columnCount = Math.max(
@@ -78,7 +78,7 @@ export class CoreRows implements Rows {
       );
       for (; this.#columns < columnCount; this.#columns++) this.#core.addColumn();
     }
-    return this.#requested++;
+    return this.#usedColumns++;
   }
 
   load(index: number): void {
@@ -113,7 +113,7 @@ export class CoreRows implements Rows {
     return values;
   }
 
-  /** Longer typed arrays each need a buffer outside the heap, which is slow to allocate. So several rows share one. */
+  /** Allocates a row. Long rows share a slab, because V8 would give each its own off-heap buffer, which is slow. */
   #newRow(): Int32Array {
     const length = this.#columns;
     if (length <= maxHeapRowLength) return new Int32Array(length);
@@ -129,11 +129,11 @@ export class CoreRows implements Rows {
     const layout = this.#layout;
     // A column that has been zero in every row is not in the layout yet.
     if (column >= layout.columns) return 0;
-    return layout.read(this.memory, this.#at(index), column);
+    return layout.read(this.memory, this.#rowAddress(index), column);
   }
 
-  #at(index: number): number {
-    const chunk = this.memory[this.#chunks + (index >>> chunkBits)] as number;
+  #rowAddress(index: number): number {
+    const chunk = this.memory[this.#chunkTable + (index >>> chunkBits)] as number;
     return chunk + (index & chunkMask) * this.#layout.words;
   }
 
@@ -144,12 +144,12 @@ export class CoreRows implements Rows {
   /** Writes the layout for {@link readLayout}, and then all rows as they are in memory. */
   writeTo(to: Sink): void {
     const { size, memory } = this;
-    const largest = this.#largest();
+    const largest = this.#columnMaxima();
     // A column that has been zero in every row may not be in the layout yet.
     const widths = largest.map((_, column) => this.#widths[column] ?? 0);
     to.write(Int32Array.of(largest.length, ...widths, ...largest));
     for (let from = 0; from < size; from += rowsPerChunk) {
-      const at = memory[this.#chunks + (from >>> chunkBits)] as number;
+      const at = memory[this.#chunkTable + (from >>> chunkBits)] as number;
       to.write(memory.subarray(at, at + Math.min(size - from, rowsPerChunk) * this.#layout.words));
     }
   }
@@ -173,7 +173,7 @@ export class CoreRows implements Rows {
     const buffer = new Int32Array(Math.min(rows, end - begin) * words);
     for (let next = begin; next < end; ) {
       const exists = next < this.size;
-      const at = exists ? this.#at(next) : this.#core.rowWriteAddress();
+      const at = exists ? this.#rowAddress(next) : this.#core.rowWriteAddress();
       const leftInChunk = rowsPerChunk - (next & chunkMask);
       const count = Math.min(rows, leftInChunk, (exists ? Math.min(this.size, end) : end) - next);
       const part = buffer.subarray(0, count * words);
@@ -198,9 +198,9 @@ export class CoreRows implements Rows {
 
   /** Gives each column as many bits as its largest value needs. */
   widen(): void {
-    const largest = this.#largest();
+    const largest = this.#columnMaxima();
     const widths = this.size < smallRowCount ? largest.map(bitsOf) : this.#withSpareBits(largest);
-    const minBits = this.#columns > preallocationThreshold ? spareBits : 0;
+    const minBits = this.#columns > preallocationThreshold ? minPreallocatedBits : 0;
     this.#applyLayout(
       widths.map((bits) => Math.max(bits, minBits)),
       largest,
@@ -215,18 +215,21 @@ export class CoreRows implements Rows {
     const layoutAddress = this.#core.layoutTable();
     for (const [column, value] of largest.entries())
       if (value > (this.memory[layoutAddress + column * layoutEntryWords + 2] as number))
-        this.#outgrown.add(column);
-    let widths = largest.map((value) => (value === 0 ? 0 : bitsWith(1, value)));
+        this.#overflowedColumns.add(column);
+    let widths = largest.map((value) => (value === 0 ? 0 : widthWithHeadroom(1, value)));
     const { words } = new RowLayout(widths);
-    for (const column of this.#outgrown)
+    for (const column of this.#overflowedColumns)
       for (let extraBits = 1; extraBits <= maxExtraBits; extraBits++) {
-        const wider = widths.with(column, bitsWith(1 + extraBits, largest[column] as number));
+        const wider = widths.with(
+          column,
+          widthWithHeadroom(1 + extraBits, largest[column] as number),
+        );
         if (new RowLayout(wider).words === words) widths = wider;
       }
     return widths;
   }
 
-  #largest(): readonly number[] {
+  #columnMaxima(): readonly number[] {
     const layoutAddress = this.#core.layoutTable();
     return Array.from(
       { length: this.#columns },
@@ -239,8 +242,8 @@ export class CoreRows implements Rows {
     const next = this.#core.nextLayout();
     for (const [column, value] of largest.entries()) {
       const mask = (layout.mask[column] as number) & largestMask;
-      const offset = [layout.word[column] as number, layout.shift[column] as number, mask, value];
-      this.memory.set(offset, next + column * layoutEntryWords);
+      const entry = [layout.word[column] as number, layout.shift[column] as number, mask, value];
+      this.memory.set(entry, next + column * layoutEntryWords);
     }
     this.#core.relayout(layout.words);
     this.#widths = widths;
@@ -248,6 +251,6 @@ export class CoreRows implements Rows {
   }
 }
 
-function bitsWith(capacity: number, value: number): number {
-  return Math.min(31, bitsOf(value) + capacity);
+function widthWithHeadroom(headroomBits: number, value: number): number {
+  return Math.min(31, bitsOf(value) + headroomBits);
 }

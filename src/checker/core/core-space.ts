@@ -25,16 +25,16 @@ import { StepTables } from './step-tables.ts';
 import { nodeThreads, WorkerPool } from './worker-pool.ts';
 
 /**
- * The state space of a system of machines. It uses the core unless there is symmetry, timed timing or fingerprints. The
- * core and the JavaScript search find the same states in the same order.
+ * Creates the state space of a system of machines. It uses the core unless the check uses symmetry reduction, timed
+ * timing or fingerprints. The core and the JavaScript search find the same states in the same order.
  */
 export function systemSpace(instance: Instance, options: SpaceOptions): SystemSpace {
   const { timing, store, names, order, threads = 1 } = options;
   if (timing === 'timed' || store !== 'exact' || names !== undefined)
     return new SystemSpace(instance, options);
   // Synchronous timing needs a JavaScript callback for the timers of each state, which only the main thread can make.
-  const isShared = threads > 1 && order === 'breadth-first' && timing === 'asynchronous';
-  const node = isShared ? nodeThreads() : undefined;
+  const usesWorkers = threads > 1 && order === 'breadth-first' && timing === 'asynchronous';
+  const threadsApi = usesWorkers ? nodeThreads() : undefined;
   let space: CoreSpace | undefined;
   let rows: CoreRows | undefined;
   let pool: WorkerPool | undefined;
@@ -63,11 +63,11 @@ export function systemSpace(instance: Instance, options: SpaceOptions): SystemSp
       grown: () => rows?.refreshView(),
       pause: () => pool?.pause(),
     },
-    node !== undefined,
+    threadsApi !== undefined,
   );
   if (core === undefined) return new SystemSpace(instance, options);
   rows = new CoreRows(core, fixedColumns(instance), maxColumns(instance), () => pool?.pause());
-  if (node !== undefined) pool = new WorkerPool(core, rows, node, threads - 1);
+  if (threadsApi !== undefined) pool = new WorkerPool(core, rows, threadsApi, threads - 1);
   space = new CoreSpace(instance, { ...options, rows, core, pool });
   return space;
 }
@@ -145,15 +145,15 @@ class CoreSpace extends SystemSpace {
   }
 
   #noteMiss(): void {
-    const missed = this.#core.sourceNow();
+    const missedState = this.#core.sourceNow();
     const { length } = this.#missedStates;
-    if (length === 0 || this.#missedStates.at(length - 1) !== missed)
-      this.#missedStates.push(missed);
+    if (length === 0 || this.#missedStates.at(length - 1) !== missedState)
+      this.#missedStates.push(missedState);
   }
 
   /**
-   * Saves the states, and the list of those whose expansion caused a cache miss. Re-expanding these in order repeats
-   * the same misses, which rebuilds all interned ids.
+   * Saves all states, and the indexes of the states whose expansion caused a cache miss. Re-expanding those states in
+   * order repeats the same misses, which rebuilds all interned ids.
    */
   save(to: Sink): void {
     const { sawMessages } = this.queries;
@@ -179,11 +179,11 @@ class CoreSpace extends SystemSpace {
     this.#rows.readLayout(from);
     this.begin(() => {});
     for (let at = 0, knownCount = 0; at < missedStates.length; at++) {
-      const missed = missedStates.at(at);
+      const missedState = missedStates.at(at);
       // Load the states that had been found before this one was expanded. Expanding it finds the later ones again.
-      while (knownCount < parents.length && parents.at(knownCount) < missed) knownCount++;
+      while (knownCount < parents.length && parents.at(knownCount) < missedState) knownCount++;
       readTo(knownCount);
-      this.#expand(missed, 0, visitFrom(missed));
+      this.#expand(missedState, 0, visitFrom(missedState));
     }
     readTo(parents.length);
     if (this.size !== parents.length || digestOfMoves(this.moves) !== saved.moves)
@@ -212,7 +212,10 @@ class CoreSpace extends SystemSpace {
     return this.#reader as CoreReader;
   }
 
-  /** The core's callback for a step. During `expand` it receives every step, and otherwise only those out of bounds. */
+  /**
+   * The core's callback for a step. During `expand` the core reports every step; otherwise it reports only steps that
+   * go out of bounds.
+   */
   reportStep(target: number, isFirst: boolean, label: number): void {
     if (this.#visit === undefined) this.activeReader.outside(target);
     else this.#visit(target, isFirst, this.tables.label(label));

@@ -75,7 +75,10 @@ interface MemorySize {
   readonly shared?: boolean;
 }
 
-/** The part of the WebAssembly API that is used. Its own types need the DOM or Node libraries. */
+/**
+ * The subset of the WebAssembly API used here. Declared locally, because the official types need the DOM or Node type
+ * libraries.
+ */
 interface WebAssemblyApi {
   readonly Module: new (bytes: Uint8Array) => object;
   readonly Memory: new (size: MemorySize) => Memory;
@@ -140,7 +143,7 @@ function bytesFor(isShared: boolean): Uint8Array {
   return bytes;
 }
 
-/** Releases the core. */
+/** Keeps the core's memory, zeroed, for the next search, unless it is shared or large. */
 export function releaseCore({ memory, module }: Core): void {
   if (module !== undefined || memory.buffer.byteLength > maxSpareBytes) return;
   new Uint8Array(memory.buffer).fill(0);

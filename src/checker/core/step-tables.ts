@@ -1,6 +1,6 @@
 /**
  * The transitions of a system as lookup tables, filled on demand. Each table is a function of one column's value: the
- * steps of a node in a state, the messages that a link offers, or the deliveries of a message to a node in a state.
+ * steps of a node in a state, the deliverable messages of a link, or the deliveries of a message to a node in a state.
  */
 
 import type { RoutedEnvelope } from '../../model/node/node.ts';
@@ -65,17 +65,17 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   readonly #skipsDominated: boolean;
   readonly #losses: Losses;
   /** Caches the results of `partsOfLosses` for single links while no link is cut, indexed by the link's column. */
-  readonly #partsLost: number[][] = [];
+  readonly #lossBitsByLink: number[][] = [];
   readonly #timeouts: Timeouts;
   /** The address of each timer's step list, and the buffer that returns the enabled timers to the core. */
-  readonly #timers = new Map<ActingMove, number>();
+  readonly #timerStepLists = new Map<ActingMove, number>();
   #timerBuffer = { at: 0, words: 0 };
   readonly #keepsDelivered: boolean;
   /**
    * The functions that fill the tables, indexed by id. Id 0 means no function; the functions of the nodes follow it.
    */
   readonly #functions: ((value: number) => number)[] = [() => noFunction];
-  readonly #sent = new Map<number, number>();
+  readonly #envelopeBySendFunction = new Map<number, number>();
   /** The ids of the registered functions, by a descriptive key, so that each is registered once. */
   readonly #functionIds = new Map<string, number>();
   /** The labels of steps; 0 is the loss of all messages. */
@@ -84,7 +84,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   /** The number of message bits assigned for each node (`#bitCounts`), and the bit of each envelope (`#messageBits`). */
   readonly #bitCounts: number[] = [];
   readonly #messageBits: number[] = [];
-  #links = 0;
+  #registeredLinkCount = 0;
 
   constructor(
     core: Core,
@@ -132,26 +132,30 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   }
 
   /** The decisions of the step with this label id, in the state being expanded. */
-  label(number: number): Decisions {
-    if (number !== 0) return this.#labels[number] as Decisions;
-    const all: Decision[] = [];
+  label(labelId: number): Decisions {
+    if (labelId !== 0) return this.#labels[labelId] as Decisions;
+    const drops: Decision[] = [];
     this.#eachLink((link, content, cut, isDown) => {
-      all.push(...this.#losses.dropAll(link, content, cut, isDown));
+      drops.push(...this.#losses.dropAll(link, content, cut, isDown));
     });
-    return all;
+    return drops;
   }
 
   timeouts(hasOperations: number): number {
     this.#core.flush();
     const { moves, instance, cut } = this.#columns;
-    const now = this.#rows.values(this.#core.sourceNow());
-    const locals = instance.nodes.map(({ index }) => moves.local(index, now[index] as number));
-    const state = { now, locals, cut: now[cut] as number };
+    const row = this.#rows.values(this.#core.sourceNow());
+    const locals = instance.nodes.map(({ index }) => moves.local(index, row[index] as number));
+    const state = { now: row, locals, cut: row[cut] as number };
     const lists = this.#timeouts.due(state, hasOperations === 1).map(([node, move]) => {
       const cached =
-        this.#timers.get(move) ??
-        this.#list(this.#actingSteps(node, move), { kind: 'expire', index: node, reads: [node] });
-      this.#timers.set(move, cached);
+        this.#timerStepLists.get(move) ??
+        this.#writeStepList(this.#actingSteps(node, move), {
+          kind: 'expire',
+          index: node,
+          reads: [node],
+        });
+      this.#timerStepLists.set(move, cached);
       return cached;
     });
     const awaited = locals.map(({ restarts }, node) =>
@@ -168,7 +172,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     return this.#columns.outside(this.#rows.values(index)) ?? 0;
   }
 
-  /** Registers a function and returns its number. The core calls it once for each argument. */
+  /** Registers a function and returns its id. The core calls it once for each distinct argument. */
   function(compute: (value: number) => number): number {
     return this.#functions.push(compute) - 1;
   }
@@ -189,14 +193,14 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     return at;
   }
 
-  #list(steps: readonly Step[], { kind, index, reads }: StepPosition): number {
+  #writeStepList(steps: readonly Step[], { kind, index, reads }: StepPosition): number {
     if (steps.length === 0) return this.#emptyList;
     const { faults } = this.#columns;
     const position = (stepOrder[kind] << 24) + index;
     const words = [steps.length];
     for (const { needs, label, edits } of steps) {
-      const read = (needs & ~consumesMessageBit) === 0 ? reads : [...reads, faults];
-      const bits = read.reduce((all, column) => all | (1 << (column & 31)), 0);
+      const readColumns = (needs & ~consumesMessageBit) === 0 ? reads : [...reads, faults];
+      const bits = readColumns.reduce((mask, column) => mask | (1 << (column & 31)), 0);
       words.push(
         needs,
         this.#labels.push(label) - 1,
@@ -213,7 +217,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   /** The column of the link that a send function writes to. It is allocated when the link's first message is sent. */
   columnOf(functionId: number): number {
     this.#core.flush();
-    const { column } = this.#columns.linkOf(this.#sent.get(functionId) as number);
+    const { column } = this.#columns.linkOf(this.#envelopeBySendFunction.get(functionId) as number);
     this.addLinks();
     return column;
   }
@@ -221,17 +225,18 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   /** Registers new links with the core. */
   addLinks(): void {
     const { links } = this.#columns;
-    for (; this.#links < links.length; this.#links++) {
-      const link = links[this.#links] as Link;
+    for (; this.#registeredLinkCount < links.length; this.#registeredLinkCount++) {
+      const link = links[this.#registeredLinkCount] as Link;
       const { column, target } = link;
-      const offers = this.function((content) => this.#offers(link, content));
-      const lost = [false, true].map((isUp) => this.#lossesOn(link, 0, isUp));
-      const separateLosses = this.function((value) =>
+      const deliverables = this.function((content) => this.#writeDeliverables(link, content));
+      const lossFunctions = [false, true].map((isUp) => this.#lossesOn(link, 0, isUp));
+      const lossesUnderCut = this.function((value) =>
         this.#lossesOn(link, value >> 1, (value & 1) === 1),
       );
-      const mayLose = this.#columns.cuts.mayChange || lost.some((entry) => entry !== noFunction);
+      const mayLose =
+        this.#columns.cuts.mayChange || lossFunctions.some((entry) => entry !== noFunction);
       const at = this.#core.addLink(mayLose ? 1 : 0);
-      this.#rows.memory.set([column, target, offers, ...lost, separateLosses], at);
+      this.#rows.memory.set([column, target, deliverables, ...lossFunctions, lossesUnderCut], at);
     }
   }
 
@@ -240,7 +245,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
    * bits, each message has four words: its delivery function, its test for a cut link, the link's content without the
    * message, and its bit.
    */
-  #offers({ target, contents }: Link, content: number): number {
+  #writeDeliverables({ target, contents }: Link, content: number): number {
     const deliverable = contents.deliverable(content);
     const messageBits = deliverable.map((envelope) => this.#bitOf(target, envelope));
     const words = deliverable.flatMap((envelope, position) => [
@@ -254,7 +259,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
       this.#keepsDelivered ? 0 : contents.without(content, envelope),
       messageBits[position] as number,
     ]);
-    const combinedBits = messageBits.reduce((all, sign) => all | sign, 0);
+    const combinedBits = messageBits.reduce((mask, bit) => mask | bit, 0);
     return this.write([deliverable.length, combinedBits, ...words]);
   }
 
@@ -293,7 +298,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     const { links, cut } = this.#columns;
     const link = this.#columns.linkOf(envelope);
     const reads = [target, link.column, cut];
-    return this.#list(steps, { kind: 'deliver', index: links.indexOf(link), reads });
+    return this.#writeStepList(steps, { kind: 'deliver', index: links.indexOf(link), reads });
   }
 
   /** The id of a function that maps a link's content to its message loss steps; `noFunction` if no loss is possible. */
@@ -305,7 +310,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     const reads = [link.column, link.target, cutColumn];
     const position: StepPosition = { kind: 'lose', index: links.indexOf(link), reads };
     return this.function((content) =>
-      this.#list(
+      this.#writeStepList(
         this.#losses
           .singleLosses(link, content, cut, !isUp)
           .map(({ label, left }) => ({ needs: 0, label, edits: [link.column, left] })),
@@ -315,14 +320,14 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   }
 
   /**
-   * The bit flags to store for the step that loses all messages of the state being expanded. They are the union of
-   * `partsOf` over the links; `partsOf` must be pure.
+   * The label bits to store for the step that drops all messages of the state being expanded: the union of `partsOf`
+   * over the links. `partsOf` must be pure.
    */
   partsOfLosses(partsOf: (lost: Decisions) => number): number {
     let parts = 0;
     this.#eachLink((link, content, cut, isDown) => {
-      const cached = this.#partsLost[link.column] ?? [];
-      this.#partsLost[link.column] = cached;
+      const cached = this.#lossBitsByLink[link.column] ?? [];
+      this.#lossBitsByLink[link.column] = cached;
       const at = 2 * content + (isDown ? 1 : 0);
       let linkParts = cut === 0 ? cached[at] : undefined;
       if (linkParts === undefined) {
@@ -354,8 +359,8 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   #movesOf(node: number, state: number): number {
     const moves = this.#columns.moves.local(node, state);
     const position = { index: node, reads: [node] };
-    const stepsOf = (all: readonly ActingMove[], fault = 0): readonly Step[] =>
-      all.flatMap((move) => this.#actingSteps(node, move, fault));
+    const stepsOf = (actingMoves: readonly ActingMove[], fault = 0): readonly Step[] =>
+      actingMoves.flatMap((move) => this.#actingSteps(node, move, fault));
     const faults = [
       ...stepsOf(moves.lostForces, bitOf('lostForces')),
       ...stepsOf(moves.failedWrites, bitOf('failedWrites')),
@@ -366,13 +371,13 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
         : [this.#step(node, moves.loseDisk, bitOf('diskLosses'))]),
     ];
     const lists = [
-      this.#list(stepsOf(moves.steps), { kind: 'act', ...position }),
-      this.#list(stepsOf(moves.operations), { kind: 'operate', ...position }),
-      this.#list(stepsOf(moves.expirations.map(({ move }) => move)), {
+      this.#writeStepList(stepsOf(moves.steps), { kind: 'act', ...position }),
+      this.#writeStepList(stepsOf(moves.operations), { kind: 'operate', ...position }),
+      this.#writeStepList(stepsOf(moves.expirations.map(({ move }) => move)), {
         kind: 'expire',
         ...position,
       }),
-      this.#list(faults, { kind: 'fail', ...position }),
+      this.#writeStepList(faults, { kind: 'fail', ...position }),
     ];
     // One flag for each non-empty list; see kindBit in loop/steps.ts.
     const kinds = lists.reduce(
@@ -391,8 +396,11 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     const { cut: column, cuts, faults } = this.#columns;
     const position: StepPosition = { kind: 'cut', index: 0, reads: [column] };
     if (cut !== 0)
-      return this.#list([{ needs: 0, label: [{ type: 'mend' }], edits: [column, 0] }], position);
-    return this.#list(
+      return this.#writeStepList(
+        [{ needs: 0, label: [{ type: 'mend' }], edits: [column, 0] }],
+        position,
+      );
+    return this.#writeStepList(
       cuts.partitions.map(({ decision, cut: after }) => ({
         needs: bitOf('partitions'),
         label: [decision],
@@ -407,12 +415,12 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     node: number,
     { whole, interrupted }: ActingMove,
     needs = 0,
-    first: readonly number[] = [],
+    initialEdits: readonly number[] = [],
   ): readonly Step[] {
     return [
-      this.#step(node, whole, needs, first),
+      this.#step(node, whole, needs, initialEdits),
       ...interrupted.map((move) => {
-        const { edits, ...step } = this.#step(node, move, needs | bitOf('crashes'), first);
+        const { edits, ...step } = this.#step(node, move, needs | bitOf('crashes'), initialEdits);
         return {
           ...step,
           edits: [...edits, ~this.#countFunction('crashes'), this.#columns.faults],
@@ -421,19 +429,19 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     ];
   }
 
-  #step(node: number, move: Move, needs: number, first: readonly number[] = []): Step {
+  #step(node: number, move: Move, needs: number, initialEdits: readonly number[] = []): Step {
     const { observed, history, faults } = this.#columns;
     const { next, sends, times, marks, fault, label } = move;
-    const edits = [...first, node, next];
+    const edits = [...initialEdits, node, next];
     for (const [index, envelope] of sends.entries())
       edits.push(~this.#sendFunction(envelope, times?.[index] ?? 1), unknownColumn);
     if (marks !== 0) {
       const { observedStates } = this.#columns.moves;
       const observe = (value: number): number => observedStates.observe(value, marks);
-      const follow = (value: number): number => observedStates.historyAfter(value, marks);
+      const extendHistory = (value: number): number => observedStates.historyAfter(value, marks);
       edits.push(~this.#functionOnce(`observe ${marks}`, observe), observed);
       if (history !== undefined)
-        edits.push(~this.#functionOnce(`follow ${marks}`, follow), history);
+        edits.push(~this.#functionOnce(`follow ${marks}`, extendHistory), history);
     }
     if (fault !== undefined) edits.push(~this.#countFunction(fault), faults);
     return { needs, label, edits };
@@ -443,7 +451,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
     const send = this.#functionOnce(`send ${envelope} ${times}`, (content) =>
       this.#columns.linkOf(envelope).contents.with(content, envelope, times),
     );
-    this.#sent.set(send, envelope);
+    this.#envelopeBySendFunction.set(send, envelope);
     return send;
   }
 

@@ -9,7 +9,8 @@ interface PoolSizes {
   /** The number of consecutive rows that one thread expands at a time. */
   readonly batch: number;
   /**
-   * The number of queued rows at which the workers are started. A search of that size usually outlasts their startup.
+   * The workers start once this many rows are queued. A search of that size usually runs longer than they take to
+   * start.
    */
   readonly waiting: number;
 }
@@ -26,7 +27,7 @@ const controlWord = { ended: 0, bell: 1, facts: 2, unused: 3, batches: 4 } as co
 const batchField = { state: 0, from: 1, to: 2, all: 3 } as const;
 const batchControlWords = 4;
 const batchState = { empty: 0, offered: 1, taken: 2, done: 3, wanted: 4 } as const;
-/** A worker checks after this many rows whether the main thread is waiting for its batch. */
+/** A worker checks whether the main thread is waiting for its batch each time it has expanded this many rows. */
 const rowsPerPoll = 64;
 
 /**
@@ -88,7 +89,7 @@ while (Atomics.load(control, ${controlWord.ended}) === 0) {
 }
 `;
 
-/** The part of Node's threads API that is used, without Node's types. */
+/** The subset of `node:worker_threads` used here, declared locally to avoid depending on Node's types. */
 interface Threads {
   readonly Worker: new (
     code: string,
@@ -107,53 +108,54 @@ export function nodeThreads(): Threads | undefined {
 export class WorkerPool {
   readonly #core: Core;
   readonly #threads: Threads;
-  readonly #workers: number;
+  readonly #workerCount: number;
   readonly #rows: { readonly size: number; readonly memory: Int32Array };
   readonly #control: Int32Array<SharedArrayBuffer>;
-  readonly #count: number;
+  readonly #batchCount: number;
   /** The addresses of the descriptor and of the output buffers; 0 before the workers start. */
   #descriptor = 0;
-  #batches = 0;
-  #hasChanged = true;
+  #outputBuffers = 0;
+  #isDescriptorStale = true;
   /** The current batch, and the address of its results if a worker has expanded it. */
   #from = 0;
   #to = 0;
   #resultTable = 0;
   /** 1 if the workers report steps to already visited states in the current batch, 0 if they only count them. */
-  #all = 0;
+  #reportsVisited = 0;
 
   constructor(
     core: Core,
     rows: { readonly size: number; readonly memory: Int32Array },
     threads: Threads,
-    workers: number,
+    workerCount: number,
   ) {
     this.#core = core;
     this.#rows = rows;
     this.#threads = threads;
-    this.#workers = workers;
-    this.#count = (workers + 1) * batchesPerWorker;
-    const words = controlWord.batches + this.#count * batchControlWords;
+    this.#workerCount = workerCount;
+    this.#batchCount = (workerCount + 1) * batchesPerWorker;
+    const words = controlWord.batches + this.#batchCount * batchControlWords;
     this.#control = new Int32Array(new SharedArrayBuffer(4 * words));
   }
 
   /**
-   * Looks up the workers' results for a row. Returns the end of its batch and the address of its results, or 0 if the
-   * main thread must expand it. Rows must be requested in order. `all` is 1 if steps to visited states are needed.
+   * Looks up the workers' results for a row. Returns the end of the row's batch and the address of its results; the
+   * address is 0 if the main thread must expand the row. Rows must be requested in order. `needsVisited` is 1 if steps
+   * to visited states are needed.
    */
-  at(index: number, all: number): readonly [end: number, places: number] {
-    if (index >= this.#to) this.#enterBatch(index, all);
+  at(index: number, needsVisited: number): readonly [end: number, places: number] {
+    if (index >= this.#to) this.#enterBatch(index, needsVisited);
     // An earlier row is expanded again to rebuild a path, which can need steps that the workers only counted.
     if (index < this.#from) return [index + 1, 0];
     if (this.#resultTable === 0) return [this.#to, 0];
-    if (all !== 0 && this.#all === 0) return [index + 1, 0];
+    if (needsVisited !== 0 && this.#reportsVisited === 0) return [index + 1, 0];
     return [this.#to, this.#resultTable + index - this.#from];
   }
 
   /** Blocks until no worker is reading the memory. The workers' results stay valid. */
   pause(): void {
-    if (this.#batches === 0) return;
-    this.#hasChanged = true;
+    if (this.#outputBuffers === 0) return;
+    this.#isDescriptorStale = true;
     for (let at = controlWord.batches; at < this.#control.length; at += batchControlWords)
       this.#settleBatch(at);
   }
@@ -176,31 +178,31 @@ export class WorkerPool {
     Atomics.notify(this.#control, controlWord.bell);
   }
 
-  #batchAt(number: number): number {
-    return controlWord.batches + (number % this.#count) * batchControlWords;
+  #batchAt(batchIndex: number): number {
+    return controlWord.batches + (batchIndex % this.#batchCount) * batchControlWords;
   }
 
-  #enterBatch(index: number, all: number): void {
+  #enterBatch(index: number, needsVisited: number): void {
     const control = this.#control;
     const { batch } = defaultSizes;
-    if (this.#batches === 0) {
+    if (this.#outputBuffers === 0) {
       this.#to = index + batch;
       if (this.#rows.size - index < defaultSizes.waiting) return;
       this.#start();
     } else if (this.#resultTable !== 0)
       Atomics.store(control, this.#batchAt(this.#from / batch), batchState.empty);
-    const number = Math.floor(index / batch);
-    this.#from = number * batch;
+    const batchIndex = Math.floor(index / batch);
+    this.#from = batchIndex * batch;
     this.#to = this.#from + batch;
-    const at = this.#batchAt(number);
+    const at = this.#batchAt(batchIndex);
     const isDone = control[at + batchField.from] === this.#from && this.#settleBatch(at);
     this.#resultTable = isDone ? this.#resultTableOf(at) : 0;
-    this.#all = control[at + batchField.all] as number;
-    this.#offer(number + 1, all);
+    this.#reportsVisited = control[at + batchField.all] as number;
+    this.#offer(batchIndex + 1, needsVisited);
   }
 
   #resultTableOf(at: number): number {
-    return this.#batches + ((at - controlWord.batches) / batchControlWords) * batchWords;
+    return this.#outputBuffers + ((at - controlWord.batches) / batchControlWords) * batchWords;
   }
 
   /**
@@ -217,23 +219,27 @@ export class WorkerPool {
     return Atomics.load(control, at) === batchState.done;
   }
 
-  #offer(first: number, all: number): void {
+  #offer(firstBatch: number, needsVisited: number): void {
     const control = this.#control;
     const { batch } = defaultSizes;
     const { size } = this.#rows;
-    if (this.#hasChanged) this.#core.describeTo(this.#descriptor);
-    this.#hasChanged = false;
+    if (this.#isDescriptorStale) this.#core.describeTo(this.#descriptor);
+    this.#isDescriptorStale = false;
     Atomics.store(control, controlWord.facts, this.#core.cacheSize());
     Atomics.store(control, controlWord.unused, this.#core.unusedFrom());
     let hasOffered = false;
-    for (let number = first; number < first + this.#count - 1; number++) {
-      const from = number * batch;
+    for (
+      let batchIndex = firstBatch;
+      batchIndex < firstBatch + this.#batchCount - 1;
+      batchIndex++
+    ) {
+      const from = batchIndex * batch;
       if (from + batch > size) break;
-      const at = this.#batchAt(number);
+      const at = this.#batchAt(batchIndex);
       if (Atomics.load(control, at) !== batchState.empty) continue;
       control[at + batchField.from] = from;
       control[at + batchField.to] = from + batch;
-      control[at + batchField.all] = all;
+      control[at + batchField.all] = needsVisited;
       Atomics.store(control, at, batchState.offered);
       hasOffered = true;
     }
@@ -244,13 +250,13 @@ export class WorkerPool {
     const { memory, module } = this.#core;
     this.#descriptor = this.#core.allocate(descriptorWords);
     const privateWords = this.#core.ownWords();
-    const first = this.#core.allocate(privateWords * this.#workers);
-    this.#batches = this.#core.allocate(batchWords * this.#count);
-    for (let thread = 0; thread < this.#workers; thread++) {
+    const privateBase = this.#core.allocate(privateWords * this.#workerCount);
+    this.#outputBuffers = this.#core.allocate(batchWords * this.#batchCount);
+    for (let thread = 0; thread < this.#workerCount; thread++) {
       const addresses = {
         about: this.#descriptor,
-        own: first + thread * privateWords,
-        batches: this.#batches,
+        own: privateBase + thread * privateWords,
+        batches: this.#outputBuffers,
       };
       const workerData = { module, memory, control: this.#control, batchWords, ...addresses };
       new this.#threads.Worker(workerCode, { eval: true, execArgv: [], workerData }).unref();

@@ -57,19 +57,19 @@ function movesAlong(
   graph.begin(graph.starts[first] ?? 0);
   let source = first;
   const steps = rest.map((target) => {
-    const before = stutters;
-    let found: { readonly move: Move; readonly after: MoveOccurrence[] } | undefined;
+    const sourceStutters = stutters;
+    let match: { readonly move: Move; readonly after: MoveOccurrence[] } | undefined;
     stutters = [];
     graph.expand(source, (reached, _isNew, move) => {
-      if (reached === target) found ??= { move, after: stutters };
+      if (reached === target) match ??= { move, after: stutters };
       stutters = [];
     });
     // A self-loop here means that a transition property fails on a step that changes nothing. The check restarts
     // without saturation, to decide whether such a step exists.
-    if (found === undefined || target === source) throw new ReductionIsVisible();
+    if (match === undefined || target === source) throw new ReductionIsVisible();
     source = target;
-    stutters = found.after;
-    return [...before, { move: found.move, isNeeded: true }];
+    stutters = match.after;
+    return [...sourceStutters, { move: match.move, isNeeded: true }];
   });
   graph.onStutters = undefined;
   return steps;

@@ -32,7 +32,7 @@ export function assumeObsolete(columns: Columns, scope: FullScope, budget: Budge
   let limit = Math.min(initialStateLimit, budget.maxStates);
   const progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
 
-  const isExhausted = (states: SaturatedStates): boolean => {
+  const exploreWithinLimit = (states: SaturatedStates): boolean => {
     for (const start of instance.starts.keys()) states.begin(start);
     let levelEnd = 0;
     progress.depth = 0;
@@ -49,7 +49,7 @@ export function assumeObsolete(columns: Columns, scope: FullScope, budget: Budge
   const verified = withBudget(budget.pulse && (() => budget.pulse?.(progress) !== false), () => {
     for (;;) {
       const inboxes = createInboxes();
-      const isComplete = isExhausted(new SaturatedStates(columns, scope, inboxes));
+      const isComplete = exploreWithinLimit(new SaturatedStates(columns, scope, inboxes));
       const isSound = obsolete.map((messages) => messages.verify()).every(Boolean);
       if (isComplete && isSound) return inboxes;
       if (isComplete) continue;

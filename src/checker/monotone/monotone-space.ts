@@ -63,11 +63,11 @@ export class MonotoneSpace implements Space<Decisions, Cursor> {
     return this.moves.observedStates.audit;
   }
 
-  begin(found: (index: number) => void): number {
+  begin(onState: (index: number) => void): number {
     const { starts } = this.moves.instance;
     for (const start of starts.keys()) {
       const index = this.#states.begin(start);
-      if (index !== undefined) found(index);
+      if (index !== undefined) onState(index);
     }
     return starts.length;
   }

@@ -9,7 +9,10 @@ import { pollBudget } from '../search/budget.ts';
 import type { ActingMove, Move } from '../states/move.ts';
 import type { Moves } from '../states/moves.ts';
 
-/** The envelopes that a node sends in response to a message without changing; undefined if the message changes it. */
+/**
+ * The envelopes that a node sends in response to a message that leaves its state unchanged; undefined if the message
+ * changes its state.
+ */
 type Responses = readonly number[] | undefined;
 
 const noResponses: Responses = [];
@@ -111,23 +114,23 @@ export class ObsoleteMessages {
       if (responses !== undefined)
         for (const next of this.#successors[state] ?? []) queue.add(next);
     }
-    const effective: number[] = [];
+    const changedStates: number[] = [];
     const sendersOf = new Map<number, Set<number>>();
     for (const [state, responses] of responsesByState) {
-      if (responses === undefined) effective.push(state);
+      if (responses === undefined) changedStates.push(state);
       for (const response of responses ?? []) statesOf(sendersOf, response).add(state);
     }
-    for (const state of this.#ancestors(effective)) refuted.add(state);
+    for (const state of this.#ancestors(changedStates)) refuted.add(state);
     for (const senders of sendersOf.values())
       for (const state of this.#ancestors(senders))
         if (responsesByState.has(state) && !senders.has(state)) refuted.add(state);
   }
 
   #ancestors(states: Iterable<number>): ReadonlySet<number> {
-    const found = new Set(states);
-    for (const state of found)
-      for (const before of this.#predecessors[state] ?? []) found.add(before);
-    return found;
+    const ancestors = new Set(states);
+    for (const state of ancestors)
+      for (const predecessor of this.#predecessors[state] ?? []) ancestors.add(predecessor);
+    return ancestors;
   }
 }
 

@@ -26,7 +26,7 @@ export class SaturatedStates {
   /** The envelopes that the current step has yet to send. */
   readonly #pending: number[] = [];
   /** For each envelope, the last step that sent it. This stops two nodes from responding to each other forever. */
-  readonly #sentIn: number[] = [];
+  readonly #lastSentInStep: number[] = [];
   #step = 0;
 
   constructor(columns: Columns, scope: FullScope, inboxes: readonly Inboxes[]) {
@@ -113,7 +113,7 @@ export class SaturatedStates {
     this.onStutters?.(stutters);
   }
 
-  /** Sends the pending envelopes, and the responses to them, and adds the row. */
+  /** Sends the pending envelopes and, transitively, the responses to them. Then adds the row to the visited set. */
   #saturate(): number {
     const { envelopes } = this.#columns.moves;
     const step = ++this.#step;
@@ -122,8 +122,8 @@ export class SaturatedStates {
       envelope !== undefined;
       envelope = this.#pending.pop()
     ) {
-      if (this.#sentIn[envelope] === step) continue;
-      this.#sentIn[envelope] = step;
+      if (this.#lastSentInStep[envelope] === step) continue;
+      this.#lastSentInStep[envelope] = step;
       const target = envelopes[envelope]?.target as number;
       this.#set(
         target,

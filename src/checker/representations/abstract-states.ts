@@ -35,8 +35,8 @@ export interface StateTable {
 interface StatePredicate {
   readonly holds: (state: unknown) => boolean;
   /**
-   * The predicate's result when it decides nothing, such as true for an invariant. The opposite result in the search is
-   * a real witness, so other representations need not agree with it.
+   * The predicate result that leaves the property undecided, such as true for an invariant. If the search saw the
+   * opposite result, that is already a real witness, so other representations need not agree with it.
    */
   readonly usual: boolean | undefined;
 }
@@ -51,7 +51,7 @@ export function abstractRepresentations(
   const keyOfStep = ({ target, label }: NumberedStep): number | string =>
     system.fairness === undefined ? target : `${target} ${label}`;
 
-  const numberStep = (id: number, state: unknown, step: Successor<unknown>, likelyId?: number) => {
+  const resolveStep = (id: number, state: unknown, step: Successor<unknown>, likelyId?: number) => {
     const target = table.find(step.state, likelyId);
     if (target === undefined) throw new RepresentationMismatch();
     if (target < 0) return { target, label: step.label };
@@ -73,7 +73,7 @@ export function abstractRepresentations(
     audit.spend(1 + (expected?.length ?? 0));
     if (expected === undefined) return;
     const actual = [...system.next(state, parameters)].map((step, position) =>
-      numberStep(id, state, step, expected[position]?.target),
+      resolveStep(id, state, step, expected[position]?.target),
     );
     if (!haveSameMembers(actual.map(keyOfStep), expected.map(keyOfStep)))
       throw new RepresentationMismatch();
@@ -111,9 +111,12 @@ function predicatesOf(properties: readonly Property<unknown>[]) {
   return { ofStates: statePredicates, ofSteps: stepPredicates };
 }
 
-function haveSameMembers<T>(items: readonly T[], others: readonly T[]): boolean {
-  if (items.length === others.length && items.every((one, index) => one === others[index]))
+function haveSameMembers<T>(items: readonly T[], otherItems: readonly T[]): boolean {
+  if (
+    items.length === otherItems.length &&
+    items.every((item, index) => item === otherItems[index])
+  )
     return true;
-  const [itemSet, other] = [new Set(items), new Set(others)];
-  return itemSet.size === other.size && items.every((one) => other.has(one));
+  const [itemSet, otherSet] = [new Set(items), new Set(otherItems)];
+  return itemSet.size === otherSet.size && items.every((item) => otherSet.has(item));
 }

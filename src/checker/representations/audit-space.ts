@@ -1,5 +1,6 @@
 /**
- * Audits a searched system of machines for dependence on key order or object identity: first moves, then predicates.
+ * After a search, audits a system of machines for dependence on key order or object identity: first its moves, then its
+ * predicates.
  */
 import { pollBudget } from '../search/budget.ts';
 import type { Decisions, Space } from '../search/space.ts';

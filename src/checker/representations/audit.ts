@@ -29,14 +29,15 @@ export interface Alternatives<T = unknown> {
 }
 
 /**
- * The minimum budget of an audit, in steps: enough for all orders of five keys. The first half goes to random walks.
+ * The minimum budget of an audit, in steps: enough for all permutations of five keys. The first half is spent on random
+ * walks.
  */
 const minSteps = 1000;
 /** The audit's additional budget, as a fraction of the steps that the search took. */
 const auditBudgetRatio = 1 / 4;
 /**
- * The limit on pending alternatives beyond the first of each value. Further ones are dropped, since the audit could not
- * be exhaustive anyway.
+ * The limit on pending alternatives in total, not counting the first pending alternative of each value. Further
+ * alternatives are dropped, since the audit could not be exhaustive anyway.
  */
 const maxPendingAlternatives = 2000;
 
@@ -48,9 +49,9 @@ export class Audit {
    * The values that have alternative representations, in order of discovery: those near the initial state come first.
    */
   readonly #values = new Set<Alternatives>();
-  #surplus = 0;
+  #surplusCount = 0;
   #budget = 0;
-  #tests = 0;
+  #testCount = 0;
   /** The values that gained an alternative representation during the current step of a walk. */
   #touched: Alternatives[] | undefined;
 
@@ -63,10 +64,10 @@ export class Audit {
     const { pending } = value;
     this.#touched?.push(value);
     if (pending.length === 0) this.#values.add(value);
-    else if (this.#surplus >= maxPendingAlternatives && pending.length > 1) {
+    else if (this.#surplusCount >= maxPendingAlternatives && pending.length > 1) {
       pending.pop();
       this.isExhaustive = false;
-    } else this.#surplus++;
+    } else this.#surplusCount++;
     pending.push(representation);
   }
 
@@ -89,7 +90,7 @@ export class Audit {
     const total = minSteps + searchSteps * auditBudgetRatio;
     this.#budget = total;
     this.#walkUntil(total - minSteps / 2);
-    const stepsPerTest = Math.max(1, (total - this.#budget) / this.#tests);
+    const stepsPerTest = Math.max(1, (total - this.#budget) / this.#testCount);
     this.#sweep(this.#budget / stepsPerTest);
     this.#walkUntil(0);
     this.isExhaustive &&= [...this.#values].every((value) => !this.#takeNewest(value));
@@ -122,18 +123,19 @@ export class Audit {
 
   /**
    * Tests one alternative of each value that has not been tested yet. Predicates are tested for all such values, and
-   * steps for about `maxTests` of them. It takes the newest alternative, which descends from the others and so differs
-   * most.
+   * steps for about `maxTests` of them. The newest alternative is chosen, because it derives from the older ones and so
+   * differs most from the original.
    */
   #sweep(maxTests: number): void {
-    const sizes = new Map<string, number>();
+    const groupSizes = new Map<string, number>();
     for (const value of this.#values)
-      if (value.tested.length === 0) sizes.set(value.kind(), (sizes.get(value.kind()) ?? 0) + 1);
-    const quota = maxMinFairQuota([...sizes.values()], Math.max(0, maxTests));
+      if (value.tested.length === 0)
+        groupSizes.set(value.kind(), (groupSizes.get(value.kind()) ?? 0) + 1);
+    const quota = maxMinFairQuota([...groupSizes.values()], Math.max(0, maxTests));
     if (Number.isFinite(quota)) this.isExhaustive = false;
     for (const value of this.#values) {
       if (value.tested.length > 0) continue;
-      const size = sizes.get(value.kind());
+      const size = groupSizes.get(value.kind());
       const hasSteps = size === undefined ? this.mayContinue() : this.random() * size < quota;
       this.#testNewest(value, hasSteps);
     }
@@ -142,7 +144,7 @@ export class Audit {
   /** Tests the newest pending representation of a value. False if there was none. */
   #testNewest(value: Alternatives, hasSteps: boolean): boolean {
     if (!this.#takeNewest(value)) return false;
-    this.#tests++;
+    this.#testCount++;
     runOnAlternative(() => value.test(value.tested.at(-1), hasSteps));
     return true;
   }
@@ -150,7 +152,7 @@ export class Audit {
   /** Moves the newest pending representation to the tested list, skipping duplicates. False if there is none. */
   #takeNewest(value: Alternatives): boolean {
     while (value.pending.length > 0) {
-      if (value.pending.length > 1) this.#surplus--;
+      if (value.pending.length > 1) this.#surplusCount--;
       const representation = value.pending.pop();
       if (value.isNew(representation)) return value.tested.push(representation) > 0;
     }
@@ -159,8 +161,8 @@ export class Audit {
 }
 
 /**
- * Runs user code on an alternative representation. An error there is a difference in behaviour. If the representation
- * is reachable, the exact search meets the error again and reports it with its path.
+ * Runs user code on an alternative representation. An error counts as a difference in behaviour. If the representation
+ * is reachable, the search with exact keys hits the same error and reports it with its path.
  */
 export function runOnAlternative<T>(work: () => T): T {
   try {

@@ -3,11 +3,11 @@
  * if all demands fit.
  */
 export function maxMinFairQuota(demands: readonly number[], budget: number): number {
-  let left = budget;
+  let remaining = budget;
   for (const [servedCount, demand] of demands.toSorted((a, b) => a - b).entries()) {
-    const share = left / (demands.length - servedCount);
+    const share = remaining / (demands.length - servedCount);
     if (demand > share) return share;
-    left -= demand;
+    remaining -= demand;
   }
   return Number.POSITIVE_INFINITY;
 }

@@ -12,8 +12,11 @@ import type { ActingMove, LocalMoves, Move } from '../states/move.ts';
 export function areNodesIdentical(a: NodeState, b: NodeState): boolean {
   return (
     a.running.every(({ state }, position) => {
-      const other = b.running[position]?.state;
-      return other !== undefined && (state === other || areProcessesIdentical(state, other));
+      const counterpart = b.running[position]?.state;
+      return (
+        counterpart !== undefined &&
+        (state === counterpart || areProcessesIdentical(state, counterpart))
+      );
     }) &&
     haveSameKeyOrder(a.disk, b.disk) &&
     haveSameKeyOrder(a.agenda, b.agenda) &&
@@ -32,7 +35,8 @@ function areProcessesIdentical(a: ProcessState, b: ProcessState): boolean {
 
 /**
  * Compares moves by their effect. A broadcast to `Object.keys(peers)` sends in key order, but that order only matters
- * within one queue. (It also decides what a crash between two sends keeps, which shows in the interrupted moves.)
+ * within one queue. (The order also determines which messages are sent before a crash; comparing the interrupted moves
+ * covers that.)
  */
 export class MoveComparison {
   readonly #queueOf: (envelope: number) => number;
@@ -51,17 +55,18 @@ export class MoveComparison {
     areListsEqual(
       a.expirations,
       b.expirations,
-      (one, other) =>
-        this.#isSameActing(one.move, other.move) &&
-        isEqualData(one.suspects?.toSorted(), other.suspects?.toSorted()),
+      (left, right) =>
+        this.#isSameActing(left.move, right.move) &&
+        isEqualData(left.suspects?.toSorted(), right.suspects?.toSorted()),
     ) &&
     a.crash?.next === b.crash?.next &&
     a.loseDisk?.next === b.loseDisk?.next;
 
   readonly #isSameActing = (a: ActingMove, b: ActingMove): boolean =>
-    this.#move(a.whole, b.whole) && areListsEqual(a.interrupted, b.interrupted, this.#move);
+    this.#isSameMove(a.whole, b.whole) &&
+    areListsEqual(a.interrupted, b.interrupted, this.#isSameMove);
 
-  readonly #move = (a: Move, b: Move): boolean =>
+  readonly #isSameMove = (a: Move, b: Move): boolean =>
     a.next === b.next &&
     a.marks === b.marks &&
     isEqualData(a.label, b.label) &&
@@ -82,5 +87,5 @@ function areListsEqual<T>(
   b: readonly T[],
   isSame: (a: T, b: T) => boolean,
 ): boolean {
-  return a.length === b.length && a.every((one, index) => isSame(one, b[index] as T));
+  return a.length === b.length && a.every((item, index) => isSame(item, b[index] as T));
 }

@@ -41,19 +41,19 @@ export function auditPredicates(space: AuditedSpace, audit: Audit): void {
   for (const evaluations of space.columns.evaluations) {
     if (runOnAlternative(() => repeatEvaluations(space, evaluations, audit)) === 'same reads')
       continue;
-    // Short-circuit evaluation hid some reads from the search, so this evaluation does not stand for all states with
-    // the same reads.
+    // With another representation the predicate read more of the state, which short-circuit evaluation had hidden from
+    // the search. So a recorded evaluation does not represent all states with the same reads; scan them all.
     if (space.scan === undefined) throw new NeedsStates();
-    const { predicate, isStepPredicate: isOfSteps } = evaluations;
-    const all = new Evaluations(predicate, isOfSteps);
-    space.scan(isOfSteps, (rows) =>
-      all.offer(() => {
+    const { predicate, isStepPredicate } = evaluations;
+    const scanned = new Evaluations(predicate, isStepPredicate);
+    space.scan(isStepPredicate, (rows) =>
+      scanned.offer(() => {
         const { before, after } = rows();
         const result = predicate(...viewsOf(space, { before, after, reads: undefined }, keepFirst));
         return { before, after, reads: undefined, result };
       }),
     );
-    runOnAlternative(() => repeatEvaluations(space, all, audit));
+    runOnAlternative(() => repeatEvaluations(space, scanned, audit));
   }
 }
 
@@ -173,8 +173,8 @@ function combinationsOf(slots: readonly Slot[]): number {
 /** The chosen representation of each slot, by name: 0 for the one that the search used, n for the nth alternative. */
 type SlotChoices = ReadonlyMap<string, number>;
 
-function nthCombination(slots: readonly Slot[], number: number): SlotChoices {
-  let rest = number;
+function nthCombination(slots: readonly Slot[], combinationIndex: number): SlotChoices {
+  let rest = combinationIndex;
   return new Map(
     slots.map(({ name, alternatives }) => {
       const pick = rest % (alternatives.length + 1);
@@ -189,11 +189,11 @@ function nthCombination(slots: readonly Slot[], number: number): SlotChoices {
  * drawn uniformly.
  */
 function sampleCombination(slots: readonly Slot[], round: number, { random }: Audit): SlotChoices {
-  const first = Math.floor(random() * slots.length);
+  const pinnedSlot = Math.floor(random() * slots.length);
   return new Map(
     slots.map(({ name, alternatives: { length } }, position) => [
       name,
-      position === first ? 1 + (round % length) : Math.floor(random() * (length + 1)),
+      position === pinnedSlot ? 1 + (round % length) : Math.floor(random() * (length + 1)),
     ]),
   );
 }

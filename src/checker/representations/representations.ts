@@ -48,14 +48,16 @@ export class Representations<T> {
   }
 
   /**
-   * Records the representation of a value that was interned as `id`. False if it is known to be the same as the first.
+   * Records the representation of a value that was interned as `id`. Returns false if it is known to be identical to
+   * the representation that the search uses.
    */
   note(id: number, value: T): boolean {
     const domain = this.#domain;
     if (!this.#isMerging || Object.is(domain.first(id), value)) return false;
     const alternatives = this.#alternatives.get(id);
     const newest = alternatives?.pending.at(-1);
-    // Once the audit only samples, any alternative will do, so comparisons are deferred until one is sampled.
+    // Once the audit is no longer exhaustive, any alternative is a valid sample, so defer the comparisons until an
+    // alternative is picked.
     if (newest === undefined || this.#audit.isExhaustive) {
       if (domain.isIdentical(domain.first(id), value)) return false;
       if (newest !== undefined && domain.isIdentical(newest, value)) return true;
@@ -100,7 +102,7 @@ export class Representations<T> {
     this.#dependents[id].push(dependent as AnyCachedComputation);
   }
 
-  #all(id: number): readonly T[] {
+  #representationsOf(id: number): readonly T[] {
     return [this.#domain.first(id), ...this.tested(id)];
   }
 
@@ -136,11 +138,14 @@ export class Representations<T> {
     for (const { of, id: ownId, other, otherId, result, hasResult } of this.#dependents[id] ??
       emptyList) {
       if (of === this && ownId === id)
-        this.#testWith(other === undefined ? [undefined] : other.#all(otherId), (partner) =>
-          hasResult(result, representation, partner),
+        this.#testWith(
+          other === undefined ? [undefined] : other.#representationsOf(otherId),
+          (partner) => hasResult(result, representation, partner),
         );
       if (other === this && otherId === id)
-        this.#testWith(of.#all(ownId), (partner) => hasResult(result, partner, representation));
+        this.#testWith(of.#representationsOf(ownId), (partner) =>
+          hasResult(result, partner, representation),
+        );
     }
   }
 

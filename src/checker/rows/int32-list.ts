@@ -16,7 +16,7 @@ export class Int32List {
   push(value: number): void {
     const slot = this.length & chunkMask;
     let chunk = this.#chunks[this.length >>> chunkBits];
-    if (chunk === undefined || slot === chunk.length) chunk = this.#longerChunk(chunk);
+    if (chunk === undefined || slot === chunk.length) chunk = this.#growChunk(chunk);
     chunk[slot] = value;
     this.length++;
   }
@@ -25,7 +25,7 @@ export class Int32List {
     for (let at = 0; at < values.length; ) {
       const slot = this.length & chunkMask;
       let chunk = this.#chunks[this.length >>> chunkBits];
-      if (chunk === undefined || slot === chunk.length) chunk = this.#longerChunk(chunk);
+      if (chunk === undefined || slot === chunk.length) chunk = this.#growChunk(chunk);
       const part = values.subarray(at, at + chunk.length - slot);
       chunk.set(part, slot);
       this.length += part.length;
@@ -33,10 +33,10 @@ export class Int32List {
     }
   }
 
-  #longerChunk(before: Int32Array | undefined): Int32Array {
+  #growChunk(oldChunk: Int32Array | undefined): Int32Array {
     const isFirst = this.length < chunkSize;
     const chunk = new Int32Array(isFirst ? Math.max(initialCapacity, 4 * this.length) : chunkSize);
-    if (before !== undefined) chunk.set(before);
+    if (oldChunk !== undefined) chunk.set(oldChunk);
     this.#chunks[this.length >>> chunkBits] = chunk;
     return chunk;
   }
@@ -58,10 +58,10 @@ export class Int32List {
 
   /** Appends the saved elements. */
   readFrom(from: Source): void {
-    let left = readWord(from);
-    const part = new Int32Array(Math.min(left, chunkSize));
-    for (; left > 0; left -= part.length) {
-      const next = part.subarray(0, left);
+    let remaining = readWord(from);
+    const part = new Int32Array(Math.min(remaining, chunkSize));
+    for (; remaining > 0; remaining -= part.length) {
+      const next = part.subarray(0, remaining);
       from.read(next);
       this.append(next);
     }

@@ -2,16 +2,16 @@
 export class Interner<T> {
   /** The values, indexed by id. */
   readonly all: T[] = [];
-  readonly #numbers = new Map<string, number>();
+  readonly #ids = new Map<string, number>();
 
   /** The id of a value. Values with equal keys get the same id. */
   of(key: string, value: T): number {
-    let number = this.#numbers.get(key);
-    if (number === undefined) {
-      number = this.all.length;
-      this.#numbers.set(key, number);
+    let id = this.#ids.get(key);
+    if (id === undefined) {
+      id = this.all.length;
+      this.#ids.set(key, id);
       this.all.push(value);
     }
-    return number;
+    return id;
   }
 }

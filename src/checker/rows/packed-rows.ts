@@ -11,7 +11,7 @@ import { RowChunks } from './row-chunks.ts';
 import { bitsOf, RowLayout } from './row-layout.ts';
 import type { Rows } from './rows.ts';
 
-/** What is stored of an expanded state: its whole row, or a 64-bit hash, which can collide. */
+/** What is stored for an expanded state: its whole row, or a 64-bit hash, which can collide. */
 export type Store = 'exact' | 'fingerprints';
 
 /** The search order: the oldest pending state first, or the newest. */
@@ -23,18 +23,18 @@ export class PackedRows implements Rows {
   /** The stored rows. In fingerprint mode only the pending ones are stored, as a queue or a stack. */
   readonly #rows: RowChunks;
   /** The upper 32 bits of each state's 64-bit fingerprint. */
-  readonly #second: Int32List | undefined;
+  readonly #secondHashes: Int32List | undefined;
   /** The hash table: each slot is a pair of row index + 1 and hash, with 0 for an empty slot. */
   #table = new Int32Array(2 << 12);
   /** The largest value of each column so far. */
-  #largest: Int32Array;
+  #columnMaxima: Int32Array;
   /** Whether a value passed to `reserve` is too large for its column. */
   #hasOverflow = false;
   /** The base: the row that is being expanded, with its hash and its index. */
   #base: Int32Array;
   #baseHash = 0;
   #baseSecondHash = 0;
-  #loaded = -1;
+  #loadedIndex = -1;
   /** The draft: the successor row under construction, with its hash. */
   #draft: Int32Array;
   #hash = 0;
@@ -49,10 +49,10 @@ export class PackedRows implements Rows {
     this.#order = order;
     this.#layout = new RowLayout(Array.from({ length: columns }, () => 0));
     this.#rows = new RowChunks(this.#layout.words);
-    this.#second = store === 'fingerprints' ? new Int32List() : undefined;
+    this.#secondHashes = store === 'fingerprints' ? new Int32List() : undefined;
     this.#base = new Int32Array(this.#layout.words);
     this.#draft = new Int32Array(this.#layout.words);
-    this.#largest = new Int32Array(columns);
+    this.#columnMaxima = new Int32Array(columns);
   }
 
   get columns(): number {
@@ -63,8 +63,8 @@ export class PackedRows implements Rows {
   addColumn(): number {
     const column = this.columns;
     const largest = new Int32Array(column + 1);
-    largest.set(this.#largest);
-    this.#largest = largest;
+    largest.set(this.#columnMaxima);
+    this.#columnMaxima = largest;
     this.#relayout();
     return column;
   }
@@ -74,7 +74,7 @@ export class PackedRows implements Rows {
    * row, and is then freed.
    */
   load(index: number): void {
-    if (this.#second === undefined) this.#rows.read(index, this.#base);
+    if (this.#secondHashes === undefined) this.#rows.read(index, this.#base);
     else if (this.#order === 'breadth-first') {
       this.#rows.read(index, this.#base);
       this.#rows.dropBefore(index);
@@ -82,7 +82,7 @@ export class PackedRows implements Rows {
       this.#rows.read(this.#rows.length - 1, this.#base);
       this.#rows.removeLast();
     }
-    this.#loaded = index;
+    this.#loadedIndex = index;
     this.#hashBase();
   }
 
@@ -95,20 +95,20 @@ export class PackedRows implements Rows {
       const bits = (values[column] ?? 0) << (shift[column] as number);
       this.#base[at] = (this.#base[at] as number) | bits;
     }
-    this.#loaded = index;
+    this.#loadedIndex = index;
     this.#hashBase();
   }
 
   #hashBase(): void {
     let hash = 0;
-    let second = 0;
+    let secondHash = 0;
     for (let column = 0; column < this.columns; column++) {
       const value = this.#layout.read(this.#base, 0, column);
       hash ^= columnHash(column, value);
-      if (this.#second !== undefined) second ^= secondColumnHash(column, value);
+      if (this.#secondHashes !== undefined) secondHash ^= secondColumnHash(column, value);
     }
     this.#baseHash = hash;
-    this.#baseSecondHash = second;
+    this.#baseSecondHash = secondHash;
     this.changed = true;
     this.reset();
   }
@@ -132,16 +132,16 @@ export class PackedRows implements Rows {
 
   /** Sets a column of the row under construction. */
   set(column: number, value: number): void {
-    if (value > (this.#largest[column] as number)) this.#widen(column, value);
+    if (value > (this.#columnMaxima[column] as number)) this.#widen(column, value);
     const { word, shift, mask } = this.#layout;
     const at = word[column] as number;
     const bits = shift[column] as number;
-    const before = ((this.#draft[at] as number) >>> bits) & (mask[column] as number);
-    if (before === value) return;
-    this.#draft[at] = (this.#draft[at] as number) ^ ((before ^ value) << bits);
-    this.#hash ^= columnHash(column, before) ^ columnHash(column, value);
-    if (this.#second !== undefined)
-      this.#secondHash ^= secondColumnHash(column, before) ^ secondColumnHash(column, value);
+    const oldValue = ((this.#draft[at] as number) >>> bits) & (mask[column] as number);
+    if (oldValue === value) return;
+    this.#draft[at] = (this.#draft[at] as number) ^ ((oldValue ^ value) << bits);
+    this.#hash ^= columnHash(column, oldValue) ^ columnHash(column, value);
+    if (this.#secondHashes !== undefined)
+      this.#secondHash ^= secondColumnHash(column, oldValue) ^ secondColumnHash(column, value);
     this.#addedIndex = -1;
     this.changed = true;
   }
@@ -170,9 +170,9 @@ export class PackedRows implements Rows {
   }
 
   #wordsOf(index: number): Int32Array {
-    if (index === this.#loaded) return this.#base;
+    if (index === this.#loadedIndex) return this.#base;
     if (index === this.#addedIndex) return this.#draft;
-    if (this.#second !== undefined)
+    if (this.#secondHashes !== undefined)
       throw new Error(`invariant broken: only the fingerprint of state ${index} is stored`);
     return this.#rows.chunk(index);
   }
@@ -182,9 +182,9 @@ export class PackedRows implements Rows {
     // Grow the table before inserting. `removeLast` needs the newest row to be the last of its probe sequence.
     if (this.size > 0.35 * this.#table.length) this.#grow();
     const table = this.#table;
-    const last = (table.length >> 1) - 1;
+    const slotMask = (table.length >> 1) - 1;
     const hash = this.#hash;
-    let slot = hash & last;
+    let slot = hash & slotMask;
     for (;;) {
       const entry = table[slot << 1] as number;
       if (entry === 0) break;
@@ -192,19 +192,19 @@ export class PackedRows implements Rows {
         this.#addedIndex = entry - 1;
         return -entry;
       }
-      slot = (slot + 1) & last;
+      slot = (slot + 1) & slotMask;
     }
     const index = this.size++;
     table[slot << 1] = index + 1;
     table[(slot << 1) | 1] = hash;
     this.#rows.push(this.#draft);
-    this.#second?.push(this.#secondHash);
+    this.#secondHashes?.push(this.#secondHash);
     this.#addedIndex = index;
     return index;
   }
 
   #isDraft(index: number): boolean {
-    if (this.#second !== undefined) return this.#second.at(index) === this.#secondHash;
+    if (this.#secondHashes !== undefined) return this.#secondHashes.at(index) === this.#secondHash;
     const draft = this.#draft;
     const chunk = this.#rows.chunk(index);
     const from = this.#rows.offset(index);
@@ -215,26 +215,26 @@ export class PackedRows implements Rows {
   /** Removes the row that was added last. */
   removeLast(): void {
     const index = --this.size;
-    const last = (this.#table.length >> 1) - 1;
-    let slot = this.#hash & last;
-    while (this.#table[slot << 1] !== index + 1) slot = (slot + 1) & last;
+    const slotMask = (this.#table.length >> 1) - 1;
+    let slot = this.#hash & slotMask;
+    while (this.#table[slot << 1] !== index + 1) slot = (slot + 1) & slotMask;
     // No later row has probed past its slot, so the slot can be cleared.
     this.#table[slot << 1] = 0;
     this.#rows.removeLast();
-    this.#second?.removeLast();
+    this.#secondHashes?.removeLast();
     this.#addedIndex = -1;
   }
 
   #grow(): void {
-    const before = this.#table;
-    const table = new Int32Array(before.length * 2);
-    const last = before.length - 1;
-    for (let at = 0; at < before.length; at += 2) {
-      const entry = before[at] as number;
+    const oldTable = this.#table;
+    const table = new Int32Array(oldTable.length * 2);
+    const slotMask = oldTable.length - 1;
+    for (let at = 0; at < oldTable.length; at += 2) {
+      const entry = oldTable[at] as number;
       if (entry === 0) continue;
-      const hash = before[at + 1] as number;
-      let slot = hash & last;
-      while (table[slot << 1] !== 0) slot = (slot + 1) & last;
+      const hash = oldTable[at + 1] as number;
+      let slot = hash & slotMask;
+      while (table[slot << 1] !== 0) slot = (slot + 1) & slotMask;
       table[slot << 1] = entry;
       table[(slot << 1) | 1] = hash;
     }
@@ -242,12 +242,12 @@ export class PackedRows implements Rows {
   }
 
   /**
-   * Reserves width for a column's value before {@link makeRoom}. A broadcast widens a column for each receiver, and one
-   * pass over the rows then suffices.
+   * Announces a value that a column must be able to hold; {@link makeRoom} then widens all such columns together. A
+   * broadcast, which widens one column per receiver, thus needs only one pass over the rows.
    */
   reserve(column: number, value: number): void {
-    if (value <= (this.#largest[column] as number)) return;
-    this.#largest[column] = value;
+    if (value <= (this.#columnMaxima[column] as number)) return;
+    this.#columnMaxima[column] = value;
     const mask = this.#layout.mask[column] as number;
     if (mask !== -1 && value > mask) this.#hasOverflow = true;
   }
@@ -263,17 +263,17 @@ export class PackedRows implements Rows {
   }
 
   #relayout(): void {
-    const before = this.#layout;
-    const after = new RowLayout(Array.from(this.#largest, bitsOf));
+    const oldLayout = this.#layout;
+    const newLayout = new RowLayout(Array.from(this.#columnMaxima, bitsOf));
     const repack = (row: Int32Array): Int32Array => {
-      const wider = new Int32Array(after.words);
-      before.move(row, 1, after, wider);
+      const wider = new Int32Array(newLayout.words);
+      oldLayout.move(row, 1, newLayout, wider);
       return wider;
     };
     this.#base = repack(this.#base);
     this.#draft = repack(this.#draft);
-    this.#rows.relayout(before, after);
-    this.#layout = after;
+    this.#rows.relayout(oldLayout, newLayout);
+    this.#layout = newLayout;
     this.#hasOverflow = false;
   }
 }

@@ -11,7 +11,7 @@ export class RowChunks {
   /** The number of rows. */
   length = 0;
   /** The index of the first chunk that has not been freed. */
-  #first = 0;
+  #firstLiveChunk = 0;
 
   constructor(words: number) {
     this.#words = words;
@@ -45,10 +45,10 @@ export class RowChunks {
 
   /** Frees the chunks that contain only rows before `index`. */
   dropBefore(index: number): void {
-    const first = index >>> chunkBits;
-    for (let chunkIndex = this.#first; chunkIndex < first; chunkIndex++)
+    const firstLiveChunk = index >>> chunkBits;
+    for (let chunkIndex = this.#firstLiveChunk; chunkIndex < firstLiveChunk; chunkIndex++)
       this.#chunks[chunkIndex] = undefined;
-    if (first > this.#first) this.#first = first;
+    if (firstLiveChunk > this.#firstLiveChunk) this.#firstLiveChunk = firstLiveChunk;
   }
 
   /** Copies a row into `row`. */
@@ -59,13 +59,13 @@ export class RowChunks {
   }
 
   /** Repacks all rows into a wider layout, one chunk at a time, so that at most one chunk is in memory twice. */
-  relayout(before: RowLayout, after: RowLayout): void {
-    this.#words = after.words;
+  relayout(oldLayout: RowLayout, newLayout: RowLayout): void {
+    this.#words = newLayout.words;
     for (const [chunkIndex, chunk] of this.#chunks.entries()) {
       if (chunk === undefined) continue;
       const rows = Math.min(rowsPerChunk, this.length - chunkIndex * rowsPerChunk);
-      const repacked = new Int32Array(rowsPerChunk * after.words);
-      before.move(chunk, rows, after, repacked);
+      const repacked = new Int32Array(rowsPerChunk * newLayout.words);
+      oldLayout.move(chunk, rows, newLayout, repacked);
       this.#chunks[chunkIndex] = repacked;
     }
   }

@@ -1,4 +1,4 @@
-/** The word and the bits of each column in a packed row. */
+/** The position of each column in a packed row: its word and its bit range. */
 
 /**
  * Assigns bit ranges to columns, none of which crosses a word boundary. The spare bits of a word go to its columns, the
@@ -15,23 +15,23 @@ export class RowLayout {
     this.word = new Int32Array(widths.length);
     this.shift = new Int32Array(widths.length);
     this.mask = new Int32Array(widths.length);
-    const members: number[][] = [[]];
+    const columnsByWord: number[][] = [[]];
     let usedBits = 0;
     for (const [column, width] of widths.entries()) {
       if (usedBits + width > 32) {
-        members.push([]);
+        columnsByWord.push([]);
         usedBits = 0;
       }
-      members.at(-1)?.push(column);
+      columnsByWord.at(-1)?.push(column);
       usedBits += width;
     }
-    for (const [word, columns] of members.entries()) {
+    for (const [word, columns] of columnsByWord.entries()) {
       const bits = new Map(columns.map((column) => [column, widths[column] ?? 0]));
-      let left = 32 - [...bits.values()].reduce((sum, width) => sum + width, 0);
+      let freeBits = 32 - [...bits.values()].reduce((sum, width) => sum + width, 0);
       // A column that has been constant so far may stay constant, so it gets no spare bits.
       const growing = columns.filter((column) => (widths[column] ?? 0) > 0);
       growing.sort((a, b) => (widths[b] ?? 0) - (widths[a] ?? 0));
-      for (let turn = 0; left > 0 && growing.length > 0; turn++, left--) {
+      for (let turn = 0; freeBits > 0 && growing.length > 0; turn++, freeBits--) {
         const column = growing[turn % growing.length] as number;
         bits.set(column, (bits.get(column) ?? 0) + 1);
       }
@@ -45,7 +45,7 @@ export class RowLayout {
         shift += width;
       }
     }
-    this.words = members.length;
+    this.words = columnsByWord.length;
   }
 
   get columns(): number {

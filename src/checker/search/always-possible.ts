@@ -8,7 +8,7 @@ import type { DistinctOptions, LastStep } from './property-evaluator.ts';
 import type { Space } from './space.ts';
 import type { Steps } from './steps.ts';
 
-/** The first state, in search order, in which the goal must be reachable and is not. */
+/** The first state, in search order, in which the property requires the goal to be reachable but it is not. */
 export function alwaysPossibleViolation(
   steps: Steps,
   isGoal: (state: number) => boolean,
@@ -19,7 +19,7 @@ export function alwaysPossibleViolation(
   return deadEnd < 0 ? undefined : deadEnd;
 }
 
-/** The steps that enter a state from which the goal is unreachable, one for each kind of step (`shapeOf`). */
+/** The steps that enter a state from which the goal is unreachable: one step for each `shapeOf` key. */
 export function stepsIntoDeadEnds<L, V>(
   space: Space<L, V>,
   steps: Steps,

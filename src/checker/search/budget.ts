@@ -9,11 +9,14 @@ class BudgetExhausted extends Error {}
 let mayContinue: (() => boolean) | undefined;
 let workSincePoll = 0;
 
-/** The work between two polls. Polling this rarely costs nothing, and a search still stops within a second. */
+/**
+ * The amount of work between two polls: enough to make polling negligible, yet a search still stops within a second.
+ */
 const workPerPoll = 32;
 
 /**
- * Call this for each small piece of work, such as a step or a permutation. Calls of the user's code have more weight.
+ * Call this for each small piece of work, such as a step or a permutation. Pass a higher `weight` for calls of user
+ * code.
  */
 export function pollBudget(weight = 1): void {
   workSincePoll += weight;
@@ -22,7 +25,7 @@ export function pollBudget(weight = 1): void {
   if (!mayContinue()) throw new BudgetExhausted('the budget is exhausted');
 }
 
-/** Runs the work, and polls `shouldContinue` during it. Undefined if that returned false. */
+/** Runs `work`, polling `shouldContinue` meanwhile. Returns undefined if `shouldContinue` returned false. */
 export function withBudget<T>(
   shouldContinue: (() => boolean) | undefined,
   work: () => T,

@@ -8,38 +8,38 @@ export function* stronglyConnectedComponents(
   region: Uint8Array,
 ): Generator<readonly number[]> {
   const size = region.length;
-  const order = new Int32Array(size).fill(-1);
-  const low = new Int32Array(size);
+  const discoveryIndex = new Int32Array(size).fill(-1);
+  const lowLink = new Int32Array(size);
   const onStack = new Uint8Array(size);
   const stack: number[] = [];
   let counter = 0;
   const path: { readonly state: number; step: number }[] = [];
   const enter = (state: number): void => {
     pollBudget();
-    order[state] = counter;
-    low[state] = counter++;
+    discoveryIndex[state] = counter;
+    lowLink[state] = counter++;
     stack.push(state);
     onStack[state] = 1;
     path.push({ state, step: steps.first(state) });
   };
   for (let root = 0; root < size; root++) {
-    if (region[root] !== 1 || order[root] !== -1) continue;
+    if (region[root] !== 1 || discoveryIndex[root] !== -1) continue;
     enter(root);
     for (let top = path.at(-1); top !== undefined; top = path.at(-1)) {
       const { state } = top;
       if (top.step < steps.endOf(state)) {
         const target = steps.target(top.step++);
         if (region[target] !== 1) continue;
-        if (order[target] === -1) enter(target);
+        if (discoveryIndex[target] === -1) enter(target);
         else if (onStack[target] === 1)
-          low[state] = Math.min(low[state] as number, order[target] as number);
+          lowLink[state] = Math.min(lowLink[state] as number, discoveryIndex[target] as number);
         continue;
       }
       path.pop();
       const parent = path.at(-1);
       if (parent !== undefined)
-        low[parent.state] = Math.min(low[parent.state] as number, low[state] as number);
-      if (low[state] !== order[state]) continue;
+        lowLink[parent.state] = Math.min(lowLink[parent.state] as number, lowLink[state] as number);
+      if (lowLink[state] !== discoveryIndex[state]) continue;
       const component: number[] = [];
       for (;;) {
         const member = stack.pop() as number;

@@ -14,20 +14,20 @@ export function withExits<L, V>(
   exitStates: ReadonlySet<number>,
   fairness: FairnessClasses<L>,
 ): Steps {
-  const all = new Steps({ forbidden: false, classes: true });
+  const extended = new Steps({ forbidden: false, classes: true });
   const sinkState = steps.sources;
   for (let source = 0; source < sinkState; source++) {
     pollBudget();
-    all.begin(source);
+    extended.begin(source);
     for (let step = steps.first(source); step < steps.endOf(source); step++)
-      all.add(steps.target(step), 0, steps.kind(step));
+      extended.add(steps.target(step), 0, steps.kind(step));
     if (exitStates.has(source))
       expandAgain(source, (target, _, label) => {
-        if (target < 0) all.add(sinkState, 0, fairness.kindOf(label));
+        if (target < 0) extended.add(sinkState, 0, fairness.kindOf(label));
       });
-    all.end();
+    extended.end();
   }
-  all.begin(sinkState);
-  all.end();
-  return all;
+  extended.begin(sinkState);
+  extended.end();
+  return extended;
 }

@@ -3,9 +3,10 @@
  * `eventually`, `leadsTo` and `infinitelyOften`. An execution may also stop: every state has a stuttering step, which
  * fairness forbids repeating forever while a fair action is enabled.
  *
- * A strongly connected component of the region is fair if each class that is enabled somewhere in it is taken in it, or
- * is weak and disabled somewhere in it. A component that fails a class is searched again without the states where that
- * class is enabled (Emerson and Lei 1987; Lichtenstein and Pnueli 1985).
+ * A strongly connected component of the region is fair if every fairness class that is enabled in one of its states is
+ * either taken within the component, or is weakly fair and disabled in one of its states. If a class fails this test,
+ * the component is searched again without the states in which that class is enabled (Emerson and Lei 1987; Lichtenstein
+ * and Pnueli 1985).
  */
 import { stronglyConnectedComponents } from './components.ts';
 import type { FairnessClasses } from './fairness.ts';
@@ -37,13 +38,13 @@ export function* fairComponents<L>(
 export function meetsWeakFairness<L>(
   steps: Steps,
   classes: FairnessClasses<L>,
-  fairness: number,
+  fairnessClass: number,
   state: number,
 ): boolean {
-  if (classes.isStrong(fairness)) return false;
+  if (classes.isStrong(fairnessClass)) return false;
   for (let step = steps.first(state); step < steps.endOf(state); step++)
-    if (classes.actionOf(steps.kind(step)) === fairness) return false;
-  return classes.isSuspended?.(fairness, state) !== true;
+    if (classes.actionOf(steps.kind(step)) === fairnessClass) return false;
+  return classes.isSuspended?.(fairnessClass, state) !== true;
 }
 
 /** Classifies a component as fair, as unfair, or as containing states that a fair execution must eventually avoid. */
@@ -60,26 +61,26 @@ function classifyComponent<L>(
     const enabledHere = new Set<number>();
     for (let step = steps.first(state); step < steps.endOf(state); step++) {
       const kind = steps.kind(step);
-      const fairness = classes.actionOf(kind);
-      if (fairness !== 0) enabledHere.add(fairness);
+      const fairnessClass = classes.actionOf(kind);
+      if (fairnessClass !== 0) enabledHere.add(fairnessClass);
       const target = steps.target(step);
       if (members.has(target) && region[target] === 1)
         for (const discharged of classes.settledBy(kind)) taken.add(discharged);
     }
-    for (const fairness of enabledHere)
-      enabledCounts.set(fairness, (enabledCounts.get(fairness) ?? 0) + 1);
+    for (const fairnessClass of enabledHere)
+      enabledCounts.set(fairnessClass, (enabledCounts.get(fairnessClass) ?? 0) + 1);
   }
   const starved = new Set<number>();
-  for (const [fairness, states] of enabledCounts) {
-    if (taken.has(fairness)) continue;
-    if (states === component.length) return 'unfair';
-    if (!component.some((state) => meetsWeakFairness(steps, classes, fairness, state)))
-      starved.add(fairness);
+  for (const [fairnessClass, stateCount] of enabledCounts) {
+    if (taken.has(fairnessClass)) continue;
+    if (stateCount === component.length) return 'unfair';
+    if (!component.some((state) => meetsWeakFairness(steps, classes, fairnessClass, state)))
+      starved.add(fairnessClass);
   }
   if (starved.size === 0) return 'fair';
-  const left = new Set<number>();
+  const excludedStates = new Set<number>();
   for (const state of component)
     for (let step = steps.first(state); step < steps.endOf(state); step++)
-      if (starved.has(classes.actionOf(steps.kind(step)))) left.add(state);
-  return left;
+      if (starved.has(classes.actionOf(steps.kind(step)))) excludedStates.add(state);
+  return excludedStates;
 }

@@ -9,7 +9,7 @@ import type { FairnessClasses } from './fairness.ts';
 import type { Steps } from './steps.ts';
 
 /**
- * What a fair cycle in a component must do, as bits: one for each fairness class, and one for visiting a required
+ * The obligations of a fair cycle in a component, as bits: one for each fairness class, and one for visiting a required
  * state.
  */
 interface Obligations {
@@ -49,48 +49,48 @@ export class FairCycles<L> {
   }
 
   /**
-   * The shortest fair cycle through the state, of fewer than `lengthLimit` steps; empty if the execution can stop there. With
-   * `isNeeded`, any fair cycle is returned if the budget runs out.
+   * The shortest fair cycle through `entry` with fewer than `lengthLimit` steps; empty if the execution can stop there.
+   * If `needsAnyCycle` is set and the budget runs out, returns any fair cycle instead.
    */
   from(
     entry: number,
     component: readonly number[],
     lengthLimit: number,
-    isNeeded: boolean,
+    needsAnyCycle: boolean,
   ): readonly number[] | undefined {
     let obligations = this.#obligations.get(component);
     if (!this.#obligations.has(component)) {
       obligations = this.#obligationsIn(component);
       this.#obligations.set(component, obligations);
     }
-    const found =
+    const shortest =
       obligations === undefined || this.#nodeCount > maxSearchNodes
         ? undefined
         : this.#shortestCycle(entry, obligations, lengthLimit);
-    return found ?? (isNeeded ? this.#anyCycle(entry, new Set(component)) : undefined);
+    return shortest ?? (needsAnyCycle ? this.#anyCycle(entry, new Set(component)) : undefined);
   }
 
   #obligationsIn(component: readonly number[]): Obligations | undefined {
     const bits = new Map<number, number>();
     const visit = this.#mustVisit === undefined ? 0 : 1;
     for (const state of component)
-      for (const fairness of this.#enabledClasses(state)) {
-        if (bits.has(fairness)) continue;
+      for (const fairnessClass of this.#enabledClasses(state)) {
+        if (bits.has(fairnessClass)) continue;
         if (bits.size + 1 >= maxClasses) return undefined;
-        bits.set(fairness, 1 << (bits.size + 1));
+        bits.set(fairnessClass, 1 << (bits.size + 1));
       }
     return { members: new Set(component), bits, visit };
   }
 
-  #isReleased(fairness: number, state: number): boolean {
-    return meetsWeakFairness(this.#steps, this.#classes, fairness, state);
+  #isReleased(fairnessClass: number, state: number): boolean {
+    return meetsWeakFairness(this.#steps, this.#classes, fairnessClass, state);
   }
 
   *#enabledClasses(state: number): Generator<number> {
     const steps = this.#steps;
     for (let step = steps.first(state); step < steps.endOf(state); step++) {
-      const fairness = this.#classes.actionOf(steps.kind(step));
-      if (fairness !== 0) yield fairness;
+      const fairnessClass = this.#classes.actionOf(steps.kind(step));
+      if (fairnessClass !== 0) yield fairnessClass;
     }
   }
 
@@ -108,13 +108,15 @@ export class FairCycles<L> {
       before?: SearchNode,
     ): SearchNode => {
       let enabled = 0;
-      for (const fairness of this.#enabledClasses(state)) enabled |= bits.get(fairness) as number;
+      for (const fairnessClass of this.#enabledClasses(state))
+        enabled |= bits.get(fairnessClass) as number;
       let released = this.#mustVisit?.(state) === true ? visit : 0;
-      for (const [fairness, bit] of bits)
-        if (((enabled | settled) & bit) === 0 && this.#isReleased(fairness, state)) released |= bit;
+      for (const [fairnessClass, bit] of bits)
+        if (((enabled | settled) & bit) === 0 && this.#isReleased(fairnessClass, state))
+          released |= bit;
       // Obligations that are already discharged are left out of `met`, so that equivalent search nodes have equal keys.
-      const all = settled | released;
-      return { state, settled: all, met: (met | enabled) & ~all, before };
+      const discharged = settled | released;
+      return { state, settled: discharged, met: (met | enabled) & ~discharged, before };
     };
     const isFair = ({ settled, met }: SearchNode): boolean => ((visit | met) & ~settled) === 0;
     const first = searchNodeAt(entry, 0, 0);
@@ -129,8 +131,8 @@ export class FairCycles<L> {
           const target = steps.target(step);
           if (!members.has(target)) continue;
           let takenBits = 0;
-          for (const one of this.#classes.settledBy(steps.kind(step)))
-            takenBits |= bits.get(one) ?? 0;
+          for (const fairnessClass of this.#classes.settledBy(steps.kind(step)))
+            takenBits |= bits.get(fairnessClass) ?? 0;
           const reached = searchNodeAt(target, node.settled | takenBits, node.met, node);
           if (target === entry && isFair(reached)) return statesTo(reached);
           const key = keyOf(reached);
@@ -150,13 +152,13 @@ export class FairCycles<L> {
   #anyCycle(entry: number, members: ReadonlySet<number>): readonly number[] {
     const pending = new Set<number>();
     for (const state of members)
-      for (const fairness of this.#enabledClasses(state)) pending.add(fairness);
+      for (const fairnessClass of this.#enabledClasses(state)) pending.add(fairnessClass);
     let isVisited = this.#mustVisit === undefined;
     const cycle: number[] = [];
     let at = entry;
     const moveTo = (state: number): void => {
-      for (const fairness of pending)
-        if (this.#isReleased(fairness, state)) pending.delete(fairness);
+      for (const fairnessClass of pending)
+        if (this.#isReleased(fairnessClass, state)) pending.delete(fairnessClass);
       isVisited ||= this.#mustVisit?.(state) === true;
       at = state;
     };
@@ -165,7 +167,7 @@ export class FairCycles<L> {
     ): boolean => {
       const stem = this.#pathTo(at, members, isTarget);
       for (const { state, settled } of stem ?? []) {
-        for (const fairness of settled) pending.delete(fairness);
+        for (const fairnessClass of settled) pending.delete(fairnessClass);
         cycle.push(state);
         moveTo(state);
       }
@@ -176,8 +178,8 @@ export class FairCycles<L> {
     // The component is fair, so each strong class that is enabled in it is also taken in it.
     while (pending.size > 0) {
       const isSettled = (state: number, settled: readonly number[]): boolean => {
-        if (settled.some((one) => pending.has(one))) return true;
-        return [...pending].some((one) => this.#isReleased(one, state));
+        if (settled.some((fairnessClass) => pending.has(fairnessClass))) return true;
+        return [...pending].some((fairnessClass) => this.#isReleased(fairnessClass, state));
       };
       if (!extendTo(isSettled)) break;
     }
@@ -185,7 +187,7 @@ export class FairCycles<L> {
     return cycle;
   }
 
-  /** The steps of a shortest path within the component that ends with a wanted step. */
+  /** The steps of a shortest path within the component whose last step satisfies `isTarget`. */
   #pathTo(
     from: number,
     members: ReadonlySet<number>,

@@ -84,34 +84,38 @@ export function describeFairness(settings: Omit<FairnessSettings, 'endedBy' | 'h
 export function decisionClasses(settings: FairnessSettings): FairnessClasses<Decisions> {
   const { network, isTimed, endedBy, heldIn } = settings;
   const isStrongDelivery = isDeliveryStrong(settings);
-  const numbers = new Map<string, number>();
-  const strong: boolean[] = isTimed ? [false, true] : [false];
-  const numberOf = (name: string): number => {
-    let number = numbers.get(name);
-    if (number === undefined) {
-      number = strong.length;
-      numbers.set(name, number);
-      strong.push(name.startsWith('fire ') || (isStrongDelivery && name.startsWith('deliver ')));
+  const classIds = new Map<string, number>();
+  const isStrongByClass: boolean[] = isTimed ? [false, true] : [false];
+  const classIdOf = (name: string): number => {
+    let classId = classIds.get(name);
+    if (classId === undefined) {
+      classId = isStrongByClass.length;
+      classIds.set(name, classId);
+      isStrongByClass.push(
+        name.startsWith('fire ') || (isStrongDelivery && name.startsWith('deliver ')),
+      );
     }
-    return number;
+    return classId;
   };
   const kinds = new Map<string, number>();
   const actions: number[] = [];
   const settled: (readonly number[])[] = [];
-  const kind = (action: number, ended: readonly number[]): number => {
-    const all = [...new Set(action === 0 ? ended : [action, ...ended])].sort((a, b) => a - b);
-    const key = `${action} ${all.join()}`;
-    let number = kinds.get(key);
-    if (number === undefined) {
-      number = actions.length;
-      kinds.set(key, number);
+  const internKind = (action: number, ended: readonly number[]): number => {
+    const dischargedClasses = [...new Set(action === 0 ? ended : [action, ...ended])].sort(
+      (a, b) => a - b,
+    );
+    const key = `${action} ${dischargedClasses.join()}`;
+    let kindId = kinds.get(key);
+    if (kindId === undefined) {
+      kindId = actions.length;
+      kinds.set(key, kindId);
       actions.push(action);
-      settled.push(all);
+      settled.push(dischargedClasses);
     }
-    return number;
+    return kindId;
   };
-  const emptyKind = kind(0, []);
-  const tick = isTimed ? kind(1, []) : emptyKind;
+  const emptyKind = internKind(0, []);
+  const tick = isTimed ? internKind(1, []) : emptyKind;
   let blockedCache:
     | { readonly state: number; readonly classes: readonly (number | undefined)[] }
     | undefined;
@@ -121,7 +125,7 @@ export function decisionClasses(settings: FairnessSettings): FairnessClasses<Dec
     // Duplication has no fairness in a queue: the copy stays at the head, and would block all other messages forever.
     if (decision.type === 'deliver' && decision.duplicate === true && isQueue(network)) return 0;
     const name = className(decision);
-    return name === undefined ? 0 : numberOf(name);
+    return name === undefined ? 0 : classIdOf(name);
   };
   return {
     kindOf(label) {
@@ -131,34 +135,34 @@ export function decisionClasses(settings: FairnessSettings): FairnessClasses<Dec
       if (decision === undefined || last === undefined) return tick;
       if (isInterrupted(last)) return emptyKind;
       const ended = endedBy(label);
-      let number = ended.length === 0 ? kindByDecision.get(decision) : kindByLabel.get(label);
-      if (number === undefined) {
-        const timers = ended.map((timer) => numberOf(`fire ${timer}`));
-        number = kind(classOf(decision), timers);
-        if (ended.length === 0) kindByDecision.set(decision, number);
-        else kindByLabel.set(label, number);
+      let kindId = ended.length === 0 ? kindByDecision.get(decision) : kindByLabel.get(label);
+      if (kindId === undefined) {
+        const timers = ended.map((timer) => classIdOf(`fire ${timer}`));
+        kindId = internKind(classOf(decision), timers);
+        if (ended.length === 0) kindByDecision.set(decision, kindId);
+        else kindByLabel.set(label, kindId);
       }
-      return number;
+      return kindId;
     },
-    actionOf: (number) => actions[number] as number,
-    settledBy: (number) => settled[number] as readonly number[],
-    isStrong: (fairness) => strong[fairness] === true,
-    isSuspended(fairness, state) {
+    actionOf: (kindId) => actions[kindId] as number,
+    settledBy: (kindId) => settled[kindId] as readonly number[],
+    isStrong: (fairnessClass) => isStrongByClass[fairnessClass] === true,
+    isSuspended(fairnessClass, state) {
       if (blockedCache?.state !== state)
         blockedCache = {
           state,
-          classes: heldIn(state).map((one) => numbers.get(className(one) ?? '')),
+          classes: heldIn(state).map((decision) => classIds.get(className(decision) ?? '')),
         };
-      return blockedCache.classes.includes(fairness);
+      return blockedCache.classes.includes(fairnessClass);
     },
     numbers: {
       told: () => ({
-        classes: [...numbers.keys()],
-        kinds: actions.map((action, number) => [action, settled[number] as readonly number[]]),
+        classes: [...classIds.keys()],
+        kinds: actions.map((action, kindId) => [action, settled[kindId] as readonly number[]]),
       }),
-      learn(numbers) {
-        for (const name of numbers.classes) numberOf(name);
-        for (const [action, ended] of numbers.kinds) kind(action, ended);
+      learn(saved) {
+        for (const name of saved.classes) classIdOf(name);
+        for (const [action, ended] of saved.kinds) internKind(action, ended);
       },
     },
   };
@@ -204,23 +208,23 @@ function singletonKinds(): Pick<FairnessClasses<unknown>, 'actionOf' | 'settledB
 /** Fairness by label, as a transition system declares it. */
 export function labelClasses<L>(
   labelOf: (label: L) => string,
-  declared: (label: string) => 'weak' | 'strong' | undefined,
+  declaredFairness: (label: string) => 'weak' | 'strong' | undefined,
 ): FairnessClasses<L> {
-  const numbers = new Map<string, number>();
-  const strong: boolean[] = [false];
+  const classIds = new Map<string, number>();
+  const isStrongByClass: boolean[] = [false];
   return {
     kindOf(step) {
       const label = labelOf(step);
-      let number = numbers.get(label);
-      if (number === undefined) {
-        const fairness = declared(label);
-        number = fairness === undefined ? 0 : strong.length;
-        if (fairness !== undefined) strong.push(fairness === 'strong');
-        numbers.set(label, number);
+      let classId = classIds.get(label);
+      if (classId === undefined) {
+        const fairness = declaredFairness(label);
+        classId = fairness === undefined ? 0 : isStrongByClass.length;
+        if (fairness !== undefined) isStrongByClass.push(fairness === 'strong');
+        classIds.set(label, classId);
       }
-      return number;
+      return classId;
     },
     ...singletonKinds(),
-    isStrong: (fairness) => strong[fairness] === true,
+    isStrong: (fairnessClass) => isStrongByClass[fairnessClass] === true,
   };
 }

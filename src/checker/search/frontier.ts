@@ -15,8 +15,8 @@ export interface Frontier {
 }
 
 /** Creates a frontier that holds the initial states, which have the lowest indices. */
-export function frontierOf(order: Order, initial: number): Frontier {
-  return order === 'breadth-first' ? new Queue(initial) : new Stack(initial);
+export function frontierOf(order: Order, initialCount: number): Frontier {
+  return order === 'breadth-first' ? new Queue(initialCount) : new Stack(initialCount);
 }
 
 /** The serializable state of a breadth-first queue. */
@@ -34,10 +34,10 @@ export class Queue implements Frontier {
   #end: number;
   #levelEnd: number;
 
-  constructor(initial: number) {
-    this.levels = [initial];
-    this.#end = initial;
-    this.#levelEnd = initial;
+  constructor(initialCount: number) {
+    this.levels = [initialCount];
+    this.#end = initialCount;
+    this.#levelEnd = initialCount;
   }
 
   push(): void {
@@ -94,22 +94,22 @@ class Stack implements Frontier {
   depth = 0;
   readonly #states = new Int32List();
   readonly #depths = new Int32List();
-  #current = 0;
+  #currentDepth = 0;
 
-  constructor(initial: number) {
-    for (let state = 0; state < initial; state++) this.push(state);
+  constructor(initialCount: number) {
+    for (let state = 0; state < initialCount; state++) this.push(state);
   }
 
   push(state: number): void {
     this.#states.push(state);
-    this.#depths.push(this.#current + 1);
-    if (this.#current >= this.depth) this.depth = this.#current + 1;
+    this.#depths.push(this.#currentDepth + 1);
+    if (this.#currentDepth >= this.depth) this.depth = this.#currentDepth + 1;
   }
 
   next(): number {
     const last = this.#states.length - 1;
     const state = this.#states.at(last);
-    this.#current = this.#depths.at(last);
+    this.#currentDepth = this.#depths.at(last);
     this.#states.removeLast();
     this.#depths.removeLast();
     return state;

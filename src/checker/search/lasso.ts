@@ -1,6 +1,6 @@
 /**
- * Finds a lasso: a fair infinite execution that violates a property, as a stem and a cycle. It looks for the shortest
- * one as long as that is cheap.
+ * Finds a lasso: a fair infinite execution that violates a property, as a stem and a cycle. It searches for the
+ * shortest lasso until a work budget runs out.
  */
 
 import { pollBudget } from './budget.ts';
@@ -76,7 +76,7 @@ function reachableByDepth(
   const parents = new Int32Array(steps.sources).fill(-1);
   const order: number[] = [];
   const depthOf = (state: number): number => depths[state] as number;
-  const waiting = Array.from(starts).sort((one, other) => depthOf(one) - depthOf(other));
+  const sortedStarts = Array.from(starts).sort((a, b) => depthOf(a) - depthOf(b));
   const add = (state: number, distance: number, parent: number): void => {
     if (distances[state] !== -1 || !isIn(state)) return;
     distances[state] = distance;
@@ -84,10 +84,11 @@ function reachableByDepth(
     order.push(state);
   };
   let start = 0;
-  for (let distance = 0, next = 0; next < order.length || start < waiting.length; distance++) {
-    if (next === order.length) distance = Math.max(distance, depthOf(waiting[start] as number));
-    while (start < waiting.length && depthOf(waiting[start] as number) <= distance)
-      add(waiting[start++] as number, distance, -1);
+  for (let distance = 0, next = 0; next < order.length || start < sortedStarts.length; distance++) {
+    if (next === order.length)
+      distance = Math.max(distance, depthOf(sortedStarts[start] as number));
+    while (start < sortedStarts.length && depthOf(sortedStarts[start] as number) <= distance)
+      add(sortedStarts[start++] as number, distance, -1);
     for (const end = order.length; next < end; next++) {
       const at = order[next] as number;
       pollBudget();

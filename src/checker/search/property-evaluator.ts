@@ -45,30 +45,30 @@ export function createPropertyEvaluator<L, V>(
   properties: readonly Property<V>[],
   { most, shapeOf }: DistinctOptions<L>,
 ) {
-  const possible = properties.filter((property) => property.kind === 'alwaysPossible');
+  const alwaysPossible = properties.filter((property) => property.kind === 'alwaysPossible');
   const temporal = properties.filter(isTemporal);
   const transitions = properties.filter((property) => property.kind === 'transition');
-  const stateful = properties.filter(
+  const stateProperties = properties.filter(
     ({ kind }) => kind === 'invariant' || kind === 'reachable' || kind === 'linearizable',
   );
-  const unsure = new Set<Property<V>>();
-  const marks = new StateLabels<V>([...possible, ...temporal]);
-  const found = new Map<Property<V>, DecidedAt>();
-  const dormant = new Set(properties);
-  let violation = false;
+  const inconclusive = new Set<Property<V>>();
+  const marks = new StateLabels<V>([...alwaysPossible, ...temporal]);
+  const decided = new Map<Property<V>, DecidedAt>();
+  const unexercised = new Set(properties);
+  let hasViolation = false;
   /** For each property and state, 1 if it is violated there. Stored only if several counterexamples are requested. */
   const violationFlags = new Map<Property<V>, Int32List>();
   const lastSteps = new Map<Property<V>, Map<string, LastStep<L>>>();
   const isDecided = (property: Property<V>): boolean =>
-    found.has(property) && (most === 1 || property.kind === 'reachable');
+    decided.has(property) && (most === 1 || property.kind === 'reachable');
 
   const isExercised = (property: Property<V>, view: V): boolean =>
     isExercisedIn(property, view) &&
     (property.kind !== 'linearizable' || hasResponses(historyOf(view)));
 
-  const note = (property: Property<V>, index: number, isViolated: boolean): void => {
-    if (isViolated && !found.has(property)) found.set(property, { state: index });
-    if (isViolated) violation = true;
+  const recordResult = (property: Property<V>, index: number, isViolated: boolean): void => {
+    if (isViolated && !decided.has(property)) decided.set(property, { state: index });
+    if (isViolated) hasViolation = true;
     if (most === 1) return;
     let flags = violationFlags.get(property);
     if (flags === undefined) {
@@ -92,21 +92,23 @@ export function createPropertyEvaluator<L, V>(
   const premises = new Map(properties.map((property) => [property, premiseOf(property)]));
   let watched: WatchedPredicates<V> | undefined;
   let watchedVersion = 0;
-  const defaults = new Map(stateful.map((property) => [property, inconclusiveResult(property)]));
+  const undecidedPredicates = new Map(
+    stateProperties.map((property) => [property, inconclusiveResult(property)]),
+  );
 
   return {
-    possible,
+    possible: alwaysPossible,
     temporal,
     /**
      * Whether {@link step} must be called: true if there is a transition property, or if several counterexamples are
      * requested.
      */
     evaluatesSteps: transitions.length > 0 || most > 1,
-    hasViolation: () => violation,
-    found: (property: Property<V>) => found.get(property),
-    wasExercised: (property: Property<V>) => !dormant.has(property),
+    hasViolation: () => hasViolation,
+    found: (property: Property<V>) => decided.get(property),
+    wasExercised: (property: Property<V>) => !unexercised.has(property),
     /** Whether a linearizability check ran out of its budget. */
-    isInconclusive: (property: Property<V>) => unsure.has(property),
+    isInconclusive: (property: Property<V>) => inconclusive.has(property),
     /**
      * The steps that lead into a violation, one for each `shapeOf` key, nearest first. Empty if only one counterexample
      * is requested.
@@ -127,32 +129,32 @@ export function createPropertyEvaluator<L, V>(
     learnt(): PropertyProgress {
       const indexOf = (property: Property<V>): number => properties.indexOf(property);
       return {
-        found: [...found].map(([property, decidedAt]) => [indexOf(property), decidedAt]),
-        dormant: [...dormant].map(indexOf),
-        unsure: [...unsure].map(indexOf),
+        found: [...decided].map(([property, decidedAt]) => [indexOf(property), decidedAt]),
+        dormant: [...unexercised].map(indexOf),
+        unsure: [...inconclusive].map(indexOf),
       };
     },
     /** Restores the violations of transition properties that a saved search had found. */
     restoreSteps({ found: saved }: PropertyProgress): void {
       for (const [propertyIndex, decidedAt] of saved)
         if (decidedAt.last !== undefined) {
-          found.set(properties[propertyIndex] as Property<V>, decidedAt);
-          violation = true;
+          decided.set(properties[propertyIndex] as Property<V>, decidedAt);
+          hasViolation = true;
         }
     },
     /** The predicates whose result can change a verdict. The same object until that set changes. */
     watched(): WatchedPredicates<V> {
       // Each property is exercised at most once and decided at most once, so this count changes whenever the set of
       // watched predicates does.
-      const version = found.size - dormant.size;
+      const version = decided.size - unexercised.size;
       if (watched === undefined || version !== watchedVersion) {
         watchedVersion = version;
         watched = {
           states: [
-            ...[...dormant].flatMap((property) => premises.get(property) ?? []),
-            ...stateful
+            ...[...unexercised].flatMap((property) => premises.get(property) ?? []),
+            ...stateProperties
               .filter((property) => !isDecided(property))
-              .flatMap((property) => defaults.get(property) ?? []),
+              .flatMap((property) => undecidedPredicates.get(property) ?? []),
           ],
           steps: transitions.filter((property) => !isDecided(property)).map(({ allows }) => allows),
         };
@@ -170,27 +172,28 @@ export function createPropertyEvaluator<L, V>(
     ): Generator<number> {
       const isTriggered = marks.isTriggered(property);
       for (let state = 0; state < parents.length; state++) {
-        const isFirst = parents.at(state) < 0;
-        if (property.kind === 'eventually' && !(isFirst && isGoalPending)) return;
-        if (property.kind === 'leadsTo' && !isTriggered(state) && !(isFirst && isGoalPending))
+        const isInitial = parents.at(state) < 0;
+        if (property.kind === 'eventually' && !(isInitial && isGoalPending)) return;
+        if (property.kind === 'leadsTo' && !isTriggered(state) && !(isInitial && isGoalPending))
           continue;
         yield state;
       }
     },
     /** Evaluates the properties in a new state. Its label bits are computed separately. */
     state(view: V, index: number): void {
-      for (const property of dormant) if (isExercised(property, view)) dormant.delete(property);
-      for (const property of stateful) {
+      for (const property of unexercised)
+        if (isExercised(property, view)) unexercised.delete(property);
+      for (const property of stateProperties) {
         if (isDecided(property)) continue;
-        if (property.kind === 'invariant') note(property, index, !property.holds(view));
+        if (property.kind === 'invariant') recordResult(property, index, !property.holds(view));
         else if (property.kind === 'linearizable') {
           const { verdict, explanation } = property.judge({ history: historyOf(view) });
-          if (verdict === 'unknown') unsure.add(property);
-          if (explanation !== undefined && !found.has(property))
-            found.set(property, { state: index, explanation });
-          note(property, index, verdict === 'violated');
+          if (verdict === 'unknown') inconclusive.add(property);
+          if (explanation !== undefined && !decided.has(property))
+            decided.set(property, { state: index, explanation });
+          recordResult(property, index, verdict === 'violated');
         } else if (property.kind === 'reachable' && property.holds(view))
-          found.set(property, { state: index });
+          decided.set(property, { state: index });
       }
     },
     step(source: number, target: number, label: L): void {
@@ -198,9 +201,9 @@ export function createPropertyEvaluator<L, V>(
       for (const property of transitions) {
         if (isDecided(property)) continue;
         if (property.allows(space.view(source), space.reached?.() ?? space.view(target))) continue;
-        if (!found.has(property)) found.set(property, { state: source, last: target });
+        if (!decided.has(property)) decided.set(property, { state: source, last: target });
         if (most > 1) recordLastStep(property, source, label);
-        violation = true;
+        hasViolation = true;
       }
       for (const [property, flags] of violationFlags)
         if (flags.at(target) === 1 && flags.at(source) === 0)

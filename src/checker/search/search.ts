@@ -32,7 +32,7 @@ export interface Progress {
 export interface SearchOptions<L, V> {
   /** Budget: the maximum number of distinct states. */
   readonly maxStates: number;
-  /** A progress callback. Returning false ends the search as an exhausted budget does. */
+  /** A progress callback. Returning false ends the search as if its budget were exhausted. */
   readonly pulse: ((progress: Progress) => boolean) | undefined;
   /** Whether the check has to restart in another mode. The search then ends, since its result is not used. */
   readonly needsRestart?: () => boolean;
@@ -104,7 +104,7 @@ export function search<L, V>(
   let frontier = frontierOf(options.order, 0);
   let source = 0;
   /** The index of the state that is being evaluated or expanded. */
-  let at = 0;
+  let currentState = 0;
   const shouldStop = (): boolean =>
     options.needsRestart?.() === true || (stopAtViolation && evaluator.hasViolation());
   const evaluateState = (state: number): void => {
@@ -123,11 +123,11 @@ export function search<L, V>(
     if (isNew) {
       parents.push(source);
       frontier.push(target);
-      at = target;
+      currentState = target;
       evaluateState(target);
     }
     evaluator.step(source, target, label);
-    at = source;
+    currentState = source;
     if (steps === undefined) return;
     const fairnessKind = temporal.length === 0 ? 0 : fairness.kindOf(label);
     steps.add(target, forbiddenBitsOf(possible, label, options), fairnessKind);
@@ -163,8 +163,11 @@ export function search<L, V>(
       return pulse({ distinct: space.size, generated: findings.generated, depth, queued });
     });
   let isOutOfBudget = false;
-  /** If the search can be checkpointed, it stops only between two states. */
-  const hasBudget = (): boolean => {
+  /**
+   * The budget callback for a search that can be checkpointed. It records that the budget ran out but always returns
+   * true, so that the search stops only between two states.
+   */
+  const pollWithoutAborting = (): boolean => {
     isOutOfBudget ||= mayContinue?.() === false;
     if (isOutOfBudget) reader?.halt();
     return true;
@@ -172,7 +175,7 @@ export function search<L, V>(
   const begin = (): void => {
     findings.generated = space.begin((initial) => {
       parents.push(-1);
-      at = initial;
+      currentState = initial;
       evaluateState(initial);
     });
     if (space.size === 0)
@@ -190,8 +193,18 @@ export function search<L, V>(
     const isInOrder = frontier instanceof Queue && !shouldStop();
     // The search may have been stopped in the middle of its last state.
     const expanded = isInOrder && steps !== undefined ? steps.sources - 1 : 0;
-    const found = { space, evaluator, parents, paths, steps, cut, complete, expanded, mayContinue };
-    return computeVerdicts(found, properties, options);
+    const finishedSearch = {
+      space,
+      evaluator,
+      parents,
+      paths,
+      steps,
+      cut,
+      complete,
+      expanded,
+      mayContinue,
+    };
+    return computeVerdicts(finishedSearch, properties, options);
   };
   let nextGrowthCheck = firstGrowthCheck;
   /** Whether to stop because a value keeps growing: it has grown too far, or a liveness violation is already known. */
@@ -219,7 +232,7 @@ export function search<L, V>(
         continue;
       }
       source = frontier.next();
-      at = source;
+      currentState = source;
       steps?.begin(source);
       space.expand(source, visit);
       steps?.end();
@@ -231,9 +244,9 @@ export function search<L, V>(
   const stepsTo = (state: number) => (parents.length === 0 ? [] : paths.path(state).path);
   let explored: boolean | undefined;
   try {
-    explored = withBudget(checkpoint === undefined ? mayContinue : hasBudget, explore);
+    explored = withBudget(checkpoint === undefined ? mayContinue : pollWithoutAborting, explore);
   } catch (error) {
-    const subject = reader?.subject ?? at;
+    const subject = reader?.subject ?? currentState;
     throw withPathToState(error, () => describePath(stepsTo(subject).map(options.describeLabel)));
   }
   const audit = (): boolean => {

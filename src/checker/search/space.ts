@@ -42,7 +42,7 @@ export interface Space<L, V> {
   /** Whether steps may be missing from the space, in which case a search of it is never complete. */
   readonly isPartial?: boolean;
   /** Adds the initial states and reports each new one. Returns how many were generated. */
-  begin(found: (index: number) => void): number;
+  begin(onState: (index: number) => void): number;
   /** Reports each successor of a state. An out-of-bounds successor is `outsideConstraint` or `outsideBoundary`. */
   expand(index: number, visit: SuccessorVisitor<L>): void;
   /**
@@ -95,8 +95,8 @@ export interface Space<L, V> {
 /** The callbacks of a search for a {@link Reader}. */
 export interface ReaderCallbacks<L, V> {
   /**
-   * The predicates that can still change a verdict. A state or step is reported only if one of them gives a result that
-   * does, such as false for an invariant.
+   * The predicates that can still change a verdict. A state or step is reported only if one of them gives a deciding
+   * result, such as false for an invariant.
    */
   watched(): WatchedPredicates<V>;
   /** The predicates whose results are stored for every state, each as one label bit. */

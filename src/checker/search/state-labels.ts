@@ -22,18 +22,18 @@ export class StateLabels<V> {
   readonly #properties: readonly Property<V>[];
   /** The predicates, grouped by the word that stores their bits. */
   readonly #predicatesByWord: readonly (readonly LabelPredicate<V>[])[];
-  readonly #numbers: readonly Int32List[];
+  readonly #labelWords: readonly Int32List[];
 
   /** Every property must have a goal: it must be a liveness or an always-possible property. */
   constructor(properties: readonly Property<V>[]) {
     this.#properties = properties;
     const count = Math.ceil(properties.length / propertiesPerWord);
-    this.#predicatesByWord = Array.from({ length: count }, (_, number) =>
+    this.#predicatesByWord = Array.from({ length: count }, (_, wordIndex) =>
       properties
-        .slice(number * propertiesPerWord, (number + 1) * propertiesPerWord)
+        .slice(wordIndex * propertiesPerWord, (wordIndex + 1) * propertiesPerWord)
         .flatMap((property, position) => labelPredicatesOf(property, 2 * position)),
     );
-    this.#numbers = this.#predicatesByWord.map(() => new Int32List());
+    this.#labelWords = this.#predicatesByWord.map(() => new Int32List());
   }
 
   /** The predicates of all label bits; undefined if the bits do not fit into one word. */
@@ -47,52 +47,52 @@ export class StateLabels<V> {
   }
 
   add(state: V): void {
-    for (const [at, marked] of this.#predicatesByWord.entries())
-      this.#numbers[at]?.push(labelBits(marked, state));
+    for (const [at, predicates] of this.#predicatesByWord.entries())
+      this.#labelWords[at]?.push(labelBits(predicates, state));
   }
 
   append(marks: Int32Array): void {
-    this.#numbers[0]?.append(marks);
+    this.#labelWords[0]?.append(marks);
   }
 
   writeTo(to: Sink): void {
-    for (const numbers of this.#numbers) numbers.writeTo(to);
+    for (const words of this.#labelWords) words.writeTo(to);
   }
 
   readFrom(from: Source): void {
-    for (const numbers of this.#numbers) numbers.readFrom(from);
+    for (const words of this.#labelWords) words.readFrom(from);
   }
 
   /** Whether the predicates still give the results that were stored for the state with this index. */
   matchStored(state: V, index: number): boolean {
     return this.#predicatesByWord.every(
-      (marked, at) => this.#numbers[at]?.at(index) === labelBits(marked, state),
+      (predicates, at) => this.#labelWords[at]?.at(index) === labelBits(predicates, state),
     );
   }
 
   /** Whether the goal of the property holds in a state. */
   isGoal(property: Property<V>): (state: number) => boolean {
-    return this.#has(property, goalBit);
+    return this.#bitReader(property, goalBit);
   }
 
   /** Whether the `from` condition of the property holds in a state. */
   isTriggered(property: Property<V>): (state: number) => boolean {
     const { kind } = property;
     const isAlways = kind === 'alwaysPossible' && property.from === undefined;
-    return isAlways ? () => true : this.#has(property, fromBit);
+    return isAlways ? () => true : this.#bitReader(property, fromBit);
   }
 
-  #has(property: Property<V>, labelBit: number): (state: number) => boolean {
+  #bitReader(property: Property<V>, labelBit: number): (state: number) => boolean {
     const position = this.#properties.indexOf(property);
-    const numbers = this.#numbers[Math.floor(position / propertiesPerWord)] as Int32List;
+    const words = this.#labelWords[Math.floor(position / propertiesPerWord)] as Int32List;
     const mark = labelBit << (2 * (position % propertiesPerWord));
-    return (state) => (numbers.at(state) & mark) !== 0;
+    return (state) => (words.at(state) & mark) !== 0;
   }
 }
 
-function labelBits<V>(marked: readonly LabelPredicate<V>[], state: V): number {
+function labelBits<V>(predicates: readonly LabelPredicate<V>[], state: V): number {
   let marks = 0;
-  for (const { mark, predicate } of marked) if (predicate(state)) marks |= mark;
+  for (const { mark, predicate } of predicates) if (predicate(state)) marks |= mark;
   return marks;
 }
 

@@ -44,10 +44,10 @@ export class Steps {
 
   /** Appends the steps of the next source states. The last source may be incomplete. */
   append({ targets, forbidden, fairness, ends }: SearchLog): void {
-    const before = this.#targets.length;
+    const offset = this.#targets.length;
     for (const end of ends) {
       this.#starts.push(this.#ends.length === 0 ? 0 : this.#ends.at(this.#ends.length - 1));
-      this.#ends.push(before + end);
+      this.#ends.push(offset + end);
     }
     this.#targets.append(targets);
     this.#forbidden?.append(forbidden);
@@ -63,8 +63,8 @@ export class Steps {
   }
 
   get #lists(): readonly Int32List[] {
-    const all = [this.#starts, this.#ends, this.#targets, this.#forbidden, this.#classes];
-    return all.filter((list) => list !== undefined);
+    const lists = [this.#starts, this.#ends, this.#targets, this.#forbidden, this.#classes];
+    return lists.filter((list) => list !== undefined);
   }
 
   /** Ends the steps of the current source. */

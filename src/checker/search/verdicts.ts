@@ -73,10 +73,10 @@ export function computeVerdicts<L, V>(
   const unknown = (reason: UnknownReason): Finding<L> => ({ verdict: 'unknown', reason });
 
   /**
-   * The further counterexamples, one for each last step in `lastSteps`. The first ending belongs to the main
-   * counterexample and is skipped, unless that counterexample has no steps.
+   * The additional counterexamples, one for each step in `lastSteps`. The first step belongs to the main counterexample
+   * and is skipped, unless that counterexample has no steps.
    */
-  const others = (
+  const otherCounterexamples = (
     witness: Witness<L>,
     lastSteps: readonly LastStep<L>[],
   ): Pick<VerdictWithWitness<L>, 'others'> => {
@@ -85,8 +85,8 @@ export function computeVerdicts<L, V>(
     if (rest.length === 0) return {};
     return {
       others: rest.map(({ source: from, label }) => {
-        const before = path(from);
-        return { ...before, path: [...before.path, label] };
+        const prefix = path(from);
+        return { ...prefix, path: [...prefix.path, label] };
       }),
     };
   };
@@ -103,13 +103,13 @@ export function computeVerdicts<L, V>(
         distinct.most === 1 || !complete
           ? []
           : stepsIntoDeadEnds(space, graph, mayReachGoal, isTriggered, propertyIndex, distinct);
-      return { verdict: 'violated', witness, ...others(witness, lastSteps) };
+      return { verdict: 'violated', witness, ...otherCounterexamples(witness, lastSteps) };
     }
     if (!complete) return unknown('unfinished');
-    const isOpen =
+    const dependsOnBounds =
       cut.size > 0 &&
       alwaysPossibleViolation(graph, isGoal, isTriggered, propertyIndex) !== undefined;
-    return isOpen ? unknown('bounds') : { verdict: 'holds' };
+    return dependsOnBounds ? unknown('bounds') : { verdict: 'holds' };
   };
 
   let depths: Int32Array | undefined;
@@ -150,9 +150,9 @@ export function computeVerdicts<L, V>(
       return property.kind === 'infinitelyOften' && cut.size > 0
         ? unknown('bounds')
         : { verdict: 'holds' };
-    const before: number[] = [];
-    for (let at = parents.at(lasso.stem[0] ?? 0); at >= 0; at = parents.at(at)) before.push(at);
-    const stem = [...before.reverse(), ...lasso.stem];
+    const prefix: number[] = [];
+    for (let at = parents.at(lasso.stem[0] ?? 0); at >= 0; at = parents.at(at)) prefix.push(at);
+    const stem = [...prefix.reverse(), ...lasso.stem];
     const witness = { ...paths.along([...stem, ...lasso.cycle]), loopsFrom: stem.length - 1 };
     return { verdict: 'violated', witness };
   };
@@ -172,7 +172,7 @@ export function computeVerdicts<L, V>(
       verdict,
       ...explanationField,
       witness,
-      ...others(witness, evaluator.endings(property)),
+      ...otherCounterexamples(witness, evaluator.endings(property)),
     };
   };
 

@@ -72,8 +72,8 @@ export function exportGraph(
       negated: kind === 'reachable',
     });
   }
-  const all = states.map((_, index) => successors[index] ?? []);
-  const { lines, bytes } = graphModel({ states, starts, successors: all }, assertions);
+  const successorLists = states.map((_, index) => successors[index] ?? []);
+  const { lines, bytes } = graphModel({ states, starts, successors: successorLists }, assertions);
   const heading = [
     ...headingOf(system.name, parameters, space.size, starts.length),
     'This is a transition system: its states are numbered, and its transitions are stored in a table.',

@@ -58,13 +58,13 @@ export class PartQueries extends Queries {
 
   override view(view: StateView, side: 0 | 1, onQuery: QueryListener): View {
     const { instance, moves, faults: column, cut, digits } = this.#columns;
-    const queries = this.#processQueries(side, onQuery);
+    const recordQuery = this.#queryRecorder(side, onQuery);
     const faults = Object.defineProperties(
       {},
       Object.fromEntries(
         faultNames.map((name) => {
           const get = (): number => {
-            queries(column, name, (value) => digits.of(value, name));
+            recordQuery(column, name, (value) => digits.of(value, name));
             return view.faults[name];
           };
           return [name, { enumerable: true, get }];
@@ -78,11 +78,15 @@ export class PartQueries extends Queries {
         return new StateView(instance, { nodes } as unknown as State).records(process);
       };
       const value = view.records(process);
-      return this.#proxyFor(queries, node, { text: `records of ${process}`, value, read }) as never;
+      return this.#proxyFor(recordQuery, node, {
+        text: `records of ${process}`,
+        value,
+        read,
+      }) as never;
     };
     const queryIsUp = (id: string): void => {
       const { index } = instance.node(id);
-      queries(index, `node ${id} up`, (state) => (moves.node(index, state).up ? 1 : 0));
+      recordQuery(index, `node ${id} up`, (state) => (moves.node(index, state).up ? 1 : 0));
     };
     const isUp: View['isUp'] = (id) => {
       queryIsUp(id);
@@ -90,7 +94,7 @@ export class PartQueries extends Queries {
     };
     const isConnected: View['isConnected'] = (from, to) => {
       queryIsUp(to);
-      queries(cut, 'cut links');
+      recordQuery(cut, 'cut links');
       return view.isConnected(from, to);
     };
     const baseView = super.view(view, side, onQuery);
@@ -113,7 +117,7 @@ export class PartQueries extends Queries {
         return baseView.history;
       },
       get inFlight() {
-        return messagesOf(view, queries);
+        return messagesOf(view, recordQuery);
       },
     };
   }
@@ -126,12 +130,13 @@ export class PartQueries extends Queries {
     const baseProcess = super.process(process, side, onQuery);
     const { address, node: id } = process;
     const definition = this.#columns.instance.node(id);
-    const processIndex = definition.processes.findIndex((one) => one.address === address);
+    const processIndex = definition.processes.findIndex((declared) => declared.address === address);
     // Family instances are created at run time, so this one may not exist in other states of the node.
     if (processIndex < 0) return baseProcess;
     const part = (key: 'value' | 'context'): unknown => {
-      const valueIn = (one: ProcessView | undefined) => (one?.up === true ? one[key] : undefined);
-      return this.#proxyFor(this.#processQueries(side, onQuery), definition.index, {
+      const valueIn = (processView: ProcessView | undefined) =>
+        processView?.up === true ? processView[key] : undefined;
+      return this.#proxyFor(this.#queryRecorder(side, onQuery), definition.index, {
         text: `${address} ${key}`,
         value: valueIn(process),
         read: (state) => valueIn(viewsOf(definition, state).declared[processIndex]),
@@ -154,17 +159,20 @@ export class PartQueries extends Queries {
     };
   }
 
-  #processQueries(side: 0 | 1, onQuery: QueryListener): RecordQuery {
+  #queryRecorder(side: 0 | 1, onQuery: QueryListener): RecordQuery {
     return (column, text, compute = (value) => value) =>
       onQuery(this.find(side, column, text, compute));
   }
 
-  /** Returns a primitive as it is, and wraps an object in a proxy that records each field that is read. */
-  #proxyFor(queries: RecordQuery, node: number, { text, value, read }: StatePart): unknown {
+  /**
+   * Records the read of a value. Returns a primitive unchanged, and wraps an object in a proxy that records each field
+   * read.
+   */
+  #proxyFor(recordQuery: RecordQuery, node: number, { text, value, read }: StatePart): unknown {
     const record = (queryText: string, summarize: (value: unknown) => string): void =>
-      queries(node, queryText, (state) => {
-        const compute = summarize(read(this.#columns.moves.node(node, state)));
-        return this.#results.of(compute, compute);
+      recordQuery(node, queryText, (state) => {
+        const summary = summarize(read(this.#columns.moves.node(node, state)));
+        return this.#results.of(summary, summary);
       });
     record(text, shape);
     if (typeof value !== 'object' || value === null) return value;
@@ -173,7 +181,7 @@ export class PartQueries extends Queries {
       if (!parts.has(key))
         parts.set(
           key,
-          this.#proxyFor(queries, node, {
+          this.#proxyFor(recordQuery, node, {
             text: `${text}.${key}`,
             value: (value as Readonly<Record<string, unknown>>)[key],
             read: (state) => (read(state) as Readonly<Record<string, unknown>> | undefined)?.[key],
@@ -190,17 +198,17 @@ export class PartQueries extends Queries {
 }
 
 /** The messages in flight, as a proxy that records each read of their number or of a message. */
-function messagesOf({ inFlight: messages }: StateView, queries: RecordQuery): View['inFlight'] {
+function messagesOf({ inFlight: messages }: StateView, recordQuery: RecordQuery): View['inFlight'] {
   const { length } = messages;
-  const count = (): void => queries(inFlightColumn, 'messages in flight');
+  const recordCountRead = (): void => recordQuery(inFlightColumn, 'messages in flight');
   const keys = (): string[] => {
-    count();
+    recordCountRead();
     return Object.keys(messages);
   };
   return recordingProxy(messages, keys, (key) => {
-    count();
+    recordCountRead();
     if (key === 'length' || Number(key) >= length) return key === 'length' ? length : undefined;
-    queries(inFlightColumn - 1 - Number(key), `message ${key} in flight`);
+    recordQuery(inFlightColumn - 1 - Number(key), `message ${key} in flight`);
     return messages[Number(key)];
   }) as View['inFlight'];
 }
@@ -212,11 +220,13 @@ function recordingProxy(
   part: (key: string) => unknown,
 ): unknown {
   const isList = Array.isArray(value);
-  const isOwn = (target: object, key: string | symbol): key is string =>
+  const isDataKey = (target: object, key: string | symbol): key is string =>
     typeof key === 'string' && (!(key in target) || key === 'length' || Object.hasOwn(value, key));
   return new Proxy<object>(isList ? [] : {}, {
-    get: (target, key) => (isOwn(target, key) ? part(key) : (Reflect.get(target, key) as unknown)),
-    has: (target, key) => (isOwn(target, key) ? keys().includes(key) : Reflect.has(target, key)),
+    get: (target, key) =>
+      isDataKey(target, key) ? part(key) : (Reflect.get(target, key) as unknown),
+    has: (target, key) =>
+      isDataKey(target, key) ? keys().includes(key) : Reflect.has(target, key),
     ownKeys: () => (isList ? [...keys(), 'length'] : keys()),
     getOwnPropertyDescriptor(target, key) {
       if (isList && key === 'length') return Reflect.getOwnPropertyDescriptor(target, key);

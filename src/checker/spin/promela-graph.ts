@@ -27,10 +27,10 @@ export function graphModel(
   { states, starts, successors }: Graph,
   assertions: readonly GraphAssertion[],
 ): { lines: readonly string[]; bytes: number } {
-  let from = 0;
-  const first = successors.map(({ length }) => {
-    const at = from;
-    from += length;
+  let total = 0;
+  const offsets = successors.map(({ length }) => {
+    const at = total;
+    total += length;
     return at;
   });
   const maxSuccessors = successors.reduce((largest, { length }) => Math.max(largest, length), 0);
@@ -38,7 +38,7 @@ export function graphModel(
   const option = (guard: string, action: string): string =>
     `  :: d_step { c_expr { ${guard} } -> c_code { ${action}; } }`;
   const lines = [
-    ...blockComment(states.map((text, number) => `${number}: ${text}`)),
+    ...blockComment(states.map((text, id) => `${id}: ${text}`)),
     '',
     '/* The successors of all states, concatenated in state order. */',
     ...formatTable(
@@ -52,7 +52,7 @@ export function graphModel(
     ...formatTable(
       'first_successor',
       'int',
-      [...first, from].map((value) => ({ value: `${value}` })),
+      [...offsets, total].map((value) => ({ value: `${value}` })),
     ),
     ...assertions.flatMap(({ name, meaning, holds, negated }) => [
       comment(meaning),

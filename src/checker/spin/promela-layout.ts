@@ -84,7 +84,7 @@ export class Layout {
 
   /** The ids of the envelopes addressed to a node. */
   incoming(node: number): readonly number[] {
-    return [...this.envelopes.keys()].filter((number) => this.envelopes[number]?.target === node);
+    return [...this.envelopes.keys()].filter((id) => this.envelopes[id]?.target === node);
   }
 
   /** The index of the channel (lane) that carries an envelope. */

@@ -1,4 +1,4 @@
-/** What the Promela exports of both kinds of systems share: options, result and header. */
+/** The parts that the Promela exports of both kinds of systems share: options, result and header. */
 import type { Property, Timing } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
 import { RepresentationMismatch } from '../representations/audit.ts';
@@ -14,7 +14,7 @@ export interface PromelaOptions {
   readonly exactKeyOrder?: boolean;
   /** Budget: the maximum number of distinct states. Default 5,000,000. */
   readonly maxStates?: number;
-  /** A progress callback. Returning false ends the export as an exhausted budget does. */
+  /** A progress callback. Returning false ends the export as if its budget were exhausted. */
   readonly pulse?: (progress: Progress) => boolean;
 }
 
@@ -152,11 +152,11 @@ export function headingOf(
   distinct: number,
   starts: number,
 ): readonly string[] {
-  const set = Object.entries(parameters).map(([key, value]) => `${key}=${String(value)}`);
+  const assignments = Object.entries(parameters).map(([key, value]) => `${key}=${String(value)}`);
   const extraStateNote =
     starts === 1 ? '' : ', plus one that Spin stores before it chooses an initial state';
   return [
-    `${name}${set.length === 0 ? '' : `, ${set.join(', ')}`}, as a model for Spin.`,
+    `${name}${assignments.length === 0 ? '' : `, ${assignments.join(', ')}`}, as a model for Spin.`,
     '',
     '  spin -a model.pml && gcc -O2 -DSAFETY -DNOREDUCE -w -o pan pan.c && ./pan -n -c0 -m10000000',
     '',
@@ -169,9 +169,9 @@ export function modelOf(
   lines: readonly string[],
   model: Omit<PromelaModel, 'text'>,
 ): PromelaModel {
-  const missing = model.leftOut.map(({ name, reason }) => `Left out: ${name}; ${reason}.`);
+  const omissionNotes = model.leftOut.map(({ name, reason }) => `Left out: ${name}; ${reason}.`);
   const text = [
-    ...blockComment([...heading, ...(missing.length === 0 ? [] : ['', ...missing])]),
+    ...blockComment([...heading, ...(omissionNotes.length === 0 ? [] : ['', ...omissionNotes])]),
     '',
     ...lines,
   ];

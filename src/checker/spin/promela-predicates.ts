@@ -27,7 +27,7 @@ export class PredicateTables {
   readonly #columns: Columns;
   readonly #queries: Row[] = [];
   readonly #branches: Row[] = [];
-  readonly #numbers = new Map<InnerNode, number>();
+  readonly #idByNode = new Map<InnerNode, number>();
   readonly #idByKey = new Map<string, number>();
 
   constructor(columns: Columns) {
@@ -37,39 +37,39 @@ export class PredicateTables {
   /** The id of a tree, with 0 and 1 for the leaves false and true. A query whose branches are all equal is left out. */
   numberOf(tree: Tree): number {
     if (typeof tree !== 'object') return tree ? 1 : 0;
-    const cached = this.#numbers.get(tree);
+    const cached = this.#idByNode.get(tree);
     if (cached !== undefined) return cached;
     const { query } = tree;
-    const next = Array.from(tree.branches, (one) =>
-      one === undefined ? unknownLeaf : this.numberOf(one),
+    const childIds = Array.from(tree.branches, (branch) =>
+      branch === undefined ? unknownLeaf : this.numberOf(branch),
     );
-    const [only, ...others] = new Set(next.filter((one) => one !== unknownLeaf));
-    const key = [query.column, query.text, ...next].join('\n');
-    const number =
-      only !== undefined && others.length === 0
-        ? only
-        : (this.#idByKey.get(key) ?? this.#write(query, next));
-    this.#idByKey.set(key, number);
-    this.#numbers.set(tree, number);
-    return number;
+    const [firstId, ...otherIds] = new Set(childIds.filter((childId) => childId !== unknownLeaf));
+    const key = [query.column, query.text, ...childIds].join('\n');
+    const id =
+      firstId !== undefined && otherIds.length === 0
+        ? firstId
+        : (this.#idByKey.get(key) ?? this.#write(query, childIds));
+    this.#idByKey.set(key, id);
+    this.#idByNode.set(tree, id);
+    return id;
   }
 
-  /** Adds a query to the tables and returns its id. `next` holds the id of the subtree for each query result. */
-  #write(query: Query, next: readonly number[]): number {
+  /** Adds a query to the tables and returns its id. `childIds` holds the id of the subtree for each query result. */
+  #write(query: Query, childIds: readonly number[]): number {
     const { column, text } = query;
     const { kind, index = 0, values } = this.#locate(column, text);
     const first = this.#branches.length;
     for (let value = 0; value < values; value++) {
       // The Promela model has a separate counter for each kind of fault, so the value is already the query's result.
       const result = kind === 'fault' ? value : query.of(value);
-      this.#branches.push({ value: `${next[result] ?? unknownLeaf}` });
+      this.#branches.push({ value: `${childIds[result] ?? unknownLeaf}` });
     }
-    const number = 2 + this.#queries.length;
+    const id = 2 + this.#queries.length;
     this.#queries.push({
       value: `{ ${columnKinds.indexOf(kind)}, ${index}, ${first}, ${values} }`,
-      meaning: `${number}: ${text}`,
+      meaning: `${id}: ${text}`,
     });
-    return number;
+    return id;
   }
 
   tables(): readonly string[] {
@@ -110,7 +110,10 @@ interface ColumnPosition {
   readonly values: number;
 }
 
-/** The largest fault count in the tables, which no search reaches. A state with more faults has an unknown result. */
+/**
+ * The largest fault count in the tables, chosen to be more than any search reaches. A state with more faults has an
+ * unknown result.
+ */
 const maxFaults = 64;
 const maxInFlight = 256;
 

@@ -37,12 +37,14 @@ export function nodeTables(layout: Layout): readonly string[] {
   const lists = new ListPool();
   const listOf = ({ sends, times }: Move): number =>
     lists.numberOf(
-      sends.map((one, index) => one + ((times?.[index] ?? 1) - 1) * layout.envelopes.length),
+      sends.map(
+        (envelope, index) => envelope + ((times?.[index] ?? 1) - 1) * layout.envelopes.length,
+      ),
     );
   const moveRows = rows.map(
-    ({ move, crash, restart, storage, timeout, meaning }, number): Row => ({
+    ({ move, crash, restart, storage, timeout, meaning }, rowIndex): Row => ({
       value: `{ ${[move.next, crash, restart, ...storage, timeout, listOf(move), move.marks].join(', ')} }`,
-      meaning: `${number}: ${meaning}`,
+      meaning: `${rowIndex}: ${meaning}`,
     }),
   );
   const nodeRows = instance.nodes.flatMap(({ id, index }) =>
@@ -143,9 +145,9 @@ export function networkTables(layout: Layout): readonly string[] {
     ...formatTable(
       'envelope',
       'struct envelope',
-      layout.envelopes.map((one, index) => ({
-        value: `{ ${[one.source, one.target, layout.laneOf(one), positions[index], Number(mayBeLost(network, one))].join(', ')} }`,
-        meaning: `${index}: ${one.from} to ${one.to}: ${describeMessage(one.message)}`,
+      layout.envelopes.map((envelope, index) => ({
+        value: `{ ${[envelope.source, envelope.target, layout.laneOf(envelope), positions[index], Number(mayBeLost(network, envelope))].join(', ')} }`,
+        meaning: `${index}: ${envelope.from} to ${envelope.to}: ${describeMessage(envelope.message)}`,
       })),
     ),
     '/* A lane holds waiting messages: its target and, in a FIFO network, its cells. */',
@@ -216,14 +218,14 @@ function markSuccessors(
 /** Concatenated lists of numbers, with equal lists shared. */
 class ListPool {
   readonly rows: Row[] = [];
-  readonly #numbers = new Map<string, number>();
+  readonly #offsets = new Map<string, number>();
 
   numberOf(list: readonly number[]): number {
     const key = list.join();
-    let first = this.#numbers.get(key);
+    let first = this.#offsets.get(key);
     if (first === undefined) {
       first = this.rows.length;
-      this.#numbers.set(key, first);
+      this.#offsets.set(key, first);
       this.rows.push(...[...list, -1].map(numberRow));
     }
     return first;

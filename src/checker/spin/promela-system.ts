@@ -112,21 +112,21 @@ function deliverySlots(
     return Math.max(0, ...counts);
   };
   if (!layout.queue)
-    return layout.envelopes.map((one, slot) => ({
-      title: `${one.from} to ${one.to}: ${describeMessage(one.message)}`,
+    return layout.envelopes.map((envelope, slot) => ({
+      title: `${envelope.from} to ${envelope.to}: ${describeMessage(envelope.message)}`,
       slot,
       most: maxAlternatives(slot),
       cells: 1,
     }));
   return layout.lanes.map(({ lane, target, cells }, slot) => {
-    const waiting = [...layout.envelopes.entries()].filter(
-      ([, one]) => layout.laneOf(one) === slot,
+    const laneEnvelopes = [...layout.envelopes.entries()].filter(
+      ([, envelope]) => layout.laneOf(envelope) === slot,
     );
     const source = lane === target ? 'everybody' : instance.nodes[lane]?.id;
     return {
       title: `the queue from ${source} to ${instance.nodes[target]?.id}`,
       slot,
-      most: Math.max(0, ...waiting.map(([number]) => maxAlternatives(number))),
+      most: Math.max(0, ...laneEnvelopes.map(([envelopeId]) => maxAlternatives(envelopeId))),
       cells: instance.network.loses === 'any' ? cells : 1,
     };
   });

@@ -54,7 +54,7 @@ export interface StepTables {
 export function stepTables(instance: Instance, moves: Moves): StepTables {
   const rows: MoveRow[] = [];
   const suspects: (readonly number[])[] = [];
-  const row = (move: Move, { timeout = 0, isCutShort = false } = {}): void => {
+  const addRow = (move: Move, { timeout = 0, isCutShort = false } = {}): void => {
     const countOf = (kind: keyof FaultCount): number => (move.fault === kind ? 1 : 0);
     rows.push({
       move,
@@ -66,39 +66,39 @@ export function stepTables(instance: Instance, moves: Moves): StepTables {
     });
   };
   const addActingRows = ({ whole, interrupted }: ActingMove, timeout = 0): void => {
-    row(whole, { timeout });
-    for (const move of interrupted) row(move, { timeout, isCutShort: true });
+    addRow(whole, { timeout });
+    for (const move of interrupted) addRow(move, { timeout, isCutShort: true });
   };
-  const numberOfSuspects = (peers: readonly number[] | undefined): number => {
+  const timeoutCodeOf = (peers: readonly number[] | undefined): number => {
     if (peers === undefined) return 1;
-    const existing = suspects.findIndex((other) => other.join() === peers.join());
+    const existing = suspects.findIndex((knownPeers) => knownPeers.join() === peers.join());
     return 2 + (existing < 0 ? suspects.push(peers) - 1 : existing);
   };
-  const alternatives = (list: () => void): Alternatives => {
+  const alternatives = (addRows: () => void): Alternatives => {
     const first = rows.length;
-    list();
+    addRows();
     return { first, count: rows.length - first };
   };
   const nodes = instance.nodes.map((_, index) =>
     Array.from({ length: moves.stateCountOf(index) }, (_unused, state): NodeStateTable => {
       const { local, deliveries } = moves.cachedMoves(index, state);
-      const own = alternatives(() => {
+      const localMoves = alternatives(() => {
         if (local === undefined) return;
         for (const move of [...local.steps, ...local.operations]) addActingRows(move);
         for (const { move, suspects: peers } of local.expirations)
-          addActingRows(move, numberOfSuspects(peers));
+          addActingRows(move, timeoutCodeOf(peers));
         for (const move of [...local.lostForces, ...local.failedWrites]) addActingRows(move);
-        if (local.crash !== undefined) row(local.crash);
+        if (local.crash !== undefined) addRow(local.crash);
         for (const move of local.restarts) addActingRows(move);
-        if (local.loseDisk !== undefined) row(local.loseDisk);
+        if (local.loseDisk !== undefined) addRow(local.loseDisk);
       });
       const delivered = new Map<number, Alternatives>();
-      for (const [envelope, list] of deliveries.entries())
-        if (list !== undefined && list.length > 0)
+      for (const [envelope, actingMoves] of deliveries.entries())
+        if (actingMoves !== undefined && actingMoves.length > 0)
           delivered.set(
             envelope,
             alternatives(() => {
-              for (const move of list) addActingRows(move);
+              for (const move of actingMoves) addActingRows(move);
             }),
           );
       return {
@@ -106,7 +106,7 @@ export function stepTables(instance: Instance, moves: Moves): StepTables {
         ready: local?.ready ?? false,
         urgent: (local?.steps.length ?? 0) > 0,
         asked: (local?.operations.length ?? 0) > 0,
-        own,
+        own: localMoves,
         deliveries: delivered,
       };
     }),

@@ -17,13 +17,14 @@ const pageBytes = 40_000;
  * empty arrays.
  */
 export function formatTable(name: string, type: string, rows: readonly Row[]): readonly string[] {
-  const all = rows.length === 0 ? [{ value: type.startsWith('struct') ? '{ 0 }' : '0' }] : rows;
+  const elements =
+    rows.length === 0 ? [{ value: type.startsWith('struct') ? '{ 0 }' : '0' }] : rows;
   let widest = 1;
-  for (const { value } of all) widest = Math.max(widest, value.length + 2);
-  const length = Math.floor(pageBytes / widest);
+  for (const { value } of elements) widest = Math.max(widest, value.length + 2);
+  const rowsPerPage = Math.floor(pageBytes / widest);
   const pages: string[][] = [];
-  for (let from = 0; from < all.length; from += length)
-    pages.push(formatElements(all.slice(from, from + length)));
+  for (let from = 0; from < elements.length; from += rowsPerPage)
+    pages.push(formatElements(elements.slice(from, from + rowsPerPage)));
   const block = (lines: readonly string[]): readonly string[] => ['c_decl {', ...lines, '}'];
   if (pages.length === 1)
     return [
@@ -31,13 +32,13 @@ export function formatTable(name: string, type: string, rows: readonly Row[]): r
       ...block([`static const ${type} ${name}_table[] = {`, ...(pages[0] ?? []), '};']),
     ];
   return [
-    `#define ${name.toUpperCase()}(i) (${name}_table[(i) / ${length}][(i) % ${length}])`,
-    ...pages.flatMap((page, number) =>
-      block([`static const ${type} ${name}_table_${number}[] = {`, ...page, '};']),
+    `#define ${name.toUpperCase()}(i) (${name}_table[(i) / ${rowsPerPage}][(i) % ${rowsPerPage}])`,
+    ...pages.flatMap((page, pageIndex) =>
+      block([`static const ${type} ${name}_table_${pageIndex}[] = {`, ...page, '};']),
     ),
     ...block([
       `static const ${type} *const ${name}_table[] = {`,
-      ...wrapValues(pages.map((_, number) => `${name}_table_${number}`)),
+      ...wrapValues(pages.map((_, pageIndex) => `${name}_table_${pageIndex}`)),
       '};',
     ]),
   ];
@@ -85,9 +86,9 @@ function escapeComment(text: string): string {
 
 /** An identifier that is valid in C and Promela, made unique by its number. */
 export function identifier(prefix: string, number: number, name: string): string {
-  const rest = name
+  const suffix = name
     .replace(/[^A-Za-z0-9]+/g, '_')
     .replace(/^_+|_+$/g, '')
     .slice(0, 40);
-  return `${prefix}_${number}${rest === '' ? '' : `_${rest}`}`;
+  return `${prefix}_${number}${suffix === '' ? '' : `_${suffix}`}`;
 }

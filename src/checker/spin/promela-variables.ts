@@ -21,8 +21,8 @@ export function legend(layout: Layout): readonly string[] {
   }
   if (moves.observedStates.observations.length > 1) {
     lines.push('the states of the observer:');
-    for (const [number, observed] of moves.observedStates.observations.entries())
-      lines.push(`  ${number}: ${canonical(observed)}`);
+    for (const [id, observed] of moves.observedStates.observations.entries())
+      lines.push(`  ${id}: ${canonical(observed)}`);
   } else lines.push('the observer has only one state');
   return blockComment(lines);
 }
@@ -32,7 +32,7 @@ export function declareVariables(layout: Layout): { declared: readonly string[];
   const { instance, scope, space } = layout.model;
   const { moves } = space;
   const starts = initialValues(layout);
-  const [only] = layout.hasManyStarts ? [] : starts;
+  const [singleStart] = layout.hasManyStarts ? [] : starts;
   let bytes = 0;
   const variable = (name: string, largest: number, value = 0): string => {
     const { type, size } = typeFor(largest);
@@ -41,11 +41,11 @@ export function declareVariables(layout: Layout): { declared: readonly string[];
   };
   const array = (name: string, largest: number, values: readonly number[]): string => {
     const { type, size } = typeFor(largest);
-    const all = values.length === 0 ? [0] : values;
-    bytes += size * all.length;
-    return `${type} ${name}[${all.length}] = { ${all.join(', ')} };`;
+    const elements = values.length === 0 ? [0] : values;
+    bytes += size * elements.length;
+    return `${type} ${name}[${elements.length}] = { ${elements.join(', ')} };`;
   };
-  const blank = only ?? {
+  const initial = singleStart ?? {
     nodes: instance.nodes.map(() => 0),
     flight: (layout.queue ? Array(layout.cells) : Array(layout.envelopes.length)).fill(
       0,
@@ -57,11 +57,11 @@ export function declareVariables(layout: Layout): { declared: readonly string[];
   const flight = layout.queue
     ? [
         '/* The queues, concatenated, each starting at its head: the message id plus 1, or 0 for an empty cell. */',
-        array('queue_cell', layout.envelopes.length, blank.flight),
+        array('queue_cell', layout.envelopes.length, initial.flight),
       ]
     : [
         '/* How many copies of each message are in flight. */',
-        array('in_flight', scope.copies, blank.flight),
+        array('in_flight', scope.copies, initial.flight),
       ];
   const declared = [
     ...(layout.hasManyStarts
@@ -71,7 +71,7 @@ export function declareVariables(layout: Layout): { declared: readonly string[];
         ]
       : []),
     '/* The state of each node. */',
-    array('node_state', maxStateCount, blank.nodes),
+    array('node_state', maxStateCount, initial.nodes),
     ...flight,
     ...(instance.network.order === 'duplicating'
       ? [
@@ -88,11 +88,11 @@ export function declareVariables(layout: Layout): { declared: readonly string[];
     variable('failed_write_count', scope.failedWrites),
     variable('cut_number', layout.cuts.length),
     '/* The state of the observer. */',
-    variable('observation', moves.observedStates.observations.length, blank.observation),
+    variable('observation', moves.observedStates.observations.length, initial.observation),
     ...(layout.hasHistory
       ? [
           '/* The client history: invocations and responses. */',
-          variable('client_history', moves.observedStates.histories.length, blank.history),
+          variable('client_history', moves.observedStates.histories.length, initial.history),
         ]
       : []),
   ];

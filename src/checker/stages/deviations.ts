@@ -1,7 +1,7 @@
 /**
- * Deviation-bounded search, after delay-bounded scheduling (Emmi, Qadeer and Rakamarić 2011). The normal schedule
- * completes writes, delivers messages, starts operations, repairs faults and only then fires a timer, each timer in
- * turn. Any other enabled decision, such as a crash or another order of messages, is a deviation.
+ * Deviation-bounded search, based on delay-bounded scheduling (Emmi, Qadeer and Rakamarić 2011). The normal schedule
+ * completes writes, delivers messages, starts operations, repairs faults, and only then fires a timer, choosing timers
+ * round-robin. Any other enabled decision, such as a crash or a different message order, is a deviation.
  */
 import { openImmediateChoices } from '../../model/relation/choices.ts';
 import type { Decision } from '../../model/relation/decision.ts';
@@ -31,7 +31,7 @@ interface Prefix {
   readonly state: State;
   readonly view: View;
   readonly path: readonly Decisions[];
-  /** The number of timers that the default schedule has fired, used to rotate among them. */
+  /** The number of timers that the normal schedule has fired, used for round-robin among them. */
   readonly turns: number;
 }
 
@@ -55,27 +55,32 @@ export function searchDeviations(
    */
   const shortest = new Map<string, number>();
   let stepCount = 0;
-  let found: WalkViolation<Decisions> | undefined;
+  let violation: WalkViolation<Decisions> | undefined;
 
   /** Extends a prefix by a decision. Returns one prefix for each outcome of the immediate choices that follow. */
-  const after = (prefix: Prefix, label: Decisions, before: State, turns: number): Prefix[] => {
+  const extend = (
+    prefix: Prefix,
+    label: Decisions,
+    before: State,
+    timerCount: number,
+  ): Prefix[] => {
     stepCount++;
     pollBudget(8);
     const { state } = apply(instance, before, label.at(-1) as Decision, { copies });
     const choices = openImmediateChoices(instance, state);
     if (choices.length > 0)
-      return choices.flatMap((choice) => after(prefix, [...label, choice], state, turns));
+      return choices.flatMap((choice) => extend(prefix, [...label, choice], state, timerCount));
     const next = {
       from: prefix.from,
       state,
       view: model.view(state),
       path: [...prefix.path, label],
-      turns,
+      turns: timerCount,
     };
     if (!model.isWithinBounds(next.view)) return [];
     const property = firstViolatedProperty(model.properties, [prefix.view, next.view]);
-    if (property !== undefined) found ??= { property, from: next.from, path: next.path };
-    const key = `${turns} ${stateKey(instance, state)}`;
+    if (property !== undefined) violation ??= { property, from: next.from, path: next.path };
+    const key = `${timerCount} ${stateKey(instance, state)}`;
     if ((shortest.get(key) ?? budget.length) <= next.path.length) return [];
     shortest.set(key, next.path.length);
     return [next];
@@ -88,33 +93,33 @@ export function searchDeviations(
     path: [],
     turns: 0,
   }));
-  let searched: DeviationResult = {};
-  const shouldStop = (): boolean => found !== undefined || stepCount > budget.steps;
-  for (let count = 0; level.length > 0; count++) {
+  let coverage: DeviationResult = {};
+  const shouldStop = (): boolean => violation !== undefined || stepCount > budget.steps;
+  for (let deviationCount = 0; level.length > 0; deviationCount++) {
     const deviations: (readonly [Prefix, Decision])[] = [];
     for (const prefix of level) {
       const enabled = enabledDecisions(instance, prefix.state, config);
       const normal = normalDecision(enabled, prefix.turns);
       for (const decision of enabled) if (decision !== normal) deviations.push([prefix, decision]);
-      const turns = prefix.turns + (normal?.type === 'fire' ? 1 : 0);
-      if (normal !== undefined) level.push(...after(prefix, [normal], prefix.state, turns));
+      const timerCount = prefix.turns + (normal?.type === 'fire' ? 1 : 0);
+      if (normal !== undefined) level.push(...extend(prefix, [normal], prefix.state, timerCount));
       if (shouldStop()) break;
     }
     if (shouldStop()) break;
-    searched = { deviations: { count, steps: budget.length } };
+    coverage = { deviations: { count: deviationCount, steps: budget.length } };
     level = deviations.flatMap(([prefix, decision]) =>
-      shouldStop() ? [] : after(prefix, [decision], prefix.state, prefix.turns),
+      shouldStop() ? [] : extend(prefix, [decision], prefix.state, prefix.turns),
     );
     if (shouldStop()) break;
   }
-  return found === undefined ? searched : { found };
+  return violation === undefined ? coverage : { found: violation };
 }
 
-function normalDecision(enabled: readonly Decision[], turns: number): Decision | undefined {
+function normalDecision(enabled: readonly Decision[], timerCount: number): Decision | undefined {
   for (const type of normalOrder) {
-    const first = enabled.find((one) => one.type === type && !('duplicate' in one));
+    const first = enabled.find((decision) => decision.type === type && !('duplicate' in decision));
     if (first !== undefined) return first;
   }
   const timers = enabled.filter(({ type }) => type === 'fire');
-  return timers[turns % timers.length];
+  return timers[timerCount % timers.length];
 }

@@ -42,32 +42,32 @@ export function sampleExecutions(
   const reached = new Set<string>();
   const walkable = systemWalkable(config, {});
   const view = (state: State): View => {
-    const seen = walkable.view(state);
+    const stateView = walkable.view(state);
     for (const [name, goal] of Object.entries(milestones))
-      if (!reached.has(name) && goal(seen)) reached.add(name);
-    return seen;
+      if (!reached.has(name) && goal(stateView)) reached.add(name);
+    return stateView;
   };
   const model = { ...walkable, view };
   const progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
-  const buildReport = (sampling: Sampling, found: WalkViolation<readonly Decision[]>) => {
+  const buildReport = (sampling: Sampling, violation: WalkViolation<readonly Decision[]>) => {
     const baseResult = check(system, { maxStates: 1 });
     return {
       sampling,
-      violation: withViolation(baseResult, model, shrinkCounterexample(config, found)),
+      violation: withViolation(baseResult, model, shrinkCounterexample(config, violation)),
     };
   };
   return withBudget(
     () => onProgress(progress),
     () => {
-      const { found: deviationFound, ...coverage } = searchDeviations(
+      const { found: deviationViolation, ...coverage } = searchDeviations(
         config,
         model,
         deviationBudget,
       );
-      if (deviationFound !== undefined)
+      if (deviationViolation !== undefined)
         return buildReport(
           { walks: { count: 0, steps: 0 }, reached: [], foundBy: 'deviations' },
-          deviationFound,
+          deviationViolation,
         );
       const { found, count, steps } = walk(model, walkBudget, seedrandom.alea('sampling'));
       const sampling = {

@@ -10,18 +10,18 @@ import { type Decisions, outOfBoundsTarget } from '../search/space.ts';
 import { firstViolatedProperty, type WalkViolation } from '../walks/walks.ts';
 
 /**
- * Tries to remove each step, together with the later steps that become impossible. Under synchronous timing that could
- * let a timer fire too early, so the path is not shrunk.
+ * Tries to remove each step, together with the later steps that this disables. Only paths under asynchronous timing are
+ * shrunk: under synchronous timing, a removal could let a timer fire too early.
  */
 export function shrinkCounterexample(
   config: CheckConfig,
-  found: WalkViolation<Decisions>,
+  violation: WalkViolation<Decisions>,
 ): WalkViolation<Decisions> {
-  if (config.timing !== 'asynchronous') return found;
-  let { path } = found;
+  if (config.timing !== 'asynchronous') return violation;
+  let { path } = violation;
   for (let at = path.length - 1; at >= 0; at = Math.min(at, path.length) - 1)
-    path = prefixToViolation(config, { ...found, path: path.toSpliced(at, 1) }) ?? path;
-  return { ...found, path };
+    path = prefixToViolation(config, { ...violation, path: path.toSpliced(at, 1) }) ?? path;
+  return { ...violation, path };
 }
 
 /** Replays a path, skipping disabled steps, and returns the steps up to the violation; undefined if there is none. */

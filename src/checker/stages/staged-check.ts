@@ -48,10 +48,10 @@ export function checkInStages(
   const firstUnproved = outcome.results.findIndex(({ verdict }) => verdict !== 'holds');
   const isViolated = outcome.results.at(-1)?.verdict === 'violated';
   const stage = firstUnproved < 0 || isViolated ? outcome.results.length - 1 : firstUnproved;
-  const last = outcome.results[stage] as CheckResult;
+  const reported = outcome.results[stage] as CheckResult;
   // The user can interrupt the check after the last state of a stage, so test for that too.
-  const isUnfinished = outcome.results.length < stages.length && last.verdict === 'holds';
-  const result: CheckResult = isUnfinished ? { ...last, verdict: 'unknown' } : last;
+  const isUnfinished = outcome.results.length < stages.length && reported.verdict === 'holds';
+  const result: CheckResult = isUnfinished ? { ...reported, verdict: 'unknown' } : reported;
   const staged = { result, stage, stages: outcome.stages };
   return outcome.isOver ? staged : withSampling(system, staged, options, stages.at(-1)?.reaches);
 }
@@ -85,7 +85,7 @@ function fallbackStages(system: AnySystem): readonly Stage[] {
   const config = resolveConfig(system, {});
   const { crashes, partitions, diskLosses, lostForces, failedWrites, loss, duplication } =
     config.scope;
-  const others = Object.entries({
+  const disabledFaults = Object.entries({
     partitions,
     diskLosses,
     lostForces,
@@ -96,10 +96,10 @@ function fallbackStages(system: AnySystem): readonly Stage[] {
     .filter(([, bound]) => bound !== 0 && bound !== false)
     .map(([name, bound]) => [name, bound === true ? false : 0]);
   const smallerStages = Array.from(
-    { length: crashes + Math.min(1, others.length) },
+    { length: crashes + Math.min(1, disabledFaults.length) },
     (_, count) => ({
       description: count === 0 ? 'no faults' : `only crashes, at most ${count}`,
-      scope: { crashes: count, ...Object.fromEntries(others) },
+      scope: { crashes: count, ...Object.fromEntries(disabledFaults) },
     }),
   );
   const safetyStage = { description: 'the declared scope', safetyOnly: true };

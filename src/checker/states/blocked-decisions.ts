@@ -1,6 +1,6 @@
 /**
- * The choices and deliveries that are blocked only by a forced write in progress. They are delayed and not disabled, so
- * the write does not interrupt their weak fairness.
+ * The choices and deliveries that are blocked only by a forced write in progress. For weak fairness they count as
+ * delayed rather than disabled, so they remain continuously enabled across the write.
  */
 import { isUserError } from '../../model/data/errors.ts';
 import { isNodeBlocked, type NodeDefinition, type NodeState } from '../../model/node/node.ts';
@@ -22,10 +22,10 @@ export function blockedDecisions(space: SystemSpace): (index: number) => readonl
   };
   const blockedOnNode = (index: number, definition: NodeDefinition): readonly ActingDecision[] => {
     const target = definition.index;
-    const number = space.value(index, target);
-    const nodeState = moves.node(target, number);
+    const stateId = space.value(index, target);
+    const nodeState = moves.node(target, stateId);
     if (!isNodeBlocked(nodeState)) return [];
-    const choices = cached(`${target} ${number}`, () =>
+    const choices = cached(`${target} ${stateId}`, () =>
       nodeState.running.flatMap((running) =>
         enabledChoices(definition, running).map(({ event }) => ({
           type: 'choose' as const,
@@ -39,7 +39,7 @@ export function blockedDecisions(space: SystemSpace): (index: number) => readonl
       .flatMap((lane) => deliverableEnvelopes(lane[target] ?? [], instance.network))
       .filter(({ source }) => !isCut(state, source, target))
       .flatMap((envelope) =>
-        cached(`${target} ${number} ${moves.numberOfEnvelope(envelope)}`, () => {
+        cached(`${target} ${stateId} ${moves.numberOfEnvelope(envelope)}`, () => {
           const { from, to, message } = envelope;
           const decision = { type: 'deliver', from, to, message } as const;
           const ready = unblockedNode(nodeState);

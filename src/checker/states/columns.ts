@@ -56,7 +56,7 @@ export class Columns {
   readonly times: TimeModel | undefined;
   /** For each predicate on these columns, the states on which it was evaluated. */
   readonly evaluations: Evaluations[] = [];
-  readonly #bounds: Evaluations;
+  readonly #boundEvaluations: Evaluations;
   readonly #rows: Rows;
   readonly #copies: number;
   readonly #linkAt: (Link | undefined)[];
@@ -90,15 +90,18 @@ export class Columns {
     this.#copies = scope.copies;
     this.#linkAt = new Array(nodes * nodes);
     this.#emptyFlight = emptyFlight(nodes);
-    this.#bounds = new Evaluations((view) => outOfBoundsTarget(instance.system, view), false);
-    this.evaluations.push(this.#bounds);
+    this.#boundEvaluations = new Evaluations(
+      (view) => outOfBoundsTarget(instance.system, view),
+      false,
+    );
+    this.evaluations.push(this.#boundEvaluations);
   }
 
   /** The bound that a state violates, encoded as a negative target index; undefined if there is none. */
   outside(row: Int32Array): number | undefined {
     const view = new StateView(this.instance, this.state(row));
     const result = outOfBoundsTarget(this.instance.system, view);
-    this.#bounds.offer(() => {
+    this.#boundEvaluations.offer(() => {
       const copy = row.slice();
       return { before: copy, after: copy, reads: undefined, result };
     });
@@ -110,9 +113,9 @@ export class Columns {
     return this.#linkOf[envelope] ?? this.#findLink(envelope);
   }
 
-  #findLink(number: number): Link {
+  #findLink(envelopeId: number): Link {
     const { network, nodes } = this.instance;
-    const envelope = this.moves.envelopes[number] as RoutedEnvelope;
+    const envelope = this.moves.envelopes[envelopeId] as RoutedEnvelope;
     const { target } = envelope;
     const lane = laneOf(network, envelope);
     const at = lane * nodes.length + target;
@@ -124,21 +127,21 @@ export class Columns {
       this.#linkAt[at] = link;
       this.links.push(link);
     }
-    this.#linkOf[number] = link;
+    this.#linkOf[envelopeId] = link;
     return link;
   }
 
   /** Decodes a row's values into a `State`. The result keeps a reference to `values`, which must not change. */
   state(values: ArrayLike<number>, parts = this.#partsOf(values)): State {
     const { envelopes, observedStates } = this.moves;
-    const last = this.delivered === undefined ? 0 : (values[this.delivered] ?? 0);
+    const lastDelivered = this.delivered === undefined ? 0 : (values[this.delivered] ?? 0);
     const state = new RowState(
       parts,
       this.cuts.links(values[this.cut] as number),
       this.digits.count(values[this.faults] as number),
       () => this.#flight(values, parts.envelopes),
     );
-    if (last !== 0) state.delivered = envelopes[last - 1] as RoutedEnvelope;
+    if (lastDelivered !== 0) state.delivered = envelopes[lastDelivered - 1] as RoutedEnvelope;
     if (this.history !== undefined)
       state.history = observedStates.histories[values[this.history] as number] as ClientHistory;
     return state;

@@ -11,16 +11,16 @@ export class CutSets {
   /** Whether links can be cut or healed. */
   readonly mayChange: boolean;
   readonly #sets: (readonly number[])[] = [[]];
-  readonly #nodes: number;
+  readonly #nodeCount: number;
 
   /** `initialCuts`: the links that are already cut in the initial state. */
   constructor(instance: Instance, maxPartitions: number, initialCuts: readonly number[] = []) {
-    this.#nodes = instance.nodes.length;
+    this.#nodeCount = instance.nodes.length;
     const candidates = maxPartitions === 0 ? [] : partitions(instance);
     this.partitions = candidates.map((decision) => {
       if (decision.type !== 'cut') throw new Error('invariant broken: a partition is a cut');
       const links = decision.links.map(
-        ([a, b]) => instance.node(a).index * this.#nodes + instance.node(b).index,
+        ([a, b]) => instance.node(a).index * this.#nodeCount + instance.node(b).index,
       );
       this.#sets.push(links.sort((a, b) => a - b));
       return { decision, cut: this.#sets.length - 1 };
@@ -43,11 +43,13 @@ export class CutSets {
   isSeparated(cut: number, a: number, b: number): boolean {
     return (
       cut !== 0 &&
-      [a * this.#nodes + b, b * this.#nodes + a].some((link) => this.links(cut).includes(link))
+      [a * this.#nodeCount + b, b * this.#nodeCount + a].some((link) =>
+        this.links(cut).includes(link),
+      )
     );
   }
 
   isCut(cut: number, { source, target }: RoutedEnvelope): boolean {
-    return cut !== 0 && this.links(cut).includes(source * this.#nodes + target);
+    return cut !== 0 && this.links(cut).includes(source * this.#nodeCount + target);
   }
 }

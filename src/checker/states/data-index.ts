@@ -1,6 +1,6 @@
 /**
- * Interns plain data: equal values get the same id. A hash and a structural comparison are several times faster than a
- * canonical string, which sorts keys and is built for every successor. They also need no memory beyond the values.
+ * Interns plain data: equal values get the same id. Hashing and structural comparison are several times faster than
+ * building a canonical string, with sorted keys, for every successor. They also avoid storing those strings.
  */
 import { isPlain } from '../../model/data/data-interner.ts';
 import {
@@ -51,33 +51,35 @@ export class DataIndex {
     return entry === 0 ? undefined : entry - 1;
   }
 
-  isEqual(value: unknown, number: number): boolean {
-    const stored = this.values[number];
+  isEqual(value: unknown, id: number): boolean {
+    const stored = this.values[id];
     return isEqualData(value, stored) && (!this.#isExact || haveSameRepresentation(stored, value));
   }
 
-  /** A measure of a value's size: its parts, and the characters of its strings and booleans. */
-  sizeOf(number: number): number {
-    return this.#sizes.at(number);
+  /**
+   * A rough measure of a value's size: its number of elements and fields, plus the characters of its strings and
+   * booleans.
+   */
+  sizeOf(id: number): number {
+    return this.#sizes.at(id);
   }
 
   /** The hash table slot that holds the value, or the free slot at which to insert it. */
   #slotOf(value: unknown, hash: number): number {
     const mask = this.#slots.length - 1;
     for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
-      const number = (this.#slots[slot] as number) - 1;
-      if (number < 0 || (this.#hashes.at(number) === hash && this.isEqual(value, number)))
-        return slot;
+      const id = (this.#slots[slot] as number) - 1;
+      if (id < 0 || (this.#hashes.at(id) === hash && this.isEqual(value, id))) return slot;
     }
   }
 
   #grow(): void {
     const slots = new Int32Array(4 * this.#slots.length);
     const mask = slots.length - 1;
-    for (let number = 0; number < this.values.length; number++) {
-      let slot = this.#hashes.at(number) & mask;
+    for (let id = 0; id < this.values.length; id++) {
+      let slot = this.#hashes.at(id) & mask;
       while (slots[slot] !== 0) slot = (slot + 1) & mask;
-      slots[slot] = number + 1;
+      slots[slot] = id + 1;
     }
     this.#slots = slots;
   }

@@ -25,7 +25,7 @@ export class InnerNode {
   number = 0;
   #result = -1;
   #branch: Branch | undefined;
-  #others: Map<number, Branch> | undefined;
+  #otherBranches: Map<number, Branch> | undefined;
 
   constructor(query: Query) {
     this.query = query;
@@ -33,7 +33,7 @@ export class InnerNode {
 
   /** The child for the given query result, or undefined if it is not cached. */
   after(result: number): Branch | undefined {
-    return result === this.#result ? this.#branch : this.#others?.get(result);
+    return result === this.#result ? this.#branch : this.#otherBranches?.get(result);
   }
 
   add(result: number, branch: Branch): void {
@@ -41,23 +41,23 @@ export class InnerNode {
       this.#result = result;
       this.#branch = branch;
     } else {
-      this.#others ??= new Map();
-      this.#others.set(result, branch);
+      this.#otherBranches ??= new Map();
+      this.#otherBranches.set(result, branch);
     }
   }
 
   /** All children, with their query results. */
   get branches(): readonly (Branch | undefined)[] {
-    const all: (Branch | undefined)[] = [];
-    if (this.#result >= 0) all[this.#result] = this.#branch;
-    for (const [result, branch] of this.#others ?? []) all[result] = branch;
-    return all;
+    const children: (Branch | undefined)[] = [];
+    if (this.#result >= 0) children[this.#result] = this.#branch;
+    for (const [result, branch] of this.#otherBranches ?? []) children[result] = branch;
+    return children;
   }
 }
 
 /** The maximum number of nodes in a tree, to limit memory use. */
 const maxNodes = 1 << 19;
-/** This many initial cache hits are all verified against the predicate; later hits are sampled. */
+/** The first cache hits, up to this many, are all verified against the predicate; later hits are sampled. */
 const verifiedInitialHits = 64;
 /** If a tree still misses most of the time after this many lookups, caching is disabled for it. */
 const trialLookups = 1 << 14;
@@ -67,8 +67,8 @@ export class DecisionTree {
   readonly #predicate: Predicate;
   readonly #queries: Queries;
   #root: Branch | undefined;
-  #nodes = 0;
-  #queryCount = 0;
+  #nodeCount = 0;
+  #lookupCount = 0;
   #missCount = 0;
   /**
    * Why caching was disabled for this predicate, for example because it reads too much; undefined while it is cached.
@@ -97,55 +97,55 @@ export class DecisionTree {
 
   /** The number of queries in the tree. */
   get size(): number {
-    return this.#nodes;
+    return this.#nodeCount;
   }
 
   /** Updates the total number of lookups, including those that the WebAssembly core made in its copy of the tree. */
-  setLookupCount(times: number): void {
-    if (times > this.#queryCount) this.#queryCount = times;
+  setLookupCount(count: number): void {
+    if (count > this.#lookupCount) this.#lookupCount = count;
   }
 
   evaluate(before: Cursor, after: Cursor): boolean {
-    if (this.reason !== undefined) return this.#evaluate(before, after);
+    if (this.reason !== undefined) return this.#callPredicate(before, after);
     const cached = this.#lookUp(before, after);
-    const lookupCount = ++this.#queryCount;
+    const lookupCount = ++this.#lookupCount;
     if (cached === undefined) return this.#evaluateAndInsert(before, after);
     const shouldVerify =
       lookupCount < verifiedInitialHits || (lookupCount & (lookupCount - 1)) === 0;
-    return shouldVerify ? this.#compare(cached, before, after) : cached;
+    return shouldVerify ? this.#verify(cached, before, after) : cached;
   }
 
   /** Calls the predicate on states with a cached result, and throws if the results differ. */
   compare(before: Cursor, after: Cursor): void {
     const cached = this.reason === undefined ? this.#lookUp(before, after) : undefined;
-    if (cached !== undefined) this.#compare(cached, before, after);
+    if (cached !== undefined) this.#verify(cached, before, after);
   }
 
   #lookUp(before: Cursor, after: Cursor): boolean | undefined {
-    let at = this.#root;
-    while (at !== undefined && at !== true && at !== false) {
-      const { query } = at;
+    let current = this.#root;
+    while (current !== undefined && current !== true && current !== false) {
+      const { query } = current;
       const value = (query.side === 0 ? before : after).read(query.column);
-      at = at.after(query.of(value));
+      current = current.after(query.of(value));
     }
-    return at;
+    return current;
   }
 
   /** Verifies a cached result by calling the predicate. The cache would otherwise hide that the predicate is impure. */
-  #compare(cached: boolean, before: Cursor, after: Cursor): boolean {
-    const result = this.#evaluate(before, after, true);
+  #verify(cached: boolean, before: Cursor, after: Cursor): boolean {
+    const result = this.#callPredicate(before, after, true);
     if (result === cached) return result;
     if (!this.#queries.hasStandIns) throw impurePredicateError(this.#description, cached);
     return this.#disable('it compares objects by identity', result);
   }
 
   /** Calls the predicate on the real states. */
-  #evaluate(before: Cursor, after: Cursor, isKnown = false): boolean {
-    const earlier = before.view(isKnown);
-    const afterView = before === after ? earlier : after.view(isKnown);
-    const result = this.#predicate(earlier, afterView);
-    if (earlier.hasReadMessages || afterView.hasReadMessages) this.#queries.sawMessages = true;
-    if (!isKnown) this.#record(before, after, undefined, result);
+  #callPredicate(before: Cursor, after: Cursor, isVerifying = false): boolean {
+    const beforeView = before.view(isVerifying);
+    const afterView = before === after ? beforeView : after.view(isVerifying);
+    const result = this.#predicate(beforeView, afterView);
+    if (beforeView.hasReadMessages || afterView.hasReadMessages) this.#queries.sawMessages = true;
+    if (!isVerifying) this.#record(before, after, undefined, result);
     return result;
   }
 
@@ -161,9 +161,10 @@ export class DecisionTree {
     const onQuery = (query: Query | undefined): unknown => path.add(query);
     let result: boolean;
     try {
-      const earlier = this.#queries.view(before.view(), 0, onQuery);
-      const afterView = before === after ? earlier : this.#queries.view(after.view(), 1, onQuery);
-      result = this.#predicate(earlier, afterView);
+      const beforeView = this.#queries.view(before.view(), 0, onQuery);
+      const afterView =
+        before === after ? beforeView : this.#queries.view(after.view(), 1, onQuery);
+      result = this.#predicate(beforeView, afterView);
     } catch (error) {
       // The error already has a message for the user, and a nondeterministic predicate might pass on a second call.
       if (isUserError(error) && !this.#queries.hasStandIns) throw error;
@@ -171,16 +172,16 @@ export class DecisionTree {
       // predicate itself throws, it does so again on the real states.
       return this.#disable(
         'it reads the state in a way that cannot be tracked',
-        this.#evaluate(before, after),
+        this.#callPredicate(before, after),
       );
     }
-    if (this.#queries.hasStandIns) result = this.#compare(result, before, after);
+    if (this.#queries.hasStandIns) result = this.#verify(result, before, after);
     if (this.reason !== undefined) return result;
     this.#missCount++;
-    const isUseless = this.#queryCount > trialLookups && this.#missCount > this.#queryCount / 2;
+    const isUseless = this.#lookupCount > trialLookups && this.#missCount > this.#lookupCount / 2;
     const reads = [...path];
     if (path.has(undefined) || isUseless || !this.#insert(reads, before, after, result))
-      return this.#disable('it reads too much of the state', this.#evaluate(before, after));
+      return this.#disable('it reads too much of the state', this.#callPredicate(before, after));
     this.#record(before, after, reads as Query[], result);
     return result;
   }
@@ -198,24 +199,24 @@ export class DecisionTree {
     after: Cursor,
     result: boolean,
   ): boolean {
-    let at = this.#root;
+    let current = this.#root;
     let attach = (node: Branch): void => {
       this.#root = node;
     };
     for (const query of path) {
-      if (query === undefined || typeof at === 'boolean') return false;
-      if (at === undefined) {
-        at = new InnerNode(query);
-        attach(at);
-        if (++this.#nodes > maxNodes) return false;
+      if (query === undefined || typeof current === 'boolean') return false;
+      if (current === undefined) {
+        current = new InnerNode(query);
+        attach(current);
+        if (++this.#nodeCount > maxNodes) return false;
       }
-      if (at.query !== query) return false;
+      if (current.query !== query) return false;
       const branchValue = query.of((query.side === 0 ? before : after).read(query.column));
-      const parent = at;
+      const parent = current;
       attach = (node) => parent.add(branchValue, node);
-      at = parent.after(branchValue);
+      current = parent.after(branchValue);
     }
-    if (at !== undefined) return false;
+    if (current !== undefined) return false;
     attach(result);
     return true;
   }
@@ -235,9 +236,9 @@ export function cachedPredicate(
   description = 'the predicate',
 ): (state: Cursor) => boolean {
   const tree = new DecisionTree(description, predicate, queries);
-  const result = (state: Cursor): boolean => tree.evaluate(state, state);
-  treesByPredicate.set(result, tree);
-  return result;
+  const memoized = (state: Cursor): boolean => tree.evaluate(state, state);
+  treesByPredicate.set(memoized, tree);
+  return memoized;
 }
 
 /** Memoizes a transition predicate. */
@@ -247,9 +248,9 @@ export function cachedTransition(
   description = 'the predicate',
 ): (before: Cursor, after: Cursor) => boolean {
   const tree = new DecisionTree(description, allows, queries, true);
-  const result = (before: Cursor, after: Cursor): boolean => tree.evaluate(before, after);
-  treesByPredicate.set(result, tree);
-  return result;
+  const memoized = (before: Cursor, after: Cursor): boolean => tree.evaluate(before, after);
+  treesByPredicate.set(memoized, tree);
+  return memoized;
 }
 
 /** The property with its predicates memoized. */

@@ -32,9 +32,9 @@ export function endedTimers(
 ): readonly string[] {
   const timers = timersOf(before);
   if (timers.length === 0) return noTimers;
-  const left = new Set(timersOf(after));
-  for (const key of armed) left.delete(key);
-  return timers.filter((key) => !left.has(key));
+  const surviving = new Set(timersOf(after));
+  for (const key of armed) surviving.delete(key);
+  return timers.filter((key) => !surviving.has(key));
 }
 
 /** The armed timers of a node, as {@link timerKey}. */

@@ -68,7 +68,7 @@ export class Environment {
   #writeLosses({ now, locals, cut }: ExpandedState): boolean {
     const rows = this.#rows;
     let isDue = false;
-    const lost: Decision[] = [];
+    const drops: Decision[] = [];
     rows.reset();
     for (const link of this.#columns.links) {
       const { target, column } = link;
@@ -77,7 +77,7 @@ export class Environment {
       const isDown = !(locals[target] as LocalMoves).up;
       if (!this.#losses.arePossible(cut, isDown)) continue;
       if (this.#losesAll) {
-        lost.push(...this.#losses.dropAll(link, content, cut, isDown));
+        drops.push(...this.#losses.dropAll(link, content, cut, isDown));
         rows.set(column, 0);
       } else
         for (const loss of this.#losses.singleLosses(link, content, cut, isDown)) {
@@ -85,7 +85,7 @@ export class Environment {
           this.#writer.change(loss.label, column, loss.left);
         }
     }
-    if (lost.length > 0) this.#writer.emit(lost);
+    if (drops.length > 0) this.#writer.emit(drops);
     return isDue;
   }
 

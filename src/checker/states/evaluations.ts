@@ -1,6 +1,7 @@
 /**
- * Records the states on which a predicate was actually called. Its decision tree derives all other results from these,
- * so they suffice to test the predicate again: on other representations, or after a saved search is loaded.
+ * Records the states on which a predicate was actually called. Its decision tree derives all other results from these
+ * calls, so repeating them suffices to re-test the predicate: on alternative representations, or after a saved search
+ * is loaded.
  */
 import type { View } from '../../model/system/view.ts';
 import type { Query } from './query.ts';
@@ -20,7 +21,7 @@ export class Evaluations {
   readonly predicate: (before: View, after: View) => unknown;
   readonly isStepPredicate: boolean;
   entries: Evaluation[] = [];
-  #offered = 0;
+  #offeredCount = 0;
   /** The sampling stride: one in this many evaluations is kept. It doubles whenever the list is full. */
   #stride = 1;
 
@@ -36,7 +37,7 @@ export class Evaluations {
 
   /** Records an evaluation if the sampling keeps it. The callback is called only in that case. */
   offer(evaluation: () => Evaluation): void {
-    if (this.#offered++ % this.#stride !== 0) return;
+    if (this.#offeredCount++ % this.#stride !== 0) return;
     if (this.entries.push(evaluation()) < maxEntries) return;
     this.entries = this.entries.filter((_, index) => index % 2 === 0);
     this.#stride *= 2;

@@ -32,7 +32,7 @@ export class Expansion {
   /** Whether a message stays in the network after it is delivered. */
   readonly #keepsDelivered: boolean;
   /** The column values of the current state, and the moves of its nodes. */
-  readonly #now: Int32Array;
+  readonly #values: Int32Array;
   readonly #locals: LocalMoves[] = [];
 
   constructor(columns: Columns, rows: Rows, writer: StepWriter, options: ExpansionOptions) {
@@ -47,12 +47,12 @@ export class Expansion {
     });
     this.#timeouts = new Timeouts(columns);
     this.#keepsDelivered = keepsDelivered(columns.instance.network);
-    this.#now = new Int32Array(maxColumns(columns.instance) + (columns.times?.columns ?? 0));
+    this.#values = new Int32Array(maxColumns(columns.instance) + (columns.times?.columns ?? 0));
   }
 
   /** Reports each step of the state to the visitor. The state's row must be loaded. */
   write(index: number, visit: SuccessorVisitor<Decisions>): void {
-    const now = this.#now;
+    const now = this.#values;
     const locals = this.#locals;
     const writer = this.#writer;
     const { instance, moves, times, digits, faults, cut: cutColumn } = this.#columns;
@@ -78,7 +78,7 @@ export class Expansion {
         hasOperations = true;
         writer.writeWithCrashes(node, move);
       }
-    if (timing === 'asynchronous') this.#expire();
+    if (timing === 'asynchronous') this.#fireTimers();
     // Under synchronous timing, a timer fires only if no other step is enabled that could cancel it.
     else if (timing === 'synchronous' && !urgent)
       for (const [node, move] of this.#timeouts.due({ now, locals, cut }, hasOperations))
@@ -92,7 +92,7 @@ export class Expansion {
   }
 
   /** Under asynchronous timing, every armed timer can fire. */
-  #expire(): void {
+  #fireTimers(): void {
     for (let node = 0; node < this.#locals.length; node++)
       for (const { move } of (this.#locals[node] as LocalMoves).expirations)
         this.#writer.writeWithCrashes(node, move);
@@ -108,7 +108,7 @@ export class Expansion {
     let urgent = false;
     for (let at = 0; at < links.length; at++) {
       const { column, target, contents } = links[at] as Link;
-      const content = this.#now[column] as number;
+      const content = this.#values[column] as number;
       if (content === 0) continue;
       if (!(this.#locals[target] as LocalMoves).ready) continue;
       const deliverable = contents.deliverable(content);
@@ -149,8 +149,8 @@ export class Expansion {
       return isCut || !times.canArrive(age) ? noMoves : times.deliveries(target, envelope);
     // This is computed even for a cut link, as in the WebAssembly core: the order of these calls determines the order
     // of steps.
-    const found = moves.deliveries(target, this.#now[target] as number, envelope);
-    return isCut ? noMoves : found;
+    const deliveries = moves.deliveries(target, this.#values[target] as number, envelope);
+    return isCut ? noMoves : deliveries;
   }
 }
 

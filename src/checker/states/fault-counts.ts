@@ -4,27 +4,27 @@ import { Interner } from '../rows/interner.ts';
 
 export class FaultCounts {
   readonly #counts = new Interner<FaultCount>();
-  readonly #after: Partial<Record<keyof FaultCount, number>>[] = [];
+  readonly #incrementCache: Partial<Record<keyof FaultCount, number>>[] = [];
 
   constructor() {
     this.numberOf(noFaults);
   }
 
   /** The id of the fault counts after one more fault of that kind. */
-  increment(value: number, name: keyof FaultCount): number {
-    const after = this.#after[value] ?? {};
-    this.#after[value] = after;
-    after[name] ??= this.numberOf({ ...this.count(value), [name]: this.of(value, name) + 1 });
-    return after[name];
+  increment(id: number, kind: keyof FaultCount): number {
+    const successors = this.#incrementCache[id] ?? {};
+    this.#incrementCache[id] = successors;
+    successors[kind] ??= this.numberOf({ ...this.count(id), [kind]: this.of(id, kind) + 1 });
+    return successors[kind];
   }
 
   /** The number of faults of a kind. */
-  of(value: number, name: keyof FaultCount): number {
-    return this.count(value)[name];
+  of(id: number, kind: keyof FaultCount): number {
+    return this.count(id)[kind];
   }
 
-  count(value: number): FaultCount {
-    return this.#counts.all[value] as FaultCount;
+  count(id: number): FaultCount {
+    return this.#counts.all[id] as FaultCount;
   }
 
   numberOf(count: FaultCount): number {

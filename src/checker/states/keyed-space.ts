@@ -22,8 +22,8 @@ export function keyedSpace(
   system: AnyTransitionSystem,
   parameters: Readonly<Record<string, unknown>>,
 ): KeyedSpace {
-  const index = new DataIndex(`a state of "${system.name}"`);
-  const states = index.values;
+  const interned = new DataIndex(`a state of "${system.name}"`);
+  const states = interned.values;
   const violatedBound = (state: unknown): number | undefined => {
     if (system.boundary?.(state, parameters) === false) return outsideBoundary;
     return system.constraint?.(state, parameters) === false ? outsideConstraint : undefined;
@@ -34,17 +34,17 @@ export function keyedSpace(
   const isExpanded: boolean[] = [];
   const table: StateTable = {
     state: (id) => states[id],
-    sizeOf: (id) => index.sizeOf(id),
+    sizeOf: (id) => interned.sizeOf(id),
     steps(id) {
       if (isExpanded[id] !== true) return undefined;
-      const found = [];
+      const storedSteps = [];
       for (let step = steps.first(id); step < steps.endOf(id); step++)
-        found.push({ target: steps.target(step), label: labels[step] });
-      return found;
+        storedSteps.push({ target: steps.target(step), label: labels[step] });
+      return storedSteps;
     },
     find(state, expected = -1) {
-      const isExpected = expected >= 0 && index.isEqual(state, expected);
-      return violatedBound(state) ?? (isExpected ? expected : index.find(state));
+      const isExpected = expected >= 0 && interned.isEqual(state, expected);
+      return violatedBound(state) ?? (isExpected ? expected : interned.find(state));
     },
   };
   const audit = new Audit();
@@ -57,10 +57,10 @@ export function keyedSpace(
     const bound = violatedBound(state);
     if (bound !== undefined) return bound;
     const { length } = states;
-    const number = index.add(state);
-    if (number === length) deepFreeze(state);
-    reached = representations.note(number, state) ? state : states[number];
-    return number;
+    const id = interned.add(state);
+    if (id === length) deepFreeze(state);
+    reached = representations.note(id, state) ? state : states[id];
+    return id;
   };
 
   const expandAgain = (source: number, visit: SuccessorVisitor<Successor<unknown>>): void => {
@@ -75,13 +75,13 @@ export function keyedSpace(
     get size() {
       return states.length;
     },
-    begin(found) {
+    begin(onState) {
       let generated = 0;
       for (const state of system.initial(parameters) as readonly unknown[]) {
         const size = states.length;
         const id = add(state);
         if (id !== outsideBoundary) generated++;
-        if (id === size) found(id);
+        if (id === size) onState(id);
       }
       return generated;
     },

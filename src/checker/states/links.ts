@@ -7,40 +7,40 @@ import { isQueue, keepsDelivered, type NetworkSemantics } from '../../model/syst
 export class LinkContents {
   /** Whether a message was not added because of the scope's limit on equal messages. */
   hasMerged = false;
-  readonly #queue: boolean;
-  readonly #copies: number;
+  readonly #isQueue: boolean;
+  readonly #maxCopies: number;
   readonly #keepsDelivered: boolean;
   /** The number of distinct message ages; 1 unless the timing is timed. */
-  readonly #ages: number;
+  readonly #ageCount: number;
   readonly #contents: (readonly number[])[] = [[]];
-  readonly #numbers = new Map<string, number>([['', 0]]);
-  readonly #after: number[][] = [];
-  readonly #without: number[][] = [];
+  readonly #ids = new Map<string, number>([['', 0]]);
+  readonly #withCache: number[][] = [];
+  readonly #withoutCache: number[][] = [];
   readonly #deliverable: (readonly number[])[] = [[]];
 
   constructor(network: NetworkSemantics, copies: number, ages = 1) {
-    this.#queue = isQueue(network);
+    this.#isQueue = isQueue(network);
     this.#keepsDelivered = keepsDelivered(network);
-    this.#copies = this.#keepsDelivered ? 1 : copies;
-    this.#ages = ages;
+    this.#maxCopies = this.#keepsDelivered ? 1 : copies;
+    this.#ageCount = ages;
   }
 
   envelopeOf(message: number): number {
-    return this.#ages === 1 ? message : Math.floor(message / this.#ages);
+    return this.#ageCount === 1 ? message : Math.floor(message / this.#ageCount);
   }
 
   ageOf(message: number): number {
-    return message % this.#ages;
+    return message % this.#ageCount;
   }
 
   /** Encodes an envelope as a message of age 0. */
   messageOf(envelope: number): number {
-    return envelope * this.#ages;
+    return envelope * this.#ageCount;
   }
 
   /** The messages on the link: oldest first in a queue, and otherwise sorted by id. */
-  content(number: number): readonly number[] {
-    return this.#contents[number] as readonly number[];
+  content(contentId: number): readonly number[] {
+    return this.#contents[contentId] as readonly number[];
   }
 
   /** The largest number of messages that the link has held so far. */
@@ -49,81 +49,84 @@ export class LinkContents {
   }
 
   /** The distinct messages that can be delivered next. */
-  deliverable(number: number): readonly number[] {
-    return this.#deliverable[number] as readonly number[];
+  deliverable(contentId: number): readonly number[] {
+    return this.#deliverable[contentId] as readonly number[];
   }
 
   /** The id of the link content that consists of these messages, given in send order. The copy limit is ignored. */
   intern(messages: readonly number[]): number {
-    return this.#numberOf(this.#queue ? messages : messages.toSorted((a, b) => a - b));
+    return this.#idOf(this.#isQueue ? messages : messages.toSorted((a, b) => a - b));
   }
 
   /**
    * The id of the link content after sending an envelope. `times` is the number of equal messages that the step has
    * sent so far; that many are kept regardless of the copy limit.
    */
-  with(number: number, envelope: number, times = 1): number {
-    if (times > this.#copies && !this.#keepsDelivered) {
-      return this.#copiesOf(number, envelope) >= times ? number : this.#append(number, envelope);
+  with(contentId: number, envelope: number, times = 1): number {
+    if (times > this.#maxCopies && !this.#keepsDelivered) {
+      return this.#copiesOf(contentId, envelope) >= times
+        ? contentId
+        : this.#append(contentId, envelope);
     }
-    let row = this.#after[number];
+    let row = this.#withCache[contentId];
     if (row === undefined) {
       row = [];
-      this.#after[number] = row;
+      this.#withCache[contentId] = row;
     }
-    let after = row[envelope];
-    if (after === undefined) {
-      const isFull = this.#copiesOf(number, envelope) >= this.#copies;
+    let resultId = row[envelope];
+    if (resultId === undefined) {
+      const isFull = this.#copiesOf(contentId, envelope) >= this.#maxCopies;
       if (isFull) this.hasMerged = true;
-      after = isFull ? number : this.#append(number, envelope);
-      row[envelope] = after;
+      resultId = isFull ? contentId : this.#append(contentId, envelope);
+      row[envelope] = resultId;
     }
-    return after;
+    return resultId;
   }
 
-  #copiesOf(number: number, envelope: number): number {
-    return this.content(number).filter((message) => this.envelopeOf(message) === envelope).length;
+  #copiesOf(contentId: number, envelope: number): number {
+    return this.content(contentId).filter((message) => this.envelopeOf(message) === envelope)
+      .length;
   }
 
-  #append(number: number, envelope: number): number {
-    return this.intern([...this.content(number), this.messageOf(envelope)]);
+  #append(contentId: number, envelope: number): number {
+    return this.intern([...this.content(contentId), this.messageOf(envelope)]);
   }
 
   /** The id of the link's content after a delivery that leaves a duplicate in flight. */
-  afterDuplicate(number: number, _message: number): number {
-    return number;
+  afterDuplicate(contentId: number, _message: number): number {
+    return contentId;
   }
 
   /** The id of the link's content without the message at that position of the queue. */
-  withoutAt(number: number, position: number): number {
-    return this.#numberOf(this.content(number).toSpliced(position, 1));
+  withoutAt(contentId: number, position: number): number {
+    return this.#idOf(this.content(contentId).toSpliced(position, 1));
   }
 
   /** The id of the link's content after one copy of the message is removed; in a queue, the head. */
-  without(number: number, message: number): number {
-    let row = this.#without[number];
+  without(contentId: number, message: number): number {
+    let row = this.#withoutCache[contentId];
     if (row === undefined) {
       row = [];
-      this.#without[number] = row;
+      this.#withoutCache[contentId] = row;
     }
-    let after = row[message];
-    if (after === undefined) {
-      const content = this.content(number);
-      after = this.#numberOf(content.toSpliced(content.indexOf(message), 1));
-      row[message] = after;
+    let resultId = row[message];
+    if (resultId === undefined) {
+      const content = this.content(contentId);
+      resultId = this.#idOf(content.toSpliced(content.indexOf(message), 1));
+      row[message] = resultId;
     }
-    return after;
+    return resultId;
   }
 
-  #numberOf(content: readonly number[]): number {
+  #idOf(content: readonly number[]): number {
     const key = content.join();
-    let number = this.#numbers.get(key);
-    if (number === undefined) {
-      number = this.#contents.length;
-      this.#numbers.set(key, number);
+    let contentId = this.#ids.get(key);
+    if (contentId === undefined) {
+      contentId = this.#contents.length;
+      this.#ids.set(key, contentId);
       this.#contents.push(content);
-      this.#deliverable.push(this.#queue ? content.slice(0, 1) : [...new Set(content)]);
+      this.#deliverable.push(this.#isQueue ? content.slice(0, 1) : [...new Set(content)]);
     }
-    return number;
+    return contentId;
   }
 }

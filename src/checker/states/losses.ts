@@ -1,4 +1,4 @@
-/** Messages that can be lost: by the network, at a cut, or because their receiver is down. */
+/** Message loss: a message can be dropped by a lossy network, on a cut link, or because its receiver is down. */
 
 import type { RoutedEnvelope } from '../../model/node/node.ts';
 import type { Decision, Drop, DropCause } from '../../model/relation/decision.ts';

@@ -59,7 +59,8 @@ export interface KnownMoves {
 export function repeatCounts(envelopes: readonly number[]): readonly number[] | undefined {
   if (new Set(envelopes).size === envelopes.length) return undefined;
   return envelopes.map(
-    (one, index) => envelopes.slice(0, index + 1).filter((other) => other === one).length,
+    (envelope, index) =>
+      envelopes.slice(0, index + 1).filter((earlier) => earlier === envelope).length,
   );
 }
 
@@ -69,13 +70,13 @@ const duplicateMoveCache = new WeakMap<ActingMove, ActingMove>();
 export function withDuplicate(move: ActingMove): ActingMove {
   let copy = duplicateMoveCache.get(move);
   if (copy === undefined) {
-    const duplicate = ({ label, ...one }: Move): Move => {
+    const duplicate = ({ label, ...fields }: Move): Move => {
       const [delivery, ...choices] = label;
       const duplicateLabel: Move['label'] = [
         { ...delivery, duplicate: true } as Decision,
         ...choices,
       ];
-      return { ...one, label: recordEndedTimers(duplicateLabel, timersEndedBy(label)) };
+      return { ...fields, label: recordEndedTimers(duplicateLabel, timersEndedBy(label)) };
     };
     copy = { whole: duplicate(move.whole), interrupted: move.interrupted.map(duplicate) };
     duplicateMoveCache.set(move, copy);

@@ -1,6 +1,6 @@
 /**
- * Moves: what each node can do in each of its states. The relation computes each move once, and the result is cached
- * as small numbers. So XState runs once for each pair of node state and event.
+ * Moves: what each node can do in each of its states. The transition relation computes each move once, and the result
+ * is cached in terms of interned ids. XState therefore runs once for each pair of node state and event.
  */
 
 import { canonical, haveSameKeyOrder, isEqualData } from '../../model/data/plain-data.ts';
@@ -99,7 +99,7 @@ export class Moves {
     return this.#envelopes.all;
   }
 
-  /** Whether any discovered node state has an armed timer or, with `mayRestart`, is down. */
+  /** Whether any discovered node state has an armed timer or, if `mayRestart` is set, is down. */
   hasWaiting(mayRestart: boolean): boolean {
     const isWaiting = ({ up, running }: NodeState): boolean =>
       up ? running.some(({ state }) => state.timers.length > 0) : mayRestart;
@@ -118,9 +118,9 @@ export class Moves {
   }
 
   numberOfEnvelope(envelope: RoutedEnvelope): number {
-    const number = this.#envelopes.of(envelopeKey(envelope), envelope);
-    this.envelopeRepresentations.note(number, envelope);
-    return number;
+    const id = this.#envelopes.of(envelopeKey(envelope), envelope);
+    this.envelopeRepresentations.note(id, envelope);
+    return id;
   }
 
   /**
@@ -156,8 +156,8 @@ export class Moves {
   ): T {
     const sent = envelope === undefined ? undefined : this.envelopes[envelope];
     const result = computation(this.node(index, state), sent);
-    const hasResult = (expected: T, node: NodeState, other?: RoutedEnvelope): boolean =>
-      isSame(expected, computation(node, other));
+    const hasResult = (expected: T, node: NodeState, otherEnvelope?: RoutedEnvelope): boolean =>
+      isSame(expected, computation(node, otherEnvelope));
     const nodes = this.nodeRepresentations[index] as Representations<NodeState>;
     if (envelope === undefined) nodes.dependOn(state, result, hasResult);
     else nodes.dependOnBoth(state, this.envelopeRepresentations, envelope, result, hasResult);
@@ -177,8 +177,8 @@ export class Moves {
 
   /** The node's moves in this state, other than message deliveries. */
   local(index: number, state: number): LocalMoves {
-    const known = this.#locals[index]?.[state];
-    if (known !== undefined) return known;
+    const cached = this.#locals[index]?.[state];
+    if (cached !== undefined) return cached;
     const computation = (node: NodeState): LocalMoves => this.#localOf(index, node);
     const moves = this.#computeAudited(
       index,
@@ -251,8 +251,8 @@ export class Moves {
   }
 
   /**
-   * The audit's test that a delivery gives the cached moves. It is shared, since a closure per delivery would double
-   * their memory.
+   * The audit's test that a delivery gives the cached moves. All deliveries share this function, since a closure for
+   * each would double the memory they use.
    */
   readonly #hasDeliveries = (moves: readonly ActingMove[], node: NodeState, sent: RoutedEnvelope) =>
     this.#comparison.areMovesEqual(moves, this.#deliver(node, sent));
@@ -293,11 +293,11 @@ export class Moves {
     if (first === undefined) return [{ whole: move, interrupted }];
     validateChoiceCount(choiceCount, first);
     const { now } = decision;
-    const after = choices.flatMap((choice) => {
+    const continuations = choices.flatMap((choice) => {
       const next: Choose = now === undefined ? choice : { ...choice, now };
       return this.acting(index, node, next, choiceCount + 1);
     });
-    return after.map((next, position) => ({
+    return continuations.map((next, position) => ({
       whole: this.#concat(move, next.whole),
       interrupted: [
         // A crash within the first decision precedes every choice, so list it only for the first outcome.
@@ -374,8 +374,8 @@ export class Moves {
 
 function queuedCopies(definition: NodeDefinition, node: NodeState, sent: RoutedEnvelope): number {
   const running = findProcess(node, sent.to);
-  const count = running && definitionOf(definition, sent.to).process.queuedCopies;
-  return count?.(running?.state.snapshot.context, eventOf(sent) as never) ?? 0;
+  const countQueued = running && definitionOf(definition, sent.to).process.queuedCopies;
+  return countQueued?.(running?.state.snapshot.context, eventOf(sent) as never) ?? 0;
 }
 
 /**
@@ -388,7 +388,7 @@ function hasLaterDuplicate(node: NodeState, { process, timer }: Fire): boolean {
   const { id: _, ...timerFields } = timers[position] as Timer;
   return timers
     .slice(position + 1)
-    .some(({ id: other, ...otherFields }) => canonical(otherFields) === canonical(timerFields));
+    .some(({ id: _otherId, ...otherFields }) => canonical(otherFields) === canonical(timerFields));
 }
 
 const noMoves: readonly ActingMove[] = [];

@@ -20,7 +20,7 @@ export class ObservedStates {
   readonly #marks = new Interner<readonly ObservedMark[]>();
   readonly #observations = new Interner<unknown>();
   readonly #histories = new Interner<ClientHistory>();
-  readonly #observed: number[][] = [];
+  readonly #observationSuccessors: number[][] = [];
   readonly #historySuccessors: number[][] = [];
   readonly #concatCache = new Map<string, number>();
   readonly audit = new Audit();
@@ -66,35 +66,35 @@ export class ObservedStates {
 
   /** The id of a list of marks; 0 for the empty list. */
   numberOfMarks(marks: readonly ObservedMark[]): number {
-    const number = this.#marks.of(canonical(marks, 'a mark'), marks);
-    const first = this.marks[number] as readonly ObservedMark[];
-    const isAlternative = this.#markRepresentations.note(number, marks);
+    const id = this.#marks.of(canonical(marks, 'a mark'), marks);
+    const first = this.marks[id] as readonly ObservedMark[];
+    const isAlternative = this.#markRepresentations.note(id, marks);
     // Histories are not audited, so a difference in key order restarts the check with exact keys. That is rare.
     if (isAlternative && this.#instance.hasHistory && !haveSamePayloads(first, marks))
       throw new RepresentationMismatch();
-    return number;
+    return id;
   }
 
   /** The id of the concatenation of two lists of marks. */
   concatMarks(first: number, second: number): number {
     if (first === 0 || second === 0) return first + second;
     const key = `${first} ${second}`;
-    let number = this.#concatCache.get(key);
-    if (number === undefined) {
+    let id = this.#concatCache.get(key);
+    if (id === undefined) {
       const join = (a: readonly ObservedMark[], b: readonly ObservedMark[]): number =>
         this.numberOfMarks([...a, ...b]);
-      number = join(this.marks[first] ?? [], this.marks[second] ?? []);
-      this.#concatCache.set(key, number);
+      id = join(this.marks[first] ?? [], this.marks[second] ?? []);
+      this.#concatCache.set(key, id);
       const lists = this.#markRepresentations;
-      lists.dependOnBoth(first, lists, second, number, (result, a, b) => join(a, b) === result);
+      lists.dependOnBoth(first, lists, second, id, (result, a, b) => join(a, b) === result);
     }
-    return number;
+    return id;
   }
 
   numberOfObservation(observed: unknown): number {
-    const number = this.#observations.of(observationKey(observed), deepFreeze(observed));
-    this.representations.note(number, observed);
-    return number;
+    const id = this.#observations.of(observationKey(observed), deepFreeze(observed));
+    this.representations.note(id, observed);
+    return id;
   }
 
   numberOfHistory(history: ClientHistory): number {
@@ -103,14 +103,14 @@ export class ObservedStates {
 
   /** The observer state after a list of marks. */
   observe(observation: number, marks: number): number {
-    return this.#after(this.#observed, observation, marks, (list) => {
+    return this.#cachedSuccessor(this.#observationSuccessors, observation, marks, (list) => {
       const after = this.#observe(observation, this.observations[observation], list);
       this.representations.dependOnBoth(
         observation,
         this.#markRepresentations,
         marks,
         after,
-        (result, before, others) => this.#observe(observation, before, others) === result,
+        (result, before, otherMarks) => this.#observe(observation, before, otherMarks) === result,
       );
       return after;
     });
@@ -128,16 +128,16 @@ export class ObservedStates {
 
   /** The client history after a list of marks. */
   historyAfter(history: number, marks: number): number {
-    return this.#after(this.#historySuccessors, history, marks, (list) => {
-      let seen = this.histories[history] as ClientHistory;
-      for (const mark of list) seen = withMark(seen, mark);
-      return this.numberOfHistory(seen);
+    return this.#cachedSuccessor(this.#historySuccessors, history, marks, (list) => {
+      let updated = this.histories[history] as ClientHistory;
+      for (const mark of list) updated = withMark(updated, mark);
+      return this.numberOfHistory(updated);
     });
   }
 
   /** The cached results of {@link observe} for an observer state, by list of marks. */
   knownObservations(from: number): readonly (number | undefined)[] {
-    return this.#observed[from] ?? [];
+    return this.#observationSuccessors[from] ?? [];
   }
 
   /** The cached results of {@link historyAfter} for a history, by list of marks. */
@@ -145,24 +145,24 @@ export class ObservedStates {
     return this.#historySuccessors[from] ?? [];
   }
 
-  #after(
+  #cachedSuccessor(
     cache: number[][],
     from: number,
     marks: number,
     compute: (list: readonly ObservedMark[]) => number,
   ): number {
     if (marks === 0) return from;
-    let after = cache[from];
-    if (after === undefined) {
-      after = [];
-      cache[from] = after;
+    let successors = cache[from];
+    if (successors === undefined) {
+      successors = [];
+      cache[from] = successors;
     }
-    let number = after[marks];
-    if (number === undefined) {
-      number = compute(this.#marks.all[marks] ?? []);
-      after[marks] = number;
+    let id = successors[marks];
+    if (id === undefined) {
+      id = compute(this.#marks.all[marks] ?? []);
+      successors[marks] = id;
     }
-    return number;
+    return id;
   }
 }
 
@@ -177,9 +177,10 @@ function observationKey(observed: unknown): string {
 /** Whether two equal lists of marks also have the same key order in their requests and responses. */
 function haveSamePayloads(
   marks: readonly ObservedMark[],
-  others: readonly ObservedMark[],
+  otherMarks: readonly ObservedMark[],
 ): boolean {
   return marks.every(
-    ({ name, data }, index) => !isHistoryMark(name) || haveSameKeyOrder(data, others[index]?.data),
+    ({ name, data }, index) =>
+      !isHistoryMark(name) || haveSameKeyOrder(data, otherMarks[index]?.data),
   );
 }

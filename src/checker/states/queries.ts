@@ -24,7 +24,8 @@ export interface Cursor {
 }
 
 /**
- * Called for each read of a predicate, in order. The argument is undefined if the read spans too many columns to cache.
+ * Called for each read that a predicate makes, in order. The argument is undefined if the read spans too many columns
+ * to cache.
  */
 export type QueryListener = (query: Query | undefined) => void;
 
@@ -49,9 +50,9 @@ export class Queries {
    */
   readonly #columnQueries: readonly [Query[], Query[]] = [[], []];
   readonly #processQueryCache: readonly [ProcessQueries, ProcessQueries] = [new Map(), new Map()];
-  readonly #families: readonly number[];
+  readonly #nodesWithFamilies: readonly number[];
   /** The name of each column, for descriptions of queries. */
-  readonly #names: readonly string[];
+  readonly #columnNames: readonly string[];
 
   constructor(columns: QueriedColumns) {
     this.#columns = columns;
@@ -62,13 +63,15 @@ export class Queries {
     names[cut] = 'cut links';
     names[observed] = 'the observation';
     if (history !== undefined) names[history] = 'the client history';
-    this.#names = names;
-    this.#families = nodes.filter(({ families }) => families.size > 0).map(({ index }) => index);
+    this.#columnNames = names;
+    this.#nodesWithFamilies = nodes
+      .filter(({ families }) => families.size > 0)
+      .map(({ index }) => index);
   }
 
   /**
-   * A view that reports each query of a predicate. A transition predicate never compares these objects across the step:
-   * see model/system/compared-states.ts.
+   * A view that reports each query of a predicate. It is safe to create new objects for each side of a step, because a
+   * transition predicate never compares them across the step; see model/system/compared-states.ts.
    */
   view(view: StateView, side: 0 | 1, onQuery: QueryListener): View {
     let allProcesses: readonly ProcessView[] | undefined;
@@ -80,7 +83,7 @@ export class Queries {
       },
       processes: () => {
         // Family instances are created at run time, so listing the processes reads the whole state of their nodes.
-        for (const index of this.#families) onQuery(this.columnQuery(side, index));
+        for (const index of this.#nodesWithFamilies) onQuery(this.columnQuery(side, index));
         // Predicates can compare processes by identity, so there is one object for each.
         allProcesses ??= view.all.map((process) => this.process(process, side, onQuery));
         return allProcesses;
@@ -97,7 +100,12 @@ export class Queries {
   /** The query that returns the column's value. */
   columnQuery(side: 0 | 1, column: number): Query {
     const cached = this.#columnQueries[side];
-    cached[column] ??= this.find(side, column, this.#names[column] as string, (value) => value);
+    cached[column] ??= this.find(
+      side,
+      column,
+      this.#columnNames[column] as string,
+      (value) => value,
+    );
     return cached[column];
   }
 
@@ -134,7 +142,7 @@ export class Queries {
     if (cached !== undefined) return cached;
     const definition = instance.node(process.node);
     const column = definition.index;
-    const position = definition.processes.findIndex((one) => one.address === address);
+    const position = definition.processes.findIndex((declared) => declared.address === address);
     // Family instances are created at run time, so this one may not exist in other states of the node.
     if (position < 0) return this.columnQuery(side, column);
     const queryText = kind === 'up' ? kind : `${kind} ${name}`;

@@ -7,7 +7,7 @@ import { unknownProcessTrap } from '../../model/relation/unknown-processes.ts';
 import type { ProcessView, View } from '../../model/system/view.ts';
 import type { Columns } from './columns.ts';
 
-/** Receives the reads of a predicate on one state. */
+/** Records the reads that a predicate makes on one state. */
 export interface ReadRecorder {
   column(column: number): void;
   messages(): void;

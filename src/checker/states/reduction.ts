@@ -29,10 +29,10 @@ interface SearchOutcome {
 }
 
 /**
- * Whether one copy in flight represents any number of equal messages, because each delivery can keep a copy. This fails
- * in a queue, where copies have different positions, and under timed timing, where they have different ages. It also
- * fails if not all copies can be lost: they must then arrive, which can cause behaviour that a search with one copy
- * misses.
+ * Whether one copy in flight can represent any number of equal messages, because each delivery can leave the copy in
+ * flight. That is unsound in a queue, where copies have different positions, and under timed timing, where they have
+ * different ages. It is also unsound if some copies cannot be lost: those must arrive, which can cause behaviour that a
+ * search with one copy misses.
  */
 export function isOneCopyEnough(
   { network, system }: Instance,
@@ -44,7 +44,7 @@ export function isOneCopyEnough(
   if (scope.loss && network.reliable.length === 0) return true;
   const dependsOnSteps = ({ kind }: SearchOutcome['verdicts'][number]): boolean =>
     timing === 'asynchronous' && ['invariant', 'transition', 'reachable'].includes(kind);
-  return verdicts.every((one) => one.verdict !== 'violated' || dependsOnSteps(one));
+  return verdicts.every((result) => result.verdict !== 'violated' || dependsOnSteps(result));
 }
 
 /** Whether `without` treats a delivery that keeps a copy differently from the same delivery without a copy. */

@@ -36,14 +36,14 @@ export function digestOfMoves(moves: Moves): string {
     }
   for (const envelope of moves.envelopes) digest.text(envelopeKey(envelope));
   const { observedStates } = moves;
-  for (const [number, observation] of observedStates.observations.entries())
-    digest.text(`${canonical(observation)} ${observedStates.knownObservations(number)}`);
+  for (const [id, observation] of observedStates.observations.entries())
+    digest.text(`${canonical(observation)} ${observedStates.knownObservations(id)}`);
   return digest.hex();
 }
 
 /**
  * For each transition predicate: the steps on which it was evaluated, and a digest of its reads and results. Null if
- * these do not determine its results on all other steps.
+ * those evaluations do not determine the predicate's results on all other steps.
  */
 export type SavedEvaluations =
   | readonly {
@@ -53,20 +53,21 @@ export type SavedEvaluations =
   | null;
 
 export function savedStepEvaluations({ columns }: SystemSpace): SavedEvaluations {
-  const all = columns.evaluations.filter(({ isStepPredicate: isOfSteps }) => isOfSteps);
-  const hasTrees = all.every(
+  const stepEvaluations = columns.evaluations.filter(({ isStepPredicate }) => isStepPredicate);
+  const hasTrees = stepEvaluations.every(
     ({ isComplete, entries }) => isComplete && entries.every(({ reads }) => reads !== undefined),
   );
   if (!hasTrees) return null;
-  return all.map(({ entries }) => ({
+  return stepEvaluations.map(({ entries }) => ({
     steps: entries.map(({ before, after }) => [[...before], [...after]] as const),
     digest: digestOf(entries),
   }));
 }
 
 /**
- * Evaluates the transition predicates again on the saved steps. Equal reads and results mean an equal decision tree,
- * and so equal results on every step. False if that cannot be shown this way.
+ * Evaluates the transition predicates again on the saved steps. Equal reads and results imply an equal decision tree,
+ * and so equal results on every step. Returns false if no evaluations were saved; throws {@link SystemChanged} if they
+ * differ.
  */
 export function verifyStepEvaluations(
   { columns, queries }: SystemSpace,
@@ -74,7 +75,7 @@ export function verifyStepEvaluations(
 ): boolean {
   if (saved === null) return false;
   for (const [position, evaluations] of columns.evaluations
-    .filter(({ isStepPredicate: isOfSteps }) => isOfSteps)
+    .filter(({ isStepPredicate }) => isStepPredicate)
     .entries()) {
     const entries = (saved[position]?.steps ?? []).map(([from, to]): Evaluation => {
       const [before, after] = [Int32Array.from(from), Int32Array.from(to)];

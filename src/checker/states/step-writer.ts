@@ -13,13 +13,13 @@ export class StepWriter {
   readonly #columns: Columns;
   readonly #rows: Rows;
   readonly #isBounded: boolean;
-  #index = 0;
+  #sourceIndex = 0;
   #visit: SuccessorVisitor<Decisions> = () => {};
   /** Whether the scope allows one more crash. */
   mayCrash = false;
   /** An extra column update that is applied with each of the next moves: the column and its value. */
-  #column = noColumn;
-  #value = 0;
+  #extraColumn = noColumn;
+  #extraValue = 0;
 
   readonly #symmetry: SpaceSymmetry | undefined;
 
@@ -33,20 +33,20 @@ export class StepWriter {
 
   /** Starts writing the successors of the loaded state. */
   begin(index: number, visit: SuccessorVisitor<Decisions>): void {
-    this.#index = index;
+    this.#sourceIndex = index;
     this.#visit = visit;
     this.clearExtraUpdate();
   }
 
   /** Sets an extra column update to apply with each of the next moves, such as removing a message from its link. */
   before(column: number, value: number): void {
-    this.#column = column;
-    this.#value = value;
+    this.#extraColumn = column;
+    this.#extraValue = value;
   }
 
   /** Cancels the extra column update that {@link before} set. */
   clearExtraUpdate(): void {
-    this.#column = noColumn;
+    this.#extraColumn = noColumn;
   }
 
   /** Writes a move, and also each variant that a crash interrupts if the scope allows a crash. */
@@ -59,7 +59,7 @@ export class StepWriter {
   writeMove(node: number, move: Move, isInterrupted = false): void {
     const rows = this.#rows;
     rows.reset();
-    if (this.#column !== noColumn) rows.set(this.#column, this.#value);
+    if (this.#extraColumn !== noColumn) rows.set(this.#extraColumn, this.#extraValue);
     rows.set(node, move.next);
     const { sends, times } = move;
     if (sends.length > 1) this.#reserve(sends);
@@ -70,12 +70,12 @@ export class StepWriter {
       if (history !== undefined)
         rows.set(history, moves.observedStates.historyAfter(rows.get(history), move.marks));
     }
-    if (isInterrupted) this.#count('crashes');
-    if (move.fault !== undefined) this.#count(move.fault);
-    const { times: timed, ages } = this.#columns;
-    if (timed === undefined) return this.emit(move.label);
-    for (const after of timed.after(node, move)) {
-      rows.set(ages + node, after);
+    if (isInterrupted) this.#countFault('crashes');
+    if (move.fault !== undefined) this.#countFault(move.fault);
+    const { times: timeModel, ages } = this.#columns;
+    if (timeModel === undefined) return this.emit(move.label);
+    for (const nodeAges of timeModel.after(node, move)) {
+      rows.set(ages + node, nodeAges);
       this.emit(move.label);
     }
   }
@@ -84,7 +84,7 @@ export class StepWriter {
   change(label: Decisions, column: number, value: number, fault?: keyof FaultCount): void {
     this.#rows.reset();
     this.#rows.set(column, value);
-    if (fault !== undefined) this.#count(fault);
+    if (fault !== undefined) this.#countFault(fault);
     this.emit(label);
   }
 
@@ -102,7 +102,7 @@ export class StepWriter {
     this.#rows.makeRoom();
   }
 
-  #count(fault: keyof FaultCount): void {
+  #countFault(fault: keyof FaultCount): void {
     const { faults, digits } = this.#columns;
     this.#rows.set(faults, digits.increment(this.#rows.get(faults), fault));
   }
@@ -112,7 +112,7 @@ export class StepWriter {
     const rows = this.#rows;
     this.#symmetry?.note();
     // The step changed nothing, so it is a self-loop.
-    if (!rows.changed) return this.#visit(this.#index, false, label);
+    if (!rows.changed) return this.#visit(this.#sourceIndex, false, label);
     this.#symmetry?.canonicalize();
     const added = rows.add();
     if (added < 0) this.#visit(-1 - added, false, label);

@@ -67,7 +67,7 @@ export class SystemSpace implements Space<Decisions, Cursor> {
   readonly #expansion: Expansion;
   /** For each initial state: its index in the system's `starts`, and its column values. */
   readonly #starts: number[] = [];
-  readonly #initial: Int32Array[] = [];
+  readonly #initialRows: Int32Array[] = [];
   #mergedAtStart = false;
   /** The cached views and their state indices, keyed by the low bits of the index. */
   readonly #views: StateView[] = [];
@@ -109,14 +109,14 @@ export class SystemSpace implements Space<Decisions, Cursor> {
     return this.#rows.size;
   }
 
-  begin(found: (index: number) => void): number {
+  begin(onState: (index: number) => void): number {
     if (this.#startingPoint !== undefined) {
       const { state, past, merged } = this.#startingPoint;
       this.#mergedAtStart = merged;
-      return this.#beginIn(state, past.start, found);
+      return this.#beginIn(state, past.start, onState);
     }
     let generated = 0;
-    for (const start of this.#instance.starts.keys()) generated += this.#begin(start, found);
+    for (const start of this.#instance.starts.keys()) generated += this.#begin(start, onState);
     this.symmetry?.compareInitial();
     return generated;
   }
@@ -124,18 +124,18 @@ export class SystemSpace implements Space<Decisions, Cursor> {
   /**
    * Adds the initial states for one entry of `starts`: a single state, or under timed timing one per clock assignment.
    */
-  #begin(start: number, found: (index: number) => void): number {
+  #begin(start: number, onState: (index: number) => void): number {
     const { copies, restarts } = this.#scope;
     const { state, effects } = initialState(this.#instance, { copies, restarts, start });
-    const sent = effects.flatMap((one) => (one.type === 'send' ? [one.envelope] : []));
+    const sent = effects.flatMap((effect) => (effect.type === 'send' ? [effect.envelope] : []));
     if (sent.length > state.flight.flat(2).length) this.#mergedAtStart = true;
     // Envelope ids determine the order of steps. Under timed timing, assign them in send order.
     if (this.columns.times !== undefined)
       for (const envelope of sent) this.columns.linkOf(this.moves.numberOfEnvelope(envelope));
-    return this.#beginIn(state, start, found);
+    return this.#beginIn(state, start, onState);
   }
 
-  #beginIn(state: State, start: number, found: (index: number) => void): number {
+  #beginIn(state: State, start: number, onState: (index: number) => void): number {
     const rows = this.#rows;
     const { cuts, digits, delivered, times, ages } = this.columns;
     rows.reset();
@@ -153,21 +153,21 @@ export class SystemSpace implements Space<Decisions, Cursor> {
       const [first] = envelopes;
       if (first === undefined) continue;
       const { column, contents } = this.columns.linkOf(first);
-      rows.set(column, contents.intern(envelopes.map((one) => contents.messageOf(one))));
+      rows.set(column, contents.intern(envelopes.map((envelope) => contents.messageOf(envelope))));
     }
     let generated = 0;
-    for (const first of times?.first(state.nodes) ?? [[]]) {
-      for (const [node, age] of first.entries()) rows.set(ages + node, age);
-      if (this.#addInitial(start, found)) generated++;
+    for (const initialAges of times?.first(state.nodes) ?? [[]]) {
+      for (const [node, age] of initialAges.entries()) rows.set(ages + node, age);
+      if (this.#addInitial(start, onState)) generated++;
     }
     return generated;
   }
 
   /**
-   * Adds an initial state, unless it exists or is out of bounds. False if it is beyond the boundary, and so not
-   * counted.
+   * Adds an initial state, unless it already exists or is out of bounds. Returns whether it counts as generated: false
+   * only if it is beyond the boundary.
    */
-  #addInitial(start: number, found: (index: number) => void): boolean {
+  #addInitial(start: number, onState: (index: number) => void): boolean {
     const initial = this.symmetry?.begin(start);
     const added = this.#rows.add();
     if (initial !== undefined && added < 0) initial.orbit = -1 - added;
@@ -176,8 +176,8 @@ export class SystemSpace implements Space<Decisions, Cursor> {
     if (outside === undefined) {
       if (initial !== undefined) initial.orbit = added;
       this.#starts.push(start);
-      this.#initial.push(this.#rows.values(added));
-      found(added);
+      this.#initialRows.push(this.#rows.values(added));
+      onState(added);
     }
     return outside !== outsideBoundary;
   }
@@ -254,18 +254,18 @@ export class SystemSpace implements Space<Decisions, Cursor> {
     const [first] = states;
     if (first === undefined) return [];
     // With fingerprints only the initial rows are stored, so the path is computed again.
-    let values = this.#initial[first] as Int32Array;
+    let values = this.#initialRows[first] as Int32Array;
     return states.slice(1).map((target, position) => {
       const source = states[position] as number;
-      let found: { readonly label: Decisions; readonly values: Int32Array } | undefined;
+      let match: { readonly label: Decisions; readonly values: Int32Array } | undefined;
       this.#rows.loadValues(source, values);
       this.#expansion.write(source, (reached, _isNew, label) => {
-        if (reached === target) found ??= { label, values: this.#rows.values(target) };
+        if (reached === target) match ??= { label, values: this.#rows.values(target) };
       });
-      if (found === undefined)
+      if (match === undefined)
         throw new Error(`invariant broken: no step leads from ${source} to ${target}`);
-      ({ values } = found);
-      return found.label;
+      ({ values } = match);
+      return match.label;
     });
   }
 

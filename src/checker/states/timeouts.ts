@@ -29,18 +29,18 @@ export class Timeouts {
     hasOperations: boolean,
   ): readonly (readonly [node: number, move: ActingMove])[] {
     const due: [node: number, move: ActingMove][] = [];
-    const others: typeof due = [];
+    const falseSuspicions: typeof due = [];
     for (const [node, { expirations }] of state.locals.entries())
       for (const { move, suspects } of expirations)
-        (this.#isDue(state, node, suspects) ? due : others).push([node, move]);
-    if (hasOperations || others.length === 0) return due;
+        (this.#isDue(state, node, suspects) ? due : falseSuspicions).push([node, move]);
+    if (hasOperations || falseSuspicions.length === 0) return due;
     if (due.some(([node, { whole }]) => this.#hasEffect(state, node, whole))) return due;
     const restartedTimers = new Set(
       due.flatMap(([, { whole }]) =>
         this.#deliveriesOf(state, whole.sends).flatMap(({ move }) => move.armed),
       ),
     );
-    const late = others.filter(([, { whole }]) => {
+    const late = falseSuspicions.filter(([, { whole }]) => {
       const { process, timer } = whole.label[0] as Fire;
       return !restartedTimers.has(timerKey(process, timer));
     });

@@ -15,7 +15,7 @@ export class CanonicalRows {
   readonly #action: RowAction;
   readonly #rows: PackedRows;
   readonly #sets: readonly { readonly members: number; readonly firstTransposition: number }[];
-  readonly #all: readonly number[];
+  readonly #allTranspositions: readonly number[];
   readonly #signatures: Int32Array;
   #form: Int32Array;
   /** Whether the row is already canonical. */
@@ -25,13 +25,13 @@ export class CanonicalRows {
   constructor(action: RowAction, rows: PackedRows, { sets, members }: SymmetricSets) {
     this.#action = action;
     this.#rows = rows;
-    let before = 0;
+    let transpositionCount = 0;
     this.#sets = sets.map(({ length }) => {
-      const firstTransposition = before;
-      before += length - 1;
+      const firstTransposition = transpositionCount;
+      transpositionCount += length - 1;
       return { members: length, firstTransposition };
     });
-    this.#all = action.renamings.map((_, transposition) => transposition);
+    this.#allTranspositions = action.renamings.map((_, transposition) => transposition);
     this.#signatures = new Int32Array(members.length);
     this.reached = new Int32Array(action.width);
     this.#form = new Int32Array(action.width);
@@ -72,25 +72,25 @@ export class CanonicalRows {
       if (setTies.length > 0) ties = [...ties, ...setTies];
       first += members;
     }
-    if (ties.some((tie) => this.#changes(tie))) this.#selectLeast(ties);
+    if (ties.some((tie) => this.#changesRow(tie))) this.#selectLeast(ties);
     return this.#form;
   }
 
   /** Sorts the members of a set by adjacent transpositions. Returns the transpositions between equal neighbours. */
-  #sort(first: number, members: number, transposition: number): readonly number[] {
+  #sort(first: number, memberCount: number, transposition: number): readonly number[] {
     const signatures = this.#signatures;
-    for (let end = 1; end < members; end++)
+    for (let end = 1; end < memberCount; end++)
       for (let position = end; position > 0; position--) {
-        const [one, other] = [first + position - 1, first + position];
-        const before = signatures[one] as number;
-        const after = signatures[other] as number;
-        if (before <= after) break;
+        const [left, right] = [first + position - 1, first + position];
+        const leftSignature = signatures[left] as number;
+        const rightSignature = signatures[right] as number;
+        if (leftSignature <= rightSignature) break;
         this.#swap(transposition + position - 1);
-        signatures[one] = after;
-        signatures[other] = before;
+        signatures[left] = rightSignature;
+        signatures[right] = leftSignature;
       }
     let ties: number[] | undefined;
-    for (let position = 1; position < members; position++)
+    for (let position = 1; position < memberCount; position++)
       if (signatures[first + position - 1] === signatures[first + position]) {
         ties ??= [];
         ties.push(transposition + position - 1);
@@ -106,7 +106,7 @@ export class CanonicalRows {
     this.#isUnchanged = false;
   }
 
-  #changes(transposition: number): boolean {
+  #changesRow(transposition: number): boolean {
     this.#action.apply(transposition, this.#form, this.#rows.columns, this.#spare);
     return !areRowsEqual(this.#form, this.#spare);
   }
@@ -116,22 +116,22 @@ export class CanonicalRows {
    */
   #selectLeast(ties: readonly number[]): void {
     this.#isUnchanged = false;
-    for (const [version] of this.versions([this.#form.slice()], undefined, ties))
-      if (isLess(version as Int32Array, this.#form)) this.#form.set(version as Int32Array);
+    for (const [permuted] of this.orbitMembers([this.#form.slice()], undefined, ties))
+      if (isLess(permuted as Int32Array, this.#form)) this.#form.set(permuted as Int32Array);
   }
 
   /**
    * The orbit of a tuple of rows, beginning with the tuple itself. Tuples with the same `keyOf` are listed once, so
    * permutations must preserve key equality. By default all permutations are applied and all columns are compared.
    */
-  versions(
+  orbitMembers(
     rows: readonly Int32Array[],
-    keyOf: (version: readonly Int32Array[]) => string = (version) => version.join(';'),
-    transpositions = this.#all,
+    keyOf: (permuted: readonly Int32Array[]) => string = (permuted) => permuted.join(';'),
+    transpositions = this.#allTranspositions,
   ): readonly (readonly Int32Array[])[] {
-    const { members } = orbitOf(rows, keyOf, (version) =>
+    const { members } = orbitOf(rows, keyOf, (permuted) =>
       transpositions.map((transposition) =>
-        version.map((row) => {
+        permuted.map((row) => {
           const image = new Int32Array(this.#action.width);
           this.#action.apply(transposition, row, this.#rows.columns, image);
           return image;
@@ -144,15 +144,15 @@ export class CanonicalRows {
 
 const noTies: readonly number[] = [];
 
-function areRowsEqual(one: Int32Array, other: Int32Array): boolean {
-  for (let column = 0; column < one.length; column++)
-    if (one[column] !== other[column]) return false;
+function areRowsEqual(left: Int32Array, right: Int32Array): boolean {
+  for (let column = 0; column < left.length; column++)
+    if (left[column] !== right[column]) return false;
   return true;
 }
 
-function isLess(one: Int32Array, other: Int32Array): boolean {
-  for (let column = 0; column < one.length; column++) {
-    const difference = (one[column] as number) - (other[column] as number);
+function isLess(left: Int32Array, right: Int32Array): boolean {
+  for (let column = 0; column < left.length; column++) {
+    const difference = (left[column] as number) - (right[column] as number);
     if (difference !== 0) return difference < 0;
   }
   return false;

@@ -64,8 +64,8 @@ function validateSameProcesses(instance: Instance, members: readonly string[]): 
       .map(({ name, process }) => `${name === id ? '' : `${name}: `}${process.machine.id}`)
       .join(', ');
   };
-  const [first, ...others] = members as readonly [string, ...string[]];
-  const mismatch = others.find((id) => processSignature(id) !== processSignature(first));
+  const [first, ...otherMembers] = members as readonly [string, ...string[]];
+  const mismatch = otherMembers.find((id) => processSignature(id) !== processSignature(first));
   if (mismatch !== undefined)
     throw new UserError(
       `"${instance.system.name}" is not symmetric in ${first} and ${mismatch}: the first runs ${processSignature(first)}, ` +
@@ -84,8 +84,8 @@ export type InterruptedSteps = 'not taken' | 'taken';
 /**
  * Runs the search so that always-possible verdicts are sound under symmetry reduction. The reduction adds mid-step
  * crashes from permuted nodes, so a path through such a crash may not be real. The first search excludes mid-step
- * crashes from paths to the goal, which makes `holds` sound. A violation is checked again with those crashes, and is
- * sound if it remains.
+ * crashes from paths to the goal, which makes `holds` sound. If it finds a violation, a second search includes those
+ * crashes; a violation that remains is real.
  *
  * Only properties with a `without` filter need this: a node that can crash within a step can also crash before it, and
  * no further crash follows in either case.
@@ -97,7 +97,11 @@ export function withInterruptionsCompared<
   properties: readonly Property<never>[],
   runSearch: (interruptions: InterruptedSteps) => R,
 ): R {
-  if (!properties.some((one) => one.kind === 'alwaysPossible' && one.without !== undefined))
+  if (
+    !properties.some(
+      (property) => property.kind === 'alwaysPossible' && property.without !== undefined,
+    )
+  )
     return runSearch('taken');
   const strict = runSearch('not taken');
   const violated = violatedAlwaysPossible(strict.result);

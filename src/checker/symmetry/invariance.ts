@@ -1,6 +1,6 @@
 /**
- * Verifies that predicates are invariant under the permutations, by evaluating them on the whole orbit. It records what
- * a predicate reads, so states that agree on those columns are compared once.
+ * Verifies that predicates are invariant under the permutations, by evaluating them on the whole orbit. The columns
+ * that a predicate reads are recorded, so states that agree on those columns are checked only once.
  */
 
 import { UserError } from '../../model/data/errors.ts';
@@ -20,7 +20,7 @@ import { describeSets, type SymmetricSets } from './symmetric-sets.ts';
 /** Records the columns that a predicate reads, or that it has read the whole state. */
 class RecordingCursor implements Cursor {
   readonly history = emptyHistory;
-  sawAll = false;
+  hasReadWholeState = false;
   readonly #cursor: Cursor;
   readonly #readColumns: Set<number>;
 
@@ -39,7 +39,7 @@ class RecordingCursor implements Cursor {
   }
 
   view(isKnown = false): StateView {
-    this.sawAll ||= !isKnown;
+    this.hasReadWholeState ||= !isKnown;
     return this.#cursor.view();
   }
 }
@@ -85,9 +85,9 @@ export class InvarianceChecker {
   /** Throws if a bound of the system distinguishes the states of an orbit. */
   bound<T>(values: Int32Array, boundOf: (values: Int32Array) => T): T {
     const bound = boundOf(values);
-    for (const version of this.#rows.versions([this.#widen(values)]))
-      if (boundOf(version[0] as Int32Array) !== bound)
-        throw this.#asymmetryError('its constraint or boundary', [values], version);
+    for (const permuted of this.#rows.orbitMembers([this.#widen(values)]))
+      if (boundOf(permuted[0] as Int32Array) !== bound)
+        throw this.#asymmetryError('its constraint or boundary', [values], permuted);
     return bound;
   }
 
@@ -107,8 +107,8 @@ export class InvarianceChecker {
       rows: this.#rows,
       width: this.#width,
       peers: this.#peers,
-      distinguished: (originals, version) =>
-        this.#asymmetryError(`property "${name}"`, originals, version),
+      distinguished: (originals, permuted) =>
+        this.#asymmetryError(`property "${name}"`, originals, permuted),
     });
     return (states) => compared.evaluate(states);
   }
@@ -116,9 +116,9 @@ export class InvarianceChecker {
   #asymmetryError(
     subject: string,
     originals: readonly Int32Array[],
-    version: readonly Int32Array[],
+    permuted: readonly Int32Array[],
   ): UserError {
-    const at = originals.findIndex((values, side) => values.join() !== version[side]?.join());
+    const at = originals.findIndex((values, side) => values.join() !== permuted[side]?.join());
     const describe = (values: Int32Array | undefined): string =>
       this.#sets.members
         .map((id) => {
@@ -128,7 +128,7 @@ export class InvarianceChecker {
         })
         .join(', ');
     return new UserError(
-      `"${this.#instance.system.name}" is not symmetric in ${describeSets(this.#sets.sets)}: ${subject} gives one result where ${describe(originals[at])}, and another with the names swapped, where ${describe(version[at])}; make it treat all of them alike, or check it without symmetry`,
+      `"${this.#instance.system.name}" is not symmetric in ${describeSets(this.#sets.sets)}: ${subject} gives one result where ${describe(originals[at])}, and another with the names swapped, where ${describe(permuted[at])}; make it treat all of them alike, or check it without symmetry`,
     );
   }
 }
@@ -141,7 +141,7 @@ interface ComparisonContext {
   readonly peers: readonly (readonly number[])[];
   readonly distinguished: (
     originals: readonly Int32Array[],
-    version: readonly Int32Array[],
+    permuted: readonly Int32Array[],
   ) => UserError;
 }
 
@@ -152,7 +152,7 @@ class ComparedPredicate {
   /** For the states before and after a step: the columns read so far, and their closure under the permutations. */
   readonly #readColumns: readonly Set<number>[];
   #relevantColumns: readonly (readonly number[])[];
-  #count = 0;
+  #readColumnCount = 0;
   /** The cache keys of the states whose orbits have already been checked. */
   readonly #checkedKeys = new Set<string | number>();
   /** Whether the predicate is uncached: it has no decision tree, and reads whole states on each call. */
@@ -177,18 +177,18 @@ class ComparedPredicate {
       Int32Array.from({ length: width }, (_, column) => state.read(column)),
     );
     for (let retries = 0; ; ) {
-      const versions = this.#versions(originals);
-      const sawAll = this.#compare(versions, result);
+      const orbit = this.#orbitOf(originals);
+      const hasReadWholeState = this.#compare(orbit, result);
       if (this.#isUncached) return result;
-      const read = this.#readColumns.reduce((sum, { size }) => sum + size, 0);
-      if (read !== this.#count) {
+      const readCount = this.#readColumns.reduce((sum, { size }) => sum + size, 0);
+      if (readCount !== this.#readColumnCount) {
         // The predicate has read a new column, so the cache keys change and the cache is cleared.
-        this.#count = read;
+        this.#readColumnCount = readCount;
         this.#relevantColumns = this.#readColumns.map((columns) => this.#reachableColumns(columns));
         this.#checkedKeys.clear();
-      } else if (!sawAll) {
+      } else if (!hasReadWholeState) {
         // The other states of the orbit were just compared with this one, so mark them as checked.
-        for (const version of versions) this.#checkedKeys.add(this.#keyOfRows(version));
+        for (const permuted of orbit) this.#checkedKeys.add(this.#keyOfRows(permuted));
         return result;
       } else if (++retries > 1) {
         // A cached predicate reads a whole state only on its first miss, so this predicate is not cached.
@@ -198,19 +198,19 @@ class ComparedPredicate {
   }
 
   /** The states, followed by those of their permutations that differ in a column that the predicate reads. */
-  #versions(originals: readonly Int32Array[]): readonly (readonly Int32Array[])[] {
-    return this.#context.rows.versions(
+  #orbitOf(originals: readonly Int32Array[]): readonly (readonly Int32Array[])[] {
+    return this.#context.rows.orbitMembers(
       originals,
-      this.#isUncached ? undefined : (version) => `${this.#keyOfRows(version)}`,
+      this.#isUncached ? undefined : (permuted) => `${this.#keyOfRows(permuted)}`,
     );
   }
 
   /** Throws if the predicate's result differs on a permuted state. Returns whether it read any of them in full. */
-  #compare(versions: readonly (readonly Int32Array[])[], result: boolean): boolean {
+  #compare(orbit: readonly (readonly Int32Array[])[], result: boolean): boolean {
     const { columns, distinguished } = this.#context;
-    let sawAll = false;
-    for (const version of versions) {
-      const cursors = version.map(
+    let hasReadWholeState = false;
+    for (const permuted of orbit) {
+      const cursors = permuted.map(
         (values, side) =>
           new RecordingCursor(
             new ValuesCursor(columns, values),
@@ -219,10 +219,10 @@ class ComparedPredicate {
       );
       pollBudget(8);
       if (this.#predicate(cursors) !== result)
-        throw distinguished(versions[0] as readonly Int32Array[], version);
-      for (const cursor of cursors) sawAll ||= cursor.sawAll;
+        throw distinguished(orbit[0] as readonly Int32Array[], permuted);
+      for (const cursor of cursors) hasReadWholeState ||= cursor.hasReadWholeState;
     }
-    return sawAll;
+    return hasReadWholeState;
   }
 
   #keyOfStates(states: readonly Cursor[]): string | number {
@@ -235,9 +235,10 @@ class ComparedPredicate {
 
   /** The cache key: the values that the predicate reads. */
   #key(sides: number, read: (side: number, column: number) => number): string | number {
-    const [only, second] = this.#relevantColumns[0] as readonly number[];
+    const [firstColumn, secondColumn] = this.#relevantColumns[0] as readonly number[];
     // Most predicates read only the observer's state, and a number is a faster key than a string.
-    if (sides === 1 && only !== undefined && second === undefined) return read(0, only);
+    if (sides === 1 && firstColumn !== undefined && secondColumn === undefined)
+      return read(0, firstColumn);
     let key = '';
     for (let side = 0; side < sides; side++)
       for (const column of this.#relevantColumns[side] as readonly number[])
@@ -247,9 +248,9 @@ class ComparedPredicate {
 
   /** All columns that a permutation can map to one of these. */
   #reachableColumns(columns: ReadonlySet<number>): readonly number[] {
-    const all = new Set<number>();
+    const closure = new Set<number>();
     for (const column of columns)
-      for (const peer of this.#context.peers[column] ?? [column]) all.add(peer);
-    return [...all].sort((a, b) => a - b);
+      for (const peer of this.#context.peers[column] ?? [column]) closure.add(peer);
+    return [...closure].sort((a, b) => a - b);
   }
 }

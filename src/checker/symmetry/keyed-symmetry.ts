@@ -37,7 +37,7 @@ export class KeyedSymmetry {
   }
 
   space(): KeyedSpace {
-    const versions = this.#permutedStates;
+    const permutedStates = this.#permutedStates;
     /**
      * Maps the id of each orbit's representative to the orbit's index in the search; only for orbits within the bounds.
      */
@@ -47,45 +47,45 @@ export class KeyedSymmetry {
     const starts: { readonly state: unknown; readonly orbit: number }[] = [];
     let lastReached: unknown;
     /** The index of a state's orbit, or the bound that it violates. */
-    const internOrbit = (version: number): { readonly index: number; readonly isNew: boolean } => {
-      const { least } = versions.orbitOf(version);
+    const internOrbit = (stateId: number): { readonly index: number; readonly isNew: boolean } => {
+      const { least } = permutedStates.orbitOf(stateId);
       const existing = indices.get(least);
       if (existing !== undefined) return { index: existing, isNew: false };
-      const outside = this.#sameForAll('its constraint or boundary', [least], ([one]) =>
-        this.#boundOf(one),
+      const outside = this.#evaluateOnOrbit('its constraint or boundary', [least], ([state]) =>
+        this.#boundOf(state),
       );
       if (outside !== undefined) return { index: outside, isNew: false };
       const index = orbits.push(least) - 1;
       indices.set(least, index);
       return { index, isNew: true };
     };
-    const stateOf = (index: number): unknown => versions.states[orbits[index] as number];
+    const stateOf = (index: number): unknown => permutedStates.states[orbits[index] as number];
     return {
       get size() {
         return orbits.length;
       },
-      begin: (found) => {
+      begin: (onState) => {
         const initial: readonly unknown[] = this.#system.initial(this.#parameters);
         this.#compareInitial(initial);
         let generated = 0;
         for (const state of initial) {
-          const { index, isNew } = internOrbit(versions.numberOf(state));
+          const { index, isNew } = internOrbit(permutedStates.numberOf(state));
           if (index !== outsideBoundary) generated++;
           if (index >= 0) starts.push({ state, orbit: index });
-          if (isNew) found(index);
+          if (isNew) onState(index);
         }
         return generated;
       },
       expand: (source, visit) => {
         for (const { successor, version } of this.#comparedSteps(orbits[source] as number)) {
           const { index, isNew } = internOrbit(version);
-          lastReached = versions.states[version];
+          lastReached = permutedStates.states[version];
           visit(index, isNew, successor);
         }
-        versions.markExpanded(orbits[source] as number);
+        permutedStates.markExpanded(orbits[source] as number);
       },
-      audit: (generated) => versions.audit.run(generated),
-      representations: versions.audit,
+      audit: (generated) => permutedStates.audit.run(generated),
+      representations: permutedStates.audit,
       view: stateOf,
       reached: () => lastReached,
       labels: () => {
@@ -97,9 +97,9 @@ export class KeyedSymmetry {
         const steps = path.slice(1).map((orbit, position) => {
           const isLast = position === path.length - 2;
           const step = [...this.#system.next(state, this.#parameters)].find(
-            (one) =>
-              internOrbit(versions.numberOf(one.state)).index === orbit &&
-              (!isLast || isWitnessStep === undefined || isWitnessStep(state, one.state)),
+            (successor) =>
+              internOrbit(permutedStates.numberOf(successor.state)).index === orbit &&
+              (!isLast || isWitnessStep === undefined || isWitnessStep(state, successor.state)),
           );
           if (step === undefined)
             throw new Error('invariant broken: no path follows this sequence of orbits');
@@ -120,13 +120,13 @@ export class KeyedSymmetry {
         `"${this.#system.name}" cannot use symmetry reduction: property "${name}" is a liveness property, and fairness distinguishes the nodes; check only the other properties, or leave out symmetry`,
       );
     const subject = `property "${name}"`;
-    const number = (state: unknown): number => this.#permutedStates.numberOf(state);
+    const idOf = (state: unknown): number => this.#permutedStates.numberOf(state);
     return withPredicates<unknown, unknown>(property, {
       ofState: (predicate) => (state) =>
-        this.#sameForAll(subject, [number(state)], ([one]) => predicate(one)),
+        this.#evaluateOnOrbit(subject, [idOf(state)], ([state]) => predicate(state)),
       ofStep: (predicate) => (before, after) =>
-        this.#sameForAll(subject, [number(before), number(after)], ([one, other]) =>
-          predicate(one, other),
+        this.#evaluateOnOrbit(subject, [idOf(before), idOf(after)], ([source, target]) =>
+          predicate(source, target),
         ),
     });
   }
@@ -134,22 +134,22 @@ export class KeyedSymmetry {
   #boundOf(state: unknown): number | undefined {
     const { constraint, boundary } = this.#system;
     const bound = (predicate: typeof constraint) =>
-      predicate && ((one: unknown): boolean => predicate(one, this.#parameters));
+      predicate && ((state: unknown): boolean => predicate(state, this.#parameters));
     return outOfBoundsTarget({ constraint: bound(constraint), boundary: bound(boundary) }, state);
   }
 
   /** Evaluates a function on a tuple of states, and throws unless its result is the same under every permutation. */
-  #sameForAll<T>(
+  #evaluateOnOrbit<T>(
     subject: string,
-    versions: readonly number[],
+    stateIds: readonly number[],
     evaluate: (states: readonly unknown[]) => T,
   ): T {
-    const statesOf = (numbers: readonly number[]): readonly unknown[] =>
-      numbers.map((number) => this.#permutedStates.states[number]);
-    const states = statesOf(versions);
+    const statesOf = (ids: readonly number[]): readonly unknown[] =>
+      ids.map((id) => this.#permutedStates.states[id]);
+    const states = statesOf(stateIds);
     const result = evaluate(states);
-    for (const version of this.#permutedStates.permutedTogether(versions)) {
-      const permuted = statesOf(version);
+    for (const permutedIds of this.#permutedStates.permutedTogether(stateIds)) {
+      const permuted = statesOf(permutedIds);
       if (evaluate(permuted) !== result)
         throw this.#asymmetryError(
           `${subject} gives different results for ${canonical(states)} and ${canonical(permuted)}`,
@@ -162,23 +162,23 @@ export class KeyedSymmetry {
     const initialIds = new Set(initial.map((state) => this.#permutedStates.numberOf(state)));
     for (const start of initialIds) {
       const { first, end } = this.#permutedStates.orbitOf(start);
-      for (let version = first; version < end; version++)
-        if (!initialIds.has(version))
+      for (let stateId = first; stateId < end; stateId++)
+        if (!initialIds.has(stateId))
           throw this.#asymmetryError(
-            `${this.#textOf(start)} is an initial state but ${this.#textOf(version)} is not`,
+            `${this.#textOf(start)} is an initial state but ${this.#textOf(stateId)} is not`,
           );
     }
   }
 
   /** The steps from a state. Throws unless each permutation of the state has the correspondingly permuted steps. */
-  #comparedSteps(predicate: number): readonly Step[] {
-    const { first, end } = this.#permutedStates.orbitOf(predicate);
+  #comparedSteps(representative: number): readonly Step[] {
+    const { first, end } = this.#permutedStates.orbitOf(representative);
     const targets: (readonly number[])[] = [];
     let steps: readonly Step[] = [];
-    for (const version of this.#permutedStates.versionsOf(predicate)) {
-      const expected = this.#expectedTargets(version, first, targets);
+    for (const stateId of this.#permutedStates.orbitMembers(representative)) {
+      const expected = this.#expectedTargets(stateId, first, targets);
       const versionSteps = [
-        ...this.#system.next(this.#permutedStates.states[version], this.#parameters),
+        ...this.#system.next(this.#permutedStates.states[stateId], this.#parameters),
       ].map(
         (successor, position): Step => ({
           successor,
@@ -186,15 +186,15 @@ export class KeyedSymmetry {
         }),
       );
       targets.push(versionSteps.map((step) => step.version));
-      if (version === predicate) steps = versionSteps;
+      if (stateId === representative) steps = versionSteps;
     }
-    const sorted = targets.map(multisetKey);
-    for (let version = first; version < end; version++)
-      for (const [one, image] of this.#permutedStates.images(version).entries()) {
-        const permuted = this.#permute(targets[version - first] ?? [], one);
-        if (multisetKey(permuted) === sorted[image - first]) continue;
+    const targetKeys = targets.map(multisetKey);
+    for (let stateId = first; stateId < end; stateId++)
+      for (const [transposition, image] of this.#permutedStates.images(stateId).entries()) {
+        const permuted = this.#permute(targets[stateId - first] ?? [], transposition);
+        if (multisetKey(permuted) === targetKeys[image - first]) continue;
         throw this.#asymmetryError(
-          `the steps from ${this.#textOf(image)} do not match those from ${this.#textOf(version)} with the names ` +
+          `the steps from ${this.#textOf(image)} do not match those from ${this.#textOf(stateId)} with the names ` +
             'swapped',
         );
       }
@@ -203,21 +203,23 @@ export class KeyedSymmetry {
 
   /** Predicts the successors of a permuted state, by permuting those of an orbit member that was already expanded. */
   #expectedTargets(
-    version: number,
+    stateId: number,
     first: number,
     targets: readonly (readonly number[])[],
   ): readonly number[] {
-    const images = this.#permutedStates.images(version);
-    const one = images.findIndex((image) => image < version);
-    return one < 0 ? [] : this.#permute(targets[(images[one] as number) - first] ?? [], one);
+    const images = this.#permutedStates.images(stateId);
+    const transposition = images.findIndex((image) => image < stateId);
+    return transposition < 0
+      ? []
+      : this.#permute(targets[(images[transposition] as number) - first] ?? [], transposition);
   }
 
-  #permute(versions: readonly number[], transposition: number): readonly number[] {
-    return versions.map((version) => this.#permutedStates.images(version)[transposition] as number);
+  #permute(stateIds: readonly number[], transposition: number): readonly number[] {
+    return stateIds.map((stateId) => this.#permutedStates.images(stateId)[transposition] as number);
   }
 
-  #textOf(version: number): string {
-    return canonical(this.#permutedStates.states[version]);
+  #textOf(stateId: number): string {
+    return canonical(this.#permutedStates.states[stateId]);
   }
 
   #asymmetryError(subject: string): UserError {

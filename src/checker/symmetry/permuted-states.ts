@@ -28,8 +28,8 @@ export class PermutedStates {
   readonly #representations: Representations<unknown>;
   /** The expanded orbits, each identified by the id of its first state. */
   readonly #expanded = new Set<number>();
-  readonly #numbers = new Map<string, number>();
-  /** Caches the numbers of state objects that are looked up repeatedly. */
+  readonly #ids = new Map<string, number>();
+  /** Caches the ids of state objects that are looked up repeatedly. */
   readonly #idByObject = new WeakMap<object, number>();
   readonly #orbits: Orbit[] = [];
   /** For each state id, the id of its image under each transposition. */
@@ -42,23 +42,23 @@ export class PermutedStates {
   ) {
     this.#system = system;
     this.#sets = sets;
-    const isWithinBounds = (state: unknown): string =>
+    const boundsKey = (state: unknown): string =>
       `${system.constraint?.(state, parameters)} ${system.boundary?.(state, parameters)}`;
     const table: StateTable = {
-      state: (version) => this.states[version],
-      sizeOf: (version) => this.#textOf(this.states[version]).length,
-      steps: (version) =>
-        this.#expanded.has(this.orbitOf(version).first)
-          ? [...system.next(this.states[version], parameters)].map(({ label, state }) => ({
+      state: (stateId) => this.states[stateId],
+      sizeOf: (stateId) => this.#textOf(this.states[stateId]).length,
+      steps: (stateId) =>
+        this.#expanded.has(this.orbitOf(stateId).first)
+          ? [...system.next(this.states[stateId], parameters)].map(({ label, state }) => ({
               label,
               target: this.numberOf(state),
             }))
           : undefined,
       find: (state) => {
-        const version = this.#numbers.get(this.#textOf(state));
-        if (version !== undefined && isWithinBounds(state) !== isWithinBounds(this.states[version]))
+        const stateId = this.#ids.get(this.#textOf(state));
+        if (stateId !== undefined && boundsKey(state) !== boundsKey(this.states[stateId]))
           throw new RepresentationMismatch();
-        return version;
+        return stateId;
       },
     };
     this.#representations = abstractRepresentations(system, parameters, table, this.audit);
@@ -68,62 +68,62 @@ export class PermutedStates {
     const cached = isObject(state) ? this.#idByObject.get(state) : undefined;
     if (cached !== undefined) return cached;
     const key = this.#textOf(state);
-    const number = this.#numbers.get(key);
-    if (number === undefined) return this.#explore(state, key);
-    this.#representations.note(number, state);
-    return number;
+    const id = this.#ids.get(key);
+    if (id === undefined) return this.#internOrbit(state, key);
+    this.#representations.note(id, state);
+    return id;
   }
 
   /** Records that the orbit of this state has been expanded. */
-  markExpanded(version: number): void {
-    this.#expanded.add(this.orbitOf(version).first);
+  markExpanded(stateId: number): void {
+    this.#expanded.add(this.orbitOf(stateId).first);
   }
 
-  /** The id of a state. It first tries `candidates[place]`, then the other candidates, before a full lookup. */
+  /** The id of a state. Tries `candidates[position]` first, then the other candidates, and only then a full lookup. */
   idAmong(candidates: readonly number[], position: number, state: unknown): number {
     const likelyId = candidates[position];
-    const isEqual = (one: number): boolean => isEqualData(state, this.states[one]);
-    const found = likelyId !== undefined && isEqual(likelyId) ? likelyId : candidates.find(isEqual);
-    return found ?? this.numberOf(state);
+    const isEqual = (candidate: number): boolean => isEqualData(state, this.states[candidate]);
+    const match = likelyId !== undefined && isEqual(likelyId) ? likelyId : candidates.find(isEqual);
+    return match ?? this.numberOf(state);
   }
 
-  orbitOf(version: number): Orbit {
-    return this.#orbits[version] as Orbit;
+  orbitOf(stateId: number): Orbit {
+    return this.#orbits[stateId] as Orbit;
   }
 
   /** The ids of a state's images, one for each transposition. */
-  images(version: number): readonly number[] {
-    return this.#images[version] as readonly number[];
+  images(stateId: number): readonly number[] {
+    return this.#images[stateId] as readonly number[];
   }
 
-  /** The permutations of a state. It polls the budget, since each may be passed to the user's code. */
-  *versionsOf(version: number): Generator<number> {
-    const { first, end } = this.orbitOf(version);
-    for (let one = first; one < end; one++) {
+  /** Yields the ids of all states in a state's orbit. Polls the budget, since each state may be passed to user code. */
+  *orbitMembers(stateId: number): Generator<number> {
+    const { first, end } = this.orbitOf(stateId);
+    for (let member = first; member < end; member++) {
       pollBudget(8);
-      yield one;
+      yield member;
     }
   }
 
   /** Yields each image of a tuple of states, with the same permutation applied to all of its states. */
-  *permutedTogether(versions: readonly number[]): Generator<readonly number[]> {
-    const [only, second] = versions;
-    if (only !== undefined && second === undefined) {
-      for (const version of this.versionsOf(only)) yield [version];
+  *permutedTogether(stateIds: readonly number[]): Generator<readonly number[]> {
+    const [firstId, secondId] = stateIds;
+    if (firstId !== undefined && secondId === undefined) {
+      for (const stateId of this.orbitMembers(firstId)) yield [stateId];
       return;
     }
-    const found = [versions];
-    const cached = new Set([versions.join()]);
-    for (const one of found) {
+    const tuples = [stateIds];
+    const seen = new Set([stateIds.join()]);
+    for (const tuple of tuples) {
       pollBudget(8);
-      yield one;
-      const images = one.map((version) => this.images(version));
+      yield tuple;
+      const images = tuple.map((stateId) => this.images(stateId));
       for (const transposition of this.#sets.transpositions.keys()) {
         const image = images.map((stateImages) => stateImages[transposition] as number);
         const key = image.join();
-        if (cached.has(key)) continue;
-        cached.add(key);
-        found.push(image);
+        if (seen.has(key)) continue;
+        seen.add(key);
+        tuples.push(image);
       }
     }
   }
@@ -135,7 +135,7 @@ export class PermutedStates {
   /**
    * Interns the whole orbit of a new state and returns the state's id. Adds nothing if the budget runs out meanwhile.
    */
-  #explore(state: unknown, key: string): number {
+  #internOrbit(state: unknown, key: string): number {
     const { transpositions, permutations } = this.#sets;
     const members = [{ state, key }];
     const indexByKey = new Map([[key, 0]]);
@@ -155,8 +155,9 @@ export class PermutedStates {
       );
     }
     for (const [position, memberImages] of images.entries())
-      for (const [one, image] of memberImages.entries())
-        if (images[image]?.[one] !== position) this.#reject(members[position]?.state, one);
+      for (const [transposition, image] of memberImages.entries())
+        if (images[image]?.[transposition] !== position)
+          this.#reject(members[position]?.state, transposition);
     return this.#add(members, images);
   }
 
@@ -170,9 +171,9 @@ export class PermutedStates {
       if (key < (members[least]?.key ?? '')) least = position;
     const orbit = { first, end: first + members.length, least: first + least };
     for (const [position, { state, key }] of members.entries()) {
-      const number = this.states.push(deepFreeze(state)) - 1;
-      this.#numbers.set(key, number);
-      if (isObject(state)) this.#idByObject.set(state, number);
+      const id = this.states.push(deepFreeze(state)) - 1;
+      this.#ids.set(key, id);
+      if (isObject(state)) this.#idByObject.set(state, id);
       this.#orbits.push(orbit);
       this.#images.push((images[position] ?? []).map((image) => first + image));
     }
@@ -180,8 +181,8 @@ export class PermutedStates {
   }
 
   #permute(state: unknown, { a, b }: Transposition): unknown {
-    const to = (name: string): string => (name === a ? b : name === b ? a : name);
-    return this.#system.symmetry?.permute(state, to);
+    const swap = (name: string): string => (name === a ? b : name === b ? a : name);
+    return this.#system.symmetry?.permute(state, swap);
   }
 
   /** Throws because the user's `permute` function does not act as a permutation of names. */

@@ -43,12 +43,12 @@ export class NodeRenaming {
   node(index: number, state: NodeState): NodeState {
     const { up, running, operations, disk, agenda, inputs } = state;
     const target = this.#instance.nodes[this.nodes[index] as number] as NodeDefinition;
-    const renamed = running.map((one) => this.#running(one, target));
+    const renamed = running.map((process) => this.#running(process, target));
     const declared = renamed.filter(({ parent }) => parent === undefined);
     // As in the relation, instances are sorted by address, so that equal nodes have equal lists.
     const instances = renamed
       .filter(({ parent }) => parent !== undefined)
-      .sort((one, other) => (one.address < other.address ? -1 : 1));
+      .sort((left, right) => (left.address < right.address ? -1 : 1));
     return {
       up,
       running: [...declared, ...instances],
@@ -84,11 +84,11 @@ export class NodeRenaming {
 
   /** Permutes a set of cut links, each encoded as source * nodes + target. The result is sorted. */
   links(links: readonly number[]): readonly number[] {
-    const count = this.nodes.length;
+    const nodeCount = this.nodes.length;
     return links
       .map((link) => {
-        const source = this.nodes[Math.floor(link / count)] as number;
-        return source * count + (this.nodes[link % count] as number);
+        const source = this.nodes[Math.floor(link / nodeCount)] as number;
+        return source * nodeCount + (this.nodes[link % nodeCount] as number);
       })
       .sort((a, b) => a - b);
   }
@@ -169,7 +169,7 @@ export class NodeRenaming {
           id: this.#timerName(timer.id),
           event: this.#event(timer.event, 'timer'),
         }))
-        .sort((one, other) => (one.id < other.id ? -1 : 1)),
+        .sort((left, right) => (left.id < right.id ? -1 : 1)),
     };
   }
 
@@ -203,7 +203,7 @@ export class NodeRenaming {
       log: log.map((entry): LogEntry => {
         const process = this.#address(entry.process);
         // Records are identified by machine id instead of address, since symmetric nodes share their machines.
-        const location = `record of ${this.#kind(process, id)}`;
+        const location = `record of ${this.#machineIdOf(process, id)}`;
         return entry.kind === 'record'
           ? { kind: 'record', process, record: this.#data(entry.record, location) }
           : {
@@ -220,18 +220,18 @@ export class NodeRenaming {
   /**
    * The id of a process's machine. It distinguishes the lists in this process's records from those of other processes.
    */
-  #kind(process: Address, node: string): string {
+  #machineIdOf(process: Address, node: string): string {
     const definition = this.#instance.node(node);
     return definitionOf(definition, process).process.machine.id;
   }
 
   #agenda({ effects, events }: BlockedWork, { id }: NodeDefinition): BlockedWork {
     return {
-      effects: effects.map((one) => {
-        const process = this.#address(one.process);
+      effects: effects.map((pending) => {
+        const process = this.#address(pending.process);
         return {
           process,
-          effect: this.#effect(one.effect, `record of ${this.#kind(process, id)}`),
+          effect: this.#effect(pending.effect, `record of ${this.#machineIdOf(process, id)}`),
         };
       }),
       events: events.map(({ process, event }) => ({

@@ -85,15 +85,19 @@ export class NameSwapper {
   ): readonly unknown[] {
     const renamed = list.map((element) => this.data(element, transposition, `${location}[]`));
     if (list.length < 2 || this.#sequences.has(location)) return renamed;
-    const before = list.map((element) => this.#namesIn(element)).filter((names) => names !== '');
-    if (before.some((names, index) => index > 0 && names < (before[index - 1] as string)))
+    const originalKeys = list
+      .map((element) => this.#namesIn(element))
+      .filter((names) => names !== '');
+    if (
+      originalKeys.some((names, index) => index > 0 && names < (originalKeys[index - 1] as string))
+    )
       throw new SequenceDetected(location);
     // Elements that mention no name keep their positions.
     const sortKeys = renamed.map((element) => this.#namesIn(element));
     const sorted = renamed
       .map((element, index) => ({ element, names: sortKeys[index] as string }))
       .filter(({ names }) => names !== '')
-      .sort((one, other) => (one.names < other.names ? -1 : one.names > other.names ? 1 : 0));
+      .sort((left, right) => (left.names < right.names ? -1 : left.names > right.names ? 1 : 0));
     let next = 0;
     return renamed.map((element, index) =>
       sortKeys[index] === '' ? element : sorted[next++]?.element,

@@ -19,7 +19,7 @@ export class RowAction {
   readonly width: number;
   readonly #columns: Columns;
   readonly #moves: SymmetricMoves;
-  readonly #nodes: number;
+  readonly #nodeCount: number;
   readonly #firstLink: number;
   /** For each renaming and column, the image of each value. */
   readonly #images: number[][][];
@@ -29,8 +29,8 @@ export class RowAction {
   /** The id of each set of cut links, keyed by its list of links. */
   readonly #cuts = new Map<string, number>();
   /** Caches a hash of the role that a symmetric node plays in a cell, indexed by column, then by value and node. */
-  readonly #classes: number[][] = [];
-  #classCount = 0;
+  readonly #roleHashes: number[][] = [];
+  #roleCount = 0;
   readonly #members: readonly number[];
   /** For each renaming, the image of each symmetric node. */
   readonly #memberImages: readonly (readonly number[])[];
@@ -41,9 +41,9 @@ export class RowAction {
     this.renamings = moves.renamings;
     this.#columns = columns;
     this.#moves = moves;
-    this.#nodes = instance.nodes.length;
+    this.#nodeCount = instance.nodes.length;
     this.#firstLink = firstLink;
-    this.width = firstLink + this.#nodes ** 2;
+    this.width = firstLink + this.#nodeCount ** 2;
     this.#images = this.renamings.map(() => []);
     this.#targets = this.renamings.map(() => []);
     for (const { cut } of [{ cut: 0 }, ...cuts.partitions])
@@ -72,18 +72,18 @@ export class RowAction {
    */
   signature(row: Int32Array, columns: number, member: number): number {
     let sum = 0;
-    const members = this.#members.length;
+    const memberCount = this.#members.length;
     for (let column = 0; column < columns; column++) {
       const value = row[column] as number;
       if (value === 0 && column >= this.#firstLink) continue;
-      const cached = this.#classes[column]?.[value * members + member];
-      sum = (sum + (cached ?? this.#classify(column, value, member))) | 0;
+      const cached = this.#roleHashes[column]?.[value * memberCount + member];
+      sum = (sum + (cached ?? this.#computeRoleHash(column, value, member))) | 0;
     }
     return sum;
   }
 
-  #classify(column: number, value: number, member: number): number {
-    const members = this.#members.length;
+  #computeRoleHash(column: number, value: number, member: number): number {
+    const memberCount = this.#members.length;
     const { members: cells, images } = orbitOf<Cell>(
       { column, value },
       (cell) => `${cell.column} ${cell.value}`,
@@ -93,26 +93,26 @@ export class RowAction {
           return { column: this.#targets[renaming]?.[cell.column] as number, value: image };
         }),
     );
-    const classes = cells.map((cell) => {
-      this.#classes[cell.column] ??= [];
-      return this.#classes[cell.column] as number[];
+    const roleHashes = cells.map((cell) => {
+      this.#roleHashes[cell.column] ??= [];
+      return this.#roleHashes[cell.column] as number[];
     });
-    const slot = (cellIndex: number, one: number): number =>
-      (cells[cellIndex] as Cell).value * members + one;
-    for (let one = 0; one < members; one++) {
-      if (classes[0]?.[slot(0, one)] !== undefined) continue;
-      const hash = mixBits(this.#classCount++);
-      const waiting: (readonly [place: number, member: number])[] = [[0, one]];
-      for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+    const slot = (cellIndex: number, memberIndex: number): number =>
+      (cells[cellIndex] as Cell).value * memberCount + memberIndex;
+    for (let startMember = 0; startMember < memberCount; startMember++) {
+      if (roleHashes[0]?.[slot(0, startMember)] !== undefined) continue;
+      const hash = mixBits(this.#roleCount++);
+      const pending: (readonly [place: number, member: number])[] = [[0, startMember]];
+      for (let next = pending.pop(); next !== undefined; next = pending.pop()) {
         const [cellIndex, memberIndex] = next;
-        const cached = classes[cellIndex] as number[];
+        const cached = roleHashes[cellIndex] as number[];
         if (cached[slot(cellIndex, memberIndex)] !== undefined) continue;
         cached[slot(cellIndex, memberIndex)] = hash;
         for (const [renaming, image] of (images[cellIndex] as readonly number[]).entries())
-          waiting.push([image, this.#memberImages[renaming]?.[memberIndex] as number]);
+          pending.push([image, this.#memberImages[renaming]?.[memberIndex] as number]);
       }
     }
-    return this.#classes[column]?.[value * members + member] as number;
+    return this.#roleHashes[column]?.[value * memberCount + member] as number;
   }
 
   #image(renaming: number, column: number, value: number): number {
@@ -135,7 +135,7 @@ export class RowAction {
     const { nodes } = this.renamings[renaming] as NodeRenaming;
     const { observed, cut, delivered, cuts } = this.#columns;
     const moves = this.#moves;
-    if (column < this.#nodes)
+    if (column < this.#nodeCount)
       return [nodes[column] as number, moves.imageOfNode(renaming, column, value)];
     if (column === observed)
       return [column, moves.observedStates.imageOfObservation(renaming, value)];

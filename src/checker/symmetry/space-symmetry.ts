@@ -80,19 +80,19 @@ export class SpaceSymmetry {
   ): void {
     if (this.#compared.get(property)?.has(label) === true) return;
     const { renamings } = this.#moves;
-    for (const first of label) {
+    for (const original of label) {
       const { members } = orbitOf(
-        first,
+        original,
         (decision) => canonical(decision),
         (decision) => renamings.map((renaming) => renaming.decision(decision)),
       );
-      const other = members.find((decision) => without(decision) !== without(first));
-      if (other === undefined) continue;
-      const { transposition: exchange } = renamings[0] as (typeof renamings)[number];
+      const mismatch = members.find((decision) => without(decision) !== without(original));
+      if (mismatch === undefined) continue;
+      const { transposition } = renamings[0] as (typeof renamings)[number];
       throw asymmetryError(
         this.#columns.instance.system.name,
-        exchange,
-        `property "${property}" excludes one of ${describeStepDecision(first)} and ${describeStepDecision(other)}, but not the other`,
+        transposition,
+        `property "${property}" excludes one of ${describeStepDecision(original)} and ${describeStepDecision(mismatch)}, but not the other`,
       );
     }
     const compared = this.#compared.get(property) ?? new WeakSet();
@@ -116,10 +116,7 @@ export class SpaceSymmetry {
   compareInitial(): void {
     const initialKeys = new Set(this.#initial.map(({ values }) => values.join()));
     for (const { values } of this.#initial)
-      for (const [
-        renaming,
-        { transposition: exchange, nodes },
-      ] of this.#moves.renamings.entries()) {
+      for (const [renaming, { transposition, nodes }] of this.#moves.renamings.entries()) {
         const image = new Int32Array(this.#action.width);
         this.#action.apply(renaming, values, this.#rows.columns, image);
         if (initialKeys.has(image.join())) continue;
@@ -136,13 +133,14 @@ export class SpaceSymmetry {
             : nodes[differing.index] === differing.index
               ? `initially ${describe(values)}, but with the two swapped ${describe(image)}`
               : `initially ${describe(values)}, which with the names swapped would be ${describe(image)}`;
-        throw asymmetryError(instance.system.name, exchange, detail);
+        throw asymmetryError(instance.system.name, transposition, detail);
       }
   }
 
   /**
-   * Reconstructs a concrete path through the orbits. Normally every state of an orbit has a step to the next orbit.
-   * Only some of them may have a given mid-step crash, so if such crashes were added, all states are tried.
+   * Reconstructs a concrete path through the orbits. Normally every state of an orbit has a step to the next orbit, so
+   * any one will do. But a mid-step crash that the reduction added may exist in only some states of the orbit, so in
+   * that case all are tried.
    */
   walk(
     orbits: readonly number[],

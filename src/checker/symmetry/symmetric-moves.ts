@@ -4,10 +4,9 @@
  * all permutations and the comparison is made in every member of the orbit: if two renamings each commute with the
  * steps everywhere, so does their composition.
  *
- * There is one exception. A broadcast is sent to one receiver after the other, and a crash between two sends keeps only
- * the first ones: p1 receives it and p2 does not, never the reverse. If the scope allows at most one crash, such a
- * crash may keep any prefix that permuted nodes would keep. This changes no verdict: see the proof in
- * docs/semantics.md.
+ * There is one exception. A broadcast is sent to its receivers in order, so a crash between two sends is asymmetric: p1
+ * may receive the message without p2, but never the reverse. If the scope allows at most one crash, the search adds the
+ * crashes that each permuted order would allow. This changes no verdict: see the proof in docs/semantics.md.
  */
 
 import { canonical } from '../../model/data/plain-data.ts';
@@ -74,7 +73,7 @@ export class SymmetricMoves extends Moves {
   imageOfNode(renaming: number, index: number, state: number): number {
     const cached = this.#nodeImages[renaming]?.[index] as number[];
     if (cached[state] === undefined) {
-      const { nodes, transposition: exchange } = this.renamings[renaming] as NodeRenaming;
+      const { nodes, transposition } = this.renamings[renaming] as NodeRenaming;
       const target = nodes[index] as number;
       const image = this.numberOfNode(
         target,
@@ -87,7 +86,7 @@ export class SymmetricMoves extends Moves {
       if (roundTrip !== state)
         throw asymmetryError(
           this.instance.system.name,
-          exchange,
+          transposition,
           `swapping them twice does not restore the state in which ${this.#describe(index, state)}`,
         );
       cached[state] = image;
@@ -104,8 +103,8 @@ export class SymmetricMoves extends Moves {
     const cached = this.#envelopeImages[renaming] as number[];
     if (cached[envelope] === undefined) {
       const permutation = this.renamings[renaming] as NodeRenaming;
-      const renamed = (number: number): number =>
-        this.numberOfEnvelope(permutation.envelope(this.envelopes[number] as RoutedEnvelope));
+      const renamed = (id: number): number =>
+        this.numberOfEnvelope(permutation.envelope(this.envelopes[id] as RoutedEnvelope));
       const image = renamed(envelope);
       if (renamed(image) !== envelope)
         throw asymmetryError(
@@ -124,12 +123,12 @@ export class SymmetricMoves extends Moves {
     const cached = this.#locals[index]?.[state];
     if (cached !== undefined) return cached;
     const orbit = this.#orbit({ index, state });
-    const locals = orbit.members.map((one) => super.local(one.index, one.state));
-    this.#compareFlags(orbit, locals);
+    const locals = orbit.members.map((member) => super.local(member.index, member.state));
+    this.#compareSuspects(orbit, locals);
     const groups = this.#groupAndCompare(orbit, locals.map(actingMoves));
-    for (const [position, one] of orbit.members.entries()) {
+    for (const [position, member] of orbit.members.entries()) {
       const local = locals[position] as LocalMoves;
-      (this.#locals[one.index] as LocalMoves[])[one.state] = withMoves(local, (moves) =>
+      (this.#locals[member.index] as LocalMoves[])[member.state] = withMoves(local, (moves) =>
         this.#withCrashes(moves, groups[position] as MoveGroups),
       );
     }
@@ -141,17 +140,15 @@ export class SymmetricMoves extends Moves {
     const cached = this.#deliveries[index]?.[state]?.[envelope];
     if (cached !== undefined) return cached;
     const orbit = this.#orbit({ index, state, envelope });
-    const moves = orbit.members.map((one) =>
-      super.deliveries(one.index, one.state, one.envelope as number),
+    const moves = orbit.members.map((member) =>
+      super.deliveries(member.index, member.state, member.envelope as number),
     );
     const groups = this.#groupAndCompare(orbit, moves);
-    for (const [position, one] of orbit.members.entries()) {
-      const byState = this.#deliveries[one.index] as (readonly ActingMove[])[][];
-      byState[one.state] ??= [];
-      (byState[one.state] as (readonly ActingMove[])[])[one.envelope as number] = this.#withCrashes(
-        moves[position] as readonly ActingMove[],
-        groups[position] as MoveGroups,
-      );
+    for (const [position, member] of orbit.members.entries()) {
+      const byState = this.#deliveries[member.index] as (readonly ActingMove[])[][];
+      byState[member.state] ??= [];
+      (byState[member.state] as (readonly ActingMove[])[])[member.envelope as number] =
+        this.#withCrashes(moves[position] as readonly ActingMove[], groups[position] as MoveGroups);
     }
     return this.#deliveries[index]?.[state]?.[envelope] as readonly ActingMove[];
   }
@@ -173,7 +170,7 @@ export class SymmetricMoves extends Moves {
    * Throws unless the peers that timeouts suspect are symmetric across the orbit. Whether a node is up is part of its
    * state, and needs no comparison.
    */
-  #compareFlags({ members, images }: Orbit<MoveSource>, locals: readonly LocalMoves[]): void {
+  #compareSuspects({ members, images }: Orbit<MoveSource>, locals: readonly LocalMoves[]): void {
     const suspects = (position: number, nodes?: readonly number[]): string =>
       (locals[position] as LocalMoves).expirations
         .map(({ suspects: peers }) =>
@@ -186,14 +183,14 @@ export class SymmetricMoves extends Moves {
         )
         .sort()
         .join(' ');
-    for (const [position, one] of members.entries())
+    for (const [position, member] of members.entries())
       for (const [renaming, image] of (images[position] as readonly number[]).entries()) {
-        const { nodes, transposition: exchange } = this.renamings[renaming] as NodeRenaming;
+        const { nodes, transposition } = this.renamings[renaming] as NodeRenaming;
         if (suspects(position, nodes) !== suspects(image))
           throw asymmetryError(
             this.instance.system.name,
-            exchange,
-            `with the two swapped, the timeouts suspect different nodes, where ${this.#describe(one.index, one.state)}`,
+            transposition,
+            `with the two swapped, the timeouts suspect different nodes, where ${this.#describe(member.index, member.state)}`,
           );
       }
   }
@@ -205,10 +202,15 @@ export class SymmetricMoves extends Moves {
   ): readonly MoveGroups[] {
     const groups = moves.map((acting) => this.#groupByDecision(acting));
     const missingCrashes: boolean[] = [];
-    for (const [position, one] of orbit.members.entries())
+    for (const [position, member] of orbit.members.entries())
       for (const [renaming, image] of (orbit.images[position] as readonly number[]).entries())
         missingCrashes.push(
-          this.#compare(renaming, one, groups[position] as MoveGroups, groups[image] as MoveGroups),
+          this.#compare(
+            renaming,
+            member,
+            groups[position] as MoveGroups,
+            groups[image] as MoveGroups,
+          ),
         );
     if (missingCrashes.includes(true)) {
       this.hasAddedPrefixes = true;
@@ -239,40 +241,40 @@ export class SymmetricMoves extends Moves {
    */
   #compare(
     renaming: number,
-    at: MoveSource,
+    source: MoveSource,
     sourceGroups: MoveGroups,
     imageGroups: MoveGroups,
   ): boolean {
-    const { transposition: exchange, nodes } = this.renamings[renaming] as NodeRenaming;
-    const acting = nodes[at.index] as number;
+    const { transposition, nodes } = this.renamings[renaming] as NodeRenaming;
+    const imageNode = nodes[source.index] as number;
     const mismatchError = (
       decision: Decision,
       expected: Move | undefined,
-      found: Move | undefined,
+      actual: Move | undefined,
     ) => {
       // A sequence may have been mistaken for a set. Renaming the move detects that, and restarts the search.
-      if (found !== undefined) this.#image(renaming, acting, found);
+      if (actual !== undefined) this.#image(renaming, imageNode, actual);
       return asymmetryError(
         this.instance.system.name,
-        exchange,
-        `where ${this.#describe(at.index, at.state)}, swapping them before a step differs from swapping them after it: ${describeStepDecision(decision)} then ${this.#describeMove(found, at, renaming)}, and should be a step that ${this.#describeMove(expected, at, renaming)}`,
+        transposition,
+        `where ${this.#describe(source.index, source.state)}, swapping them before a step differs from swapping them after it: ${describeStepDecision(decision)} then ${this.#describeMove(actual, source, renaming)}, and should be a step that ${this.#describeMove(expected, source, renaming)}`,
       );
     };
     let lacksCrashes = false;
     for (const { decision, wholes, interrupted } of sourceGroups.values()) {
       const renamed = (this.renamings[renaming] as NodeRenaming).decision(decision);
-      const other = imageGroups.get(canonical(renamed));
-      const expected = this.#images(renaming, at.index, wholes);
-      const mismatch = firstDifference(expected, other?.wholes ?? noMovesByKey);
+      const imageGroup = imageGroups.get(canonical(renamed));
+      const expected = this.#images(renaming, source.index, wholes);
+      const mismatch = firstDifference(expected, imageGroup?.wholes ?? noMovesByKey);
       if (mismatch !== undefined) throw mismatchError(renamed, mismatch.expected, mismatch.found);
-      const crashImages = this.#images(renaming, at.index, interrupted);
-      const missing = firstDifference(crashImages, other?.interrupted ?? noMovesByKey);
+      const crashImages = this.#images(renaming, source.index, interrupted);
+      const missing = firstDifference(crashImages, imageGroup?.interrupted ?? noMovesByKey);
       if (missing === undefined) continue;
       if (!this.#mayAddPrefixes)
         throw asymmetryError(
           this.instance.system.name,
-          exchange,
-          `where ${this.#describe(at.index, at.state)}, a crash within ${describeStepDecision(decision)} keeps the messages to the first nodes and loses those to the last, which is not symmetric if more crashes may follow; allow one crash at most`,
+          transposition,
+          `where ${this.#describe(source.index, source.state)}, a crash within ${describeStepDecision(decision)} keeps the messages to the first nodes and loses those to the last, which is not symmetric if more crashes may follow; allow one crash at most`,
         );
       lacksCrashes = true;
     }
@@ -321,11 +323,11 @@ export class SymmetricMoves extends Moves {
 
   /** A key that is equal for two moves with the same label and the same effect in every global state. */
   #key({ label, next, sends, marks, fault }: Move): string {
-    return `${next}|${this.#withoutOrder(sends).join()}|${marks}|${fault}|${canonical(label)}`;
+    return `${next}|${this.#canonicalSends(sends).join()}|${marks}|${fault}|${canonical(label)}`;
   }
 
   /** Sorts the sends into a canonical order. Sends to the same FIFO queue keep their relative order. */
-  #withoutOrder(sends: readonly number[]): readonly number[] {
+  #canonicalSends(sends: readonly number[]): readonly number[] {
     if (sends.length < 2) return sends;
     const { network, nodes } = this.instance;
     if (!isQueue(network)) return sends.toSorted((a, b) => a - b);
@@ -338,13 +340,13 @@ export class SymmetricMoves extends Moves {
 
   /** Adds to each orbit member the renamed mid-step crashes of the other members, until a fixpoint is reached. */
   #addPrefixes({ members, images }: Orbit<MoveSource>, groups: readonly MoveGroups[]): void {
-    const waiting = members.flatMap((_, position) =>
+    const pending = members.flatMap((_, position) =>
       [...(groups[position] as MoveGroups).values()].flatMap(({ decision, interrupted }) =>
         [...interrupted.values()].map((move) => ({ place: position, decision, move })),
       ),
     );
-    for (let one = waiting.pop(); one !== undefined; one = waiting.pop()) {
-      const { place, decision, move } = one;
+    for (let item = pending.pop(); item !== undefined; item = pending.pop()) {
+      const { place, decision, move } = item;
       const { index } = members[place] as MoveSource;
       for (const [renaming, image] of (images[place] as readonly number[]).entries()) {
         const renamed = (this.renamings[renaming] as NodeRenaming).decision(decision);
@@ -353,7 +355,7 @@ export class SymmetricMoves extends Moves {
         const key = this.#key(crashMove);
         if (group.interrupted.has(key)) continue;
         group.interrupted.set(key, crashMove);
-        waiting.push({ place: image, decision: group.decision, move: crashMove });
+        pending.push({ place: image, decision: group.decision, move: crashMove });
       }
     }
   }
@@ -375,10 +377,10 @@ export class SymmetricMoves extends Moves {
   }
 
   #describeMove(move: Move | undefined, { index }: MoveSource, renaming: number): string {
-    const acting = this.renamings[renaming]?.nodes[index] as number;
+    const imageNode = this.renamings[renaming]?.nodes[index] as number;
     if (move === undefined) return 'is not possible';
     return describeMove(
-      this.#describe(acting, move.next),
+      this.#describe(imageNode, move.next),
       move.sends.map((envelope) => this.envelopes[envelope] as RoutedEnvelope),
     );
   }
@@ -418,13 +420,13 @@ function withMoves(
   };
 }
 
-/** An expected move that was not found, and a found move that was not expected; undefined if the two sets are equal. */
+/** An expected move that is missing, and an actual move that was not expected; undefined if the two sets are equal. */
 function firstDifference(
   expected: ReadonlyMap<string, Move>,
-  found: ReadonlyMap<string, Move>,
+  actual: ReadonlyMap<string, Move>,
 ): { readonly expected: Move | undefined; readonly found: Move | undefined } | undefined {
-  const missing = [...expected].find(([key]) => !found.has(key));
-  const surplus = [...found].find(([key]) => !expected.has(key));
+  const missing = [...expected].find(([key]) => !actual.has(key));
+  const surplus = [...actual].find(([key]) => !expected.has(key));
   if (missing === undefined && surplus === undefined) return undefined;
   return { expected: missing?.[1], found: surplus?.[1] };
 }

@@ -39,8 +39,8 @@ export class SymmetricObservedStates extends ObservedStates {
     const cached = this.#imagesOfObservations[renaming] as number[];
     if (cached[observation] === undefined) {
       const permutation = this.#renamings[renaming] as NodeRenaming;
-      const rename = (number: number): number =>
-        this.numberOfObservation(permutation.observation(this.observations[number]));
+      const rename = (id: number): number =>
+        this.numberOfObservation(permutation.observation(this.observations[id]));
       const image = rename(observation);
       if (rename(image) !== observation)
         throw asymmetryError(
@@ -61,34 +61,36 @@ export class SymmetricObservedStates extends ObservedStates {
     if (cached !== undefined) return cached;
     const { members, images } = orbitOf(
       { observation, marks },
-      (one) => `${one.observation} ${one.marks}`,
-      (one) =>
+      (member) => `${member.observation} ${member.marks}`,
+      (member) =>
         this.#renamings.map((_, renaming) => ({
-          observation: this.imageOfObservation(renaming, one.observation),
-          marks: this.imageOfMarks(renaming, one.marks),
+          observation: this.imageOfObservation(renaming, member.observation),
+          marks: this.imageOfMarks(renaming, member.marks),
         })),
     );
-    const after = members.map((one) => super.observe(one.observation, one.marks));
-    for (const [position, one] of members.entries())
+    const successors = members.map((member) => super.observe(member.observation, member.marks));
+    for (const [position, member] of members.entries())
       for (const [renaming, image] of (images[position] as readonly number[]).entries()) {
-        const expected = this.imageOfObservation(renaming, after[position] as number);
-        if (after[image] === expected) continue;
+        const expected = this.imageOfObservation(renaming, successors[position] as number);
+        if (successors[image] === expected) continue;
         // A sequence may have been mistaken for a set. Renaming the result detects that, and restarts the search.
-        this.imageOfObservation(renaming, after[image] as number);
-        const { transposition: exchange } = this.#renamings[renaming] as NodeRenaming;
-        const mark = this.marks[(members[image] as typeof one).marks];
+        this.imageOfObservation(renaming, successors[image] as number);
+        const { transposition } = this.#renamings[renaming] as NodeRenaming;
+        const mark = this.marks[(members[image] as typeof member).marks];
         throw asymmetryError(
           this.#system,
-          exchange,
-          `with the two swapped, the observer computes ${this.#describe(after[image] as number)} from ` +
+          transposition,
+          `with the two swapped, the observer computes ${this.#describe(successors[image] as number)} from ` +
             `${canonical(mark)} instead of ${this.#describe(expected)}`,
         );
       }
-    for (const [position, one] of members.entries()) {
-      this.#observed[one.observation] ??= [];
-      (this.#observed[one.observation] as number[])[one.marks] = after[position] as number;
+    for (const [position, member] of members.entries()) {
+      this.#observed[member.observation] ??= [];
+      (this.#observed[member.observation] as number[])[member.marks] = successors[
+        position
+      ] as number;
     }
-    return after[0] as number;
+    return successors[0] as number;
   }
 
   #describe(observation: number): string {

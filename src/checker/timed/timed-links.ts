@@ -6,7 +6,7 @@ import { isQueue, type NetworkSemantics } from '../../model/system/network.ts';
 import { LinkContents } from '../states/links.ts';
 
 export class TimedLinkContents extends LinkContents {
-  readonly #queue: boolean;
+  readonly #isQueue: boolean;
   readonly #maxAge: number;
   /** Cached results of `afterDuplicate` and `afterTick`, indexed by content id. */
   readonly #duplicateCache: number[][] = [];
@@ -15,7 +15,7 @@ export class TimedLinkContents extends LinkContents {
   /** Message ages are capped at `maxAge`. */
   constructor(network: NetworkSemantics, copies: number, maxAge: number) {
     super(network, copies, maxAge + 1);
-    this.#queue = isQueue(network);
+    this.#isQueue = isQueue(network);
     this.#maxAge = maxAge;
   }
 
@@ -23,26 +23,28 @@ export class TimedLinkContents extends LinkContents {
    * The link's content after a delivery that leaves a duplicate of age 0. In a queue the duplicate stays at the head:
    * each message takes the age of the next position, and the last one gets age 0.
    */
-  override afterDuplicate(number: number, message: number): number {
-    this.#duplicateCache[number] ??= [];
-    const row = this.#duplicateCache[number];
-    row[message] ??= this.intern(this.#withCopy(this.content(number), message));
+  override afterDuplicate(contentId: number, message: number): number {
+    this.#duplicateCache[contentId] ??= [];
+    const row = this.#duplicateCache[contentId];
+    row[message] ??= this.intern(this.#withCopy(this.content(contentId), message));
     return row[message];
   }
 
   #withCopy(content: readonly number[], message: number): readonly number[] {
-    const withoutAge = (one: number): number => one - this.ageOf(one);
-    if (!this.#queue) return content.with(content.indexOf(message), withoutAge(message));
-    return content.map((one, position) => {
+    const withoutAge = (encoded: number): number => encoded - this.ageOf(encoded);
+    if (!this.#isQueue) return content.with(content.indexOf(message), withoutAge(message));
+    return content.map((encoded, position) => {
       const next = content[position + 1];
-      return withoutAge(one) + (next === undefined ? 0 : this.ageOf(next));
+      return withoutAge(encoded) + (next === undefined ? 0 : this.ageOf(next));
     });
   }
 
-  afterTick(number: number): number {
-    this.#tickCache[number] ??= this.intern(
-      this.content(number).map((one) => (this.ageOf(one) < this.#maxAge ? one + 1 : one)),
+  afterTick(contentId: number): number {
+    this.#tickCache[contentId] ??= this.intern(
+      this.content(contentId).map((encoded) =>
+        this.ageOf(encoded) < this.#maxAge ? encoded + 1 : encoded,
+      ),
     );
-    return this.#tickCache[number];
+    return this.#tickCache[contentId];
   }
 }

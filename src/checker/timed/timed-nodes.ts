@@ -1,7 +1,7 @@
 /**
- * Nodes under timed timing. A node's clock and the ages of its timers, forced write and choices (its slots) are
- * interned as a small id, called the *part*, and stored next to the node's state. This file computes the moves that are
- * enabled for a part, and the part after a move or a tick.
+ * Nodes under timed timing. A node's timers, forced write and choices are its *slots*. The node's clock and the ages of
+ * its slots are interned as a *timing id*, which is stored next to the node's state. This file computes the moves that
+ * are enabled for a timing id, and the timing ids after a move or a tick.
  */
 
 import { memoize } from '../../model/data/memoize.ts';
@@ -64,8 +64,8 @@ export class TimedNodes {
   readonly #moves: Moves;
   readonly #bounds: TimedBounds;
   readonly #caches: readonly NodeCache[];
-  /** Caches the possible timing ids (parts) after each move, indexed by the timing id before it. */
-  readonly #after = memoize((_: Move): (readonly number[])[] => []);
+  /** Caches the possible timing ids after each move, indexed by the timing id before it. */
+  readonly #timingsAfterCache = memoize((_: Move): (readonly number[])[] => []);
 
   constructor(moves: Moves, bounds: TimedBounds) {
     this.#moves = moves;
@@ -85,7 +85,7 @@ export class TimedNodes {
     return this.#cacheOf(node).hasClock;
   }
 
-  /** The timing id (part) of a node that has just started, with the given clock reading in ticks. */
+  /** The timing id of a node that has just started, with the given clock reading in ticks. */
   first(node: number, state: number, reading: number): number {
     const slots = this.#slots(node, state);
     const ages = slots.map((slot) => this.#initialAge(node, state, slot));
@@ -94,60 +94,68 @@ export class TimedNodes {
   }
 
   /** The node's moves that are enabled at the current time, other than message deliveries. */
-  local(node: number, state: number, part: number): LocalMoves {
+  local(node: number, state: number, timingId: number): LocalMoves {
     const { due } = this.#cacheOf(node);
-    const key = `${state},${part}`;
-    let found = due.get(key);
-    if (found === undefined) {
-      found = this.#localOf(node, state, this.#part(node, part));
-      due.set(key, found);
+    const key = `${state},${timingId}`;
+    let cached = due.get(key);
+    if (cached === undefined) {
+      cached = this.#localOf(node, state, this.#timingOf(node, timingId));
+      due.set(key, cached);
     }
-    return found;
+    return cached;
   }
 
   /** The deliveries of an envelope to the node; none if the message has to wait. */
-  deliveries(node: number, state: number, part: number, envelope: number): readonly ActingMove[] {
+  deliveries(
+    node: number,
+    state: number,
+    timingId: number,
+    envelope: number,
+  ): readonly ActingMove[] {
     const { hasClock, definition } = this.#cacheOf(node);
     if (!hasClock) return this.#moves.deliveries(node, state, envelope);
     const { instance } = this.#moves;
-    const now = this.#part(node, part);
-    const deliver = (before: NodeState, one: RoutedEnvelope | undefined): readonly ActingMove[] => {
-      const sent = one as RoutedEnvelope;
+    const timing = this.#timingOf(node, timingId);
+    const deliver = (
+      before: NodeState,
+      envelopeArgument: RoutedEnvelope | undefined,
+    ): readonly ActingMove[] => {
+      const sent = envelopeArgument as RoutedEnvelope;
       const { from, to, message } = sent;
       const timed = this.#withClock<ActingDecision>(
         node,
         { type: 'deliver', from, to, message },
-        now,
+        timing,
       );
       const run = () => nodeStep(instance, node, before, timed);
       return idleReason(instance, definition, before, sent, run) === undefined
         ? this.#moves.acting(node, before, timed)
         : [];
     };
-    return this.#memoize(node, `${state} ${envelope} ${this.#ms(now.clock.reading)}`, () =>
+    return this.#memoize(node, `${state} ${envelope} ${this.#toMs(timing.clock.reading)}`, () =>
       this.#moves.computeMoves(node, state, deliver, envelope),
     );
   }
 
   /**
-   * The possible timing ids (parts) after a move. There are several if the move disabled one of several alternative
-   * choices: if that choice was the selected one, another is selected, and its delay restarts.
+   * The possible timing ids after a move. There are several if the move disabled one of a group of alternative choices:
+   * that choice may have been the selected one, in which case another is selected and its delay restarts.
    */
-  after(node: number, state: number, part: number, move: Move): readonly number[] {
-    const all = this.#after(move);
-    all[part] ??= this.#partsAfter(node, state, part, move);
-    return all[part];
+  after(node: number, state: number, timingId: number, move: Move): readonly number[] {
+    const byTimingId = this.#timingsAfterCache(move);
+    byTimingId[timingId] ??= this.#timingsAfter(node, state, timingId, move);
+    return byTimingId[timingId];
   }
 
-  #partsAfter(node: number, state: number, part: number, move: Move): readonly number[] {
-    const { ages, draws, clock } = this.#part(node, part);
+  #timingsAfter(node: number, state: number, timingId: number, move: Move): readonly number[] {
+    const { ages, draws, clock } = this.#timingOf(node, timingId);
     const before = this.#slots(node, state);
     const after = this.#slots(node, move.next);
     const [decision] = move.label;
     const indexByKey = new Map(before.map(({ key }, slotIndex) => [key, slotIndex]));
     // The slot of the choice that this move takes, or -1.
     const chosenIndex = before.findIndex(
-      (slot) => slot.kind === 'choice' && isSame(slot.decision, decision),
+      (slot) => slot.kind === 'choice' && isSameChoice(slot.decision, decision),
     );
     const fresh = after.map(
       (slot): SlotTiming => [this.#initialAge(node, move.next, slot), freshDraw],
@@ -175,20 +183,24 @@ export class TimedNodes {
       const mayOccur = retained.some(
         ([age, slotDraw], at) => slotDraw === draw && mayBeDrawn(after[at] as Slot, age),
       );
-      const redrawn = (all: readonly SlotTiming[]): readonly SlotTiming[] =>
-        all.map((one, at) => (one[1] === draw ? (fresh[at] as SlotTiming) : one));
-      variants = variants.flatMap((all) => (mayOccur ? [all, redrawn(all)] : [redrawn(all)]));
+      const redrawn = (timings: readonly SlotTiming[]): readonly SlotTiming[] =>
+        timings.map((slotTiming, at) =>
+          slotTiming[1] === draw ? (fresh[at] as SlotTiming) : slotTiming,
+        );
+      variants = variants.flatMap((timings) =>
+        mayOccur ? [timings, redrawn(timings)] : [redrawn(timings)],
+      );
     }
-    const numbers = variants.map((all) => {
-      const drawGroups = drawIndexes(after, (slotIndex) => (all[slotIndex] as SlotTiming)[1]);
-      return this.#numberOf(node, { ages: all.map(([age]) => age), draws: drawGroups, clock });
+    const timingIds = variants.map((timings) => {
+      const drawGroups = drawIndexes(after, (slotIndex) => (timings[slotIndex] as SlotTiming)[1]);
+      return this.#numberOf(node, { ages: timings.map(([age]) => age), draws: drawGroups, clock });
     });
-    return [...new Set(numbers)];
+    return [...new Set(timingIds)];
   }
 
-  /** The possible timing ids (parts) after a tick, one for each advance of the node's clock. */
-  afterTick(node: number, state: number, part: number): readonly number[] {
-    const { ages, draws, clock } = this.#part(node, part);
+  /** The possible timing ids after a tick, one for each possible advance of the node's clock. */
+  afterTick(node: number, state: number, timingId: number): readonly number[] {
+    const { ages, draws, clock } = this.#timingOf(node, timingId);
     const { hasClock: isClockRead } = this.#cacheOf(node);
     const slots = this.#slots(node, state);
     const isBlocked = isNodeBlocked(this.#moves.node(node, state));
@@ -204,21 +216,23 @@ export class TimedNodes {
     });
   }
 
-  #localOf(node: number, state: number, part: NodeTiming): LocalMoves {
+  #localOf(node: number, state: number, timing: NodeTiming): LocalMoves {
     const before = this.#moves.node(node, state);
     const local = this.#decisions(node, state);
     const slots = this.#slots(node, state);
     const movesFor = (decision: ActingDecision, age = 0): readonly ActingMove[] => {
-      const timed = this.#withClock(node, decision, part, age);
+      const timed = this.#withClock(node, decision, timing, age);
       return this.#memoize(node, `${state} ${keyOf(timed)}`, () =>
-        this.#moves.computeMoves(node, state, (one) => this.#moves.acting(node, one, timed)),
+        this.#moves.computeMoves(node, state, (nodeState) =>
+          this.#moves.acting(node, nodeState, timed),
+        ),
       );
     };
     const steps: ActingMove[] = [];
     let isResponseDue = false;
-    let isUrgent = local.ready && areChoicesUrgent(slots, part);
+    let isUrgent = local.ready && areChoicesUrgent(slots, timing);
     for (const [slotIndex, { kind, ticks, decision }] of slots.entries()) {
-      const age = part.ages[slotIndex] as number;
+      const age = timing.ages[slotIndex] as number;
       if (kind !== 'write' && !local.ready) continue;
       const isEnabled = kind === 'choice' ? age >= ticks.min && age <= ticks.max : age >= ticks.min;
       if (!isEnabled) continue;
@@ -246,8 +260,8 @@ export class TimedNodes {
   #decisions(node: number, state: number): LocalDecisions {
     const { decisions, definition } = this.#cacheOf(node);
     const { instance } = this.#moves;
-    decisions[state] ??= this.#moves.compute(node, state, (one) =>
-      localDecisions(instance, definition, one),
+    decisions[state] ??= this.#moves.compute(node, state, (nodeState) =>
+      localDecisions(instance, definition, nodeState),
     );
     return decisions[state];
   }
@@ -260,24 +274,24 @@ export class TimedNodes {
     age = 0,
   ): D {
     if (!this.#cacheOf(node).hasClock) return decision;
-    const now = this.#ms(clock.reading);
+    const now = this.#toMs(clock.reading);
     return decision.type === 'fire'
-      ? { ...decision, waitedMs: this.#ms(age), now }
+      ? { ...decision, waitedMs: this.#toMs(age), now }
       : { ...decision, now };
   }
 
-  #ms(ticks: number): number {
+  #toMs(ticks: number): number {
     return Math.round(ticks * this.#bounds.tickMs * 1000) / 1000;
   }
 
   #memoize(node: number, key: string, compute: () => readonly ActingMove[]): readonly ActingMove[] {
     const { moves } = this.#cacheOf(node);
-    let found = moves.get(key);
-    if (found === undefined) {
-      found = compute();
-      moves.set(key, found);
+    let cached = moves.get(key);
+    if (cached === undefined) {
+      cached = compute();
+      moves.set(key, cached);
     }
-    return found;
+    return cached;
   }
 
   #initialAge(node: number, state: number, { kind }: Slot): number {
@@ -286,26 +300,26 @@ export class TimedNodes {
 
   #slots(node: number, state: number): readonly Slot[] {
     const { slots, definition } = this.#cacheOf(node);
-    let found = slots[state];
-    if (found === undefined) {
-      found = slotsOf(definition, this.#moves.node(node, state), this.#bounds);
-      slots[state] = found;
+    let cached = slots[state];
+    if (cached === undefined) {
+      cached = slotsOf(definition, this.#moves.node(node, state), this.#bounds);
+      slots[state] = cached;
       // Audit the slots separately: the choices of a blocked node have slots, but are not among its decisions yet.
-      this.#moves.compute(node, state, (one) =>
-        slotsOf(definition, one, this.#bounds).map(({ key }) => key),
+      this.#moves.compute(node, state, (nodeState) =>
+        slotsOf(definition, nodeState, this.#bounds).map(({ key }) => key),
       );
     }
-    return found;
+    return cached;
   }
 
-  #part(node: number, part: number): NodeTiming {
-    return this.#cacheOf(node).parts.all[part] as NodeTiming;
+  #timingOf(node: number, timingId: number): NodeTiming {
+    return this.#cacheOf(node).parts.all[timingId] as NodeTiming;
   }
 
-  #numberOf(node: number, part: NodeTiming): number {
-    const { ages, draws, clock } = part;
+  #numberOf(node: number, timing: NodeTiming): number {
+    const { ages, draws, clock } = timing;
     const key = `${ages.join()} ${draws.join()} ${clock.reading} ${clock.fast} ${clock.slow}`;
-    return this.#cacheOf(node).parts.of(key, part);
+    return this.#cacheOf(node).parts.of(key, timing);
   }
 
   #cacheOf(node: number): NodeCache {
@@ -326,8 +340,8 @@ function mayBeDrawn({ ticks }: Slot, age: number): boolean {
 }
 
 /**
- * Whether a choice must happen before the next tick: all choices that became enabled together have reached their upper
- * bound.
+ * Whether a choice must happen before the next tick: in some group of choices that became enabled together, all have
+ * reached their upper bound.
  */
 function areChoicesUrgent(slots: readonly Slot[], { ages, draws }: NodeTiming): boolean {
   const mayWait = new Map<number, boolean>();
@@ -351,16 +365,20 @@ function drawIndexes(
   return slots.map((slot, slotIndex) => {
     if (slot.kind !== 'choice') return slotIndex;
     return slots.findIndex(
-      (other, at) =>
-        other.kind === 'choice' &&
-        other.process === slot.process &&
+      (candidate, at) =>
+        candidate.kind === 'choice' &&
+        candidate.process === slot.process &&
         (slot.isTimeless || drawOf(at) === drawOf(slotIndex)),
     );
   });
 }
 
-function isSame(one: Choose, other: Decision): boolean {
-  return other.type === 'choose' && one.process === other.process && one.event === other.event;
+function isSameChoice(choice: Choose, decision: Decision): boolean {
+  return (
+    decision.type === 'choose' &&
+    choice.process === decision.process &&
+    choice.event === decision.event
+  );
 }
 
 function nextChoiceAge({ ticks, saturates }: Slot, age: number, isBlocked: boolean): number {

@@ -47,9 +47,9 @@ function validateReadingsAtStart(instance: Instance, { skew, tickMs }: TimedBoun
     };
     const keys = keysAt(0);
     for (let reading = 1; reading <= skew; reading++) {
-      const other = keysAt(reading * tickMs).findIndex((key, at) => key !== keys[at]);
-      if (other < 0) continue;
-      const nodeName = instance.nodes[other]?.id ?? 'a node';
+      const differingNode = keysAt(reading * tickMs).findIndex((key, at) => key !== keys[at]);
+      if (differingNode < 0) continue;
+      const nodeName = instance.nodes[differingNode]?.id ?? 'a node';
       throw new UserError(
         `${nodeName} reads its clock at startup, which cannot be checked with skew=${skew}; read the clock on a later event, or leave out skew`,
       );
@@ -69,11 +69,11 @@ class TickTimeModel implements TimeModel {
   readonly #keepsDelivered: boolean;
   /** The cap on stored message ages. Older messages behave the same. */
   readonly #maxAge: number;
-  /** The first of the nodes' age columns (`#first`), and the column that counts elapsed ticks (`#ticks`). */
-  readonly #first: number;
-  readonly #ticks: number;
+  /** The first of the nodes' age columns. `#ticksColumn`, which counts elapsed ticks, follows those columns. */
+  readonly #firstAgeColumn: number;
+  readonly #ticksColumn: number;
   /** The values of the current state. */
-  #now: Int32Array = new Int32Array();
+  #values: Int32Array = new Int32Array();
 
   constructor(instance: Instance, scope: FullScope, bounds: TimedBounds) {
     this.moves = new Moves(instance, scope);
@@ -85,8 +85,8 @@ class TickTimeModel implements TimeModel {
     // A message that stays in flight after its delivery can be delivered again at any time.
     this.#maxAge = this.#keepsDelivered ? bounds.latency.min : saturationAge(bounds.latency);
     this.columns = instance.nodes.length + 1;
-    this.#first = fixedColumns(instance);
-    this.#ticks = this.#first + instance.nodes.length;
+    this.#firstAgeColumn = fixedColumns(instance);
+    this.#ticksColumn = this.#firstAgeColumn + instance.nodes.length;
   }
 
   /** One initial assignment for each combination of clock readings. */
@@ -107,7 +107,7 @@ class TickTimeModel implements TimeModel {
   }
 
   load(now: Int32Array): void {
-    this.#now = now;
+    this.#values = now;
   }
 
   local(node: number): LocalMoves {
@@ -133,30 +133,30 @@ class TickTimeModel implements TimeModel {
   /** Increments all ages, and branches over every possible advance of each clock. */
   pass(rows: Pick<Rows, 'set'>, emit: () => void): boolean {
     const { ticks: maxTicks } = this.#bounds;
-    const now = this.#now;
-    const elapsedTicks = now[this.#ticks] as number;
+    const now = this.#values;
+    const elapsedTicks = now[this.#ticksColumn] as number;
     if (elapsedTicks === maxTicks) return false;
     // Ticks are counted only if the scope limits time. Otherwise, states that differ only in elapsed time are equal.
-    if (maxTicks !== undefined) rows.set(this.#ticks, elapsedTicks + 1);
+    if (maxTicks !== undefined) rows.set(this.#ticksColumn, elapsedTicks + 1);
     for (const { column, contents } of this.#links)
       rows.set(column, contents.afterTick(now[column] as number));
-    const pass = (node: number): void => {
+    const advanceFrom = (node: number): void => {
       if (node === this.#instance.nodes.length) return emit();
       for (const nextAges of this.#nodes.afterTick(node, this.#state(node), this.#agesOf(node))) {
-        rows.set(this.#first + node, nextAges);
-        pass(node + 1);
+        rows.set(this.#firstAgeColumn + node, nextAges);
+        advanceFrom(node + 1);
       }
     };
-    pass(0);
+    advanceFrom(0);
     return true;
   }
 
   #state(node: number): number {
-    return this.#now[node] as number;
+    return this.#values[node] as number;
   }
 
   #agesOf(node: number): number {
-    return this.#now[this.#first + node] as number;
+    return this.#values[this.#firstAgeColumn + node] as number;
   }
 }
 
@@ -165,14 +165,16 @@ function initialReadings(
   isClockRead: readonly boolean[],
   skew: number,
 ): readonly (readonly number[])[] {
-  let all: readonly (readonly number[])[] = [[]];
-  for (const reads of isClockRead) {
-    const readings = Array.from({ length: reads ? skew + 1 : 1 }, (_, reading) => reading);
-    all = all.flatMap((before) => readings.map((reading) => [...before, reading]));
+  let combinations: readonly (readonly number[])[] = [[]];
+  for (const isRead of isClockRead) {
+    const readings = Array.from({ length: isRead ? skew + 1 : 1 }, (_, reading) => reading);
+    combinations = combinations.flatMap((before) =>
+      readings.map((reading) => [...before, reading]),
+    );
   }
   // Only differences matter, so one clock always starts at 0.
-  const isLeast = (readings: readonly number[]): boolean =>
+  const hasZeroReading = (readings: readonly number[]): boolean =>
     !isClockRead.includes(true) ||
     readings.some((reading, node) => isClockRead[node] === true && reading === 0);
-  return all.filter(isLeast);
+  return combinations.filter(hasZeroReading);
 }

@@ -51,7 +51,7 @@ function walkAfterSearch<S, L, V>(result: CheckResult, model: Walkable<S, L, V>)
   const properties = model.properties.filter(
     ({ name, kind }) =>
       ['invariant', 'transition', 'linearizable'].includes(kind) &&
-      result.properties.some((one) => one.name === name),
+      result.properties.some((checked) => checked.name === name),
   );
   if (properties.length === 0) return result;
   const steps = Math.min(
@@ -78,7 +78,9 @@ export function withViolation<S, L, V>(
 ): CheckResult {
   const counterexample = model.counterexample(name, from, path);
   const violated = { name, kind, verdict: 'violated', exercised: true, counterexample } as const;
-  const properties = result.properties.map((one) => (one.name === name ? violated : one));
+  const properties = result.properties.map((checked) =>
+    checked.name === name ? violated : checked,
+  );
   return { ...result, verdict: 'violated', properties };
 }
 
@@ -112,7 +114,7 @@ export function walk<S, L, V>(
   }
 }
 
-/** The first safety property that an initial state violates, or a step from one state to another. */
+/** The first safety property that is violated by the given initial state, or by the given step or its target state. */
 export function firstViolatedProperty<V>(
   properties: readonly Property<V>[],
   views: readonly [initial: V] | readonly [before: V, after: V],

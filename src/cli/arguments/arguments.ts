@@ -6,16 +6,16 @@ export { shellCommand } from '../../reports/page/shell-command.ts';
 
 /** Returns a commander parser that collects `name=value` pairs. Commander calls it once per pair. */
 export function collectPairs(option: string) {
-  return (text: string, before: Readonly<Record<string, string>> = {}) => {
+  return (text: string, collected: Readonly<Record<string, string>> = {}) => {
     const equalsIndex = text.indexOf('=');
     if (equalsIndex < 1)
       throw new UserError(
         `${option} ${text} has no "="; write ${option} name=value, and put SYSTEM before it`,
       );
     const name = text.slice(0, equalsIndex);
-    if (Object.hasOwn(before, name))
+    if (Object.hasOwn(collected, name))
       throw new UserError(`${option} ${name} is given twice; give it one value`);
-    return Object.fromEntries([...Object.entries(before), [name, text.slice(equalsIndex + 1)]]);
+    return Object.fromEntries([...Object.entries(collected), [name, text.slice(equalsIndex + 1)]]);
   };
 }
 

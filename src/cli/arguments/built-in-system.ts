@@ -93,7 +93,9 @@ const systemModules: readonly (readonly [names: string, load: () => Promise<obje
 export async function loadSingleSystem(name: string): Promise<LoadedSystem | undefined> {
   const load = systemModules.find(([names]) => names.split(' ').includes(name))?.[1];
   if (load === undefined) return undefined;
-  return Object.values(await load()).find((one: Partial<LoadedSystem>) => one.name === name);
+  return Object.values(await load()).find(
+    (exported: Partial<LoadedSystem>) => exported.name === name,
+  );
 }
 
 /** The built-in system of that name. The error for an unknown name suggests the nearest one. */

@@ -107,9 +107,9 @@ const isAbsent = (value: unknown): boolean =>
   value === undefined || (typeof value === 'object' && Object.keys(value ?? {}).length === 0);
 
 function propertiesWithout({ system }: NamedSystem, skip: readonly string[]): readonly string[] {
-  const all = (system.properties ?? []) as readonly { readonly name: string }[];
-  const skipped = selectProperties(system.name, all, { properties: skip });
-  return all.filter((property) => !skipped.includes(property)).map(({ name }) => name);
+  const properties = (system.properties ?? []) as readonly { readonly name: string }[];
+  const skipped = selectProperties(system.name, properties, { properties: skip });
+  return properties.filter((property) => !skipped.includes(property)).map(({ name }) => name);
 }
 
 function parseTiming(text: string | undefined): Timing | undefined {
@@ -130,7 +130,7 @@ export function isPlainSearch({
   depthFirst,
   save,
 }: CheckArguments): boolean {
-  return [counterexamples, fingerprints, depthFirst, save].every((one) => one === undefined);
+  return [counterexamples, fingerprints, depthFirst, save].every((flag) => flag === undefined);
 }
 
 export function reproduceCommand({ typed }: NamedSystem, flags: CheckArguments, io: Io): string {

@@ -70,7 +70,7 @@ export interface CheckResponse extends Partial<StagedResult> {
   readonly stop: StopReason | undefined;
   /** Whether a checkpoint was saved, so that the check can be resumed. */
   readonly isSaved?: boolean;
-  /** The exported model for the other tool, if one was requested and every state was visited. */
+  /** The Promela model for Spin, if one was requested and every state was visited. */
   readonly model?: PromelaModel;
   readonly alsoChecked?: readonly ConfigurationResult[];
 }
@@ -140,10 +140,10 @@ export async function executeCheck(
     const response = { result, seconds: seconds(), stop, isSaved: saved?.finish(result) === true };
     if (!request.isToBeConfirmed || !result.complete) return response;
     // On a lossless network, the check may have raised the limit on equal messages above the requested one.
-    const copies = result.scope && { scope: { ...scope, copies: result.scope.copies } };
+    const scopeOverride = result.scope && { scope: { ...scope, copies: result.scope.copies } };
     const model = exportPromela(subject.system, {
       ...options,
-      ...copies,
+      ...scopeOverride,
       exactKeyOrder: result.keyOrder === 'exact',
     });
     return model === undefined ? response : { ...response, model };

@@ -29,15 +29,17 @@ export async function codeFingerprint(
   return { files: hashOf([...files.values()]), loaded: hashLoadedCode(), own: hashPackageCode() };
 }
 
-/** Whether the user's system or Counterpoint itself has changed since `before`; undefined if neither has. */
+/** Which code has changed since `before`: the user's system or Counterpoint itself; undefined if neither. */
 export function changedCode(
   before: Partial<CodeFingerprint>,
   now: CodeFingerprint,
 ): 'system' | 'counterpoint' | undefined {
   // Ignores files that another command in the same process loaded later.
   const loaded = new Set(now.loaded.split(' '));
-  const isLoaded = (before.loaded ?? '').split(' ').every((one) => one === '' || loaded.has(one));
-  if (before.files !== now.files || !isLoaded) return 'system';
+  const areAllStillLoaded = (before.loaded ?? '')
+    .split(' ')
+    .every((hash) => hash === '' || loaded.has(hash));
+  if (before.files !== now.files || !areAllStillLoaded) return 'system';
   return before.own === now.own ? undefined : 'counterpoint';
 }
 

@@ -17,11 +17,12 @@ export async function loadComposition(specifier: string, cwd: string): Promise<N
   const path = pathOf(specifier);
   const exportName = specifier.slice(path.length + 1);
   const { exported } = await loadExports(path, cwd);
-  const all = Object.entries((exported ?? {}) as Readonly<Record<string, unknown>>).flatMap(
-    ([name, value]) => (isComposition(value) ? [{ name, composition: value }] : []),
-  );
-  const names = all.map(({ name }) => name);
-  const [first, second] = exportName === '' ? all : all.filter(({ name }) => name === exportName);
+  const compositions = Object.entries(
+    (exported ?? {}) as Readonly<Record<string, unknown>>,
+  ).flatMap(([name, value]) => (isComposition(value) ? [{ name, composition: value }] : []));
+  const names = compositions.map(({ name }) => name);
+  const [first, second] =
+    exportName === '' ? compositions : compositions.filter(({ name }) => name === exportName);
   if (first === undefined && names.length > 0)
     throw new UserError(
       `${path} exports no composition "${exportName}"${suggestion(exportName, names)}`,

@@ -1,4 +1,4 @@
-/** `--faults`: the name of a preset or of a file. A file that has the name of a preset is written `./name`. */
+/** `--faults`: the name of a preset or of a file. To select a file that is named like a preset, write `./name`. */
 import { presets, type Schedule } from '../../index.ts';
 import { readSchedule } from '../files/files.ts';
 import { exists } from '../files/reading.ts';

@@ -41,9 +41,9 @@ export async function validateFileArguments(
   const outputs = pathsFor(outputOptions);
   for (const [index, { path, name }] of outputs.entries()) {
     await assertNotInput(resolve(cwd, path), name);
-    for (const other of outputs.slice(0, index))
-      if (await isSameOutput(resolve(cwd, path), resolve(cwd, other.path)))
-        throw new UserError(`${name} would overwrite ${other.name}; choose another name`);
+    for (const earlier of outputs.slice(0, index))
+      if (await isSameOutput(resolve(cwd, path), resolve(cwd, earlier.path)))
+        throw new UserError(`${name} would overwrite ${earlier.name}; choose another name`);
   }
 }
 
@@ -53,11 +53,12 @@ function pathsOf(value: unknown): readonly string[] {
   return typeof value === 'string' ? [value] : [];
 }
 
-async function isSameOutput(one: string, other: string): Promise<boolean> {
-  const existing = await statOf(one);
+async function isSameOutput(firstPath: string, secondPath: string): Promise<boolean> {
+  const existing = await statOf(firstPath);
   // Several outputs may go to a terminal or to /dev/null.
-  if (existing !== undefined) return existing.isFile() && isSameFile(existing, await statOf(other));
-  return (await canonicalNewPath(one)) === (await canonicalNewPath(other));
+  if (existing !== undefined)
+    return existing.isFile() && isSameFile(existing, await statOf(secondPath));
+  return (await canonicalNewPath(firstPath)) === (await canonicalNewPath(secondPath));
 }
 
 /** The canonical path of a file that does not exist yet. Windows and macOS ignore case by default. */

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 
 const loadedPaths = new Set<string>();
 
-/** Every file that this thread loaded by {@link recordLoadedFiles}. */
+/** Every file that this thread loaded during a call of {@link recordLoadedFiles}. */
 export const loadedFiles: ReadonlySet<string> = loadedPaths;
 
 /** Records the files as they are loaded, since Node does not retain all of their scripts. */
@@ -13,7 +13,7 @@ export async function recordLoadedFiles<T>(load: () => Promise<T>): Promise<T> {
   const session = new Session();
   session.connect();
   session.post('Debugger.enable');
-  // Subscribes after `enable`, which reports all earlier scripts.
+  // Subscribe only after `enable`, which reports all previously loaded scripts; those must not be recorded.
   session.on('Debugger.scriptParsed', ({ params: { url } }) => {
     const name = url.replace(/\?.*/s, '');
     if (name.startsWith('file:')) loadedPaths.add(fileURLToPath(name));

@@ -8,7 +8,10 @@ import { closestName, suggestion } from '../../model/data/errors.ts';
 /** An error from the module itself, such as a syntax error or a missing package, rather than from our validation. */
 export class ModuleLoadError extends counterpoint.UserError {}
 
-/** The packages that the examples import. Any other name may be a package that is not installed. */
+/**
+ * The packages that the examples import, used to detect a misspelt package name. Any other name may simply not be
+ * installed.
+ */
 const examplePackages = ['counterpoint', 'xstate', 'fast-check', '@fast-check/vitest', 'vitest'];
 const subpaths = [
   'simulator',
@@ -35,13 +38,15 @@ const knownErrors: readonly (readonly [RegExp, Explanation])[] = [
   [/^Cannot find module '([^']+)'/, ([file = ''], _, path) => missingFileHint(file, path)],
   [
     /^Package subpath '\.\/([^']+)' is not defined .*counterpoint|^Package subpath '\.\/([^']+)' is/,
-    ([subpath, other]) => missingSubpathHint(subpath ?? other ?? ''),
+    ([subpath, fallbackSubpath]) => missingSubpathHint(subpath ?? fallbackSubpath ?? ''),
   ],
   [
     /module '([^']+)' does not provide an export named '([^']+)'/,
     ([from = '', name = '']) => {
       const module =
-        examplePackages.find((one) => from === one || from.includes(`/${one}/`)) ?? from;
+        examplePackages.find(
+          (packageName) => from === packageName || from.includes(`/${packageName}/`),
+        ) ?? from;
       const names = exportsByPackage[module] ?? similarExports(name);
       const closest = closestName(name, names);
       const hint = closest === undefined ? '' : `; did you mean "${closest}"?`;
@@ -77,9 +82,9 @@ export function isInvalidMachineError({ message }: Error): boolean {
 /** The message for an error that was thrown while the module was loaded. */
 export function describeLoadError(error: unknown, path: string, source: string): string {
   const message = error instanceof Error ? error.message : String(error);
-  for (const [pattern, sentence] of knownErrors) {
-    const [found, ...groups] = pattern.exec(message) ?? [];
-    if (found !== undefined) return sentence(groups, source, path);
+  for (const [pattern, explain] of knownErrors) {
+    const [match, ...groups] = pattern.exec(message) ?? [];
+    if (match !== undefined) return explain(groups, source, path);
   }
   // esbuild puts the error on the second line, after the full path. XState continues after a colon.
   const lines = message.split('\n').filter((line) => line.trim() !== '');
@@ -103,14 +108,14 @@ export async function missingSystemHint(
   if (isSystem(defaultExport) || isSystem(inner))
     return '(its system is the default export); write `export const system = defineSystem({ ... })` instead of `export default`';
   const names = Object.keys(namedExports).filter((name) => name !== 'module.exports');
-  const other = names.find((name) => isSystem(namedExports[name]));
+  const systemExport = names.find((name) => isSystem(namedExports[name]));
   const { isComposition } = await import('../../patterns/composition/plan.ts');
   const composition = names.find((name) => isComposition(namedExports[name]));
-  if (other === undefined && composition !== undefined)
+  if (systemExport === undefined && composition !== undefined)
     return `(its \`${composition}\` is a composition); \`workflow ${specifier}\` checks it`;
-  return other === undefined
+  return systemExport === undefined
     ? `(it exports ${names.join(', ') || 'nothing'}); write \`export const system = defineSystem({ ... })\``
-    : `(its system is exported as \`${other}\`); write \`export const system\``;
+    : `(its system is exported as \`${systemExport}\`); write \`export const system\``;
 }
 
 function missingPackageHint(name: string): string {
@@ -126,15 +131,15 @@ function missingPackageHint(name: string): string {
  * Matches a path into the sources of an installed counterpoint. When run from a git checkout, the CLI resolves the
  * package to its sources, which an installed package does not contain.
  */
-const installedSourceHint = /[/\\]node_modules[/\\]counterpoint[/\\](?:src|\.compiled)[/\\]/;
+const installedSourcePath = /[/\\]node_modules[/\\]counterpoint[/\\](?:src|\.compiled)[/\\]/;
 
 function missingFileHint(file: string, path: string): string {
-  if (installedSourceHint.test(file))
+  if (installedSourcePath.test(file))
     return 'its project has its own installation of counterpoint, which is not the one running; run `npx counterpoint` in that project';
   const folder = dirname(file);
   const names = existsSync(folder) ? readdirSync(folder) : [];
-  const others = names.filter((name) => name !== basename(path));
-  const closest = closestName(basename(file), others);
+  const siblings = names.filter((name) => name !== basename(path));
+  const closest = closestName(basename(file), siblings);
   const hint = closest === undefined ? '' : `; did you mean "${closest}"?`;
   return `it imports "${basename(file)}", and there is no such file${hint}`;
 }
@@ -143,7 +148,10 @@ function missingSubpathHint(name: string): string {
   return `it imports "counterpoint/${name}", which does not exist${suggestion(name, subpaths)}`;
 }
 
-/** TypeScript drops unused imports, so a misspelt import shows up where the correct name is used. */
+/**
+ * The hint for an undefined name. TypeScript drops unused imports, so a misspelt import surfaces as an undefined name
+ * where the correct spelling is used.
+ */
 function undefinedNameHint(name: string, source: string): string {
   const from = Object.keys(exportsByPackage).find((module) =>
     exportsByPackage[module]?.includes(name),
@@ -158,16 +166,18 @@ function undefinedNameHint(name: string, source: string): string {
 function similarExports(name: string): readonly string[] {
   return Object.values(exportsByPackage)
     .flat()
-    .filter((one) => one[0] === name[0]);
+    .filter((exportName) => exportName[0] === name[0]);
 }
 
 /** Suggests a similar state name. The machine failed to build, so its state names are guessed from the source text. */
 function similarStatesHint(state: string, source: string): string {
-  const objects = [...source.matchAll(/['"]?([\w-]+)['"]?\s*:\s*\{/g)].map(([, name = '']) => name);
+  const objectKeys = [...source.matchAll(/['"]?([\w-]+)['"]?\s*:\s*\{/g)].map(
+    ([, name = '']) => name,
+  );
   const fields = ['states', 'on', 'after', 'always', 'context', 'types', 'delays', 'guards'];
   const closest = closestName(
     state,
-    objects.filter((name) => !fields.includes(name) && name !== state),
+    objectKeys.filter((name) => !fields.includes(name) && name !== state),
   );
   return closest === undefined
     ? '; a target must be a sibling state, ".child" or "#id.state"'

@@ -47,7 +47,8 @@ export async function moduleFiles(
       const basePath = resolve(dirname(path), name);
       const candidates = [...extensions, ...indexFiles].map((suffix) => basePath + suffix);
       // A `.js` import may refer to a `.ts` file.
-      for (const one of [...candidates, basePath.replace(/js$/, 'ts')]) if (await add(one)) break;
+      for (const candidate of [...candidates, basePath.replace(/js$/, 'ts')])
+        if (await add(candidate)) break;
     }
     return true;
   };

@@ -8,8 +8,8 @@ import type { NamedSystem } from './system-argument.ts';
 const maxOtherStates = 500_000;
 
 /**
- * Returns the result for a configuration that has a violation, or else for the first one, with a summary of the
- * others. The others are checked first, each in half of the remaining time.
+ * Returns the result of a configuration that has a violation, or else that of the first configuration with a summary of
+ * the others. The other configurations are checked first, each with half of the remaining time.
  */
 export async function checkEachConfiguration(
   request: CheckRequest,
@@ -20,7 +20,9 @@ export async function checkEachConfiguration(
     system.kind === 'system' ? configurationsOf(system, request.parameters) : [];
   const alsoChecked: ConfigurationResult[] = [];
   let { maxSeconds } = request;
-  for (const parameters of others.filter((one) => !isDeepStrictEqual(one, first))) {
+  for (const parameters of others.filter(
+    (configuration) => !isDeepStrictEqual(configuration, first),
+  )) {
     const response = await runCheck({
       ...request,
       parameters,
@@ -38,6 +40,6 @@ export async function checkEachConfiguration(
     if (maxSeconds !== undefined)
       maxSeconds = Math.max(maxSeconds / 2, maxSeconds - response.seconds);
   }
-  const otherResponse = await runCheck({ ...request, maxSeconds });
-  return alsoChecked.length === 0 ? otherResponse : { ...otherResponse, alsoChecked };
+  const firstResponse = await runCheck({ ...request, maxSeconds });
+  return alsoChecked.length === 0 ? firstResponse : { ...firstResponse, alsoChecked };
 }

@@ -41,21 +41,21 @@ export async function openSavedCheck(
   const identity = checkIdentity(request, subject);
   const code = await codeFingerprint(subject, request.cwd);
   const metadata = { ...identity, ...code };
-  const before = openSearchFile(path, file);
-  if (before !== undefined) rejectMismatch(file, before.about, identity, code);
+  const previous = openSearchFile(path, file);
+  if (previous !== undefined) rejectMismatch(file, previous.about, identity, code);
   let writer: SearchFileWriter | undefined;
   return {
     keeping: {
-      from: before && (() => before.source()),
+      from: previous && (() => previous.source()),
       to() {
         writer = new SearchFileWriter(path, file, metadata);
         return writer;
       },
     },
     finish({ complete, verdict }) {
-      before?.close();
+      previous?.close();
       writer?.finish();
-      if (before !== undefined && writer === undefined && (complete || verdict === 'violated'))
+      if (previous !== undefined && writer === undefined && (complete || verdict === 'violated'))
         rmSync(path);
       return writer !== undefined;
     },
@@ -64,17 +64,17 @@ export async function openSavedCheck(
 
 function rejectMismatch(
   file: string,
-  before: CheckIdentity,
-  now: CheckIdentity,
+  previous: CheckIdentity,
+  current: CheckIdentity,
   code: CodeFingerprint,
 ): void {
-  const other = Object.keys(now).find((name) => now[name] !== before[name]);
-  const changed = other === 'code' ? 'system' : changedCode(before, code);
-  if (other === undefined && changed === undefined) return;
+  const differingField = Object.keys(current).find((name) => current[name] !== previous[name]);
+  const changed = differingField === 'code' ? 'system' : changedCode(previous, code);
+  if (differingField === undefined && changed === undefined) return;
   const difference =
-    other === undefined || other === 'code'
-      ? `was saved before the files of ${changed === 'system' ? now.system : 'Counterpoint'} were changed`
-      : `was saved with ${other} ${before[other]}, but this check has ${now[other]}`;
+    differingField === undefined || differingField === 'code'
+      ? `was saved before the files of ${changed === 'system' ? current.system : 'Counterpoint'} were changed`
+      : `was saved with ${differingField} ${previous[differingField]}, but this check has ${current[differingField]}`;
   throw new UserError(`${file} ${difference}; delete it to start over, or choose another file`);
 }
 

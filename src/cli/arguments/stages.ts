@@ -12,16 +12,16 @@ import type { NamedSystem } from './system-argument.ts';
 export async function stagesOf({ system }: NamedSystem): Promise<readonly Stage[] | undefined> {
   if (system.kind !== 'system') return undefined;
   const [name] = Object.keys(checkStages)
-    .filter((one) => `${system.name}/`.startsWith(`${one}/`))
+    .filter((baseName) => `${system.name}/`.startsWith(`${baseName}/`))
     .sort((a, b) => b.length - a.length);
   if (name === undefined) return undefined;
   const base = (await loadBuiltIn(name)) as AnySystem;
   const parts = ['nodes', 'parameters', 'network', 'timing', 'scope'] as const;
-  const added = system.variations.filter((one) => !base.variations.includes(one));
-  const isSame =
+  const added = system.variations.filter((variation) => !base.variations.includes(variation));
+  const hasSameModel =
     parts.every((part) => system[part] === base[part]) &&
     added.every(
       ({ parameters, configurations }) => parameters === undefined && configurations === undefined,
     );
-  return isSame ? checkStages[name] : undefined;
+  return hasSameModel ? checkStages[name] : undefined;
 }

@@ -80,13 +80,13 @@ export function withEngine(
   set: Readonly<Record<string, string>>,
   scope: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> {
-  const crashes = Number(scope.crashes ?? 0) > 0;
-  return workflow !== undefined && crashes ? { engine: 'central', ...set } : set;
+  const allowsCrashes = Number(scope.crashes ?? 0) > 0;
+  return workflow !== undefined && allowsCrashes ? { engine: 'central', ...set } : set;
 }
 
 /** The nodes that crash. */
 export const crashedNodes = (faults: Schedule): readonly string[] =>
-  faults.flatMap((one) => (one.fault === 'crash' ? [one.node] : []));
+  faults.flatMap((entry) => (entry.fault === 'crash' ? [entry.node] : []));
 
 /**
  * Rejects a crash of a managed engine. It is modelled as never failing, so it would restart without state and repeat

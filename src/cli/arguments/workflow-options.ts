@@ -51,7 +51,7 @@ export function commandOf(files: readonly string[], flags: WorkflowArguments, io
   const options = Object.entries(valueOptions).flatMap(([option, value]) =>
     value === undefined ? [] : [`--${option}`, String(value)],
   );
-  const pairs = Object.entries(undo).map(([task, other]) => `${task}=${other}`);
+  const pairs = Object.entries(undo).map(([task, compensation]) => `${task}=${compensation}`);
   const undoArguments = pairs.length === 0 ? [] : ['--undo', ...pairs];
   return `${io.calledAs} ${shellCommand(['workflow', ...files, ...options, ...undoArguments])}`;
 }

@@ -44,16 +44,18 @@ export async function workflowSources(
       files.push(...(await findWorkflowFiles(path, io.cwd, isExcluded, seen)));
     }
   const workflows: Workflow[] = [];
-  const refused: string[] = [];
+  const rejected: string[] = [];
   const skipped: WorkflowResults['skipped'][number][] = [];
-  const read = new Set(
-    files.filter((one) => one.skipped === undefined).map(({ path }) => resolve(io.cwd, path)),
+  const readPaths = new Set(
+    files
+      .filter((candidate) => candidate.skipped === undefined)
+      .map(({ path }) => resolve(io.cwd, path)),
   );
   const recordSkipped = (template: string, references: readonly Reference[]): void => {
     for (const { name, elsewhere } of references) {
       const [file, reason] = [`${template}#${name}`, `its definition is in ${elsewhere}`];
-      if (elsewhere === unknownUntilApply) refused.push(`${file}: ${reason}`);
-      else if (!read.has(resolve(io.cwd, dirname(template), elsewhere)))
+      if (elsewhere === unknownUntilApply) rejected.push(`${file}: ${reason}`);
+      else if (!readPaths.has(resolve(io.cwd, dirname(template), elsewhere)))
         skipped.push({ file, reason });
     }
   };
@@ -73,14 +75,14 @@ export async function workflowSources(
         if (path === pathOf(path)) recordSkipped(path, definedElsewhere(text));
       } catch (error) {
         if (isOneFile || !isUserError(error)) throw error;
-        refused.push(error.message);
+        rejected.push(error.message);
       }
   }
-  if (workflows.length + refused.length === 0)
+  if (workflows.length + rejected.length === 0)
     throw new UserError(
       `there is no workflow in ${specifiers.join(', ')}: no file in Amazon States Language, BPMN or the Open Workflow format${skipped.map(({ file, reason }) => `. Skipped: ${file}: ${reason}`).join('')}`,
     );
-  return { workflows, refused, skipped, isSingle: isOneFile && workflows.length === 1 };
+  return { workflows, refused: rejected, skipped, isSingle: isOneFile && workflows.length === 1 };
 }
 
 /**

@@ -36,7 +36,7 @@ export async function isUserCode(
       ? [text]
       : [...(await moduleFiles(resolve(cwd, path), relativeImport)).values()];
   return (
-    !sources.some((one) => importsComposition.test(one)) &&
-    sources.some((one) => definesCode.test(one))
+    !sources.some((source) => importsComposition.test(source)) &&
+    sources.some((source) => definesCode.test(source))
   );
 }

@@ -103,12 +103,14 @@ export async function codeWorkflow(
  */
 function locateInSource(finding: Finding, { texts }: LoadedCode, cwd: string): Finding {
   const [subject = ''] = finding.states;
-  const last =
+  const lastSegment =
     subject
       .replace(/ [|(].*/, '')
       .split('.')
       .at(-1) ?? '';
-  const [fullName, name] = [subject, last].map((one) => one.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'));
+  const [fullName, name] = [subject, lastSegment].map((rawName) =>
+    rawName.replace(/[.*+?^${}()|[\]\\]/g, '\\$&'),
+  );
   if (name === '') return finding;
   const patterns = [
     `(?<=\\bsrc:\\s*['"\`]?)${fullName}(?![\\w$])`,

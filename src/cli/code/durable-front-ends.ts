@@ -62,7 +62,9 @@ export const asyncFunction: FrontEnd = {
     );
     return [
       ...new Set(
-        declared.filter((one) => one.isOwnExport || one.name === wanted).map(({ name }) => name),
+        declared
+          .filter((declaration) => declaration.isOwnExport || declaration.name === wanted)
+          .map(({ name }) => name),
       ),
     ];
   },

@@ -22,7 +22,7 @@ export interface EvaluatedModule {
   readonly missing: readonly string[];
 }
 
-const ownFolder = dirname(fileURLToPath(import.meta.url));
+const cliFolder = dirname(fileURLToPath(import.meta.url));
 
 const browserGlobals =
   /^(window|document|location|navigator|localStorage|sessionStorage|WebSocket)$/;
@@ -39,12 +39,12 @@ export async function evaluateModule(
   const path = await realpath(modulePath);
   const missing = new Set<string>();
   const code = await bundleLocalFiles(path, specifier, exportName, missing);
-  let read = (): EvaluatedModule['exports'] => ({});
+  let readExports = (): EvaluatedModule['exports'] => ({});
   const neverResolve = (): Promise<never> => new Promise(() => {});
   const timer = () => ({ ref() {}, unref() {} });
   const scope = {
     __expose(exports: object, variable: () => unknown) {
-      read = () => {
+      readExports = () => {
         const value = variable();
         return value === undefined ? { ...exports } : { [exportName ?? '']: value, ...exports };
       };
@@ -62,7 +62,7 @@ export async function evaluateModule(
   const body = `'use strict'; return (async () => {${code}\n})();`;
   const { listen } = Server.prototype;
   const { connect } = Socket.prototype;
-  let waiting: NodeJS.Timeout | undefined;
+  let timeout: NodeJS.Timeout | undefined;
   Server.prototype.listen = function (this: Server) {
     return this;
   };
@@ -89,7 +89,7 @@ export async function evaluateModule(
     await Promise.race([
       completion,
       new Promise((resolve) => {
-        waiting = setTimeout(resolve, awaitMs);
+        timeout = setTimeout(resolve, awaitMs);
       }),
     ]);
   } catch (error) {
@@ -98,11 +98,11 @@ export async function evaluateModule(
       : `its top level throws ${String(error).split('\n')[0]}`;
     throw new ModuleLoadError(`${specifier} cannot be loaded: ${reason}`);
   } finally {
-    clearTimeout(waiting);
+    clearTimeout(timeout);
     Server.prototype.listen = listen;
     Socket.prototype.connect = connect;
   }
-  return { exports: read(), missing: [...missing].sort() };
+  return { exports: readExports(), missing: [...missing].sort() };
 }
 
 /** Bundles the local files into one script, which loads its packages by calling `__package`. */
@@ -122,27 +122,27 @@ async function bundleLocalFiles(
   const plugin: Plugin = {
     name: 'packages',
     setup({ onResolve, onLoad, resolve }) {
-      const inner = {};
+      const recursionMarker = {};
       onResolve({ filter: /^[^./]/ }, async ({ path: name, kind, resolveDir, pluginData }) => {
-        if (pluginData === inner || /^[a-z]:\\/i.test(name)) return undefined;
+        if (pluginData === recursionMarker || /^[a-z]:\\/i.test(name)) return undefined;
         const asPackage = (file: string) => ({
           path: name,
           namespace: 'package',
           pluginData: file,
         });
         if (isBuiltin(name) || name in pinnedPackages) return asPackage(name);
-        const from = (folder: string) =>
-          resolve(name, { kind, resolveDir: folder, pluginData: inner });
-        let found = await from(resolveDir);
-        if (found.path === '' && /^(xstate|fast-check)(\/|$)/.test(name))
-          found = await from(ownFolder);
-        if (found.path === '') missing.add(name);
+        const resolveFrom = (folder: string) =>
+          resolve(name, { kind, resolveDir: folder, pluginData: recursionMarker });
+        let resolved = await resolveFrom(resolveDir);
+        if (resolved.path === '' && /^(xstate|fast-check)(\/|$)/.test(name))
+          resolved = await resolveFrom(cliFolder);
+        if (resolved.path === '') missing.add(name);
         // An alias of tsconfig.json or a package of the workspace is the user's own code.
         const isLocal =
-          found.path !== '' &&
-          !/[/\\]node_modules[/\\]/.test(found.path) &&
+          resolved.path !== '' &&
+          !/[/\\]node_modules[/\\]/.test(resolved.path) &&
           !/^counterpoint\b/.test(name);
-        return isLocal ? { path: found.path } : asPackage(found.path);
+        return isLocal ? { path: resolved.path } : asPackage(resolved.path);
       });
       onLoad({ filter: /./, namespace: 'package' }, ({ path: name, pluginData: file }) => ({
         contents: `module.exports = ${file === '' ? '__standIn' : '__package'}(${JSON.stringify(name)}, ${JSON.stringify(file)});`,
@@ -234,21 +234,21 @@ function idleActor(logic: ownXState.AnyActorLogic): unknown {
 
 /** A stub for a package that is not installed, and for anything read from it or returned by it. */
 function packageStub(name: string): unknown {
-  const use = (): unknown => {
+  const recordUse = (): unknown => {
     noteMissingPackage(name);
     return proxy;
   };
   const proxy: unknown = new Proxy(class {}.bind(undefined), {
     get(_, field) {
-      use();
+      recordUse();
       if (field === Symbol.toPrimitive) return () => name;
       if (field === Symbol.iterator) return () => [proxy, proxy][Symbol.iterator]();
       if (field === '__esModule' || field === 'then' || typeof field === 'symbol') return undefined;
       return proxy;
     },
     set: () => true,
-    apply: use,
-    construct: use as () => object,
+    apply: recordUse,
+    construct: recordUse as () => object,
     // The bundler copies the exports of a package to an object with the same prototype.
     getPrototypeOf: () => new Proxy({}, { get: (_, field) => (proxy as never)[field] }),
   });

@@ -118,21 +118,22 @@ async function selectExport(
   file: string,
 ): Promise<{ frontEnd: FrontEnd; name: string }> {
   const { wanted, texts } = module;
-  const all: string[] = [];
+  const allNames: string[] = [];
   for (const frontEnd of frontEnds) {
     const names = await frontEnd.exportsOf(module);
-    const [name, other] = wanted === undefined ? names : names.filter((one) => one === wanted);
-    if (other !== undefined)
+    const [name, secondName] =
+      wanted === undefined ? names : names.filter((exportName) => exportName === wanted);
+    if (secondName !== undefined)
       throw new UserError(
         `${file} exports several ${frontEnd.description}s (${names.join(', ')}); name one of them: ${file}#${name}`,
       );
     if (name !== undefined) return { frontEnd, name };
-    all.push(...names);
+    allNames.push(...names);
   }
   const kinds = frontEnds.map(({ description }) => description).join(' or ');
   const names = [
     ...new Set([
-      ...all,
+      ...allNames,
       ...[...(texts[0] ?? '').matchAll(machineDeclaration)].map(([, name]) => name as string),
     ]),
   ];

@@ -65,11 +65,11 @@ export async function alertsCommand(
   for (const path of [flags.series, flags.out])
     if (path !== undefined) await assertWritable(path, io);
 
-  const line = statusLine(io, flags.json === true);
+  const status = statusLine(io, flags.json === true);
   const hasRemediation = remediation !== undefined;
-  const from = (before: number) => (completed: number) =>
-    line.show(
-      () => `${before + completed} of ${pluralize(runs * (hasRemediation ? 2 : 1), 'run')}`,
+  const progressAfter = (previousRuns: number) => (completed: number) =>
+    status.show(
+      () => `${previousRuns + completed} of ${pluralize(runs * (hasRemediation ? 2 : 1), 'run')}`,
     );
   const command = reproduceCommand(patterns, flags, io);
   const reportPartial = (partial: AlertFigures): void =>
@@ -81,21 +81,24 @@ export async function alertsCommand(
   let figures: AlertFigures;
   let remediated: ActingFigures | undefined;
   try {
-    figures = alertFigures({ ...analysis, progress: from(0), soFar: reportPartial }, rules);
+    figures = alertFigures(
+      { ...analysis, progress: progressAfter(0), soFar: reportPartial },
+      rules,
+    );
     if (remediation !== undefined && incident.setup !== undefined) {
       reportPartial(figures);
       remediated = actingFigures(
         incident.setup,
-        { ...analysis, progress: from(runs) },
+        { ...analysis, progress: progressAfter(runs) },
         rules,
         remediation,
       );
     }
   } finally {
-    line.end();
+    status.end();
   }
 
-  const expectations = expected.map((one) => checkExpectation(one, figures));
+  const expectations = expected.map((expectation) => checkExpectation(expectation, figures));
   if (flags.series !== undefined)
     await writeText(flags.series, seriesText(flags.series, figures.first.series.copy(0)), io);
   if (flags.out !== undefined)
@@ -115,8 +118,8 @@ export async function alertsCommand(
 
 /** Expands the glob patterns into a list of rule files without duplicates. */
 async function expandRuleFiles(patterns: readonly string[], io: Io): Promise<readonly string[]> {
-  const found = await Promise.all(patterns.map((pattern) => expandGlob(pattern, io)));
-  return [...new Set(found.flat())];
+  const matches = await Promise.all(patterns.map((pattern) => expandGlob(pattern, io)));
+  return [...new Set(matches.flat())];
 }
 
 /** Serializes the time series in the format that the file extension selects. */
@@ -130,7 +133,7 @@ function reproduceCommand(patterns: readonly string[], flags: AlertArguments, io
   const { series: _, out: __, json: ___, confirm: ____, ...options } = flags;
   const args = Object.entries(options).flatMap(([name, value]) => {
     const flag = `--${name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;
-    if (Array.isArray(value)) return value.flatMap((one: string) => [flag, one]);
+    if (Array.isArray(value)) return value.flatMap((item: string) => [flag, item]);
     if (typeof value === 'object')
       return [flag, ...Object.entries(value).map((pair) => pair.join('='))];
     return value === true ? [flag] : [flag, String(value)];

@@ -31,12 +31,15 @@ export function withOrigin(result: CheckResult, { typed, module }: NamedSystem):
   };
 }
 
-/** The counterexamples that can be written, in the order of their numbers: by property. */
+/**
+ * The counterexamples that can be written as run files, ordered by property, which is the order in which they are
+ * numbered.
+ */
 export function runFilesOf({ properties }: CheckResult): readonly RunFile[] {
   return properties.flatMap(({ verdict, counterexample, counterexamples }) =>
     verdict !== 'violated' || counterexample === undefined
       ? []
-      : (counterexamples ?? [counterexample]).filter((one) => 'header' in one),
+      : (counterexamples ?? [counterexample]).filter((candidate) => 'header' in candidate),
   );
 }
 

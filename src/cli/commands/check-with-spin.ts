@@ -53,11 +53,11 @@ function rejectTimed(option: string, { timing }: CheckRequest, { system }: Named
 function rejectConflicts(
   option: string,
   flags: CheckArguments,
-  others: readonly (keyof CheckArguments)[],
+  conflictingFlags: readonly (keyof CheckArguments)[],
 ): void {
-  for (const other of others)
-    if (flags[other] !== undefined)
+  for (const flag of conflictingFlags)
+    if (flags[flag] !== undefined)
       throw new UserError(
-        `${option} only writes a model, so --${other.replace(/[A-Z]/g, (upper) => `-${upper.toLowerCase()}`)} has no effect with it; leave one of them out`,
+        `${option} only writes a model, so --${flag.replace(/[A-Z]/g, (upper) => `-${upper.toLowerCase()}`)} has no effect with it; leave one of them out`,
       );
 }

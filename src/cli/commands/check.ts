@@ -37,7 +37,8 @@ export async function checkCommand(
   if (flags.export !== undefined) {
     const { file } = exportTarget(flags.export);
     validateExport(request, subject, flags);
-    // The check may raise the limit on equal messages, and the model must use the same limit.
+    // Runs the check first: it may raise the limit on identical in-flight messages, and the model must use the same
+    // limit.
     const makeModel = async () =>
       (await runCheck({ ...request, isToBeConfirmed: true }, subject, json, io)).model;
     return exportCommand(subject, makeModel, { file, json }, io);
@@ -47,8 +48,8 @@ export async function checkCommand(
       ? undefined
       : await confirmationToolVersion(request, subject, flags);
   const startedAt = performance.now();
-  const response = await checkEachConfiguration(request, subject, (one) =>
-    runCheck(one, subject, json, io),
+  const response = await checkEachConfiguration(request, subject, (configuration) =>
+    runCheck(configuration, subject, json, io),
   );
   const limits = (): SpinLimits => ({
     seconds:
@@ -57,7 +58,7 @@ export async function checkCommand(
   });
   const checked = { ...response, result: withOrigin(response.result, subject) };
   const files = runFilesOf(checked.result);
-  const [found] = files;
+  const [firstCounterexample] = files;
   const spinResult =
     version === undefined
       ? undefined
@@ -73,9 +74,9 @@ export async function checkCommand(
         typed: specifier,
         command: reproduceCommand(subject, flags, io),
         story:
-          found === undefined
+          firstCounterexample === undefined
             ? undefined
-            : counterexampleTrace(subject, found, flags.story === true, io),
+            : counterexampleTrace(subject, firstCounterexample, flags.story === true, io),
         system: subject.system,
         isWhole: flags.story === true,
         trace,

@@ -37,7 +37,7 @@ export interface CompareArguments {
   readonly json?: boolean;
 }
 
-const runs = { quick: 5, usual: 20 } as const;
+const runCounts = { quick: 5, usual: 20 } as const;
 const maxStates = { quick: 20_000, usual: 200_000 } as const;
 
 export async function compareOwn(
@@ -46,11 +46,14 @@ export async function compareOwn(
   io: Io,
 ): Promise<ExitCode> {
   const { quick = false, json = false } = flags;
-  const duplicate = specifiers.find((one, index) => specifiers.indexOf(one) !== index);
+  const duplicate = specifiers.find((specifier, index) => specifiers.indexOf(specifier) !== index);
   if (duplicate !== undefined)
     throw new UserError(`${duplicate} is named twice; name each system once`);
-  const subjects = await Promise.all(specifiers.map((one) => namedSystem(one, io.cwd)));
-  const userSystems = subjects.map((one) => ({ typed: one.typed, system: requireMachines(one) }));
+  const subjects = await Promise.all(specifiers.map((specifier) => namedSystem(specifier, io.cwd)));
+  const userSystems = subjects.map((subject) => ({
+    typed: subject.typed,
+    system: requireMachines(subject),
+  }));
   const out = await reportFolder(flags.out, 'own', io);
   const page = join(out, 'index.html');
   const data = join(out, 'data.json');
@@ -65,8 +68,8 @@ export async function compareOwn(
     userSystemsPage({ systems: specifiers, cells, checks, command, explored }),
     io,
   );
-  const verdict = worst([...checks.map((one) => one.verdict), ...cells.map(verdictOf)]);
-  const found = {
+  const verdict = worst([...checks.map((check) => check.verdict), ...cells.map(verdictOf)]);
+  const results = {
     systems: specifiers,
     verdict,
     cells: cells.map(({ shown: _, ...cell }) => cell),
@@ -74,14 +77,14 @@ export async function compareOwn(
   };
   await writeText(
     data,
-    `${JSON.stringify({ counterpoint: 'comparison', version: 1, ...found })}\n`,
+    `${JSON.stringify({ counterpoint: 'comparison', version: 1, ...results })}\n`,
     io,
   );
-  if (json) io.out(jsonDocument({ page, data, quick, ...found }));
+  if (json) io.out(jsonDocument({ page, data, quick, ...results }));
   else {
     const pageNote = `The page: ${page}${out === flags.out ? '' : `. ${otherReportNote(flags.out)}`}`;
     io.out(
-      `${paint('dim', command, io.hasColour)}\n\n${comparisonText(found, io)}${scenarioNotes(userSystems, io)}${wrapText(pageNote, io.width)}`,
+      `${paint('dim', command, io.hasColour)}\n\n${comparisonText(results, io)}${scenarioNotes(userSystems, io)}${wrapText(pageNote, io.width)}`,
     );
   }
   return exitCodeByVerdict[verdict];
@@ -100,22 +103,22 @@ function measure(
 ): Measurements {
   const line = statusLine(io, json);
   const size = quick ? 'quick' : 'usual';
-  const parts = userSystems.length * (comparedPresets.length + 1);
+  const taskCount = userSystems.length * (comparedPresets.length + 1);
   const cells: FaultCellWithRun[] = [];
   const checks: CheckWithCounterexample[] = [];
   const show = (task: string, isNew: boolean): void =>
-    line.show(() => `${progressBar((cells.length + checks.length) / parts)} ${task}`, isNew);
+    line.show(() => `${progressBar((cells.length + checks.length) / taskCount)} ${task}`, isNew);
   try {
-    for (const [index, one] of userSystems.entries())
+    for (const [index, userSystem] of userSystems.entries())
       try {
         for (const preset of comparedPresets) {
-          show(`${one.typed}: ${presetDescription(preset)}`, true);
-          cells.push(measureFaults(one, preset, runs[size]));
+          show(`${userSystem.typed}: ${presetDescription(preset)}`, true);
+          cells.push(measureFaults(userSystem, preset, runCounts[size]));
         }
-        show(`${one.typed}: the checker`, true);
+        show(`${userSystem.typed}: the checker`, true);
         checks.push(
-          checkUserSystem(one, maxStates[size], (distinct) =>
-            show(`${one.typed}: ${formatCount(distinct)} states`, false),
+          checkUserSystem(userSystem, maxStates[size], (distinct) =>
+            show(`${userSystem.typed}: ${formatCount(distinct)} states`, false),
           ),
         );
       } catch (error) {
@@ -145,7 +148,9 @@ function verdictOf({ violated }: FaultCell): Verdict {
 }
 
 function worst(verdicts: readonly Verdict[]): Verdict {
-  return (['violated', 'unknown'] as const).find((one) => verdicts.includes(one)) ?? 'holds';
+  return (
+    (['violated', 'unknown'] as const).find((verdict) => verdicts.includes(verdict)) ?? 'holds'
+  );
 }
 
 interface ComparisonResults {

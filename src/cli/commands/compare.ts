@@ -1,4 +1,4 @@
-/** `compare`: writes the comparison report and its data, and prints the results that differ from their claims. */
+/** `compare`: writes the comparison report and its data, and prints the results that differ from the expected ones. */
 import { dirname, join } from 'node:path';
 import { UserError } from '../../index.ts';
 import { validateSelection } from '../../studies/compare.ts';
@@ -38,14 +38,14 @@ export async function compareCommand(
   io: Io,
 ): Promise<ExitCode> {
   const { quick = false, full = false, json = false, set = {} } = flags;
-  if (systems.some((one) => isModule(one) || isWorkflowFile(one))) {
+  if (systems.some((name) => isModule(name) || isWorkflowFile(name))) {
     if (Object.keys(set).length > 0)
       throw new UserError(
         '--set applies only to `compare deployment` and `compare orders`; leave it out for modules',
       );
     if (full)
       throw new UserError('--full applies only to the built-in studies; leave it out for modules');
-    const study = systems.find((one) => standaloneStudies.includes(one));
+    const study = systems.find((name) => standaloneStudies.includes(name));
     if (study !== undefined)
       throw new UserError(
         `"${study}" is a study, not a system, and cannot be compared with one; run it alone: ${io.calledAs} compare ${study}`,
@@ -53,7 +53,7 @@ export async function compareCommand(
     const { compareOwn } = await import('./compare-own.ts');
     return compareOwn(systems, flags, io);
   }
-  // An unknown name is reported with the most similar one, before any work.
+  // Rejects an unknown name before any work starts, and suggests the closest match.
   const pageNames = systems.length === 0 ? startPagesOf(quick, full) : pagesOf(systems);
   validateSelection({ systems, quick, full, assumptions: set });
   const out = await reportFolder(flags.out, systems, io);
@@ -65,18 +65,18 @@ export async function compareCommand(
   const write = async (finishedPages: Comparison['pages']): Promise<void> => {
     for (const { file, html } of finishedPages) await writeText(join(out, file), html, io);
   };
-  const explorers = new Set<string>();
-  const explore = async (explored: readonly string[]): Promise<void> => {
-    const missing = explored.filter((name) => !explorers.has(name));
-    for (const name of missing) explorers.add(name);
-    const all = await Promise.all(missing.map((name) => namedSystem(name, io.cwd)));
-    await writeExplorers(all, out, io);
+  const writtenExplorers = new Set<string>();
+  const writeMissingExplorers = async (explored: readonly string[]): Promise<void> => {
+    const missing = explored.filter((name) => !writtenExplorers.has(name));
+    for (const name of missing) writtenExplorers.add(name);
+    const subjects = await Promise.all(missing.map((name) => namedSystem(name, io.cwd)));
+    await writeExplorers(subjects, out, io);
   };
   const writeEarly = async (finishedPages: Comparison['pages']): Promise<void> => {
     await write(finishedPages);
     if (!json) io.err(`${io.isLive ? '\r\u001b[K' : ''}The first page is ready: ${pages[0]}\n`);
     // Writes the explorer pages now rather than at the end, while the workers keep the other cores busy.
-    await explore(reportSystems);
+    await writeMissingExplorers(reportSystems);
   };
   const comparison = await runComparison(
     systems,
@@ -89,7 +89,7 @@ export async function compareCommand(
     await makeFolder(dirname(join(out, file)), io);
     await writeText(join(out, file), text, io);
   }
-  await explore(comparison.explored);
+  await writeMissingExplorers(comparison.explored);
   await writeText(data, `${JSON.stringify(comparison.data)}\n`, io);
   const { cells, isEqual } = comparison;
   if (json) io.out(jsonDocument({ page: pages[0], pages, data, quick, isEqual, cells }));
@@ -123,7 +123,7 @@ async function runComparison(
 ): Promise<Comparison> {
   const line = taskProgressLine(io, json);
   const threads = studyThreads();
-  const all: CompareOptions = {
+  const fullReportOptions: CompareOptions = {
     frontPage: true,
     elsewhere: threads.start,
     doneElsewhere: threads.progress,
@@ -134,7 +134,7 @@ async function runComparison(
     return await compare({
       ...options,
       explorer: true,
-      ...(systems.length === 0 ? all : { systems }),
+      ...(systems.length === 0 ? fullReportOptions : { systems }),
       progress: line.show,
     });
   } finally {

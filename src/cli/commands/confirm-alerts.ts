@@ -45,7 +45,7 @@ export function confirmAlerts(
     .all()
     .filter(({ values }) => values.some((value) => value !== null));
   const series = new SeriesStore();
-  for (const one of scraped) series.put(one);
+  for (const scrapedSeries of scraped) series.put(scrapedSeries);
   watchSeries(series, rules, everyMs, horizonMs, { version: version.startsWith('2') ? 2 : 3 });
   const times = Array.from(
     { length: Math.floor(horizonMs / everyMs) + 1 },
@@ -65,18 +65,22 @@ export function confirmAlerts(
   });
   const folder = mkdtempSync(join(tmpdir(), 'counterpoint-alerts-'));
   try {
-    const names = [join(folder, 'rules.yml')];
-    writeFileSync(names[0] as string, JSON.stringify({ groups: rules.map(portableGroup) }));
-    const input = scraped.map((one) => ({
-      series: seriesText(one.labels),
-      values: valuesText(one, everyMs),
+    const ruleFiles = [join(folder, 'rules.yml')];
+    writeFileSync(ruleFiles[0] as string, JSON.stringify({ groups: rules.map(portableGroup) }));
+    const input = scraped.map((scrapedSeries) => ({
+      series: seriesText(scrapedSeries.labels),
+      values: valuesText(scrapedSeries, everyMs),
     }));
     const interval = `${everyMs}ms`;
     const tests = [{ interval, input_series: input, promql_expr_test: assertions }];
     const file = join(folder, 'test.yml');
     // Fixes the evaluation order of the groups, which promtool would otherwise vary between runs.
     const order = rules.map(({ name }) => name);
-    const testFile = { rule_files: names, evaluation_interval: interval, group_eval_order: order };
+    const testFile = {
+      rule_files: ruleFiles,
+      evaluation_interval: interval,
+      group_eval_order: order,
+    };
     writeFileSync(file, JSON.stringify({ ...testFile, tests }));
     const difference = runPromtool(file);
     const common = { tool: 'promtool', version, times: times.length } as const;

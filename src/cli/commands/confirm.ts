@@ -12,7 +12,7 @@ export interface Confirmation {
   readonly reason?: string;
   /** Spin's state count, excluding its extra state before an initial state is chosen. */
   readonly distinct?: number;
-  /** The time that Spin reports, without compiling. */
+  /** The verification time that Spin reports, excluding compilation. */
   readonly seconds?: number;
   /** Spin's verdict on each exported property. */
   readonly properties: readonly { readonly name: string; readonly verdict: 'holds' | 'violated' }[];
@@ -43,20 +43,23 @@ export function compareWithSpin(
 ): Confirmation {
   const checkedProperty = (name: string) =>
     result.properties.find((property) => property.name === name);
-  const isLate = ({ name }: ExportedProperty): boolean =>
+  const dependsOnLateTimers = ({ name }: ExportedProperty): boolean =>
     checkedProperty(name)?.reason === 'late timers';
   // Skip these properties: Spin searches the same states, so it also misses what follows a starved timeout.
-  const late = model.properties.filter(isLate);
+  const lateTimerProperties = model.properties.filter(dependsOnLateTimers);
   const leftOut = [
     ...model.leftOut,
-    ...late.map(({ name }) => ({ name, reason: 'it depends on what follows a timeout' })),
+    ...lateTimerProperties.map(({ name }) => ({
+      name,
+      reason: 'it depends on what follows a timeout',
+    })),
   ];
   const common = { tool: 'spin', version, leftOut } as const;
   if (outcome.kind === 'unknown')
     return { ...common, agreed: null, reason: outcome.reason, properties: [] };
   const distinct = outcome.stored - model.extraStates;
   const properties = model.properties
-    .filter((property) => !isLate(property))
+    .filter((property) => !dependsOnLateTimers(property))
     .map((property) => ({ name: property.name, verdict: verdictOf(property, outcome) }));
   const differences: string[] = [];
   if (outcome.gaveUp !== undefined) differences.push(outcome.gaveUp);
@@ -68,9 +71,9 @@ export function compareWithSpin(
     const checked = checkedProperty(name);
     // Our `unknown` (the goal may lie outside the bounds) matches Spin's `violated`: both mean that the goal is not
     // reached within the bounds.
-    const isOpen =
+    const isUnreachedInBoth =
       checked?.kind === 'reachable' && checked.reason === 'bounds' && verdict === 'violated';
-    if (checked?.verdict !== verdict && !isOpen)
+    if (checked?.verdict !== verdict && !isUnreachedInBoth)
       differences.push(`${name} is ${verdict} in Spin and ${checked?.verdict} in this check`);
   }
   const agreed = differences.length === 0;

@@ -76,7 +76,7 @@ export async function demoCommand({ out }: DemoArguments, io: Io): Promise<ExitC
 /** Only a page that this command wrote may be replaced. */
 async function assertReplaceable(out: string, io: Io): Promise<void> {
   if (!(await exists(out, io))) return;
-  const before = await readFile(resolve(io.cwd, out), 'utf8').catch(() => '');
-  if (!before.trimEnd().endsWith(pageMarker))
+  const existingText = await readFile(resolve(io.cwd, out), 'utf8').catch(() => '');
+  if (!existingText.trimEnd().endsWith(pageMarker))
     throw new UserError(`${out} already exists; name another file with --out`);
 }

@@ -143,15 +143,15 @@ export async function exportOf(
     );
   if (workflow !== undefined) return { from: workflowModule(typed, workflow), name: 'system' };
   if (module !== undefined) return { from: resolve(cwd, loadedAs), name: 'system' };
-  const parts = [
+  const entryPoints = [
     ['../../protocols/index', await import('../../protocols/index.ts')],
     ['../../patterns/index', await import('../../patterns/index.ts')],
     ['../../protocols/calibration/index', await import('../../protocols/calibration/index.ts')],
   ] as const;
-  for (const [part, exported] of parts)
+  for (const [modulePath, exported] of entryPoints)
     for (const [name, value] of Object.entries(exported))
       if (value === system) {
-        const file = new URL(`${part}${extname(import.meta.url)}`, import.meta.url);
+        const file = new URL(`${modulePath}${extname(import.meta.url)}`, import.meta.url);
         return { from: fileURLToPath(file), name };
       }
   throw new Error(`invariant broken: no part of this package exports ${typed}`);
@@ -191,7 +191,7 @@ async function isRunFile(specifier: string, { cwd }: Io): Promise<boolean> {
   )
     return false;
   return stat(resolve(cwd, specifier)).then(
-    (found) => found.isFile(),
+    (stats) => stats.isFile(),
     () => false,
   );
 }

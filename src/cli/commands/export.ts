@@ -54,9 +54,13 @@ function exportText(
   file: string,
   io: Io,
 ): string {
-  const more = extraStates === 0 ? '' : ', plus one for Spin, before an initial state is chosen';
+  const extraStateNote =
+    extraStates === 0 ? '' : ', plus one for Spin, before an initial state is chosen';
   return [
-    wrapText(`Written to ${file}: a model with ${formatCount(distinct)} states${more}.`, io.width),
+    wrapText(
+      `Written to ${file}: a model with ${formatCount(distinct)} states${extraStateNote}.`,
+      io.width,
+    ),
     ...leftOut.map(({ name, reason }) => wrapText(`Left out: ${name}; ${reason}.`, io.width)),
   ].join('');
 }

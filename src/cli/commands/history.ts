@@ -53,12 +53,18 @@ export async function historyCommand(
       ...(maxSteps === undefined ? {} : { maxSteps }),
       where: (index) => `${source} line ${lines[index]}`,
     });
-    const seen =
+    const visibleFailedOperation =
       result.explanation &&
       seenDespiteFailure(operations, failed, namedModel.model, result.explanation);
     const quoted =
-      result.verdict === 'violated' && !seen && quotedNumber(operations, namedModel.model);
-    const hint = seen ? describeHint(seen) : quoted ? quotedNumberHint(quoted, history) : undefined;
+      result.verdict === 'violated' &&
+      !visibleFailedOperation &&
+      quotedNumber(operations, namedModel.model);
+    const hint = visibleFailedOperation
+      ? describeHint(visibleFailedOperation)
+      : quoted
+        ? quotedNumberHint(quoted, history)
+        : undefined;
     if (json) io.out(jsonDocument(historyJson(result, hint)));
     else io.out(historyText(result, history, hint, path, flags, io));
     return exitCodeByVerdict[result.verdict];
@@ -74,7 +80,7 @@ function describeHint({ operation, line }: FailedOperation): string {
 }
 
 function quotedNumberHint({ number, quoted, plain }: QuotedNumber, history: History): string {
-  const lineOf = (one: Operation) => history.lines[history.operations.indexOf(one)];
+  const lineOf = (operation: Operation) => history.lines[history.operations.indexOf(operation)];
   return `the operation of line ${lineOf(quoted)} has "${number}", a string, and that of line ${lineOf(plain)} has ${number}, a number, which are different values; the history holds if numbers in quotes are meant as numbers, so write them without quotes`;
 }
 
@@ -101,13 +107,13 @@ function historyText(
   io: Io,
 ): string {
   const { width, hasColour, calledAs } = io;
-  const description = ['history', path, '--model', flags.model as string];
-  if (flags.keyed !== undefined) description.push(flags.keyed ? '--keyed' : '--no-keyed');
-  if (flags.maxSteps !== undefined) description.push('--max-steps', String(flags.maxSteps));
-  const numbers = new Map(operations.map((operation, index) => [operation, lines[index]]));
-  const lineOf = (operation: Operation): string => String(numbers.get(operation) ?? '');
+  const args = ['history', path, '--model', flags.model as string];
+  if (flags.keyed !== undefined) args.push(flags.keyed ? '--keyed' : '--no-keyed');
+  if (flags.maxSteps !== undefined) args.push('--max-steps', String(flags.maxSteps));
+  const lineByOperation = new Map(operations.map((operation, index) => [operation, lines[index]]));
+  const lineOf = (operation: Operation): string => String(lineByOperation.get(operation) ?? '');
   return [
-    `${paint('dim', `${calledAs} ${shellCommand(description)}`, hasColour)}\n\n`,
+    `${paint('dim', `${calledAs} ${shellCommand(args)}`, hasColour)}\n\n`,
     wrapText(describeCounts(result, operations, failed.length), width, 0, 2),
     wrapText(paintVerdict(result.verdict, describeVerdict(result), hasColour), width, 0, 2),
     result.explanation === undefined ? '' : explanationText(result.explanation, lineOf, io),
@@ -117,11 +123,11 @@ function historyText(
 
 function describeCounts(
   { model, partitions, steps }: HistoryResult,
-  all: readonly Operation[],
+  operations: readonly Operation[],
   failed: number,
 ): string {
-  const pendingCount = all.filter(isPending).length;
-  const parts = [`${model}: ${pluralize(all.length, 'operation')}`];
+  const pendingCount = operations.filter(isPending).length;
+  const parts = [`${model}: ${pluralize(operations.length, 'operation')}`];
   if (failed > 0) parts.push(`${failed} more failed`);
   if (pendingCount > 0) parts.push(`${pendingCount} of them without a response`);
   if (partitions.length > 1) parts.push(`${partitions.length} keys`);
@@ -138,7 +144,9 @@ function describeVerdict(result: HistoryResult): string {
     case 'violated':
       return `violated: not linearizable, no order explains every response${keySuffix(explanation)}`;
     case 'unknown': {
-      const undecidedCount = partitions.filter((one) => one.verdict === 'unknown').length;
+      const undecidedCount = partitions.filter(
+        (partition) => partition.verdict === 'unknown',
+      ).length;
       const keysNote =
         partitions.length > 1
           ? ` with ${undecidedCount} of ${partitions.length} keys undecided`
@@ -156,7 +164,10 @@ function keySuffix(explanation: Explanation | undefined): string {
   return explanation?.key === undefined ? '' : ` of key ${formatValue(explanation.key)}`;
 }
 
-/** The number of operations printed from the end of the longest legal order, where the cause shows. */
+/**
+ * The number of operations printed from the end of the longest legal order, where the cause of the violation is
+ * visible.
+ */
 const maxOperationsShown = 12;
 
 function explanationText(
@@ -170,10 +181,10 @@ function explanationText(
     describeOperation(operation),
   ];
   const last = linearization.slice(-maxOperationsShown);
-  const left = linearization.length - last.length;
+  const omittedCount = linearization.length - last.length;
   const rows = [
     ...last.map(({ operation, state }, index) => [
-      String(left + index + 1),
+      String(omittedCount + index + 1),
       ...rowOf(operation),
       truncatedState(formatValue(state)),
     ]),

@@ -6,7 +6,7 @@ import { exists } from '../files/reading.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { wrapText } from '../output/layout.ts';
 
-/** The examples to copy. The package ships the docs too. */
+/** The examples to copy. The published package includes `docs/`, so this path also exists there. */
 const examplesFolder = new URL('../../../docs/examples/', import.meta.url);
 
 /** The example program for each name, and the name of its system. Other names get the default. */
@@ -38,7 +38,9 @@ export async function initCommand(name: string, io: Io): Promise<ExitCode> {
   const program = Object.hasOwn(examplePrograms, name) ? examplePrograms[name] : undefined;
   const { file, system: systemName } = program ?? defaultProgram;
   const [system, test] = await Promise.all(
-    [`${file}.ts`, `${file}.test.ts`].map((one) => readFile(new URL(one, examplesFolder), 'utf8')),
+    [`${file}.ts`, `${file}.test.ts`].map((fileName) =>
+      readFile(new URL(fileName, examplesFolder), 'utf8'),
+    ),
   );
   await writeText(files[0], `${system}`.replace(`name: '${systemName}'`, `name: '${name}'`), io);
   await writeText(files[1], `${test}`.replace(`'./${file}.ts'`, `'./${name}.ts'`), io);

@@ -34,7 +34,9 @@ export async function labCommand(
   flags: LabArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const name = Object.keys(labs).find((one) => one === number || one.startsWith(`${number}-`));
+  const name = Object.keys(labs).find(
+    (labName) => labName === number || labName.startsWith(`${number}-`),
+  );
   if (name === undefined)
     throw new UserError(
       `there is no lab "${number}"; the labs are ${Object.keys(labs).join(', ')}`,
@@ -108,8 +110,8 @@ async function findSubmissions(paths: readonly string[], io: Io): Promise<readon
  */
 async function findSubmissionFiles(folder: string, io: Io): Promise<readonly string[]> {
   const ignore = ['**/node_modules/**', '**/__MACOSX/**'];
-  const found = await glob('**/*', { cwd: resolve(io.cwd, folder), ignore });
-  const files = found.sort().map((file) => join(folder, file));
+  const relativePaths = await glob('**/*', { cwd: resolve(io.cwd, folder), ignore });
+  const files = relativePaths.sort().map((file) => join(folder, file));
   if (!files.some(isModule)) throw new UserError(`${folder} contains no .ts or .js file`);
   for (const file of files)
     if (!isModule(file)) io.err(`Skipped, not a .ts or .js file: ${file}\n`);

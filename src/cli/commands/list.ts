@@ -32,10 +32,12 @@ export async function listCommand(
   flags: ListArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const all = specifier === undefined || groupNames.includes(specifier);
+  const listsAllSystems = specifier === undefined || groupNames.includes(specifier);
   if (flags.picture !== undefined)
-    await drawMachines(all ? undefined : specifier, flags.picture, io);
-  const listed = (all ? builtInSystems() : [await loadListedSystem(specifier, io)]).map(entryOf);
+    await drawMachines(listsAllSystems ? undefined : specifier, flags.picture, io);
+  const listed = (listsAllSystems ? builtInSystems() : [await loadListedSystem(specifier, io)]).map(
+    entryOf,
+  );
   const faults = Object.entries(presets).map(([name, { description }]) => ({ name, description }));
   if (flags.json === true) io.out(jsonDocument({ systems: listed, presets: faults }));
   else if (specifier === undefined) io.out(overview(listed, io));
@@ -102,8 +104,8 @@ function entryOf(system: AnySystem | AnyTransitionSystem) {
 function parametersOf(system: AnySystem | AnyTransitionSystem) {
   const specs: ParameterSpecs = system.parameters ?? {};
   const defaults = system.kind === 'system' ? instantiate(system).parameters : {};
-  return Object.entries(specs).map(([name, flags]) => {
-    const spec = specificationOf(flags);
+  return Object.entries(specs).map(([name, declaration]) => {
+    const spec = specificationOf(declaration);
     return {
       name,
       default: defaults[name] ?? spec.default,
@@ -129,12 +131,12 @@ function rangeOf({
  */
 function overview(entries: readonly Entry[], io: Io): string {
   const listed = entries.filter((entry) => entry.variantOf === null && !isCalibration(entry));
-  const longest = Math.max(...listed.map(({ name }) => name.length));
+  const nameWidth = Math.max(...listed.map(({ name }) => name.length));
   const rows = listed.map(({ name, description }) => {
     const variants = entries.filter(({ variantOf }) => variantOf === name).length;
     const variantNote = variants === 0 ? '' : ` (+${variants})`;
-    const maxWidth = io.width - longest - 2 - variantNote.length;
-    return `${name.padEnd(longest)}  ${truncate(description ?? '', maxWidth)}${variantNote}\n`;
+    const maxWidth = io.width - nameWidth - 2 - variantNote.length;
+    return `${name.padEnd(nameWidth)}  ${truncate(description ?? '', maxWidth)}${variantNote}\n`;
   });
   const calibrationCount = entries.filter(isCalibration).length;
   const line = (text: string): string => wrapText(text, io.width, 0, 2);
@@ -159,8 +161,8 @@ interface DescribedItem {
   readonly description: string | null;
 }
 
-function namesText(title: string, all: readonly DescribedItem[], io: Io): string {
-  const rows = all.map(({ name, description }) => [name, description ?? '']);
+function namesText(title: string, items: readonly DescribedItem[], io: Io): string {
+  const rows = items.map(({ name, description }) => [name, description ?? '']);
   return `${heading(title, io)}${section('', rows, io)}`;
 }
 
@@ -177,9 +179,9 @@ function entryText(entry: Entry, io: Io): string {
     ),
     section(
       'parameters',
-      parameters.map((one) => [
-        `${one.name}=${String(one.default)}`,
-        [describeRange(one), one.description]
+      parameters.map((parameter) => [
+        `${parameter.name}=${String(parameter.default)}`,
+        [describeRange(parameter), parameter.description]
           .filter((text) => text !== '' && text !== null)
           .join('; '),
       ]),

@@ -57,11 +57,14 @@ export async function partsCommand(
   const blocks = blocksOf(shard, question.asked);
   const existingBlocks = new Set(await parts.present());
   const missing = blocks.filter((block) => !existingBlocks.has(block));
-  const compute = async (numbers: readonly number[], onBlock: Parts['write']): Promise<void> => {
-    const runs = numbers.reduce((sum, one) => sum + blockRunCount(one, question.asked), 0);
+  const compute = async (
+    blockNumbers: readonly number[],
+    onBlock: Parts['write'],
+  ): Promise<void> => {
+    const runs = blockNumbers.reduce((sum, block) => sum + blockRunCount(block, question.asked), 0);
     const line = progressLine(runs, json, io);
     const collect = blockCollector(parts.header, onBlock);
-    const slices = numbers.flatMap((block) => blockSlices(block, question.asked));
+    const slices = blockNumbers.flatMap((block) => blockSlices(block, question.asked));
     const progress = async (slice: Slice): Promise<void> => {
       line.progress(slice);
       await collect(slice);
@@ -127,10 +130,10 @@ function blockSlices(block: number, requested: number): readonly RunRange[] {
   }));
 }
 
-function isSameBlock(stored: Block, repeated: Block): boolean {
+function isSameBlock(stored: Block, recomputed: Block): boolean {
   const results = ({ digest, verdicts, outcomes, properties, violations }: Block): string =>
     JSON.stringify([digest, verdicts, outcomes, properties, violations]);
-  return results(stored) === results(repeated);
+  return results(stored) === results(recomputed);
 }
 
 /** Collects slices of runs by block, and calls `onBlock` once a block has all its runs. */
@@ -143,7 +146,7 @@ function blockCollector(
     const block = Math.floor(((slice.runs[0]?.index ?? 1) - 1) / blockSize);
     const slices = [...(slicesByBlock.get(block) ?? []), slice];
     slicesByBlock.set(block, slices);
-    const runs = slices.reduce((sum, one) => sum + one.runs.length, 0);
+    const runs = slices.reduce((sum, collectedSlice) => sum + collectedSlice.runs.length, 0);
     if (runs < blockRunCount(block, question.asked)) return;
     slicesByBlock.delete(block);
     await onBlock(block, blockOf(slices, properties));

@@ -47,30 +47,38 @@ export async function manyCommand(
   if (trace !== undefined) await assertWritable(trace, io);
   const options = await optionsOf(flags, io);
   rejectManagedCrash(subject, system, options, crashedNodes(options.faults ?? []));
-  const other = flags.against === undefined ? undefined : await namedSystem(flags.against, io.cwd);
-  const otherSystem = other && requireMachines(other);
-  const line = progressLine(runs * (other === undefined ? 1 : 2), json, io);
+  const otherSubject =
+    flags.against === undefined ? undefined : await namedSystem(flags.against, io.cwd);
+  const otherSystem = otherSubject && requireMachines(otherSubject);
+  const line = progressLine(runs * (otherSubject === undefined ? 1 : 2), json, io);
   const workers = io.hasThreads ? (flags.workers ?? defaultWorkers(runs)) : 1;
-  const simulate = (one: AnySystem, { typed }: NamedSystem): Promise<readonly Slice[]> =>
-    collectSlices({ system: one, typed, options, workers, progress: line.progress }, io);
+  const simulate = (
+    simulatedSystem: AnySystem,
+    { typed }: NamedSystem,
+  ): Promise<readonly Slice[]> =>
+    collectSlices(
+      { system: simulatedSystem, typed, options, workers, progress: line.progress },
+      io,
+    );
   let slices: readonly Slice[];
-  let others: readonly Slice[] = [];
+  let otherSlices: readonly Slice[] = [];
   try {
     slices = await simulate(system, subject);
     // After Ctrl-C the other system is not run at all.
     const isComplete = slices.reduce((sum, slice) => sum + slice.runs.length, 0) === runs;
-    if (isComplete && other && otherSystem) others = await simulate(otherSystem, other);
+    if (isComplete && otherSubject && otherSystem)
+      otherSlices = await simulate(otherSystem, otherSubject);
   } finally {
     line.end();
   }
   const summary = withReportedVerdict(summaryOf(system, options, slices));
   const comparison =
     otherSystem &&
-    (others.length === 0
+    (otherSlices.length === 0
       ? null
       : {
-          many: withReportedVerdict(summaryOf(otherSystem, options, others)),
-          differences: differencesOf(slices, others),
+          many: withReportedVerdict(summaryOf(otherSystem, options, otherSlices)),
+          differences: differencesOf(slices, otherSlices),
         });
   const file =
     trace === undefined
@@ -95,7 +103,7 @@ export async function manyCommand(
   );
   const verdicts = [summary.verdict];
   if (comparison !== undefined) verdicts.push(comparison?.many.verdict ?? 'unknown');
-  const worst = (['violated', 'unknown'] as const).find((one) => verdicts.includes(one));
+  const worst = (['violated', 'unknown'] as const).find((verdict) => verdicts.includes(verdict));
   return exitCodeByVerdict[worst ?? 'holds'];
 }
 
@@ -113,12 +121,12 @@ export async function optionsOf(flags: ManyArguments, io: Io): Promise<ManyOptio
   };
 }
 
-/** The default number of threads. Starting a thread takes a second, as long as a few hundred runs. */
+/** The default number of threads. Starting a thread takes about a second, the cost of a few hundred runs. */
 function defaultWorkers(runs: number): number {
   return runs < 500 ? 1 : availableParallelism();
 }
 
-/** Shows how many runs are done, and how long the rest takes. */
+/** Shows the number of completed runs and the estimated time remaining. */
 export function progressLine(total: number, json: boolean, io: Io) {
   const line = statusLine(io, json);
   const startedAt = performance.now();
@@ -163,7 +171,7 @@ function reproduceCommand({ typed }: NamedSystem, flags: ManyArguments, io: Io):
   return `${io.calledAs} ${shellCommand(args)}`;
 }
 
-/** The command that shows one of the runs. */
+/** The command that replays the run with this seed and prints its trace. */
 function singleRunCommand(
   { typed }: NamedSystem,
   flags: ManyArguments,

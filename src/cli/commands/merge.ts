@@ -24,13 +24,13 @@ export async function mergeCommand(
   const total = new Total(question, properties);
   for (const block of blocks) total.add(await read(block));
   const summary = withReportedVerdict(total.summary());
-  const count = Math.ceil(question.asked / blockSize);
+  const blockCount = Math.ceil(question.asked / blockSize);
   const storedBlocks = new Set(blocks);
-  const missing = Array.from({ length: count }, (_, block) => block).filter(
+  const missing = Array.from({ length: blockCount }, (_, block) => block).filter(
     (block) => !storedBlocks.has(block),
   );
-  if (missing.length > 0) io.err(`${describeMissingBlocks(missing, count, folder)}\n`);
-  const argsFor = (seed: string, extraArguments: readonly string[]): string =>
+  if (missing.length > 0) io.err(`${describeMissingBlocks(missing, blockCount, folder)}\n`);
+  const commandFor = (seed: string, extraArguments: readonly string[]): string =>
     `${io.calledAs} ${shellCommand(['run', typed, '--seed', seed, ...extraArguments, ...situation])}`;
   io.out(
     json
@@ -39,8 +39,8 @@ export async function mergeCommand(
           summary,
           undefined,
           {
-            command: argsFor(String(question.seed), ['--runs', String(question.asked)]),
-            repeat: (seed) => `${argsFor(seed, [])} --story`,
+            command: commandFor(String(question.seed), ['--runs', String(question.asked)]),
+            repeat: (seed) => `${commandFor(seed, [])} --story`,
             trace: undefined,
             file: undefined,
           },

@@ -103,7 +103,9 @@ export async function replayCommand(
 
 /** `replay --recorded`: prints the file without executing it, so the verdict for the current code is `unknown`. */
 function showRecorded(path: string, file: RunFile, flags: ReplayArguments, io: Io): ExitCode {
-  const option = (['export', 'story', 'against'] as const).find((one) => flags[one] !== undefined);
+  const option = (['export', 'story', 'against'] as const).find(
+    (flag) => flags[flag] !== undefined,
+  );
   if (option !== undefined)
     throw new UserError(`--${option} needs to execute the run; leave out --recorded`);
   if (failsChecksum(file))

@@ -22,18 +22,18 @@ export async function runCheck(
     line.show(() => checkProgress(progress, seconds(), request));
   try {
     if (!io.hasThreads) return await checkInMainThread(request, show, io);
-    // A check with `--save` must not be interrupted in order to move it to a thread.
+    // A check with `--save` starts in a worker thread, since it must not be interrupted to move it there.
     const isStaged = request.isDefault === true && (await stagesOf(subject)) !== undefined;
     const mayBeSmall = request.save === undefined && !isStaged;
     const quickResult = mayBeSmall ? await checkIfSmall(request, subject) : undefined;
     if (quickResult !== undefined) return quickResult;
-    const found = await checkInThread(request, {
+    const response = await checkInThread(request, {
       progress: show,
       stage: (stage) => line.show(() => stageSummary(stage), true),
       onInterrupt: (stop) => io.onInterrupt(stop),
     });
-    if (!('memorySpentAt' in found)) return found;
-    const result = outOfMemoryResult(request, subject, found.memorySpentAt);
+    if (!('memorySpentAt' in response)) return response;
+    const result = outOfMemoryResult(request, subject, response.memorySpentAt);
     return { result, seconds: Math.round(seconds() * 1000) / 1000, stop: 'memory' };
   } finally {
     line.end();
@@ -63,7 +63,7 @@ async function checkInMainThread(
 function outOfMemoryResult(
   request: CheckRequest,
   { system }: NamedSystem,
-  last: Progress,
+  lastProgress: Progress,
 ): CheckResult {
   const isAbstract = system.kind === 'transition-system';
   const instance = isAbstract ? undefined : instantiate(system, request.parameters);
@@ -79,9 +79,9 @@ function outOfMemoryResult(
     scope: instance && timing && scopeUnder(timing, request.scope, instance).scope,
     verdict: 'unknown',
     complete: false,
-    distinct: last.distinct,
-    generated: last.generated,
-    depth: last.depth,
+    distinct: lastProgress.distinct,
+    generated: lastProgress.generated,
+    depth: lastProgress.depth,
     levels: [],
     outside: 0,
     bounds: [],

@@ -60,7 +60,9 @@ export async function runCommand(
   const { seed } = flags;
   if (seed === undefined)
     throw new UserError('a run needs a seed, so that it can be repeated; try --seed 1');
-  const requests = (flags.crash ?? []).map((one) => parseCrashRequest(one, flags.for));
+  const requests = (flags.crash ?? []).map((crashPoint) =>
+    parseCrashRequest(crashPoint, flags.for),
+  );
   if (flags.for !== undefined && requests.length === 0)
     throw new UserError(
       `--for ${flags.for} sets the downtime of a crashed node, but no node crashes; add --crash NODE@before:1:MESSAGE`,
@@ -93,13 +95,15 @@ function crashesOf(requests: readonly CrashRequest[]): readonly CrashFault[] {
 function validateRunsOptions(flags: RunArguments, requests: readonly CrashRequest[]): void {
   if (flags.runs === undefined) {
     const option = (['workers', 'against', 'parts', 'shard'] as const).find(
-      (one) => flags[one] !== undefined,
+      (flag) => flags[flag] !== undefined,
     );
     if (option === undefined) return;
     throw new UserError(`--${option} requires --runs, such as --runs 200`);
   }
   validatePartsOptions(flags);
-  const option = (['story', 'picture', 'export'] as const).find((one) => flags[one] !== undefined);
+  const option = (['story', 'picture', 'export'] as const).find(
+    (flag) => flags[flag] !== undefined,
+  );
   if (option !== undefined)
     throw new UserError(
       `--${option} applies to a single run, but --runs is ${flags.runs}; use the seed of one of the runs, such as --seed ${flags.seed}/1`,
@@ -110,7 +114,7 @@ function validateRunsOptions(flags: RunArguments, requests: readonly CrashReques
     );
 }
 
-/** More runs than this need too much memory when a record of each is kept. */
+/** The maximum number of runs without --parts, which is limited by the memory for one record per run. */
 const maxRecords = 1_000_000;
 
 function validatePartsOptions({ runs = 0, parts, shard, against, trace }: RunArguments): void {
@@ -149,8 +153,8 @@ async function singleRun(
   const { settings, faults: plannedFaults } = await faultsOf(system, flags, io);
   const faults = [...plannedFaults, ...crashes];
   rejectManagedCrash(subject, system, runOptionsFromArguments(flags), crashedNodes(faults));
-  const requested = await workloadArgument(flags.workload, io);
-  const options = { seed, ...runOptionsFromArguments(flags), ...requested };
+  const workloadOptions = await workloadArgument(flags.workload, io);
+  const options = { seed, ...runOptionsFromArguments(flags), ...workloadOptions };
   const needsTrace = flags.story === true || exportRequest !== undefined || picture !== undefined;
   const { listener: unhandledListener, unheard } = watchUnhandled(system, options);
   const { listener, alertsOf } = withAlertCollector(unhandledListener);
@@ -229,17 +233,19 @@ function assertCrashPointsReached(
   // A violation ends the run early, so the point could still have occurred.
   if (result.properties.some(({ verdict }) => verdict === 'violated')) return;
   const { node, point } = missed;
-  const requested = point.message ?? point.any ?? '';
+  const requestedMessage = point.message ?? point.any ?? '';
   const isMissed = (fault: Fault): boolean => fault === missed;
-  const rest = faults.filter((fault) => !isMissed(fault));
-  const { trace } = run(system, { ...options, faults: rest, trace: true });
-  const times = new Map<string, number>();
-  for (const { message, nth } of crashPointsOf(trace, node)) times.set(message, nth);
-  const points = [...times].map(([message, nth]) => `${nth > 1 ? `1..${nth}` : '1'}:${message}`);
+  const remainingFaults = faults.filter((fault) => !isMissed(fault));
+  const { trace } = run(system, { ...options, faults: remainingFaults, trace: true });
+  const occurrences = new Map<string, number>();
+  for (const { message, nth } of crashPointsOf(trace, node)) occurrences.set(message, nth);
+  const points = [...occurrences].map(
+    ([message, nth]) => `${nth > 1 ? `1..${nth}` : '1'}:${message}`,
+  );
   const scenarioNote = faults.some(isMissed) ? '' : ` (a fault of scenario ${result.scenario})`;
   throw new UserError(
     `${describeCrash(missed)}${scenarioNote} does not occur in this run; the crash points of ${node} (before or after) ` +
-      `are ${points.join(', ') || 'none'}${times.has(requested) ? '' : `, and none is for ${requested}`}`,
+      `are ${points.join(', ') || 'none'}${occurrences.has(requestedMessage) ? '' : `, and none is for ${requestedMessage}`}`,
   );
 }
 
@@ -257,15 +263,15 @@ async function crashTable(
   io: Io,
 ): Promise<ExitCode> {
   const unsupported = (['trace', 'picture', 'export', 'story', 'faults'] as const).find(
-    (one) => flags[one] !== undefined,
+    (flag) => flags[flag] !== undefined,
   );
   if (unsupported !== undefined || (flags.crash ?? []).length > 1)
     throw new UserError(
       `--crash ${request.node ?? 'all'} makes a table of many runs and cannot be combined with ${unsupported === undefined ? 'a second --crash' : `--${unsupported}`}; name a point, such as ${request.node ?? 'NODE'}@before:1:MESSAGE`,
     );
   const { seed, json = false } = flags;
-  const requested = await workloadArgument(flags.workload, io);
-  const options = { seed, ...runOptionsFromArguments(flags), ...requested };
+  const workloadOptions = await workloadArgument(flags.workload, io);
+  const options = { seed, ...runOptionsFromArguments(flags), ...workloadOptions };
   rejectManagedCrash(subject, system, options, [request.node]);
   const { listener, unheard } = watchUnhandled(system, options);
   const baseline = run(system, { ...options, listener });
@@ -277,9 +283,9 @@ async function crashTable(
   const { rows, of } = await rowsUntilInterrupt(system, crashes, json, io);
   const command = reproduceCommand(subject, flags, baseline.scenario, io);
   const commandFor = (row: CrashRow): string => {
-    const { for: _, ...others } = flags;
+    const { for: _, ...remainingFlags } = flags;
     const crash = { crash: [formatCrashPoint(row)], ...(row.forMs !== null && { for: row.forMs }) };
-    return `${reproduceCommand(subject, { ...others, ...crash }, baseline.scenario, io)} --story`;
+    return `${reproduceCommand(subject, { ...remainingFlags, ...crash }, baseline.scenario, io)} --story`;
   };
   io.out(
     json
@@ -302,7 +308,7 @@ async function rowsUntilInterrupt(
   io: Io,
 ): Promise<{ readonly rows: readonly CrashRow[]; readonly of: number }> {
   const rows: CrashRow[] = [];
-  let all = 0;
+  let totalRows = 0;
   let isStopped = false;
   const line = taskProgressLine(io, json);
   const startedAt = performance.now();
@@ -312,8 +318,8 @@ async function rowsUntilInterrupt(
   try {
     for (const { row, of } of crashRows(system, options)) {
       rows.push(row);
-      all = of;
-      // Each crash point has two rows.
+      totalRows = of;
+      // Each crash point has two rows, without and with a restart. Stops only after the second.
       if (row.forMs === null) continue;
       const horizonHint = of > slowTableRows ? ', fewer with a shorter --horizon' : '';
       // Most tables finish before progress is worth showing.
@@ -327,7 +333,7 @@ async function rowsUntilInterrupt(
     unsubscribe();
     line.end();
   }
-  return { rows, of: all };
+  return { rows, of: totalRows };
 }
 
 /** The command that repeats the run. It names the scenario, even if the user did not. */

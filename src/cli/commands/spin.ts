@@ -13,19 +13,19 @@ export interface SpinResult {
   readonly kind: 'done';
   /** The number of distinct states that Spin stored. */
   readonly stored: number;
-  /** The number of steps, including those to known states. */
+  /** The number of transitions, including those that lead to visited states. */
   readonly transitions: number;
   /** The names of violated assertions. */
   readonly violated: ReadonlySet<string>;
-  /** The time that Spin reports, without compiling. */
+  /** The verification time that Spin reports, excluding compilation. */
   readonly seconds: number;
-  /** Set if the search overflowed the fixed-size tables of the exported model: the reason. */
+  /** The error message, if the search overflowed the fixed-size tables of the exported model. */
   readonly gaveUp?: string;
 }
 
 export interface SpinLimits {
   readonly seconds?: number | undefined;
-  /** Calls `stop` when Spin must end; returns the function that removes the listener. */
+  /** Registers `stop` to be called on Ctrl-C; returns a function that unregisters it. */
   onInterrupt(stop: () => void): () => void;
 }
 
@@ -38,7 +38,7 @@ const compilerFlags = ['-DSAFETY', '-DNOREDUCE', '-w'] as const;
 /** With fewer states, compiling with optimization takes longer than it saves. */
 const minStatesToOptimize = 100_000;
 
-/** The version of Spin. Throws a {@link UserError} where Spin or the C compiler is missing. */
+/** The version of Spin. Throws a {@link UserError} if Spin or the C compiler is missing. */
 export async function spinVersion(): Promise<string> {
   const [spin, gcc] = await Promise.all([
     versionOf('spin', '-V'),
@@ -57,20 +57,20 @@ export async function spinVersion(): Promise<string> {
 /** Compiles and runs the verifier in a temporary folder. */
 export async function runSpin(model: PromelaModel, limits: SpinLimits): Promise<SpinOutcome> {
   const folder = await mkdtemp(join(tmpdir(), 'counterpoint-spin-'));
-  const stop = new AbortController();
-  const unsubscribe = limits.onInterrupt(() => stop.abort('it was interrupted'));
+  const abortController = new AbortController();
+  const unsubscribe = limits.onInterrupt(() => abortController.abort('it was interrupted'));
   const timer =
     limits.seconds === undefined
       ? undefined
       : setTimeout(
-          () => stop.abort('the time limit was reached'),
+          () => abortController.abort('the time limit was reached'),
           Math.max(1, limits.seconds) * 1000,
         );
-  const { signal } = stop;
+  const { signal } = abortController;
   try {
     await writeFile(join(folder, 'model.pml'), model.text);
     await compile('spin', ['-a', 'model.pml'], folder, signal);
-    const memoryMb = Math.min(Math.floor((freemem() / 2 ** 20) * 0.8), megabytesFor(model));
+    const memoryMb = Math.min(Math.floor((freemem() / 2 ** 20) * 0.8), memoryLimitMb(model));
     const vectorSize = Math.max(1024, 256 + 2 * model.stateBytes);
     const optimizationFlag = model.distinct < minStatesToOptimize ? '-O0' : '-O2';
     const flags = [
@@ -81,8 +81,12 @@ export async function runSpin(model: PromelaModel, limits: SpinLimits): Promise<
     ];
     await compile('gcc', [...flags, '-o', 'pan', 'pan.c'], folder, signal);
     const depth = Math.min(model.distinct + 100, maxDepth);
-    const slots = Math.min(30, Math.max(16, Math.ceil(Math.log2(model.distinct * 2))));
-    const outcome = await runVerifier(folder, ['-n', '-c0', `-m${depth}`, `-w${slots}`], signal);
+    const log2HashSlots = Math.min(30, Math.max(16, Math.ceil(Math.log2(model.distinct * 2))));
+    const outcome = await runVerifier(
+      folder,
+      ['-n', '-c0', `-m${depth}`, `-w${log2HashSlots}`],
+      signal,
+    );
     // An incomplete search still counts as a result if Spin has already stored more states than expected.
     const { reason, stored } = outcome;
     if (reason !== undefined && stored <= model.distinct + model.extraStates)
@@ -107,7 +111,7 @@ async function runVerifier(
   let stored: number | undefined;
   let transitions = 0;
   let seconds = 0;
-  let gaveUp: string | undefined;
+  let overflowMessage: string | undefined;
   let reason: string | undefined;
   const { errors } = await execute(join(folder, 'pan'), options, folder, signal, (line) => {
     const assertion = /assertion violated \( \((\w+)\)\(\) \)/.exec(line)?.[1];
@@ -117,12 +121,12 @@ async function runVerifier(
     seconds = matchNumber(/elapsed time ([\d.e+-]+)/, line) ?? seconds;
     if (/MEMLIM|out of memory/.test(line)) reason = 'it ran out of memory';
     if (/max search depth too small/.test(line)) reason = 'its depth limit was reached';
-    gaveUp = /^pan: (.* the tables .*)$/.exec(line)?.[1] ?? gaveUp;
+    overflowMessage = /^pan: (.* the tables .*)$/.exec(line)?.[1] ?? overflowMessage;
   });
   if (signal.aborted) throw signal.reason;
-  if (gaveUp === undefined && stored === undefined && reason === undefined)
+  if (overflowMessage === undefined && stored === undefined && reason === undefined)
     throw new Error(`invariant broken: Spin reported no state count: ${errors}`);
-  const gaveUpField = gaveUp === undefined ? {} : { gaveUp };
+  const overflowField = overflowMessage === undefined ? {} : { gaveUp: overflowMessage };
   return {
     kind: 'done',
     stored: stored ?? 0,
@@ -130,7 +134,7 @@ async function runVerifier(
     violated,
     seconds,
     reason,
-    ...gaveUpField,
+    ...overflowField,
   };
 }
 
@@ -138,14 +142,14 @@ async function runVerifier(
  * Spin's memory limit. It is proportional to the expected state count, so that a wrong model fails before it exhausts
  * the machine's memory.
  */
-function megabytesFor({ distinct, stateBytes }: PromelaModel): number {
+function memoryLimitMb({ distinct, stateBytes }: PromelaModel): number {
   const bytes = 4 * distinct * (2 * stateBytes + 200) + 100 * Math.min(distinct, maxDepth);
   return 512 + Math.ceil(bytes / 2 ** 20);
 }
 
 function matchNumber(pattern: RegExp, line: string): number | undefined {
-  const found = pattern.exec(line)?.[1];
-  return found === undefined ? undefined : Number(found);
+  const matchedText = pattern.exec(line)?.[1];
+  return matchedText === undefined ? undefined : Number(matchedText);
 }
 
 async function compile(
@@ -173,7 +177,7 @@ function execute(
 ): Promise<{ readonly code: number | null; readonly errors: string }> {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
-    // A terminal sends Ctrl-C to all its processes; any that are still running are stopped here.
+    // Ctrl-C in a terminal already reaches child processes; this kills the child if it is still running.
     const kill = (): void => {
       child.kill('SIGKILL');
     };

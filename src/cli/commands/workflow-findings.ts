@@ -40,7 +40,7 @@ export async function findingsCommand(
     flags,
   );
   const singleWorkflow = isSingle && out === undefined ? workflows[0] : undefined;
-  const option = (['undo', 'picture'] as const).find((one) => flags[one] !== undefined);
+  const option = (['undo', 'picture'] as const).find((flag) => flags[flag] !== undefined);
   if (singleWorkflow === undefined && option !== undefined)
     throw new UserError(
       `--${option} is for one workflow${out === undefined ? '' : ', and not for a page'}; leave it out${workflows.length > 1 ? `, or name one, such as ${workflows[0]?.file}` : ''}`,
@@ -48,7 +48,7 @@ export async function findingsCommand(
   for (const path of [out, sarif, picture]) if (path !== undefined) await assertWritable(path, io);
   const command = commandOf(specifiers, flags, io);
   const longest = singleWorkflow?.definition && longestTime(singleWorkflow.definition);
-  const printed = (reports: readonly WorkflowReport[], remarks: readonly string[]): string => {
+  const formatOutput = (reports: readonly WorkflowReport[], remarks: readonly string[]): string => {
     const results = { reports: sortWorstFirst(reports), refused, skipped };
     const [report] = reports;
     if (singleWorkflow === undefined || report === undefined)
@@ -61,13 +61,13 @@ export async function findingsCommand(
             ...(out !== undefined && { page: out }),
           })
         : folderText(results, { command, failOn, remarks }, io);
-    const statesCompensations =
+    const declaresCompensations =
       singleWorkflow.definition === undefined && !isCompositionFile(singleWorkflow.file);
     if (!json)
       return findingsText(
         report,
         results,
-        { command, failOn, remarks, longest, statesCompensations },
+        { command, failOn, remarks, longest, statesCompensations: declaresCompensations },
         io,
       );
     const seconds = Number.isFinite(longest?.seconds) ? longest?.seconds : null;
@@ -81,7 +81,7 @@ export async function findingsCommand(
     });
   };
   const reports = analyseWorkflows(workflows, config, flags, io, (partial) =>
-    io.soFar?.(printed(partial, ['Interrupted: these are the findings so far.'])),
+    io.soFar?.(formatOutput(partial, ['Interrupted: these are the findings so far.'])),
   );
   const results = { reports: sortWorstFirst(reports), refused, skipped };
   const remarks =
@@ -110,13 +110,13 @@ export async function findingsCommand(
     await writeText(sarif, `${JSON.stringify(sarifOf(results), null, 2)}\n`, io);
     remarks.push(`The SARIF log: ${sarif}`);
   }
-  io.out(printed(reports, remarks));
-  return exitOf(results, failOn);
+  io.out(formatOutput(reports, remarks));
+  return exitCodeOf(results, failOn);
 }
 
 /** The exit code of `workflow`, computed the same way for a single file and for a folder. */
-function exitOf({ reports, refused }: WorkflowResults, failOn: FailOn): ExitCode {
-  if (reports.some(({ findings }) => findings.some((one) => fails(one, failOn)))) return 1;
+function exitCodeOf({ reports, refused }: WorkflowResults, failOn: FailOn): ExitCode {
+  if (reports.some(({ findings }) => findings.some((finding) => fails(finding, failOn)))) return 1;
   if (refused.length > 0) return 2;
   return reports.every(({ isComplete }) => isComplete) ? 0 : 3;
 }
@@ -152,7 +152,9 @@ function analyseWorkflows(
           checked: [],
           notChecked: [],
         };
-        const pendingReports = workflows.slice(index + 1).map((one) => report(one, emptyResult));
+        const pendingReports = workflows
+          .slice(index + 1)
+          .map((pendingWorkflow) => report(pendingWorkflow, emptyResult));
         onPartial([
           ...reports,
           report(workflow, { ...emptyResult, findings, distinct: states }),
@@ -212,8 +214,8 @@ function unusedEntries(
   );
   const unused = [
     ...[...names].filter((name) => !tasks.has(name)).map((name) => `the task "${name}"`),
-    ...(config.suppress ?? []).flatMap((one, index) =>
-      used.has(one) ? [] : [`suppress[${index}]`],
+    ...(config.suppress ?? []).flatMap((suppression, index) =>
+      used.has(suppression) ? [] : [`suppress[${index}]`],
     ),
   ];
   return unused.length === 0

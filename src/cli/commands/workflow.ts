@@ -1,5 +1,6 @@
 /**
- * `workflow`: the findings of workflow files, one execution of a definition, or the definition without its template.
+ * `workflow`: reports the findings of workflow files, executes a definition once, or extracts a definition from its
+ * template.
  */
 import { UserError } from '../../index.ts';
 import { workflowChart } from '../../workflows/chart.ts';
@@ -37,7 +38,7 @@ export async function workflowCommand(
   if (flags.case !== undefined && flags.mocks === undefined)
     throw new UserError(`--case ${flags.case} is a test case of --mocks FILE; add that`);
   const codeOption = (['samples', 'initSamples', 'from', 'test'] as const).find(
-    (one) => flags[one],
+    (flag) => flags[flag],
   );
   if (
     codeOption !== undefined &&
@@ -48,7 +49,7 @@ export async function workflowCommand(
     );
   const isPage = out !== undefined && /\.html?$/i.test(out);
   const option = (['input', 'mocks', 'seed', 'out'] as const).find(
-    (one) => flags[one] !== undefined && !(one === 'out' && isPage),
+    (flag) => flags[flag] !== undefined && !(flag === 'out' && isPage),
   );
   if (option === undefined) return findingsCommand(files, flags, io);
   if (files.length > 1 || isPage || (file !== '-' && (await isFolder(file, io.cwd))))
@@ -93,7 +94,7 @@ async function writeDefinition(
   const format = /\.ya?ml$/i.test(out) ? 'yaml' : /\.json$/i.test(out) ? 'json' : undefined;
   if (format === undefined)
     throw new UserError(`--out ${out} must end in .json, .yaml, or .html for a page of findings`);
-  const option = Object.keys(flags).find((one) => one !== 'out');
+  const option = Object.keys(flags).find((flag) => flag !== 'out');
   if (option !== undefined)
     throw new UserError(`--out ${out} only writes the definition; leave out ${flagOf(option)}`);
   await assertWritable(out, io);
@@ -109,19 +110,19 @@ async function executeDefinition(
   io: Io,
 ): Promise<ExitCode> {
   const { input, mocks, case: name, seed = 1, undo = {}, picture, json = false } = flags;
-  const option = (['sarif', 'failOn', 'config'] as const).find((one) => flags[one] !== undefined);
+  const option = (['sarif', 'failOn', 'config'] as const).find((flag) => flags[flag] !== undefined);
   if (option !== undefined)
     throw new UserError(
       `${flagOf(option)} is for findings, and an execution has none; leave it out`,
     );
   compensationsFrom(definition, undo);
   if (picture !== undefined) await assertWritable(picture, io);
-  const data = async (path: string): Promise<Json> =>
+  const readJson = async (path: string): Promise<Json> =>
     parseJson(await readText(path, io), path) as Json;
   const result = await execute(definition, {
     seed,
-    services: mocks === undefined ? answering : mockedServices(await data(mocks), mocks, name),
-    ...(input !== undefined && { input: await data(input) }),
+    services: mocks === undefined ? answering : mockedServices(await readJson(mocks), mocks, name),
+    ...(input !== undefined && { input: await readJson(input) }),
   });
   if (picture !== undefined) {
     const enteredStates = result.events.flatMap(({ type, stateName }) =>

@@ -113,12 +113,12 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     )
     .option('--port <n>', 'default: any free port')
     .option('--out <file>', 'write the whole explorer as one HTML file, which needs no server')
-    .action((system: string, other: string | undefined, flags: ExploreArguments) =>
+    .action((system: string, secondRunFile: string | undefined, flags: ExploreArguments) =>
       finish(
         import('../commands/explore.ts').then((loaded) =>
           loaded.exploreCommand(
             system,
-            { ...flags, ...(other === undefined ? {} : { other }) },
+            { ...flags, ...(secondRunFile === undefined ? {} : { other: secondRunFile }) },
             io,
           ),
         ),

@@ -57,7 +57,7 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
     .option(
       '--crash <point>',
       'a crash point (see below); NODE or all makes a table of all crash points',
-      (text: string, before: readonly string[] = []) => [...before, text],
+      (text: string, previous: readonly string[] = []) => [...previous, text],
     )
     .option(
       '--for <ms>',

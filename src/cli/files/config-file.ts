@@ -28,7 +28,8 @@ const configSchema = (rules: readonly string[]) =>
             reason: nameSchema,
           }),
           v.check(
-            (one) => (one.rule ?? one.file ?? one.state) !== undefined,
+            (suppression) =>
+              (suppression.rule ?? suppression.file ?? suppression.state) !== undefined,
             'limited to a rule, a file or a state',
           ),
         ),
@@ -73,7 +74,7 @@ export async function readConfig(
     throw new UserError(
       `${file} has the unknown field "${unknownKey}"${suggestion(unknownKey, knownKeys)}`,
     );
-  const { compensations = {}, ...others } = parseWithSchema(schema, value, file);
+  const { compensations = {}, ...settings } = parseWithSchema(schema, value, file);
   // valibot's record schema would drop a task named `constructor`.
   const pairs = Object.entries(compensations).map(
     ([task, compensation]) =>
@@ -86,7 +87,7 @@ export async function readConfig(
         ),
       ] as const,
   );
-  return { ...others, file, compensations: new Map(pairs), relativePath };
+  return { ...settings, file, compensations: new Map(pairs), relativePath };
 }
 
 async function nearestConfig(cwd: string): Promise<string | undefined> {

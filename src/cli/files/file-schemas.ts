@@ -32,7 +32,7 @@ const ordinalSchema = v.pipe(
 /** A message, an event or an operation: an object with a type and any other fields. */
 const typedObjectSchema = v.looseObject({ type: nameSchema });
 
-const actingFields = {
+const handlerFields = {
   crashAfter: v.exactOptional(countSchema),
   now: v.exactOptional(numberSchema),
 };
@@ -44,7 +44,7 @@ const decisionSchema = v.variant('type', [
     type: v.literal('deliver'),
     ...messageFields,
     duplicate: v.exactOptional(v.literal(true)),
-    ...actingFields,
+    ...handlerFields,
   }),
   v.strictObject({
     type: v.literal('drop'),
@@ -57,29 +57,29 @@ const decisionSchema = v.variant('type', [
     process: nameSchema,
     timer: stringSchema,
     waitedMs: v.exactOptional(millisecondsSchema),
-    ...actingFields,
+    ...handlerFields,
   }),
   v.strictObject({
     type: v.literal('choose'),
     process: nameSchema,
     event: typedObjectSchema,
-    ...actingFields,
+    ...handlerFields,
   }),
   v.strictObject({
     type: v.literal('invoke'),
     process: nameSchema,
     operation: typedObjectSchema,
-    ...actingFields,
+    ...handlerFields,
   }),
-  v.strictObject({ type: v.literal('durable'), node: nameSchema, ...actingFields }),
-  v.strictObject({ type: v.literal('loseForce'), node: nameSchema, ...actingFields }),
-  v.strictObject({ type: v.literal('failWrite'), node: nameSchema, ...actingFields }),
+  v.strictObject({ type: v.literal('durable'), node: nameSchema, ...handlerFields }),
+  v.strictObject({ type: v.literal('loseForce'), node: nameSchema, ...handlerFields }),
+  v.strictObject({ type: v.literal('failWrite'), node: nameSchema, ...handlerFields }),
   v.strictObject({ type: v.literal('crash'), node: nameSchema }),
   v.strictObject({
     type: v.literal('restart'),
     node: nameSchema,
     tail: countSchema,
-    ...actingFields,
+    ...handlerFields,
   }),
   v.strictObject({ type: v.literal('loseDisk'), node: nameSchema }),
   v.strictObject({ type: v.literal('cut'), links: linksSchema }),
@@ -126,9 +126,10 @@ export const decisionLineSchema = v.strictObject({
   decision: decisionSchema,
 });
 
-function isStates(value: unknown): boolean {
+function isStateNameRecord(value: unknown): boolean {
   return (
-    isRecord(value) && Object.values(value).every((one) => one === null || typeof one === 'string')
+    isRecord(value) &&
+    Object.values(value).every((stateName) => stateName === null || typeof stateName === 'string')
   );
 }
 
@@ -146,7 +147,7 @@ export const footerSchema = v.strictObject({
       outcome: v.exactOptional(stringSchema),
       reason: v.exactOptional(stringSchema),
       // v.record would drop a process named "constructor".
-      states: v.custom<RecordedResult['states']>(isStates, 'an object of state names'),
+      states: v.custom<RecordedResult['states']>(isStateNameRecord, 'an object of state names'),
     }),
   ),
   checksum: v.exactOptional(digestSchema),

@@ -43,10 +43,12 @@ export type WorkloadFile = { readonly operations: Workload } | { readonly worklo
 export async function readWorkload(path: string, context: Place = {}): Promise<WorkloadFile> {
   const source = sourceName(path);
   const value = parseJson(await readText(path, context), source);
-  const singleKind = ['loop', 'operation'].find((one) => isRecord(value) && one in value);
+  const singleKind = ['loop', 'operation'].find((kind) => isRecord(value) && kind in value);
   if (singleKind !== undefined)
     throw new UserError(`${source} is a single ${singleKind}, not a list; wrap it in [ and ]`);
-  const key = isRecord(value) ? ['workload', 'operations'].find((one) => one in value) : undefined;
+  const key = isRecord(value)
+    ? ['workload', 'operations'].find((field) => field in value)
+    : undefined;
   if (!Array.isArray(value) && key === undefined)
     throw new UserError(
       `${source} is ${previewValue(value)}; it must be a list of loops, such as [{"loop":"open","arrivals":{"kind":"poisson","perSecond":10}}], or of operations`,

@@ -41,8 +41,8 @@ export async function findInput(path: string): Promise<string | undefined> {
   const inputs = currentInputs.getStore();
   const target = inputs && (await statOf(path));
   if (inputs === undefined || target?.isFile() !== true) return undefined;
-  const found = await Promise.all(inputs.searches.map((search) => search()));
-  for (const files of [inputs.files, ...found])
+  const discoveredInputs = await Promise.all(inputs.searches.map((search) => search()));
+  for (const files of [inputs.files, ...discoveredInputs])
     for (const [input, name] of files)
       if (input === path || isSameFile(target, await statOf(input))) return name;
   const isRedirected =
@@ -55,12 +55,12 @@ export function statOf(path: string): Promise<BigIntStats | undefined> {
 }
 
 /**
- * Compares files by inode, which sees through links and differently spelt paths. Some network drives report inode 0 for
- * all files; size and modification time are compared there.
+ * Compares files by inode, so that links and different paths to the same file match. Some network drives report inode 0
+ * for all files; size and modification time are compared there.
  */
-export function isSameFile(one: BigIntStats | undefined, other: BigIntStats | undefined): boolean {
-  if (one === undefined || other === undefined || one.ino !== other.ino) return false;
-  return one.ino === 0n
-    ? one.size === other.size && one.mtimeNs === other.mtimeNs
-    : one.dev === other.dev;
+export function isSameFile(left: BigIntStats | undefined, right: BigIntStats | undefined): boolean {
+  if (left === undefined || right === undefined || left.ino !== right.ino) return false;
+  return left.ino === 0n
+    ? left.size === right.size && left.mtimeNs === right.mtimeNs
+    : left.dev === right.dev;
 }

@@ -16,7 +16,7 @@ export function parseJsonLine(text: string, source: string): unknown {
   return parseStrictly(text, source, (_, column) => `column ${column}`);
 }
 
-/** The maximum nesting depth, as in histories. Later processing is recursive. */
+/** The maximum nesting depth, the same as for histories. Later processing is recursive and could overflow the stack. */
 const maxDepth = 500;
 
 function parseStrictly(

@@ -33,12 +33,12 @@ export async function writeNewRunFile(
   const text = runFileText(file);
   for (let number = 1; ; number++) {
     const path = join(folder, `${slug(name)}-${number}.jsonl`);
-    const before = await readFile(resolve(cwd, path), 'utf8').catch((error: unknown) =>
+    const existingText = await readFile(resolve(cwd, path), 'utf8').catch((error: unknown) =>
       isMissing(error) ? undefined : '',
     );
-    if (before === undefined) await writeText(path, text, context);
+    if (existingText === undefined) await writeText(path, text, context);
     // An existing file with identical content, as the same seed produces, is reused.
-    if (before === undefined || before === text) return path;
+    if (existingText === undefined || existingText === text) return path;
   }
 }
 

@@ -101,10 +101,10 @@ export async function readParts(folder: string, context: Place): Promise<Parts> 
 function assertSameRuns(folder: string, stored: PartsHeader, current: PartsHeader): void {
   for (const key of ['release', 'typed', 'options', 'situation'] as const) {
     if (key === 'release' && stored.code === undefined) continue;
-    const [one, other] = [stored[key], current[key]].map(
+    const [storedJson, currentJson] = [stored[key], current[key]].map(
       (value) => JSON.stringify(value) ?? 'none',
     );
-    if (one === other) continue;
+    if (storedJson === currentJson) continue;
     const options = Object.keys({ ...stored.options, ...current.options }) as (keyof ManyOptions)[];
     const option = options.find(
       (name) => JSON.stringify(stored.options[name]) !== JSON.stringify(current.options[name]),

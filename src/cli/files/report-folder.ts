@@ -6,9 +6,9 @@ import { assertWritable, fileReason, writeText } from './files.ts';
 import { exists, type Place } from './reading.ts';
 
 /**
- * Creates the report folder and checks that its files are writable, before any work starts. Throws a
- * {@link UserError} if that would replace a file that `compare` did not write. The file `data` marks a folder as a
- * report, so a stub with only `kind` is written first, in case of Ctrl-C.
+ * Creates the report folder and checks that its files are writable, before any work starts. Throws a {@link UserError}
+ * if that would replace a file that `compare` did not write. The file `data` marks a folder as a report, so a stub with
+ * only `kind` is written first: an interrupted command can then be repeated.
  */
 export async function prepareReport(
   out: string,
@@ -22,12 +22,12 @@ export async function prepareReport(
   for (const file of [...pages, data]) await assertWritable(file, context);
   if (await exists(data, context)) return;
   const { version, systems = [] } = kind;
-  const start = JSON.stringify({
+  const stubJson = JSON.stringify({
     counterpoint: 'comparison',
     version,
     ...(systems.length > 0 && { systems }),
   });
-  await writeText(data, `${start.slice(0, -1)}${incompleteReportSuffix}`, context);
+  await writeText(data, `${stubJson.slice(0, -1)}${incompleteReportSuffix}`, context);
 }
 
 /** The leading fields of a report's data.json. */
@@ -54,9 +54,13 @@ export async function reportFolder(
   systems: readonly string[] | 'own',
   { cwd = '.' }: Place,
 ): Promise<string> {
-  const before = await readFile(resolve(cwd, out, 'data.json'), 'utf8').catch(() => '');
-  const [isReport, version, names = '[]'] = dataPrefixPattern.exec(before) ?? [];
-  if (isReport === undefined || before.endsWith(incompleteReportSuffix) || systems.length === 0)
+  const existingData = await readFile(resolve(cwd, out, 'data.json'), 'utf8').catch(() => '');
+  const [prefixMatch, version, names = '[]'] = dataPrefixPattern.exec(existingData) ?? [];
+  if (
+    prefixMatch === undefined ||
+    existingData.endsWith(incompleteReportSuffix) ||
+    systems.length === 0
+  )
     return out;
   const name = subfolderName(systems);
   const existing = version === '1' ? 'own' : subfolderName(JSON.parse(names));
@@ -81,8 +85,8 @@ export async function makeFolder(out: string, { cwd = '.' }: Place): Promise<voi
 /** Throws if any of the files already exists, unless the folder has a data.json that `compare` wrote. */
 async function assertReplaceable(files: readonly string[], context: Place): Promise<void> {
   const [data = ''] = files;
-  const before = await readFile(resolve(context.cwd ?? '.', data), 'utf8').catch(() => '');
-  if (dataPrefixPattern.test(before)) return;
+  const existingData = await readFile(resolve(context.cwd ?? '.', data), 'utf8').catch(() => '');
+  if (dataPrefixPattern.test(existingData)) return;
   for (const file of files)
     if (await exists(file, context))
       throw new UserError(

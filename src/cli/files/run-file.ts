@@ -1,4 +1,4 @@
-/** Run files: JSON Lines with a header, one decision a line, and a footer. */
+/** Run files: JSON Lines with a header, one decision per line, and a footer. */
 import type { RunFile } from '../../index.ts';
 import { UserError } from '../../model/data/errors.ts';
 import { isRecord } from '../../model/data/schemas.ts';
@@ -45,12 +45,12 @@ export function parseRunFile(text: string, source: string): RunFile {
   const decisions = rest.map((line) =>
     parseWithSchema(decisionLineSchema, parseLine(line), line.what),
   );
-  const end = last && parseLine(last);
-  if (last === undefined || !isRecord(end) || 'decision' in end)
+  const rawFooter = last && parseLine(last);
+  if (last === undefined || !isRecord(rawFooter) || 'decision' in rawFooter)
     throw new UserError(
       `${source} ends without a footer, so it is truncated after ${(last ?? first).number} lines; record it again`,
     );
-  return { header, decisions, footer: parseWithSchema(footerSchema, end, last.what) };
+  return { header, decisions, footer: parseWithSchema(footerSchema, rawFooter, last.what) };
 }
 
 interface Line {
@@ -77,17 +77,17 @@ function parseHeader(line: Line, source: string): RunFile['header'] {
     throw new UserError(
       `${line.what} is not a run file: it starts with ${JSON.stringify(line.text.slice(0, 30))}`,
     );
-  const head = parseLine(line);
-  if (!isRecord(head) || head.counterpoint !== 'run')
+  const rawHeader = parseLine(line);
+  if (!isRecord(rawHeader) || rawHeader.counterpoint !== 'run')
     throw new UserError(
       `${source} is not a run file: its first line is not a header with "counterpoint":"run"; \`run SYSTEM --seed 1 --trace FILE\` writes one`,
     );
-  if (head.version !== 1)
+  if (rawHeader.version !== 1)
     throw new UserError(
-      `${source} uses ${head.version === undefined ? 'no version' : `version ${JSON.stringify(head.version)}`} ` +
+      `${source} uses ${rawHeader.version === undefined ? 'no version' : `version ${JSON.stringify(rawHeader.version)}`} ` +
         'of the run file format; this counterpoint reads version 1',
     );
-  const header = parseWithSchema(headerSchema, head, line.what);
+  const header = parseWithSchema(headerSchema, rawHeader, line.what);
   const { faults, operations, workload } = header;
   if (faults !== undefined) validateFaults(faults, line.what);
   if (operations !== undefined) validateOperations(operations, line.what);

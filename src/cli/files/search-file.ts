@@ -61,9 +61,9 @@ export function openSearchFile(path: string, displayName: string): SearchFile | 
     reject('is not a checkpoint file');
   const end = size - digestBytes;
   const hash = createHash('sha256');
-  for (let at = 0; at < end; at += head.length) {
-    const chunk = head.subarray(0, end - at);
-    read(chunk, at);
+  for (let position = 0; position < end; position += head.length) {
+    const chunk = head.subarray(0, end - position);
+    read(chunk, position);
     hash.update(chunk);
   }
   const digest = Buffer.alloc(digestBytes);
@@ -75,12 +75,12 @@ export function openSearchFile(path: string, displayName: string): SearchFile | 
   return {
     about,
     source() {
-      let at = lineEnd + 1;
+      let position = lineEnd + 1;
       return {
         read(words) {
           const bytes = new Uint8Array(words.buffer, words.byteOffset, words.byteLength);
-          read(bytes, at);
-          at += bytes.length;
+          read(bytes, position);
+          position += bytes.length;
         },
       };
     },
@@ -97,19 +97,19 @@ export class SearchFileWriter {
   readonly #hash: Hash = createHash('sha256');
   readonly #chunk = new Int32Array(chunkWords);
 
-  constructor(path: string, displayName: string, about: CheckIdentity) {
+  constructor(path: string, displayName: string, identity: CheckIdentity) {
     this.#path = path;
     this.#displayName = displayName;
     this.#temporaryPath = `${path}.${randomUUID().slice(0, 8)}.part`;
     this.#file = this.#orThrowUserError(() => openSync(this.#temporaryPath, 'wx'));
-    const line = `${fileMarker}"version":1,"about":${JSON.stringify(about)}}\n`;
+    const line = `${fileMarker}"version":1,"about":${JSON.stringify(identity)}}\n`;
     this.#append(Buffer.from(line));
   }
 
   write(words: Int32Array): void {
-    for (let at = 0; at < words.length; at += chunkWords) {
+    for (let position = 0; position < words.length; position += chunkWords) {
       // The search's memory may be shared, and shared memory cannot be written to a file directly.
-      const part = words.subarray(at, at + chunkWords);
+      const part = words.subarray(position, position + chunkWords);
       this.#chunk.set(part);
       this.#append(new Uint8Array(this.#chunk.buffer, 0, part.byteLength));
     }

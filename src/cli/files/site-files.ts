@@ -14,7 +14,7 @@ export type SiteFiles = ReadonlyMap<string, string | Uint8Array>;
 /** Packs the site into a Brotli archive: one JSON line with each file's path and size, followed by the contents. */
 export function packSite(files: SiteFiles): Uint8Array {
   const contents = [...files.values()].map((content) => Buffer.from(content));
-  const index = [...files.keys()].map((path, at) => [path, contents[at]?.length]);
+  const index = [...files.keys()].map((path, fileIndex) => [path, contents[fileIndex]?.length]);
   // A large compression window deduplicates the libraries that several pages bundle.
   const params = { [constants.BROTLI_PARAM_QUALITY]: 6, [constants.BROTLI_PARAM_LGWIN]: 24 };
   const header = Buffer.from(`${JSON.stringify(index)}\n`);
@@ -44,11 +44,11 @@ export async function assertReport(folder: string, cwd: string): Promise<void> {
 /** Adds a report folder to the site's files, with a link from the report's front page back to the site. */
 export async function withReport(site: SiteFiles, folder: string, cwd: string): Promise<SiteFiles> {
   const files = new Map(site);
-  const from = resolve(cwd, folder);
-  for (const entry of await readdir(from, { recursive: true, withFileTypes: true })) {
+  const reportPath = resolve(cwd, folder);
+  for (const entry of await readdir(reportPath, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue;
     const path = join(entry.parentPath, entry.name);
-    files.set(`report/${relative(from, path).replaceAll('\\', '/')}`, await readFile(path));
+    files.set(`report/${relative(reportPath, path).replaceAll('\\', '/')}`, await readFile(path));
   }
   const backLink =
     '<p class="note"><a href="../index.html">Lessons, labs, playground and manual</a></p>';
@@ -70,7 +70,10 @@ export async function writeFiles(files: SiteFiles, folder: string): Promise<void
 /** Lists the files that the last `site` wrote, so that the next one replaces or removes only those. */
 const manifest = 'counterpoint-site.json';
 
-/** Other files in the folder, such as CNAME or .git, are kept. Throws a {@link UserError} if one would be replaced. */
+/**
+ * Writes the site and keeps unrelated files in the folder, such as CNAME or .git. Throws a {@link UserError} if an
+ * unrelated file would be overwritten.
+ */
 export async function writeSite(files: SiteFiles, out: string, cwd: string): Promise<void> {
   await makeFolder(out, { cwd });
   const folder = resolve(cwd, out);

@@ -74,9 +74,9 @@ function decompress(bytes: Uint8Array, reject: Reject): Uint8Array {
  */
 function detectUtf16(bytes: Uint8Array, reject: Reject): 'utf-16le' | 'utf-16be' | undefined {
   const [first, second, third, fourth] = bytes;
-  const isLittle32 = second === (first === 0xff ? 0xfe : 0) && third === 0 && fourth === 0;
-  const isBig32 = first === 0 && second === 0 && (third === 0xfe || third === 0);
-  if (isLittle32 || isBig32) return reject('is UTF-32 or not a text file; save it as UTF-8');
+  const isUtf32Le = second === (first === 0xff ? 0xfe : 0) && third === 0 && fourth === 0;
+  const isUtf32Be = first === 0 && second === 0 && (third === 0xfe || third === 0);
+  if (isUtf32Le || isUtf32Be) return reject('is UTF-32 or not a text file; save it as UTF-8');
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';
   return undefined;
@@ -102,9 +102,9 @@ function decodeUtf8(bytes: Uint8Array, reject: Reject): string {
     if (isCharacterPrefix(bytes.subarray(at)))
       return reject('ends with an incomplete character: it is truncated, or not UTF-8');
     const byte = bytes[at] ?? 0;
-    const sign = new TextDecoder('windows-1252').decode(bytes.subarray(at, at + 1));
+    const character = new TextDecoder('windows-1252').decode(bytes.subarray(at, at + 1));
     return reject(
-      `is not in UTF-8: line ${line}, byte ${at - lineStart + 1} is 0x${byte.toString(16).toUpperCase()}, which is "${sign}" in Windows-1252; save the file with the encoding UTF-8, or convert it, as in iconv -f WINDOWS-1252 -t UTF-8`,
+      `is not in UTF-8: line ${line}, byte ${at - lineStart + 1} is 0x${byte.toString(16).toUpperCase()}, which is "${character}" in Windows-1252; save the file with the encoding UTF-8, or convert it, as in iconv -f WINDOWS-1252 -t UTF-8`,
     );
   }
 }
@@ -113,21 +113,20 @@ function decodeUtf8(bytes: Uint8Array, reject: Reject): string {
 function firstInvalidByte(bytes: Uint8Array): number {
   const replacementChar = '\uFFFD';
   const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
-  const isReplacedHere = (at: number): boolean =>
-    !startsWith(bytes.subarray(at), [0xef, 0xbf, 0xbd]);
+  const isInvalidAt = (at: number): boolean => !startsWith(bytes.subarray(at), [0xef, 0xbf, 0xbd]);
   let offset = 0;
   let from = 0;
   for (;;) {
     const index = text.indexOf(replacementChar, from);
     if (index < 0) return offset;
     offset += Buffer.byteLength(text.slice(from, index));
-    if (isReplacedHere(offset)) return offset;
+    if (isInvalidAt(offset)) return offset;
     offset += 3;
     from = index + 1;
   }
 }
 
-/** Whether these are the first bytes of one character. */
+/** Whether the bytes are an incomplete UTF-8 sequence. */
 function isCharacterPrefix(bytes: Uint8Array): boolean {
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes, { stream: true }) === '';

@@ -30,7 +30,7 @@ export async function findWorkflowFiles(
   isExcluded: (path: string) => boolean,
   seen = new Set<string>(),
 ): Promise<readonly FoundFile[]> {
-  const found: FoundFile[] = [];
+  const files: FoundFile[] = [];
   const visit = async (path: string, name: string | undefined): Promise<string | undefined> => {
     const realPath = await realpath(resolve(cwd, path));
     const info = await stat(realPath);
@@ -40,7 +40,8 @@ export async function findWorkflowFiles(
       if (name !== undefined && generatedFolders.test(name))
         return 'a hidden or generated folder; name it to have it read';
       seen.add(realPath);
-      for (const entry of (await readdir(realPath)).sort()) await attempt(join(path, entry), entry);
+      for (const entry of (await readdir(realPath)).sort())
+        await tryVisit(join(path, entry), entry);
       return undefined;
     }
     if (!info.isFile() || binaryFile.test(path)) return undefined;
@@ -56,25 +57,25 @@ export async function findWorkflowFiles(
     if (detection.is === 'skipped') return detection.reason;
     if (isExcluded(path)) return 'excluded by the config file';
     seen.add(realPath);
-    found.push(detection.is === 'template' ? { path, references: detection.references } : { path });
+    files.push(detection.is === 'template' ? { path, references: detection.references } : { path });
     return undefined;
   };
-  const attempt = async (path: string, name: string | undefined): Promise<void> => {
+  const tryVisit = async (path: string, name: string | undefined): Promise<void> => {
     try {
       const skipped = await visit(path, name);
-      if (skipped !== undefined) found.push({ path, skipped });
+      if (skipped !== undefined) files.push({ path, skipped });
     } catch (error) {
       if (!(error instanceof Error && 'code' in error)) throw error;
       // An unreadable file named like a workflow is kept, so that reading it later reports an error.
-      found.push(
+      files.push(
         isNamedWorkflow(path) && !isExcluded(path)
           ? { path }
           : { path, skipped: fileReason(error) },
       );
     }
   };
-  await attempt(folder, undefined);
-  return found;
+  await tryVisit(folder, undefined);
+  return files;
 }
 
 /**
@@ -93,7 +94,7 @@ function decodeLeniently(bytes: Uint8Array, path: string): string {
 
 export async function isFolder(path: string, cwd: string): Promise<boolean> {
   return stat(resolve(cwd, path)).then(
-    (found) => found.isDirectory(),
+    (stats) => stats.isDirectory(),
     () => false,
   );
 }

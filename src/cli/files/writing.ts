@@ -1,4 +1,4 @@
-/** The only module that writes files. Writes are atomic, and never overwrite an input of the running command. */
+/** Writes output files atomically, and never overwrites an input of the running command. */
 import { randomUUID } from 'node:crypto';
 import { access, constants, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
@@ -7,8 +7,8 @@ import { findInput } from './inputs.ts';
 import { errorCode, fileReason, isMissing, type Place } from './reading.ts';
 
 /**
- * Writes a temporary file next to the file and renames it, so that a full disk or an interruption leaves the
- * old file unchanged. Throws a {@link UserError} with the reason if it fails.
+ * Writes to a temporary file in the same folder and renames it, so that a full disk or an interruption leaves the old
+ * file unchanged. Throws a {@link UserError} with the reason if it fails.
  */
 export async function writeText(path: string, text: string, { cwd = '.' }: Place): Promise<void> {
   await assertNotInput(resolve(cwd, path), path);
@@ -32,7 +32,7 @@ async function replaceFile(path: string, text: string): Promise<void> {
   if (existing !== undefined && !existing.isFile()) return writeFile(path, text);
   // For a link, its target is replaced and the link is kept.
   const target = existing === undefined ? path : await realpath(path);
-  // A random suffix rather than the pid, which containers that share the folder may have in common.
+  // Uses a random suffix, since processes in different containers that share the folder can have the same pid.
   const temporaryPath = `${target}.${randomUUID().slice(0, 8)}.part`;
   const file = await open(temporaryPath, 'wx', existing?.mode).catch((error: unknown) => {
     // The user may be allowed to write the file but not its folder.

@@ -27,7 +27,7 @@ interface AlertDetails {
   readonly expectations?: readonly ExpectationResult[];
 }
 
-/** `complete` is false if Ctrl-C came before all runs were made. */
+/** The output of `alerts --json`. `complete` is false if Ctrl-C interrupted the runs. */
 export function alertJson(figures: AlertFigures, details: AlertDetails) {
   const { startMs, endMs, horizonMs, historyMs, alerts, mistakes, mapping, analysis } = figures;
   const { acted, confirmation, expectations = [] } = details;
@@ -78,7 +78,7 @@ export function alertText(
     items.length === 0
       ? ''
       : `${paragraph(`${title}:`)}${items.map((item) => wrapText(item, io.width, 2, 2)).join('')}`;
-  const [alerts, pages] = [alertTable(figures), notificationTable(figures)];
+  const [alerts, notifications] = [alertTable(figures), notificationTable(figures)];
   const isSimulated = alerts.rows.length > 0;
   return [
     `${paint('dim', command, io.hasColour)}\n`,
@@ -87,8 +87,8 @@ export function alertText(
     isSimulated ? table(alerts.head, alerts.rows, io) : '',
     isSimulated ? paragraph(describeFalseAlarms(figures)) : '',
     ...explanations(figures).map(section),
-    pages.rows.length === 0 ? '' : table(pages.head, pages.rows, io),
-    isSimulated ? paragraph(pages.note) : '',
+    notifications.rows.length === 0 ? '' : table(notifications.head, notifications.rows, io),
+    isSimulated ? paragraph(notifications.note) : '',
     acted === undefined ? '' : remediationText(acted, io),
     confirmation === undefined ? '' : confirmationText(confirmation, io),
     expectations

@@ -55,21 +55,23 @@ export function counterexampleText(
 
 /** A liveness counterexample is a lasso: a path followed by a cycle. */
 function lassoText(path: Counterexample, steps: number, width: number): readonly string[] {
-  const from = 'header' in path ? path.header.loopsFrom : path.loopsFrom;
+  const cycleStart = 'header' in path ? path.header.loopsFrom : path.loopsFrom;
   // An execution that stops, or in which only time advances, repeats no step.
-  if (from === undefined || from >= steps) return [];
+  if (cycleStart === undefined || cycleStart >= steps) return [];
   const cycle =
-    from + 1 === steps ? `step ${steps} repeats` : `steps ${from + 1} to ${steps} repeat`;
+    cycleStart + 1 === steps
+      ? `step ${steps} repeats`
+      : `steps ${cycleStart + 1} to ${steps} repeat`;
   return [wrapText(`From here on ${cycle} forever.`, width)];
 }
 
 /** Keeps the first lines and the last ones, which show how the trace ends. */
 function elideMiddle(lines: readonly string[]): readonly string[] {
   const tailLines = 6;
-  const left = lines.length - maxShortTraceLines + 1;
+  const omittedCount = lines.length - maxShortTraceLines + 1;
   return [
     ...lines.slice(0, maxShortTraceLines - tailLines - 1),
-    `  ... ${left} more lines ...`,
+    `  ... ${omittedCount} more lines ...`,
     ...lines.slice(-tailLines),
   ];
 }
@@ -84,7 +86,7 @@ function counterexampleLines(
     return statePathLines(path, width);
   const { initial, steps } = path;
   const { describe, properties } = system;
-  const description = properties.find((one) => one.name === name)?.description;
+  const description = properties.find((property) => property.name === name)?.description;
   const lines = [
     wrapText(`At first ${describe(initial)}.`, width),
     '\n',

@@ -95,7 +95,9 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
       `${describeStateCounts(result)}, ${seconds} s${describeSymmetry(result)}${describeReduction(result)}${describeOutOfBounds(result)}${describeCollisionRisk(result)}${describeKeyOrder(result)}`,
       width,
     ),
-    ...alsoChecked.map((one) => wrapText(describeOtherConfigurations(one), width)),
+    ...alsoChecked.map((configuration) =>
+      wrapText(describeOtherConfigurations(configuration), width),
+    ),
     '\n',
     propertyTable(result.properties, io),
     ...undecidedNote(result, details),
@@ -122,17 +124,17 @@ function describeSystem(
   { system: name, parameters }: CheckResult,
   system: CheckDetails['system'],
 ): string {
-  const all = Object.entries(parameters);
-  if (all.length <= maxListedParameters)
-    return all.length === 0 ? name : `${name}, ${formatSettings(parameters)}`;
+  const entries = Object.entries(parameters);
+  if (entries.length <= maxListedParameters)
+    return entries.length === 0 ? name : `${name}, ${formatSettings(parameters)}`;
   const defaults =
     system.kind === 'transition-system'
       ? parameterValues(system.parameters ?? {}, {}, name)
       : instantiate(system).parameters;
-  const changed = all.filter(([key, value]) => value !== defaults[key]);
+  const changed = entries.filter(([key, value]) => value !== defaults[key]);
   if (changed.length === 0) return `${name}, default parameters`;
-  const rest = changed.length < all.length ? ', otherwise default parameters' : '';
-  return `${name}, ${formatSettings(Object.fromEntries(changed))}${rest}`;
+  const defaultsNote = changed.length < entries.length ? ', otherwise default parameters' : '';
+  return `${name}, ${formatSettings(Object.fromEntries(changed))}${defaultsNote}`;
 }
 
 function describeOtherConfigurations({
@@ -148,12 +150,12 @@ function undecidedNote(
   { verdict, complete, properties, distinct }: CheckResult,
   { canGoOn, io }: CheckDetails,
 ): readonly string[] {
-  const unknownCount = properties.filter((one) => one.verdict === 'unknown').length;
+  const unknownCount = properties.filter((property) => property.verdict === 'unknown').length;
   if (verdict !== 'violated' || complete || unknownCount === 0 || !canGoOn) return [];
-  const rest = unknownCount === 1 ? 'the property that is' : 'the properties that are';
+  const propertyPhrase = unknownCount === 1 ? 'the property that is' : 'the properties that are';
   // The state space beyond a violation is often infinite, so the suggested command has a budget.
   const budget = 10 ** Math.max(4, Math.ceil(Math.log10(distinct)) + 1);
-  const advice = `To check ${rest} still unknown, fix this violation first, or add --counterexamples 2 --max-states ${budget}.`;
+  const advice = `To check ${propertyPhrase} still unknown, fix this violation first, or add --counterexamples 2 --max-states ${budget}.`;
   return ['\n', wrapText(advice, io.width)];
 }
 
@@ -255,8 +257,13 @@ function skippedNote(
 ): readonly string[] {
   const note = (reason: string, names: readonly string[]): readonly string[] =>
     names.length === 0 ? [] : ['\n', wrapText(`${reason}: ${names.join(', ')}.`, io.width)];
-  const all = (system.properties ?? []) as readonly Pick<CheckedProperty, 'name' | 'kind'>[];
-  const unchecked = all.filter(({ name }) => !result.properties.some((one) => one.name === name));
+  const declaredProperties = (system.properties ?? []) as readonly Pick<
+    CheckedProperty,
+    'name' | 'kind'
+  >[];
+  const unchecked = declaredProperties.filter(
+    ({ name }) => !result.properties.some((property) => property.name === name),
+  );
   if (stages.length > 0) {
     const isProved = (name: string) =>
       stages.some(({ verdict, properties }) => verdict === 'holds' && properties.includes(name));

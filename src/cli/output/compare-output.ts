@@ -1,4 +1,6 @@
-/** The output of `compare`: the findings, the numbers that differ from their claims, and where the pages are. */
+/**
+ * The output of `compare`: the findings, the results that differ from the expected values, and the paths of the pages.
+ */
 
 import { contradictsClaim, matchSummary } from '../../reports/page/cells.ts';
 import type { Cell, Comparison } from '../../studies/index.ts';
@@ -23,7 +25,7 @@ export function compareText(
 ): string {
   const { width, hasColour } = io;
   const contradicting = cells.filter(contradictsClaim);
-  const [first = '', ...others] = pages;
+  const [firstPage = '', ...otherPages] = pages;
   const sections = [
     `${paint('dim', command, hasColour)}\n`,
     findings.length === 0
@@ -31,15 +33,15 @@ export function compareText(
       : findings.map(({ title }) => wrapText(`- ${title}.`, width, 0, 2)).join(''),
     contradicting.length === 0
       ? ''
-      : table(['not as claimed', 'claim', 'found'], contradicting.map(unequalRow), io),
+      : table(['not as claimed', 'claim', 'found'], contradicting.map(mismatchRow), io),
     matchSummary(cells)
       .map((line) => wrapText(`${line}.`, width))
       .join(''),
     protocols === undefined ? '' : protocolText(protocols, io),
     [
-      wrapText(`Open ${paint('bold', first, hasColour)}`, width),
+      wrapText(`Open ${paint('bold', firstPage, hasColour)}`, width),
       // One path per line, so that terminals make it clickable.
-      ...others.map((page) => `     ${page}\n`),
+      ...otherPages.map((page) => `     ${page}\n`),
       wrapText(`Data ${data}`, width),
     ].join(''),
   ];
@@ -91,7 +93,7 @@ function countsTable(cells: readonly Cell[], io: Io): string {
   return table(['figure', 'as claimed'], rows, io);
 }
 
-function unequalRow({ figure, what, claim, found }: Cell): readonly string[] {
+function mismatchRow({ figure, what, claim, found }: Cell): readonly string[] {
   return [`${figure}: ${what}`, claim, found];
 }
 

@@ -4,7 +4,7 @@ import type { Io } from '../io.ts';
 import { pluralize } from './formatting.ts';
 import { table, wrapText } from './layout.ts';
 
-/** The file for the counterexample with that number: FILE, then FILE-2 with the same extension, and so on. */
+/** The file path for the counterexample at a zero-based index: FILE, then FILE-2 with the same extension, and so on. */
 export function numberedPath(path: string, index: number): string {
   if (index === 0) return path;
   const extension = /\.[^./\\]+$/.exec(path)?.[0] ?? '';
@@ -15,14 +15,15 @@ export function otherCounterexamples(
   { properties }: CheckResult,
   { trace, io }: { readonly trace: string | undefined; readonly io: Io },
 ): readonly string[] {
-  const all = properties.flatMap(({ name, verdict, counterexample, counterexamples }) =>
-    verdict !== 'violated' || counterexample === undefined
-      ? []
-      : (counterexamples ?? []).map((path) => ({ name, path })),
+  const allCounterexamples = properties.flatMap(
+    ({ name, verdict, counterexample, counterexamples }) =>
+      verdict !== 'violated' || counterexample === undefined
+        ? []
+        : (counterexamples ?? []).map((path) => ({ name, path })),
   );
-  const others = all.slice(1);
-  if (others.length === 0) return [];
-  const rows = others.map(({ name, path }, index) => [
+  const additionalCounterexamples = allCounterexamples.slice(1);
+  if (additionalCounterexamples.length === 0) return [];
+  const rows = additionalCounterexamples.map(({ name, path }, index) => [
     name,
     pluralize(lengthOf(path), 'step'),
     lastStep(path),
@@ -33,7 +34,7 @@ export function otherCounterexamples(
   return [
     '\n',
     wrapText(
-      `${pluralize(others.length, 'more counterexample')}, each the shortest for its kind of last step:`,
+      `${pluralize(additionalCounterexamples.length, 'more counterexample')}, each the shortest for its kind of last step:`,
       io.width,
     ),
     table(headings.slice(0, tableRows[0]?.length ?? 0), tableRows, io),

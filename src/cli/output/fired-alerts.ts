@@ -16,18 +16,18 @@ const isMonitor = (process: ProcessView): boolean =>
   process.up && ['scrape', 'firing'].every((field) => Object.hasOwn(process.context ?? {}, field));
 
 /** Wraps a listener so that it also collects alerts. `alertsOf` is undefined for a system without a monitor. */
-export function withAlertCollector(other: Listener) {
+export function withAlertCollector(innerListener: Listener) {
   const fired: FiredAlert[] = [];
   const listener: Listener = {
-    ...other,
+    ...innerListener,
     effect(effect, node, atUs) {
-      other.effect?.(effect, node, atUs);
+      innerListener.effect?.(effect, node, atUs);
       if (effect.type !== 'mark') return;
       const alert = (effect.data as { readonly alert?: unknown } | null | undefined)?.alert;
       if (typeof alert !== 'string') return;
       if (effect.name === 'alerted')
         fired.push({ alert, firedAtMs: atUs / 1000, resolvedAtMs: null });
-      const lastIndex = fired.findLastIndex((one) => one.alert === alert);
+      const lastIndex = fired.findLastIndex((firedAlert) => firedAlert.alert === alert);
       if (effect.name === 'resolved' && lastIndex >= 0)
         fired[lastIndex] = { ...(fired[lastIndex] as FiredAlert), resolvedAtMs: atUs / 1000 };
     },

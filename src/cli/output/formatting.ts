@@ -22,7 +22,7 @@ export function notEvaluatedNote(
 ): string {
   const names = (properties as readonly { readonly name: string }[])
     .map(({ name }) => name)
-    .filter((name) => !verdicts.some((one) => one.name === name));
+    .filter((name) => !verdicts.some((propertyVerdict) => propertyVerdict.name === name));
   if (names.length === 0) return '';
   return `\n${wrapText(`Not evaluated in a run (use check): ${names.join(', ')}.`, width)}`;
 }
@@ -52,16 +52,16 @@ export function describeCheckVerdict(
   stage?: StageResult,
 ): string {
   const { verdict, complete, scope, timing, fairness, properties, assumptions = [] } = result;
-  const sizes = stage === undefined ? '' : ` with ${stage.description},`;
+  const stageClause = stage === undefined ? '' : ` with ${stage.description},`;
   const scopeClause =
     scope === undefined
       ? ''
-      : `${sizes} within ${describeScope(scope).replaceAll(' <= ', `${nonBreakingSpace}<=${nonBreakingSpace}`)}`;
+      : `${stageClause} within ${describeScope(scope).replaceAll(' <= ', `${nonBreakingSpace}<=${nonBreakingSpace}`)}`;
   const fairnessClause = fairness === undefined ? '' : `; fairness: ${fairness}`;
   const conditions = `${timing === undefined ? '' : `, ${timing} timing`}${fairnessClause}`;
   const assumptionClause =
     assumptions.length === 0 ? '' : `, assuming that ${assumptions.join(' and that ')}`;
-  const others =
+  const assumptionNote =
     assumptionClause === ''
       ? ''
       : `; verdicts without a counterexample are given${assumptionClause.slice(1)}`;
@@ -69,7 +69,7 @@ export function describeCheckVerdict(
     case 'holds':
       return `holds in every reachable state${scopeClause}${conditions}${assumptionClause}${result.safetyOnly ? '; safety properties only' : ''}${vacuityNote(properties)}`;
     case 'violated':
-      return `violated${scopeClause}${conditions}${complete ? others : '; the search stopped there'}`;
+      return `violated${scopeClause}${conditions}${complete ? assumptionNote : '; the search stopped there'}`;
     case 'unknown':
       if (
         complete &&

@@ -35,20 +35,20 @@ export function fuzzJson(result: FuzzResult, violations: readonly SavedViolation
     strategies: result.strategies,
     verdict,
     properties,
-    violations: violations.map((one) => ({
-      property: one.property,
-      strategy: one.strategy,
-      seed: one.seed,
-      parameters: one.parameters,
-      file: one.file,
-      faults: one.faults,
-      operations: one.operations ?? null,
-      ...(one.workload === undefined ? {} : { workload: one.workload }),
-      ...(one.error === undefined ? {} : { error: one.error }),
-      decisions: one.decisions,
-      foundInRun: one.foundInRun,
-      inRuns: one.inRuns,
-      shrunk: one.shrunk,
+    violations: violations.map((violation) => ({
+      property: violation.property,
+      strategy: violation.strategy,
+      seed: violation.seed,
+      parameters: violation.parameters,
+      file: violation.file,
+      faults: violation.faults,
+      operations: violation.operations ?? null,
+      ...(violation.workload === undefined ? {} : { workload: violation.workload }),
+      ...(violation.error === undefined ? {} : { error: violation.error }),
+      decisions: violation.decisions,
+      foundInRun: violation.foundInRun,
+      inRuns: violation.inRuns,
+      shrunk: violation.shrunk,
     })),
     coverage,
   };
@@ -71,18 +71,23 @@ export function fuzzText(
   const { command, io } = details;
   const { width, hasColour } = io;
   const { system, scenario, parameters, seed } = result;
-  const set = formatSettings(parameters);
+  const settings = formatSettings(parameters);
   const scenarioNote = scenario === undefined ? '' : `, scenario ${scenario}`;
   return [
     `${paint('dim', command, hasColour)}\n\n`,
-    wrapText(`${system}${scenarioNote}, seed ${seed}${set === '' ? '' : `, ${set}`}`, width, 0, 2),
+    wrapText(
+      `${system}${scenarioNote}, seed ${seed}${settings === '' ? '' : `, ${settings}`}`,
+      width,
+      0,
+      2,
+    ),
     wrapText(paintVerdict(result.verdict, describeVerdict(result), hasColour), width),
     ...truncationText(result, width),
     ...strategiesText(result, width),
     '\n',
     propertyTable(result.properties, io),
     notEvaluatedNote(details.system, result.properties, width),
-    ...violations.flatMap((one) => violationText(one, result, details)),
+    ...violations.flatMap((violation) => violationText(violation, result, details)),
     '\n',
     ...coverageText(result, io),
   ].join('');
@@ -121,39 +126,41 @@ function describeVerdict({ verdict, properties, runs, violations }: FuzzResult):
 }
 
 function violationText(
-  one: SavedViolation,
+  violation: SavedViolation,
   { runs, parameters }: FuzzResult,
   details: Details,
 ): readonly string[] {
   const { width } = details.io;
-  const { from, to } = one.shrunk;
-  const hasOperations = one.operations !== undefined || one.workload !== undefined;
-  const generatedParameters = Object.entries(one.parameters).filter(
+  const { from, to } = violation.shrunk;
+  const hasOperations = violation.operations !== undefined || violation.workload !== undefined;
+  const generatedParameters = Object.entries(violation.parameters).filter(
     ([name, value]) => parameters[name] !== value,
   );
   const scenarioNote =
     generatedParameters.length === 0
       ? ''
       : ` with ${formatSettings(Object.fromEntries(generatedParameters))}`;
-  const strategy = one.strategy === 'faults' ? '' : ` (${one.strategy})`;
+  const strategy = violation.strategy === 'faults' ? '' : ` (${violation.strategy})`;
   const operations = hasOperations ? `, ${pluralize(to.operations, 'operation')}` : '';
   return [
     '\n',
     wrapText(
-      `${one.property}: first in run ${one.foundInRun}${strategy}${scenarioNote}, in ${one.inRuns} of ${pluralize(runs, 'run')}. Shrunk from ${pluralize(from.faults, 'fault')} and ${pluralize(from.decisions, 'decision')} to ${pluralize(to.faults, 'fault')}${operations} and ${pluralize(one.decisions.length, 'decision')}:`,
+      `${violation.property}: first in run ${violation.foundInRun}${strategy}${scenarioNote}, in ${violation.inRuns} of ${pluralize(runs, 'run')}. Shrunk from ${pluralize(from.faults, 'fault')} and ${pluralize(from.decisions, 'decision')} to ${pluralize(to.faults, 'fault')}${operations} and ${pluralize(violation.decisions.length, 'decision')}:`,
       width,
     ),
-    ...one.faults.map((fault) => wrapText(`- ${faultClause(fault)}`, width, 2, 2)),
-    `${one.story.trimEnd()}\n`,
-    ...(one.error === undefined ? [] : [wrapText(`Then it throws: ${one.error}`, width)]),
+    ...violation.faults.map((fault) => wrapText(`- ${faultClause(fault)}`, width, 2, 2)),
+    `${violation.story.trimEnd()}\n`,
+    ...(violation.error === undefined
+      ? []
+      : [wrapText(`Then it throws: ${violation.error}`, width)]),
     '\n',
-    inspectionHints({ file: one.file, command: details.command }, details.io),
+    inspectionHints({ file: violation.file, command: details.command }, details.io),
     'Regression test:\n\n',
-    regressionTest(one, details),
+    regressionTest(violation, details),
   ];
 }
 
-/** The number of names that are listed; the others are counted. */
+/** The maximum number of unreached states, transitions and marks that are listed by name; the rest are only counted. */
 const maxListedNames = 8;
 
 function coverageText({ coverage }: FuzzResult, io: Io): readonly string[] {
@@ -170,7 +177,7 @@ function coverageText({ coverage }: FuzzResult, io: Io): readonly string[] {
     ),
     ...marks.never.map((name) => `mark ${name}`),
   ];
-  const rest =
+  const overflowNote =
     unreached.length > maxListedNames
       ? [`and ${unreached.length - maxListedNames} more (--json has all)`]
       : [];
@@ -178,7 +185,7 @@ function coverageText({ coverage }: FuzzResult, io: Io): readonly string[] {
     table(['machine', 'states reached', 'transitions taken'], rows, io),
     marks.total === 0 ? '' : wrapText(`Marks: ${formatRatio(marks)}.`, io.width),
     unreached.length === 0 ? '' : '\nNever reached:\n',
-    ...[...unreached.slice(0, maxListedNames), ...rest].map((name) =>
+    ...[...unreached.slice(0, maxListedNames), ...overflowNote].map((name) =>
       wrapText(`- ${name}`, io.width, 2, 2),
     ),
   ];

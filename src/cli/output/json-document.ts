@@ -1,4 +1,4 @@
-/** The one document that `--json` prints. */
+/** Serializes the single JSON document that `--json` prints. */
 
 /** Increases when a field is removed or changes its meaning. New fields do not change it. */
 const formatVersion = 1;

@@ -9,7 +9,7 @@ export function gradeText(grade: Grade, width: number): string {
   const { title, requirements, error } = grade;
   const heading = `${title}\n${score(grade)} points\n\n`;
   if (error !== undefined) return heading + wrapText(error, width);
-  return heading + requirements.map((one) => requirementText(one, width)).join('');
+  return heading + requirements.map((requirement) => requirementText(requirement, width)).join('');
 }
 
 /** Formats one submission as a line with its score and failed requirements, or its error, which names the file. */

@@ -1,4 +1,4 @@
-/** Text on a terminal of any width: tables, wrapped sentences, colours. */
+/** Formats text for a terminal of any width: tables, word wrapping and colours. */
 import Table from 'cli-table3';
 import type { Verdict } from '../../index.ts';
 import type { Io } from '../io.ts';
@@ -34,10 +34,10 @@ export function table(
     fullRows.some((row) => (row[column] ?? '') !== '');
   const head = fullHead?.filter(hasContent);
   const rows = fullRows.map((row) => row.filter(hasContent));
-  const all = head === undefined ? rows : [head, ...rows];
-  const columns = Math.max(0, ...all.map((row) => row.length));
+  const allRows = head === undefined ? rows : [head, ...rows];
+  const columns = Math.max(0, ...allRows.map((row) => row.length));
   if (columns === 0) return '';
-  const widths = fitColumnWidths(all, columns, width);
+  const widths = fitColumnWidths(allRows, columns, width);
   const grid = new Table({
     ...(head === undefined ? {} : { head: head.map((text) => paint('dim', text, hasColour)) }),
     chars: noBorders,
@@ -72,10 +72,12 @@ function fitColumnWidths(
   const widths = widest((text) => plainLength(text));
   const longestWords = widest((text) => Math.max(...text.split(' ').map(plainLength)));
   const availableWidth = Math.max(columns, width - columnGap * (columns - 1));
-  const total = (): number => widths.reduce((sum, one) => sum + one, 0);
+  const total = (): number => widths.reduce((sum, columnWidth) => sum + columnWidth, 0);
   const narrow = (minWidthOf: (column: number) => number): void => {
     while (total() > availableWidth) {
-      const candidates = widths.map((one, column) => (one > minWidthOf(column) ? one : 0));
+      const candidates = widths.map((columnWidth, column) =>
+        columnWidth > minWidthOf(column) ? columnWidth : 0,
+      );
       const maxWidth = Math.max(...candidates);
       if (maxWidth === 0) return;
       const column = candidates.indexOf(maxWidth);
@@ -88,7 +90,7 @@ function fitColumnWidths(
 }
 
 /**
- * Words that are longer than their column are split, after a punctuation mark if there is one: `p1@`
+ * Splits words that are wider than their column, after a punctuation mark if possible: `p1@before:1:` becomes `p1@` and
  * `before:1:`.
  */
 function breakLongWords(text: string, width: number | undefined): string {
@@ -101,8 +103,10 @@ function breakLongWords(text: string, width: number | undefined): string {
 
 function splitWord(word: string, width: number): readonly string[] {
   if (word.length <= width) return [word];
-  const sign = Math.max(...['@', ':', '/', '-'].map((one) => word.lastIndexOf(one, width - 1)));
-  const splitAt = sign > 0 ? sign + 1 : width;
+  const separatorIndex = Math.max(
+    ...['@', ':', '/', '-'].map((separator) => word.lastIndexOf(separator, width - 1)),
+  );
+  const splitAt = separatorIndex > 0 ? separatorIndex + 1 : width;
   return [word.slice(0, splitAt), ...splitWord(word.slice(splitAt), width)];
 }
 
@@ -127,7 +131,7 @@ export function wrapText(text: string, width: number, indent = 0, hanging = 0): 
   return `${lines.join('\n').replaceAll(nonBreakingSpace, ' ')}\n`;
 }
 
-/** Capitalizes the text, unless it begins with a name. */
+/** Capitalizes a leading "the". Any other first word may be a name, and is left unchanged. */
 export const asSentence = (text: string): string => text.replace(/^the /, 'The ');
 
 const colours = { red: 31, green: 32, yellow: 33, dim: 2, bold: 1 } as const;

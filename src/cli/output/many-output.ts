@@ -46,10 +46,10 @@ function summaryFields({ scenario, preset, ...rest }: ManyRuns) {
 }
 
 interface OutputOptions {
-  /** The command that repeats all runs, and the one that shows the run of one seed. */
+  /** The command that repeats all runs. `repeat` builds the command for a single seed. */
   readonly command: string;
   readonly repeat: (seed: string) => string;
-  /** The path of --trace, and the file that was written if a run violated a property. */
+  /** The path given to --trace. `file` is set only if it was written, because a run violated a property. */
   readonly trace: string | undefined;
   readonly file: string | undefined;
 }
@@ -103,10 +103,10 @@ function headerLines(many: ManyRuns, { width, hasColour }: Io): readonly string[
   const { system, scenario, parameters, seed, preset, faults } = many;
   const scenarioNote = scenario === undefined ? '' : `, scenario ${scenario}`;
   const presetNote = preset === undefined ? '' : `, faults ${preset}`;
-  const set = formatSettings(parameters);
+  const settings = formatSettings(parameters);
   return [
     wrapText(
-      `${system}${scenarioNote}, seeds ${seed}/1 to ${seed}/${many.asked}${presetNote}${set === '' ? '' : `, ${set}`}`,
+      `${system}${scenarioNote}, seeds ${seed}/1 to ${seed}/${many.asked}${presetNote}${settings === '' ? '' : `, ${settings}`}`,
       width,
       0,
       2,
@@ -211,12 +211,14 @@ function describeShare({ count, of, share, low, high }: Share): string {
 function figureTable(figures: ManyRuns['figures'], io: Io): string {
   const rows = Object.entries(figures)
     .filter(([name, { min, max }]) => !name.startsWith('nodes.') && (min !== 0 || max !== 0))
-    .map(([name, one]) => [
+    .map(([name, estimate]) => [
       name,
-      formatNumber(one.mean),
-      formatInterval(one),
-      one.min === one.max ? '' : `${formatNumber(one.min)} to ${formatNumber(one.max)}`,
-      formatCount(one.n),
+      formatNumber(estimate.mean),
+      formatInterval(estimate),
+      estimate.min === estimate.max
+        ? ''
+        : `${formatNumber(estimate.min)} to ${formatNumber(estimate.max)}`,
+      formatCount(estimate.n),
     ]);
   return table(['metric per run', 'mean', 'interval', 'range', 'runs'], rows, io);
 }
@@ -247,7 +249,7 @@ function distributionTable(distributions: Readonly<Record<string, Durations>>, i
 }
 
 function comparisonText(
-  one: ManyRuns,
+  baseline: ManyRuns,
   { many, differences }: SystemComparison,
   io: Io,
 ): readonly string[] {
@@ -255,7 +257,7 @@ function comparisonText(
     .filter(([name, { min, max }]) => !name.startsWith('nodes.') && (min !== 0 || max !== 0))
     .map(([name, difference]) => [
       name,
-      formatNumber(one.figures[name]?.mean ?? 0),
+      formatNumber(baseline.figures[name]?.mean ?? 0),
       formatNumber(many.figures[name]?.mean ?? 0),
       formatSigned(difference.mean),
       formatInterval(difference),
@@ -274,7 +276,7 @@ function comparisonText(
     rows.length === 0
       ? 'No metric differs in any pair of runs.\n'
       : table(
-          ['metric per run', one.system, many.system, 'difference', 'interval', 'pairs'],
+          ['metric per run', baseline.system, many.system, 'difference', 'interval', 'pairs'],
           rows,
           io,
         ),

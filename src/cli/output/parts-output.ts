@@ -32,12 +32,12 @@ export function partsJson(summary: ManyRuns, { shard, folder, ...blocks }: Compl
 export function partsText(summary: ManyRuns, completed: CompletedBlocks, io: Io): string {
   const { shard, folder, blocks, found, made } = completed;
   const { width, hasColour, calledAs } = io;
-  const left = blocks - found - made;
+  const missingCount = blocks - found - made;
   return [
     wrapText(
       `Shard ${shard.index}/${shard.of}: ${pluralize(blocks, 'block')} of runs, ${formatCount(made)} computed, ` +
         `${formatCount(found)} already in ` +
-        `${folder}${left === 0 ? '' : `, ${formatCount(left)} missing; run the same command again to compute them`}.`,
+        `${folder}${missingCount === 0 ? '' : `, ${formatCount(missingCount)} missing; run the same command again to compute them`}.`,
       width,
     ),
     wrapText(paintVerdict(summary.verdict, describeManyVerdict(summary), hasColour), width),

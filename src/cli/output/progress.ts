@@ -15,7 +15,7 @@ export interface StatusLine {
 export function statusLine(io: Io, json: boolean): StatusLine {
   const isQuiet = json && !io.isLive;
   let shownAt = performance.now();
-  let isOpen = false;
+  let hasUnfinishedLine = false;
   return {
     show(text, isForced = false) {
       const now = performance.now();
@@ -23,12 +23,12 @@ export function statusLine(io: Io, json: boolean): StatusLine {
       shownAt = now;
       if (io.isLive) {
         io.err(`\r\u001b[K${text().slice(0, Math.max(10, io.width - 1))}`);
-        isOpen = true;
+        hasUnfinishedLine = true;
       } else io.err(`${text()}\n`);
     },
     end() {
-      if (isOpen) io.err('\r\u001b[K');
-      isOpen = false;
+      if (hasUnfinishedLine) io.err('\r\u001b[K');
+      hasUnfinishedLine = false;
     },
   };
 }
@@ -48,17 +48,17 @@ export function taskProgressLine(
   const line = statusLine(io, json);
   const startedAt = performance.now();
   const everyMs = io.isLive ? 1000 : 10_000;
-  let [last, shownAt] = [undefined as TaskProgress | undefined, Number.NEGATIVE_INFINITY];
+  let [lastTask, shownAt] = [undefined as TaskProgress | undefined, Number.NEGATIVE_INFINITY];
   const show = (task: TaskProgress): void => {
-    const isForced = task.what !== last?.what && io.isLive;
-    last = task;
+    const isForced = task.what !== lastTask?.what && io.isLive;
+    lastTask = task;
     const now = performance.now();
     if (!isForced && now - shownAt < everyMs) return;
     shownAt = now;
     line.show(() => formatTaskProgress(task, (now - startedAt) / 1000), true);
   };
   // Worker threads may make progress while this thread is idle.
-  const timer = setInterval(() => last !== undefined && show(last), everyMs);
+  const timer = setInterval(() => lastTask !== undefined && show(lastTask), everyMs);
   timer.unref();
   return {
     show,
@@ -73,9 +73,9 @@ export function taskProgressLine(
 export function formatTaskProgress({ what, done, of }: TaskProgress, seconds: number): string {
   const fraction = done / of;
   // An estimate from the first few percent is unreliable, unless they took long.
-  const isUnknown = fraction === 0 || seconds < (fraction < 0.05 ? 30 : 10);
-  const left = isUnknown ? undefined : (seconds * (1 - fraction)) / fraction;
-  return `${progressBar(fraction)}${left === undefined ? '' : `, ${formatDuration(left)} left`}: ${what}`;
+  const isTooEarlyToEstimate = fraction === 0 || seconds < (fraction < 0.05 ? 30 : 10);
+  const secondsLeft = isTooEarlyToEstimate ? undefined : (seconds * (1 - fraction)) / fraction;
+  return `${progressBar(fraction)}${secondsLeft === undefined ? '' : `, ${formatDuration(secondsLeft)} left`}: ${what}`;
 }
 
 function formatDuration(seconds: number): string {
@@ -91,9 +91,9 @@ export function checkProgress(
 ): string {
   const budget =
     maxStates === undefined ? '' : `${progressBar(distinct / maxStates)} of the budget, `;
-  const left =
+  const timeLeftNote =
     maxSeconds === undefined ? '' : `, ${Math.max(0, Math.round(maxSeconds - seconds))} s left`;
-  return `${formatCount(distinct)} states, ${budget}${formatCount(queued)} to expand, depth ${depth}, ${Math.round(seconds)} s${left}, ${formatCount(Math.round(distinct / seconds))}/s`;
+  return `${formatCount(distinct)} states, ${budget}${formatCount(queued)} to expand, depth ${depth}, ${Math.round(seconds)} s${timeLeftNote}, ${formatCount(Math.round(distinct / seconds))}/s`;
 }
 
 /** A progress bar: `[#####-----] 50 %`. */

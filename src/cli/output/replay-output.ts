@@ -59,15 +59,17 @@ export function replayText(
   const { width, hasColour, calledAs } = io;
   const args = ['replay', path];
   if (flags.against !== undefined) args.push('--against', flags.against);
-  const all = pluralize(file.decisions.length, 'decision');
+  const decisionCountText = pluralize(file.decisions.length, 'decision');
   const divergesAt = corrected?.divergesAt ?? null;
   const parts = [
     `${paint('dim', `${calledAs} ${shellCommand(args)}`, hasColour)}\n\n`,
     titleText(system, file, width),
     note === undefined
-      ? wrapText(`${all} replayed; the final state matches the recording`, width)
-      : wrapText(`${divergesAt === null ? '' : `${divergesAt - 1} of `}${all} replayed`, width) +
-        wrapText(`note: ${note}`, width, 0, 2),
+      ? wrapText(`${decisionCountText} replayed; the final state matches the recording`, width)
+      : wrapText(
+          `${divergesAt === null ? '' : `${divergesAt - 1} of `}${decisionCountText} replayed`,
+          width,
+        ) + wrapText(`note: ${note}`, width, 0, 2),
     wrapText(paintVerdict(verdict, sentence, hasColour), width),
   ];
   if (
@@ -104,8 +106,8 @@ function titleText(system: string, { header }: RunFile, width: number): string {
     fuzz: `found by fuzzing${property === undefined ? '' : ` against ${property}`}, run seed ${seed}, and shrunk`,
     run: `a run${scenario === undefined ? '' : ` of scenario ${scenario}`}, seed ${seed}`,
   }[header.origin];
-  const set = formatSettings(header.parameters);
-  return wrapText(`${system}${set === '' ? '' : `, ${set}`}: ${origin}`, width, 0, 2);
+  const settings = formatSettings(header.parameters);
+  return wrapText(`${system}${settings === '' ? '' : `, ${settings}`}: ${origin}`, width, 0, 2);
 }
 
 /** Formats a run file without replaying it: every recorded decision, and the recorded verdict. */

@@ -19,8 +19,9 @@ const verdictWith = (verdict: Verdict, reason: string): ReplayVerdict => ({
 export const cannotReplay = verdictWith('unknown', 'the current code cannot reproduce this run');
 
 /**
- * The verdict of a replay. One run can show that an invariant is violated. A reachability or liveness violation is a
- * statement about all continuations, which the check established for the state or cycle in which this run ends.
+ * The verdict of a replay. A single run can prove that an invariant is violated. A reachability or liveness violation
+ * depends on all continuations of the final state or cycle, so that verdict is taken from the check that wrote the
+ * file.
  */
 export function replayVerdict(
   system: AnySystem,
@@ -35,11 +36,11 @@ export function replayVerdict(
   if (replay.ending?.outcome === 'stuck') return verdictWith('violated', 'the run is stuck');
   const { property: name } = header;
   const properties = (system.properties ?? []) as readonly Property[];
-  const property = properties.find((one) => one.name === name);
-  const isEvaluated = (one: Property) =>
-    safetyKinds.includes(one.kind) && isEvaluatedInReplay(one, header);
+  const property = properties.find((candidate) => candidate.name === name);
+  const isEvaluated = (candidate: Property) =>
+    safetyKinds.includes(candidate.kind) && isEvaluatedInReplay(candidate, header);
   if (name === undefined && !properties.some(isEvaluated))
-    // Files from versions that recorded no release keep the verdict that those versions gave.
+    // For compatibility, files without a `release` keep the verdict `holds` that older versions gave.
     return header.release === undefined
       ? verdictWith('holds', 'as recorded, but no property is evaluated on this path')
       : { verdict: 'unknown', sentence: nothingEvaluatedMessage('on this path') };

@@ -23,34 +23,38 @@ export function compareRuns(
   system: AnySystem,
   source: SystemSource,
   [name, file]: readonly [string, RunFile],
-  [other, otherFile]: readonly [string, RunFile],
+  [otherName, otherFile]: readonly [string, RunFile],
 ) {
-  const session = withComparison(openFile(system, file, source), otherFile, other);
+  const session = withComparison(openFile(system, file, source), otherFile, otherName);
   const otherSession = session.other?.session ?? session;
   const { same, sentence, here, there } = comparisonOf(session, otherSession);
-  const last = Math.max(session.path.length, otherSession.path.length) - 1;
-  const nodes = nodesAfter(session, otherSession, last).filter(({ differs }) => differs);
+  const lastStep = Math.max(session.path.length, otherSession.path.length) - 1;
+  const nodes = nodesAfter(session, otherSession, lastStep).filter(({ differs }) => differs);
   const json: RunComparisonJson = {
     same,
     here: here ?? null,
     there: there ?? null,
-    nodes: nodes.map(({ node, here: one, there: otherState }) => ({
+    nodes: nodes.map(({ node, here: state, there: otherState }) => ({
       node,
-      here: one,
+      here: state,
       there: otherState,
     })),
   };
   const text = (width: number): string => {
     const step = (runName: string, label: string | undefined): string =>
       wrapText(`${runName}: ${label ?? 'the run has ended'}`, width, 2, 4);
-    const parts = ['\n', wrapText(`Against ${other}: ${sentence}`, width)];
+    const parts = ['\n', wrapText(`Against ${otherName}: ${sentence}`, width)];
     if (here !== undefined || there !== undefined)
-      parts.push(wrapText(`Step ${same + 1}`, width), step(name, here), step(other, there));
+      parts.push(wrapText(`Step ${same + 1}`, width), step(name, here), step(otherName, there));
     if (nodes.length === 0) parts.push(wrapText('Every node ends in the same state.', width));
     else {
-      const rows = nodes.map(({ node, here: one, there: otherState }) => [node, one, otherState]);
+      const rows = nodes.map(({ node, here: state, there: otherState }) => [
+        node,
+        state,
+        otherState,
+      ]);
       const style = { width, hasColour: false };
-      parts.push('\n', table(['at the end', name, other], rows, style));
+      parts.push('\n', table(['at the end', name, otherName], rows, style));
     }
     return parts.join('');
   };

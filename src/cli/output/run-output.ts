@@ -110,8 +110,8 @@ function toThreeDigits(value: number): string {
 
 function describeRunSetup({ system, scenario, seed, parameters }: Run): string {
   const scenarioNote = scenario === undefined ? '' : `, scenario ${scenario}`;
-  const set = formatSettings(parameters);
-  return `${system}${scenarioNote}, seed ${seed}${set === '' ? '' : `, ${set}`}`;
+  const settings = formatSettings(parameters);
+  return `${system}${scenarioNote}, seed ${seed}${settings === '' ? '' : `, ${settings}`}`;
 }
 
 function metricRows(
@@ -179,7 +179,7 @@ export function crashTableJson(baseline: Run, crashes: readonly CrashRow[], tota
 
 interface CrashTableDetails {
   readonly command: string;
-  /** The number of rows requested. */
+  /** The total number of rows, including those not computed because of Ctrl-C. */
   readonly of: number;
   /** The command that shows the run of that row. */
   readonly commandFor: (row: CrashRow) => string;
@@ -247,9 +247,9 @@ const maxUnknownReasons = 3;
 
 /** Lists each violation, and each reason for a blocked or unknown outcome, with its number of runs. */
 function reasonLines(rows: readonly CrashRow[]): readonly string[] {
-  const summarize = (kind: string, all: readonly string[]): readonly string[] =>
-    [...new Set(all)].map((message) => {
-      const count = all.filter((one) => one === message).length;
+  const summarize = (kind: string, messages: readonly string[]): readonly string[] =>
+    [...new Set(messages)].map((message) => {
+      const count = messages.filter((candidate) => candidate === message).length;
       return `${kind} (${count} of ${rows.length} runs): ${message}`;
     });
   const reasonsOf = (kind: Outcome, candidates = rows): readonly string[] =>

@@ -34,7 +34,9 @@ export function describeRunVerdict({ verdict, properties, metrics }: Run): strin
   const violated = violatedNames(properties);
   if (violated.length === 0) return `violated: the run is stuck${noResponseNote('and')}`;
   // Linearizability is checked after the run has ended; any other violation ends the run at once.
-  return properties.some((one) => one.verdict === 'violated' && one.kind !== 'linearizable')
+  return properties.some(
+    (property) => property.verdict === 'violated' && property.kind !== 'linearizable',
+  )
     ? `violated in this run, which ends there: ${violated.join(', ')}`
     : `violated in this run: ${violated.join(', ')}`;
 }

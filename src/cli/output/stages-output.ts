@@ -33,8 +33,8 @@ function stageArguments({
   skip,
 }: StageResult): string[] {
   const pairs = (flag: string, values: object): string[] => {
-    const all = Object.entries(values).map(([name, value]) => `${name}=${value}`);
-    return all.length === 0 ? [] : [flag, ...all];
+    const assignments = Object.entries(values).map(([name, value]) => `${name}=${value}`);
+    return assignments.length === 0 ? [] : [flag, ...assignments];
   };
   return [
     ...(timing === undefined ? [] : ['--timing', timing]),

@@ -29,10 +29,10 @@ export function traceExport(
     throw new UserError(
       `--export ${format} takes one file but was given ${[file, ...rest].join(' and ')}; put the system or run file before the options`,
     );
-  const other = (['json', 'story'] as const).find((one) => flags[one] === true);
-  if (file === undefined && other !== undefined)
+  const conflictingFlag = (['json', 'story'] as const).find((flag) => flags[flag] === true);
+  if (file === undefined && conflictingFlag !== undefined)
     throw new UserError(
-      `--${other} and --export ${format} both write to standard output; give the export a file, as in --export ${format} run.txt`,
+      `--${conflictingFlag} and --export ${format} both write to standard output; give the export a file, as in --export ${format} run.txt`,
     );
   return { format, file };
 }

@@ -27,9 +27,9 @@ export function watchUnhandled(system: AnySystem, situation: Parameters<typeof s
       if (!sent.has(name)) sent.set(name, effect.envelope);
     },
   };
-  const unheard = (): readonly UnheardMessage[] =>
+  const getUnhandled = (): readonly UnheardMessage[] =>
     unhandledMessages(situationOf(system, situation).instance, [...sent.values()]);
-  return { listener, unheard };
+  return { listener, unheard: getUnhandled };
 }
 
 /** The unhandled messages of one run. */
@@ -42,6 +42,6 @@ export function findUnhandledMessages(
   return unheard();
 }
 
-/** The `unheard` field of the JSON output, present only if some messages were unhandled. */
-export const unhandledField = (unheard: readonly UnheardMessage[]) =>
-  unheard.length === 0 ? {} : { unheard };
+/** The `unhandled` field of the JSON output, present only if some messages were unhandled. */
+export const unhandledField = (unhandled: readonly UnheardMessage[]) =>
+  unhandled.length === 0 ? {} : { unheard: unhandled };

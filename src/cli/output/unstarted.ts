@@ -17,7 +17,7 @@ export function describeUnstarted({ workload, metrics, virtualMs }: Run): string
       untilMs === undefined ? operations : undefined,
     );
     if (limits.length === 0 || limits.includes(undefined)) continue;
-    limit += limits.reduce((sum: number, one) => sum + (one ?? 0), 0);
+    limit += limits.reduce((sum: number, loopLimit) => sum + (loopLimit ?? 0), 0);
     started += arrived;
   }
   if (started >= limit) return undefined;

@@ -21,7 +21,7 @@ export interface FindingsDetails {
   readonly failOn: FailOn;
   /** The worst-case execution time. Only for a single workflow in Amazon States Language. */
   readonly longest?: ReturnType<typeof longestTime> | undefined;
-  /** Whether the file states its compensations, as BPMN does. Otherwise they are inferred. */
+  /** Whether the file declares its compensations, as BPMN does. Otherwise they are inferred. */
   readonly statesCompensations?: boolean;
   /** Closing remarks, such as the list of files that were written. */
   readonly remarks: readonly string[];
@@ -39,10 +39,10 @@ export function findingsText(
   const { findings, undoing, distinct, isComplete, checked, notChecked } = report;
   const { command, longest, statesCompensations = false } = details;
   const { width, hasColour } = io;
-  const seen = new Map<string, number>();
+  const countByRule = new Map<string, number>();
   const visible = findings.filter(({ rule }) => {
-    seen.set(rule, (seen.get(rule) ?? 0) + 1);
-    return (seen.get(rule) as number) <= maxPerRule;
+    countByRule.set(rule, (countByRule.get(rule) ?? 0) + 1);
+    return (countByRule.get(rule) as number) <= maxPerRule;
   });
   const pairs = Object.entries(undoing).map(
     ([task, compensation]) => `${compensation} undoes ${task}`,
@@ -63,7 +63,7 @@ export function findingsText(
       ? `Checked in ${pluralize(distinct, 'state')}: ${checked.join(', ')}.`
       : `The analysis is incomplete after ${pluralize(distinct, 'state')}, so there can be more findings.${report.gaps === undefined ? ' --max-states raises the budget.' : ''}`,
     ...(report.gaps ?? []).map((gap) => `Unknown: ${gap}.`),
-    ...(report.assumptions ?? []).map((one) => `${one}.`),
+    ...(report.assumptions ?? []).map((assumption) => `${assumption}.`),
     notChecked.length > 0 && `Not checked: ${notChecked.join('; ')}.`,
   ];
   const verdict =
@@ -74,8 +74,8 @@ export function findingsText(
         : 'Nothing found so far.';
   return [
     `${paint('dim', command, hasColour)}\n\n${verdict}\n\n`,
-    ...visible.map((one) => findingText(one, report.file, io)),
-    ...sentences.map((one) => (one === false ? '' : wrapText(one, width))),
+    ...visible.map((finding) => findingText(finding, report.file, io)),
+    ...sentences.map((sentence) => (sentence === false ? '' : wrapText(sentence, width))),
     closingText(results, details, io),
   ].join('');
 }
@@ -118,34 +118,38 @@ export function folderText(results: WorkflowResults, details: FindingsDetails, i
   const { reports } = results;
   const { width, hasColour, calledAs } = io;
   const withFindings = reports.filter(({ findings }) => findings.length > 0);
-  const visible = findingKinds.filter(({ kind }) => reports.some((one) => countOf(one, kind) > 0));
+  const visible = findingKinds.filter(({ kind }) =>
+    reports.some((report) => countOf(report, kind) > 0),
+  );
   const nameOf = shortNames(reports);
-  const rows = withFindings.map((one) => [
-    nameOf(one),
-    ...visible.map(({ kind }) => String(countOf(one, kind) || '')),
+  const rows = withFindings.map((report) => [
+    nameOf(report),
+    ...visible.map(({ kind }) => String(countOf(report, kind) || '')),
   ]);
   const failing = reports.flatMap(({ file, findings }) =>
-    findings.filter((one) => fails(one, details.failOn)).map((one) => headText(one, file, io)),
+    findings
+      .filter((finding) => fails(finding, details.failOn))
+      .map((finding) => headText(finding, file, io)),
   );
   const [worst] = withFindings;
-  const others = reports.length - withFindings.length;
+  const cleanWorkflowCount = reports.length - withFindings.length;
   const unfinished = describeIncomplete(reports);
   const noFindingsText = unfinished === undefined ? 'Nothing found' : 'Nothing found so far';
-  const all = reports.flatMap(({ findings }) => findings);
+  const allFindings = reports.flatMap(({ findings }) => findings);
   return [
     `${paint('dim', details.command, hasColour)}\n\n`,
     failing.length === 0 ? '' : `${failing.join('')}\n`,
-    ...summaryOf(reports).map((one) => wrapText(`${one}.`, width)),
+    ...summaryOf(reports).map((sentence) => wrapText(`${sentence}.`, width)),
     worst !== undefined
-      ? `\n${table(['workflow', ...visible.map(({ kind }) => kind)], rows, io)}\n${severityCounts(all)}.\n`
+      ? `\n${table(['workflow', ...visible.map(({ kind }) => kind)], rows, io)}\n${severityCounts(allFindings)}.\n`
       : wrapText(
           reports.length === 0
             ? 'No workflow was analysed.'
             : `${noFindingsText} in ${pluralize(reports.length, 'workflow')}.`,
           width,
         ),
-    worst !== undefined && others > 0
-      ? wrapText(`${noFindingsText} in the other ${others}.`, width)
+    worst !== undefined && cleanWorkflowCount > 0
+      ? wrapText(`${noFindingsText} in the other ${cleanWorkflowCount}.`, width)
       : '',
     unfinished === undefined ? '' : wrapText(`${unfinished}.`, width),
     closingText(results, details, io),
@@ -160,16 +164,16 @@ function closingText(
   { remarks }: FindingsDetails,
   { width }: Io,
 ): string {
-  const suppressed = reports.flatMap((one) => one.suppressed).length;
+  const suppressed = reports.flatMap((report) => report.suppressed).length;
   return [
-    ...refused.map((one) => `Not read: ${one}`),
+    ...refused.map((readError) => `Not read: ${readError}`),
     ...skipped.map(({ file, reason }) => `Skipped: ${file}: ${reason}`),
     ...(suppressed === 0
       ? []
       : [`The config file suppresses ${pluralize(suppressed, 'finding')}.`]),
     ...remarks,
   ]
-    .map((one) => wrapText(one, width, 0, 2))
+    .map((line) => wrapText(line, width, 0, 2))
     .join('');
 }
 

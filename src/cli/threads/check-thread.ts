@@ -28,7 +28,7 @@ export interface SerializedError {
 export interface Hooks {
   progress(progress: Progress): void;
   stage?(stage: StageResult): void;
-  /** Calls `stop` when the check must end with its results so far. */
+  /** Registers `stop`, which ends the check with its partial result. Returns a function that unregisters it. */
   onInterrupt(stop: () => void): () => void;
 }
 
@@ -70,24 +70,24 @@ export async function checkInThread(
   request: CheckRequest,
   hooks: Hooks,
 ): Promise<CheckResponse | { readonly memorySpentAt: Progress }> {
-  const stop = new Int32Array(new SharedArrayBuffer(4));
-  const unsubscribe = hooks.onInterrupt(() => Atomics.store(stop, 0, 1));
-  const workerData = { request, stop };
+  const stopFlag = new Int32Array(new SharedArrayBuffer(4));
+  const unsubscribe = hooks.onInterrupt(() => Atomics.store(stopFlag, 0, 1));
+  const workerData = { request, stop: stopFlag };
   const worker = new Worker(threadEntry('check-worker'), { workerData });
-  let last: Progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
+  let lastProgress: Progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
   try {
     return await new Promise((resolve, reject) => {
       worker.on('message', (message: WorkerMessage) => {
         if (message.kind === 'progress') {
-          last = message.progress;
-          hooks.progress(last);
+          lastProgress = message.progress;
+          hooks.progress(lastProgress);
         } else if (message.kind === 'stage') hooks.stage?.(message.stage);
         else if (message.kind === 'done') resolve(message.answer);
-        else if (isOutOfMemory(message.error)) resolve({ memorySpentAt: last });
+        else if (isOutOfMemory(message.error)) resolve({ memorySpentAt: lastProgress });
         else reject(message.isUsageError ? new UserError(message.error.message) : message.error);
       });
       worker.on('error', (error: Error) => {
-        if (isOutOfMemory(error)) resolve({ memorySpentAt: last });
+        if (isOutOfMemory(error)) resolve({ memorySpentAt: lastProgress });
         else reject(error);
       });
       worker.on('exit', (code) => reject(new Error(`the checking thread ended with code ${code}`)));

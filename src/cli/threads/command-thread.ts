@@ -36,7 +36,7 @@ export async function commandInThread(argv: readonly string[], io: Io): Promise<
   let partialResult: string | undefined;
   let unsubscribe = (): void => {};
   try {
-    const ended = await new Promise<ExitCode | 'interrupt' | 'memory'>((resolve, reject) => {
+    const outcome = await new Promise<ExitCode | 'interrupt' | 'memory'>((resolve, reject) => {
       unsubscribe = io.onInterrupt(() => resolve('interrupt'));
       worker.on('message', (message: CommandMessage) => {
         if (message.kind === 'done') resolve(message.code);
@@ -49,11 +49,11 @@ export async function commandInThread(argv: readonly string[], io: Io): Promise<
       });
       if (readsInput) io.readInput().then((input) => worker.stdin?.end(input), reject);
     });
-    if (typeof ended === 'number') return ended;
+    if (typeof outcome === 'number') return outcome;
     // Erases an unfinished progress line.
     if (isLive) io.err('\r\u001b[K');
-    if (partialResult === undefined || ended === 'memory')
-      io.err(`no result: ${stopReasonText[ended]}\n`);
+    if (partialResult === undefined || outcome === 'memory')
+      io.err(`no result: ${stopReasonText[outcome]}\n`);
     else io.out(partialResult);
     return 3;
   } finally {

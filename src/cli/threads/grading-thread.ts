@@ -31,12 +31,13 @@ export async function gradeInThread(
       let lastCall = '';
       let callStartedAt = performance.now();
       watchdog = setInterval(() => {
-        const [running = 0] = calls;
-        if (running === 0 || calls.join() !== lastCall) {
+        const [runningFunctionIndex = 0] = calls;
+        if (runningFunctionIndex === 0 || calls.join() !== lastCall) {
           lastCall = calls.join();
           callStartedAt = performance.now();
         } else if (performance.now() - callStartedAt > timeoutMs) {
-          const ruleName = Object.keys(lab.returns)[running - 1] ?? 'the top-level code';
+          const ruleName =
+            Object.keys(lab.returns)[runningFunctionIndex - 1] ?? 'the top-level code';
           fail(`${ruleName} does not terminate; look for an infinite loop`);
         }
       }, timeoutMs / 10);

@@ -45,7 +45,7 @@ export async function collectSlices(
   return slices;
 }
 
-/** Executes the runs of all parts, until Ctrl-C. */
+/** Executes the runs of all ranges in `request.parts`, and stops early on Ctrl-C. */
 export async function executeSlices(
   request: SlicesRequest,
   io: Pick<Io, 'cwd' | 'onInterrupt'>,
@@ -85,10 +85,10 @@ async function slicesInMainThread(
   let size = 1;
   for (const { from, count } of parts)
     for (let completed = 0; completed < count && !interrupt.aborted; ) {
-      const next = Math.min(size, count - completed);
+      const sliceSize = Math.min(size, count - completed);
       const startedAt = performance.now();
-      await progress(runSlice(system, options, from + completed, next));
-      completed += next;
+      await progress(runSlice(system, options, from + completed, sliceSize));
+      completed += sliceSize;
       size =
         performance.now() - startedAt < interruptLatencyMs / 2 ? size * 2 : Math.max(1, size >> 1);
       // Ctrl-C is handled between two slices.
@@ -125,7 +125,7 @@ async function slicesInThreads(
     await Promise.race([Promise.all(pending), stopped]);
   } finally {
     // Unfinished slices are dropped.
-    for (const one of pending) one.catch(() => {});
+    for (const promise of pending) promise.catch(() => {});
     await pool.destroy();
   }
 }

@@ -10,7 +10,7 @@ import { threadEntry } from './thread-entry.ts';
 export interface StudyThreads {
   /** Starts a worker on every core but one, which is left to the calling thread. */
   start(studies: readonly PlainOptions[]): readonly Promise<Comparison>[];
-  /** Runs the studies that no worker has taken in the calling thread, whose code is already JIT-compiled. */
+  /** Runs the unclaimed studies in the calling thread, whose code is already JIT-compiled. */
   runRemaining(onProgress: (task: string) => void): Promise<void>;
   /** The progress of each study, from 0 to 1. */
   progress(): readonly number[];

@@ -12,9 +12,9 @@ const violationsFolder = 'violations';
 function moduleOf(testPath: string | undefined): string | undefined {
   if (testPath === undefined) return undefined;
   const imports = /import\s*\{[^}]*\bsystem\b[^}]*\}\s*from\s*['"](\.[^'"]+)['"]/g;
-  const [only, second] = readFileSync(testPath, 'utf8').matchAll(imports);
-  if (only?.[1] === undefined || second !== undefined) return undefined;
-  return `./${relative('.', resolve(dirname(testPath), only[1])).replaceAll('\\', '/')}`;
+  const [firstImport, secondImport] = readFileSync(testPath, 'utf8').matchAll(imports);
+  if (firstImport?.[1] === undefined || secondImport !== undefined) return undefined;
+  return `./${relative('.', resolve(dirname(testPath), firstImport[1])).replaceAll('\\', '/')}`;
 }
 
 export function replayText(system: AnySystem, file: RunFile, testPath: string | undefined): string {

@@ -1,4 +1,7 @@
-/** The history of an execution. Workflow code cannot be copied, so each new task replays the ones before it. */
+/**
+ * The history of an execution. A running workflow instance cannot be cloned, so its state is rebuilt by replaying the
+ * earlier tasks.
+ */
 import { createHash } from 'node:crypto';
 import type { Host, Instance, Start, Task, TaskResult } from './protocol.ts';
 
@@ -14,8 +17,12 @@ export interface History {
   };
 }
 
-const keyOf = (before: string, data: Start | Task): string =>
-  createHash('sha256').update(before).update(JSON.stringify(data)).digest('base64').slice(0, 22);
+const keyOf = (previousKey: string, data: Start | Task): string =>
+  createHash('sha256')
+    .update(previousKey)
+    .update(JSON.stringify(data))
+    .digest('base64')
+    .slice(0, 22);
 
 export const emptyHistory = (start: Start): History => ({ key: keyOf('', start), start });
 
@@ -32,21 +39,25 @@ export type Extend = (history: History, task: Task) => Required<History>;
 export function replayer(host: Host, runsQueries: boolean): Extend {
   const cache = new Map<string, Required<History>>();
   let live: { readonly key: string; readonly instance: Instance } | undefined;
-  const replayed = (history: History): Instance => {
+  const replayInstance = (history: History): Instance => {
     const instance = host.start(history.start);
     for (const { task } of tasksOf(history)) instance.activate(task);
     return instance;
   };
-  return (before, task) => {
-    const key = keyOf(before.key, task);
-    const found = cache.get(key);
-    if (found !== undefined) return found;
-    const instance = live?.key === before.key ? live.instance : replayed(before);
+  return (previous, task) => {
+    const key = keyOf(previous.key, task);
+    const cached = cache.get(key);
+    if (cached !== undefined) return cached;
+    const instance = live?.key === previous.key ? live.instance : replayInstance(previous);
     const result = instance.activate(task);
     const queries = runsQueries ? instance.queries() : {};
     // Do not reuse the instance after a query, because a query handler may have changed a variable.
     live = Object.keys(queries).length === 0 ? { key, instance } : undefined;
-    const history = { key, start: before.start, last: { before, task, result, queries } };
+    const history = {
+      key,
+      start: previous.start,
+      last: { before: previous, task, result, queries },
+    };
     cache.set(key, history);
     return history;
   };

@@ -59,16 +59,20 @@ export function messagesFor(
     }
     seen.messages.add(name);
     const messages = payloads.map(
-      (one): Message => ({ type, name, args: argumentsOf(`events.${name}`, one, arity > 1) }),
+      (payload): Message => ({
+        type,
+        name,
+        args: argumentsOf(`events.${name}`, payload, arity > 1),
+      }),
     );
     const bound = Object.hasOwn(samples.bounds.events, name)
       ? samples.bounds.events[name]
       : undefined;
-    if (state.sent.filter((one) => one === name).length < (bound ?? 1))
+    if (state.sent.filter((sentName) => sentName === name).length < (bound ?? 1))
       moves.push(...messages.map((message, sample) => moveOf(id, execution, message, sample)));
     else if (
       bound === undefined &&
-      messages.some((one) => hasConsequences(model, state, execution, one))
+      messages.some((message) => hasConsequences(model, state, execution, message))
     )
       gaps.push(boundGap(name));
   }
@@ -86,12 +90,12 @@ function handlersOf(model: Model, state: State, execution: Execution): readonly 
   const hasPendingTask = isTaskDue(execution) || execution.taskFailure !== undefined;
   const { last } = hasPendingTask ? model.extend(history, nextTask(execution, state)) : history;
   const handlers = last?.result.handlers ?? [];
-  const others = [...model.samples.events.keys()].filter(
-    (name) => !handlers.some((one) => one.name === name),
+  const namesWithoutHandler = [...model.samples.events.keys()].filter(
+    (name) => !handlers.some((handler) => handler.name === name),
   );
   return handlers.flatMap((handler) =>
-    handler.name === '*' && others.length > 0
-      ? others.map((name) => ({ ...handler, name }))
+    handler.name === '*' && namesWithoutHandler.length > 0
+      ? namesWithoutHandler.map((name) => ({ ...handler, name }))
       : [handler],
   );
 }

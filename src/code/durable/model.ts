@@ -53,7 +53,7 @@ export function modelOf(host: Host, samples: ResolvedSamples): Model {
   const { cancellation = true } = samples.options;
   if (typeof cancellation !== 'boolean')
     throw invalidSamples('cancellation', cancellation, 'true or false');
-  const count = (name: keyof DurableOptions, fallback: number, min: number): number => {
+  const integerOption = (name: keyof DurableOptions, fallback: number, min: number): number => {
     const value = samples.options[name] ?? fallback;
     if (Number.isInteger(value) && (value as number) >= min) return value as number;
     throw invalidSamples(name, value, `a whole number, ${min} or more`);
@@ -69,9 +69,9 @@ export function modelOf(host: Host, samples: ResolvedSamples): Model {
       { ...samples, compensations },
     ),
     extend: replayer(host, samples.invariants.size > 0),
-    maxFailures: count('maxFailures', 2, 0),
-    maxEvents: count('maxEvents', 40, 1),
-    maxConcurrency: count('maxConcurrency', 10, 1),
+    maxFailures: integerOption('maxFailures', 2, 0),
+    maxEvents: integerOption('maxEvents', 40, 1),
+    maxConcurrency: integerOption('maxConcurrency', 10, 1),
     cancellation: cancellation && host.kind === 'temporal',
     seen: {
       calls: new Set(),
@@ -91,7 +91,7 @@ function nestedCompensations(names: readonly string[]): [string, readonly string
   return [...methods].flatMap(([owner, ownerMethods]) =>
     [...namedCompensations(ownerMethods)].map(([call, compensation]): [string, string[]] => [
       `${owner}.${call}`,
-      compensation.map((one) => `${owner}.${one}`),
+      compensation.map((method) => `${owner}.${method}`),
     ]),
   );
 }
@@ -106,7 +106,7 @@ export function validateSampleNames({ source, names }: Host, samples: ResolvedSa
     compensations: [...samples.compensations.keys()],
   };
   const words = new Set(source.match(/[\p{L}\p{N}_$]+/gu));
-  const occurs = (name: string) => name.split(/[^\p{L}\p{N}_$]+/u).every((one) => words.has(one));
+  const occurs = (name: string) => name.split(/[^\p{L}\p{N}_$]+/u).every((word) => words.has(word));
   for (const [field, list] of Object.entries(sampleNames))
     validateNames(
       field,

@@ -52,8 +52,8 @@ function move(
   };
 }
 
-const asFailure = (one: Move): Move => ({ ...one, isFailure: true });
-const withoutNotification = (one: Move): Move => ({ ...one, notifies: undefined });
+const asFailure = (baseMove: Move): Move => ({ ...baseMove, isFailure: true });
+const withoutNotification = (baseMove: Move): Move => ({ ...baseMove, notifies: undefined });
 
 /**
  * The possible next steps of a pending call. Taking effect is a separate step, so that a timeout, a cancellation or a
@@ -74,7 +74,7 @@ function callMoves(
     else if (outcome.status === 'completed')
       transition.set({
         ledger: effects.confirm(ledger, name, JSON.stringify(args)),
-        unconfirmed: unconfirmed.filter((one) => one !== name),
+        unconfirmed: unconfirmed.filter((callName) => callName !== name),
       });
     else if (outcome.status !== 'cancelled')
       transition.set({ ledger: effects.recordAttempt(ledger, name) });
@@ -178,9 +178,10 @@ function childMoves(model: Model, state: State, pending: Pending, child: Child):
       transition.close(workflowId, { status: 'timed out', timeout: 'startToClose' });
     return hasTimeout ? [asFailure(move(pending, 'timeout', 'times out', timeOut))] : [];
   }
-  const other = state.executions[workflowId];
+  const existingExecution = state.executions[workflowId];
   const isRunning =
-    (other !== undefined && other.outcome === undefined) || isChildStarted(state, workflowId);
+    (existingExecution !== undefined && existingExecution.outcome === undefined) ||
+    isChildStarted(state, workflowId);
   const start = (transition: Transition): void => {
     transition.setPending(pending, isRunning ? undefined : { isStarted: true });
     transition.deliver(owner, { type: isRunning ? 'child exists' : 'child started', id });

@@ -1,4 +1,4 @@
-/** A workflow and the model of its server as a program that the checker can search. */
+/** Combines a workflow and the model of its server into a program that the checker can search. */
 import { emptyLedger } from '../effects.ts';
 import type { Program, ProgramState, Summary } from '../program.ts';
 import type { ResolvedSamples, Samples } from '../samples.ts';
@@ -97,9 +97,9 @@ export const initialState = (name: string, args: readonly unknown[]): State => (
 function programState(model: Model, reached: State): ProgramState {
   const state = withInvariants(model, reached);
   const isIncompatible = state.defects.some(({ rule }) => rule === 'incompatible-deployment');
-  const future = (): NextSteps =>
+  const computeNextSteps = (): NextSteps =>
     isIncompatible ? { status: 'idle', moves: [], gaps: [] } : nextSteps(model, state);
-  const { status, gaps } = future();
+  const { status, gaps } = computeNextSteps();
   return {
     key: keyOf(state),
     location: isIncompatible ? 'replay fails' : locationOf(state),
@@ -107,7 +107,7 @@ function programState(model: Model, reached: State): ProgramState {
     defects: state.defects,
     gaps: [...state.gaps, ...gaps],
     steps: () =>
-      future().moves.map((move) => ({
+      computeNextSteps().moves.map((move) => ({
         event: move.event,
         text: move.text,
         ...((move.isFailure || move.event.buffered) && { kind: 'fault' as const }),

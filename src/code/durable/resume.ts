@@ -44,7 +44,9 @@ function replayExecution({ host, extend }: Model, execution: Execution): Replay 
   /** Commands that the new code has issued and the history has not recorded so far. */
   const unsent: Command[] = [];
   for (const { task, result } of tasksOf(execution.history)) {
-    const patches = result.commands.flatMap((one) => (one.type === 'patch' ? [one.name] : []));
+    const patches = result.commands.flatMap((command) =>
+      command.type === 'patch' ? [command.name] : [],
+    );
     if (!unsent.some(({ type }) => type === 'close' || type === 'continue')) {
       const next = extend(history, host.detectsReplay ? { ...task, patches } : task);
       const { commands, failure } = next.last.result;
@@ -57,7 +59,7 @@ function replayExecution({ host, extend }: Model, execution: Execution): Replay 
       const index =
         host.kind === 'temporal'
           ? 0
-          : unsent.findIndex((one) => isSameCommand(recorded, one, true));
+          : unsent.findIndex((command) => isSameCommand(recorded, command, true));
       const issued = unsent[Math.max(0, index)];
       if (issued !== undefined && index >= 0 && isSameCommand(recorded, issued, false))
         unsent.splice(index, 1);

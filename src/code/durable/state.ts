@@ -27,7 +27,10 @@ export interface Pending {
   readonly isCancelRequested?: boolean;
   /** Whether the workflow no longer awaits the result of the operation. */
   readonly isDetached?: boolean;
-  /** For a cancellation request: the child workflow that resolves as cancelled once the request is delivered. */
+  /**
+   * For a cancellation request: the operation id of the child workflow that resolves as cancelled once the request is
+   * delivered.
+   */
   readonly resolves?: string;
   /** An upper bound on the time until the operation ends. */
   readonly leftMs?: number;
@@ -80,7 +83,7 @@ export const nextTask = ({ buffer }: Execution, { nowMs }: State): Task => ({
 /** Adds a job to the buffer in Temporal's delivery order: signals first, then updates, then the other events. */
 export function withJob(buffer: readonly Job[], job: Job): readonly Job[] {
   const rank = ({ type }: Job): number => (type === 'signal' ? 0 : type === 'update' ? 1 : 2);
-  return [...buffer, job].sort((one, other) => rank(one) - rank(other));
+  return [...buffer, job].sort((left, right) => rank(left) - rank(right));
 }
 
 export const pendingId = ({ owner, operation }: Pending): string =>
@@ -90,8 +93,11 @@ export const pendingId = ({ owner, operation }: Pending): string =>
 export function keyOf(state: State): string {
   const { executions, pending, defects: _, gaps: __, ...rest } = state;
   return JSON.stringify([
-    Object.values(executions).map((one) => ({ ...one, history: one.history.key })),
-    pending.map((one) => ({ ...one, operation: one.operation.id })),
+    Object.values(executions).map((execution) => ({
+      ...execution,
+      history: execution.history.key,
+    })),
+    pending.map((entry) => ({ ...entry, operation: entry.operation.id })),
     Object.values(rest),
   ]);
 }

@@ -39,9 +39,9 @@ export function nextSteps(model: Model, state: State): NextSteps {
   ]);
   const messages = open.map(([id, execution]) => messagesFor(model, state, id, execution));
   const sendable = messages.flatMap(({ moves }) => moves);
-  const gaps = messages.flatMap((one) => one.gaps);
+  const gaps = messages.flatMap((executionMessages) => executionMessages.gaps);
   const isBusy = tasks.length + operations.filter(({ isFailure }) => !isFailure).length > 0;
-  const handlers = messages.flatMap((one) => one.handlers);
+  const handlers = messages.flatMap((executionMessages) => executionMessages.handlers);
   const { outcome, isCancelRequested } = rootOf(state);
   const isCancellable = outcome === undefined && !isCancelRequested;
 
@@ -52,13 +52,15 @@ export function nextSteps(model: Model, state: State): NextSteps {
     if (isStuck) return { status: state.lacksSample ? 'idle' : 'waiting', moves: [], gaps };
     if (!awaitsCancellation && gaps.length === 0) gaps.push(...idleGaps(model, handlers));
   }
-  const all = [
+  const candidateMoves = [
     ...tasks,
     ...operations,
     ...sendable,
     ...(model.cancellation && isCancellable ? [cancelMove] : []),
   ];
-  const allowed = all.filter(({ isFailure }) => !isFailure || state.failures < model.maxFailures);
+  const allowed = candidateMoves.filter(
+    ({ isFailure }) => !isFailure || state.failures < model.maxFailures,
+  );
   return {
     status: isBusy && !hasFailedTask ? 'waiting' : 'idle',
     moves: [
@@ -75,11 +77,12 @@ export function stateAfter(model: Model, state: State, move: Move): State {
     failures: state.failures + Number(move.isFailure === true),
     events: state.events + Number(!['task', 'effect', 'retry'].includes(move.event.type)),
   });
-  const before = transition.state.executions;
+  const previousExecutions = transition.state.executions;
   move.apply(transition);
   // Count a continue-as-new as an event: otherwise an endless chain of them might never reach the event bound.
   const isContinued = Object.entries(transition.state.executions).some(
-    ([id, { history }]) => history.last === undefined && before[id]?.history !== history,
+    ([id, { history }]) =>
+      history.last === undefined && previousExecutions[id]?.history !== history,
   );
   if (isContinued && move.event.type !== 'start')
     transition.set({ events: transition.state.events + 1 });

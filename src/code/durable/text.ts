@@ -12,7 +12,7 @@ export const callText = ({ name, args }: Pick<Message, 'name' | 'args'>): string
 
 function durationText(ms: number): string {
   const units = { d: 86_400_000, h: 3_600_000, min: 60_000, s: 1000 };
-  const [unit, size] = Object.entries(units).find(([, one]) => ms > 0 && ms % one === 0) ?? [
+  const [unit, size] = Object.entries(units).find(([, unitMs]) => ms > 0 && ms % unitMs === 0) ?? [
     'ms',
     1,
   ];

@@ -1,4 +1,7 @@
-/** One step of the server, as changes to a copy of the state: events, workflow tasks and their commands. */
+/**
+ * Applies one step of the modelled server to a copy of the state: delivers events, runs workflow tasks and executes
+ * their commands.
+ */
 import { determinismFix } from '../functions/host.ts';
 import type { Defect, Gap } from '../program.ts';
 import { emptyHistory } from './history.ts';
@@ -49,14 +52,14 @@ export class Transition {
   }
 
   find(owner: string, id: string): Pending | undefined {
-    return this.state.pending.find((one) => one.owner === owner && one.operation.id === id);
+    return this.state.pending.find((entry) => entry.owner === owner && entry.operation.id === id);
   }
 
   /** Updates an operation, or removes it if no change is given. */
   setPending({ owner, operation }: Pending, change?: Partial<Pending>): void {
-    const found = this.find(owner, operation.id);
-    const pending = this.state.pending.flatMap((one) =>
-      one !== found ? [one] : change === undefined ? [] : [{ ...one, ...change }],
+    const target = this.find(owner, operation.id);
+    const pending = this.state.pending.flatMap((entry) =>
+      entry !== target ? [entry] : change === undefined ? [] : [{ ...entry, ...change }],
     );
     this.set({ pending });
   }
@@ -78,10 +81,10 @@ export class Transition {
   takeEffect({ name, args }: Call | Child, isConfirmed: boolean): void {
     const { effects } = this.#model;
     const result = effects.takeEffect(this.state.ledger, name, JSON.stringify(args), isConfirmed);
-    const others = this.state.unconfirmed.filter((one) => one !== name);
+    const otherUnconfirmed = this.state.unconfirmed.filter((callName) => callName !== name);
     this.set({
       ledger: result.ledger,
-      unconfirmed: isConfirmed ? others : [...others, name].sort(),
+      unconfirmed: isConfirmed ? otherUnconfirmed : [...otherUnconfirmed, name].sort(),
     });
     this.report(...result.defects);
   }
@@ -114,7 +117,7 @@ export class Transition {
   }
 
   execute(owner: string, commands: readonly Command[]): void {
-    const add = (one: Pending): void => this.set({ pending: [...this.state.pending, one] });
+    const add = (entry: Pending): void => this.set({ pending: [...this.state.pending, entry] });
     for (const command of commands) {
       if (command.type === 'call' || command.type === 'child')
         this.#model.seen.calls.add(command.name);
@@ -143,7 +146,7 @@ export class Transition {
           });
       }
     }
-    // The search stops above `maxConcurrency`, so the timers need no bounds there.
+    // Skips computing timer slack above `maxConcurrency`, since the search does not expand such states.
     if (this.state.pending.length <= this.#model.maxConcurrency)
       this.set({ pending: withSlack(this.state.pending) });
   }
@@ -163,19 +166,19 @@ export class Transition {
   failTask(id: string, { kind, what }: TaskFailure): void {
     const execution = this.execution(id);
     const { name: subject } = execution.history.start;
-    const who = executionText(id, execution);
+    const executionLabel = executionText(id, execution);
     this.setExecution(id, {
       taskFailure: kind === 'unsupported' ? 'an unsupported command' : what,
     });
     const isTemporal = this.#model.host.kind === 'temporal';
     const retryNote = isTemporal ? '; the workflow task fails, and Temporal retries it' : '';
     if (kind === 'unsupported') this.gap('unsupported', `not supported: ${what}`);
-    else if (kind === 'loop') this.gap('bound', `a bound was reached: ${who} ${what}`);
+    else if (kind === 'loop') this.gap('bound', `a bound was reached: ${executionLabel} ${what}`);
     else if (kind === 'forbidden')
       this.report({
         rule: 'nondeterminism',
         subject,
-        what: `${who} ${what}`,
+        what: `${executionLabel} ${what}`,
         fix: isTemporal ? 'move it into an activity' : determinismFix,
       });
     else if (this.state.lacksSample) return;
@@ -183,7 +186,7 @@ export class Transition {
       this.report({
         rule: 'exception',
         subject,
-        what: `${who} throws ${what}${retryNote}`,
+        what: `${executionLabel} throws ${what}${retryNote}`,
         ...(isTemporal && {
           fix: 'fix the code, or throw an ApplicationFailure to fail the workflow',
         }),

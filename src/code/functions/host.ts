@@ -17,7 +17,7 @@ import { type Module, Sandbox } from '../sandbox/sandbox.ts';
 export const determinismFix =
   'a workflow is replayed, so it must be deterministic: wait with services.sleep(ms), and get the time, random values and other data from a service or from the input';
 
-/** Globals of Node that are deterministic. The others are forbidden. */
+/** The Node globals that are deterministic. All other Node globals are forbidden. */
 const pureGlobals = { Buffer, structuredClone, Event, EventTarget, DOMException };
 const pureModules = /^(node:)?(assert|buffer|path|querystring|url|util)(\/|$)/;
 const programmingErrors = ['TypeError', 'ReferenceError', 'RangeError', 'SyntaxError'];
@@ -68,8 +68,10 @@ function forbidNondeterminism(sandbox: Sandbox): void {
     global,
     queueMicrotask: (job: () => void) => void global.Promise.resolve().then(job),
   });
-  const others = Object.getOwnPropertyNames(globalThis).filter((name) => !(name in global));
-  for (const name of [...others, 'WeakRef', 'FinalizationRegistry'])
+  const nodeOnlyGlobals = Object.getOwnPropertyNames(globalThis).filter(
+    (name) => !(name in global),
+  );
+  for (const name of [...nodeOnlyGlobals, 'WeakRef', 'FinalizationRegistry'])
     if (!name.startsWith('_')) global[name] = sandbox.forbiddenStub(name);
   global.Math.random = () => sandbox.forbid('calls Math.random()');
   global.Date.now = () => sandbox.forbid('calls Date.now()');
@@ -83,7 +85,7 @@ function forbidNondeterminism(sandbox: Sandbox): void {
 }
 
 function createInstance(sandbox: Sandbox, load: () => Module, { name, args }: Start): Instance {
-  const waiting = new Map<string, (outcome: Outcome) => void>();
+  const resolvers = new Map<string, (outcome: Outcome) => void>();
   const counts = new Map<string, number>();
   const serviceErrors = new WeakSet<object>();
   let commands: Command[] = [];
@@ -99,7 +101,7 @@ function createInstance(sandbox: Sandbox, load: () => Module, { name, args }: St
     commands.push(createCommand(id));
     counts.set(service, count);
     return new sandbox.global.Promise((resolve, reject) =>
-      waiting.set(id, (outcome) => {
+      resolvers.set(id, (outcome) => {
         if (outcome.status === 'completed') return resolve(sandbox.copy(outcome.result));
         const data = outcome.status === 'failed' ? outcome.error : serviceError(service, 'timeout');
         const error = errorOf(sandbox, module as Module, data);
@@ -149,7 +151,7 @@ function createInstance(sandbox: Sandbox, load: () => Module, { name, args }: St
       commands = [];
       try {
         if (module === undefined) begin();
-        for (const job of jobs) if (job.type === 'resolve') waiting.get(job.id)?.(job.outcome);
+        for (const job of jobs) if (job.type === 'resolve') resolvers.get(job.id)?.(job.outcome);
         sandbox.scheduler.drain();
       } catch (error) {
         if (sandbox.interruption === undefined) throw error;

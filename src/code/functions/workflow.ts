@@ -49,12 +49,13 @@ export function asyncWorkflow(file: string | URL, name: string): (directory: Dir
 
 function flowOf(host: Host, name: string, directory: Directory): Family {
   const wait = directory.wait as NonNullable<Directory['wait']>;
-  /** Running instances by the exact history that they have seen, so that they can continue without a replay. */
-  const live = new WeakMap<readonly Job[], Instance>();
+  /** Caches running instances by the identity of their history array, so that they can continue without a replay. */
+  const liveInstances = new WeakMap<readonly Job[], Instance>();
 
   const instanceAfter = ({ key, input, history }: FunctionContext, isNew: boolean): Instance => {
-    const instance = live.get(history) ?? host.start({ workflowId: key, name, args: [input] });
-    if (live.delete(history) || isNew) return instance;
+    const instance =
+      liveInstances.get(history) ?? host.start({ workflowId: key, name, args: [input] });
+    if (liveInstances.delete(history) || isNew) return instance;
     instance.activate({ jobs: [], nowMs: 0 });
     for (const job of history) instance.activate({ jobs: [job], nowMs: 0 });
     return instance;
@@ -86,7 +87,7 @@ function flowOf(host: Host, name: string, directory: Directory): Family {
       }
     }
     if (outcome !== null) return end({ ...context, pending }, outcome, emit);
-    live.set(history, instance);
+    liveInstances.set(history, instance);
     return { ...context, history, pending };
   };
 

@@ -60,7 +60,7 @@ export function bundleModule(path: string, external: string[] = []): Bundle {
   let sourceMap: SourceMap | undefined;
   return {
     code,
-    externals: [...new Set(imports.map((one) => one.path))].sort(),
+    externals: [...new Set(imports.map((imported) => imported.path))].sort(),
     names,
     parameters,
     sourceOf(line, column) {
@@ -86,9 +86,9 @@ function build(path: string, external: string[]) {
   } catch (error) {
     const [first] = (error as BuildFailure).errors ?? [];
     if (first === undefined) throw error;
-    const at = first.location ? `${first.location.file}:${first.location.line}: ` : '';
+    const location = first.location ? `${first.location.file}:${first.location.line}: ` : '';
     const fix = first.text.startsWith('Could not resolve') ? '; install it or fix the path' : '';
-    throw new UserError(`${basename(path)} cannot be compiled: ${at}${first.text}${fix}`);
+    throw new UserError(`${basename(path)} cannot be compiled: ${location}${first.text}${fix}`);
   }
 }
 
@@ -104,9 +104,9 @@ function instrument(text: string): Pick<Bundle, 'names' | 'parameters'> & { text
   const declare = (name: string, { params }: { readonly params: readonly AnyNode[] }) =>
     parameters.set(name, { count: params.length, hasRest: params.at(-1)?.type === 'RestElement' });
   // Inner nodes are visited first, so at equal positions a later prefix must come first and a later suffix last.
-  const wrap = (node: AnyNode, before: string, after: string): void => {
-    insertions.unshift([node.start, before]);
-    insertions.push([node.end, after]);
+  const wrap = (node: AnyNode, prefix: string, suffix: string): void => {
+    insertions.unshift([node.start, prefix]);
+    insertions.push([node.end, suffix]);
   };
   const countIterations = ({ body }: { readonly body: AnyNode }) => wrap(body, '{__tick();', '}');
   ancestor(parse(text, { ecmaVersion: 'latest', allowReturnOutsideFunction: true }), {
@@ -129,8 +129,9 @@ function instrument(text: string): Pick<Bundle, 'names' | 'parameters'> & { text
       if (owner.type === 'Identifier') names.add(`${owner.name}.${property.name}`);
     },
     ObjectPattern({ properties }) {
-      for (const one of properties)
-        if (one.type === 'Property' && one.key.type === 'Identifier') names.add(one.key.name);
+      for (const property of properties)
+        if (property.type === 'Property' && property.key.type === 'Identifier')
+          names.add(property.key.name);
     },
     FunctionDeclaration(node, _, path) {
       if (node.id && path.length === 2) declare(node.id.name, node);
@@ -143,7 +144,7 @@ function instrument(text: string): Pick<Bundle, 'names' | 'parameters'> & { text
   });
   const parts: string[] = [];
   let from = 0;
-  for (const [position, inserted] of insertions.sort(([one], [other]) => one - other)) {
+  for (const [position, inserted] of insertions.sort(([left], [right]) => left - right)) {
     parts.push(text.slice(from, position), inserted);
     from = position;
   }

@@ -63,11 +63,12 @@ export function createScheduler(native: PromiseConstructor, onJob: () => void): 
 
     finally(onFinally: unknown): ScheduledPromise {
       if (typeof onFinally !== 'function') return this.then();
-      const after = (next: () => unknown) => ScheduledPromise.resolve(onFinally()).then(next);
+      const runFinallyThen = (next: () => unknown) =>
+        ScheduledPromise.resolve(onFinally()).then(next);
       return this.then(
-        (value: unknown) => after(() => value),
+        (value: unknown) => runFinallyThen(() => value),
         (reason: unknown) =>
-          after(() => {
+          runFinallyThen(() => {
             throw reason;
           }),
       );
@@ -130,12 +131,12 @@ export function createScheduler(native: PromiseConstructor, onJob: () => void): 
 
   class AsyncLocalStorage {
     run(store: unknown, body: (...args: unknown[]) => unknown, ...args: unknown[]): unknown {
-      const before = stores;
+      const previousStores = stores;
       stores = new Map(stores).set(this, store);
       try {
         return body(...args);
       } finally {
-        stores = before;
+        stores = previousStores;
       }
     }
 

@@ -74,10 +74,10 @@ export class TaskCommands {
     const operation = this.#operations.get(id) as Operation;
     const resolveNow = () =>
       this.immediateJobs.push(resolutionOf(operation, { status: 'cancelled' }));
-    const unsent = this.#commands.indexOf(operation);
-    if (unsent >= 0) {
+    const unsentIndex = this.#commands.indexOf(operation);
+    if (unsentIndex >= 0) {
       // An operation that is started and cancelled in the same task is never sent to the server.
-      this.#commands.splice(unsent, 1);
+      this.#commands.splice(unsentIndex, 1);
       if (operation.type === 'child') this.immediateJobs.push(cancelledStart(operation));
       else if (operation.type !== 'timer') resolveNow();
     } else if (operation.type !== 'send') {
@@ -175,7 +175,7 @@ function callOf(body: Proto): Call {
     id: `activity ${body.seq}`,
     name: body.activityType,
     args: argsOf(body.arguments),
-    timeouts: timeouts.filter((one) => one !== false),
+    timeouts: timeouts.filter((timeout) => timeout !== false),
     ...(maxAttempts !== undefined && { maxAttempts }),
     ...(deadlineMs !== undefined && { deadlineMs }),
   };

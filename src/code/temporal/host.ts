@@ -110,7 +110,7 @@ function createInstance(
   const cancellationTypes = new Map<string, number>();
   const handlers = new Map<string, Handler>();
   let activator: Activator;
-  let events = 0;
+  let eventCount = 0;
 
   const begin = (): Proto => {
     activator = initialize();
@@ -130,15 +130,15 @@ function createInstance(
   };
 
   const run = ({ jobs, nowMs, patches }: Task, commands: TaskCommands): TaskFailure | undefined => {
-    const first = events === 0 ? [begin()] : [];
+    const initialJobs = eventCount === 0 ? [begin()] : [];
     sandbox.global.__TEMPORAL_ACTIVATOR__ = activator;
-    let batch = [...first, ...jobs.map((job) => jobOf(job, operations, ++events))];
-    events += 3;
+    let batch = [...initialJobs, ...jobs.map((job) => jobOf(job, operations, ++eventCount))];
+    eventCount += 3;
     activator.now = startMs + nowMs;
     const isReplaying = patches !== undefined;
     activator.mutateWorkflowInfo((info) => ({
       ...info,
-      historyLength: events + operations.size,
+      historyLength: eventCount + operations.size,
       unsafe: { ...info.unsafe, isReplaying, isReplayingHistoryEvents: isReplaying },
     }));
     for (const patchId of patches ?? []) activator.notifyHasPatch({ patchId });
@@ -213,6 +213,9 @@ function createInstance(
   };
 }
 
-/** A handler's parameter count. `length` omits optional and rest parameters; a handler with only those counts as 1. */
+/**
+ * A handler's parameter count. `length` omits optional and rest parameters, so a handler that has only such parameters
+ * counts as 1.
+ */
 const arityOf = (handler: { readonly length: number }): number =>
   Math.max(handler.length, Number(/^[^(=]*\(\s*[^\s)]/.test(String(handler))));

@@ -59,11 +59,13 @@ export function loadSdk(sandbox: Sandbox, path: string, externals: readonly stri
   const specifiers = [
     '@temporalio/workflow',
     ...internals.map((name) => `@temporalio/workflow/lib/${name}`),
-    ...externals.filter((name) => sdkPackages.some((one) => name.startsWith(one))),
+    ...externals.filter((name) => sdkPackages.some((packageName) => name.startsWith(packageName))),
   ];
   const entry = specifiers
     .map((name) =>
-      [name, name.replace('@temporalio/workflow', './')].map((one) => JSON.stringify(one)),
+      [name, name.replace('@temporalio/workflow', './')].map((specifier) =>
+        JSON.stringify(specifier),
+      ),
     )
     .map(([name, target]) => `exports[${name}] = require(${target});`)
     .join('\n');

@@ -1,6 +1,7 @@
 /**
- * A tree of real XState actors that can be rewound. XState runs the machines; only the leaves are replaced: promises,
- * callbacks and observables never start, timers never fire by themselves, and plain actions are skipped.
+ * A tree of real XState actors that can be checkpointed and restored. XState runs the machines; only the leaves are
+ * replaced: promises, callbacks and observables never start, timers never fire by themselves, and plain actions are
+ * skipped.
  *
  * This is the only file that uses private fields of XState. test/code/xstate/agreement tests it against plain actors.
  */
@@ -92,7 +93,7 @@ export class ActorTree {
   #systemIds = new Map<string, Actor>();
   #logicalTime = 0;
   /** The number of events sent between actors since the last checkpoint was restored. */
-  #events = 0;
+  #eventCount = 0;
   readonly #info = new WeakMap<object, Pick<LiveActor, 'name' | 'kind'>>();
   readonly #hooks: TreeHooks;
 
@@ -110,7 +111,7 @@ export class ActorTree {
     this.#actors = [];
     this.#systemIds = new Map();
     this.#logicalTime++;
-    this.#events = 0;
+    this.#eventCount = 0;
     const inspect = (event: InspectionEvent): void => this.#inspect(event);
     const root = createActor(machine, { ...from, id: machine.id, inspect, logger() {} });
     root.subscribe({ error() {} });
@@ -118,15 +119,16 @@ export class ActorTree {
   }
 
   fire(timer: Timer): void {
-    this.timers = this.timers.filter((one) => one !== timer);
+    this.timers = this.timers.filter((candidate) => candidate !== timer);
     timer.target.send(timer.event);
   }
 
   /** Restarts the timers of an earlier tree on the actors that have the same path in this tree. */
   rearm(timers: readonly Timer[]): void {
-    const at = ({ sessionId }: Actor) => this.#actors.find((one) => one.sessionId === sessionId);
+    const findBySessionId = ({ sessionId }: Actor) =>
+      this.#actors.find((candidate) => candidate.sessionId === sessionId);
     this.timers = timers.flatMap((timer) => {
-      const [source, target] = [at(timer.source), at(timer.target)];
+      const [source, target] = [findBySessionId(timer.source), findBySessionId(timer.target)];
       return source && target ? [{ ...timer, source, target }] : [];
     });
   }
@@ -142,7 +144,9 @@ export class ActorTree {
       })
       .sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name)));
     // A stopped actor stays in the checkpoint as long as something references it.
-    const retained = new Map([root, ...live.map(({ actor }) => actor)].map((one, at) => [one, at]));
+    const retained = new Map(
+      [root, ...live.map(({ actor }) => actor)].map((actor, index) => [actor, index]),
+    );
     const objects = new Set<object>();
     const replace = (object: object): string | undefined => {
       if (this.#info.has(object)) {
@@ -159,14 +163,15 @@ export class ActorTree {
       return undefined;
     };
     const systemIds = new Map(this.#systemIds);
-    const text = (value: unknown): string => fingerprint(value, replace, this.#hooks.opaque);
+    const serialize = (value: unknown): string => fingerprint(value, replace, this.#hooks.opaque);
     let key = [...systemIds.keys()]
       .sort()
-      .map((id) => id + text(systemIds.get(id)))
+      .map((id) => id + serialize(systemIds.get(id)))
       .join();
-    for (const [at, { source, target, event, delay, id, armedAt }] of timers.entries())
-      key += `\n${text(source)}${text(target)}${text(event)}${delay} ${id} ${armedAt === timers[at - 1]?.armedAt}`;
-    for (const actor of retained.keys()) key += `\n${actorText(actor, infoOf(actor).name, text)}`;
+    for (const [index, { source, target, event, delay, id, armedAt }] of timers.entries())
+      key += `\n${serialize(source)}${serialize(target)}${serialize(event)}${delay} ${id} ${armedAt === timers[index - 1]?.armedAt}`;
+    for (const actor of retained.keys())
+      key += `\n${actorText(actor, infoOf(actor).name, serialize)}`;
     const actors = this.#actors.filter((actor) => retained.has(actor));
     const restores = [...actors.map(actorCheckpoint), ...[...objects].map(checkpointOf)];
     return {
@@ -181,7 +186,7 @@ export class ActorTree {
         this.#actors = [...actors];
         this.#systemIds = new Map(systemIds);
         this.#logicalTime++;
-        this.#events = 0;
+        this.#eventCount = 0;
         for (const restore of restores) restore();
       },
     };
@@ -190,7 +195,7 @@ export class ActorTree {
   #inspect(event: InspectionEvent): void {
     if (event.type === '@xstate.actor') this.#adopt(event.actorRef as unknown as Actor);
     // The error is thrown inside the sending actor, which stops. It may then propagate to the root.
-    if (event.type === '@xstate.event' && ++this.#events % maxEvents === 0)
+    if (event.type === '@xstate.event' && ++this.#eventCount % maxEvents === 0)
       throw new Error(`its actors exchange more than ${maxEvents} events in one step`);
     if (event.type === '@xstate.microstep' || event.type === '@xstate.snapshot')
       this.#hooks.visited(
@@ -232,17 +237,17 @@ export class ActorTree {
         id?: string,
       ) => {
         // If several timers share an id, only the latest can be cancelled.
-        const earlier = this.timers.map((one) =>
-          one.source === source && one.id === id ? { ...one, id: undefined } : one,
+        const earlierTimers = this.timers.map((timer) =>
+          timer.source === source && timer.id === id ? { ...timer, id: undefined } : timer,
         );
         this.timers = [
-          ...earlier,
+          ...earlierTimers,
           { source, target, event, delay, id, armedAt: this.#logicalTime },
         ];
       },
       cancel: (source: Actor, id: string) =>
-        removeTimers((one) => one.source === source && one.id === id && id !== undefined),
-      cancelAll: (source: Actor) => removeTimers((one) => one.source === source),
+        removeTimers((timer) => timer.source === source && timer.id === id && id !== undefined),
+      cancelAll: (source: Actor) => removeTimers((timer) => timer.source === source),
     });
     Object.assign(system, {
       // Use the lowest free number as the id, so that spawning in a loop can return to an earlier state.
@@ -255,7 +260,8 @@ export class ActorTree {
       _sendInspectionEvent: (event: InspectionEvent) => this.#inspect(event),
       _register: (sessionId: string) => sessionId,
       _unregister: (actor: Actor) => {
-        for (const [id, one] of this.#systemIds) if (one === actor) this.#systemIds.delete(id);
+        for (const [id, candidate] of this.#systemIds)
+          if (candidate === actor) this.#systemIds.delete(id);
       },
       _set: (id: string, actor: Actor) => {
         if ((this.#systemIds.get(id) ?? actor) !== actor)
@@ -297,11 +303,11 @@ function actorCheckpoint(actor: Actor): () => void {
   };
 }
 
-function actorText(actor: Actor, name: string, text: (value: unknown) => string): string {
+function actorText(actor: Actor, name: string, serialize: (value: unknown) => string): string {
   const snapshot = actor._snapshot;
   const { _nodes: nodes, historyValue = {}, children = {} } = snapshot;
   const head = `${actor.sessionId} ${name} ${actor._processingStatus} ${snapshot.status}`;
-  if (nodes === undefined) return `${head} ${text(snapshot)}`;
+  if (nodes === undefined) return `${head} ${serialize(snapshot)}`;
   const ids = (subset: readonly AnyStateNode[]): string =>
     subset
       .map(({ order }) => order)
@@ -317,9 +323,9 @@ function actorText(actor: Actor, name: string, text: (value: unknown) => string)
       .map((id) => id + ids(historyValue[id] ?? [])),
     Object.keys(children)
       .sort()
-      .map((id) => id + text(children[id])),
-    text(snapshot.context),
-    text(snapshot.output),
-    text(snapshot.error),
+      .map((id) => id + serialize(children[id])),
+    serialize(snapshot.context),
+    serialize(snapshot.output),
+    serialize(snapshot.error),
   ].join(' ');
 }

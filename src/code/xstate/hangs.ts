@@ -1,4 +1,4 @@
-/** Calls that never settle. That is a finding only if no timer ends the wait. */
+/** Detects calls that may never settle. Such a call is a finding only if no timer ends the wait. */
 import type { ProgramStep } from '../program.ts';
 import { isIgnored } from '../state-graph.ts';
 import type { Checkpoint, LiveActor } from './actor-tree.ts';
@@ -7,7 +7,7 @@ import { dueTimers, type Environment } from './steps.ts';
 
 const rule = 'unbounded-wait';
 
-/** How many timers are fired to see whether one of them ends a pending call. */
+/** The maximum number of consecutive timers fired to test whether a timeout ends a pending call. */
 const maxTimerChain = 100;
 
 /**
@@ -16,33 +16,35 @@ const maxTimerChain = 100;
  */
 export function hangSteps(
   { runtime, samples }: Environment,
-  at: Checkpoint,
+  checkpoint: Checkpoint,
   location: string,
 ): readonly ProgramStep[] {
-  const calls = at.live.filter(
+  const calls = checkpoint.live.filter(
     ({ kind, name }) => kind === 'promise' && !isIgnored(samples.ignore, { rule, subject: name }),
   );
-  return [...new Set(withoutTimeout(runtime, at, calls).map(({ name }) => name))].map((name) => ({
-    event: { type: 'hang', call: name },
-    text: `${name} never settles`,
-    kind: 'crash',
-    next: () => ({
-      key: `${name} hangs in ${location}`,
-      location,
-      status: 'ended',
-      defects: [
-        {
-          rule,
-          subject: name,
-          severity: 'warning',
-          what: `${name} has no timeout: if it never settles, the machine waits forever`,
-          fix: 'add an "after" transition to the invoking state, or ignore this rule if the call has a timeout of its own',
-        },
-      ],
-      gaps: [],
-      steps: () => [],
+  return [...new Set(withoutTimeout(runtime, checkpoint, calls).map(({ name }) => name))].map(
+    (name) => ({
+      event: { type: 'hang', call: name },
+      text: `${name} never settles`,
+      kind: 'crash',
+      next: () => ({
+        key: `${name} hangs in ${location}`,
+        location,
+        status: 'ended',
+        defects: [
+          {
+            rule,
+            subject: name,
+            severity: 'warning',
+            what: `${name} has no timeout: if it never settles, the machine waits forever`,
+            fix: 'add an "after" transition to the invoking state, or ignore this rule if the call has a timeout of its own',
+          },
+        ],
+        gaps: [],
+        steps: () => [],
+      }),
     }),
-  }));
+  );
 }
 
 /** The calls that stay pending if only timers fire. */
@@ -53,17 +55,20 @@ function withoutTimeout(
 ): readonly LiveActor[] {
   let pending = calls;
   const seen = new Set<string>();
-  for (let at = from; pending.length > 0 && !seen.has(at.key) && seen.size < maxTimerChain; ) {
+  for (
+    let checkpoint = from;
+    pending.length > 0 && !seen.has(checkpoint.key) && seen.size < maxTimerChain;
+  ) {
     // Fires the longest timer, so that a short periodic timer does not hide a timeout.
-    const [timer] = dueTimers(at.timers).toSorted((a, b) => b.delay - a.delay);
+    const [timer] = dueTimers(checkpoint.timers).toSorted((a, b) => b.delay - a.delay);
     if (timer === undefined) break;
-    seen.add(at.key);
-    at = runtime.step(at, () => {
+    seen.add(checkpoint.key);
+    checkpoint = runtime.step(checkpoint, () => {
       runtime.tree.fire(timer);
       return runtime.tree.checkpoint();
     }).result;
-    const { live, snapshot } = at;
-    const isPending = (one: LiveActor): boolean => live.some(({ actor }) => actor === one.actor);
+    const { live, snapshot } = checkpoint;
+    const isPending = (call: LiveActor): boolean => live.some(({ actor }) => actor === call.actor);
     pending = snapshot.status === 'active' ? pending.filter(isPending) : [];
   }
   return pending;

@@ -25,12 +25,12 @@ export function checkpointOf(object: object): () => void {
   const values = keys.map((key) => fields[key]);
   const length = Array.isArray(object) ? object.length : undefined;
   return () => {
-    const now = Object.keys(object);
-    const isSame = (key: string, at: number): boolean =>
-      now[at] === key && Object.is(fields[key], values[at]);
-    if (now.length === keys.length && keys.every(isSame)) return;
-    for (const key of now) Reflect.deleteProperty(object, key);
-    for (const [at, key] of keys.entries()) Reflect.set(object, key, values[at]);
+    const currentKeys = Object.keys(object);
+    const isSame = (key: string, index: number): boolean =>
+      currentKeys[index] === key && Object.is(fields[key], values[index]);
+    if (currentKeys.length === keys.length && keys.every(isSame)) return;
+    for (const key of currentKeys) Reflect.deleteProperty(object, key);
+    for (const [index, key] of keys.entries()) Reflect.set(object, key, values[index]);
     if (length !== undefined) Reflect.set(object, 'length', length);
   };
 }
@@ -38,16 +38,17 @@ export function checkpointOf(object: object): () => void {
 const isPlain = (value: object): boolean => Object.getPrototypeOf(value) === Object.prototype;
 
 /** Deep-copies a sample, so that each use gets fresh data. Class instances and frozen objects are not copied. */
-export function deepCopy<T>(value: T, copies = new Map<object, unknown>()): T {
+export function deepCopy<T>(value: T, copyByOriginal = new Map<object, unknown>()): T {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
-  if (copies.has(value)) return copies.get(value) as T;
+  if (copyByOriginal.has(value)) return copyByOriginal.get(value) as T;
   if (value instanceof Date) return new Date(value.getTime()) as T;
-  if (value instanceof Set) return new Set(deepCopy([...value], copies)) as T;
-  if (value instanceof Map) return new Map(deepCopy([...value], copies)) as T;
+  if (value instanceof Set) return new Set(deepCopy([...value], copyByOriginal)) as T;
+  if (value instanceof Map) return new Map(deepCopy([...value], copyByOriginal)) as T;
   if (!Array.isArray(value) && !isPlain(value)) return value;
   const copy = (Array.isArray(value) ? [] : {}) as Fields;
-  copies.set(value, copy);
-  for (const [key, one] of Object.entries(value)) copy[key] = deepCopy(one, copies);
+  copyByOriginal.set(value, copy);
+  for (const [key, fieldValue] of Object.entries(value))
+    copy[key] = deepCopy(fieldValue, copyByOriginal);
   return copy as T;
 }
 
@@ -62,7 +63,7 @@ export function lostInJson(value: unknown, path: string): readonly LostValue[] {
   if (typeof value !== 'object' || value === null) return [];
   if (!Array.isArray(value) && !isPlain(value) && Object.getPrototypeOf(value) !== null)
     return [{ path, kind: value instanceof Error ? 'Error' : value.constructor.name }];
-  return Object.entries(value).flatMap(([key, one]) =>
-    lostInJson(one, Array.isArray(value) ? `${path}[]` : `${path}.${key}`),
+  return Object.entries(value).flatMap(([key, fieldValue]) =>
+    lostInJson(fieldValue, Array.isArray(value) ? `${path}[]` : `${path}.${key}`),
   );
 }

@@ -29,8 +29,8 @@ function staleGuard(
   { eventType, guard, actions, source }: AnyTransitionDefinition,
 ): readonly Defect[] {
   if (!eventType.startsWith('xstate.done.actor.')) return [];
-  const test = sourceOf([typeof guard === 'string' ? implementations.guards[guard] : guard]);
-  if (/\bevent\d*\b/.test(test)) return [];
+  const guardSource = sourceOf([typeof guard === 'string' ? implementations.guards[guard] : guard]);
+  if (/\bevent\d*\b/.test(guardSource)) return [];
   const assigned = actions.flatMap((action) => {
     const implementation = typeof action === 'string' ? implementations.actions[action] : action;
     return Object.entries(
@@ -41,7 +41,7 @@ function staleGuard(
   const reads = (field: string): boolean =>
     new RegExp(
       String.raw`(?<!!)\bcontext\d*\.${field}\b(?!\s*===?\s*(?:null|undefined|void))`,
-    ).test(test);
+    ).test(guardSource);
   return assigned
     .filter(
       ([field, value]) =>

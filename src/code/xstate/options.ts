@@ -42,7 +42,10 @@ export interface MachineSamples<TMachine extends AnyStateMachine = AnyStateMachi
   readonly provide?: Parameters<TMachine['provide']>[0];
   /** Whether the host restarts `after` timers when it restores a snapshot. XState itself does not. */
   readonly restoreTimers?: boolean;
-  /** Whether a final snapshot is a failure, which needs compensation. Default: by the name of the state. */
+  /**
+   * Whether a final snapshot is a failure, which needs compensation. Default: inferred from the name of the final
+   * state.
+   */
   readonly failed?: (snapshot: SnapshotFrom<TMachine>) => boolean;
 }
 
@@ -98,7 +101,7 @@ export function validateSampleNames(samples: ResolvedSamples, structure: Structu
   validateNames('effects', samples.effects, actors);
   validateNames('idempotent', samples.idempotent, actors);
   validateNames('compensations', [...samples.compensations].flat(2), actors);
-  const events = structure.machines.flatMap((one) => one.events as string[]);
+  const events = structure.machines.flatMap((machine) => machine.events as string[]);
   if (events.some((type) => type.endsWith('*'))) return;
   const userEvents = events.filter((type) => !type.startsWith('xstate.'));
   validateNames('events', samples.events.keys(), userEvents);

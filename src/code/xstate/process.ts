@@ -52,8 +52,10 @@ export interface HostedMachine<TContext = unknown> {
 type SavedState = Pick<HostedMachine, 'id' | 'started'>;
 
 const timerEvent = 'machine.timer';
-const promisesOf = (at: Checkpoint | undefined) =>
-  at?.snapshot.status === 'active' ? at.live.filter(({ kind }) => kind === 'promise') : [];
+const promisesOf = (checkpoint: Checkpoint | undefined) =>
+  checkpoint?.snapshot.status === 'active'
+    ? checkpoint.live.filter(({ kind }) => kind === 'promise')
+    : [];
 const asJson = <T>(value: T): T => JSON.parse(JSON.stringify(value) ?? 'null');
 
 /**
@@ -99,8 +101,8 @@ export function machineProcess<TMachine extends AnyStateMachine>(
   const { tree } = runtime;
   const checkpoints = new Map<string, Checkpoint>();
   const checkpointAt = (id: string): Checkpoint => {
-    const at = checkpoints.get(id);
-    if (at !== undefined) return at;
+    const checkpoint = checkpoints.get(id);
+    if (checkpoint !== undefined) return checkpoint;
     throw new UserError('a check of user code cannot be resumed; start it again without --save');
   };
 
@@ -112,13 +114,13 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     const from = before.id === undefined ? undefined : checkpointAt(before.id);
     const { result, gaps } = runtime.step(from, () => {
       action(from as Checkpoint);
-      const at = tree.checkpoint();
-      const inputs = promisesOf(at).map(({ snapshot }) => asJson(snapshot.input));
+      const checkpoint = tree.checkpoint();
+      const inputs = promisesOf(checkpoint).map(({ snapshot }) => asJson(snapshot.input));
       return {
-        at,
+        at: checkpoint,
         inputs,
-        context: asJson(at.snapshot.context),
-        names: at.timers.map((one) => timerName(one)),
+        context: asJson(checkpoint.snapshot.context),
+        names: checkpoint.timers.map((timer) => timerName(timer)),
       };
     });
     if (gaps[0] !== undefined)
@@ -126,11 +128,12 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     const { at, inputs, context, names } = result;
     const { id } = at;
     if (!checkpoints.has(id)) checkpoints.set(id, at);
-    const old = isNew ? undefined : from;
+    const previous = isNew ? undefined : from;
     let { started = 0 } = before;
     const requests: ReturnType<typeof send>[] = [];
     const pending = promisesOf(at).map(({ actor, name }, index) => {
-      const existing = before.calls?.[promisesOf(old).findIndex((one) => one.actor === actor)];
+      const existing =
+        before.calls?.[promisesOf(previous).findIndex((call) => call.actor === actor)];
       if (existing !== undefined) return existing;
       const key = `${name}-${digest(requestOf(inputs[index])).slice(-6)}`;
       const { to, message } = (services as Services<string>).call(
@@ -143,14 +146,14 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     });
     const armed = at.snapshot.status === 'active' ? at.timers : [];
     const timers = armed.map((timer) => {
-      const isSame = (one: typeof timer) =>
-        one.armedAt === timer.armedAt &&
-        one.event === timer.event &&
-        one.source === timer.source &&
-        one.delay === timer.delay;
-      return before.timers?.[old?.timers.findIndex(isSame) ?? -1];
+      const isSame = (oldTimer: typeof timer) =>
+        oldTimer.armedAt === timer.armedAt &&
+        oldTimer.event === timer.event &&
+        oldTimer.source === timer.source &&
+        oldTimer.delay === timer.delay;
+      return before.timers?.[previous?.timers.findIndex(isSame) ?? -1];
     });
-    const cancelled = (before.timers ?? []).filter((one) => !timers.includes(one));
+    const cancelled = (before.timers ?? []).filter((timerId) => !timers.includes(timerId));
     const raised = armed.flatMap(({ delay }, index) => {
       if (timers[index] !== undefined) return [];
       let name = names[index] as string;
@@ -237,7 +240,7 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     machine: host,
     input: { id: '', started: 0 },
     operations,
-    recover: (records: readonly unknown[], first: SavedState) =>
-      (records.at(-1) as SavedState | undefined) ?? first,
+    recover: (records: readonly unknown[], initialState: SavedState) =>
+      (records.at(-1) as SavedState | undefined) ?? initialState,
   });
 }

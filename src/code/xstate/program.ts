@@ -18,7 +18,7 @@ import { summaryOf } from './summary.ts';
 import { nondeterminismGap, type Transition, Transitions } from './transitions.ts';
 
 const maxActors = 100;
-/** The maximum growth of a serialized state over its initial length. */
+/** The maximum number of characters by which a serialized state may exceed its initial length. */
 const maxGrowth = 10_000;
 
 const failureNames =
@@ -68,31 +68,33 @@ export function machineProgram(
 
   function takeStep(
     from: Checkpoint | undefined,
-    before: Ghost,
+    previousGhost: Ghost,
     step: string,
     move: Pick<Move, 'act' | 'changes' | 'settles'>,
   ): ProgramState {
     const transition = transitions.take(from, step, move.act);
     const { at, gaps, moved, defects = [] } = transition;
     const { defects: effectDefects = [], ...changes } = move.changes ?? {};
-    const { effective = before.effective } = changes;
+    const { effective = previousGhost.effective } = changes;
     const abandoned = (move.changes?.crashes === undefined ? (from?.live ?? []) : [])
       .filter(
         (_, index) => moved[index] === -1 && index !== move.settles && !effective.includes(index),
       )
       .flatMap(({ name }) => (effects.compensations.has(name) ? [name] : []));
     const ghost: Ghost = {
-      ledger: changes.ledger ?? before.ledger,
+      ledger: changes.ledger ?? previousGhost.ledger,
       effective: effective
         .map((index) => moved[index] ?? -1)
         .filter((index) => index >= 0)
         .sort(),
-      abandoned: [...new Set([...(changes.abandoned ?? before.abandoned), ...abandoned])].sort(),
-      sent: changes.sent ?? before.sent,
-      crashes: changes.crashes ?? before.crashes,
-      hasLostTimers: before.hasLostTimers || transition.hasLostTimers === true,
-      lostValue: before.lostValue ?? transition.lostValue,
-      isGuessed: before.isGuessed || gaps.length > 0,
+      abandoned: [
+        ...new Set([...(changes.abandoned ?? previousGhost.abandoned), ...abandoned]),
+      ].sort(),
+      sent: changes.sent ?? previousGhost.sent,
+      crashes: changes.crashes ?? previousGhost.crashes,
+      hasLostTimers: previousGhost.hasLostTimers || transition.hasLostTimers === true,
+      lostValue: previousGhost.lostValue ?? transition.lostValue,
+      isGuessed: previousGhost.isGuessed || gaps.length > 0,
     };
     if (defects.some(({ rule }) => rule === 'incompatible-deployment'))
       return { key: 'not resumed', location: '', status: 'ended', defects, gaps, steps: () => [] };
@@ -106,9 +108,13 @@ export function machineProgram(
     };
   }
 
-  function stateAt(at: Checkpoint, ghost: Ghost, isUnstable: boolean): ProgramState {
+  function stateAt(
+    checkpoint: Checkpoint,
+    ghost: Ghost,
+    isNondeterministic: boolean,
+  ): ProgramState {
     const { ledger, effective, sent, crashes, hasLostTimers, lostValue, isGuessed } = ghost;
-    const hasEnded = at.snapshot.status !== 'active';
+    const hasEnded = checkpoint.snapshot.status !== 'active';
     const flags = [
       effective,
       ghost.abandoned,
@@ -116,27 +122,28 @@ export function machineProgram(
       crashes,
       hasLostTimers,
       lostValue,
-      isUnstable,
+      isNondeterministic,
     ];
-    const key = at.id + JSON.stringify([ledger, isGuessed, hasEnded || flags]);
+    const key = checkpoint.id + JSON.stringify([ledger, isGuessed, hasEnded || flags]);
     const cached = states.get(key);
     if (cached !== undefined) return cached;
-    initialSize ??= at.key.length;
-    const bounds = boundsAt(at, initialSize);
-    const isTerminal = hasEnded || isUnstable || bounds.length > 0;
-    if (!locationCache.has(at))
-      locationCache.set(at, {
-        location: locationOf(at),
-        mustLeave: terminates || hasExit(at),
-        regions: waitingRegions(at),
+    initialSize ??= checkpoint.key.length;
+    const bounds = boundsAt(checkpoint, initialSize);
+    const isTerminal = hasEnded || isNondeterministic || bounds.length > 0;
+    if (!locationCache.has(checkpoint))
+      locationCache.set(checkpoint, {
+        location: locationOf(checkpoint),
+        mustLeave: terminates || hasExit(checkpoint),
+        regions: waitingRegions(checkpoint),
       });
-    const { location, mustLeave, regions } = locationCache.get(at) as LocationInfo;
-    const { result, gaps } = runtime.step(at, () => {
-      for (const one of hasEnded ? [] : at.live) noteUnknownSource(env, at, one);
+    const { location, mustLeave, regions } = locationCache.get(checkpoint) as LocationInfo;
+    const { result, gaps } = runtime.step(checkpoint, () => {
+      for (const liveActor of hasEnded ? [] : checkpoint.live)
+        noteUnknownSource(env, checkpoint, liveActor);
       const { moves, isBounded } = isTerminal
         ? { moves: [], isBounded: false }
-        : movesAt(env, at, ghost);
-      return { moves, isBounded, defects: isGuessed ? [] : violations(env, at, ghost) };
+        : movesAt(env, checkpoint, ghost);
+      return { moves, isBounded, defects: isGuessed ? [] : violations(env, checkpoint, ghost) };
     });
     const { moves, isBounded, defects } = result;
     const mayIdle = hasEnded || isBounded || hasLostTimers || isGuessed;
@@ -149,20 +156,20 @@ export function machineProgram(
       gaps: [...bounds, ...gaps],
       steps() {
         if (isTerminal) return [];
-        if (!hangs.has(at)) hangs.set(at, hangSteps(env, at, location));
-        const all =
-          crashes < samples.bounds.crashes ? [...moves, crashMove(env, at, ghost)] : moves;
-        const steps = all.map((move) =>
+        if (!hangs.has(checkpoint)) hangs.set(checkpoint, hangSteps(env, checkpoint, location));
+        const enabledMoves =
+          crashes < samples.bounds.crashes ? [...moves, crashMove(env, checkpoint, ghost)] : moves;
+        const steps = enabledMoves.map((move) =>
           Object.assign(move, {
-            next: () => takeStep(at, ghost, JSON.stringify(move.event), move),
+            next: () => takeStep(checkpoint, ghost, JSON.stringify(move.event), move),
           }),
         );
-        return hasLostTimers ? steps : [...steps, ...(hangs.get(at) ?? [])];
+        return hasLostTimers ? steps : [...steps, ...(hangs.get(checkpoint) ?? [])];
       },
       persisted: () =>
-        runtime.step(at, () => {
+        runtime.step(checkpoint, () => {
           try {
-            return persist(at, ghost);
+            return persist(checkpoint, ghost);
           } catch {
             // The crash step reports the serialization error.
             return undefined;
@@ -215,9 +222,9 @@ export function machineProgram(
 function noteUnknownSource(
   { runtime, options, samples }: Environment,
   { root }: Checkpoint,
-  one: LiveActor,
+  liveActor: LiveActor,
 ) {
-  const { name, kind, actor, snapshot } = one;
+  const { name, kind, actor, snapshot } = liveActor;
   if (kind === 'custom')
     runtime.gap(
       'unsupported',
@@ -258,7 +265,7 @@ function locationOf({ root, snapshot, live }: Checkpoint): string {
   if (snapshot.status === 'error') return 'stopped with an error';
   const children = live
     .filter(({ kind, actor }) => kind === 'machine' && actor !== root)
-    .map((one) => `${one.name}: ${leavesOf(activeNodes(one.snapshot))}`);
+    .map((child) => `${child.name}: ${leavesOf(activeNodes(child.snapshot))}`);
   return `${leavesOf(activeNodes(snapshot))}${children.length === 0 ? '' : ` (${children.join(', ')})`}`;
 }
 

@@ -87,6 +87,7 @@ const hasExit = (nodes: readonly AnyStateNode[]): boolean =>
   nodes.some((node) =>
     transitionsOf(node).some(
       ({ eventType, target = [] }) =>
-        eventType !== '' && target.some((one) => one.type !== 'history' && !nodes.includes(one)),
+        eventType !== '' &&
+        target.some((targetNode) => targetNode.type !== 'history' && !nodes.includes(targetNode)),
     ),
   );

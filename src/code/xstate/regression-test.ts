@@ -47,7 +47,7 @@ export function regressionTest(
     `const actionsToRun = ${literal(toRun)};`,
     '',
     ...(pinned.length > 0 ? ['beforeEach(() => {', ...pinned, '});', ''] : []),
-    ...counterexamples.map((one) => testSource(env, program, one)),
+    ...counterexamples.map((counterexample) => testSource(env, program, counterexample)),
     hostSource.trimStart(),
   ].join('\n');
 }
@@ -59,7 +59,9 @@ function testSource(
 ): string {
   let state = program.starts()[start]?.state as ProgramState;
   const steps = events.map((event): Step => {
-    const step = state.steps().find((one) => canonical(one.event) === canonical(event)) as Step;
+    const step = state
+      .steps()
+      .find((candidate) => canonical(candidate.event) === canonical(event)) as Step;
     state = step.next();
     return step;
   });
@@ -83,31 +85,33 @@ function testSource(
 
 function statementOf({ options }: Environment, { event, data }: Step): readonly string[] {
   const { type, call, to, nth } = event;
-  const list = (...values: readonly unknown[]): string =>
+  const argumentList = (...values: readonly unknown[]): string =>
     values
-      .slice(0, values.findLastIndex((one) => one !== undefined) + 1)
+      .slice(0, values.findLastIndex((value) => value !== undefined) + 1)
       .map(literal)
       .join(', ');
   switch (type) {
     case 'send':
-      return [`run.send(${list(data, to, nth)});`];
+      return [`run.send(${argumentList(data, to, nth)});`];
     case 'resolve':
-      return [`await run.resolve(${list(call, data, nth)});`];
+      return [`await run.resolve(${argumentList(call, data, nth)});`];
     case 'reject':
-      return [`await run.reject(${list(call, data ?? new Error(`${call} failed`), nth)});`];
+      return [`await run.reject(${argumentList(call, data ?? new Error(`${call} failed`), nth)});`];
     case 'emit':
     case 'next':
-      return [`run.emit(${list(call, data, nth)});`];
+      return [`run.emit(${argumentList(call, data, nth)});`];
     case 'fire': {
       const timer = data as { delay: number; event: unknown; to?: string };
       // With `restoreTimers`, a timer lost in a crash is replaced by sending its event directly.
-      const restored = options.restoreTimers ? ` || run.send(${list(timer.event, timer.to)})` : '';
+      const restored = options.restoreTimers
+        ? ` || run.send(${argumentList(timer.event, timer.to)})`
+        : '';
       return [`run.fire(${timer.delay})${restored};`];
     }
     case 'hang':
-      return [`const call = run.find(${list(call)});`];
+      return [`const call = run.find(${argumentList(call)});`];
     default:
-      return [`run.${type}(${list(call, nth)});`];
+      return [`run.${type}(${argumentList(call, nth)});`];
   }
 }
 
@@ -116,7 +120,7 @@ function assertionOf(
   env: Environment,
   { rule, subject, what }: Defect,
   steps: readonly Step[],
-  last: ProgramState,
+  finalState: ProgramState,
   lastLine: string,
 ): readonly string[] | undefined {
   const name = literal(subject);
@@ -164,7 +168,8 @@ function assertionOf(
       ).flatMap((type) =>
         (env.samples.events.get(type) ?? [{}]).map((payload) => ({ ...(payload as object), type })),
       );
-      const [, state] = subject === last.location ? [] : (/([^:|]+?)(?: \||$)/.exec(subject) ?? []);
+      const [, state] =
+        subject === finalState.location ? [] : (/([^:|]+?)(?: \||$)/.exec(subject) ?? []);
       const args = [sent, ...(state === undefined ? [] : [state.trim()])].map(literal).join(', ');
       return [
         lastLine,
@@ -181,7 +186,7 @@ function assertionOf(
     default:
       return rule === 'unpersistable-state' &&
         steps.at(-1)?.event.type === 'crash' &&
-        last.status !== 'ended'
+        finalState.status !== 'ended'
         ? ['const before = run.persisted();', lastLine, 'expect(run.persisted()).toEqual(before);']
         : [
             lastLine,
@@ -202,7 +207,8 @@ function literal(value: unknown): string {
   if (value instanceof Map || value instanceof Set)
     return `new ${value instanceof Map ? 'Map' : 'Set'}(${literal([...value])})`;
   const fields = Object.entries(value).map(
-    ([key, one]) => `${/^[a-z]\w*$/i.test(key) ? key : `[${literal(key)}]`}: ${literal(one)}`,
+    ([key, fieldValue]) =>
+      `${/^[a-z]\w*$/i.test(key) ? key : `[${literal(key)}]`}: ${literal(fieldValue)}`,
   );
   const object = fields.length === 0 ? '{}' : `{ ${fields.join(', ')} }`;
   if (!(value instanceof Error)) return object;

@@ -1,4 +1,7 @@
-/** A crash of the host: the last snapshot goes through JSON into a new actor, of the same or of a new version. */
+/**
+ * Models a crash of the host: the last snapshot is serialized to JSON and restored into a new actor, of the same or a
+ * new version of the machine.
+ */
 import type { AnyStateNode } from 'xstate';
 import type { Defect } from '../program.ts';
 import type { Checkpoint, Timer } from './actor-tree.ts';
@@ -28,9 +31,9 @@ const afterEvents = ({ live }: Checkpoint) =>
   );
 
 /** Serializes a checkpoint as the host would persist it. Rethrows any error from XState or JSON serialization. */
-export function persist(at: Checkpoint, ghost: Ghost): Persisted {
+export function persist(checkpoint: Checkpoint, ghost: Ghost): Persisted {
   // XState's development build throws here too; its production build persists a snapshot that cannot be restored.
-  for (const { snapshot } of at.live)
+  for (const { snapshot } of checkpoint.live)
     if (
       Object.values<{ src: unknown } | undefined>(snapshot.children ?? {}).some(
         (child) => typeof child?.src === 'object',
@@ -38,11 +41,11 @@ export function persist(at: Checkpoint, ghost: Ghost): Persisted {
     )
       throw new Error('an actor that is spawned from inline logic cannot be persisted');
   return {
-    id: at.id,
-    json: JSON.stringify(at.root.getPersistedSnapshot()),
-    timers: at.timers,
+    id: checkpoint.id,
+    json: JSON.stringify(checkpoint.root.getPersistedSnapshot()),
+    timers: checkpoint.timers,
     ghost,
-    awaited: afterEvents(at).map(({ eventType }) => eventType),
+    awaited: afterEvents(checkpoint).map(({ eventType }) => eventType),
   };
 }
 
@@ -66,18 +69,18 @@ const contextsOf = ({ context, children = {} }: PersistedSnapshot): readonly unk
   ...Object.values(children).flatMap(({ snapshot }) => contextsOf(snapshot)),
 ];
 
-export function crashMove(env: Environment, at: Checkpoint, ghost: Ghost): Move {
+export function crashMove(env: Environment, checkpoint: Checkpoint, ghost: Ghost): Move {
   const act = (): Outcome => {
     let persisted: Persisted;
     try {
-      persisted = persist(at, ghost);
+      persisted = persist(checkpoint, ghost);
     } catch (error) {
       const subject = messageOf(error);
       const what = `the snapshot cannot be persisted: ${subject}`;
       return { defects: [{ rule: 'unpersistable-state', subject, what }] };
     }
-    const lost = contextsOf(at.root.getPersistedSnapshot() as PersistedSnapshot).flatMap((one) =>
-      lostInJson(one, 'context'),
+    const lost = contextsOf(checkpoint.root.getPersistedSnapshot() as PersistedSnapshot).flatMap(
+      (context) => lostInJson(context, 'context'),
     );
     const defects: Defect[] = lost
       // A Date or Error is usually still usable in its JSON form. If it causes an exception later, that is reported.
@@ -87,7 +90,7 @@ export function crashMove(env: Environment, at: Checkpoint, ghost: Ghost): Move 
         subject: path,
         what: `${path} is a ${kind}, which a persisted snapshot does not restore`,
       }));
-    for (const timer of env.options.restoreTimers ? [] : at.timers) {
+    for (const timer of env.options.restoreTimers ? [] : checkpoint.timers) {
       const name = timerName(timer);
       const what = `the timer "${name}" is lost when the snapshot is restored, so it never fires`;
       defects.push({ rule: 'timer-lost', subject: name.replace(/^after .*? in /, ''), what });
@@ -110,7 +113,7 @@ export function crashMove(env: Environment, at: Checkpoint, ghost: Ghost): Move 
 export function resume(env: Environment, persisted: Persisted): Outcome {
   // Restore the timers too, so that the search reaches the states that follow them.
   restore(env, persisted, true);
-  const at = env.runtime.tree.checkpoint();
+  const checkpoint = env.runtime.tree.checkpoint();
   const defects: Defect[] = [];
   const add = (subject: string, reason: string): unknown =>
     defects.push({
@@ -118,7 +121,7 @@ export function resume(env: Environment, persisted: Persisted): Outcome {
       subject,
       what: `the new version cannot resume a snapshot: ${reason}`,
     });
-  const { status, error } = at.snapshot;
+  const { status, error } = checkpoint.snapshot;
   if (status === 'error')
     add(/'(.*?)'/.exec(messageOf(error))?.[1] ?? 'snapshot', messageOf(error));
   const compare = (
@@ -146,6 +149,6 @@ export function resume(env: Environment, persisted: Persisted): Outcome {
         add(name, `${name} has a new or changed timer, and a restore does not arm it`);
     }
   };
-  if (status !== 'error') compare(JSON.parse(persisted.json), at.snapshot);
+  if (status !== 'error') compare(JSON.parse(persisted.json), checkpoint.snapshot);
   return { defects };
 }

@@ -1,6 +1,6 @@
 /**
- * Runs steps on the actor tree with a fixed clock and fixed random values, and records the missing samples, actions and
- * states that they use.
+ * Runs steps on the actor tree with a fixed clock and fixed random values. Records the missing samples that the steps
+ * need, the actions that they skip and the states that they visit.
  */
 import type {
   AnyActorLogic,
@@ -37,11 +37,11 @@ export class Runtime {
   /** Skipped actions on which the machine seems to depend. */
   readonly suspects = new Set<string>();
   #gaps: Gap[] = [];
-  #unsampled: { type: string; field: string; read: () => void; inGuards: boolean } | undefined;
+  #watchedField: { type: string; field: string; read: () => void; inGuards: boolean } | undefined;
   #lacksInput = false;
   /** The number of transitions in progress; positive while the user's code runs. */
-  #transitions = 0;
-  readonly #initialContexts: (() => void)[] = [];
+  #transitionDepth = 0;
+  readonly #initialContextRestorers: (() => void)[] = [];
   readonly #logics = new Map<AnyStateMachine, AnyActorLogic>();
   readonly #affectsMachineCache = new WeakMap<object, boolean>();
 
@@ -72,13 +72,14 @@ export class Runtime {
   }
 
   /**
-   * Restores the checkpoint `from` and runs `callback`. Returns its result, and the gaps (such as missing samples) it hit.
+   * Restores the checkpoint `from` and runs `callback`. Returns the callback's result and the gaps that it encountered,
+   * such as missing samples.
    */
   step<T>(from: Checkpoint | undefined, callback: () => T): { result: T; gaps: readonly Gap[] } {
     const usage = { pinned: this.pinned, missing: new Set<string>() };
     const gaps: Gap[] = [];
     this.#gaps = gaps;
-    this.#unsampled = undefined;
+    this.#watchedField = undefined;
     this.#lacksInput = false;
     from?.restore();
     try {
@@ -87,7 +88,7 @@ export class Runtime {
         this.gap('unsupported', `the machine uses "${name}", which is not installed; install it`);
       return { result, gaps };
     } finally {
-      for (const restore of this.#initialContexts) restore();
+      for (const restore of this.#initialContextRestorers) restore();
     }
   }
 
@@ -126,13 +127,13 @@ export class Runtime {
           return Reflect.get(event, field);
         },
         has(event, field) {
-          if (typeof field === 'string' && !(field in event) && !internalChecks.has(field))
+          if (typeof field === 'string' && !(field in event) && !serializerProbedKeys.has(field))
             requestSample(field);
           return field in event;
         },
         // A spread reads every field.
         ownKeys: (event) => {
-          if (this.#transitions > 0) requestSample();
+          if (this.#transitionDepth > 0) requestSample();
           return Reflect.ownKeys(event);
         },
       },
@@ -151,7 +152,7 @@ export class Runtime {
     if (cached !== undefined) return cached;
     const get = (prototype: object, field: string | symbol, error: unknown): unknown => {
       const isAbsent = typeof field === 'string' && !(field in prototype) && !probedKeys.has(field);
-      if (isAbsent && this.#transitions > 0) requestSample();
+      if (isAbsent && this.#transitionDepth > 0) requestSample();
       return Reflect.get(prototype, field, error);
     };
     const error = Object.setPrototypeOf(
@@ -162,9 +163,12 @@ export class Runtime {
     return error;
   }
 
-  /** Detects whether this step reads the field from an event of this type. */
+  /**
+   * Calls `read` if the current step reads `field` from an event of this type. With `inGuards`, only reads by guards
+   * count.
+   */
   watch(type: string, field: string, read: () => void, inGuards = false): void {
-    this.#unsampled = { type, field, read, inGuards };
+    this.#watchedField = { type, field, read, inGuards };
   }
 
   #requestInput(): void {
@@ -194,19 +198,19 @@ export class Runtime {
     const Machine = original.constructor as new (...args: readonly unknown[]) => AnyStateMachine;
     const machine = new Machine({ ...config, options, context }, this.#withStubs(implementations));
     const transition: AnyActorLogic['transition'] = (snapshot, event, scope) => {
-      const watched = this.#unsampled?.type === event.type ? this.#unsampled : undefined;
+      const watched = this.#watchedField?.type === event.type ? this.#watchedField : undefined;
       const get = (target: AnyEventObject, field: string | symbol): unknown => {
         if (field === watched?.field) watched.read();
         return Reflect.get(target, field);
       };
-      this.#transitions++;
+      this.#transitionDepth++;
       try {
         if (watched?.inGuards === true)
           machine.getTransitionData(snapshot, new Proxy(event, { get }));
         const isWatched = watched?.inGuards === false;
         return machine.transition(snapshot, isWatched ? new Proxy(event, { get }) : event, scope);
       } finally {
-        this.#transitions--;
+        this.#transitionDepth--;
       }
     };
     const logic = Object.assign(Object.create(machine), { transition });
@@ -249,7 +253,10 @@ export class Runtime {
   #watchContext(context: unknown): unknown {
     if (typeof context !== 'function') {
       // All actors of a machine share this object, and a step may change it in place.
-      fingerprint(context, (object) => void this.#initialContexts.push(checkpointOf(object)));
+      fingerprint(
+        context,
+        (object) => void this.#initialContextRestorers.push(checkpointOf(object)),
+      );
       return context;
     }
     return (args: { readonly self: unknown }): unknown => {
@@ -262,4 +269,4 @@ export class Runtime {
 }
 
 /** The properties that the state serializer probes on each object. */
-const internalChecks = new Set([...probedKeys, '__xstatenode', 'machine', 'mailbox']);
+const serializerProbedKeys = new Set([...probedKeys, '__xstatenode', 'machine', 'mailbox']);

@@ -57,8 +57,8 @@ export interface Move extends Omit<ProgramStep, 'next'> {
 type Ordinal = { readonly nth?: number };
 
 /** The position of an actor among the live actors with the same name; empty for the first. */
-function ordinalOf(live: readonly LiveActor[], one: LiveActor): Ordinal {
-  const nth = live.filter(({ name }) => name === one.name).indexOf(one);
+function ordinalOf(live: readonly LiveActor[], liveActor: LiveActor): Ordinal {
+  const nth = live.filter(({ name }) => name === liveActor.name).indexOf(liveActor);
   return nth === 0 ? {} : { nth };
 }
 
@@ -90,13 +90,13 @@ export function requestOf(input: unknown): string {
 
 function failureMoves(
   env: Environment,
-  one: LiveActor,
+  liveActor: LiveActor,
   ordinal: Ordinal,
   outcome: string,
   changes: Move['changes'] = {},
   settles?: number,
 ): readonly Move[] {
-  const { name, actor, kind } = one;
+  const { name, actor, kind } = liveActor;
   const type = kind === 'promise' ? 'xstate.promise.reject' : 'xstate.observable.error';
   const errors = env.samples.errors.get(name);
   return (errors ?? [undefined]).map((sample, index) => ({
@@ -116,13 +116,13 @@ function failureMoves(
 
 function promiseMoves(
   env: Environment,
-  one: LiveActor,
+  liveActor: LiveActor,
   ordinal: Ordinal,
   ghost: Ghost,
   index: number,
 ): Move[] {
   const { samples, runtime, effects } = env;
-  const { name, actor, snapshot } = one;
+  const { name, actor, snapshot } = liveActor;
   const { ledger, effective } = ghost;
   const hasEffect = effective.includes(index);
   const request = requestOf(snapshot.input);
@@ -131,13 +131,13 @@ function promiseMoves(
   const effect = hasEffect
     ? { ledger: effects.confirm(ledger, name, request), defects: [] }
     : effects.takeEffect(ledger, name, request, true);
-  const overtaken = ghost.abandoned.filter((call) =>
+  const compensatedEarly = ghost.abandoned.filter((call) =>
     effects.compensations.get(call)?.includes(name),
   );
   const changes = {
     ledger: effect.ledger,
-    abandoned: ghost.abandoned.filter((call) => !overtaken.includes(call)),
-    defects: [...effect.defects, ...overtaken.map((call) => lateEffect(call, name))],
+    abandoned: ghost.abandoned.filter((call) => !compensatedEarly.includes(call)),
+    defects: [...effect.defects, ...compensatedEarly.map((call) => lateEffect(call, name))],
   };
   const moves: Move[] = (outputs ?? [undefined]).map((output, sample) => ({
     event: { type: 'resolve', call: name, ...ordinal, ...sampleAt(sample) },
@@ -158,7 +158,7 @@ function promiseMoves(
   moves.push(
     ...failureMoves(
       env,
-      one,
+      liveActor,
       ordinal,
       outcome,
       { ledger: effects.recordAttempt(ledger, name) },
@@ -186,9 +186,14 @@ const lateEffect = (call: string, compensation: string): Defect => ({
 });
 
 /** The possible moves of a callback or observable actor. */
-function sourceMoves(env: Environment, one: LiveActor, ordinal: Ordinal, send: Sender): Move[] {
+function sourceMoves(
+  env: Environment,
+  liveActor: LiveActor,
+  ordinal: Ordinal,
+  send: Sender,
+): Move[] {
   const { samples, options, runtime } = env;
-  const { name, actor, kind, snapshot } = one;
+  const { name, actor, kind, snapshot } = liveActor;
   const parent = actor._parent as Actor;
   const subject = instanceName(name, ordinal);
   const moves = (options.sends.get(name) ?? []).flatMap((event, index) =>
@@ -225,12 +230,12 @@ function sourceMoves(env: Environment, one: LiveActor, ordinal: Ordinal, send: S
       },
     });
   // A callback can fail only by throwing, which most never do. An error handler indicates that this one can.
-  const isExpected = handlesEvent(
+  const hasErrorHandler = handlesEvent(
     parent.logic as AnyStateMachine,
     `xstate.error.actor.${actor.id}`,
   );
-  const canFail = kind !== 'callback' || isExpected || samples.errors.has(name);
-  return canFail ? [...moves, ...failureMoves(env, one, ordinal, 'fails')] : moves;
+  const canFail = kind !== 'callback' || hasErrorHandler || samples.errors.has(name);
+  return canFail ? [...moves, ...failureMoves(env, liveActor, ordinal, 'fails')] : moves;
 }
 
 const externalEventCache = new WeakMap<Environment, Map<AnyStateMachine, readonly string[]>>();
@@ -275,9 +280,11 @@ function listensTo(nodes: readonly AnyStateNode[], type: string): boolean {
 /** The timers that can fire next: those for which no other timer must expire first. */
 export const dueTimers = (timers: readonly Timer[]): readonly Timer[] =>
   timers.filter(
-    (timer, at) =>
-      !timers.some(({ delay, armedAt }, other) =>
-        other < at ? delay <= timer.delay : armedAt === timer.armedAt && delay < timer.delay,
+    (timer, index) =>
+      !timers.some(({ delay, armedAt }, otherIndex) =>
+        otherIndex < index
+          ? delay <= timer.delay
+          : armedAt === timer.armedAt && delay < timer.delay,
       ),
   );
 
@@ -287,9 +294,9 @@ export function timerName(
   nodes = source._snapshot._nodes,
 ): string {
   for (const { after } of nodes as readonly AnyStateNode[])
-    for (const one of after)
-      if (one.eventType === event.type)
-        return `after ${one.delay} in ${one.source.path.join('.') || one.source.key}`;
+    for (const transition of after)
+      if (transition.eventType === event.type)
+        return `after ${transition.delay} in ${transition.source.path.join('.') || transition.source.key}`;
   return `${event.type} after ${delay}`;
 }
 
@@ -322,12 +329,12 @@ export function movesAt(
     const changes = limit === undefined ? {} : { sent: { ...ghost.sent, [type]: count + 1 } };
     return [{ event, text, data, changes, act }];
   };
-  const moves = live.flatMap((one, position): readonly Move[] => {
-    const { kind, actor, name, snapshot } = one;
-    const ordinal = ordinalOf(live, one);
-    if (kind === 'promise') return promiseMoves(env, one, ordinal, ghost, position);
+  const moves = live.flatMap((liveActor, position): readonly Move[] => {
+    const { kind, actor, name, snapshot } = liveActor;
+    const ordinal = ordinalOf(live, liveActor);
+    if (kind === 'promise') return promiseMoves(env, liveActor, ordinal, ghost, position);
     if (kind === 'reducer' || kind === 'custom') return [];
-    if (kind !== 'machine') return sourceMoves(env, one, ordinal, send);
+    if (kind !== 'machine') return sourceMoves(env, liveActor, ordinal, send);
     const to = actor === root ? {} : { to: name, ...ordinal };
     return externalEvents(env, snapshot.machine).flatMap((type) => {
       const payloads = samples.events.get(type);

@@ -25,11 +25,11 @@ function probeKind(logic: AnyActorLogic): ActorKind {
   if (logic.start === undefined) return 'reducer';
   if (typeof logic.config !== 'function') return 'custom';
   const initial = logic.getInitialSnapshot({} as never, undefined);
-  const after = (type: string) => logic.transition(initial, { type, data: 1 }, {} as never);
+  const snapshotAfter = (type: string) => logic.transition(initial, { type, data: 1 }, {} as never);
   if ('_subscription' in initial)
-    return after('xstate.observable.next') === initial ? 'event observable' : 'observable';
+    return snapshotAfter('xstate.observable.next') === initial ? 'event observable' : 'observable';
   try {
-    return after('xstate.promise.resolve').status === 'done' ? 'promise' : 'custom';
+    return snapshotAfter('xstate.promise.resolve').status === 'done' ? 'promise' : 'custom';
   } catch {
     // Only callback logic throws here: it looks up its receivers, which do not exist before it starts.
     return 'callback';
@@ -67,7 +67,11 @@ interface BuiltIn {
 
 /** The actions of a state and its transitions, with names replaced by implementations. */
 export function actionsOf(node: AnyStateNode): readonly BuiltIn[] {
-  const used = [...node.entry, ...node.exit, ...transitionsOf(node).flatMap((one) => one.actions)];
+  const used = [
+    ...node.entry,
+    ...node.exit,
+    ...transitionsOf(node).flatMap((transition) => transition.actions),
+  ];
   return used.flatMap((action) =>
     typeof action === 'function'
       ? action
@@ -80,7 +84,7 @@ export const sourceOf = (value: unknown): string =>
   typeof value === 'function'
     ? Function.prototype.toString.call(value)
     : Object.values(value ?? {})
-        .map((one) => (typeof one === 'function' ? sourceOf(one) : ''))
+        .map((member) => (typeof member === 'function' ? sourceOf(member) : ''))
         .join();
 
 const parentSenders = new WeakMap<AnyStateMachine, boolean>();

@@ -48,7 +48,7 @@ export function summaryOf(env: Environment, isComplete: boolean): Summary {
       ]),
       ...labelledList(
         'Events from outside',
-        machines.flatMap((one) => externalEvents(env, one)),
+        machines.flatMap((machine) => externalEvents(env, machine)),
       ),
       ...labelledList('Skipped actions', runtime.skipped),
       ...labelledList('Pinned values', runtime.pinned),
@@ -85,8 +85,10 @@ function unreachedDefects(
         ? [note(name, `${name} is never reached`)]
         : [];
     return transitionsOf(node)
-      .filter((one) => one.guard !== undefined && !visited.has(one))
-      .map((one) => note(name, `in ${name}, the transition with ${guardName(one)} is never taken`));
+      .filter((transition) => transition.guard !== undefined && !visited.has(transition))
+      .map((transition) =>
+        note(name, `in ${name}, the transition with ${guardName(transition)} is never taken`),
+      );
   });
 }
 
@@ -98,20 +100,20 @@ function guardName({ guard, eventType }: AnyTransitionDefinition): string {
 }
 
 function skeletonOf(env: Environment, machines: readonly AnyStateMachine[]): Skeleton {
-  const { missingSamples: wanted, suspects } = env.runtime;
+  const { missingSamples, suspects } = env.runtime;
   const namesIn = (field: string): readonly string[] =>
-    [...wanted.keys()].flatMap((path) =>
+    [...missingSamples.keys()].flatMap((path) =>
       path.startsWith(`${field}.`) ? [path.slice(field.length + 1)] : [],
     );
   const line = (field: string, names: readonly string[], value: string): readonly string[] =>
     names.length === 0
       ? []
       : [`${field}: { ${names.map((name) => `${JSON.stringify(name)}: ${value}`).join(', ')} },`];
-  const types = machines.flatMap((one) => externalEvents(env, one));
+  const types = machines.flatMap((machine) => externalEvents(env, machine));
   return {
-    input: wanted.has('input'),
+    input: missingSamples.has('input'),
     events: Object.fromEntries(
-      types.map((type) => [type, [...(wanted.get(`events.${type}`) ?? [])]]),
+      types.map((type) => [type, [...(missingSamples.get(`events.${type}`) ?? [])]]),
     ),
     outputs: [...env.structure.actors].flatMap(([name, kind]) =>
       kind === 'promise' || kind === 'observable' ? [name] : [],

@@ -5,7 +5,7 @@ import type { Runtime } from './runtime.ts';
 import type { Outcome } from './steps.ts';
 
 export interface Transition extends Omit<Outcome, 'rejected'> {
-  /** The checkpoint after the step. Of several checkpoints with the same key, this is the first that was seen. */
+  /** The checkpoint after the step. Checkpoints with equal keys are deduplicated: the first one seen is reused. */
   readonly at: Checkpoint;
   /** For each live actor before the step, its index after it; -1 if it has stopped. */
   readonly moved: readonly number[];
@@ -42,7 +42,8 @@ export class Transitions {
   }
 
   /**
-   * Computes a transition. The 1st, 32nd, 1024th ... step of each kind runs twice, to detect state outside the actors.
+   * Computes a transition. The 1st, 32nd, 1024th ... step of each kind runs twice; differing results reveal a
+   * dependency on state outside the actors.
    */
   #compute(from: Checkpoint | undefined, step: string, run: () => Outcome): Transition {
     const runtime = this.#runtime;
@@ -59,7 +60,9 @@ export class Transitions {
     const isUnhandled = snapshot.status === 'error' && Object.is(rejected?.error, snapshot.error);
     return {
       at: this.#checkpoints.get(key) as Checkpoint,
-      moved: (from?.live ?? []).map(({ actor }) => live.findIndex((one) => one.actor === actor)),
+      moved: (from?.live ?? []).map(({ actor }) =>
+        live.findIndex((candidate) => candidate.actor === actor),
+      ),
       unhandled: isUnhandled ? rejected?.name : undefined,
       gaps: [
         ...gaps,

@@ -61,7 +61,7 @@ function commandOfKey(
   const zoom = { '+': larger, '=': larger, '-': smaller, '0': fit }[key];
   if (id === 'drawing' && zoom !== undefined) return zoom;
   if (['INPUT', 'SELECT', 'TEXTAREA'].includes(tagName) && type !== 'checkbox') return undefined;
-  // Scrollable regions keep their arrow keys.
+  // In scrollable regions, the arrow keys scroll instead of stepping.
   if (['drawing', 'chart'].includes(id) && key.startsWith('arrow')) return undefined;
   if (/^[1-9]$/.test(key))
     return () => page.document.querySelector<HTMLElement>(`.offer[data-number="${key}"]`)?.click();
@@ -95,7 +95,7 @@ function bindPosition(explorer: Explorer): void {
     const y = (offsetY * picture.naturalHeight) / picture.clientHeight;
     api.moments().then(
       (moments) =>
-        page.dispatch('jump', { step: moments.findLast((one) => one.y <= y)?.step ?? 0 }),
+        page.dispatch('jump', { step: moments.findLast((moment) => moment.y <= y)?.step ?? 0 }),
       (error) => explorer.showError(error),
     );
   });

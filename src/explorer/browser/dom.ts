@@ -27,7 +27,9 @@ export function button(
   return element;
 }
 
-/** Appends the children one by one, since spreading those of a long run would exceed the limit on call arguments. */
+/**
+ * Appends the children one by one, since spreading the elements of a long run would exceed the limit on call arguments.
+ */
 function appendAll(parent: Element, children: readonly Child[]): void {
   for (const child of children) if (child) parent.append(child);
 }

@@ -22,13 +22,18 @@ export function drawOffers(page: Page, { offers: groups, fewCuts }: PageState): 
   page.fill('offers', [steps.length === 0 && el('p', {}, [`${emptyNote} here.`]), ...elements]);
 }
 
-function offerGroup(page: Page, group: Group, list: HTMLElement, hasFewCuts: boolean): Child {
+function offerGroup(
+  page: Page,
+  group: Group,
+  list: HTMLElement,
+  listsOnlyIsolations: boolean,
+): Child {
   const { kind, nature, heading, offers } = group;
   const attributes = { class: `group ${nature}`, 'data-kind': kind };
   if (nature !== 'fault') return el('div', attributes, [el('h3', {}, [heading]), list]);
   const note =
     kind === 'cut' &&
-    hasFewCuts &&
+    listsOnlyIsolations &&
     el('p', { class: 'faint' }, ['Only the partitions that isolate one node are listed.']);
   const summary = `${heading} (${offers.length})`;
   const isOpen = offers.length <= 4;

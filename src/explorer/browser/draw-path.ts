@@ -1,4 +1,4 @@
-/** Draws runs: the history and story of the path, the recorded run, and the comparison with another run. */
+/** Draws runs: the step list and trace of the current path, the recorded run, and the comparison with another run. */
 import type { ExplorerApi, PageState } from '../api.ts';
 import { button, type Child, el, type Page } from './dom.ts';
 
@@ -103,11 +103,11 @@ export function drawComparison(
     'after',
     position === 0 ? 'The nodes in the initial state' : `The nodes after ${steps} of each run`,
   );
-  const rows = nodes.map((one) =>
-    el('tr', { class: one.differs ? 'differs' : undefined }, [
-      el('th', { scope: 'row' }, [`${one.node}${one.differs ? ' ≠' : ''}`]),
-      el('td', {}, [one.here]),
-      el('td', {}, [one.there]),
+  const rows = nodes.map((comparedNode) =>
+    el('tr', { class: comparedNode.differs ? 'differs' : undefined }, [
+      el('th', { scope: 'row' }, [`${comparedNode.node}${comparedNode.differs ? ' ≠' : ''}`]),
+      el('td', {}, [comparedNode.here]),
+      el('td', {}, [comparedNode.there]),
     ]),
   );
   page.fill('compared-nodes', rows);

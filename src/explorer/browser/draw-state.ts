@@ -33,7 +33,7 @@ function nodeCard(page: Page, node: NodeView, statecharts: Statecharts): Child {
 function processParts(page: Page, node: NodeView, statecharts: Statecharts): readonly Child[] {
   return node.processes.flatMap((process) => {
     const { address, state, isFinal, timers, operation, context } = process;
-    const fold = { key: `context ${address}`, summary: 'context', isOpen: false };
+    const detailsOptions = { key: `context ${address}`, summary: 'context', isOpen: false };
     return [
       address !== node.id && el('p', { class: 'faint' }, [address]),
       el('p', { class: 'value' }, [`${state}${isFinal ? ' (ended)' : ''}`]),
@@ -42,7 +42,7 @@ function processParts(page: Page, node: NodeView, statecharts: Statecharts): rea
         el('p', {}, [`timer ${name} `, el('span', { class: 'faint' }, [`(${after})`])]),
       ),
       operation && el('p', {}, [`next operation: ${operation}`]),
-      context && page.details(fold, {}, [el('pre', {}, [context])]),
+      context && page.details(detailsOptions, {}, [el('pre', {}, [context])]),
     ];
   });
 }

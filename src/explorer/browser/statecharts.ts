@@ -59,8 +59,8 @@ export class Statecharts {
     const status =
       running === undefined ? 'not running' : running.state === '' ? 'up' : `in ${running.state}`;
     this.#page.setText('live', `${selected.address} is ${status}.`);
-    const first = host.querySelector('[data-state].live');
-    if (first !== null) scrollWithin(host, first);
+    const firstActiveState = host.querySelector('[data-state].live');
+    if (firstActiveState !== null) scrollWithin(host, firstActiveState);
   }
 }
 
@@ -79,9 +79,9 @@ function insertSvg(host: HTMLElement, text: string): void {
 /** Scrolls `host` to reveal the element. Unlike `scrollIntoView`, this does not scroll the page. */
 function scrollWithin(host: HTMLElement, element: Element): void {
   const bounds = element.getBoundingClientRect();
-  const frame = host.getBoundingClientRect();
-  if (bounds.left < frame.left || bounds.right > frame.right)
-    host.scrollLeft += bounds.left - frame.left - frame.width / 3;
-  if (bounds.top < frame.top || bounds.bottom > frame.bottom)
-    host.scrollTop += bounds.top - frame.top - frame.height / 3;
+  const hostBounds = host.getBoundingClientRect();
+  if (bounds.left < hostBounds.left || bounds.right > hostBounds.right)
+    host.scrollLeft += bounds.left - hostBounds.left - hostBounds.width / 3;
+  if (bounds.top < hostBounds.top || bounds.bottom > hostBounds.bottom)
+    host.scrollTop += bounds.top - hostBounds.top - hostBounds.height / 3;
 }

@@ -24,7 +24,8 @@ interface Traffic {
 
 const trafficCache = new WeakMap<Visit, Traffic>();
 /**
- * The number of steps for which an undelivered message is shown on a set network, which keeps every message forever.
+ * The number of steps for which an undelivered message is shown on a network with `order: 'set'`, which keeps every
+ * message forever.
  */
 const stepsOnSetNetwork = 3;
 
@@ -37,18 +38,18 @@ export function flightsBetween(
 ): readonly Flight[] {
   const { nodes, network, system } = session.instance;
   const traffic = trafficOf(session);
-  const ends = new Map<string, number>();
+  const endStepById = new Map<string, number>();
   const visible = new Set(traffic[first]?.inFlight);
   for (let step = first + 1; step < traffic.length; step++) {
     const { sent, ended } = traffic[step] as Traffic;
-    for (const one of sent) if (one.step <= last) visible.add(one);
-    if (ended !== undefined) ends.set(ended.id, step);
+    for (const sentMessage of sent) if (sentMessage.step <= last) visible.add(sentMessage);
+    if (ended !== undefined) endStepById.set(ended.id, step);
   }
   const moment = (step: number) => ({ step, atUs: times[step] ?? times.at(-1) ?? 0 });
   const isSetNetwork = network.order === 'set';
   return [...visible].map(({ id, step, envelope }): Flight => {
     const { source, target, message } = envelope;
-    const end = ends.get(id) ?? (isSetNetwork ? step + stepsOnSetNetwork : undefined);
+    const end = endStepById.get(id) ?? (isSetNetwork ? step + stepsOnSetNetwork : undefined);
     return {
       id,
       from: nodes[source]?.id ?? '',
@@ -57,7 +58,7 @@ export function flightsBetween(
       details: formatMessage(message),
       sent: moment(step),
       ended: end === undefined ? undefined : moment(end),
-      isStranded: !ends.has(id),
+      isStranded: !endStepById.has(id),
       canDrop: !isSetNetwork && mayBeLost(network, envelope),
     };
   });
@@ -66,21 +67,23 @@ export function flightsBetween(
 /** The decision that drops the message at the current step; undefined if it is not in flight. */
 export function dropOf(session: ExplorerSession, id: string): Drop | undefined {
   const { instance, path, position } = session;
-  const envelope = trafficOf(session)[position]?.inFlight.find((one) => one.id === id)?.envelope;
+  const envelope = trafficOf(session)[position]?.inFlight.find(
+    (sentMessage) => sentMessage.id === id,
+  )?.envelope;
   if (envelope === undefined) return undefined;
   const { from, to, message } = envelope;
   const drop: Drop = { type: 'drop', from, to, message, cause: 'loss' };
   if (!isQueue(instance.network) || instance.network.loses !== 'any') return drop;
   const queue = linkOf(session, path[position] as Visit, envelope);
-  return { ...drop, position: queue.findIndex((one) => sameEnvelope(one, envelope)) };
+  return { ...drop, position: queue.findIndex((queued) => sameEnvelope(queued, envelope)) };
 }
 
 function trafficOf(session: ExplorerSession): readonly Traffic[] {
-  let before: readonly SentMessage[] = [];
+  let previousInFlight: readonly SentMessage[] = [];
   return session.path.map((visit, step) => {
-    const traffic = trafficCache.get(visit) ?? trafficAt(session, step, before);
+    const traffic = trafficCache.get(visit) ?? trafficAt(session, step, previousInFlight);
     trafficCache.set(visit, traffic);
-    before = traffic.inFlight;
+    previousInFlight = traffic.inFlight;
     return traffic;
   });
 }
@@ -88,17 +91,17 @@ function trafficOf(session: ExplorerSession): readonly Traffic[] {
 function trafficAt(
   session: ExplorerSession,
   step: number,
-  before: readonly SentMessage[],
+  previousInFlight: readonly SentMessage[],
 ): Traffic {
   const visit = session.path[step] as Visit;
   const decision = visit.entry?.decision;
   const sent: SentMessage[] = [];
-  let inFlight = [...before];
+  let inFlight = [...previousInFlight];
   let ended: SentMessage | undefined;
   let effects: readonly Executed[] = visit.entry?.effects ?? session.start;
   if (decision?.type === 'deliver' || decision?.type === 'drop') {
-    ended = before.find(({ envelope }) => sameEnvelope(envelope, decision));
-    inFlight = inFlight.filter((one) => one !== ended);
+    ended = previousInFlight.find(({ envelope }) => sameEnvelope(envelope, decision));
+    inFlight = inFlight.filter((sentMessage) => sentMessage !== ended);
     const envelope = ended?.envelope ?? toRoutedEnvelope(session, decision);
     if (ended === undefined) {
       // A redelivery, on a network that keeps delivered messages.
@@ -111,16 +114,18 @@ function trafficAt(
   for (const [index, effect] of effects.entries()) {
     if (effect.type !== 'send') continue;
     const { envelope } = effect;
-    const copies = inFlight.filter((one) => sameEnvelope(one.envelope, envelope)).length;
+    const copies = inFlight.filter((sentMessage) =>
+      sameEnvelope(sentMessage.envelope, envelope),
+    ).length;
     // The checker and set networks merge equal messages.
     const isMerged =
       copies > 0 &&
-      linkOf(session, visit, envelope).filter((one) => sameEnvelope(one, envelope)).length <=
+      linkOf(session, visit, envelope).filter((queued) => sameEnvelope(queued, envelope)).length <=
         copies;
     if (isMerged) continue;
-    const one = { id: `${step} ${index}`, step, envelope };
-    sent.push(one);
-    inFlight.push(one);
+    const sentMessage = { id: `${step} ${index}`, step, envelope };
+    sent.push(sentMessage);
+    inFlight.push(sentMessage);
   }
   return { inFlight, sent, ended };
 }

@@ -37,15 +37,20 @@ export function framesBetween(
     const step = first + offset;
     const { state, entry } = visit;
     const { violated, lastUp } = histories[step] as PathHistory;
-    const before = path[step - 1]?.state;
+    const previousState = path[step - 1]?.state;
     return {
       step,
       atUs: times[step] ?? 0,
       isTimed: (entry ?? path[1]?.entry ?? { atUs: 0 }).atUs !== undefined,
       label:
-        entry === undefined || before === undefined
+        entry === undefined || previousState === undefined
           ? 'The initial state'
-          : decisionLabel(instance, before, entry.decision, uninterruptedEffects(session, step)),
+          : decisionLabel(
+              instance,
+              previousState,
+              entry.decision,
+              uninterruptedEffects(session, step),
+            ),
       nodes: instance.nodes.map((node) =>
         nodePanel(session, node, nodeAt(state, node.index), lastUp[node.index] as NodeState),
       ),
@@ -77,30 +82,34 @@ function statusAt(
 }
 
 function historiesUpTo({ instance, path }: ExplorerSession, last: number): readonly PathHistory[] {
-  let before: PathHistory = { violated: [], lastEvaluated: undefined, lastUp: [] };
+  let history: PathHistory = { violated: [], lastEvaluated: undefined, lastUp: [] };
   return path.slice(0, last + 1).map((visit) => {
-    before = historyCache.get(visit) ?? historyAfter(instance, before, visit.state);
-    historyCache.set(visit, before);
-    return before;
+    history = historyCache.get(visit) ?? historyAfter(instance, history, visit.state);
+    historyCache.set(visit, history);
+    return history;
   });
 }
 
-function historyAfter(instance: Instance, before: PathHistory, state: State): PathHistory {
+function historyAfter(instance: Instance, previousHistory: PathHistory, state: State): PathHistory {
   const lastUp = state.nodes.map((node, index) =>
-    node.up ? node : (before.lastUp[index] ?? node),
+    node.up ? node : (previousHistory.lastUp[index] ?? node),
   );
-  if (openImmediateChoices(instance, state).length > 0) return { ...before, lastUp };
-  const previous: View | undefined = before.lastEvaluated && viewOf(instance, before.lastEvaluated);
+  if (openImmediateChoices(instance, state).length > 0) return { ...previousHistory, lastUp };
+  const previous: View | undefined =
+    previousHistory.lastEvaluated && viewOf(instance, previousHistory.lastEvaluated);
   const view = viewOf(instance, state);
-  const added = instance.properties.filter(
+  const newlyViolated = instance.properties.filter(
     (property) =>
       // As in a simulated run, conditional properties (those with `claimedUnder`) are not evaluated.
       property.claimedUnder === undefined &&
-      !before.violated.includes(property.name) &&
-      (property.kind !== 'linearizable' || state.history !== before.lastEvaluated?.history) &&
+      !previousHistory.violated.includes(property.name) &&
+      (property.kind !== 'linearizable' ||
+        state.history !== previousHistory.lastEvaluated?.history) &&
       isViolated(property, previous, view),
   );
   const violated =
-    added.length === 0 ? before.violated : [...before.violated, ...added.map(({ name }) => name)];
+    newlyViolated.length === 0
+      ? previousHistory.violated
+      : [...previousHistory.violated, ...newlyViolated.map(({ name }) => name)];
   return { violated, lastEvaluated: state, lastUp };
 }

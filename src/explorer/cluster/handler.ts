@@ -1,4 +1,4 @@
-/** Handles the requests of the cluster view. Each takes a session and returns the next one. */
+/** Handles the requests of the cluster view. Each handler takes a session and returns the updated session. */
 import { validateOptions } from '../../model/data/fields.ts';
 import { specificationOf } from '../../model/data/parameters.ts';
 import { type AnySystem, type RunFile, UserError } from '../../model/index.ts';
@@ -32,7 +32,7 @@ export interface ClusterOptions extends Pick<SessionOptions, 'parameters' | 'sce
 const framesBehind = 10;
 const framesAhead = 100;
 /** The number of steps simulated beyond the frames, to find when the messages in flight arrive. */
-const lookAhead = 200;
+const lookAheadSteps = 200;
 /** The maximum length of a run. A longer one would not fit into a shareable link. */
 const maxSteps = 10_000;
 
@@ -49,8 +49,9 @@ export function clusterHandler(
     atMs: true,
     untilMs: true,
   });
-  const { file, atMs = 0, untilMs, ...others } = options;
-  let session = file === undefined ? goLive(openSession(system, others)) : openFile(system, file);
+  const { file, atMs = 0, untilMs, ...sessionOptions } = options;
+  let session =
+    file === undefined ? goLive(openSession(system, sessionOptions)) : openFile(system, file);
   if (file === undefined) {
     const untilUs = Math.max(atMs, untilMs ?? 0) * 1000;
     const { path } = extendPath(session, (_, atUs) => atUs <= untilUs).session;
@@ -149,19 +150,22 @@ function extendPath(
 }
 
 function respond(current: ExplorerSession, step: number, atUs?: number): ClusterResponse {
-  const { session, end } = extendPath(current, (last) => last < step + framesAhead + lookAhead);
+  const { session, end } = extendPath(
+    current,
+    (last) => last < step + framesAhead + lookAheadSteps,
+  );
   jumpTo(session, step);
   const times = timesOf(session.path);
   const first = Math.max(0, step - framesBehind);
   const last = Math.min(session.path.length - 1, step + framesAhead);
-  const seen = current.path.length - 1;
+  const lastVisitedStep = current.path.length - 1;
   return {
     setup: setupOf(session),
     step,
     atUs: Math.min(atUs ?? times[step] ?? 0, times[step + 1] ?? times[step] ?? 0),
     frames: framesBetween(session, times, first, last),
     messages: flightsBetween(session, times, first, last),
-    last: { step: seen, atUs: times[seen] ?? 0 },
+    last: { step: lastVisitedStep, atUs: times[lastVisitedStep] ?? 0 },
     ...(end !== undefined && last === session.path.length - 1 ? { end } : {}),
   };
 }

@@ -20,25 +20,25 @@ export function applyAction(
   const session = afterImmediateChoices(live);
   switch (action.type) {
     case 'crash':
-      return validateDecision(session, atUs, { type: 'crash', node: action.node });
+      return interveneIfEnabled(session, atUs, { type: 'crash', node: action.node });
     case 'restart':
-      return validateDecision(session, atUs, { type: 'restart', node: action.node, tail: 0 });
+      return interveneIfEnabled(session, atUs, { type: 'restart', node: action.node, tail: 0 });
     case 'cut':
-      return validateDecision(session, atUs, { type: 'cut', links: action.links });
+      return interveneIfEnabled(session, atUs, { type: 'cut', links: action.links });
     case 'heal':
-      return validateDecision(session, atUs, { type: 'mend', links: action.links });
+      return interveneIfEnabled(session, atUs, { type: 'mend', links: action.links });
     case 'request':
       return sendRequest(session, atUs, action.process);
     case 'drop': {
       const drop = dropOf(session, action.message);
       if (drop === undefined) throw new UserError('that message is no longer in flight');
-      return validateDecision(session, atUs, drop);
+      return interveneIfEnabled(session, atUs, drop);
     }
   }
 }
 
 /** Applies the decision as an intervention, after checking against the transition relation that it is enabled. */
-function validateDecision(
+function interveneIfEnabled(
   session: ExplorerSession,
   atUs: number,
   decision: Decision & Intervention,

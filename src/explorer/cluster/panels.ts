@@ -1,4 +1,4 @@
-/** What the cluster view shows of a node: the system's display, or a default. */
+/** Builds the panel that the cluster view shows for a node, from the system's `display` or from defaults. */
 import type { EventObject } from 'xstate';
 import { keyOf } from '../../model/data/plain-data.ts';
 import { describeValue, type Instance } from '../../model/index.ts';
@@ -32,10 +32,14 @@ export function nodePanel(
   node: NodeState,
   lastUp: NodeState,
 ): NodePanel {
-  const all = lastUp.running.flatMap((running) => processPanel(session, definition, running) ?? []);
-  const hiddenCount = all.length - maxProcesses;
-  const processes = hiddenCount > 0 ? [...all.slice(0, maxProcesses), morePanel(hiddenCount)] : all;
-  const main = all.find(({ hue }) => hue !== undefined) ?? all.find(({ state }) => state !== '');
+  const allPanels = lastUp.running.flatMap(
+    (running) => processPanel(session, definition, running) ?? [],
+  );
+  const hiddenCount = allPanels.length - maxProcesses;
+  const processes =
+    hiddenCount > 0 ? [...allPanels.slice(0, maxProcesses), overflowPanel(hiddenCount)] : allPanels;
+  const main =
+    allPanels.find(({ hue }) => hue !== undefined) ?? allPanels.find(({ state }) => state !== '');
   return {
     id: definition.id,
     isUp: node.up,
@@ -45,7 +49,7 @@ export function nodePanel(
     processes,
     disk: session.instance.system.display === undefined ? diskCells(node) : [],
     isClient:
-      !isGenerated(session) &&
+      !hasGeneratedWorkload(session) &&
       definition.processes.some(({ process }) => (process.operations?.length ?? 0) > 0),
     requests: definition.processes.flatMap(({ address }, position) => {
       const operation = nextRequest(session, definition, node, position);
@@ -71,7 +75,7 @@ function diskCells({ disk: { log, durable } }: NodeState): readonly DisplayCell[
   return first === 0 ? cells : [{ text: `${first} more` }, ...cells];
 }
 
-function morePanel(count: number): ProcessPanel {
+function overflowPanel(count: number): ProcessPanel {
   return { name: `${count} more`, state: '', hue: undefined, badge: '', fields: [], lists: [] };
 }
 
@@ -84,7 +88,12 @@ export function nextRequest(
 ): EventObject | undefined {
   const process = definition.processes[position];
   const running = process && findProcess(node, process.address);
-  if (process === undefined || running === undefined || isNodeBlocked(node) || isGenerated(session))
+  if (
+    process === undefined ||
+    running === undefined ||
+    isNodeBlocked(node) ||
+    hasGeneratedWorkload(session)
+  )
     return undefined;
   const number = (node.operations[position] ?? 0) + 1;
   const operation =
@@ -93,7 +102,9 @@ export function nextRequest(
   return operation && process.stepper.handles(running.state, operation) ? operation : undefined;
 }
 
-const isGenerated = ({ requests: { workload, operations = [] } }: ExplorerSession): boolean =>
+const hasGeneratedWorkload = ({
+  requests: { workload, operations = [] },
+}: ExplorerSession): boolean =>
   workload !== undefined || operations.some(({ atMs }) => atMs !== undefined);
 
 const panelCache = new WeakMap<RunningProcess, ProcessPanel | null>();
@@ -138,17 +149,20 @@ function displayOf(
   } catch (error) {
     return { fields: { 'display failed': error instanceof Error ? error.message : String(error) } };
   }
-  const first = findProcess(nodeAt((path[0] as Visit).state, definition.index), running.address);
-  return { fields: first === undefined ? {} : changedFields(first, running) };
+  const initialProcess = findProcess(
+    nodeAt((path[0] as Visit).state, definition.index),
+    running.address,
+  );
+  return { fields: initialProcess === undefined ? {} : changedFields(initialProcess, running) };
 }
 
 /** The context fields that differ from their initial values. This hides configuration, which never changes. */
 function changedFields(
-  first: RunningProcess,
-  now: RunningProcess,
+  initialProcess: RunningProcess,
+  currentProcess: RunningProcess,
 ): Readonly<Record<string, string>> {
-  const initial = first.state.snapshot.context ?? {};
-  const changed = Object.entries(now.state.snapshot.context ?? {}).filter(
+  const initial = initialProcess.state.snapshot.context ?? {};
+  const changed = Object.entries(currentProcess.state.snapshot.context ?? {}).filter(
     ([name, value]) =>
       value !== initial[name] && keyOf({ value }) !== keyOf({ value: initial[name] }),
   );

@@ -1,4 +1,4 @@
-/** Finds the end of an EDN form without reading it. Fields that are not needed may hold anything. */
+/** Finds the end of an EDN form without parsing it, so that unused fields may contain anything. */
 
 const newline = 10;
 const quote = 34;
@@ -27,9 +27,9 @@ export function endOfToken(text: string, start: number): number {
 }
 
 /**
- * The index after the form that starts at `start`, which must not be a blank; undefined if the form has no
- * end. Brackets are counted, not matched by kind. Clojure also prints forms that it cannot read itself, such as
- * `#object[...]` and `#<Object ...>`.
+ * Returns the index after the form that begins at `start`, which must not be whitespace, or undefined if the form is
+ * unterminated. Brackets are counted, not matched by kind. Also accepts forms that Clojure prints but cannot read back,
+ * such as `#object[...]` and `#<Object ...>`.
  */
 export function endOfForm(text: string, start: number): number | undefined {
   let at = start;
@@ -49,9 +49,9 @@ export function endOfForm(text: string, start: number): number | undefined {
       at++;
       continue;
     }
-    const prefix = endOfPrefix(text, at);
-    if (prefix !== undefined) {
-      at = prefix;
+    const prefixEnd = endOfPrefix(text, at);
+    if (prefixEnd !== undefined) {
+      at = prefixEnd;
       continue;
     }
     if (isClosing(code)) {
@@ -70,15 +70,15 @@ export function endOfForm(text: string, start: number): number | undefined {
 }
 
 /**
- * The length of a form's prefix: `#tag`, `#:name`, `#'`, `^metadata`, `'`, `@`. Undefined if there is none; `##Inf` and
- * `#<...>` are complete forms.
+ * Returns the index after a form's prefix: `#tag`, `#:name`, `#'`, `^metadata`, `'` or `@`. Returns undefined if there
+ * is no prefix; `##Inf` and `#<...>` are complete forms, not prefixes.
  */
 function endOfPrefix(text: string, at: number): number | undefined {
-  const sign = text[at] as string;
-  if (sign === '^') return endOfForm(text, at + 1) ?? text.length;
-  if ("'@`~".includes(sign)) return at + 1;
+  const char = text[at] as string;
+  if (char === '^') return endOfForm(text, at + 1) ?? text.length;
+  if ("'@`~".includes(char)) return at + 1;
   const next = text[at + 1] ?? '';
-  if (sign !== '#' || next === '#' || next === '<') return undefined;
+  if (char !== '#' || next === '#' || next === '<') return undefined;
   return /[{("'^]/.test(next) ? at + 1 : endOfToken(text, at + 1);
 }
 

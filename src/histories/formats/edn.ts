@@ -20,7 +20,7 @@ import { parseDecimal } from './literals.ts';
 export interface Form {
   readonly value: PlainData;
   readonly line: number;
-  /** The first bare symbol in the form. In a field that is read, a symbol is taken to be a typo, such as `ture`. */
+  /** The first bare symbol in the form. In a parsed field, a symbol is treated as a typo, such as `ture`. */
   readonly symbol?: string;
 }
 
@@ -63,7 +63,7 @@ const escapes: Readonly<Record<string, string>> = {
   '\\': '\\',
   '/': '/',
 };
-/** The maximum nesting depth. Real histories are far shallower, and the stack has room for more. */
+/** The maximum nesting depth: far more than real histories need, and too little to overflow the call stack. */
 const maxDepth = 500;
 
 class EdnReader {
@@ -85,7 +85,7 @@ class EdnReader {
 
   /** The next form, or undefined at the end. */
   next(): Form | undefined {
-    this.#skip();
+    this.#skipIgnored();
     if (this.at >= this.#text.length) return undefined;
     const line = this.#line;
     return { value: this.#form(), line };
@@ -103,18 +103,18 @@ class EdnReader {
     this.at = this.#afterTags() + 1;
     const forms: Form[] = [];
     this.#readUntil(closingBrackets[opener] as string, () => forms.push(this.#element() as Form));
-    const after = this.next();
-    if (after !== undefined)
+    const trailing = this.next();
+    if (trailing !== undefined)
       this.#reject(
-        `${abbreviate(canonical(after.value))} follows the end of the history`,
-        after.line,
+        `${abbreviate(canonical(trailing.value))} follows the end of the history`,
+        trailing.line,
       );
     return forms;
   }
 
   #element(): Form | undefined {
     if (this.#fields === undefined) return this.next();
-    this.#skip();
+    this.#skipIgnored();
     const line = this.#line;
     const start = this.#afterTags();
     if (this.#text[start] !== '{') return this.next();
@@ -126,7 +126,7 @@ class EdnReader {
 
   /** Returns the index at which the next form starts, after any `#tag` prefixes. */
   #afterTags(): number {
-    this.#skip();
+    this.#skipIgnored();
     const tags = /(?:#[A-Za-z][^\s,()[\]{}"';]*\s*)*/y;
     tags.lastIndex = this.at;
     return this.at + (tags.exec(this.#text)?.[0].length ?? 0);
@@ -140,18 +140,18 @@ class EdnReader {
   }
 
   #readForm(): PlainData {
-    const sign = this.#text[this.at] as string;
-    if (sign === '"') return this.#string();
-    if (sign === '(' || sign === '[') return this.#list(sign);
-    if (sign === '{') return this.#map();
-    if (sign === '#') return this.#readDispatch();
-    if (sign === '\\') return this.#literal(endOfToken(this.#text, this.at + 2));
-    if (sign === '^') {
+    const char = this.#text[this.at] as string;
+    if (char === '"') return this.#string();
+    if (char === '(' || char === '[') return this.#list(char);
+    if (char === '{') return this.#map();
+    if (char === '#') return this.#readDispatch();
+    if (char === '\\') return this.#literal(endOfToken(this.#text, this.at + 2));
+    if (char === '^') {
       this.#skipForm(this.at + 1);
       return this.#formAfter('^');
     }
-    if (sign === ')' || sign === ']' || sign === '}')
-      return this.#reject(`"${sign}" closes nothing`);
+    if (char === ')' || char === ']' || char === '}')
+      return this.#reject(`"${char}" closes nothing`);
     return this.#atom();
   }
 
@@ -163,11 +163,11 @@ class EdnReader {
   }
 
   #map(prefix = ''): PlainData {
-    const start = this.#line;
+    const startLine = this.#line;
     const map: Record<string, PlainData> = {};
     this.at++;
     this.#readUntil('}', () => {
-      const name = this.#readKey(map, start, prefix);
+      const name = this.#readKey(map, startLine, prefix);
       defineKey(map, name, this.#form());
     });
     return map;
@@ -175,19 +175,19 @@ class EdnReader {
 
   /** Reads an event map. It keeps only `fields` and `error`, and strips the colons from their names. */
   #event(fields: ReadonlySet<string>): PlainData {
-    const start = this.#line;
+    const startLine = this.#line;
     const event: Record<string, PlainData> = {};
-    const others: Record<string, PlainData> = {};
+    const skippedFields: Record<string, PlainData> = {};
     this.at++;
     this.#readUntil('}', () => {
-      const raw = this.#readKey(event, start);
+      const raw = this.#readKey(event, startLine);
       const name = raw.replace(/^:/, '');
-      if (Object.hasOwn(event, name) || Object.hasOwn(others, name))
-        this.#rejectDuplicate(raw, start);
-      if (name === 'error') event.error = this.#firstWord();
+      if (Object.hasOwn(event, name) || Object.hasOwn(skippedFields, name))
+        this.#rejectDuplicate(raw, startLine);
+      if (name === 'error') event.error = this.#readErrorKeyword();
       else if (fields.has(name)) event[name] = this.#form();
       else {
-        defineKey(others, name, null);
+        defineKey(skippedFields, name, null);
         this.#skipForm(this.at);
       }
     });
@@ -195,13 +195,13 @@ class EdnReader {
   }
 
   /** The next key of a map, which must be followed by a value. */
-  #readKey(map: Readonly<Record<string, PlainData>>, start: number, prefix = ''): string {
+  #readKey(map: Readonly<Record<string, PlainData>>, startLine: number, prefix = ''): string {
     const key = this.#form();
     const name = typeof key === 'string' ? withPrefix(key, prefix) : canonical(key);
-    if (Object.hasOwn(map, name)) this.#rejectDuplicate(name, start);
-    this.#skip();
+    if (Object.hasOwn(map, name)) this.#rejectDuplicate(name, startLine);
+    this.#skipIgnored();
     if (this.at >= this.#text.length || this.#text[this.at] === '}')
-      this.#reject('a map has a key without a value', start);
+      this.#reject('a map has a key without a value', startLine);
     return name;
   }
 
@@ -218,21 +218,21 @@ class EdnReader {
       this.at++;
       return this.#list('{').sort((a, b) => (canonical(a) < canonical(b) ? -1 : 1));
     }
-    const word = endOfToken(this.#text, this.at + 1);
-    const tag = this.#text.slice(this.at, word);
-    if (next === ':' && this.#text[word] === '{') {
-      this.at = word;
+    const tagEnd = endOfToken(this.#text, this.at + 1);
+    const tag = this.#text.slice(this.at, tagEnd);
+    if (next === ':' && this.#text[tagEnd] === '{') {
+      this.at = tagEnd;
       return this.#map(tag.slice(1));
     }
     // Clojure prints a Java object as `#object[...]`, which is not data, so keep it as a literal.
     if (!/[A-Za-z]/.test(next) || tag === '#object')
       return this.#literal(endOfForm(this.#text, this.at));
-    this.at = word;
+    this.at = tagEnd;
     return this.#formAfter(tag);
   }
 
   #formAfter(description: string): PlainData {
-    this.#skip();
+    this.#skipIgnored();
     if (this.at >= this.#text.length) return this.#reject(`nothing follows the tag ${description}`);
     return this.#form();
   }
@@ -259,10 +259,10 @@ class EdnReader {
   #unescape(raw: string): string {
     return raw.replace(
       /\\(?:u([0-9a-fA-F]{4})|([0-3]?[0-7]{1,2})|([\s\S]))/g,
-      (_, code?: string, octal?: string, sign = ''): string => {
+      (_, code?: string, octal?: string, char = ''): string => {
         if (code !== undefined) return String.fromCharCode(Number.parseInt(code, 16));
         if (octal !== undefined) return String.fromCharCode(Number.parseInt(octal, 8));
-        return escapes[sign] ?? this.#reject(`a string has the unknown escape \\${sign}`);
+        return escapes[char] ?? this.#reject(`a string has the unknown escape \\${char}`);
       },
     );
   }
@@ -270,20 +270,20 @@ class EdnReader {
   #atom(): PlainData {
     const start = this.at;
     this.at = Math.max(endOfToken(this.#text, start), start + 1);
-    const word = this.#text.slice(start, this.at);
-    if (word === 'nil') return null;
-    if (word === 'true' || word === 'false') return word === 'true';
-    if (/^:[^:]/.test(word)) return word;
-    if (/^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?[NM]?$/.test(word))
-      return parseDecimal(word.replace(/[NM]$/, ''));
-    if (/^[+-]?\d+\/\d+$/.test(word)) return { literal: word };
-    if (this.#fields === undefined) return this.#reject(invalidTokenMessage(word));
-    this.#symbol ??= word;
-    return { literal: word };
+    const token = this.#text.slice(start, this.at);
+    if (token === 'nil') return null;
+    if (token === 'true' || token === 'false') return token === 'true';
+    if (/^:[^:]/.test(token)) return token;
+    if (/^[+-]?\d+(\.\d*)?([eE][+-]?\d+)?[NM]?$/.test(token))
+      return parseDecimal(token.replace(/[NM]$/, ''));
+    if (/^[+-]?\d+\/\d+$/.test(token)) return { literal: token };
+    if (this.#fields === undefined) return this.#reject(invalidTokenMessage(token));
+    this.#symbol ??= token;
+    return { literal: token };
   }
 
   /** Skips an `:error` value, and returns only its leading keyword or string. */
-  #firstWord(): PlainData {
+  #readErrorKeyword(): PlainData {
     const start = this.at;
     this.#skipForm(start);
     return errorKeyword(this.#text.slice(start, this.at));
@@ -299,21 +299,21 @@ class EdnReader {
     this.at = end;
   }
 
-  /** Reads up to the closing bracket, and calls `inner` at the start of each form. */
-  #readUntil(closer: string, inner: () => void): void {
-    const start = this.#line;
+  /** Reads up to the closing bracket, and calls `readElement` at the start of each form. */
+  #readUntil(closer: string, readElement: () => void): void {
+    const startLine = this.#line;
     while (true) {
-      this.#skip();
+      this.#skipIgnored();
       if (this.at >= this.#text.length)
-        this.#reject(`"${closer}" is missing; the file may be truncated`, start);
+        this.#reject(`"${closer}" is missing; the file may be truncated`, startLine);
       if (this.#text[this.at] === closer) break;
-      inner();
+      readElement();
     }
     this.at++;
   }
 
-  /** Skips blanks, commas, comments and discarded forms. */
-  #skip(): void {
+  /** Skips whitespace, commas, comments and forms discarded with `#_`. */
+  #skipIgnored(): void {
     const text = this.#text;
     while (this.at < text.length) {
       const code = text.charCodeAt(this.at);
@@ -321,7 +321,7 @@ class EdnReader {
       if (code === 59) this.at = endOfLine(text, this.at);
       else if (code === 35 && text[this.at + 1] === '_') {
         this.at += 2;
-        this.#skip();
+        this.#skipIgnored();
         if (this.at >= text.length) this.#reject('nothing follows #_');
         this.#skipForm(this.at);
       } else if (isBlank(code)) this.at++;
@@ -329,14 +329,14 @@ class EdnReader {
     }
   }
 
-  #reject(sentence: string, line = this.#line): never {
-    throw new UserError(`${this.#source} line ${line}: ${sentence}`);
+  #reject(reason: string, line = this.#line): never {
+    throw new UserError(`${this.#source} line ${line}: ${reason}`);
   }
 }
 
 /** The error message for a word that is not data. */
-export function invalidTokenMessage(word: string): string {
-  return `${abbreviate(word)} is not a valid value; it must be nil, a number, a "string", a :keyword, [...], (...) or {...}`;
+export function invalidTokenMessage(token: string): string {
+  return `${abbreviate(token)} is not a valid value; it must be nil, a number, a "string", a :keyword, [...], (...) or {...}`;
 }
 
 /** The keyword of an EDN error, or its first element if that is a keyword; otherwise the text of the error. */
@@ -367,7 +367,7 @@ function withPrefix(key: string, prefix: string): string {
   return key.includes('/') ? key : `${prefix}/${key.slice(1)}`;
 }
 
-function abbreviate(all: string): string {
-  const text = all.replace(/\s+/g, ' ').trim();
+function abbreviate(original: string): string {
+  const text = original.replace(/\s+/g, ' ').trim();
   return text.length > 40 ? `${text.slice(0, 37)}...` : text;
 }

@@ -38,7 +38,7 @@ export interface FailedOperation {
   readonly line: number;
 }
 
-/** The error of a cas that found another value. It is the only failure that carries information about the state. */
+/** The error of a `cas` whose comparison failed. It is the only failure that carries information about the state. */
 export const preconditionFailed = ':precondition-failed';
 
 interface Call {
@@ -47,7 +47,10 @@ interface Call {
   end?: { readonly event: Event; readonly at: number };
 }
 
-/** Operations in the order of their calls. The order of the events in the file is the order of real time. */
+/**
+ * Pairs the events into operations, in invocation order. The order of the events in the file is taken as real-time
+ * order.
+ */
 export function operationsOf(
   events: readonly Event[],
   format: History['format'],
@@ -85,7 +88,7 @@ function callsOf(events: readonly Event[], source: string): readonly Call[] {
       pendingCalls.set(event.process, entry);
       continue;
     }
-    assertSame(call?.event, event, source);
+    assertMatchesInvocation(call?.event, event, source);
     if (call !== undefined) call.end = { event, at };
     pendingCalls.delete(event.process);
   }
@@ -122,10 +125,10 @@ function pendingOf({ event, at }: Call): Mutable<Operation> {
   return operation;
 }
 
-function assertSame(call: Event | undefined, event: Event, source: string): void {
+function assertMatchesInvocation(call: Event | undefined, event: Event, source: string): void {
   const { process, type, f, line, key } = event;
-  const reject = (sentence: string): never => {
-    throw new UserError(`${source} line ${line}: process ${process} ${sentence}`);
+  const reject = (reason: string): never => {
+    throw new UserError(`${source} line ${line}: process ${process} ${reason}`);
   };
   if (call === undefined) {
     // Jepsen may record an `info` event for a process with no pending operation, such as a crash after its last
@@ -142,23 +145,25 @@ function assertSame(call: Event | undefined, event: Event, source: string): void
 }
 
 /**
- * The recorded times, if they agree with the order of the file; otherwise undefined, and the positions in the
- * file are used. The checker treats equal times as concurrent, so a return and a later call with the same time
- * would lose their order. Nanoseconds since 1970 do not fit into a number; after rounding they may be equal.
+ * Returns the recorded timestamps if they agree with the order of the file. Otherwise returns undefined, and positions
+ * in the file are used instead. The checker treats equal times as concurrent, so a return and a later call with the
+ * same timestamp would lose their order. Nanoseconds since 1970 exceed the safe integer range, and rounding could make
+ * them equal.
  */
 function timesOf(events: readonly Event[]): readonly number[] | undefined {
   const times: number[] = [];
-  let before: Event | undefined;
+  let previous: Event | undefined;
   for (const event of events) {
     const { time, type } = event;
     if (time === undefined || (Number.isInteger(time) && !Number.isSafeInteger(time)))
       return undefined;
-    if (before?.time !== undefined) {
-      if (before.time > time) return undefined;
-      if (before.time === time && type === 'invoke' && before.type !== 'invoke') return undefined;
+    if (previous?.time !== undefined) {
+      if (previous.time > time) return undefined;
+      if (previous.time === time && type === 'invoke' && previous.type !== 'invoke')
+        return undefined;
     }
     times.push(time);
-    before = event;
+    previous = event;
   }
   return times;
 }

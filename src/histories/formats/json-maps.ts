@@ -1,6 +1,6 @@
 /**
- * Reads JSON histories: one list of maps, or one map after the other. Each map keeps the line on which it
- * starts.
+ * Reads JSON histories: either an array of maps or a sequence of top-level maps. Each map is returned with the line on
+ * which it starts.
  */
 import { UserError } from '../../model/data/errors.ts';
 import { findSyntaxError } from '../../model/data/json-syntax.ts';
@@ -15,11 +15,11 @@ export function readJsonMaps(text: string, source: string): readonly Form[] {
   let line = 1;
   let at = 0;
   while (at < text.length) {
-    const sign = text[at] as string;
-    if (sign === '\n') line++;
-    if (sign !== '{') {
+    const char = text[at] as string;
+    if (char === '\n') line++;
+    if (char !== '{') {
       // Only whitespace, commas and the list's brackets may appear between maps.
-      if (!/[\s,[\]\uFEFF]/.test(sign))
+      if (!/[\s,[\]\uFEFF]/.test(char))
         throw new UserError(
           `${source} line ${line}: "${restOfLine(text, at)}" is not an operation; a JSON history is a list of maps such as {"process":0,"type":"invoke","f":"read","value":null}`,
         );
@@ -41,20 +41,21 @@ export function readJsonMaps(text: string, source: string): readonly Form[] {
  */
 function scanMap(text: string, start: number): { readonly end: number; readonly names: number } {
   let depth = 0;
-  let names = 0;
+  let keyCount = 0;
   for (let at = start; at < text.length; at++) {
-    const sign = text[at];
-    if (sign === '"') at = (endOfString(text, at) ?? text.length) - 1;
-    else if (sign === ':' && depth === 1) names++;
-    else if (sign === '{' || sign === '[') depth++;
-    else if ((sign === '}' || sign === ']') && --depth === 0) return { end: at + 1, names };
+    const char = text[at];
+    if (char === '"') at = (endOfString(text, at) ?? text.length) - 1;
+    else if (char === ':' && depth === 1) keyCount++;
+    else if (char === '{' || char === '[') depth++;
+    else if ((char === '}' || char === ']') && --depth === 0)
+      return { end: at + 1, names: keyCount };
   }
-  return { end: text.length, names };
+  return { end: text.length, names: keyCount };
 }
 
 function parseMap(
   map: string,
-  names: number,
+  keyCount: number,
   source: string,
   line: number,
   column: number,
@@ -69,15 +70,15 @@ function parseMap(
       throw new UserError(
         `${source} line ${line + countLines(map, 0, before ?? 0)}: ${word} is not valid in JSON; write a number, a "string", true, false or null`,
       );
-    const found = findSyntaxError(map);
-    if (found === undefined)
+    const syntaxError = findSyntaxError(map);
+    if (syntaxError === undefined)
       throw new UserError(`${location}: "${restOfLine(map, 0)}" is not valid JSON`);
-    const first = found.line === 1 ? column - 1 : 0;
+    const columnOffset = syntaxError.line === 1 ? column - 1 : 0;
     throw new UserError(
-      `${source} is not valid JSON at line ${line + found.line - 1}, column ${first + found.column}: ${found.reason}`,
+      `${source} is not valid JSON at line ${line + syntaxError.line - 1}, column ${columnOffset + syntaxError.column}: ${syntaxError.reason}`,
     );
   }
-  if (Object.keys(value).length < names)
+  if (Object.keys(value).length < keyCount)
     throw new UserError(`${location}: "${restOfLine(map, 0)}" has a duplicate key`);
   return value;
 }
@@ -87,8 +88,8 @@ function findInvalidToken(
   map: string,
 ): { readonly word: string; readonly before: number } | undefined {
   for (const { 0: token, index } of map.matchAll(/"(?:[^"\\]|\\.)*"|[\p{L}_][\p{L}\p{N}_]*/gu)) {
-    const isKnown = token.startsWith('"') || ['true', 'false', 'null', 'e', 'E'].includes(token);
-    if (!isKnown && !/^[eE]\d/.test(token)) return { word: token, before: index };
+    const isValid = token.startsWith('"') || ['true', 'false', 'null', 'e', 'E'].includes(token);
+    if (!isValid && !/^[eE]\d/.test(token)) return { word: token, before: index };
   }
   return undefined;
 }

@@ -7,9 +7,9 @@ import { canonical, type PlainData } from '../../model/data/plain-data.ts';
 import type { Event } from './events.ts';
 
 /**
- * Splits each `[key value]` pair into key and value, if the history is keyed. `isKeyed` says whether it is. If that is
- * undefined, the history counts as keyed when its reads are invoked with `[key nil]`. Throws a {@link UserError} if
- * there is no such read and every value could be a `[key value]` pair.
+ * Splits each `[key value]` pair into key and value, if the history is keyed. If `isKeyed` is undefined, the history
+ * counts as keyed when its reads are invoked with `[key nil]`. Throws a {@link UserError} if that is ambiguous: there
+ * is no such read, and every value could be a `[key value]` pair.
  */
 export function withKeys(
   events: readonly Event[],

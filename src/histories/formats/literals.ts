@@ -2,8 +2,8 @@
 import type { PlainData } from '../../model/data/plain-data.ts';
 
 /**
- * The text of a value as it was written. Two literals are equal if their texts are equal. A literal never
- * equals a number or a string.
+ * The source text of a value. Two literals are equal if their source texts are equal. A literal never equals a number
+ * or a string.
  */
 export interface Literal {
   readonly literal: string;

@@ -26,8 +26,8 @@ export function eventsOfLog(text: string, format: LogFormat, source: string): re
   const events: Event[] = [];
   // The error of an event may continue on the next lines.
   let hasError = false;
-  for (const [index, one] of text.split('\n').entries()) {
-    const line = one.trim();
+  for (const [index, rawLine] of text.split('\n').entries()) {
+    const line = rawLine.trim();
     if (line === '') continue;
     const entry = entryOf(line, format);
     if (entry === undefined && (format === 'jepsen-log' || hasError)) continue;
@@ -44,7 +44,10 @@ export function eventsOfLog(text: string, format: LogFormat, source: string): re
   return events;
 }
 
-/** Extracts the text of the event from a log line. Returns `of others` for lines logged by other parts of Jepsen. */
+/**
+ * Extracts the text of the event from a log line. Returns the sentinel `'of others'` for a line that another Jepsen
+ * module logged.
+ */
 function entryOf(line: string, format: LogFormat): string | undefined {
   if (format === 'jepsen-log') return jepsenLogLine.exec(line)?.[1];
   if (format === 'jepsen-text') return textLine.test(line) ? line : undefined;
@@ -59,8 +62,8 @@ function parseEvent(
   format: History['format'],
   source: string,
 ): Event | undefined {
-  const reject = (sentence: string): never => {
-    throw new UserError(`${source} line ${line}: ${sentence}`);
+  const reject = (reason: string): never => {
+    throw new UserError(`${source} line ${line}: ${reason}`);
   };
   const [, process = '', type = '', f = '', valueText = ''] =
     /^(\S+)\s+:(\S+)\s+:(\S+)(?:\s+(.*))?$/.exec(entry) ?? [];
@@ -68,16 +71,16 @@ function parseEvent(
   const processName = /^"(.*)"$/.exec(process)?.[1];
   if (processName === undefined && !/^\d+$/.test(process))
     return reject(`the process is "${process}"; it must be a number`);
-  const eventType = eventTypes.find((one) => one === type);
+  const eventType = eventTypes.find((candidate) => candidate === type);
   if (eventType === undefined) return reject(`the type is :${type}${suggestion(type, eventTypes)}`);
   const event = { line, process: processName ?? Number(process), type: eventType, f };
   if (eventType === 'fail' || eventType === 'info') {
-    // In the older logs, a failed cas with its pair means that the comparison failed; a timeout instead of the pair
-    // means that the request failed. Current Jepsen writes an error after the value.
+    // In the older logs, a failed `cas` followed by its `[expected new]` pair means that the comparison failed; a
+    // timeout in place of the pair means that the request failed. Current Jepsen writes an error after the value.
     const error = format === 'etcd-log' ? valueText : trailingError(valueText);
-    const hasCompared =
+    const hasFailedComparison =
       format === 'etcd-log' ? f === 'cas' && error.startsWith('[') : error === preconditionFailed;
-    return hasCompared ? { ...event, error: preconditionFailed } : event;
+    return hasFailedComparison ? { ...event, error: preconditionFailed } : event;
   }
   const first = readFirst(valueText, source, line);
   if (first === undefined) return event;

@@ -19,7 +19,7 @@ export const eventFields: ReadonlySet<string> = new Set([
   'error',
 ]);
 
-/** The events of clients. Histories of Elle may leave out `:process`; then all events belong to one process. */
+/** Returns the client events. Elle histories may omit `:process`; then all events belong to one process. */
 export function eventsOf(forms: readonly Form[], source: string): readonly Event[] {
   const isOneProcess = !forms.some(({ value }) => hasProcess(value));
   const events: Event[] = [];
@@ -41,8 +41,8 @@ function hasProcess(value: PlainData): boolean {
  */
 function eventOf(form: Form, source: string, isOneProcess: boolean): Event | undefined {
   const { value, line } = form;
-  const reject = (sentence: string): never => {
-    throw new UserError(`${source} line ${line}: ${sentence}`);
+  const reject = (reason: string): never => {
+    throw new UserError(`${source} line ${line}: ${reason}`);
   };
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     return reject(
@@ -52,12 +52,12 @@ function eventOf(form: Form, source: string, isOneProcess: boolean): Event | und
   const isTransaction = isTransactional(map.value);
   const name = map.f ?? (isTransaction ? 'txn' : undefined);
   const processId = isOneProcess && isTransaction ? 0 : map.process;
-  for (const [field, inner] of [
+  for (const [field, fieldValue] of [
     ['process', processId],
     ['type', map.type],
     ['f', name],
   ] as const)
-    if (inner === undefined || inner === null) return reject(`:${field} is missing`);
+    if (fieldValue === undefined || fieldValue === null) return reject(`:${field} is missing`);
   const process = nameOf(processId);
   if (process === undefined)
     return reject(`:process is ${abbreviate(processId)}; it must be a number or a name`);
@@ -71,8 +71,8 @@ function eventOf(form: Form, source: string, isOneProcess: boolean): Event | und
     );
   if (typeof name !== 'string') return reject(`:f is ${abbreviate(name)}; it must be a name`);
   // The value of a failed operation is not used.
-  const isRead = type === 'invoke' || type === 'ok';
-  if (isRead && form.symbol !== undefined) return reject(invalidTokenMessage(form.symbol));
+  const isValueUsed = type === 'invoke' || type === 'ok';
+  if (isValueUsed && form.symbol !== undefined) return reject(invalidTokenMessage(form.symbol));
   const client = nameOf(map.client);
   const { key, value: eventValue, error } = map;
   const time = timeOf(map.time);
@@ -91,7 +91,10 @@ type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
 /** Elle's transactions are lists of `[:append key value]`, `[:r key values]` or `[:w key value]`. */
 function isTransactional(value: PlainData): boolean {
-  return Array.isArray(value) && value.every((one) => Array.isArray(one) && one.length === 3);
+  return (
+    Array.isArray(value) &&
+    value.every((microOperation) => Array.isArray(microOperation) && microOperation.length === 3)
+  );
 }
 
 function withoutColons(

@@ -1,8 +1,7 @@
 /**
- * Reads histories of porcupine as Go writes them in JSON: a list of `Operation`s,
- * `{"ClientId":0,"Input":...,"Call":1,"Output":...,"Return":2}`, one on each line or in a list. Each program
- * defines its own `Input` and `Output`; the forms of porcupine's examples and of the MIT courses are known
- * here.
+ * Reads porcupine histories as Go serialises them to JSON: `Operation`s such as
+ * `{"ClientId":0,"Input":...,"Call":1,"Output":...,"Return":2}`, one per line or in an array. Each program defines its
+ * own `Input` and `Output`; this reader supports those of porcupine's examples and of the MIT courses.
  */
 import { UserError } from '../../model/data/errors.ts';
 import type { PlainData } from '../../model/data/plain-data.ts';
@@ -20,8 +19,8 @@ export function isPorcupine({ value }: Form): boolean {
 
 export function readPorcupine(forms: readonly Form[], source: string): History {
   const calls = forms.map(({ value, line }) => {
-    const reject = (sentence: string): never => {
-      throw new UserError(`${source} line ${line}: ${sentence}`);
+    const reject = (reason: string): never => {
+      throw new UserError(`${source} line ${line}: ${reason}`);
     };
     const fields = fieldsOf(value);
     if (fields === undefined || !('call' in fields))
@@ -35,7 +34,7 @@ export function readPorcupine(forms: readonly Form[], source: string): History {
       return reject(`Return is ${formatValue(fields.return)}; it must be a whole number`);
     return { line, called, returned, ...parseOperation(fields, reject) };
   });
-  // Nanoseconds since 1970 do not fit into a number, so each time is replaced by its rank.
+  // Nanoseconds since 1970 exceed the safe integer range, so each time is replaced by its rank.
   const times = [...new Set(calls.flatMap(({ called, returned }) => [called, returned]))].sort(
     (a, b) => (a < b ? -1 : 1),
   );
@@ -46,7 +45,7 @@ export function readPorcupine(forms: readonly Form[], source: string): History {
     operations: sorted.map(({ called, returned, isOpen, operation }) => ({
       ...operation,
       invoked: rankByTime.get(called) as number,
-      // Programs record a call without a response with a return time that is before the call time, or the maximum time.
+      // Programs record a pending call with a return time that is either before the call time or the maximum time.
       ...(isOpen || returned < called || returned >= pendingTimeThreshold
         ? {}
         : { returned: rankByTime.get(returned) as number }),
@@ -69,14 +68,14 @@ interface ParsedOperation {
 const keyValueOperationNames = ['get', 'put', 'append'];
 const registerOperationNames = ['read', 'write', 'cas'];
 
-function parseOperation(fields: Fields, reject: (sentence: string) => never): ParsedOperation {
+function parseOperation(fields: Fields, reject: (reason: string) => never): ParsedOperation {
   const process =
     typeof fields.clientid === 'number' ? fields.clientid : formatValue(fields.clientid);
   const input = fieldsOf(fields.input);
   const output = fieldsOf(fields.output);
   const kind = input?.op ?? input?.type ?? input?.kind ?? input?.f;
   const isCas = input !== undefined && 'arg1' in input;
-  const f = nameOf(kind, isCas || input?.key === undefined);
+  const f = operationName(kind, isCas || input?.key === undefined);
   if (input === undefined || f === undefined)
     return reject(
       `Input is ${formatValue(fields.input)}; it must name the operation as Op, such as {"Op":"put","Key":"x","Value":"1"}, or {"Op":1,...} for get, put and append`,
@@ -107,7 +106,7 @@ function parseResponse(response: PlainData, fields: Fields | undefined): PlainDa
   return fields.exists === false ? null : fields.value;
 }
 
-function nameOf(kind: PlainData, isRegister: boolean): string | undefined {
+function operationName(kind: PlainData, isRegister: boolean): string | undefined {
   if (typeof kind === 'string') return kind.toLowerCase();
   // Porcupine's register example declares `op bool // false = write, true = read`.
   if (typeof kind === 'boolean') return kind ? 'read' : 'write';
@@ -121,7 +120,7 @@ function fieldsOf(value: PlainData): Fields | undefined {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return undefined;
   const entries = Object.entries(value as Fields);
   return Object.fromEntries(
-    entries.map(([name, inner]) => [name.toLowerCase().replaceAll('_', ''), inner]),
+    entries.map(([name, fieldValue]) => [name.toLowerCase().replaceAll('_', ''), fieldValue]),
   );
 }
 

@@ -14,22 +14,22 @@ export interface WriteOptions {
 }
 
 /**
- * One EDN map per line, ordered by time: `{:process 0, :type :invoke, :f :read, :value nil, :time 0,
- * :index 0}`. `readHistory` reads the same operations back; an absent input comes back as null, and the
- * response of a call that returned no value is its input, if it has one, as Jepsen writes it.
+ * Writes one EDN map per line, ordered by time: `{:process 0, :type :invoke, :f :read, :value nil, :time 0, :index
+ * 0}`. `readHistory` reads the same operations back, with two differences: an absent input becomes null, and a call
+ * that returned no value gets its input, if any, as its response (Jepsen's convention).
  *
- * In Jepsen's format a process is a number, has one open operation at a time, and makes no further call after
- * one without a response. A process that breaks these rules gets a new number, and its name goes in `:client`.
- * A cas whose comparison failed is a `:fail` with the error `:precondition-failed`; an operation that never
- * returned is an `:info` at the end.
+ * In Jepsen's format a process is a number, has one pending operation at a time, and makes no further call after a call
+ * without a response. A process that breaks these rules gets a new number, and its name goes in `:client`. A `cas`
+ * whose comparison failed is a `:fail` with the error `:precondition-failed`; an operation that never returned is an
+ * `:info` at the end.
  */
 export function writeHistory(operations: readonly Operation[], options: WriteOptions = {}): string {
   validateOptions('writeHistory', options, { format: true });
   const { format = 'jepsen' } = options;
   return entriesOf(operations)
     .map(({ map, beside, time }, index) => {
-      const all = { ...map, ...beside, time: toEdn(time), index: String(index) };
-      const pairs = Object.entries(format === 'jepsen' ? all : map);
+      const allFields = { ...map, ...beside, time: toEdn(time), index: String(index) };
+      const pairs = Object.entries(format === 'jepsen' ? allFields : map);
       return `{${pairs.map(([name, text]) => `:${name} ${text}`).join(', ')}}\n`;
     })
     .join('');
@@ -48,19 +48,19 @@ interface Entry {
 
 function entriesOf(operations: readonly Operation[]): readonly Entry[] {
   const numbers = processNumbers(operations);
-  const last = operations.reduce(
+  const lastTime = operations.reduce(
     (latest, { invoked, returned = invoked }) => Math.max(latest, returned),
     Number.NEGATIVE_INFINITY,
   );
   const entries = operations.flatMap((operation, index): readonly Entry[] => {
-    const { process, f, key, invoked, returned = last } = operation;
-    const number = numbers[index] as number;
+    const { process, f, key, invoked, returned = lastTime } = operation;
+    const processNumber = numbers[index] as number;
     const baseFields = {
-      process: String(number),
+      process: String(processNumber),
       f: nameOf(f),
       ...(key === undefined ? {} : { key: toEdn(key) }),
     };
-    const beside = process === number ? {} : { client: toEdn(process) };
+    const jepsenFields = process === processNumber ? {} : { client: toEdn(process) };
     const entry = (type: string, value: string | undefined): Fields => {
       const { process: processText, ...callFields } = baseFields;
       return {
@@ -72,8 +72,13 @@ function entriesOf(operations: readonly Operation[]): readonly Entry[] {
     };
     const { type, value, error } = responseOf(operation);
     return [
-      { time: invoked, rank: 0, map: entry('invoke', toEdn(operation.input)), beside },
-      { time: returned, rank: 1, map: entry(type, value), beside: { ...beside, ...error } },
+      {
+        time: invoked,
+        rank: 0,
+        map: entry('invoke', toEdn(operation.input)),
+        beside: jepsenFields,
+      },
+      { time: returned, rank: 1, map: entry(type, value), beside: { ...jepsenFields, ...error } },
     ];
   });
   return entries.sort((a, b) => a.time - b.time || a.rank - b.rank);
@@ -116,15 +121,15 @@ function processNumbers(operations: readonly Operation[]): readonly number[] {
   const numbers: number[] = [];
   for (const { operation, index } of order) {
     const { process, invoked, returned = 0 } = operation;
-    const before = current.get(process);
+    const previous = current.get(process);
     // At equal times calls come before returns, so a process number is reused only after its return.
-    const isFree = before === undefined || before.freeFrom < invoked;
-    const number = isFree
-      ? (before?.number ?? (isNumber(process) ? process : nextNumber++))
+    const isFree = previous === undefined || previous.freeFrom < invoked;
+    const processNumber = isFree
+      ? (previous?.number ?? (isNumber(process) ? process : nextNumber++))
       : nextNumber++;
     const freeFrom = isUnknown(operation) ? Number.POSITIVE_INFINITY : returned;
-    current.set(process, { number, freeFrom });
-    numbers[index] = number;
+    current.set(process, { number: processNumber, freeFrom });
+    numbers[index] = processNumber;
   }
   return numbers;
 }
@@ -148,6 +153,8 @@ function toEdn(value: PlainData): string {
   if (typeof value !== 'object') return canonical(value);
   if (Array.isArray(value)) return `[${value.map(toEdn).join(' ')}]`;
   if (isLiteral(value)) return value.literal;
-  const pairs = Object.entries(value).map(([name, inner]) => `${toEdn(name)} ${toEdn(inner)}`);
+  const pairs = Object.entries(value).map(
+    ([name, fieldValue]) => `${toEdn(name)} ${toEdn(fieldValue)}`,
+  );
   return `{${pairs.join(', ')}}`;
 }

@@ -27,9 +27,9 @@ export const bank: Model<Bank> = {
     const { isKnown, balances } = bank;
     if (f === 'transfer') {
       const { from, to, amount } = parseTransfer(input) as Transfer;
-      const left = (balances[from] ?? 0) - amount;
-      if (isKnown && left < 0) return [];
-      const debited = withBalance(balances, from, left);
+      const remaining = (balances[from] ?? 0) - amount;
+      if (isKnown && remaining < 0) return [];
+      const debited = withBalance(balances, from, remaining);
       return [{ isKnown, balances: withBalance(debited, to, (debited[to] ?? 0) + amount) }];
     }
     if (output === undefined) return [bank];
@@ -77,6 +77,6 @@ function parseBalances(output: PlainData): Balances | undefined {
 }
 
 function withBalance(balances: Balances, account: string, balance: number): Balances {
-  const { [account]: _, ...others } = balances;
-  return balance === 0 ? others : { ...others, [account]: balance };
+  const { [account]: _, ...otherBalances } = balances;
+  return balance === 0 ? otherBalances : { ...otherBalances, [account]: balance };
 }

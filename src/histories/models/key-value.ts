@@ -1,4 +1,4 @@
-/** The key-value store with append: the object of the labs of MIT 6.824 and of porcupine. */
+/** A key-value store with append, as used in the MIT 6.824 labs and in porcupine. */
 import { canonical } from '../../model/data/plain-data.ts';
 import { type Model, validateName } from '../model.ts';
 

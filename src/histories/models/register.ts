@@ -61,8 +61,8 @@ function validate({ f, input }: Operation): string | undefined {
   return validateName(f, ['read', 'write', 'cas']);
 }
 
-function isSameValue(one: PlainData, other: PlainData): boolean {
-  if (one === other) return true;
-  if (typeof one !== 'object' || typeof other !== 'object') return false;
-  return canonical(one) === canonical(other);
+function isSameValue(left: PlainData, right: PlainData): boolean {
+  if (left === right) return true;
+  if (typeof left !== 'object' || typeof right !== 'object') return false;
+  return canonical(left) === canonical(right);
 }

@@ -3,7 +3,7 @@ import { canonical, keyOf, type PlainData } from '../../model/data/plain-data.ts
 import { type Model, validateName } from '../model.ts';
 import { formatValue } from '../operation.ts';
 
-/** The elements, sorted by their canonical texts. */
+/** The elements, sorted by their canonical encodings. */
 type Elements = readonly PlainData[];
 
 /** A set model, initially empty: `add` and `remove` take an element, and `read` returns all elements in any order. */
@@ -17,9 +17,11 @@ export const set: Model<Elements> = {
         ? [elements]
         : [];
     const text = canonical(input);
-    const others = elements.filter((element) => canonical(element) !== text);
-    if (f === 'remove') return [others.length < elements.length ? others : elements];
-    return [others.length < elements.length ? elements : sortedElements([...elements, input])];
+    const withoutInput = elements.filter((element) => canonical(element) !== text);
+    if (f === 'remove') return [withoutInput.length < elements.length ? withoutInput : elements];
+    return [
+      withoutInput.length < elements.length ? elements : sortedElements([...elements, input]),
+    ];
   },
   outlook: ({ f, output }) => {
     if (f !== 'read') return { gives: f === 'add' ? 'new' : 'any' };
@@ -39,11 +41,11 @@ const sortedCache = new WeakMap<Elements, Elements>();
 
 /** Sorts the elements. The result is cached per list, since one response is compared with many states. */
 function sortedElements(elements: Elements): Elements {
-  let found = sortedCache.get(elements);
-  if (found === undefined) {
+  let sorted = sortedCache.get(elements);
+  if (sorted === undefined) {
     const keyed = elements.map((element) => ({ element, text: canonical(element) }));
-    found = keyed.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ element }) => element);
-    sortedCache.set(elements, found);
+    sorted = keyed.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ element }) => element);
+    sortedCache.set(elements, sorted);
   }
-  return found;
+  return sorted;
 }

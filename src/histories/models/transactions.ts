@@ -8,7 +8,7 @@ import { type Call, formatValue } from '../operation.ts';
 
 /** For each key, the value written last or the list of appended values. */
 type Store = Readonly<Record<string, PlainData>>;
-type Step = readonly [name: string, key: PlainData, value: PlainData];
+type MicroOperation = readonly [name: string, key: PlainData, value: PlainData];
 
 /**
  * A transaction model: `txn` takes a list of `[:append key value]`, `[:w key value]` and `[:r key nil]`. In its
@@ -19,23 +19,28 @@ export const transactions: Model<Store> = {
   init: {},
   key: ({ key }) => key,
   step: (store, call) => {
-    let after = store;
-    for (const [name, key, value] of stepsOf(call)) {
-      const at = typeof key === 'string' ? key : canonical(key);
-      const stored = after[at] ?? null;
+    let nextStore = store;
+    for (const [name, key, value] of microOperationsOf(call)) {
+      const storeKey = typeof key === 'string' ? key : canonical(key);
+      const stored = nextStore[storeKey] ?? null;
       const kind = stepKinds[name];
       if (kind === 'append')
-        after = { ...after, [at]: [...((stored ?? []) as readonly PlainData[]), value] };
-      else if (kind === 'write') after = { ...after, [at]: value };
+        nextStore = {
+          ...nextStore,
+          [storeKey]: [...((stored ?? []) as readonly PlainData[]), value],
+        };
+      else if (kind === 'write') nextStore = { ...nextStore, [storeKey]: value };
       else if (call.output !== undefined && !isSame(stored, value)) return [];
     }
-    return [after];
+    return [nextStore];
   },
   outlook: (call) => ({
-    gives: stepsOf(call).every(([name]) => stepKinds[name] === 'read') ? 'same' : 'any',
+    gives: microOperationsOf(call).every(([name]) => stepKinds[name] === 'read') ? 'same' : 'any',
   }),
   refuse: ({ f, input, output }) => {
-    const invalid = [input, output].find((steps) => steps !== undefined && !areSteps(steps));
+    const invalid = [input, output].find(
+      (steps) => steps !== undefined && !areMicroOperations(steps),
+    );
     if (f === 'txn' && invalid !== undefined)
       return `takes a list of [:append key value], [:w key value] and [:r key nil], not ${formatValue(invalid)}`;
     return validateName(f, ['txn']);
@@ -52,11 +57,11 @@ const stepKinds: Readonly<Record<string, 'read' | 'write' | 'append'>> = {
 };
 
 /** The micro-operations of a transaction: from its response, which includes the values read, or else from its input. */
-function stepsOf({ input, output }: Call): readonly Step[] {
-  return (output ?? input ?? []) as readonly Step[];
+function microOperationsOf({ input, output }: Call): readonly MicroOperation[] {
+  return (output ?? input ?? []) as readonly MicroOperation[];
 }
 
-function areSteps(steps: PlainData): boolean {
+function areMicroOperations(steps: PlainData): boolean {
   return (
     Array.isArray(steps) &&
     steps.every(

@@ -23,19 +23,19 @@ export class EntryList {
   readonly width: number;
 
   /**
-   * `points` are the call and return events in time order, possibly only a prefix; `operations` is the number of
-   * operations.
+   * `points` are the call and return events in time order, as encoded by {@link sortedEvents}. They may cover only a
+   * prefix of the history.
    */
-  constructor(points: readonly number[], operations: number) {
+  constructor(points: readonly number[], operationCount: number) {
     const count = points.length;
     this.next = new Int32Array(count + 1);
     this.previous = new Int32Array(count + 1);
     this.operation = new Int32Array(count + 1);
     this.isCall = new Uint8Array(count + 1);
-    this.callOf = new Int32Array(operations);
-    this.returnOf = new Int32Array(operations);
-    this.slot = new Int32Array(operations);
-    const free: number[] = [];
+    this.callOf = new Int32Array(operationCount);
+    this.returnOf = new Int32Array(operationCount);
+    this.slot = new Int32Array(operationCount);
+    const freeSlots: number[] = [];
     let width = 0;
     for (let index = 0; index < count; index++) {
       const entry = index + 1;
@@ -45,10 +45,10 @@ export class EntryList {
       if ((point & 1) === 0) {
         this.isCall[entry] = 1;
         this.callOf[operation] = entry;
-        this.slot[operation] = free.pop() ?? width++;
+        this.slot[operation] = freeSlots.pop() ?? width++;
       } else {
         this.returnOf[operation] = entry;
-        free.push(this.slot[operation] as number);
+        freeSlots.push(this.slot[operation] as number);
       }
     }
     this.width = width;
@@ -93,10 +93,10 @@ export class EntryList {
 export function sortedEvents(operations: readonly Operation[]): readonly number[] {
   const points: number[] = [];
   const times: number[] = [];
-  for (const [index, one] of operations.entries()) {
-    times.push(one.invoked, one.returned ?? 0);
+  for (const [index, operation] of operations.entries()) {
+    times.push(operation.invoked, operation.returned ?? 0);
     points.push(2 * index);
-    if (!isPending(one)) points.push(2 * index + 1);
+    if (!isPending(operation)) points.push(2 * index + 1);
   }
   return points.sort(
     (a, b) => (times[a] as number) - (times[b] as number) || (a & 1) - (b & 1) || a - b,

@@ -1,7 +1,7 @@
 /**
- * The set of linearized ("placed") operations, stored compactly with one bit per concurrent operation. The earliest
- * return of an unplaced operation determines the rest: every operation that returned before it is placed, and none that
- * was called after it is.
+ * The set of linearized operations, stored compactly with one bit per concurrent operation. The earliest return of an
+ * operation that is not yet linearized determines all other operations: those that returned before it are linearized,
+ * and those that were called after it are not.
  */
 import type { EntryList } from './entries.ts';
 
@@ -11,18 +11,18 @@ export class LinearizedSet {
    */
   readonly words: Int32Array;
   readonly #entries: EntryList;
-  readonly #last: number;
+  readonly #lastWordIndex: number;
 
   constructor(entries: EntryList) {
     this.#entries = entries;
-    this.#last = Math.max(1, Math.ceil(entries.width / 32));
-    this.words = new Int32Array(this.#last + 1);
-    this.words[this.#last] = this.#returnFrom(1);
+    this.#lastWordIndex = Math.max(1, Math.ceil(entries.width / 32));
+    this.words = new Int32Array(this.#lastWordIndex + 1);
+    this.words[this.#lastWordIndex] = this.#nextReturnFrom(1);
   }
 
   /** The entry of the earliest return whose operation is not linearized; past the last entry if there is none. */
   get first(): number {
-    return this.words[this.#last] as number;
+    return this.words[this.#lastWordIndex] as number;
   }
 
   /** Whether the operation is linearized. Valid only for an operation that is in progress at the entry `first`. */
@@ -39,22 +39,22 @@ export class LinearizedSet {
     const { operation: operations } = this.#entries;
     while (entry < operations.length && this.has(operations[entry] as number)) {
       this.#flip(operations[entry] as number);
-      entry = this.#returnFrom(entry + 1);
+      entry = this.#nextReturnFrom(entry + 1);
     }
-    this.words[this.#last] = entry;
+    this.words[this.#lastWordIndex] = entry;
   }
 
   /** Reverses the last `add`; `first` is the value from before it. */
   remove(operation: number, first: number): void {
     const end = this.first;
     const { operation: operations } = this.#entries;
-    for (let entry = first; entry < end; entry = this.#returnFrom(entry + 1))
+    for (let entry = first; entry < end; entry = this.#nextReturnFrom(entry + 1))
       this.#flip(operations[entry] as number);
-    this.words[this.#last] = first;
+    this.words[this.#lastWordIndex] = first;
     this.#flip(operation);
   }
 
-  #returnFrom(start: number): number {
+  #nextReturnFrom(start: number): number {
     const { isCall } = this.#entries;
     let entry = start;
     while (entry < isCall.length && isCall[entry] === 1) entry++;

@@ -17,7 +17,10 @@ export class MemoryBudget {
   }
 }
 
-/** Whether the JavaScript engine failed to grow an array or Map, although the budget allowed it. */
+/**
+ * Whether the error means that memory ran out: the budget is exhausted, or the JavaScript engine could not grow an
+ * array, Map or string.
+ */
 export function isAllocationError(error: unknown): boolean {
   return (
     error instanceof MemoryExhausted ||

@@ -26,7 +26,7 @@ export class RequiredStates {
     this.#consumerCounts = new Int32Array(states.size);
     this.#producerCounts = new Int32Array(states.size);
     for (let entry = 1; entry < entries.isCall.length; entry++)
-      if (entries.isCall[entry] === 1) this.#count(entries.operation[entry] as number, 1);
+      if (entries.isCall[entry] === 1) this.#adjustCounts(entries.operation[entry] as number, 1);
   }
 
   /**
@@ -40,14 +40,16 @@ export class RequiredStates {
     /** For each state, the latest return of any call that leads to it. */
     const lastReturn = new Int32Array(this.#consumerCounts.length);
     lastReturn[initial] = 1;
-    /** For each operation, the latest call time among the state changes that had returned before it was called. */
+    /**
+     * For each operation, the latest call time among the state-changing operations that returned before it was invoked.
+     */
     const changedAt = new Int32Array(callOf.length);
-    let changed = 0;
+    let latestChangeAt = 0;
     for (let entry = 1; entry < isCall.length; entry++) {
       const operation = operations[entry] as number;
       const { needs, gives, hasResponse: isAnswered } = this.#outlookOf(operation);
       if (isCall[entry] === 1) {
-        changedAt[operation] = changed;
+        changedAt[operation] = latestChangeAt;
         if (typeof gives !== 'number') continue;
         const end = returnOf[operation] === 0 ? isCall.length : (returnOf[operation] as number);
         lastReturn[gives] = Math.max(lastReturn[gives] as number, end);
@@ -58,7 +60,7 @@ export class RequiredStates {
         )
           return true;
         if (gives !== 'same' && isAnswered)
-          changed = Math.max(changed, callOf[operation] as number);
+          latestChangeAt = Math.max(latestChangeAt, callOf[operation] as number);
       }
     }
     return false;
@@ -69,7 +71,7 @@ export class RequiredStates {
    * nothing can restore it.
    */
   recordWrite(state: number, operation: number): boolean {
-    this.#count(operation, -1);
+    this.#adjustCounts(operation, -1);
     if (this.#consumerCounts[state] === undefined || this.#consumerCounts[state] === 0) return true;
     if ((this.#producerCounts[state] as number) > 0 || this.#toAnyCount > 0) return true;
     // After a call that only grows the state, such as an append, the old state can recur only if another call resets
@@ -80,18 +82,18 @@ export class RequiredStates {
 
   /** Records that an operation which does not change the state is linearized. */
   recordRead(operation: number): void {
-    this.#count(operation, -1);
+    this.#adjustCounts(operation, -1);
   }
 
   undo(operation: number): void {
-    this.#count(operation, 1);
+    this.#adjustCounts(operation, 1);
   }
 
   #outlookOf(operation: number): Outlook {
     return this.#outlooks[this.#calls[operation] as number] as Outlook;
   }
 
-  #count(operation: number, delta: 1 | -1): void {
+  #adjustCounts(operation: number, delta: 1 | -1): void {
     const { needs, gives } = this.#outlookOf(operation);
     // An operation without a response need not take effect.
     if (needs !== undefined && this.#returnOf[operation] !== 0)

@@ -42,7 +42,7 @@ interface Choice {
 }
 
 /** The estimated size of a `Choice` in bytes. */
-const bytesOfChoice = 80;
+const bytesPerChoice = 80;
 
 /** The default memory budget, which is enough for any search within the default number of steps. */
 const defaultMaxBytes = 2 ** 30;
@@ -68,7 +68,7 @@ export class Search<State> {
    * For each pending operation, the index of the latest earlier pending operation with an equal call; -1 if there is
    * none.
    */
-  readonly #twins: Int32Array;
+  readonly #equalPendingCalls: Int32Array;
   #choice: Choice | undefined;
   #completed = 0;
   #state: number;
@@ -76,7 +76,7 @@ export class Search<State> {
   /** The index of the successor state to try first for the operation at the cursor. */
   #alternative = 0;
   /** Whether the search currently looks for reads only. */
-  #isReading: boolean;
+  #isScanningReads: boolean;
   #furthest: { readonly choice: Choice | undefined; readonly blocked: number | undefined } = {
     choice: undefined,
     blocked: undefined,
@@ -98,7 +98,7 @@ export class Search<State> {
     this.#entries = new EntryList(this.points, operations.length);
     this.#linearized = new LinearizedSet(this.#entries);
     this.#configurations = new Configurations(this.#linearized.words.length, memory);
-    this.#twins = this.#twinsOf(operations.length);
+    this.#equalPendingCalls = this.#findEqualPendingCalls(operations.length);
     this.returns = this.points.reduce((count, point) => count + (point & 1), 0);
     this.looksAhead = prefix?.looksAhead ?? this.states.outlooks.length > 0;
     this.#requiredStates = this.looksAhead
@@ -106,39 +106,42 @@ export class Search<State> {
       : undefined;
     this.#state = this.states.initial;
     this.#cursor = this.#entries.next[sentinel] as number;
-    this.#isReading = this.looksAhead;
+    this.#isScanningReads = this.looksAhead;
     if (this.returns === 0) this.progress = 'legal';
     else if (this.#requiredStates?.hasStaleRead(this.#entries, this.#state) === true)
       this.progress = 'illegal';
-    else memory.reserve(operations.length * bytesOfChoice);
+    else memory.reserve(operations.length * bytesPerChoice);
   }
 
-  /** Creates a search over the prefix of the history that ends with the n-th return (`number`, counted from 1). */
-  prefixSearch(number: number, looksAhead: boolean): Search<State> {
-    return this.#restartWith(this.points.slice(0, this.#pointOfReturn(number) + 1), looksAhead);
+  /** Creates a search over the prefix of the history that ends with return number `returnNumber`, counted from 1. */
+  prefixSearch(returnNumber: number, looksAhead: boolean): Search<State> {
+    return this.#restartWith(
+      this.points.slice(0, this.#pointOfReturn(returnNumber) + 1),
+      looksAhead,
+    );
   }
 
-  operationOfReturn(number: number): number {
-    return (this.points[this.#pointOfReturn(number)] as number) >> 1;
+  operationOfReturn(returnNumber: number): number {
+    return (this.points[this.#pointOfReturn(returnNumber)] as number) >> 1;
   }
 
-  #pointOfReturn(number: number): number {
-    let left = number;
-    return this.points.findIndex((point) => (point & 1) === 1 && --left === 0);
+  #pointOfReturn(returnNumber: number): number {
+    let remaining = returnNumber;
+    return this.points.findIndex((point) => (point & 1) === 1 && --remaining === 0);
   }
 
-  #twinsOf(operations: number): Int32Array {
-    const twins = new Int32Array(operations).fill(-1);
+  #findEqualPendingCalls(operationCount: number): Int32Array {
+    const equalCalls = new Int32Array(operationCount).fill(-1);
     const last = new Map<number, number>();
     const { isCall, operation, returnOf } = this.#entries;
     for (let entry = 1; entry < isCall.length; entry++) {
       const index = operation[entry] as number;
       if (returnOf[index] !== sentinel) continue;
       const call = this.states.calls[index] as number;
-      twins[index] = last.get(call) ?? -1;
+      equalCalls[index] = last.get(call) ?? -1;
       last.set(call, index);
     }
-    return twins;
+    return equalCalls;
   }
 
   get furthest(): LongestOrder {
@@ -162,13 +165,13 @@ export class Search<State> {
     return this.progress;
   }
 
-  #run(end: number): void {
+  #run(stepLimit: number): void {
     const { isCall, next, operation } = this.#entries;
     const hasReads = this.looksAhead;
     while (this.progress === 'open') {
       if (isCall[this.#cursor] === 0) {
-        if (this.#isReading) {
-          this.#isReading = false;
+        if (this.#isScanningReads) {
+          this.#isScanningReads = false;
           this.#cursor = next[sentinel] as number;
           continue;
         }
@@ -176,11 +179,14 @@ export class Search<State> {
         this.#backtrack();
         continue;
       }
-      if (hasReads && this.states.isRead(operation[this.#cursor] as number) !== this.#isReading) {
+      if (
+        hasReads &&
+        this.states.isRead(operation[this.#cursor] as number) !== this.#isScanningReads
+      ) {
         this.#cursor = next[this.#cursor] as number;
         continue;
       }
-      if (this.steps >= end) break;
+      if (this.steps >= stepLimit) break;
       this.steps++;
       if (this.#linearize()) continue;
       this.#cursor = next[this.#cursor] as number;
@@ -191,28 +197,28 @@ export class Search<State> {
   /** Linearizes the operation at the cursor, if that leads to an unvisited configuration. Returns whether it did. */
   #linearize(): boolean {
     const operation = this.#entries.operation[this.#cursor] as number;
-    const isOpen = this.#entries.returnOf[operation] === sentinel;
-    if (isOpen && this.#hasTwinBefore(operation)) return false;
+    const isPending = this.#entries.returnOf[operation] === sentinel;
+    if (isPending && this.#hasEqualEarlierCall(operation)) return false;
     const before = this.#state;
-    const after = this.states.after(before, operation);
-    for (let alternative = this.#alternative; alternative < after.length; alternative++) {
-      const state = after[alternative] as number;
+    const successors = this.states.after(before, operation);
+    for (let alternative = this.#alternative; alternative < successors.length; alternative++) {
+      const state = successors[alternative] as number;
       // A pending operation that changes nothing is never linearized: every continuation is also possible without it.
-      if (isOpen && state === before) continue;
+      if (isPending && state === before) continue;
       if (!this.#isAllowed(operation, before, state)) continue;
       const { first } = this.#linearized;
       this.#linearized.add(operation);
       if (!this.#configurations.add(this.#linearized.words, state)) {
         this.#linearized.remove(operation, first);
         this.#requiredStates?.undo(operation);
-        if (!this.#isReading) continue;
+        if (!this.#isScanningReads) continue;
         this.#backtrack();
         return true;
       }
       this.#choice = {
         last: this.#choice,
         operation,
-        alternative: this.#isReading ? undefined : alternative,
+        alternative: this.#isScanningReads ? undefined : alternative,
         before,
         after: state,
         first,
@@ -221,8 +227,8 @@ export class Search<State> {
       this.#state = state;
       this.#cursor = this.#entries.next[sentinel] as number;
       this.#alternative = 0;
-      this.#isReading = this.looksAhead;
-      if (!isOpen) this.#completed++;
+      this.#isScanningReads = this.looksAhead;
+      if (!isPending) this.#completed++;
       if (this.#completed === this.returns) {
         this.progress = 'legal';
         this.#furthest = { choice: this.#choice, blocked: undefined };
@@ -248,9 +254,9 @@ export class Search<State> {
    * Whether an equal, earlier pending call is not linearized yet. Such calls are interchangeable, so the search tries
    * them only in call order (symmetry reduction).
    */
-  #hasTwinBefore(operation: number): boolean {
-    const twin = this.#twins[operation] as number;
-    return twin >= 0 && !this.#linearized.has(twin);
+  #hasEqualEarlierCall(operation: number): boolean {
+    const equalCall = this.#equalPendingCalls[operation] as number;
+    return equalCall >= 0 && !this.#linearized.has(equalCall);
   }
 
   /** Backtracks to the last choice that has another alternative. */
@@ -268,16 +274,16 @@ export class Search<State> {
       this.#cursor = this.#entries.callOf[operation] as number;
       this.#alternative = alternative + 1;
       // All reads that are consistent with this state are already linearized.
-      this.#isReading = false;
+      this.#isScanningReads = false;
       return;
     }
     this.progress = 'illegal';
   }
 
   /**
-   * Saves the current partial linearization if it gets further than any before. When the search is exhausted, the
-   * return that blocks it ends the shortest non-linearizable prefix (given the later responses of its pending
-   * operations): if that prefix were linearizable, the search would have got further.
+   * Saves the current partial linearization if it gets further than any earlier one. Once the search is exhausted, the
+   * return that blocks the saved linearization ends the shortest non-linearizable prefix (given the later responses of
+   * the pending operations): if that prefix were linearizable, the search would have passed that return.
    */
   #saveFurthest(): void {
     const entry = this.#cursor;

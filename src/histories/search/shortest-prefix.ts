@@ -7,26 +7,26 @@ const prefixBudget = 5_000_000;
 
 /**
  * Finds the order that linearizes the most returns, and the return that blocks it. Lookahead prunes too early for this,
- * so the history is searched again without it. If that takes too long, successively shorter prefixes are searched for
+ * so the history is searched again without lookahead. If that exceeds its budget, a binary search over prefixes finds
  * the first return that cannot be linearized.
  */
 export function findLongestOrder<State>(search: Search<State>): LongestOrder {
   if (!search.looksAhead) return search.furthest;
-  const fullResult = search.prefixSearch(search.returns, false);
-  if (fullResult.run(wholeHistoryBudget) === 'illegal') return fullResult.furthest;
-  let legal = 0;
-  let illegal = search.returns;
+  const fullSearch = search.prefixSearch(search.returns, false);
+  if (fullSearch.run(wholeHistoryBudget) === 'illegal') return fullSearch.furthest;
+  let legalReturns = 0;
+  let illegalReturns = search.returns;
   let longest: LongestOrder = { order: [], states: [], blocked: undefined };
-  while (illegal - legal > 1) {
-    const middle = (legal + illegal) >> 1;
+  while (illegalReturns - legalReturns > 1) {
+    const middle = (legalReturns + illegalReturns) >> 1;
     const prefixSearch = search.prefixSearch(middle, true);
     const progress = prefixSearch.run(prefixBudget);
     if (progress === 'open') return search.furthest;
-    if (progress === 'illegal') illegal = middle;
+    if (progress === 'illegal') illegalReturns = middle;
     else {
-      legal = middle;
+      legalReturns = middle;
       longest = prefixSearch.furthest;
     }
   }
-  return { ...longest, blocked: search.operationOfReturn(illegal) };
+  return { ...longest, blocked: search.operationOfReturn(illegalReturns) };
 }

@@ -6,15 +6,14 @@ import { type Call, callOf, describeOperation, type Operation } from '../operati
 import type { MemoryBudget } from './memory.ts';
 
 /**
- * The maximum number of states whose steps are cached. A model with more, such as a string that only grows, rarely
- * reaches a state twice, so the cache would cost more memory than it saves time. The same is true of many different
- * calls.
+ * Limits on the step cache. A model with more states, such as a string that only grows, rarely reaches a state twice,
+ * so the cache would use memory without saving time. The same holds for a history with many distinct calls.
  */
 const maxCachedStates = 4096;
 const maxCachedCalls = 1024;
 
 /** The estimated size of a state's Map entry and list entry, excluding the state's text. */
-const bytesOfState = 64;
+const bytesPerState = 64;
 
 /** {@link Model.outlook} with each state replaced by its id. */
 export interface Outlook {
@@ -32,10 +31,10 @@ export class StateTable<State> {
   readonly calls: Int32Array;
   /** Maps states that are strings or numbers directly to their ids. */
   readonly #primitiveIds = new Map<unknown, number>();
-  readonly #others = new Map<string, number>();
+  readonly #idsByKey = new Map<string, number>();
   readonly #states: State[] = [];
   /** The cached successor states, indexed by state id and call id. */
-  readonly #steps: (readonly number[] | undefined)[][] = [];
+  readonly #successors: (readonly number[] | undefined)[][] = [];
   readonly initial: number;
   /** The model's hints for each call; empty if it gives none. */
   readonly outlooks: readonly Outlook[];
@@ -48,26 +47,26 @@ export class StateTable<State> {
     const callIds = new Map<string, number>();
     for (const [index, operation] of operations.entries()) {
       const call = callOf(operation);
-      const text = stateKeyOf(call, operation);
-      let number = callIds.get(text);
-      if (number === undefined) {
-        number = this.#calls.push(call) - 1;
-        callIds.set(text, number);
+      const text = callKeyOf(call, operation);
+      let callId = callIds.get(text);
+      if (callId === undefined) {
+        callId = this.#calls.push(call) - 1;
+        callIds.set(text, callId);
       }
-      this.calls[index] = number;
+      this.calls[index] = callId;
     }
     this.initial = this.#intern(model.init);
     this.outlooks =
       model.outlook === undefined ? [] : this.#calls.map((call) => this.#outlookOf(call));
   }
 
-  state(number: number): State {
-    return this.#states[number] as State;
+  state(stateId: number): State {
+    return this.#states[stateId] as State;
   }
 
   /** The states to which the operation may lead from that state; empty if its response is impossible there. */
   after(state: number, operation: number): readonly number[] {
-    const row = this.#steps[state];
+    const row = this.#successors[state];
     const call = this.calls[operation] as number;
     const cached = row?.[call];
     if (cached !== undefined) return cached;
@@ -94,16 +93,16 @@ export class StateTable<State> {
     };
   }
 
-  #step(number: number, index: number): readonly number[] {
+  #step(stateId: number, index: number): readonly number[] {
     const operation = this.#operations[index] as Operation;
     const call = this.#calls[this.calls[index] as number] as Call;
-    const next: unknown = this.#model.step(this.state(number), call);
+    const next: unknown = this.#model.step(this.state(stateId), call);
     if (!Array.isArray(next))
       throw new UserError(
         `model "${this.#model.name}": step returned ${next === null ? 'null' : typeof next} for ${describeOperation(operation)}; it must return a list of states, [] if the response is impossible`,
       );
-    const numbers = next.map((state: State) => this.#intern(state));
-    return numbers.length < 2 ? numbers : [...new Set(numbers)];
+    const ids = next.map((state: State) => this.#intern(state));
+    return ids.length < 2 ? ids : [...new Set(ids)];
   }
 
   #intern(state: State): number {
@@ -115,24 +114,27 @@ export class StateTable<State> {
       : stateKey === undefined
         ? canonical(state, `a state of model "${name}"`)
         : stateKey.call(this.#model, state);
-    const numbers: Map<unknown, number> = isPrimitive ? this.#primitiveIds : this.#others;
-    const cached = numbers.get(key);
+    const ids: Map<unknown, number> = isPrimitive ? this.#primitiveIds : this.#idsByKey;
+    const cached = ids.get(key);
     if (cached !== undefined) return cached;
     this.#memory.reserve(
-      bytesOfState + (typeof key === 'string' ? key.length * (isPrimitive ? 1 : 3) : 0),
+      bytesPerState + (typeof key === 'string' ? key.length * (isPrimitive ? 1 : 3) : 0),
     );
-    const number = this.#states.length;
-    numbers.set(key, number);
+    const stateId = this.#states.length;
+    ids.set(key, stateId);
     // A step that mutated its state would corrupt all orders that contain it.
     this.#states.push(deepFreeze(state));
-    if (number < maxCachedStates && this.#calls.length <= maxCachedCalls)
-      this.#steps.push(Array(this.#calls.length));
-    return number;
+    if (stateId < maxCachedStates && this.#calls.length <= maxCachedCalls)
+      this.#successors.push(Array(this.#calls.length));
+    return stateId;
   }
 }
 
-/** The canonical text of a call. The operation is described only if that fails, for the error message. */
-function stateKeyOf(call: Call, operation: Operation): string {
+/**
+ * Returns the canonical encoding of a call. The operation's description is built only on failure, for the error
+ * message.
+ */
+function callKeyOf(call: Call, operation: Operation): string {
   try {
     return canonical(call);
   } catch {

@@ -32,9 +32,9 @@ function compareAliasing(
   inB: object[],
 ): boolean | undefined {
   if (!isObject(a) || !isObject(b)) return true;
-  const seen = inA.indexOf(a);
-  if (seen !== inB.indexOf(b)) return false;
-  if (seen >= 0) return true;
+  const seenIndex = inA.indexOf(a);
+  if (seenIndex !== inB.indexOf(b)) return false;
+  if (seenIndex >= 0) return true;
   inB.push(b);
   if (inA.push(a) > maxListedObjects) return undefined;
   let isSame: boolean | undefined = true;
@@ -65,24 +65,24 @@ function aliasPositions(value: unknown): string {
   const firstPositions = new Map<object, number>();
   let position = 0;
   let text = '';
-  const visit = (one: unknown): void => {
-    if (!isObject(one)) return;
+  const visit = (part: unknown): void => {
+    if (!isObject(part)) return;
     position++;
-    const first = firstPositions.get(one);
+    const first = firstPositions.get(part);
     if (first !== undefined) {
       text += `${position}=${first} `;
       return;
     }
-    firstPositions.set(one, position);
-    for (const inner of Object.values(one)) visit(inner);
+    firstPositions.set(part, position);
+    for (const child of Object.values(part)) visit(child);
   };
   visit(value);
   return text;
 }
 
 /**
- * Copies a message as a network would: a deep copy, unless it has no nested objects. Inspecting the receiver's state to
- * avoid the copy would get slower as the run grows.
+ * Copies a message as a network would: a deep copy, unless the message has no nested objects. Copying only when the
+ * receiver's state already refers to those objects would need a scan that gets slower as the run grows.
  */
 export function copyForDelivery<T extends object>(value: T): T {
   for (const key in value) if (isObject(value[key])) return deepCopy(value);
@@ -111,8 +111,8 @@ export class MutableCopies {
   }
 
   #copy(value: object): object {
-    const seen = this.#copies.get(value);
-    if (seen !== undefined) return seen;
+    const existing = this.#copies.get(value);
+    if (existing !== undefined) return existing;
     const copy = shallowCopy(value);
     if (copy === undefined) return value;
     this.#copies.set(value, copy);

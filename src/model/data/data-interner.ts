@@ -1,7 +1,7 @@
 /**
- * Interns plain data: two objects get the same id exactly if their contents are equal, including key order and the sign
- * of zero. Object identity is ignored. Objects are immutable, so each is interned once, and a new object costs only its
- * new parts.
+ * Interns plain data: two objects get the same id if and only if their contents are equal, including key order and the
+ * sign of zero. Object identity is ignored. Objects are immutable, so each is interned once, and interning a new object
+ * visits only the parts that have not been seen before.
  */
 export class DataInterner {
   readonly #ids = new WeakMap<object, number>();

@@ -8,7 +8,7 @@ export function serialize(value: unknown): string | undefined {
   try {
     return JSON.stringify(value, hasEntries ? collectionReplacer : undefined);
   } catch {
-    // A cyclic value cannot be compared. A check rejects it.
+    // A cyclic value cannot be serialised, so it is not compared. The model checker rejects such values.
     return undefined;
   }
 }
@@ -37,12 +37,14 @@ function parseIfDefined(text: string | undefined): unknown {
 function firstDifference(path: string, a: unknown, b: unknown): string {
   if (typeof a === 'object' && typeof b === 'object' && a !== null && b !== null)
     for (const key of new Set([...Object.keys(a), ...Object.keys(b)])) {
-      const [child, other] = [a, b].map((one) => (one as Readonly<Record<string, unknown>>)[key]);
-      if (JSON.stringify(child) !== JSON.stringify(other))
+      const [leftChild, rightChild] = [a, b].map(
+        (parent) => (parent as Readonly<Record<string, unknown>>)[key],
+      );
+      if (JSON.stringify(leftChild) !== JSON.stringify(rightChild))
         return firstDifference(
           Array.isArray(a) ? `${path}[${key}]` : `${path}.${key}`,
-          child,
-          other,
+          leftChild,
+          rightChild,
         );
     }
   return `${path} is ${formatValue(a)}, then ${formatValue(b)}`;

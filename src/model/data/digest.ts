@@ -25,7 +25,9 @@ export class Digest {
     this.#mix(stringHashes[2 * slot + 1] as number);
   }
 
-  /** Hashes plain data. Key order matters, since a machine always writes its keys in the same order. */
+  /**
+   * Hashes plain data. Keys are not sorted, which is safe because a machine always writes its keys in the same order.
+   */
   data(value: unknown): void {
     switch (typeof value) {
       case 'string':
@@ -43,7 +45,7 @@ export class Digest {
     if (Array.isArray(value)) {
       this.#mix(13 + value.length);
       if (value.length >= minCachedListLength && this.#collectedWords === undefined)
-        return this.#longList(value);
+        return this.#hashLongList(value);
       for (const element of value) this.data(element);
       return;
     }
@@ -65,22 +67,26 @@ export class Digest {
    * Hashes a long array, reusing the cached words of the prefix that it shares with the previous array, as in a growing
    * log.
    */
-  #longList(list: readonly unknown[]): void {
+  #hashLongList(list: readonly unknown[]): void {
     const [first] = list;
     if (typeof first !== 'object' || first === null) {
       for (const element of list) this.data(element);
       return;
     }
-    const last = cachedLists.get(first) ?? { elements: [], ends: [], words: new Int32Array(1024) };
-    cachedLists.set(first, last);
-    const prefixLength = commonPrefixLength(last.elements, list);
-    last.elements.length = prefixLength;
-    last.ends.length = prefixLength;
-    this.#mixAll(last.words, last.ends.at(-1) ?? 0);
+    const cached = cachedLists.get(first) ?? {
+      elements: [],
+      ends: [],
+      words: new Int32Array(1024),
+    };
+    cachedLists.set(first, cached);
+    const prefixLength = commonPrefixLength(cached.elements, list);
+    cached.elements.length = prefixLength;
+    cached.ends.length = prefixLength;
+    this.#mixAll(cached.words, cached.ends.at(-1) ?? 0);
     for (const element of list.slice(prefixLength)) {
       this.#collectedWords = [];
       this.data(element);
-      cacheElement(last, deepFreeze(element), this.#collectedWords);
+      cacheElement(cached, deepFreeze(element), this.#collectedWords);
       this.#collectedWords = undefined;
     }
   }
@@ -117,7 +123,7 @@ function mixLow(before: number, word: number, high: number): number {
 
 const minCachedListLength = 16;
 /** Longer strings are not kept in the cache. */
-const maxCachedLength = 200;
+const maxCachedStringLength = 200;
 
 /** The cached hash input of the last array that began with a given object, with the end offset of each element. */
 interface CachedList {
@@ -128,17 +134,17 @@ interface CachedList {
 
 const cachedLists = new WeakMap<object, CachedList>();
 
-function cacheElement(last: CachedList, element: unknown, words: readonly number[]): void {
-  const from = last.ends.at(-1) ?? 0;
+function cacheElement(cached: CachedList, element: unknown, words: readonly number[]): void {
+  const from = cached.ends.at(-1) ?? 0;
   const end = from + words.length;
-  if (end > last.words.length) {
+  if (end > cached.words.length) {
     const grown = new Int32Array(2 * end);
-    grown.set(last.words.subarray(0, from));
-    last.words = grown;
+    grown.set(cached.words.subarray(0, from));
+    cached.words = grown;
   }
-  last.words.set(words, from);
-  last.elements.push(element);
-  last.ends.push(end);
+  cached.words.set(words, from);
+  cached.elements.push(element);
+  cached.ends.push(end);
 }
 
 const scratch = new Float64Array(1);
@@ -159,7 +165,7 @@ const hashedStrings: string[] = Array.from({ length: cacheSlots }, () => '');
 const stringHashes = new Int32Array(2 * cacheSlots);
 hashInto(0, '');
 
-/** The slot that holds the hashes of the string. They are computed unless it is cached. */
+/** Returns the cache slot that holds the string's hashes, computing them on a cache miss. */
 function hashSlotOf(value: string): number {
   const { length } = value;
   if (length === 0) return 0;
@@ -175,14 +181,14 @@ function hashSlotOf(value: string): number {
 }
 
 function hashInto(slot: number, value: string): void {
-  let one = 0x811c9dc5 | 0;
-  let two = value.length;
+  let firstHash = 0x811c9dc5 | 0;
+  let secondHash = value.length;
   for (let i = 0; i < value.length; i++) {
     const code = value.charCodeAt(i);
-    one = Math.imul(one ^ code, 0x01000193);
-    two = (Math.imul(two ^ (two >>> 15) ^ code, 0x5bd1e995) + code) | 0;
+    firstHash = Math.imul(firstHash ^ code, 0x01000193);
+    secondHash = (Math.imul(secondHash ^ (secondHash >>> 15) ^ code, 0x5bd1e995) + code) | 0;
   }
-  hashedStrings[slot] = value.length <= maxCachedLength ? value : '';
-  stringHashes[2 * slot] = one;
-  stringHashes[2 * slot + 1] = finalizeHash(two);
+  hashedStrings[slot] = value.length <= maxCachedStringLength ? value : '';
+  stringHashes[2 * slot] = firstHash;
+  stringHashes[2 * slot + 1] = finalizeHash(secondHash);
 }

@@ -16,10 +16,10 @@ export function isUserError(error: unknown): error is UserError {
 }
 
 /** The end of an error message about an unknown name: `; did you mean "raft"?`, or the list of known names. */
-export function suggestion(unknown: string, candidates: readonly string[]): string {
+export function suggestion(unknownName: string, candidates: readonly string[]): string {
   const validNames = [...new Set(candidates)];
   // A user's function may return a value of any type.
-  const closest = closestName(String(unknown), validNames);
+  const closest = closestName(String(unknownName), validNames);
   if (closest !== undefined) return `; did you mean "${closest}"?`;
   if (validNames.length === 0) return '; there are none';
   // A longer list would bury the message.
@@ -32,20 +32,23 @@ export function suggestion(unknown: string, candidates: readonly string[]): stri
  * The closest known name: one that differs in at most a third of its letters or only in case, or that the input
  * abbreviates.
  */
-export function closestName(unknown: string, validNames: readonly string[]): string | undefined {
+export function closestName(
+  unknownName: string,
+  validNames: readonly string[],
+): string | undefined {
   let best: string | undefined;
-  let bestDistance = Math.max(2, Math.floor(unknown.length / 3)) + 1;
+  let bestDistance = Math.max(2, Math.floor(unknownName.length / 3)) + 1;
   for (const name of validNames) {
     // Among several names with that prefix, the shortest is the likeliest.
-    const isPrefix = name.startsWith(unknown) && unknown.length > 2;
-    const isSameWord = name.toLowerCase() === unknown.toLowerCase();
+    const isPrefix = name.startsWith(unknownName) && unknownName.length > 2;
+    const isSameWord = name.toLowerCase() === unknownName.toLowerCase();
     const distance = isSameWord
       ? 0
       : isPrefix
         ? 1 - 1 / name.length
-        : initialsOf(name) === unknown.toLowerCase()
+        : initialsOf(name) === unknownName.toLowerCase()
           ? 1
-          : editDistance(unknown, name);
+          : editDistance(unknownName, name);
     if (distance < bestDistance) {
       bestDistance = distance;
       best = name;

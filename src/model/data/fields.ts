@@ -1,6 +1,6 @@
 /**
- * Validation of the objects that users write: systems, processes, options. An unknown key is usually a typo, and
- * ignoring it can change a verdict. The command does not type-check modules, so it is rejected at run time.
+ * Validates the objects that users write: systems, processes, options. An unknown key is usually a typo, and ignoring
+ * it can change a verdict. The CLI does not type-check modules, so unknown keys are rejected at run time.
  */
 import { suggestion, UserError } from './errors.ts';
 

@@ -19,22 +19,22 @@ export class HashConsTable {
   }
 
   #internObject(value: object): object {
-    const number = this.#interner.idOf(value);
-    const existing = this.#objectsById.get(number);
+    const id = this.#interner.idOf(value);
+    const existing = this.#objectsById.get(id);
     if (existing !== undefined) return existing;
     // Registered before its fields are visited, since it may be cyclic.
-    this.#objectsById.set(number, value);
+    this.#objectsById.set(id, value);
     if (!isPlain(value)) return value;
     let copy: Record<string, unknown> | undefined;
     for (const name of Object.keys(value)) {
       const part = (value as Readonly<Record<string, unknown>>)[name];
-      const one = this.of(part);
-      if (one === part) continue;
+      const internedPart = this.of(part);
+      if (internedPart === part) continue;
       copy ??= (Array.isArray(value) ? value.slice() : { ...value }) as Record<string, unknown>;
-      copy[name] = one;
+      copy[name] = internedPart;
     }
     if (copy === undefined) return value;
-    this.#objectsById.set(number, Object.freeze(copy));
+    this.#objectsById.set(id, Object.freeze(copy));
     return copy;
   }
 }

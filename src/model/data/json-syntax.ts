@@ -5,18 +5,18 @@ import { type ParseErrorCode, printParseErrorCode, visit } from 'jsonc-parser';
 export function findSyntaxError(
   text: string,
 ): { readonly line: number; readonly column: number; readonly reason: string } | undefined {
-  let first: ReturnType<typeof findSyntaxError>;
+  let firstError: ReturnType<typeof findSyntaxError>;
   const onError = (
     ...[code, offset, length, line, character]: [ParseErrorCode, number, number, number, number]
   ): void => {
-    first ??= {
+    firstError ??= {
       line: line + 1,
       column: character + 1,
       reason: describeSyntaxError(code, text, offset, length),
     };
   };
   visit(text, { onError }, { disallowComments: true });
-  return first;
+  return firstError;
 }
 
 /** The message for a syntax error that jsonc-parser reports at `offset`. */
@@ -28,28 +28,28 @@ export function describeSyntaxError(
 ): string {
   const code = printParseErrorCode(error);
   if (text.trim() === '') return 'it is empty';
-  const found = text.slice(offset, offset + Math.max(length, 1));
-  const excerpt = found.length > 30 ? `${found.slice(0, 27)}...` : found;
+  const token = text.slice(offset, offset + Math.max(length, 1));
+  const excerpt = token.length > 30 ? `${token.slice(0, 27)}...` : token;
   const isAtEnd = text.slice(offset).trim() === '';
   const isAfterComma = /,\s*$/.test(text.slice(0, offset));
   if (isAtEnd && code !== 'UnexpectedEndOfString') return 'it ends too early';
-  if (isAfterComma && /^[\]}]/.test(found))
-    return `there is a trailing comma before ${found[0]}; remove it`;
-  if (/^['‘’“”`]/.test(found)) return `a string must start with ", not ${found[0]}`;
+  if (isAfterComma && /^[\]}]/.test(token))
+    return `there is a trailing comma before ${token[0]}; remove it`;
+  if (/^['‘’“”`]/.test(token)) return `a string must start with ", not ${token[0]}`;
   return syntaxErrorMessages[code]?.(excerpt) ?? `${excerpt} is not allowed here`;
 }
 
 /** The error messages, keyed by jsonc-parser's error names. */
-const syntaxErrorMessages: Readonly<Record<string, (found: string) => string>> = {
-  PropertyNameExpected: (found) => `a key in quotes is missing before ${found}`,
-  ValueExpected: (found) => `a value is missing before ${found}`,
-  ColonExpected: (found) => `a colon is missing before ${found}`,
-  CommaExpected: (found) => `a comma is missing before ${found}`,
-  EndOfFileExpected: (found) => `unexpected ${found} after the value`,
+const syntaxErrorMessages: Readonly<Record<string, (token: string) => string>> = {
+  PropertyNameExpected: (token) => `a key in quotes is missing before ${token}`,
+  ValueExpected: (token) => `a value is missing before ${token}`,
+  ColonExpected: (token) => `a colon is missing before ${token}`,
+  CommaExpected: (token) => `a comma is missing before ${token}`,
+  EndOfFileExpected: (token) => `unexpected ${token} after the value`,
   InvalidCommentToken: () => 'JSON does not allow comments; remove it',
-  UnexpectedEndOfString: (found) => `the string ${found} is not terminated`,
-  InvalidEscapeCharacter: (found) =>
-    `${found} has an invalid escape sequence; write \\\\ for one backslash`,
-  InvalidCharacter: (found) =>
-    `${JSON.stringify(found)} has a tab or another control character; write \\t or \\u0000`,
+  UnexpectedEndOfString: (token) => `the string ${token} is not terminated`,
+  InvalidEscapeCharacter: (token) =>
+    `${token} has an invalid escape sequence; write \\\\ for one backslash`,
+  InvalidCharacter: (token) =>
+    `${JSON.stringify(token)} has a tab or another control character; write \\t or \\u0000`,
 };

@@ -55,20 +55,20 @@ export function recordVersion(original: object, result: object, shared: number):
 
 /** A lower bound of the common prefix length of two different lists, from their versions; 0 if they are unrelated. */
 export function knownCommonPrefix(a: object, b: object): number {
-  let one = versions.get(a);
-  let other = versions.get(b);
+  let left = versions.get(a);
+  let right = versions.get(b);
   let shared = Number.POSITIVE_INFINITY;
   for (let distance = 0; distance <= maxDistance; distance++) {
-    if (one === undefined || other === undefined) break;
-    if (one === other) return distance === 0 ? 0 : shared;
-    if (one.depth < other.depth) [one, other] = [other, one];
-    shared = Math.min(shared, one.shared);
-    one = one.parent;
+    if (left === undefined || right === undefined) break;
+    if (left === right) return distance === 0 ? 0 : shared;
+    if (left.depth < right.depth) [left, right] = [right, left];
+    shared = Math.min(shared, left.shared);
+    left = left.parent;
   }
   return 0;
 }
 
-/** Whether `later` is known to have been built from `earlier`. It can return false although it was. */
+/** Whether `later` is known to have been derived from `earlier`. False negatives are possible. */
 export function isLaterVersion(earlier: object, later: object): boolean {
   const target = versions.get(earlier);
   let version = versions.get(later);

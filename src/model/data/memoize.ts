@@ -2,23 +2,23 @@
 import { knownCommonPrefix, minTrackedLength } from './list-versions.ts';
 
 /** Memoises a function by the identity of its argument. A result is kept as long as the argument lives. */
-export function memoize<A extends object, R>(compute: (one: A) => R): (one: A) => R {
+export function memoize<A extends object, R>(compute: (argument: A) => R): (argument: A) => R {
   const cache = new WeakMap<A, R>();
-  return (one) => {
-    const before = cache.get(one);
-    if (before !== undefined || cache.has(one)) return before as R;
-    const found = compute(one);
-    cache.set(one, found);
-    return found;
+  return (argument) => {
+    const cached = cache.get(argument);
+    if (cached !== undefined || cache.has(argument)) return cached as R;
+    const result = compute(argument);
+    cache.set(argument, result);
+    return result;
   };
 }
 
 /** Memoises a function by the identity of its two arguments. */
 export function memoizePair<A extends object, B extends object, R>(
-  compute: (one: A, other: B) => R,
-): (one: A, other: B) => R {
-  const memoizedByFirst = memoize((one: A) => memoize((other: B) => compute(one, other)));
-  return (one, other) => memoizedByFirst(one)(other);
+  compute: (first: A, second: B) => R,
+): (first: A, second: B) => R {
+  const memoizedByFirst = memoize((first: A) => memoize((second: B) => compute(first, second)));
+  return (first, second) => memoizedByFirst(first)(second);
 }
 
 /** Memoises the latest call. `compute` runs again only if some element differs by identity. */
@@ -39,7 +39,7 @@ export function memoizeLast<T, R>(
 /** An incremental fold. If an array extends the previous one, the fold resumes from the previous result. */
 export function incrementalFold<T, S>(
   init: () => S,
-  step: (accumulated: S, one: T) => S,
+  step: (accumulated: S, element: T) => S,
 ): (list: readonly T[]) => S {
   const latest = new WeakMap<object, { readonly list: readonly T[]; readonly result: S }>();
   const fold = (list: readonly T[]): S => {
@@ -47,9 +47,10 @@ export function incrementalFold<T, S>(
     if (typeof first !== 'object' || first === null) return list.reduce(step, init());
     const last = latest.get(first);
     if (last?.list === list) return last.result;
-    const resumes = last !== undefined && commonPrefixLength(last.list, list) === last.list.length;
-    let result = resumes ? last.result : init();
-    for (let index = resumes ? last.list.length : 0; index < list.length; index++)
+    const canResume =
+      last !== undefined && commonPrefixLength(last.list, list) === last.list.length;
+    let result = canResume ? last.result : init();
+    for (let index = canResume ? last.list.length : 0; index < list.length; index++)
       result = step(result, list[index] as T);
     latest.set(first, { list, result });
     return result;
@@ -75,21 +76,21 @@ export function reusedIfEqual<T>(list: readonly T[]): readonly T[] {
 
 /**
  * Incrementally checks a predicate at every index of a growing value, such as the logs of servers. `holdsAt` must not
- * read later indexes. `sameBelow` returns the first index at which two values may differ; earlier ones are not checked
- * again.
+ * read later indexes. `firstDifference` returns the first index at which two values may differ; earlier indexes are not
+ * checked again.
  */
 export function incrementalInvariant<T>(
-  lengthOf: (one: T) => number,
-  sameBelow: (before: T, after: T) => number,
-  holdsAt: (one: T, index: number) => boolean,
-): (one: T) => boolean {
+  lengthOf: (value: T) => number,
+  firstDifference: (before: T, after: T) => number,
+  holdsAt: (value: T, index: number) => boolean,
+): (value: T) => boolean {
   let last: T | undefined;
-  return (one) => {
-    if (one === last) return true;
-    const length = lengthOf(one);
-    for (let index = last === undefined ? 0 : sameBelow(last, one); index < length; index++)
-      if (!holdsAt(one, index)) return false;
-    last = one;
+  return (value) => {
+    if (value === last) return true;
+    const length = lengthOf(value);
+    for (let index = last === undefined ? 0 : firstDifference(last, value); index < length; index++)
+      if (!holdsAt(value, index)) return false;
+    last = value;
     return true;
   };
 }
@@ -110,9 +111,10 @@ export function firstChangedIndex<L extends AnyLists>(before: L, after: L): numb
   let index = Number.POSITIVE_INFINITY;
   if (before === after) return index;
   for (const name of Object.keys(after)) {
-    const one = (before as Lists<unknown>)[name] ?? [];
-    const other = (after as Lists<unknown>)[name] ?? [];
-    if (one !== other) index = Math.min(index, commonPrefixLength(one, other));
+    const beforeList = (before as Lists<unknown>)[name] ?? [];
+    const afterList = (after as Lists<unknown>)[name] ?? [];
+    if (beforeList !== afterList)
+      index = Math.min(index, commonPrefixLength(beforeList, afterList));
   }
   return index;
 }
@@ -124,13 +126,13 @@ export function commonPrefixLength(before: readonly unknown[], after: readonly u
   let length =
     maxPrefix < minTrackedLength - 1 ? 0 : Math.min(maxPrefix, knownCommonPrefix(before, after));
   const isLongScan = maxPrefix - length > maxFrozenScan;
-  const one = isLongScan ? unfrozen(before) : before;
-  const other = isLongScan ? unfrozen(after) : after;
-  while (length < maxPrefix && one[length] === other[length]) length++;
+  const beforeList = isLongScan ? unfrozen(before) : before;
+  const afterList = isLongScan ? unfrozen(after) : after;
+  while (length < maxPrefix && beforeList[length] === afterList[length]) length++;
   return length;
 }
 
-/** V8 reads frozen arrays so slowly that, for more elements than this, copying them first is faster. */
+/** V8 reads frozen arrays so slowly that a scan of more elements than this is faster on an unfrozen copy. */
 const maxFrozenScan = 16;
 
 const unfrozen = (list: readonly unknown[]): readonly unknown[] =>

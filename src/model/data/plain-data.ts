@@ -35,8 +35,8 @@ export function canonical(value: unknown, path = 'value'): string {
 }
 
 /**
- * Thrown for a value that is not plain data. It collects the value's path as it propagates, so valid data costs
- * nothing.
+ * Thrown for a value that is not plain data. The path to the value is collected as the error propagates, so valid data
+ * pays nothing for path tracking.
  */
 class NotPlainError extends Error {
   /** The path to the offending value, innermost segment first. */
@@ -183,12 +183,12 @@ export function withSortedKeys<T>(callback: () => T): T {
 }
 
 function withKeyMode<T>(exact: boolean, callback: () => T): T {
-  const before = isExact;
+  const wasExact = isExact;
   isExact = exact;
   try {
     return callback();
   } finally {
-    isExact = before;
+    isExact = wasExact;
   }
 }
 
@@ -200,7 +200,10 @@ export function aliasingKey(value: unknown): string {
   return isExact ? encodeAliasing(value) : '';
 }
 
-/** A cache of encodings by object. {@link withExactKeys} has a separate one. */
+/**
+ * Returns a getter for a per-object cache of encodings. Within {@link withExactKeys}, the getter returns a separate
+ * cache.
+ */
 export function encodingCache(): () => WeakMap<object, string> {
   const [sorted, exact] = [new WeakMap<object, string>(), new WeakMap<object, string>()];
   return () => (isExact ? exact : sorted);
@@ -257,13 +260,13 @@ export function cachedCanonical(value: unknown): string {
  * Deep-freezes the value, skipping objects that are already frozen. `visit` is called with each object before it is
  * frozen.
  */
-export function deepFreeze<T>(value: T, visit?: (found: object) => void): T {
+export function deepFreeze<T>(value: T, visit?: (object: object) => void): T {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
   // The bytes of a buffer cannot be frozen.
   if (ArrayBuffer.isView(value)) return value;
   visit?.(value);
   Object.freeze(value);
-  for (const inner of Object.values(value)) deepFreeze(inner, visit);
+  for (const child of Object.values(value)) deepFreeze(child, visit);
   return value;
 }
 

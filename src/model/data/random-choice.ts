@@ -12,8 +12,8 @@ export function pick<T>(list: readonly T[], random: Random): T {
 export function shuffled<T>(list: readonly T[], random: Random): readonly T[] {
   const order = [...list];
   for (let last = order.length - 1; last > 0; last--) {
-    const other = Math.floor(random() * (last + 1));
-    [order[last], order[other]] = [order[other] as T, order[last] as T];
+    const swapIndex = Math.floor(random() * (last + 1));
+    [order[last], order[swapIndex]] = [order[swapIndex] as T, order[last] as T];
   }
   return order;
 }
@@ -30,10 +30,10 @@ export function pickWeighted<T extends { readonly weight: number }>(
 ): T | undefined {
   let total = 0;
   for (const { weight } of items) total += weight;
-  let rest = random() * total;
+  let remainingWeight = random() * total;
   for (const item of items) {
-    rest -= item.weight;
-    if (rest < 0) return item;
+    remainingWeight -= item.weight;
+    if (remainingWeight < 0) return item;
   }
   return items.at(-1);
 }

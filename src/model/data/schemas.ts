@@ -84,8 +84,8 @@ export function listOf(item: Schema, expected: string): Schema {
   return (value) => {
     if (!Array.isArray(value))
       return { path: '', says: ` is ${previewValue(value)}; it must be ${expected}` };
-    for (const [index, one] of value.entries()) {
-      const error = item(one);
+    for (const [index, element] of value.entries()) {
+      const error = item(element);
       if (error !== undefined) return prefixErrorPath(`[${index}]`, error);
     }
     return undefined;
@@ -103,8 +103,8 @@ export function pairOf(item: Schema, expected: string): Schema {
 export function recordOf(field: Schema): Schema {
   return (value) => {
     if (!isRecord(value)) return notAnObjectError(value);
-    for (const [key, one] of Object.entries(value)) {
-      const error = one === undefined ? undefined : field(one);
+    for (const [key, fieldValue] of Object.entries(value)) {
+      const error = fieldValue === undefined ? undefined : field(fieldValue);
       if (error !== undefined) return prefixErrorPath(key, error);
     }
     return undefined;
@@ -119,19 +119,19 @@ export function objectSchema<T extends object>(
   required: FieldSchemas<Exclude<keyof T, OptionalKey<T>>>,
   optional: FieldSchemas<OptionalKey<T>>,
 ): Schema {
-  const entries: readonly (readonly [string, Schema])[] = Object.entries<Schema>(required);
-  const others: readonly (readonly [string, Schema])[] = Object.entries<Schema>(optional);
-  const validKeys = [...entries, ...others].map(([key]) => key);
+  const requiredFields: readonly (readonly [string, Schema])[] = Object.entries<Schema>(required);
+  const optionalFields: readonly (readonly [string, Schema])[] = Object.entries<Schema>(optional);
+  const validKeys = [...requiredFields, ...optionalFields].map(([key]) => key);
   return (value) => {
     if (!isRecord(value)) return notAnObjectError(value);
     const unknownError = unknownFieldError(value, validKeys);
     if (unknownError !== undefined) return unknownError;
-    for (const [key, schema] of entries) {
+    for (const [key, schema] of requiredFields) {
       if (value[key] === undefined) return { path: key, says: ' is missing' };
       const error = schema(value[key]);
       if (error !== undefined) return prefixErrorPath(key, error);
     }
-    for (const [key, schema] of others) {
+    for (const [key, schema] of optionalFields) {
       const error = value[key] === undefined ? undefined : schema(value[key]);
       if (error !== undefined) return prefixErrorPath(key, error);
     }
@@ -141,11 +141,11 @@ export function objectSchema<T extends object>(
 
 /** A schema for a discriminated union of objects, tagged by the field `key`. */
 export function unionSchema(key: string, variants: Readonly<Record<string, Schema>>): Schema {
-  const kind = oneOf(Object.keys(variants));
+  const tagSchema = oneOf(Object.keys(variants));
   return (value) => {
     if (!isRecord(value)) return notAnObjectError(value);
     if (value[key] === undefined) return { path: key, says: ' is missing' };
-    const error = kind(value[key]);
+    const error = tagSchema(value[key]);
     return error === undefined
       ? variants[value[key] as string]?.(value)
       : prefixErrorPath(key, error);
@@ -179,6 +179,6 @@ function notAnObjectError(value: unknown): SchemaError {
 }
 
 function prefixErrorPath(key: string, { path, says }: SchemaError): SchemaError {
-  const isPlain = path === '' || path.startsWith('[');
-  return { path: isPlain ? `${key}${path}` : `${key}.${path}`, says };
+  const omitsDot = path === '' || path.startsWith('[');
+  return { path: omitsDot ? `${key}${path}` : `${key}.${path}`, says };
 }

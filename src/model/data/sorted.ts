@@ -1,7 +1,7 @@
 /** Binary search. */
 
 /** The index of the first element of a sorted array for which `isBefore` is false. */
-export function partitionPoint<T>(sorted: readonly T[], isBefore: (one: T) => boolean): number {
+export function partitionPoint<T>(sorted: readonly T[], isBefore: (element: T) => boolean): number {
   let low = 0;
   let high = sorted.length;
   while (low < high) {

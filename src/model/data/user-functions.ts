@@ -34,9 +34,9 @@ export function isPromise(value: unknown): boolean {
 }
 
 /**
- * Converts the result of a predicate to a boolean. Falsy values are false: `context?.isPaid` on a crashed node, or
- * `orders.length && ...`. Throws a {@link UserError} for truthy values other than true, such as a count, a promise or
- * a function that was not called.
+ * Converts the result of a predicate to a boolean. Falsy values count as false, for example from `context?.isPaid` on a
+ * crashed node or from `orders.length && ...`. Throws a {@link UserError} for truthy values other than true, such as a
+ * count, a promise or a function that was not called.
  */
 export function toBoolean(result: unknown, label: string): boolean {
   if (typeof result === 'boolean') return result;
@@ -61,8 +61,8 @@ function returnsNothing(callback: object): boolean {
 
 /** Whether the body of a function is a block, `{ ... }`, which needs a `return`. */
 function hasBlockBody(text: string): boolean {
-  const bare = /^[\w$]+\s*=>\s*/.exec(text);
-  if (bare !== null) return text[bare[0].length] === '{';
+  const bareParameter = /^[\w$]+\s*=>\s*/.exec(text);
+  if (bareParameter !== null) return text[bareParameter[0].length] === '{';
   let depth = 0;
   let end = text.indexOf('(');
   do {
@@ -76,8 +76,8 @@ function hasBlockBody(text: string): boolean {
 const readOnlyFunctions = new WeakSet<object>();
 
 /**
- * Declares that a function does not retain or mutate its arguments, and uses `===` on them only as a shortcut. It then
- * gets no defensive copies, whose cost grows with the data.
+ * Declares that a function does not retain or mutate its arguments, and uses `===` on them only as a fast path for
+ * equality. Such a function is called without defensive copies, whose cost grows with the data.
  */
 export function markReadOnly<F extends object>(callback: F): F {
   readOnlyFunctions.add(callback);

@@ -9,8 +9,8 @@ import type { AnyStateNode, AnyTransitionDefinition } from 'xstate';
 const orderKeyCache = new WeakMap<readonly AnyStateNode[], string>();
 
 /**
- * The part of a state's key that encodes the order of the active states. Two orders get the same string if all later
- * steps are the same for both. Empty if the order does not matter.
+ * Returns the part of a state's key that encodes the order of the active states. Two orders get the same key if they
+ * lead to the same behaviour in all later steps. Empty if the order does not matter.
  */
 export function activeOrderKey(active: readonly AnyStateNode[]): string {
   let text = orderKeyCache.get(active);
@@ -24,14 +24,15 @@ export function activeOrderKey(active: readonly AnyStateNode[]): string {
 }
 
 /**
- * Whether the active states form a valid configuration: each has its parent, and one child or all regions. XState can
- * leave out the parent after a transition to a history state that has no history yet; that parent is then never exited.
+ * Whether the active states form a valid configuration: the parent of each is active, as is exactly one child of each
+ * compound state and every region of each parallel state. XState can omit the parent after a transition to a history
+ * state that has no history yet; that parent is then never exited.
  */
 function isCompleteConfiguration(active: readonly AnyStateNode[]): boolean {
   return active.every((node) => {
     const { parent, type } = node;
     if (parent !== undefined && !active.includes(parent)) return false;
-    const activeChildCount = active.filter((one) => one.parent === node).length;
+    const activeChildCount = active.filter((child) => child.parent === node).length;
     if (type === 'compound') return activeChildCount === 1;
     return type !== 'parallel' || activeChildCount === regionCount(node);
   });
@@ -61,44 +62,47 @@ const eventlessCache = new WeakMap<AnyStateNode, readonly AnyTransitionDefinitio
 
 /** The `always` transitions of a state and of its ancestors. */
 function eventlessTransitions(node: AnyStateNode): readonly AnyTransitionDefinition[] {
-  let found = eventlessCache.get(node);
-  if (found === undefined) {
+  let transitions = eventlessCache.get(node);
+  if (transitions === undefined) {
     const inherited = node.parent === undefined ? [] : eventlessTransitions(node.parent);
-    found = [...(node.always ?? []), ...inherited];
-    eventlessCache.set(node, found);
+    transitions = [...(node.always ?? []), ...inherited];
+    eventlessCache.set(node, transitions);
   }
-  return found;
+  return transitions;
 }
 
 const orderMattersCache = new WeakMap<AnyStateNode, WeakMap<AnyStateNode, boolean>>();
 
 /** Whether the result of transitions taken together from the two states can depend on their order. */
-function doesOrderMatter(one: AnyStateNode, other: AnyStateNode): boolean {
-  const found = orderMattersCache.get(one)?.get(other);
-  if (found !== undefined) return found;
+function doesOrderMatter(firstState: AnyStateNode, secondState: AnyStateNode): boolean {
+  const cached = orderMattersCache.get(firstState)?.get(secondState);
+  if (cached !== undefined) return cached;
   // Skip transitions of a common ancestor: both states select them, so their order does not matter.
-  const all = eventlessTransitions(one);
-  const others = eventlessTransitions(other);
-  const matters = all.some((transition) =>
-    others.some(
+  const firstTransitions = eventlessTransitions(firstState);
+  const secondTransitions = eventlessTransitions(secondState);
+  const matters = firstTransitions.some((transition) =>
+    secondTransitions.some(
       (otherTransition) =>
-        !(all.includes(otherTransition) && others.includes(transition)) &&
+        !(firstTransitions.includes(otherTransition) && secondTransitions.includes(transition)) &&
         ((transition.actions.length > 0 && otherTransition.actions.length > 0) ||
           mayConflict(transition, otherTransition)),
     ),
   );
-  const cacheRow = orderMattersCache.get(one) ?? new WeakMap<AnyStateNode, boolean>();
-  orderMattersCache.set(one, cacheRow.set(other, matters));
+  const cacheRow = orderMattersCache.get(firstState) ?? new WeakMap<AnyStateNode, boolean>();
+  orderMattersCache.set(firstState, cacheRow.set(secondState, matters));
   return matters;
 }
 
-/** Whether the transitions conflict: both exit a common state. XState takes the inner one, else the first. */
-function mayConflict(one: AnyTransitionDefinition, other: AnyTransitionDefinition): boolean {
-  if (one.target === undefined || other.target === undefined) return false;
-  if (isWithin(one.source, other.source) || isWithin(other.source, one.source)) return false;
-  const left = transitionDomain(one);
-  const otherDomain = transitionDomain(other);
-  return isWithin(left, otherDomain) || isWithin(otherDomain, left);
+/**
+ * Whether the transitions may conflict, that is, both exit a common state and XState takes whichever comes first.
+ * Nested sources do not count, because XState always prefers the inner transition.
+ */
+function mayConflict(first: AnyTransitionDefinition, second: AnyTransitionDefinition): boolean {
+  if (first.target === undefined || second.target === undefined) return false;
+  if (isWithin(first.source, second.source) || isWithin(second.source, first.source)) return false;
+  const firstDomain = transitionDomain(first);
+  const secondDomain = transitionDomain(second);
+  return isWithin(firstDomain, secondDomain) || isWithin(secondDomain, firstDomain);
 }
 
 /** A state that contains all states that the transition exits. */
@@ -107,18 +111,22 @@ function transitionDomain({ source, target, reenter }: AnyTransitionDefinition):
   const { root } = source.machine;
   // The target of a history state depends on the snapshot.
   if (targets.some(({ type }) => type === 'history')) return root;
-  if (!reenter && targets.every((one) => isWithin(one, source))) return source;
+  if (!reenter && targets.every((targetState) => isWithin(targetState, source))) return source;
   let ancestor = source.parent;
   while (
     ancestor !== undefined &&
-    !targets.every((one) => one !== ancestor && isWithin(one, ancestor))
+    !targets.every((targetState) => targetState !== ancestor && isWithin(targetState, ancestor))
   )
     ancestor = ancestor.parent;
   return ancestor ?? root;
 }
 
 function isWithin(node: AnyStateNode, ancestor: AnyStateNode | undefined): boolean {
-  for (let one: AnyStateNode | undefined = node; one !== undefined; one = one.parent)
-    if (one === ancestor) return true;
+  for (
+    let current: AnyStateNode | undefined = node;
+    current !== undefined;
+    current = current.parent
+  )
+    if (current === ancestor) return true;
   return false;
 }

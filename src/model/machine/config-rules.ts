@@ -57,14 +57,14 @@ const renamedFields: Readonly<Record<string, string>> = {
 };
 
 /** Throws a {@link UserError} for a misspelt field of a state or of one of its transitions. */
-export function rejectMisspeltConfig(node: AnyStateNode, at: string): void {
+export function rejectMisspeltConfig(node: AnyStateNode, location: string): void {
   const config = node.config as Readonly<Record<string, unknown>>;
-  rejectMisspelt(config, stateFields, `${at}: a state`);
+  rejectMisspelt(config, stateFields, `${location}: a state`);
   const { on, after, always, onDone } = config;
   const lists = [...valuesOf(on), ...valuesOf(after), always, onDone];
   for (const transition of lists.flat())
     if (typeof transition === 'object' && transition !== null)
-      rejectMisspelt(transition, transitionFields, `${at}: a transition`);
+      rejectMisspelt(transition, transitionFields, `${location}: a transition`);
 }
 
 function valuesOf(value: unknown): readonly unknown[] {

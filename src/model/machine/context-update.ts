@@ -1,13 +1,17 @@
 /**
- * Applies `assign` actions to a context, with the result of XState's `Object.assign({}, context, update)`.
+ * Applies `assign` actions to a context, with the same result as XState's `Object.assign({}, context, update)`.
  *
  * That call copies field by field, which for the 30 fields of a Raft server takes longer than the rest of a step. Two
- * things avoid it. An object literal with the same fields is ten times faster, so one is compiled for a context whose
- * keys stay the same. And an update that changes no field keeps the context, so properties need not be evaluated again.
+ * optimisations avoid it. First, an object literal with the same fields is ten times faster, so a copy function is
+ * compiled for contexts whose keys stay the same. Second, an update that changes no field keeps the context object, so
+ * properties need not be evaluated again.
  */
 export type Context = Record<string, unknown>;
 
-/** The number of copies of a context after which a copy function is compiled. Compiling costs about that many. */
+/**
+ * A copy function is compiled after a context shape has been copied this many times. Compiling costs about as much as
+ * this many copies.
+ */
 const copiesBeforeCompiling = 50;
 
 /** The maximum number of objects in an event to search for the context. A larger event is assumed to contain it. */
@@ -22,7 +26,7 @@ let mayCompile = typeof (globalThis as { readonly process?: object }).process ==
 /** The keys of a plain context without symbol keys, and a function that copies such a context. */
 export class ContextShape {
   readonly #keys: readonly string[];
-  #copies = 0;
+  #copyCount = 0;
   #copy: ((context: Context) => Context) | undefined;
 
   constructor(context: Context) {
@@ -38,7 +42,7 @@ export class ContextShape {
 
   copy(context: Context): Context {
     if (this.#copy !== undefined) return this.#copy(context);
-    if (++this.#copies === copiesBeforeCompiling) this.#copy = compiledCopy(this.#keys);
+    if (++this.#copyCount === copiesBeforeCompiling) this.#copy = compiledCopy(this.#keys);
     return Object.assign({}, context);
   }
 }
@@ -101,7 +105,10 @@ export class ContextUpdater {
     this.shape ??= this.#shapeOf(this.context);
   }
 
-  /** Call this with each event that the machine raises. If one contains the context, all later updates copy it. */
+  /**
+   * Must be called with each event that the machine raises. If an event contains the context, all later updates create
+   * a new context object, because the machine can then observe its identity.
+   */
   noteRaised(event: unknown): void {
     this.#profile.isIdentityVisible ||=
       budgetAfterSearch(event, this.context, maxSearchedObjects) < 0;
@@ -119,16 +126,19 @@ export class ContextUpdater {
   }
 }
 
-/** Searches the value for `target`. Returns the remaining budget of objects: negative if it is found or exhausted. */
+/**
+ * Searches the value for `target`, visiting at most `budget` objects. Returns the remaining budget, which is negative
+ * if `target` was found or the budget ran out.
+ */
 function budgetAfterSearch(value: unknown, target: object, budget: number): number {
   if (typeof value !== 'object' || value === null) return budget;
   if (value === target) return -1;
-  let left = budget - 1;
+  let remaining = budget - 1;
   for (const key in value) {
-    if (left < 0) break;
-    left = budgetAfterSearch((value as Context)[key], target, left);
+    if (remaining < 0) break;
+    remaining = budgetAfterSearch((value as Context)[key], target, remaining);
   }
-  return left;
+  return remaining;
 }
 
 /** Whether a key is safe to insert into generated code. */

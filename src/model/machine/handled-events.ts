@@ -10,13 +10,13 @@ const handledEventCache = new WeakMap<AnyStateMachine, ReadonlySet<string>>();
 function handledEvents(machine: AnyStateMachine): ReadonlySet<string> {
   let events = handledEventCache.get(machine);
   if (events === undefined) {
-    const found = new Set<string>();
+    const eventTypes = new Set<string>();
     const visit = (node: AnyStateNode): void => {
-      for (const name of node.transitions.keys()) found.add(name);
+      for (const name of node.transitions.keys()) eventTypes.add(name);
       for (const child of Object.values(node.states)) visit(child);
     };
     visit(machine.root as AnyStateNode);
-    events = found;
+    events = eventTypes;
     handledEventCache.set(machine, events);
   }
   return events;

@@ -1,7 +1,7 @@
 /**
  * Runs the macrosteps of a machine from its {@link TransitionTable}: it evaluates guards, executes actions and follows
- * `always` transitions and raised events, as XState's `transition()` does. test/contract compares the two on random
- * machines, and with a real actor.
+ * `always` transitions and raised events, as XState's `transition()` does. The tests in test/contract compare this
+ * interpreter with `transition()` on random machines, and with a real actor.
  */
 
 import type {
@@ -55,8 +55,8 @@ export class Interpreter implements GuardScope {
   #updater!: ContextUpdater;
   #event!: EventObject;
   /** A counter of the changes for which XState would create a new snapshot. */
-  #changes = 0;
-  /** The last evaluated output of a final state, and that of the machine. */
+  #changeCount = 0;
+  /** `#stateOutput` is the most recently evaluated output of a final state; `#output` is the output of the machine. */
   #stateOutput: unknown;
   #output: unknown;
   #internalQueue: EventObject[] = [];
@@ -108,7 +108,7 @@ export class Interpreter implements GuardScope {
       this.#microstep(enabled, false);
     }
     this.#runToCompletion();
-    return this.#changes === 0 ? snapshot : this.snapshot();
+    return this.#changeCount === 0 ? snapshot : this.snapshot();
   }
 
   /** Whether an active state has a transition for the event type, ignoring guards. */
@@ -151,7 +151,7 @@ export class Interpreter implements GuardScope {
     this.#updater.load(context, shape);
     this.#enqueueDepth = 0;
     this.#event = event;
-    this.#changes = 0;
+    this.#changeCount = 0;
     this.#output = undefined;
     if (this.#internalQueue.length > 0) this.#internalQueue = [];
   }
@@ -168,10 +168,10 @@ export class Interpreter implements GuardScope {
         ? this.#selectEventless()
         : noCandidates;
       if (eventless.length > 0) {
-        const changes = this.#changes;
+        const changesBefore = this.#changeCount;
         this.#microstep(eventless, true);
         // Stop taking `always` transitions once one of them changes nothing.
-        mayTakeEventless = this.#changes !== changes;
+        mayTakeEventless = this.#changeCount !== changesBefore;
       } else {
         if (this.#internalQueue.length === 0) return;
         this.#event = this.#internalQueue.shift() as EventObject;
@@ -189,8 +189,9 @@ export class Interpreter implements GuardScope {
   #selectWithin({ children, candidates }: Selector): readonly Candidate[] {
     let enabled = noCandidates;
     for (const child of children) {
-      const inner = this.#selectWithin(child);
-      if (inner.length > 0) enabled = enabled.length === 0 ? inner : [...enabled, ...inner];
+      const childEnabled = this.#selectWithin(child);
+      if (childEnabled.length > 0)
+        enabled = enabled.length === 0 ? childEnabled : [...enabled, ...childEnabled];
     }
     if (enabled.length > 0) return enabled;
     for (const candidate of candidates) if (this.#passes(candidate)) return [candidate];
@@ -219,7 +220,7 @@ export class Interpreter implements GuardScope {
         const { guard, transition } = candidate;
         if (guard !== undefined && !guard(this, this.#event)) continue;
         // Parallel regions can select the same transition of a common ancestor.
-        if (!enabled.some((one) => one.transition === transition))
+        if (!enabled.some((selected) => selected.transition === transition))
           enabled = [...enabled, candidate];
         break;
       }
@@ -237,9 +238,9 @@ export class Interpreter implements GuardScope {
   }
 
   #take({ instructions, next, changesSnapshot }: Microstep): void {
-    for (const one of instructions) this.#execute(one);
+    for (const action of instructions) this.#execute(action);
     this.#configuration = next;
-    if (changesSnapshot) this.#changes++;
+    if (changesSnapshot) this.#changeCount++;
   }
 
   #execute(action: Instruction): void {
@@ -291,7 +292,7 @@ export class Interpreter implements GuardScope {
       }
     // A later action of the same `enqueueActions` may raise an event with the context from before this update.
     updater.commit(this.#enqueueDepth === 0);
-    this.#changes++;
+    this.#changeCount++;
   }
 
   #raise({ operand, name: id, option: delayReference }: Instruction, params: unknown): void {
@@ -311,7 +312,7 @@ export class Interpreter implements GuardScope {
   }
 
   #enqueueActions(collect: UserFunction, params: unknown): void {
-    const outer = this.#enqueued;
+    const outerEnqueued = this.#enqueued;
     const enqueued: Instruction[] = [];
     const { self, system } = this.#scope;
     const { context } = this;
@@ -319,9 +320,9 @@ export class Interpreter implements GuardScope {
     const enqueue = this.#enqueue;
     collect({ context, event: this.#event, enqueue, check: this.#check, self, system }, params);
     this.#enqueueDepth++;
-    for (const one of enqueued) this.#execute(one);
+    for (const action of enqueued) this.#execute(action);
     this.#enqueueDepth--;
-    this.#enqueued = outer;
+    this.#enqueued = outerEnqueued;
   }
 
   #createEnqueue(): unknown {

@@ -62,18 +62,19 @@ export interface StepCoverage {
 }
 
 /**
- * The coverage of the current step; undefined unless coverage is measured, so that other steps pay only one comparison.
+ * The coverage of the current step. Undefined unless coverage is being measured, so that ordinary steps pay only for
+ * one comparison.
  */
 let currentCoverage: { transitions: AnyTransitionDefinition[]; nodes: AnyStateNode[] } | undefined;
 
 /** Runs `callback` with coverage: each step reports its transitions and states. */
 export function withCoverage<T>(callback: () => T): T {
-  const before = currentCoverage;
+  const outerCoverage = currentCoverage;
   currentCoverage = { transitions: [], nodes: [] };
   try {
     return callback();
   } finally {
-    currentCoverage = before;
+    currentCoverage = outerCoverage;
   }
 }
 
@@ -145,8 +146,8 @@ export function createStepper(process: Process, address: string): Stepper {
   };
 
   /**
-   * Computes a step with error handling and, if it is sampled, the purity check. It is a separate function so that
-   * {@link takeStep} allocates no closure for other steps.
+   * Computes a step with error handling and, if the step is sampled, the purity check. This is a separate function so
+   * that {@link takeStep} allocates no closure on its fast path.
    */
   const computeGuarded = (
     history: StepHistory | undefined,
@@ -255,7 +256,8 @@ class StepOutcome implements StepListener {
   }
 
   delayed(event: EventObject, raisedAs: string | undefined, ms: number): void {
-    const { delay, distribution } = ms === namedDelay ? this.#binding : constantDelay(ms, event);
+    const { delay, distribution } =
+      ms === namedDelaySentinel ? this.#binding : constantDelay(ms, event);
     const { timers, timer } = addTimer(this.#timers, { event, raisedAs, delay, distribution });
     this.#timers = timers;
     this.#armed = this.#armed.length === 0 ? [timer] : [...this.#armed, timer];
@@ -264,8 +266,9 @@ class StepOutcome implements StepListener {
   cancelled(id: string): void {
     const timer = timerToCancel(this.#timers, id);
     if (timer === undefined) return;
-    this.#timers = this.#timers.filter((one) => one !== timer);
-    if (this.#armed.length > 0) this.#armed = this.#armed.filter((one) => one.id !== timer.id);
+    this.#timers = this.#timers.filter((candidate) => candidate !== timer);
+    if (this.#armed.length > 0)
+      this.#armed = this.#armed.filter((candidate) => candidate.id !== timer.id);
     if (this.#cancelled === undefined) this.#cancelled = [timer.id];
     else this.#cancelled.push(timer.id);
   }
@@ -279,7 +282,8 @@ class StepOutcome implements StepListener {
       timers = noTimers;
       armed = noTimers;
     }
-    // A new timer with the same id makes the earlier one uncancellable.
+    // Looks the timers up again, because arming a later timer with the same id replaces an earlier one with an
+    // uncancellable copy.
     if (armed.length > 1) armed = armed.map(({ id }) => findTimer(timers, id) as Timer);
     const step = {
       state: { snapshot, timers },
@@ -303,7 +307,7 @@ function constantDelay(ms: number, { type }: EventObject): Pick<Timer, 'delay' |
  * The sentinel that a named delay's function returns instead of a duration. It is far below zero, so that it differs
  * from a user's negative delay.
  */
-const namedDelay = -(2 ** 40);
+const namedDelaySentinel = -(2 ** 40);
 
 /**
  * State shared with the delay functions during a step: the process's delays (input), and the name and distribution of
@@ -323,9 +327,9 @@ interface PreparedMachine {
 const preparedMachines = new WeakMap<AnyStateMachine, Map<string, PreparedMachine>>();
 
 /**
- * The machine with each named delay replaced by a function that stores the distribution in the binding, since a delay
- * in XState is a number. All processes with the same machine share one copy and its transition table; the binding
- * holds the delays of the process that takes the current step.
+ * Returns the machine with each named delay replaced by a function that stores the delay's distribution in the binding,
+ * because XState delays can only be numbers. All processes with the same machine share one copy and its transition
+ * table; the binding holds the delays of the process that takes the current step.
  */
 function withDataDelays({
   machine: original,
@@ -369,7 +373,7 @@ function prepareMachine(
         validated = validateDistribution(distribution, `the delay "${name}"`);
       binding.delay = name;
       binding.distribution = validated;
-      return namedDelay;
+      return namedDelaySentinel;
     };
   }
   const machine = original.provide({ delays } as never) as AnyStateMachine;

@@ -50,15 +50,15 @@ const validatedMachines = new WeakMap<AnyStateMachine, Set<string>>();
 /** Throws a {@link UserError} for the first feature of the machine that a process does not support. */
 export function validateMachine(process: Process): void {
   const { machine, delays = {}, suspects = {} } = process;
-  // The validation depends only on the machine and these names, so it is not repeated for equal ones.
+  // Validation is cached per machine and per combination of the names in `delays` and `suspects`.
   const names = JSON.stringify([Object.keys(delays), Object.keys(suspects)]);
   const validated = validatedMachines.get(machine) ?? new Set();
   if (validated.has(names)) return;
-  rejectInMachine(process);
+  rejectUnsupportedFeatures(process);
   validatedMachines.set(machine, validated.add(names));
 }
 
-function rejectInMachine(process: Process): void {
+function rejectUnsupportedFeatures(process: Process): void {
   const { machine } = process;
   const implementations = machine.implementations as {
     readonly actions: Readonly<Record<string, unknown>>;
@@ -70,7 +70,7 @@ function rejectInMachine(process: Process): void {
   for (const name of Object.keys(process.delays ?? {})) delays.add(name);
   const usedDelays = new Set<string>();
 
-  const at = (node: AnyStateNode): string =>
+  const locationOf = (node: AnyStateNode): string =>
     `machine "${machine.id}", state "${node.path.join('.') || '(root)'}"`;
 
   const checkAction = (action: unknown, node: AnyStateNode): void => {
@@ -81,11 +81,11 @@ function rejectInMachine(process: Process): void {
     if (implementation === undefined) {
       if (typeof action === 'object' && isEffect(action))
         throw new UserError(
-          `${at(node)}: the effect ${actionName} is used directly as an action; write emit(${actionName}(...))`,
+          `${locationOf(node)}: the effect ${actionName} is used directly as an action; write emit(${actionName}(...))`,
         );
       const validNames = Object.keys(implementations.actions);
       throw new UserError(
-        `${at(node)}: no action is called "${actionName}"${suggestion(actionName, validNames)}`,
+        `${locationOf(node)}: no action is called "${actionName}"${suggestion(actionName, validNames)}`,
       );
     }
     checkImplementation(implementation, node, actionName);
@@ -96,27 +96,27 @@ function rejectInMachine(process: Process): void {
     const description = name === undefined ? 'a plain function' : `the plain function "${name}"`;
     if (type !== undefined && type in unsupportedActions)
       throw new UserError(
-        `${at(node)}: the action ${type.replace('xstate.', '')} reaches outside the machine; ${unsupportedActions[type]}`,
+        `${locationOf(node)}: the action ${type.replace('xstate.', '')} reaches outside the machine; ${unsupportedActions[type]}`,
       );
     if (resolve === undefined)
       throw new UserError(
-        `${at(node)}: ${description} is used as an action, which a pure step never runs; use assign(...) to change the context or emit(...) for an effect`,
+        `${locationOf(node)}: ${description} is used as an action, which a pure step never runs; use assign(...) to change the context or emit(...) for an effect`,
       );
     if (type === 'xstate.raise') checkDelay(delay, node);
-    rejectMissingValue(action as ActionLike, at(node), name);
+    rejectMissingValue(action as ActionLike, locationOf(node), name);
   };
 
   const checkDelay = (delay: unknown, node: AnyStateNode): void => {
     // An inline delay function is rejected: if it returned undefined, XState would silently raise the event at once.
     if (typeof delay === 'function')
       throw new UserError(
-        `${at(node)}: raise has an inline delay function; give the delay a name, raise(event, { delay: 'name' }), and the duration in setup({ delays }) or in the delays of the process`,
+        `${locationOf(node)}: raise has an inline delay function; give the delay a name, raise(event, { delay: 'name' }), and the duration in setup({ delays }) or in the delays of the process`,
       );
     if (typeof delay !== 'string') return;
     usedDelays.add(delay);
     if (!delays.has(delay))
       throw new UserError(
-        `${at(node)}: the delay "${delay}" has no duration; give it in setup({ delays }) or in the delays of the process`,
+        `${locationOf(node)}: the delay "${delay}" has no duration; give it in setup({ delays }) or in the delays of the process`,
       );
   };
 
@@ -124,17 +124,17 @@ function rejectInMachine(process: Process): void {
     const { type, guards, check, stateValue } = guard as GuardLike;
     const name = typeof guard === 'string' ? guard : type;
     if (typeof stateValue === 'string') checkState(stateValue, node);
-    if (guards !== undefined) for (const one of guards) checkGuard(one, node);
+    if (guards !== undefined) for (const operand of guards) checkGuard(operand, node);
     if (check !== undefined) return;
-    if (typeof guard === 'function') return rejectPromise(guard, `${at(node)}: a guard`);
+    if (typeof guard === 'function') return rejectPromise(guard, `${locationOf(node)}: a guard`);
     if (name === undefined || name.startsWith('xstate.')) return;
     const implementation = implementations.guards[name];
     if (implementation === undefined)
       throw new UserError(
-        `${at(node)}: no guard is called "${name}"${suggestion(name, Object.keys(implementations.guards))}`,
+        `${locationOf(node)}: no guard is called "${name}"${suggestion(name, Object.keys(implementations.guards))}`,
       );
     if (typeof implementation === 'function' && !('check' in implementation))
-      rejectPromise(implementation, `${at(node)}: the guard "${name}"`);
+      rejectPromise(implementation, `${locationOf(node)}: the guard "${name}"`);
   };
 
   /** Reject an unknown state in `stateIn`, since that guard would always be false. */
@@ -142,7 +142,7 @@ function rejectInMachine(process: Process): void {
     const paths = [...statePaths(machine)];
     if (!state.startsWith('#') && !paths.includes(state))
       throw new UserError(
-        `${at(node)}: stateIn refers to "${state}", which is not a state of the machine${suggestion(state, paths)}`,
+        `${locationOf(node)}: stateIn refers to "${state}", which is not a state of the machine${suggestion(state, paths)}`,
       );
   };
 
@@ -157,18 +157,18 @@ function rejectInMachine(process: Process): void {
       );
     if (!children.includes(target))
       throw new UserError(
-        `${at(node)}: the initial state "${target}" does not exist${suggestion(target, children)}`,
+        `${locationOf(node)}: the initial state "${target}" does not exist${suggestion(target, children)}`,
       );
   };
 
   const visit = (node: AnyStateNode): void => {
-    rejectMisspeltConfig(node, at(node));
+    rejectMisspeltConfig(node, locationOf(node));
     if (node.invoke.length > 0) {
       const [invoked] = [node.config.invoke].flat() as readonly { readonly src?: unknown }[];
       const src = invoked?.src;
       const logic = typeof src === 'string' ? implementations.actors[src] : src;
       throw new UserError(
-        `${at(node)}: invoke starts an actor, which no run can replay; ${isMachine(logic) ? useFamilyHint : useServiceHint}`,
+        `${locationOf(node)}: invoke starts an actor, which no run can replay; ${isMachine(logic) ? useFamilyHint : useServiceHint}`,
       );
     }
     checkInitial(node);
@@ -188,9 +188,9 @@ function rejectInMachine(process: Process): void {
 }
 
 /** Rejects an action whose function returns a promise or nothing, since it would silently have no effect. */
-function rejectMissingValue(action: ActionLike, at: string, name: string | undefined): void {
+function rejectMissingValue(action: ActionLike, location: string, name: string | undefined): void {
   const { type = 'action', assignment, event, collect } = action;
-  const label = `${at}: the ${type.replace('xstate.', '')}${name === undefined ? '' : ` "${name}"`}`;
+  const label = `${location}: the ${type.replace('xstate.', '')}${name === undefined ? '' : ` "${name}"`}`;
   if (typeof assignment === 'object' && assignment !== null)
     for (const [field, value] of Object.entries(assignment))
       rejectPromise(value, `${label} of ${field}`);

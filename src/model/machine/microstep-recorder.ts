@@ -1,7 +1,7 @@
 /**
  * Records what XState does in a microstep, so that {@link TransitionTable} can replay it. XState runs on a stub of the
- * machine, whose guards, actions and outputs only log that they were reached. So the rules of statecharts (conflicts,
- * exit and entry order, history, final states) stay XState's, and no user code runs here.
+ * machine, whose guards, actions and outputs only log that they were reached. XState therefore still decides the
+ * statechart semantics (conflicts, exit and entry order, history, final states), and no user code runs here.
  */
 import type {
   AnyMachineSnapshot,
@@ -101,7 +101,7 @@ export class MicrostepRecorder {
         ...transition,
         source: correspondingState(transition.source, stub),
         target: transition.target?.map((node) => correspondingState(node, stub)),
-        actions: [this.#logger(transition.actions, transition)],
+        actions: [this.#recordingAction(transition.actions, transition)],
       }));
       return stub.transition(before, { type: 'recorded' }, this.#scope);
     });
@@ -126,9 +126,9 @@ export class MicrostepRecorder {
   }
 
   #replaceUserCode(stub: AnyStateNode, node: AnyStateNode): void {
-    stub.entry = [this.#logger(node.entry)];
-    stub.exit = [this.#logger(node.exit)];
-    stub.initial.actions = [this.#logger(node.initial.actions)];
+    stub.entry = [this.#recordingAction(node.entry)];
+    stub.exit = [this.#recordingAction(node.exit)];
+    stub.initial.actions = [this.#recordingAction(node.initial.actions)];
     stub.always = undefined as never;
     const { output: mapper } = node;
     if (mapper !== undefined)
@@ -157,7 +157,7 @@ export class MicrostepRecorder {
    * A stub action that records that `actions` would run. It imitates a built-in action, since only those can see
    * XState's internal event queue.
    */
-  #logger(actions: readonly unknown[], transition?: AnyTransitionDefinition): never {
+  #recordingAction(actions: readonly unknown[], transition?: AnyTransitionDefinition): never {
     const resolve = (...args: readonly unknown[]) => {
       const snapshot = args[1] as AnyMachineSnapshot;
       const { internalQueue } = args[5] as { readonly internalQueue: DoneEvent[] };
@@ -187,20 +187,20 @@ export function translateSnapshot(
   snapshot: AnyMachineSnapshot,
   machine: AnyStateMachine,
 ): AnyMachineSnapshot {
-  const nodes = (all: readonly AnyStateNode[]) =>
-    all.map((node) => correspondingState(node, machine));
+  const translateNodes = (stateNodes: readonly AnyStateNode[]) =>
+    stateNodes.map((node) => correspondingState(node, machine));
   const history = Object.entries(snapshot.historyValue as History);
   const { status, value, tags, children, matches, hasTag, can, getMeta, toJSON } = snapshot;
-  // An explicit literal, since the results of a spread differ in their V8 hidden class and are slow to read.
+  // Uses an explicit object literal, because spread copies get different V8 hidden classes and are slow to read.
   return {
     status,
     machine,
     context: {},
-    _nodes: nodes(snapshot._nodes),
+    _nodes: translateNodes(snapshot._nodes),
     value,
     tags,
     children,
-    historyValue: Object.fromEntries(history.map(([id, states]) => [id, nodes(states)])),
+    historyValue: Object.fromEntries(history.map(([id, states]) => [id, translateNodes(states)])),
     matches,
     hasTag,
     can,

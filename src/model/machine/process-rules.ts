@@ -116,16 +116,19 @@ function validateList(value: unknown, name: string, label: string): void {
 export function validateNode(options: unknown): void {
   rejectUnknownFields(options, knownFields.node, 'a node');
   const { processes, families } = options as UnvalidatedOptions;
-  for (const [kind, caller, all] of [
+  for (const [kind, caller, definitions] of [
     ['process', 'defineProcess', processes],
     ['family', 'defineFamily', families],
   ] as const) {
-    if (typeof (all ?? {}) !== 'object' || (kind === 'process' && all === undefined))
+    if (
+      typeof (definitions ?? {}) !== 'object' ||
+      (kind === 'process' && definitions === undefined)
+    )
       throw new UserError(
-        `defineNode: the ${kind === 'process' ? 'processes' : 'families'} are ${formatValue(all)}; it must be an object with ${caller}({ machine }) by name`,
+        `defineNode: the ${kind === 'process' ? 'processes' : 'families'} are ${formatValue(definitions)}; it must be an object with ${caller}({ machine }) by name`,
       );
-    for (const [name, one] of Object.entries(all ?? {}))
-      if ((one as UnvalidatedOptions | undefined)?.kind !== kind)
+    for (const [name, definition] of Object.entries(definitions ?? {}))
+      if ((definition as UnvalidatedOptions | undefined)?.kind !== kind)
         throw new UserError(
           `defineNode: "${name}" is not a ${kind}; create it with ${caller}({ machine })`,
         );
@@ -133,8 +136,8 @@ export function validateNode(options: unknown): void {
 }
 
 /**
- * Rejects a machine function that returns a promise, because a step does not await it. Unless `mayReturnNothing` is set, it
- * also rejects one that returns nothing. Values that are not functions are accepted.
+ * Rejects an async machine function, because a step does not await promises. Unless `mayReturnNothing` is set, also
+ * rejects a function that returns nothing. Values that are not functions are accepted.
  */
 export function rejectPromise(value: unknown, label: string, mayReturnNothing = false): void {
   if (typeof value !== 'function') return;

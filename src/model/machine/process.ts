@@ -60,12 +60,15 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
   readonly machine: TMachine;
   /** Input of the machine at its first start. */
   readonly input?: InputFrom<TMachine>;
-  /** The machine's named delays, as distributions. Delays not named here keep the machine's own. */
+  /**
+   * Distributions for the machine's named delays. Delays not listed here keep the duration that the machine defines.
+   */
   readonly delays?: { readonly [K in DelayName<TMachine>]?: Delay<TMachine> };
   /**
-   * Declares a named delay as a failure-detection timeout on these peers. Under synchronous timing it fires only when
-   * one of them is down or partitioned, or when nothing else can happen, and a crashed peer restarts only after it has
-   * fired. Use it for timeouts that give up on a peer once. Other delays are not tied to any peer.
+   * Declares a named delay as a failure-detection timeout for these peers. Under synchronous timing, the timer fires
+   * only if one of the peers is down or partitioned, or if nothing else can happen; and a crashed peer restarts only
+   * after the timer has fired. Use it for one-shot timeouts that give up on a peer. Other delays are not tied to any
+   * peer.
    */
   readonly suspects?: {
     readonly [K in DelayName<TMachine>]?:
@@ -99,9 +102,9 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
    */
   readonly clock?: boolean | 'in-runs';
   /**
-   * For a process with an unbounded queue: the number of queued requests that equal this event. Under asynchronous
-   * timing a check leaves the message in flight while that number is at the scope's `copies` limit. Otherwise
-   * retransmissions would grow the queue forever.
+   * For a process with an unbounded queue: returns the number of queued requests that equal this event. Under
+   * asynchronous timing, the checker leaves the message in flight while that number is at the scope's `copies` limit,
+   * because retransmissions would otherwise grow the queue forever.
    */
   readonly queuedCopies?: (context: ContextFrom<TMachine>, event: EventFrom<TMachine>) => number;
   /**

@@ -27,8 +27,9 @@ interface ForbiddenGlobal {
 type GlobalOwner = Record<string, unknown>;
 
 /**
- * The globals to patch. A browser has no `process`, and Node loads `node:crypto` on demand. The first list is cheap to
- * patch. The second costs more than a step, so it is patched only for some steps.
+ * Returns the globals to patch. They are looked up at run time, because a browser has no `process` and Node loads
+ * `node:crypto` on demand. The first list is cheap to patch. Patching the second costs more than a step, so it is done
+ * only for some steps.
  */
 function forbiddenGlobals(): readonly [
   cheap: readonly ForbiddenGlobal[],
@@ -40,7 +41,7 @@ function forbiddenGlobals(): readonly [
     ?.getBuiltinModule;
   const cheap: ForbiddenGlobal[] = [];
   const expensive: ForbiddenGlobal[] = [];
-  let found = cheap;
+  let targetList = cheap;
   const forbid = (
     owner: object | undefined,
     label: string,
@@ -49,22 +50,22 @@ function forbiddenGlobals(): readonly [
   ): void => {
     for (const name of owner === undefined ? [] : names.split(' '))
       if (typeof (owner as GlobalOwner)[name] === 'function' && isWritable(owner as object, name))
-        found.push({
+        targetList.push({
           owner: owner as object,
           name,
           instead: alternative,
           called: `${label}${name}`,
         });
   };
-  const prototypeOf = (one: object | undefined): object | undefined =>
-    one === undefined ? undefined : (Object.getPrototypeOf(one) as object);
+  const prototypeOf = (object: object | undefined): object | undefined =>
+    object === undefined ? undefined : (Object.getPrototypeOf(object) as object);
   forbid(Math, 'Math.', 'random', randomnessHint);
   forbid(prototypeOf(performance), 'performance.', 'now', clockHint);
   forbid(prototypeOf(crypto), 'crypto.', 'randomUUID', requestKeyHint);
   forbid(prototypeOf(crypto), 'crypto.', 'getRandomValues', randomnessHint);
   forbid(load?.('node:crypto'), 'crypto.', 'randomUUID', requestKeyHint);
   forbid(process, 'process.', 'hrtime uptime', clockHint);
-  found = expensive;
+  targetList = expensive;
   forbid(load?.('node:crypto'), 'crypto.', 'randomBytes randomInt randomFillSync', randomnessHint);
   forbid(globalThis, '', 'setTimeout setInterval setImmediate queueMicrotask', timerHint);
   forbid(globalThis, '', 'fetch', useServiceHint);
@@ -161,12 +162,12 @@ export function withoutSideEffects<T>(callback: () => T): T {
 }
 
 function withPatches<T>(activePatches: readonly GlobalPatch[], level: 1 | 2, callback: () => T): T {
-  const before = patchLevel;
+  const outerLevel = patchLevel;
   const { Date: outerDate } = globalThis;
   const original = activePatches.map(({ owner, name }) => (owner as GlobalOwner)[name]);
   patchLevel = level;
   globalThis.Date = ForbiddenDate;
-  if (nodeProcess !== undefined && before === 0) {
+  if (nodeProcess !== undefined && outerLevel === 0) {
     realEnv = nodeProcess.env;
     nodeProcess.env = forbiddenEnv;
   }
@@ -174,9 +175,9 @@ function withPatches<T>(activePatches: readonly GlobalPatch[], level: 1 | 2, cal
   try {
     return callback();
   } finally {
-    patchLevel = before;
+    patchLevel = outerLevel;
     globalThis.Date = outerDate;
-    if (nodeProcess !== undefined && before === 0) nodeProcess.env = realEnv as GlobalOwner;
+    if (nodeProcess !== undefined && outerLevel === 0) nodeProcess.env = realEnv as GlobalOwner;
     for (const [index, { owner, name }] of activePatches.entries())
       (owner as GlobalOwner)[name] = original[index];
   }

@@ -8,8 +8,8 @@ import { UserError } from '../data/errors.ts';
 import { withoutSideEffects } from './purity.ts';
 
 /** Whether the n-th call is repeated: true for powers of two. */
-function shouldRepeatCall(call: number): boolean {
-  return (call & (call - 1)) === 0;
+function shouldRepeatCall(callNumber: number): boolean {
+  return (callNumber & (callNumber - 1)) === 0;
 }
 
 /**
@@ -33,14 +33,14 @@ export function withPurityCheck<A extends readonly unknown[], R>(
   return (...args) => {
     if (!shouldRepeatCall(++calls)) return resultOf(args);
     return withoutSideEffects(() => {
-      const before = args.map(serialize);
+      const serializedArgs = args.map(serialize);
       const result = resultOf(args);
-      for (const [index, one] of args.entries()) {
-        const changed = describeDifference('it', before[index], serialize(one));
+      for (const [index, argument] of args.entries()) {
+        const changed = describeDifference('it', serializedArgs[index], serialize(argument));
         if (changed !== undefined) throw mutationError(` (${changed})`);
       }
-      const first = serialize(result);
-      const difference = describeDifference(name, first, serialize(callback(...args)));
+      const firstResult = serialize(result);
+      const difference = describeDifference(name, firstResult, serialize(callback(...args)));
       if (difference === undefined) return result;
       throw new UserError(
         `${what} returns different results for the same arguments (${difference}), so it depends on something outside; ${hint}`,
@@ -50,9 +50,9 @@ export function withPurityCheck<A extends readonly unknown[], R>(
 }
 
 /** The error for a predicate that returns different results for the same state. */
-export function impurePredicateError(label: string, first: boolean): UserError {
+export function impurePredicateError(label: string, firstResult: boolean): UserError {
   return new UserError(
-    `${label} returns ${first} and then ${!first} for the same state, so it depends on something outside; keep history with \`observe\`, or compare two states with \`transition\``,
+    `${label} returns ${firstResult} and then ${!firstResult} for the same state, so it depends on something outside; keep history with \`observe\`, or compare two states with \`transition\``,
   );
 }
 
@@ -66,14 +66,15 @@ export function purePredicate<A, B = void>(
 ): (first: A, second: B) => boolean {
   let calls = 0;
   let repeatFirstCall: (() => void) | undefined;
-  const expect = (result: boolean, first: A, second: B): void => {
+  const assertSameResult = (result: boolean, first: A, second: B): void => {
     if (predicate(first, second) !== result) throw impurePredicateError(label, result);
   };
   const callTwice = (first: A, second: B): boolean =>
     withoutSideEffects(() => {
       const result = predicate(first, second);
-      expect(result, first, second);
-      if (repeatFirstCall === undefined) repeatFirstCall = () => expect(result, first, second);
+      assertSameResult(result, first, second);
+      if (repeatFirstCall === undefined)
+        repeatFirstCall = () => assertSameResult(result, first, second);
       else repeatFirstCall();
       return result;
     });

@@ -1,7 +1,7 @@
 /**
  * Purity checks for steps. A step may depend only on the snapshot and the event; otherwise runs cannot be replayed, and
- * checks visit wrong states. Outside variables, a package's random numbers and mutated contexts cannot be blocked, but
- * repeating the step detects them.
+ * checks visit wrong states. Reads of external variables, a package's random numbers and context mutation cannot be
+ * blocked, but repeating the step detects them.
  */
 import type { AnyMachineSnapshot } from 'xstate';
 import { describeDifference, serialize } from '../data/differences.ts';
@@ -71,7 +71,8 @@ export function computePureStep<T extends Outcome>(
 
 /**
  * Returns a wrapper for guard evaluations, which repeats calls 1, 2, 4, 8, ... and throws if the result differs.
- * Otherwise a guard that records events in an external variable could pass this test and then fail in the step itself.
+ * Without this check, a guard that records events in an external variable could report an event as enabled and then
+ * reject it in the step itself.
  */
 export function testPureGuards(): (evaluate: () => boolean) => boolean {
   let count = 0;

@@ -8,13 +8,13 @@ const statePathCache = new WeakMap<AnyStateMachine, ReadonlySet<string>>();
 export function statePaths(machine: AnyStateMachine): ReadonlySet<string> {
   let paths = statePathCache.get(machine);
   if (paths === undefined) {
-    const found = new Set<string>();
+    const collected = new Set<string>();
     const visit = (node: AnyStateNode): void => {
-      if (node.path.length > 0) found.add(node.path.join('.'));
+      if (node.path.length > 0) collected.add(node.path.join('.'));
       for (const child of Object.values(node.states)) visit(child);
     };
     visit(machine.root as AnyStateNode);
-    paths = found;
+    paths = collected;
     statePathCache.set(machine, paths);
   }
   return paths;
@@ -35,18 +35,18 @@ const taggedStateCache = new WeakMap<
 export function taggedStates(
   machine: AnyStateMachine,
 ): ReadonlyMap<string, readonly (readonly string[])[]> {
-  let found = taggedStateCache.get(machine);
-  if (found === undefined) {
+  let statesByTag = taggedStateCache.get(machine);
+  if (statesByTag === undefined) {
     const tags = new Map<string, (readonly string[])[]>();
     const visit = ({ path, states, tags: stateTags }: AnyStateNode): void => {
       for (const tag of stateTags) tags.set(tag, [...(tags.get(tag) ?? []), path]);
       for (const child of Object.values(states)) visit(child);
     };
     visit(machine.root as AnyStateNode);
-    found = tags;
-    taggedStateCache.set(machine, found);
+    statesByTag = tags;
+    taggedStateCache.set(machine, statesByTag);
   }
-  return found;
+  return statesByTag;
 }
 
 /** For each machine, the states and tags that a predicate may test for. */
@@ -83,8 +83,8 @@ export function validateStatePath(machine: AnyStateMachine, path: string, addres
   const validNames = knownStates.get(machine);
   if (validNames === undefined || validNames.has(path) || optionalStates.has(path)) return;
   const paths = [...statePaths(machine)];
-  const inner = paths.find((one) => one.endsWith(`.${path}`));
-  const closest = inner ?? closestName(String(path), paths);
+  const nestedPath = paths.find((candidate) => candidate.endsWith(`.${path}`));
+  const closest = nestedPath ?? closestName(String(path), paths);
   throw new UserError(
     `a predicate tests whether ${address} is in ${JSON.stringify(path)}, which is not a state of machine "${machine.id}"${closest === undefined ? `; its states are ${paths.join(', ')}` : `; did you mean "${closest}"?`}`,
   );

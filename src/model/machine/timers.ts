@@ -44,10 +44,10 @@ export function addTimer(
     raisedAs === undefined
       ? { id, event, delay, distribution }
       : { id, event, raisedAs, delay, distribution };
-  const others = markUncancellable(timers, raisedAs);
-  let index = others.length;
-  while (index > 0 && (others[index - 1] as Timer).id > id) index--;
-  return { timers: others.toSpliced(index, 0, timer), timer };
+  const existing = markUncancellable(timers, raisedAs);
+  let index = existing.length;
+  while (index > 0 && (existing[index - 1] as Timer).id > id) index--;
+  return { timers: existing.toSpliced(index, 0, timer), timer };
 }
 
 /**
@@ -62,7 +62,9 @@ function eventName({ type, ...fields }: EventObject): string {
 function fieldsText(fields: unknown): string {
   return JSON.stringify(fields, (_, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
-      ? Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)))
+      ? Object.fromEntries(
+          Object.entries(value).sort(([leftKey], [rightKey]) => (leftKey < rightKey ? -1 : 1)),
+        )
       : value,
   );
 }
@@ -89,8 +91,8 @@ export function nameWithFields(
 export function findTimer(timers: readonly Timer[], name: string): Timer | undefined {
   const exact = timers.find(({ id }) => id === name);
   if (exact !== undefined) return exact;
-  const [only, another] = timers.filter(({ id }) => shortName(id) === name);
-  return another === undefined ? only : undefined;
+  const [firstMatch, secondMatch] = timers.filter(({ id }) => shortName(id) === name);
+  return secondMatch === undefined ? firstMatch : undefined;
 }
 
 /** The timer that `cancel(id)` cancels, if any. */
@@ -112,8 +114,8 @@ function markUncancellable(timers: readonly Timer[], id: string | undefined): re
 }
 
 /**
- * Identifies a timer in a state's key, together with its delay and event: the short name, plus the id for `cancel` if
- * the name and the event do not imply it.
+ * Returns the string that, together with the delay and event, identifies a timer in a state's key. It consists of the
+ * short name, plus the id used by `cancel` if the name and the event do not imply that id.
  */
 export function timerIdentity({ id, event, raisedAs, isOutOfReach }: Timer): string {
   const name = shortName(id);

@@ -23,7 +23,7 @@ import {
 export interface Candidate {
   readonly transition: AnyTransitionDefinition;
   readonly guard: Guard | undefined;
-  /** The cached microstep for when this is the only enabled transition. */
+  /** The cached microstep for the case that this is the only enabled transition. */
   microstep: Microstep | undefined;
 }
 
@@ -67,7 +67,7 @@ export class TransitionTable {
   readonly recorder: MicrostepRecorder;
   readonly contexts: ContextProfile = { lastShape: undefined, isIdentityVisible: false };
   readonly #configurations = new Map<string, Configuration>();
-  #entries = 0;
+  #entryCount = 0;
   #start: { readonly from: Configuration; readonly microstep: Microstep } | undefined;
 
   constructor(machine: AnyStateMachine) {
@@ -106,11 +106,11 @@ export class TransitionTable {
   }
 
   compile({ parts, taken, after }: RecordedMicrostep, from: Configuration): Microstep {
-    if (++this.#entries > maxEntries) {
+    if (++this.#entryCount > maxEntries) {
       for (const configuration of this.#configurations.values()) configuration.clear();
       from.clear();
       this.#configurations.clear();
-      this.#entries = 0;
+      this.#entryCount = 0;
     }
     return {
       instructions: parts.flatMap((part) => this.implementations.instructionsOf(part)),
@@ -183,11 +183,12 @@ export class Configuration {
   #selectorOf(node: AnyStateNode, value: StateValue, type: string): Selector | null {
     const active = typeof value === 'string' ? [[value, {}] as const] : Object.entries(value);
     const children = active.flatMap(
-      ([key, inner = {}]) => this.#selectorOf(node.states[key] as AnyStateNode, inner, type) ?? [],
+      ([key, childValue = {}]) =>
+        this.#selectorOf(node.states[key] as AnyStateNode, childValue, type) ?? [],
     );
     const candidates = this.table.recorder
       .candidates(node, type)
-      .map((one) => this.#candidate(one));
+      .map((transition) => this.#candidate(transition));
     if (candidates.length === 0 && children.length <= 1) return children[0] ?? null;
     return { children, candidates };
   }
@@ -199,7 +200,7 @@ export class Configuration {
       node === undefined ? [] : [...(node.always ?? []), ...inheritedTransitions(node.parent)];
     return (this.template._nodes as readonly AnyStateNode[])
       .filter(({ type }) => type === 'atomic' || type === 'final')
-      .map((leaf) => inheritedTransitions(leaf).map((one) => this.#candidate(one)))
+      .map((leaf) => inheritedTransitions(leaf).map((transition) => this.#candidate(transition)))
       .filter((candidates) => candidates.length > 0);
   }
 

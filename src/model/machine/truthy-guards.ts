@@ -1,6 +1,6 @@
 /**
- * Detects guards that return an always-truthy value, such as a promise. Their source may not show it, so they are
- * called.
+ * Detects guards that return an always-truthy value, such as a promise. The guards are called, because their source
+ * code may not reveal this.
  */
 import type { AnyMachineSnapshot, AnyStateNode } from 'xstate';
 import { UserError } from '../data/errors.ts';

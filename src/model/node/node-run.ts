@@ -54,7 +54,8 @@ export interface NodeRun {
 
 /**
  * Runs a node until it is idle, is blocked by a forced write, or crashes after `crashAfter` sends and writes (0: before
- * the first). Throws a {@link UserError} if the run has fewer, because a crash after the run is a separate decision.
+ * the first). Throws a {@link UserError} if the step ends before reaching that crash point, because a crash after the
+ * step is a separate decision.
  */
 export function runNode(
   definition: NodeDefinition,
@@ -72,9 +73,9 @@ export function runNode(
     executed: [],
     points: 0,
   };
-  const stops = applyTrigger(draft, node, trigger);
-  if (stops) rejectLateCrash(draft, crashAfter);
-  const outcome = stops ? 'crashed' : runToCompletion(draft, crashAfter);
+  const stopsNode = applyTrigger(draft, node, trigger);
+  if (stopsNode) rejectLateCrash(draft, crashAfter);
+  const outcome = stopsNode ? 'crashed' : runToCompletion(draft, crashAfter);
   const { running, disk, executed: effects, points } = draft;
   if (outcome === 'crashed') return { node: crashedNode(node, disk), effects, points };
   rejectLateCrash(draft, crashAfter);
@@ -176,11 +177,11 @@ function runToCompletion(
 ): 'idle' | 'blocked' | 'crashed' {
   // A completion is deferred if a later forced write still blocks the node.
   if (isBlockedByWrite(draft)) return 'blocked';
-  for (let handled = 0; ; ) {
+  for (let handledCount = 0; ; ) {
     const next = draft.effects.shift();
     if (next !== undefined) {
       const { process, effect } = next;
-      if (effect.type === 'start' && ++handled > maxEventsPerStep)
+      if (effect.type === 'start' && ++handledCount > maxEventsPerStep)
         throw new UserError(
           `the processes of ${draft.definition.id} start more than ${maxEventsPerStep} instances in one step (last: ${effect.family} ${effect.key}, by ${process}); such starts take no time, so put a delay between them`,
         );
@@ -190,7 +191,7 @@ function runToCompletion(
     }
     const event = draft.events.shift();
     if (event === undefined) return 'idle';
-    if (++handled > maxEventsPerStep)
+    if (++handledCount > maxEventsPerStep)
       throw new UserError(
         `the processes of ${draft.definition.id} send each other more than ${maxEventsPerStep} events in one step (last: ${event.event.type} to ${event.process}); such sends take no time, so put a delay between them`,
       );

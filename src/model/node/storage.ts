@@ -1,6 +1,6 @@
 /**
- * Stable storage: one log for each node, with the process of each record. A forced write makes all earlier records
- * durable. A crash keeps the durable records and a prefix of the others, the tail.
+ * Stable storage: each node has one log, in which every record is tagged with its process. A forced write makes all
+ * earlier records durable. A crash keeps the durable records and a prefix of the remaining records (the unforced tail).
  *
  * A disk is a persistent data structure: each write returns a new version. All versions share one array of entries, and
  * each stores its own length, so the cost of a write does not depend on the length of the log.
@@ -50,7 +50,7 @@ interface ProcessEntries {
   readonly places: number[];
   /** For each entry its record, or for a compaction its list of records. An object that is written twice is copied. */
   readonly records: unknown[];
-  /** The positions of the compactions. */
+  /** The indexes in `records` that hold compactions. */
   readonly lists: number[];
   /** The object records since the last compaction, to detect an object that is written twice. */
   readonly objects: Set<unknown>;
@@ -120,8 +120,8 @@ function diskFromView(view: LogView, durable: number, writes: Disk['writes']): D
 }
 
 /**
- * A constant-time test of whether the durable entries of `earlier` are a prefix of those of `later`. It can return
- * false although they are.
+ * Tests in constant time whether the durable entries of `earlier` are a prefix of those of `later`. False negatives are
+ * possible.
  */
 export function extendsDurableEntries(earlier: Disk, later: Disk): boolean {
   return earlier.durable <= later.durable && logViewOf(earlier).shared === logViewOf(later).shared;
@@ -215,9 +215,12 @@ export function recordsOf(
   if (processEntries === undefined) return [];
   const { places, records, lists } = processEntries;
   const end = partitionPoint(places, (position) => position < Math.min(upTo, length));
-  const last = lists.findLast((index) => index < end);
-  if (last === undefined) return records.slice(0, end);
-  return [...(records[last] as readonly unknown[]), ...records.slice(last + 1, end)];
+  const lastCompaction = lists.findLast((index) => index < end);
+  if (lastCompaction === undefined) return records.slice(0, end);
+  return [
+    ...(records[lastCompaction] as readonly unknown[]),
+    ...records.slice(lastCompaction + 1, end),
+  ];
 }
 
 /** `recordsOf(disk, process).slice(durableCount)`, without copying the durable records. */
@@ -277,15 +280,15 @@ function advanceDurable(
 
 /** Applies durable compactions, so that equal disks have equal logs. */
 function applyCompactions(disk: Disk): Disk {
-  const last = disk.log.findLastIndex(
+  const lastCompaction = disk.log.findLastIndex(
     (entry, index) => entry.kind === 'replace' && index < disk.durable,
   );
-  const replacement = disk.log[last];
+  const replacement = disk.log[lastCompaction];
   if (replacement?.kind !== 'replace') return disk;
   const { process, records } = replacement;
-  const before = disk.log.slice(0, last).filter((entry) => entry.process !== process);
+  const before = disk.log.slice(0, lastCompaction).filter((entry) => entry.process !== process);
   const replacements = records.map((record): LogEntry => ({ kind: 'record', process, record }));
-  const log = [...before, ...replacements, ...disk.log.slice(last + 1)];
+  const log = [...before, ...replacements, ...disk.log.slice(lastCompaction + 1)];
   const shift = log.length - disk.log.length;
   return applyCompactions({
     log,

@@ -25,8 +25,9 @@ export interface NodeEvent {
 }
 
 /**
- * The events of a full trace in order, each with its vector clock. Event e happened before f exactly if no entry of
- * e's clock is greater than f's, and one is smaller. Of messages with equal contents the oldest arrives first.
+ * Returns the events of a full trace in order, each with its vector clock. Event e happened before f if and only if no
+ * entry of e's clock is greater than f's, and at least one is smaller. Among messages with equal contents, the oldest
+ * is assumed to arrive first.
  */
 export function nodeEvents(source: {
   readonly start: readonly Executed[];
@@ -83,9 +84,9 @@ function nodeOfDecision(decision: Decision): NodeId | undefined {
   }
 }
 
-function mergeClocks(one: VectorClock, other: VectorClock): VectorClock {
-  const merged: Record<NodeId, number> = { ...one };
-  for (const [node, count] of Object.entries(other))
+function mergeClocks(left: VectorClock, right: VectorClock): VectorClock {
+  const merged: Record<NodeId, number> = { ...left };
+  for (const [node, count] of Object.entries(right))
     merged[node] = Math.max(merged[node] ?? 0, count);
   return merged;
 }
@@ -107,21 +108,21 @@ function effectsByNode(start: readonly Executed[]): ReadonlyMap<NodeId, readonly
 
 /** Tracks the vector clock that each message in flight was sent with. */
 function messagesInFlight() {
-  const waiting = new Map<string, VectorClock[]>();
+  const inFlight = new Map<string, VectorClock[]>();
   // On a network that keeps delivered messages, a message can arrive again.
-  const last = new Map<string, VectorClock>();
+  const lastTaken = new Map<string, VectorClock>();
   const keyOf = ({ from, to, message }: Envelope): string => `${from} ${to} ${canonical(message)}`;
   return {
     sent(envelope: Envelope, clock: VectorClock): void {
       const key = keyOf(envelope);
-      waiting.set(key, [...(waiting.get(key) ?? []), clock]);
+      inFlight.set(key, [...(inFlight.get(key) ?? []), clock]);
     },
     taken(envelope: Envelope, isDuplicate = false): VectorClock {
       const key = keyOf(envelope);
-      const [oldest, ...others] = waiting.get(key) ?? [];
-      if (oldest === undefined) return last.get(key) ?? {};
-      if (!isDuplicate) waiting.set(key, others);
-      last.set(key, oldest);
+      const [oldest, ...remaining] = inFlight.get(key) ?? [];
+      if (oldest === undefined) return lastTaken.get(key) ?? {};
+      if (!isDuplicate) inFlight.set(key, remaining);
+      lastTaken.set(key, oldest);
       return oldest;
     },
   };

@@ -65,24 +65,25 @@ const isImmediate = ({ immediate }: Choice): boolean => immediate === true;
 /** The enabled immediate choices of a node; none while it is down or blocked. */
 export function immediateChoices(definition: NodeDefinition, node: NodeState): readonly Choose[] {
   if (!node.up || isNodeBlocked(node)) return noChoices;
-  const last = choiceCacheOf(definition);
-  if (last === null) return noChoices;
-  if (last.running === node.running) return last.all;
-  const shift = last.running.length - node.running.length;
-  let all: readonly Choose[] = noChoices;
-  last.byProcess = node.running.map((running, index) => {
+  const cache = choiceCacheOf(definition);
+  if (cache === null) return noChoices;
+  if (cache.running === node.running) return cache.all;
+  const shift = cache.running.length - node.running.length;
+  let allChoices: readonly Choose[] = noChoices;
+  cache.byProcess = node.running.map((running, index) => {
     // Starting or stopping an instance shifts the indexes of later processes.
-    const earlier = last.running[index] === running ? index : Math.max(0, index + shift);
+    const cachedIndex = cache.running[index] === running ? index : Math.max(0, index + shift);
     const choices =
-      last.running[earlier] === running
-        ? (last.byProcess[earlier] as readonly Choose[])
+      cache.running[cachedIndex] === running
+        ? (cache.byProcess[cachedIndex] as readonly Choose[])
         : immediateChoicesOf(definition, running);
-    if (choices.length > 0) all = all.length === 0 ? choices : [...all, ...choices];
+    if (choices.length > 0)
+      allChoices = allChoices.length === 0 ? choices : [...allChoices, ...choices];
     return choices;
   });
-  last.running = node.running;
-  last.all = all;
-  return all;
+  cache.running = node.running;
+  cache.all = allChoices;
+  return allChoices;
 }
 
 function immediateChoicesOf(
@@ -102,11 +103,12 @@ function immediateChoicesOf(
  */
 export function openImmediateChoices(instance: Instance, state: State): readonly Choose[] {
   if (!instance.hasImmediateChoices) return noChoices;
-  let all: readonly Choose[] = noChoices;
+  let allChoices: readonly Choose[] = noChoices;
   for (const definition of instance.nodes) {
     const node = state.nodes[definition.index];
     const choices = node === undefined ? noChoices : immediateChoices(definition, node);
-    if (choices.length > 0) all = all.length === 0 ? choices : [...all, ...choices];
+    if (choices.length > 0)
+      allChoices = allChoices.length === 0 ? choices : [...allChoices, ...choices];
   }
-  return all;
+  return allChoices;
 }

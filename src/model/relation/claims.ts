@@ -26,8 +26,8 @@ export function applicableClaims(
     if (conditions?.timing === undefined) return true;
     if (conditions.timing !== timing) return false;
     if (conditions.timing === 'asynchronous') return true;
-    wasSynchronous ??= path.every((one, index) =>
-      isSynchronousStep(instance, path[index - 1], one),
+    wasSynchronous ??= path.every((step, index) =>
+      isSynchronousStep(instance, path[index - 1], step),
     );
     return wasSynchronous;
   };
@@ -45,7 +45,7 @@ const faultFreeScope: FullScope = {
   duplication: false,
 };
 
-/** Whether synchronous timing allows the step too; only timers can fire too early. */
+/** Whether the step is also allowed under synchronous timing. Only a timer that fires too early is not. */
 function isSynchronousStep(
   instance: Instance,
   before: PathStep | undefined,

@@ -1,7 +1,7 @@
 /**
- * The decisions that are possible in a state, within a scope and under a timing. The checker tries them all; in the
- * explorer a person chooses one. What a node can do without a message depends only on its own state, so the checker
- * can cache it.
+ * The decisions that are enabled in a state, within a scope and under a timing model. The checker tries them all; in
+ * the explorer the user chooses one. The decisions that a node can take without a message depend only on its own state,
+ * so the checker can cache them.
  */
 
 import type { NodeId } from '../machine/effects.ts';

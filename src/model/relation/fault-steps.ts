@@ -18,26 +18,26 @@ export function applyFault(instance: Instance, state: State, decision: FaultDeci
       const { index } = instance.node(decision.node);
       const node = nodeAt(state, index);
       if (!node.up) return rejectDecision(decision, `${decision.node} is already down`);
-      const after = withElement(nodes, index, crashedNode(node));
-      return stateWith(state, after, flight, cuts, countFault(faults, 'crashes'));
+      const nextNodes = withElement(nodes, index, crashedNode(node));
+      return stateWith(state, nextNodes, flight, cuts, countFault(faults, 'crashes'));
     }
     case 'loseDisk': {
       const { index } = instance.node(decision.node);
       const { up, running, operations, agenda, inputs } = nodeAt(state, index);
       if (up) return rejectDecision(decision, `${decision.node} is up`);
       const wiped = nodeState(up, running, operations, emptyDisk, agenda, inputs);
-      const after = withElement(nodes, index, wiped);
-      return stateWith(state, after, flight, cuts, countFault(faults, 'diskLosses'));
+      const nextNodes = withElement(nodes, index, wiped);
+      return stateWith(state, nextNodes, flight, cuts, countFault(faults, 'diskLosses'));
     }
     case 'cut': {
       const links = decision.links.map((pair) => linkOf(instance, pair));
-      const after = [...new Set([...cuts, ...links])].sort((a, b) => a - b);
-      return stateWith(state, nodes, flight, after, countFault(faults, 'partitions'));
+      const nextCuts = [...new Set([...cuts, ...links])].sort((a, b) => a - b);
+      return stateWith(state, nodes, flight, nextCuts, countFault(faults, 'partitions'));
     }
     case 'mend': {
       const healed = decision.links?.map((pair) => linkOf(instance, pair));
-      const after = healed === undefined ? [] : cuts.filter((link) => !healed.includes(link));
-      return stateWith(state, nodes, flight, after, faults);
+      const nextCuts = healed === undefined ? [] : cuts.filter((link) => !healed.includes(link));
+      return stateWith(state, nodes, flight, nextCuts, faults);
     }
   }
 }

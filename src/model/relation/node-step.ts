@@ -105,22 +105,24 @@ export function nodeStep(
 export function nextOperation(
   definition: NodeDefinition,
   node: NodeState,
-  process: number,
+  processIndex: number,
 ): EventObject | undefined {
-  const { demand, process: declared } = definition.processes[process] as ProcessDefinition;
-  return demand === undefined ? declared.operations?.[node.operations[process] ?? 0] : undefined;
+  const { demand, process: declared } = definition.processes[processIndex] as ProcessDefinition;
+  return demand === undefined
+    ? declared.operations?.[node.operations[processIndex] ?? 0]
+    : undefined;
 }
 
 /** The operations that a process can start next. */
 export function enabledOperations(
   definition: NodeDefinition,
   node: NodeState,
-  process: number,
+  processIndex: number,
 ): readonly EventObject[] {
-  const { address, demand } = definition.processes[process] as ProcessDefinition;
+  const { address, demand } = definition.processes[processIndex] as ProcessDefinition;
   if (demand !== undefined)
-    return possibleOperations(demand, address, node.operations[process] ?? 0);
-  const next = nextOperation(definition, node, process);
+    return possibleOperations(demand, address, node.operations[processIndex] ?? 0);
+  const next = nextOperation(definition, node, processIndex);
   return next === undefined ? [] : [next];
 }
 
@@ -148,12 +150,12 @@ function invoke(
   decision: Extract<ActingDecision, { readonly type: 'invoke' }>,
 ): NodeRun {
   const { process, operation, now, crashAfter } = decision;
-  const position = definition.processes.findIndex(({ address }) => address === process);
-  const operationCount = operationCountAfter(definition, node, position, decision);
+  const processIndex = definition.processes.findIndex(({ address }) => address === process);
+  const operationCount = operationCountAfter(definition, node, processIndex, decision);
   const { state } = requireRunning(node, process, decision);
-  if (definition.processes[position]?.stepper.handles(state, operation) !== true)
+  if (definition.processes[processIndex]?.stepper.handles(state, operation) !== true)
     return rejectDecision(decision, `${process} has no transition for it now`);
-  const operations = withElement(node.operations, position, operationCount);
+  const operations = withElement(node.operations, processIndex, operationCount);
   const invoking = nodeState(
     node.up,
     node.running,
@@ -171,19 +173,19 @@ function invoke(
 function operationCountAfter(
   definition: NodeDefinition,
   node: NodeState,
-  position: number,
+  processIndex: number,
   decision: Extract<ActingDecision, { readonly type: 'invoke' }>,
 ): number {
   const { process, operation } = decision;
-  const startedCount = node.operations[position] ?? 0;
-  const demand = definition.processes[position]?.demand;
+  const startedCount = node.operations[processIndex] ?? 0;
+  const demand = definition.processes[processIndex]?.demand;
   if (demand !== undefined) {
     const match = matchOperation(demand, process, startedCount, operation);
     if (match === undefined)
       return rejectDecision(decision, `the workload has no such operation for ${process} now`);
     return match === 'new' && demand.counts ? startedCount + 1 : startedCount;
   }
-  const next = position < 0 ? undefined : nextOperation(definition, node, position);
+  const next = processIndex < 0 ? undefined : nextOperation(definition, node, processIndex);
   if (next === undefined) return rejectDecision(decision, `${process} has no operation left`);
   if (next !== operation && canonical(next) !== canonical(operation))
     return rejectDecision(decision, `the next operation is ${next.type}`);

@@ -8,7 +8,7 @@ import type { State } from '../system/state.ts';
 import type { Decision } from './decision.ts';
 import * as relation from './relation.ts';
 
-/** The first state of the system: every node has started, in declared order. */
+/** Returns the initial state of the system, in which every node has started, in declared order. */
 export function initialState(
   instance: Instance,
   options: relation.StartOptions = {},

@@ -44,7 +44,7 @@ const crashDuringWriteFactor = 10;
 
 /** One walk. The caller evaluates properties and decides when to stop. */
 export class RandomWalk {
-  /** The decisions of the last step. If it threw an exception, they end with the one that did. */
+  /** The decisions of the last step. If that step threw an exception, the last entry is the decision that threw. */
   lastDecisions: readonly Decision[] = [];
   #state: State;
   readonly #instance: Instance;
@@ -57,7 +57,7 @@ export class RandomWalk {
   /** The node that took the last step, if it wrote a record or completed a write in it. */
   #lastWriter: number | undefined;
   /** The node to crash in the next step, as a targeted fault after its last step. */
-  #target: number | undefined;
+  #crashTarget: number | undefined;
   /** The node whose disk is stalled, and the step at which the stall ends. */
   #stalled = { node: '', until: 0 };
   #steps = 0;
@@ -81,7 +81,7 @@ export class RandomWalk {
   step(): WalkStep | undefined {
     const decisions: Decision[] = [];
     this.lastDecisions = decisions;
-    const first = this.#fault() ?? this.#progress() ?? this.#anyDecision();
+    const first = this.#drawFault() ?? this.#drawProgressDecision() ?? this.#fallbackDecision();
     if (first === undefined) return undefined;
     const effects: Executed[] = [];
     for (let next: Decision | undefined = first; next !== undefined; ) {
@@ -98,7 +98,7 @@ export class RandomWalk {
     this.#lastWriter = effects.some(isDiskEffect) ? node : undefined;
     this.#steps++;
     this.#network.advance();
-    if (node !== undefined) this.#react(node, effects);
+    if (node !== undefined) this.#scheduleTargetedFaults(node, effects);
     return { decisions, effects, state: this.#state };
   }
 
@@ -121,7 +121,7 @@ export class RandomWalk {
     return this.#instance.nodes.some((node) => this.#localsOf(node).operations.length > 0);
   }
 
-  #react(node: number, effects: readonly Executed[]): void {
+  #scheduleTargetedFaults(node: number, effects: readonly Executed[]): void {
     const random = this.#random;
     for (const effect of effects) {
       const trigger = triggerOf(effect);
@@ -131,7 +131,7 @@ export class RandomWalk {
       const reaction = this.#profile.reactionTo(trigger);
       if (reaction === undefined || random() >= this.#profile.reaction) continue;
       if (reaction === 'isolate') this.#network.freeze(node);
-      else if (reaction === 'crash') this.#target = node;
+      else if (reaction === 'crash') this.#crashTarget = node;
       else {
         const { id } = this.#instance.nodes[node] as NodeDefinition;
         this.#stalled = { node: id, until: this.#steps + integerBetween(10, 60, random) };
@@ -144,7 +144,7 @@ export class RandomWalk {
     let applied = decision;
     let step = apply(this.#instance, this.#state, decision, this.#options);
     const mayCrashWithin = isActing(decision) && step.points > 0;
-    if (mayCrashWithin && this.#crashes(this.#nodeOf(decision) as number, step.points)) {
+    if (mayCrashWithin && this.#shouldCrash(this.#nodeOf(decision) as number, step.points)) {
       applied = { ...decision, crashAfter: integerBetween(0, step.points - 1, this.#random) };
       step = apply(this.#instance, this.#state, applied, this.#options);
     }
@@ -158,35 +158,36 @@ export class RandomWalk {
     return this.#state.faults.crashes < scope.crashes && crashing?.includes(node) !== false;
   }
 
-  #crashes(node: number, factor: number): boolean {
+  #shouldCrash(node: number, factor: number): boolean {
     const probability = Math.max(this.#profile.crash, this.#options.minCrash ?? 0);
     return this.#mayCrash(node) && this.#random() < probability * factor;
   }
 
   /**
-   * Draws a fault, or none. Faults use probabilities instead of weights, or they would be most steps of an idle system.
+   * Draws a fault, or none. Faults are drawn by probability rather than by weight, because in an idle system weighted
+   * faults would make up most of the steps.
    */
-  #fault(): Decision | undefined {
+  #drawFault(): Decision | undefined {
     const { scope } = this.#options;
     const { faults, cuts } = this.#state;
     const random = this.#random;
-    const target = this.#target;
-    this.#target = undefined;
+    const target = this.#crashTarget;
+    this.#crashTarget = undefined;
     for (const { id: node, index } of this.#instance.nodes) {
       const { up, disk } = nodeAt(this.#state, index);
-      const isHit = (factor = 1): boolean => random() < this.#profile.diskFault * factor;
+      const drawsDiskFault = (factor = 1): boolean => random() < this.#profile.diskFault * factor;
       if (!up) {
-        if (faults.diskLosses < scope.diskLosses && disk.log.length > 0 && isHit(10))
+        if (faults.diskLosses < scope.diskLosses && disk.log.length > 0 && drawsDiskFault(10))
           return { type: 'loseDisk', node };
         continue;
       }
       const isWriting = disk.writes.length > 0;
-      if (isWriting && faults.lostForces < scope.lostForces && isHit())
+      if (isWriting && faults.lostForces < scope.lostForces && drawsDiskFault())
         return { type: 'loseForce', node };
-      if (isWriting && faults.failedWrites < scope.failedWrites && isHit())
+      if (isWriting && faults.failedWrites < scope.failedWrites && drawsDiskFault())
         return { type: 'failWrite', node };
       const factor = isWriting || this.#lastWriter === index ? crashDuringWriteFactor : 1;
-      if ((index === target && this.#mayCrash(index)) || this.#crashes(index, factor / 2))
+      if ((index === target && this.#mayCrash(index)) || this.#shouldCrash(index, factor / 2))
         return { type: 'crash', node };
     }
     const mayChangeLinks = cuts.length > 0 || faults.partitions < scope.partitions;
@@ -198,8 +199,8 @@ export class RandomWalk {
   }
 
   /** Draws a delivery or a local decision of a node, by weight. */
-  #progress(): Decision | undefined {
-    const candidates = this.#messages();
+  #drawProgressDecision(): Decision | undefined {
+    const candidates = this.#messageCandidates();
     const { scope, timing } = this.#options;
     const mayRestart = this.#state.faults.restarts < scope.restarts;
     const waiting: Decision[] = [];
@@ -228,14 +229,16 @@ export class RandomWalk {
     }
   }
 
-  #messages(): Candidate[] {
+  #messageCandidates(): Candidate[] {
     const { network, nodes } = this.#instance;
     const { scope, timing } = this.#options;
     const candidates: Candidate[] = [];
     const isSynchronous = timing === 'synchronous';
     const isOrdered = isQueue(network);
-    // A lost message must be dropped in a queue, or under synchronous timing: it would block the queue or every timer.
-    const drops = (this.#profile.drops || isOrdered || isSynchronous) && network.order !== 'set';
+    // On an ordered network or under synchronous timing, a lost message must be dropped explicitly: left in flight, it
+    // would block its queue or every timer.
+    const dropsLost =
+      (this.#profile.drops || isOrdered || isSynchronous) && network.order !== 'set';
     for (const lane of this.#state.flight)
       for (const link of lane)
         for (const envelope of isOrdered ? link.slice(0, 1) : toArray(link)) {
@@ -244,7 +247,7 @@ export class RandomWalk {
           const status = this.#network.statusOf(envelope, up);
           const isCutOff = isCut(this.#state, source, target);
           const mayDrop = isCutOff || !up || (scope.loss && mayBeLost(network, envelope));
-          if (status === 'lost' && drops && mayDrop) {
+          if (status === 'lost' && dropsLost && mayDrop) {
             const cause = isCutOff ? 'cut' : up ? 'loss' : 'down';
             const drop: Decision = { type: 'drop', from, to, message, cause };
             const decision = network.loses === 'any' ? { ...drop, position: 0 } : drop;
@@ -280,9 +283,11 @@ export class RandomWalk {
   }
 
   /** The fallback when only delayed messages or repairs are left. */
-  #anyDecision(): Decision | undefined {
+  #fallbackDecision(): Decision | undefined {
     const enabled = this.#enabled().filter(
-      (one) => one.type === 'mend' || (one.type === 'deliver' && one.duplicate === undefined),
+      (decision) =>
+        decision.type === 'mend' ||
+        (decision.type === 'deliver' && decision.duplicate === undefined),
     );
     return pick(enabled, this.#random);
   }

@@ -49,7 +49,7 @@ export interface Step {
 
 /** Options of {@link apply}. */
 export interface ApplyOptions {
-  /** The greatest number of equal messages in flight; further ones are not added. Default: no limit. */
+  /** The maximum number of equal messages in flight; further copies are discarded. Default: no limit. */
   readonly copies?: number;
   /** Computes the step of a node. A driver may cache steps. Default: {@link nodeStep}. */
   readonly step?: typeof nodeStep;
@@ -70,7 +70,7 @@ export interface StartOptions extends ApplyOptions {
   readonly now?: number;
 }
 
-/** The first state of the system: every node has started, in declared order. */
+/** Returns the initial state of the system, in which every node has started, in declared order. */
 export function initialState(instance: Instance, options: StartOptions = {}): Step {
   const { start = 0, restarts = Infinity, now = 0 } = options;
   const inputs = instance.starts[start];
@@ -98,10 +98,10 @@ export function initialState(instance: Instance, options: StartOptions = {}): St
   const observed = instance.observer?.initial;
   const records = instance.hasHistory ? { observed, history: emptyHistory } : { observed };
   const state = stateWith(records, nodes, emptyFlight(nodes.length), [], noFaults);
-  const [open] = openImmediateChoices(instance, state);
-  if (open !== undefined)
+  const [pendingChoice] = openImmediateChoices(instance, state);
+  if (pendingChoice !== undefined)
     throw new UserError(
-      `${open.process} has an immediate choice (${open.event.type}) in its first state; let it wait for an event first, or declare several starts`,
+      `${pendingChoice.process} has an immediate choice (${pendingChoice.event.type}) in its first state; let it wait for an event first, or declare several starts`,
     );
   return { state: withEffects(instance, state, effects, options), effects, points };
 }
@@ -173,12 +173,12 @@ export function isCut(
 }
 
 function validateImmediateChoiceFirst(instance: Instance, state: State, decision: Decision): void {
-  const open = openImmediateChoices(instance, state);
-  const [first] = open;
+  const pendingChoices = openImmediateChoices(instance, state);
+  const [first] = pendingChoices;
   if (first === undefined) return;
   const isImmediateChoice =
     decision.type === 'choose' &&
-    open.some(
+    pendingChoices.some(
       ({ process, event }) =>
         process === decision.process &&
         (event === decision.event || canonical(event) === canonical(decision.event)),
@@ -239,8 +239,8 @@ function withEffects(
     if (type === 'send') {
       const { envelope } = effect;
       sent?.push(envelope);
-      const times = sent?.filter((other) => sameEnvelope(other, envelope)).length ?? 1;
-      state.flight = addToFlight(state.flight, network, envelope, copies, times);
+      const copiesSent = sent?.filter((other) => sameEnvelope(other, envelope)).length ?? 1;
+      state.flight = addToFlight(state.flight, network, envelope, copies, copiesSent);
     } else if (type === 'mark') {
       if (observer !== undefined) state.observed = observer.on(state.observed, effect);
       if (state.history !== undefined) state.history = withMark(state.history, effect);

@@ -1,6 +1,7 @@
 /**
- * State keys: strings that are equal exactly if the states are equal. A key contains everything that later steps depend
- * on: values, contexts, history, the entry order of parallel states, timers, logs, messages, partitions and faults.
+ * State keys: strings that are equal if and only if the states are equal. A key contains everything that later steps
+ * depend on: state values, contexts, history, the entry order of parallel states, timers, logs, messages, partitions
+ * and faults.
  */
 import type { AnyMachineSnapshot, AnyStateNode } from 'xstate';
 import { Digest } from '../data/digest.ts';
@@ -24,8 +25,8 @@ function processKey(address: string, { snapshot, timers }: ProcessState): string
   const order =
     status === 'active' ? activeOrderKey(snapshot._nodes as readonly AnyStateNode[]) : '';
   const armed = timers.map((timer) => timerKey(timer)).join(';');
-  const shared = aliasingKey(comparedObjects({ snapshot, timers }));
-  return `${address}:${canonical(value)}${canonical(context, label)}${ended}${history}${order}[${armed}]${shared}`;
+  const aliasing = aliasingKey(comparedObjects({ snapshot, timers }));
+  return `${address}:${canonical(value)}${canonical(context, label)}${ended}${history}${order}[${armed}]${aliasing}`;
 }
 
 /** Encodes the states that each history state restores, regardless of their order. */
@@ -71,9 +72,9 @@ export function envelopeKey({ from, to, message }: Envelope): string {
 }
 
 /** The key of the fault counts. Lost forced writes and failed writes appear only if there are any, which is rare. */
-function faultsKey({ lostForces, failedWrites, ...others }: FaultCount): string {
+function faultsKey({ lostForces, failedWrites, ...otherCounts }: FaultCount): string {
   const storage = lostForces + failedWrites === 0 ? [] : [lostForces, failedWrites];
-  return [canonical(others), ...storage].join();
+  return [canonical(otherCounts), ...storage].join();
 }
 
 /** The key of the whole state. On unordered links the order of messages does not matter. */
@@ -88,7 +89,7 @@ export function stateKey(instance: Instance, state: State): string {
     }
   const delivered = state.delivered === undefined ? [] : [envelopeKey(state.delivered)];
   const { history } = state;
-  const seen = history === undefined ? [] : [canonical(history, 'the data of a mark')];
+  const historyKey = history === undefined ? [] : [canonical(history, 'the data of a mark')];
   return [
     ...state.nodes.map(nodeKey),
     flight.join('\n'),
@@ -96,7 +97,7 @@ export function stateKey(instance: Instance, state: State): string {
     faultsKey(state.faults),
     canonical(state.observed, 'the state of the observer'),
     ...delivered,
-    ...seen,
+    ...historyKey,
   ].join('\n\n');
 }
 

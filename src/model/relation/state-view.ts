@@ -137,7 +137,8 @@ export class StateView implements View {
 }
 
 /**
- * All messages in flight, as one array. It avoids `flat`, which is several times slower, since it runs for each state.
+ * Returns all messages in flight as one array. This runs for every state, so it avoids `flat`, which is several times
+ * slower.
  */
 function messagesOf(flight: InFlightMessages): readonly Envelope[] {
   const messages: Envelope[] = [];
@@ -158,9 +159,9 @@ export function frozenNode(node: NodeState): NodeState {
 /** Like {@link frozenNode}, and rejects fields that the state's key would omit. */
 export function comparableNode(node: NodeState): NodeState {
   for (const { address, state } of node.running)
-    deepFreeze(state.snapshot.context, (found) => {
+    deepFreeze(state.snapshot.context, (object) => {
       try {
-        rejectHiddenFields(found);
+        rejectHiddenFields(object);
       } catch (error) {
         throw isUserError(error)
           ? new UserError(`the context of ${address}: ${error.message}`)

@@ -45,10 +45,11 @@ export interface LocalDecisions {
 }
 
 /**
- * The timers that can fire under synchronous timing when no other step is enabled: ordinary timers, and failure
- * detector timeouts whose peer has failed. If none of them has an effect and no operation can start, the system would
- * stall forever. In that case the other timeouts can fire too, such as one that waits for a lost message, except those
- * that a heartbeat keeps resetting.
+ * Returns the timers that can fire under synchronous timing when no other step is enabled: ordinary timers, and failure
+ * detector timeouts whose peer has failed.
+ *
+ * If none of these has an effect and no operation can start, the system would stall forever. The remaining timeouts,
+ * such as one that waits for a lost message, can then fire too, unless a heartbeat keeps resetting them.
  */
 export function dueExpirations(
   instance: Instance,
@@ -62,22 +63,25 @@ export function dueExpirations(
       isDue: isDue(state, node, suspects),
     })),
   );
-  const isQuiet =
+  const wouldStall =
     locals.every(({ operations }) => operations.length === 0) &&
-    !armed.some((one) => one.isDue && hasEffect(instance, state, one.node, one.decision));
-  const due = armed.filter((one) => one.isDue);
-  if (!isQuiet) return due.map(({ decision }) => decision);
-  const renewed = new Set(
+    !armed.some((timer) => timer.isDue && hasEffect(instance, state, timer.node, timer.decision));
+  const due = armed.filter((timer) => timer.isDue);
+  if (!wouldStall) return due.map(({ decision }) => decision);
+  const resetTimers = new Set(
     due.flatMap(({ node, decision }) => timersResetBy(instance, state, node, decision)),
   );
-  const others = armed.filter(
+  const remainingTimeouts = armed.filter(
     ({ isDue: isTimerDue, decision }) =>
-      !isTimerDue && !renewed.has(`${decision.process}|${decision.timer}`),
+      !isTimerDue && !resetTimers.has(`${decision.process}|${decision.timer}`),
   );
-  return [...due, ...others].map(({ decision }) => decision);
+  return [...due, ...remainingTimeouts].map(({ decision }) => decision);
 }
 
-/** The timers that are reset at other nodes by the messages, such as heartbeats, that firing this timer sends. */
+/**
+ * Returns the timers that firing this timer resets at other nodes, through the messages that it sends (such as
+ * heartbeats).
+ */
 function timersResetBy(
   instance: Instance,
   state: State,
@@ -105,8 +109,8 @@ function deliveriesOf(
     const receiver = nodeAt(state, target);
     if (!receiver.up || isNodeBlocked(receiver) || isCut(state, source, target)) return [];
     const delivery = { type: 'deliver', from, to, message } as const;
-    return decisionOutcomes(instance, target, receiver, delivery).map((one) => ({
-      ...one,
+    return decisionOutcomes(instance, target, receiver, delivery).map((outcome) => ({
+      ...outcome,
       receiver,
     }));
   });

@@ -1,4 +1,4 @@
-/** Makes a misspelt process, such as `processes.bnak`, throw instead of being undefined. */
+/** Makes reading a misspelt process name, such as `processes.bnak`, throw instead of returning undefined. */
 import { suggestion, UserError } from '../data/errors.ts';
 import { specificationOf } from '../data/parameters.ts';
 import type { Instance } from '../system/instance.ts';
@@ -40,10 +40,13 @@ export function unknownProcessTrap(instance: Instance): object {
 function rejectUnknownProcess({ system, nodes }: Instance, name: string): void {
   const addresses = nodes.flatMap(({ processes }) => processes.map(({ address }) => address));
   const [id = ''] = name.split('/');
-  const family = (one: string): string => one.replace(/\d+$/, '#');
-  const isReplica = addresses.some((one) => one !== family(one) && family(one) === family(name));
-  const isInstance = nodes.find((node) => node.id === id)?.families.size ?? 0;
-  if (isReplica || isInstance > 0 || possibleNodes(system).has(id)) return;
+  const replicaPattern = (address: string): string => address.replace(/\d+$/, '#');
+  const isReplica = addresses.some(
+    (address) =>
+      address !== replicaPattern(address) && replicaPattern(address) === replicaPattern(name),
+  );
+  const familyCount = nodes.find((node) => node.id === id)?.families.size ?? 0;
+  if (isReplica || familyCount > 0 || possibleNodes(system).has(id)) return;
   throw new UserError(
     `a predicate reads the process "${name}", which "${system.name}" does not have${suggestion(name, addresses)}`,
   );
@@ -68,17 +71,19 @@ function possibleNodes(system: AnySystem): ReadonlySet<string> {
         : typeof defaultValue === 'number'
           ? [...new Set([defaultValue, min, Math.min(max ?? 9, 9)])]
           : (oneOf ?? [defaultValue]);
-    const all = values.flatMap((value) => combinations.map((one) => ({ ...one, [name]: value })));
-    combinations = all.slice(0, maxCombinations);
+    const extended = values.flatMap((value) =>
+      combinations.map((combination) => ({ ...combination, [name]: value })),
+    );
+    combinations = extended.slice(0, maxCombinations);
   }
-  const found = new Set<string>();
+  const nodeIds = new Set<string>();
   for (const parameters of combinations)
     try {
-      for (const id of Object.keys(system.nodes(parameters as never))) found.add(id);
+      for (const id of Object.keys(system.nodes(parameters as never))) nodeIds.add(id);
     } catch {
       // Some combinations of parameters are invalid.
     }
-  ids = found;
+  ids = nodeIds;
   possibleNodeCache.set(system, ids);
   return ids;
 }

@@ -126,22 +126,22 @@ export function haveSameViews(a: NodeState['running'], b: NodeState['running']):
   if (a === b) return true;
   if (a.length !== b.length) return false;
   for (let index = 0; index < a.length; index++) {
-    const one = a[index] as RunningProcess;
-    const other = b[index] as RunningProcess;
-    if (one === other) continue;
-    const { context, value } = one.state.snapshot;
-    const { snapshot } = other.state;
-    if (context !== snapshot.context || value !== snapshot.value || one.address !== other.address)
+    const left = a[index] as RunningProcess;
+    const right = b[index] as RunningProcess;
+    if (left === right) continue;
+    const { context, value } = left.state.snapshot;
+    const { snapshot } = right.state;
+    if (context !== snapshot.context || value !== snapshot.value || left.address !== right.address)
       return false;
   }
   return true;
 }
 
 function joinViews(nodes: readonly NodeViews[]): readonly ProcessView[] {
-  const all: ProcessView[] = [];
-  for (const { declared } of nodes) for (const view of declared) all.push(view);
-  for (const { instances } of nodes) for (const view of instances) all.push(view);
-  return all;
+  const views: ProcessView[] = [];
+  for (const { declared } of nodes) for (const view of declared) views.push(view);
+  for (const { instances } of nodes) for (const view of instances) views.push(view);
+  return views;
 }
 
 function newNodeViews(definition: NodeDefinition, node: NodeState): NodeViews {

@@ -7,15 +7,15 @@ import type { RoutedEnvelope } from '../node/node.ts';
 import type { WalkProfile } from './walk-profile.ts';
 
 /** A late message is delayed by at most this number of steps. */
-const maxDelay = 120;
+const maxDelaySteps = 120;
 /** The maximum number of steps for which links stay frozen. */
-const maxPhase = 80;
+const maxPhaseSteps = 80;
 const never = Number.POSITIVE_INFINITY;
 
 export class WalkNetwork {
   readonly #profile: WalkProfile;
   readonly #random: Random;
-  readonly #nodes: number;
+  readonly #nodeCount: number;
   /** The step from which each message can be delivered. */
   readonly #dueAt = new Map<RoutedEnvelope, number>();
   #step = 0;
@@ -24,15 +24,15 @@ export class WalkNetwork {
   #dropsFrozen = false;
   #phaseEnd = 0;
 
-  constructor(profile: WalkProfile, nodes: number, random: Random) {
+  constructor(profile: WalkProfile, nodeCount: number, random: Random) {
     this.#profile = profile;
-    this.#nodes = nodes;
+    this.#nodeCount = nodeCount;
     this.#random = random;
   }
 
   /**
-   * Whether a message is deliverable now, delayed or lost. It is usually lost if its target is down when it is first
-   * seen.
+   * Whether a message is deliverable now, delayed or lost. A message is usually lost if its target is down when the
+   * walk first sees the message.
    */
   statusOf(envelope: RoutedEnvelope, isTargetUp: boolean): 'due' | 'delayed' | 'lost' {
     const isFrozen = this.#isFrozen?.(envelope.source, envelope.target) === true;
@@ -70,7 +70,7 @@ export class WalkNetwork {
   advance(): void {
     if (++this.#step >= this.#phaseEnd) this.#isFrozen = undefined;
     if (this.#random() < this.#profile.newPhase)
-      this.freeze(integerBetween(0, this.#nodes - 1, this.#random));
+      this.freeze(integerBetween(0, this.#nodeCount - 1, this.#random));
   }
 
   /**
@@ -86,14 +86,14 @@ export class WalkNetwork {
   }
 
   #delayedStep(): number {
-    return this.#step + integerBetween(1, maxDelay, this.#random);
+    return this.#step + integerBetween(1, maxDelaySteps, this.#random);
   }
 
   /** Starts a phase in which some links of the node are frozen. */
   freeze(node: number): void {
     const random = this.#random;
-    const other = integerBetween(0, this.#nodes - 1, random);
-    const isInside = (index: number): boolean => index === node || index === other;
+    const secondNode = integerBetween(0, this.#nodeCount - 1, random);
+    const isInside = (index: number): boolean => index === node || index === secondNode;
     const isolated = (source: number, target: number) => source === node || target === node;
     const split = (source: number, target: number) => isInside(source) !== isInside(target);
     this.#isFrozen = pick<(source: number, target: number) => boolean>(
@@ -109,6 +109,6 @@ export class WalkNetwork {
       random,
     );
     this.#dropsFrozen = random() < 0.6;
-    this.#phaseEnd = this.#step + integerBetween(10, maxPhase, random);
+    this.#phaseEnd = this.#step + integerBetween(10, maxPhaseSteps, random);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * The bias of one random walk. With the same weights in every walk, rare orders of events stay rare, so each walk
- * draws its own and leaves out most kinds of faults (swarm testing: Groce and others 2012).
+ * The bias of one random walk. If every walk used the same weights, rare orders of events would stay rare. So each walk
+ * draws its own weights and disables most kinds of faults (swarm testing, Groce et al. 2012).
  */
 import { pick, type Random } from '../data/random-choice.ts';
 

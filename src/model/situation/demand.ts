@@ -22,8 +22,8 @@ export interface Demand {
   /** Whether an operation may be retried at any time. */
   readonly again: boolean;
   /**
-   * Whether the number of started operations matters. If not, it is not counted, so that an unbounded workload still
-   * has finitely many states.
+   * Whether started operations are counted. They are counted only if the count matters, so that an unbounded workload
+   * can still have finitely many states.
    */
   readonly counts: boolean;
 }
@@ -40,8 +40,8 @@ export function demandOf(
 }
 
 /** The serial id of an operation, such as `client#3`. */
-export function serialOf(process: Address, number: number): string {
-  return `${process}#${number}`;
+export function serialOf(process: Address, serialNumber: number): string {
+  return `${process}#${serialNumber}`;
 }
 
 /** The name of a key, such as `k17`. */
@@ -56,17 +56,19 @@ export function matchOperation(
   startedCount: number,
   operation: EventObject,
 ): 'new' | 'again' | undefined {
-  const isNew = startedCount < (demand.atMost ?? Number.POSITIVE_INFINITY);
+  const mayStartNew = startedCount < (demand.atMost ?? Number.POSITIVE_INFINITY);
   if (
-    isNew &&
+    mayStartNew &&
     demand.anyOf.some((pattern) => matches(pattern, process, startedCount + 1, operation))
   )
     return 'new';
   if (!demand.again) return undefined;
-  const number = serialNumberOf(demand, process, operation);
-  if (number === undefined || number > startedCount) return undefined;
-  const isKnown = demand.anyOf.some((pattern) => matches(pattern, process, number, operation));
-  return isKnown ? 'again' : undefined;
+  const serialNumber = serialNumberOf(demand, process, operation);
+  if (serialNumber === undefined || serialNumber > startedCount) return undefined;
+  const isRetry = demand.anyOf.some((pattern) =>
+    matches(pattern, process, serialNumber, operation),
+  );
+  return isRetry ? 'again' : undefined;
 }
 
 /** The serial number of the operation, if it has one. */
@@ -79,25 +81,30 @@ function serialNumberOf(
     for (const [name, { kind }] of Object.entries(fields)) {
       const value = (operation as Readonly<Record<string, unknown>>)[name];
       if (kind !== 'serial' || typeof value !== 'string') continue;
-      const number = Number(value.slice(process.length + 1));
-      if (Number.isSafeInteger(number) && number >= 1 && value === serialOf(process, number))
-        return number;
+      const serialNumber = Number(value.slice(process.length + 1));
+      if (
+        Number.isSafeInteger(serialNumber) &&
+        serialNumber >= 1 &&
+        value === serialOf(process, serialNumber)
+      )
+        return serialNumber;
     }
   return undefined;
 }
 
 function matches(
-  { operation: model, fields }: OperationPattern,
+  { operation: template, fields }: OperationPattern,
   process: Address,
-  number: number,
+  serialNumber: number,
   operation: EventObject,
 ): boolean {
-  if (model.type !== operation.type) return false;
+  if (template.type !== operation.type) return false;
   const actual = operation as Readonly<Record<string, unknown>>;
-  const expected = model as Readonly<Record<string, unknown>>;
+  const expected = template as Readonly<Record<string, unknown>>;
   for (const name of Object.keys(fields)) {
     const distribution = fields[name] as FieldDistribution;
-    if (!(name in actual) || !isPossible(distribution, process, number, actual[name])) return false;
+    if (!(name in actual) || !isPossible(distribution, process, serialNumber, actual[name]))
+      return false;
   }
   for (const name of Object.keys(expected))
     if (!(name in fields) && !(name in actual && isDeepEqual(expected[name], actual[name])))
@@ -108,14 +115,14 @@ function matches(
 function isPossible(
   distribution: FieldDistribution,
   process: Address,
-  number: number,
+  serialNumber: number,
   value: unknown,
 ): boolean {
   switch (distribution.kind) {
     case 'serial':
-      return value === serialOf(process, number);
+      return value === serialOf(process, serialNumber);
     case 'values':
-      return distribution.values.some((one) => isDeepEqual(one, value));
+      return distribution.values.some((candidate) => isDeepEqual(candidate, value));
     default: {
       const { prefix = 'k', keys } = distribution;
       if (typeof value !== 'string' || !value.startsWith(prefix)) return false;
@@ -127,10 +134,10 @@ function isPossible(
   }
 }
 
-function isDeepEqual(one: unknown, other: unknown): boolean {
-  if (one === other) return true;
-  if (typeof one !== 'object' || typeof other !== 'object') return false;
-  return canonical(one) === canonical(other);
+function isDeepEqual(left: unknown, right: unknown): boolean {
+  if (left === right) return true;
+  if (typeof left !== 'object' || typeof right !== 'object') return false;
+  return canonical(left) === canonical(right);
 }
 
 /** Limit on the operations that are possible in one state. */
@@ -143,9 +150,9 @@ export function possibleOperations(
   startedCount: number,
 ): readonly EventObject[] {
   const possible = new Map<string, EventObject>();
-  const add = (number: number): void => {
+  const add = (serialNumber: number): void => {
     for (const pattern of demand.anyOf)
-      for (const operation of instancesOf(pattern, process, number)) {
+      for (const operation of instancesOf(pattern, process, serialNumber)) {
         possible.set(canonical(operation), operation);
         if (possible.size > maxOperations)
           throw new UserError(
@@ -154,14 +161,15 @@ export function possibleOperations(
       }
   };
   if (startedCount < (demand.atMost ?? Number.POSITIVE_INFINITY)) add(startedCount + 1);
-  if (demand.again) for (let number = 1; number <= startedCount; number++) add(number);
+  if (demand.again)
+    for (let serialNumber = 1; serialNumber <= startedCount; serialNumber++) add(serialNumber);
   return [...possible.values()];
 }
 
 function* instancesOf(
   { operation, fields }: OperationPattern,
   process: Address,
-  number: number,
+  serialNumber: number,
 ): Generator<EventObject> {
   const names = Object.keys(fields);
   const fill = function* (from: number, filled: EventObject): Generator<EventObject> {
@@ -170,7 +178,7 @@ function* instancesOf(
       yield filled;
       return;
     }
-    for (const value of valuesOf(fields[name] as FieldDistribution, process, number))
+    for (const value of valuesOf(fields[name] as FieldDistribution, process, serialNumber))
       yield* fill(from + 1, { ...filled, [name]: value } as EventObject);
   };
   yield* fill(0, operation);
@@ -179,9 +187,9 @@ function* instancesOf(
 function* valuesOf(
   distribution: FieldDistribution,
   process: Address,
-  number: number,
+  serialNumber: number,
 ): Generator<unknown> {
-  if (distribution.kind === 'serial') yield serialOf(process, number);
+  if (distribution.kind === 'serial') yield serialOf(process, serialNumber);
   else if (distribution.kind === 'values') yield* distribution.values;
   else for (let rank = 1; rank <= distribution.keys; rank++) yield keyName(distribution, rank);
 }

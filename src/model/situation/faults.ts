@@ -10,7 +10,7 @@ export interface CrashPoint {
   readonly moment: 'before' | 'after';
   /** Counted from 1, among the node's messages and records with this name. */
   readonly nth: number;
-  /** A crash point that is identified by the name of a message or record. */
+  /** The name of the message or record that identifies the crash point. */
   readonly message?: string;
   /** Instead of a name: any sent message, received message, written record, or decision of the node. */
   readonly any?: 'send' | 'receive' | 'write' | 'decision';

@@ -79,17 +79,17 @@ export function regionalDistribution(
   const row = regions.indexOf(regionOf(latency, from));
   const column = regions.indexOf(regionOf(latency, to));
   const lookUp = (table: RegionTable['meanMs']): number => table[row]?.[column] ?? 0;
-  const mean = lookUp(meanMs) / 2;
+  const oneWayMeanMs = lookUp(meanMs) / 2;
   const offsetMs = lookUp(minMs) / 2;
-  const excessMs = mean - offsetMs;
-  if (!latency.scatter || excessMs <= 0) return { kind: 'constant', ms: mean };
+  const excessMs = oneWayMeanMs - offsetMs;
+  if (!latency.scatter || excessMs <= 0) return { kind: 'constant', ms: oneWayMeanMs };
   // Fit a log-normal distribution to the latency above the offset, by the method of moments. The measured variance is
   // the sum over both directions.
-  const spread = 1 + (lookUp(deviationMs) / Math.SQRT2 / excessMs) ** 2;
+  const varianceFactor = 1 + (lookUp(deviationMs) / Math.SQRT2 / excessMs) ** 2;
   return {
     kind: 'logNormal',
-    medianMs: excessMs / Math.sqrt(spread),
-    sigma: Math.sqrt(Math.log(spread)),
+    medianMs: excessMs / Math.sqrt(varianceFactor),
+    sigma: Math.sqrt(Math.log(varianceFactor)),
     offsetMs,
   };
 }

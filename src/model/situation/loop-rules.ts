@@ -103,10 +103,14 @@ function operationMixOf(
       `${label} has no mix, and ${process} declares no operations; name one, such as "mix":[{"operation":{"type":"READ"}}]`,
     );
   const entries: readonly MixedOperation[] = mix ?? declared.map((operation) => ({ operation }));
-  // A declared operation has the id of one call. If that id were reused, a service would treat the call as a duplicate.
-  const isUnnamed = (operation: MixedOperation['operation']): boolean =>
+  // A declared operation carries the id of a single call, so generated operations need fresh ids: a service would treat
+  // a reused id as a duplicate.
+  const needsSerialCallId = (operation: MixedOperation['operation']): boolean =>
     (mix === undefined || !('call' in operation)) &&
-    declared.some((one) => one.type === operation.type && callOf(one) !== undefined);
+    declared.some(
+      (declaredOperation) =>
+        declaredOperation.type === operation.type && callOf(declaredOperation) !== undefined,
+    );
   const resolved: ResolvedOperation[] = [];
   for (const { operation, weight = 1, fields: operationFields = {} } of entries) {
     const { type } = operation;
@@ -114,10 +118,14 @@ function operationMixOf(
       throw new UserError(
         `${label} sends ${process} the operation ${JSON.stringify(type)}, which it does not declare${suggestion(type, types)}`,
       );
-    const all = { ...(isUnnamed(operation) && serialCalls), ...fields, ...operationFields };
-    for (const [field, distribution] of Object.entries(all))
+    const mergedFields = {
+      ...(needsSerialCallId(operation) && serialCalls),
+      ...fields,
+      ...operationFields,
+    };
+    for (const [field, distribution] of Object.entries(mergedFields))
       validateField(distribution, `${label}: field ${field} of ${type}`);
-    if (weight > 0) resolved.push({ operation, weight, fields: all });
+    if (weight > 0) resolved.push({ operation, weight, fields: mergedFields });
   }
   if (resolved.length === 0)
     throw new UserError(
@@ -166,7 +174,7 @@ function validateField(field: FieldDistribution, label: string): void {
   if (values.length === 0)
     throw new UserError(`${label}: values must be a list of at least one value`);
   if (weights === undefined) return;
-  if (weights.length !== values.length || weights.every((one) => one === 0))
+  if (weights.length !== values.length || weights.every((weight) => weight === 0))
     throw new UserError(
       `${label}: weights are ${JSON.stringify(weights)}; they must be ${values.length} numbers, zero or more and not all zero, one for each value`,
     );

@@ -129,8 +129,8 @@ export type Loop = ClosedLoop | OpenLoop;
 export type Loops = readonly Loop[];
 
 /**
- * The unique id of an operation: its string field `call`, if it has one. A client can have several such operations
- * pending; the marks `returned` and `failed` name the one that ends.
+ * Returns the unique id of an operation: its string field `call`, if it has one. A client can have several operations
+ * with ids pending at once; the marks `returned` and `failed` carry the id of the operation that ends.
  */
 export function callOf(data: unknown): string | undefined {
   if (typeof data !== 'object' || data === null || !('call' in data)) return undefined;

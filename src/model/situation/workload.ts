@@ -1,8 +1,8 @@
 /**
- * Workloads: the operations of a run, instead of those that the processes declare. A workload is a list of
- * operations, or loops that generate them. A list replaces the declared operations in the instance. Loops add a
- * {@link Demand}: the set of operations that they can generate. So the relation, replay and the checker do not need
- * the distributions and times of a workload.
+ * Workloads: operations for a run that replace those the processes declare. A workload is either a list of operations
+ * or loops that generate them. A list replaces the declared operations in the instance. Loops add a {@link Demand}, the
+ * set of operations that they can generate, so the transition relation, replay and the checker need no distributions or
+ * times.
  */
 
 import { suggestion, UserError } from '../data/errors.ts';
@@ -61,8 +61,8 @@ function withDemands(instance: Instance, demands: ReadonlyMap<Address, Demand>):
 /** The set of operations that each client can start, combined from all of its loops. */
 function demandsOf(instance: Instance, loops: Loops): ReadonlyMap<Address, Demand> {
   const byProcess = new Map<Address, ClientLoop[]>();
-  for (const one of clientLoops(instance, loops))
-    byProcess.set(one.process, [...(byProcess.get(one.process) ?? []), one]);
+  for (const clientLoop of clientLoops(instance, loops))
+    byProcess.set(clientLoop.process, [...(byProcess.get(clientLoop.process) ?? []), clientLoop]);
   const demands = new Map<Address, Demand>();
   for (const [process, processLoops] of byProcess) {
     const patterns = processLoops.flatMap(({ mix }) =>
@@ -139,7 +139,7 @@ function validateOperation(
     );
   // Only the type must be declared; a workload can have other fields.
   if (!client.types.includes(operation.type)) {
-    const declaredKeys = client.declared.map((one) => canonical(one));
+    const declaredKeys = client.declared.map((declared) => canonical(declared));
     throw new UserError(
       `${label} is ${canonical(operation)}, which ${process} does not declare; it declares ${(declaredKeys.length > 0 ? declaredKeys : client.types).join(', ')}`,
     );
@@ -152,20 +152,20 @@ function validateOperation(
 
 /** Throws if the arrival times of a process's operations decrease, since it starts them in order. */
 function rejectUnsorted(workload: Workload): void {
-  const last = new Map<Address, PlannedOperation>();
+  const lastByProcess = new Map<Address, PlannedOperation>();
   for (const [index, planned] of workload.entries()) {
     const { process, operation, atMs } = planned;
-    const before = last.get(process);
-    last.set(process, planned);
-    if (before === undefined) continue;
+    const previous = lastByProcess.get(process);
+    lastByProcess.set(process, planned);
+    if (previous === undefined) continue;
     const label = `operation ${index + 1} (${operation.type} of ${process})`;
-    if ((before.atMs === undefined) !== (atMs === undefined))
+    if ((previous.atMs === undefined) !== (atMs === undefined))
       throw new UserError(
         `${label} ${atMs === undefined ? 'has no' : 'has an'} atMs, unlike the one before it; give it to all operations of a process or to none`,
       );
-    if (atMs !== undefined && before.atMs !== undefined && atMs < before.atMs)
+    if (atMs !== undefined && previous.atMs !== undefined && atMs < previous.atMs)
       throw new UserError(
-        `${label} arrives at ${atMs} ms, before the previous operation of ${process} (${before.atMs} ms); sort them by time`,
+        `${label} arrives at ${atMs} ms, before the previous operation of ${process} (${previous.atMs} ms); sort them by time`,
       );
   }
 }

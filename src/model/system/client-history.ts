@@ -1,8 +1,8 @@
 /**
  * The client history: the invocations that processes marked as `invoked`, and the responses marked as `returned`. It
- * keeps no times, only the order that linearizability needs: which call returned before which other was invoked. It is
- * part of the state only if a property needs it, and it distinguishes two paths to the same state only if they differ
- * in that order.
+ * stores no times, only the order that linearizability needs: which calls had returned before each call was invoked.
+ * The history is part of the state only if a property needs it, and it distinguishes two paths to the same state only
+ * if they differ in that order.
  *
  * The representation is that of Stateright's LinearizabilityTester (stateright/stateright,
  * semantics/linearizability.rs), so that state counts match its published ones.
@@ -27,7 +27,7 @@ export interface ReturnedCall extends OpenCall {
   readonly answer: unknown;
 }
 
-/** The calls of one process, which makes one at a time. */
+/** The calls of one process. A process makes one call at a time. */
 export interface ProcessCalls {
   /** The completed calls, in order of invocation. */
   readonly returned: readonly ReturnedCall[];
@@ -59,13 +59,13 @@ export function withMark(
   if (!isHistoryMark(name)) return history;
   // Concurrent operations of a client have call ids. Each id counts as a separate client with one call, so only
   // real-time order constrains them.
-  const call = callOf(data);
-  const client = call ?? process;
+  const callId = callOf(data);
+  const client = callId ?? process;
   const existing = history[client];
   // All attempts of a call form one operation, from the first attempt to the first response. As a separate operation, a
   // retry would have to take effect again.
   if (
-    call !== undefined &&
+    callId !== undefined &&
     existing !== undefined &&
     (name === 'invoked' || existing.open === null)
   )
@@ -150,9 +150,9 @@ export function timedCalls(history: ClientHistory): readonly TimedCall[] {
     }
     returnedCounts.set(process, Math.max(count, returnedCounts.get(process) ?? 0));
   };
-  for (const one of calls) {
-    for (const process of processes) returnUpTo(process, one.made.after[process] ?? 0);
-    one.invoked = time++;
+  for (const entry of calls) {
+    for (const process of processes) returnUpTo(process, entry.made.after[process] ?? 0);
+    entry.invoked = time++;
   }
   for (const process of processes) returnUpTo(process, returnedByProcess.get(process)?.length ?? 0);
   return calls.map(({ process, made, invoked, returned }) => ({

@@ -13,11 +13,11 @@ export function configurationsOf(
 ): readonly Parameters[] {
   // Apply the variations from last to first, because each one overrides those that it is based on.
   return variations.reduceRight<readonly Parameters[]>(
-    (chosen, { parameters, configurations }) =>
-      chosen.flatMap((overrides) =>
-        (configurations?.(overrides) ?? [{}]).map((one) => ({
+    (parameterSets, { parameters, configurations }) =>
+      parameterSets.flatMap((overrides) =>
+        (configurations?.(overrides) ?? [{}]).map((configuration) => ({
           ...parameters,
-          ...one,
+          ...configuration,
           ...overrides,
         })),
       ),

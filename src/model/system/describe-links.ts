@@ -17,8 +17,8 @@ export function describeLinks(links: Links): string {
   );
 }
 
-function groupLinks(first: string, second: string, links: Links): readonly string[] {
+function groupLinks(prefix: string, connector: string, links: Links): readonly string[] {
   const partners = new Map<string, string[]>();
   for (const [a, b] of links) partners.set(a, [...(partners.get(a) ?? []), b]);
-  return [...partners].map(([a, others]) => `${first} ${a} ${second} ${joinWithAnd(others)}`);
+  return [...partners].map(([a, targets]) => `${prefix} ${a} ${connector} ${joinWithAnd(targets)}`);
 }

@@ -1,4 +1,4 @@
-/** An instance: a system with its parameters filled in, its machines checked, its addresses known. */
+/** An instance: a system with its parameters filled in, its machines validated and its addresses resolved. */
 
 import { closestName, suggestion, UserError } from '../data/errors.ts';
 import { type ParameterValue, parameterValues } from '../data/parameters.ts';
@@ -121,7 +121,7 @@ export function instantiate(
       );
     const hosted: readonly (readonly [string, Process])[] =
       entry.kind === 'process' ? [[id, entry]] : Object.entries(entry.processes);
-    const define = (address: Address, local: string, process: Process): ProcessDefinition => {
+    const define = (address: Address, localName: string, process: Process): ProcessDefinition => {
       let configured = process;
       for (const variation of variations) configured = applyVariation(configured, variation);
       configured = withPureRecovery(configured, address);
@@ -129,13 +129,13 @@ export function instantiate(
       validateProcessOptions(configured, address, ids);
       return {
         address: intern(address),
-        name: local,
+        name: localName,
         process: configured,
         stepper: createStepper(configured, address),
       };
     };
-    const processes = Array.from(hosted, ([local, process]) =>
-      define(entry.kind === 'process' ? id : `${id}/${local}`, local, process),
+    const processes = Array.from(hosted, ([localName, process]) =>
+      define(entry.kind === 'process' ? id : `${id}/${localName}`, localName, process),
     );
     const families = new Map<string, ProcessDefinition>();
     if (entry.kind === 'node')
@@ -271,20 +271,24 @@ function rejectUnknownMachines(
  * that another process handles is accepted, since processes may share a list.
  */
 function rejectMisspeltEvents(nodes: readonly NodeDefinition[]): void {
-  const all = nodes.flatMap(({ processes, families }) => [...processes, ...families.values()]);
-  for (const { address, process } of all) {
+  const definitions = nodes.flatMap(({ processes, families }) => [
+    ...processes,
+    ...families.values(),
+  ]);
+  for (const { address, process } of definitions) {
     const { machine, choices = [], operations = [] } = process;
     const declaredEvents = [
       ...choices.map(({ event }) => ['choice', event.type] as const),
       ...operations.map(({ type }) => ['operation', type] as const),
     ];
     for (const [kind, type] of declaredEvents) {
-      if (all.some((one) => handlesEvent(one.process.machine, type))) continue;
+      if (definitions.some((definition) => handlesEvent(definition.process.machine, type)))
+        continue;
       // The name of another choice or operation is not a likely correction.
-      const others = userEvents(machine).filter(
-        (name) => !declaredEvents.some(([, one]) => one === name),
+      const candidates = userEvents(machine).filter(
+        (name) => !declaredEvents.some(([, declaredType]) => declaredType === name),
       );
-      const closest = closestName(type, others);
+      const closest = closestName(type, candidates);
       if (closest !== undefined)
         throw new UserError(
           `${address}: the ${kind} ${type} is not an event that machine "${machine.id}" handles; did you mean "${closest}"?`,

@@ -1,4 +1,6 @@
-/** Lemmas: further invariants of a system, which only the parameter `lemmas` adds to its properties. */
+/**
+ * Lemmas: auxiliary invariants of a system. They are added to its properties only if the parameter `lemmas` is true.
+ */
 import { UserError } from '../data/errors.ts';
 import { formatValue } from '../data/fields.ts';
 import type { Property } from './property.ts';
@@ -12,12 +14,12 @@ export function lemmaSwitch(
   provided: Parameters,
 ): { readonly others: Parameters; readonly isOn: boolean } {
   if (lemmas === undefined) return { others: provided, isOn: false };
-  const { lemmas: value = false, ...others } = provided;
+  const { lemmas: value = false, ...otherParameters } = provided;
   if (![true, false, 'true', 'false'].includes(value as boolean))
     throw new UserError(
       `parameter lemmas of "${name}" is ${formatValue(value)}; it must be true or false`,
     );
-  return { others, isOn: String(value) === 'true' };
+  return { others: otherParameters, isOn: String(value) === 'true' };
 }
 
 /** The properties of the system, followed by its lemmas. */

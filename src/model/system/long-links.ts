@@ -1,8 +1,8 @@
 /**
- * A persistent data structure for unordered links with many messages in flight. Copying such a link for each send or
- * delivery would take linear time. So its versions share one array, in which each message has the range of versions
- * that contain it. Only the newest version updates it in place; an older one is copied first. Disks do the same
- * (storage.ts).
+ * A persistent data structure for unordered links with many messages in flight, where copying the link for each send or
+ * delivery would take linear time. All versions of a link share one array, in which each message records the range of
+ * versions that contain it. Only the newest version updates the array in place; an older version is copied first. Disks
+ * use the same technique (storage.ts).
  */
 import type { Envelope, RoutedEnvelope } from '../node/node.ts';
 
@@ -48,7 +48,7 @@ export function withMessage(link: Link, envelope: RoutedEnvelope): Link {
 export function withoutMessage(link: Link, envelope: RoutedEnvelope): Link {
   const { shared, length } = newestVersion(link);
   const { message } = envelope;
-  const removed = findSpan(shared, message, (one) => one === envelope);
+  const removed = findSpan(shared, message, (candidate) => candidate === envelope);
   if (removed === undefined) throw new Error('invariant broken: the envelope is not in flight');
   shared.last++;
   removed.until = shared.last;
@@ -63,8 +63,8 @@ export function findEnvelope(
   link: Link,
   { message, to, from }: Envelope,
 ): RoutedEnvelope | undefined {
-  const isMatch = (one: Envelope): boolean =>
-    one.message === message && one.to === to && one.from === from;
+  const isMatch = (candidate: Envelope): boolean =>
+    candidate.message === message && candidate.to === to && candidate.from === from;
   const sharedLink = sharedLinkOf(link);
   if (sharedLink === undefined || !sharedLink.isNewest) return toArray(link).find(isMatch);
   return findSpan(sharedLink.shared, message, isMatch)?.envelope;
@@ -129,16 +129,16 @@ function sharedLinkOf(link: Link): SharedLink | undefined {
 class SharedLink implements ProxyHandler<RoutedEnvelope[]> {
   readonly shared: SharedSpans;
   readonly length: number;
-  readonly #change: number;
+  readonly #version: number;
 
   constructor(shared: SharedSpans, length: number) {
     this.shared = shared;
     this.length = length;
-    this.#change = shared.last;
+    this.#version = shared.last;
   }
 
   get isNewest(): boolean {
-    return this.#change === this.shared.last;
+    return this.#version === this.shared.last;
   }
 
   get list(): Link {
@@ -146,9 +146,9 @@ class SharedLink implements ProxyHandler<RoutedEnvelope[]> {
   }
 
   messages(): Link {
-    const change = this.#change;
+    const version = this.#version;
     return this.shared.stays.flatMap(({ envelope, from, until }) =>
-      from <= change && change < until ? [envelope] : [],
+      from <= version && version < until ? [envelope] : [],
     );
   }
 

@@ -1,7 +1,7 @@
-/** Views that substitute the objects of the state: interned ones, or copies. */
+/** Views that replace the objects of a state with interned objects or with copies. */
 import type { DownProcess, LiveProcess, ProcessView, View } from './view.ts';
 
-/** Maps an object of the state to its replacement, always to the same one. */
+/** Maps an object of the state to its replacement. The same object always gets the same replacement. */
 export interface ObjectMapper {
   of<T>(value: T): T;
 }
@@ -38,14 +38,14 @@ class MappedView implements View {
   }
 
   get all(): View['all'] {
-    return this.#view.all.map((process) => this.#process(process));
+    return this.#view.all.map((process) => this.#mapProcess(process));
   }
 
   get processes(): View['processes'] {
     return new Proxy(this.#view.processes, {
       get: (processes, name) => {
         const process = Reflect.get(processes, name) as ProcessView | undefined;
-        return typeof process === 'object' ? this.#process(process) : process;
+        return typeof process === 'object' ? this.#mapProcess(process) : process;
       },
     });
   }
@@ -80,32 +80,32 @@ class MappedView implements View {
   }
 
   /** The mapped view of a process. It is cached, so that predicates can compare processes by identity. */
-  #process(process: ProcessView): ProcessView {
+  #mapProcess(process: ProcessView): ProcessView {
     const { objects, processes, down } = this.#mapping;
     if (!process.up) {
       const { address, node } = process;
       const cached = down.get(address);
       if (cached !== undefined) return cached;
-      const one: DownProcess = {
+      const downProcess: DownProcess = {
         up: false,
         address,
         node,
         in: (path) => process.in(path),
         hasTag: (tag) => process.hasTag(tag),
       };
-      down.set(address, one);
-      return one;
+      down.set(address, downProcess);
+      return downProcess;
     }
     const context = objects.of(process.context) as object;
     const byAddress = processes.get(context) ?? new Map<string, LiveProcess>();
     if (byAddress.size === 0) processes.set(context, byAddress);
     const key = `${process.address} ${JSON.stringify(process.value)}`;
-    let mapping = byAddress.get(key);
-    if (mapping === undefined) {
-      mapping = new MappedProcess(process, context as LiveProcess['context']);
-      byAddress.set(key, mapping);
+    let mappedProcess = byAddress.get(key);
+    if (mappedProcess === undefined) {
+      mappedProcess = new MappedProcess(process, context as LiveProcess['context']);
+      byAddress.set(key, mappedProcess);
     }
-    return mapping;
+    return mappedProcess;
   }
 }
 

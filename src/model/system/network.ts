@@ -125,8 +125,8 @@ export function laneOf(
 /** The messages in flight, by lane (see {@link laneOf}), then target node, oldest first. */
 export type InFlightMessages = readonly (readonly (readonly RoutedEnvelope[])[])[];
 
-export function emptyFlight(nodes: number): InFlightMessages {
-  return Array.from({ length: nodes }, () => Array.from({ length: nodes }, () => []));
+export function emptyFlight(nodeCount: number): InFlightMessages {
+  return Array.from({ length: nodeCount }, () => Array.from({ length: nodeCount }, () => []));
 }
 
 /** Whether two envelopes have equal contents. */
@@ -151,17 +151,17 @@ function withLink(
 }
 
 /**
- * Adds a sent message, unless `copies` equal ones are already in flight. A single step may exceed that limit: `times`
- * is the number of equal messages that the step has sent so far, including this one.
+ * Adds a sent message, unless `maxCopies` equal messages are already in flight. A single step may exceed that limit:
+ * `copiesSent` is the number of equal messages that the step has sent so far, including this one.
  */
 export function addToFlight(
   flight: InFlightMessages,
   network: NetworkSemantics,
   envelope: RoutedEnvelope,
-  copies: number,
-  times = 1,
+  maxCopies: number,
+  copiesSent = 1,
 ): InFlightMessages {
-  const limit = keepsDelivered(network) ? 1 : Math.max(copies, times);
+  const limit = keepsDelivered(network) ? 1 : Math.max(maxCopies, copiesSent);
   const lane = laneOf(network, envelope);
   const { target } = envelope;
   const link = flight[lane]?.[target] ?? [];
@@ -220,7 +220,9 @@ export function deliverableEnvelopes(
   network: NetworkSemantics,
 ): readonly RoutedEnvelope[] {
   if (isQueue(network)) return link.slice(0, 1);
-  return link.filter((one, i) => link.findIndex((other) => sameEnvelope(other, one)) === i);
+  return link.filter(
+    (envelope, i) => link.findIndex((other) => sameEnvelope(other, envelope)) === i,
+  );
 }
 
 /** An envelope that may be lost, with its position if the queue can lose any message. */

@@ -29,13 +29,13 @@ export function withPropertyContext<V>(
       };
     },
     ofStep: (predicate) => {
-      const callback = purePredicate(
+      const evaluate = purePredicate(
         (before: V, after: V) => toBoolean(predicate(before, after), label),
         label,
       );
       return (before, after) => {
         try {
-          return callback(before, after);
+          return evaluate(before, after);
         } catch (error) {
           throw predicateError(
             label,

@@ -10,8 +10,8 @@ export interface PredicateRewriting<V, W> {
 }
 
 /**
- * The property with all of its predicates rewritten. It is a type error if a kind of property has a predicate that is
- * not handled. A predicate that is both `from` and `premise` is rewritten once.
+ * Returns the property with every predicate rewritten. An unhandled predicate field is a compile error. A predicate
+ * that serves as both `from` and `premise` is rewritten only once.
  */
 export function withPredicates<V, W>(
   property: Property<V>,

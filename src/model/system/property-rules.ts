@@ -14,7 +14,7 @@ const commonFields = {
 /** The valid timings. */
 export const timings: readonly string[] = ['asynchronous', 'synchronous', 'timed'];
 
-/** For each kind of property, its predicate fields and whether they are all required. */
+/** For each kind of property, its predicate fields and whether each is required or optional. */
 const predicateFields: Readonly<Record<string, Readonly<Record<string, 'must' | 'may'>>>> = {
   invariant: { holds: 'must' },
   transition: { allows: 'must' },

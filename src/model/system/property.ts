@@ -109,11 +109,11 @@ export interface DescribedOperation {
 export interface HistoryExplanation {
   /** A one-sentence explanation. */
   readonly sentence: string;
-  /** The longest legal partial order, with the state of the object after each operation. */
+  /** The longest linearizable prefix that was found, with the state of the object after each operation. */
   readonly order: readonly (DescribedOperation & { readonly leaves: PlainData })[];
-  /** The first operation that cannot be placed. */
+  /** The first operation that cannot be linearized. */
   readonly blocked: DescribedOperation;
-  /** The other operations that were pending when it returned and cannot be linearized either. */
+  /** The other operations that were pending when `blocked` returned and cannot be linearized either. */
   readonly open: readonly DescribedOperation[];
 }
 

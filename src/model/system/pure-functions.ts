@@ -15,9 +15,9 @@ export function pureObserver({ name, observe }: AnySystem): Observer<unknown> | 
     name: 'observed',
     hint: 'return a new value: on: (seen, { name }) => ({ ...seen, [name]: true })',
   };
-  const observed = withPurityCheck(on, labels);
-  if (isMarkedReadOnly(on)) return { initial, on: observed };
-  return { initial, on: (before, mark) => observed(before, deepCopy(mark)) };
+  const checkedOn = withPurityCheck(on, labels);
+  if (isMarkedReadOnly(on)) return { initial, on: checkedOn };
+  return { initial, on: (before, mark) => checkedOn(before, deepCopy(mark)) };
 }
 
 export function withPureRecovery(process: Process, address: Address): Process {

@@ -85,8 +85,8 @@ export function validateBoundNames(provided: unknown, label: string): void {
 }
 
 /**
- * The full scope, without the bounds of timed timing. Throws a {@link UserError} for an unknown key, an
- * illegal bound, or a bound that is given and has a meaning only under timed timing.
+ * Returns the scope with defaults filled in, excluding the time bounds. Throws a {@link UserError} for an unknown key,
+ * an invalid value, or a provided time bound, which requires timed timing.
  */
 export function fullScope(
   provided: Readonly<Record<string, unknown>>,
@@ -94,7 +94,7 @@ export function fullScope(
   network: NetworkSemantics,
 ): FullScope {
   const validBounds = [...numericBounds, ...booleanBounds] as readonly string[];
-  const chosen: Record<string, unknown> = { ...defaults };
+  const boundValues: Record<string, unknown> = { ...defaults };
   for (const [key, value] of Object.entries(provided)) {
     if (timedKeys.includes(key) && value !== undefined)
       throw new UserError(
@@ -104,10 +104,10 @@ export function fullScope(
       throw new UserError(
         `a scope has no bound "${key}"${suggestion(key, [...validBounds, ...timedKeys])}`,
       );
-    if (value !== undefined) chosen[key] = value;
+    if (value !== undefined) boundValues[key] = value;
   }
-  const bound = (key: string, fallback: number, min: number): number => {
-    const value = chosen[key] ?? fallback;
+  const readInteger = (key: string, fallback: number, min: number): number => {
+    const value = boundValues[key] ?? fallback;
     const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
     if (typeof number !== 'number' || !Number.isInteger(number) || number < min)
       throw new UserError(
@@ -115,25 +115,25 @@ export function fullScope(
       );
     return number;
   };
-  const flag = (key: string, declared: boolean): boolean => {
-    const value = chosen[key] ?? declared;
+  const readBoolean = (key: string, declared: boolean): boolean => {
+    const value = boundValues[key] ?? declared;
     if (value === true || value === 'true') return true;
     if (value === false || value === 'false') return false;
     throw new UserError(`the scope's ${key} is ${JSON.stringify(value)}; it must be true or false`);
   };
-  const crashes = bound('crashes', 0, 0);
-  const failedWrites = bound('failedWrites', 0, 0);
+  const crashes = readInteger('crashes', 0, 0);
+  const failedWrites = readInteger('failedWrites', 0, 0);
   return {
     crashes,
     // A failed write stops its node, unless the machine names a failure event.
-    restarts: bound('restarts', crashes + failedWrites, 0),
-    partitions: bound('partitions', 0, 0),
-    diskLosses: bound('diskLosses', 0, 0),
-    lostForces: bound('lostForces', 0, 0),
+    restarts: readInteger('restarts', crashes + failedWrites, 0),
+    partitions: readInteger('partitions', 0, 0),
+    diskLosses: readInteger('diskLosses', 0, 0),
+    lostForces: readInteger('lostForces', 0, 0),
     failedWrites,
-    copies: bound('copies', 1, 1),
-    loss: flag('loss', network.loss),
-    duplication: flag('duplication', network.duplication),
+    copies: readInteger('copies', 1, 1),
+    loss: readBoolean('loss', network.loss),
+    duplication: readBoolean('duplication', network.duplication),
   };
 }
 

@@ -6,8 +6,8 @@ import type { ClientHistory } from './client-history.ts';
 import type { InFlightMessages } from './network.ts';
 
 /**
- * Fault counters, which scopes bound. Message losses are counted only in metrics, because a counter would separate
- * equivalent states.
+ * Fault counters, which the scope bounds. Message losses are counted only in metrics, because a counter here would make
+ * otherwise equivalent states distinct.
  */
 export interface FaultCount {
   readonly crashes: number;
@@ -78,7 +78,8 @@ export interface State {
 export type StateDraft = { -readonly [K in keyof State]: State[K] };
 
 /**
- * The state with these parts replaced. Spreads would give states many hidden classes, which slows down their readers.
+ * Builds a state from these parts. Avoids object spread, which would give states many V8 hidden classes and slow down
+ * property access.
  */
 export function stateWith(
   { observed, history, delivered }: Pick<State, 'observed' | 'history' | 'delivered'>,

@@ -163,13 +163,13 @@ function validateParts(definition: UnvalidatedOptions, label: string): void {
     ['ratio', definition.ratios, knownFields.ratio],
     ['scenario', definition.scenarios, knownFields.scenario],
   ] as const;
-  for (const [kind, all, fields] of namedParts) {
-    if (Array.isArray(all))
+  for (const [kind, partsByName, fields] of namedParts) {
+    if (Array.isArray(partsByName))
       throw new UserError(
         `the ${kind}s of ${label} are a list; write them by name: ${kind}s: { NAME: { ... } }`,
       );
-    for (const [name, one] of Object.entries(all ?? {}))
-      rejectUnknownFields(one, fields, `${kind} "${name}" of ${label}`);
+    for (const [name, part] of Object.entries(partsByName ?? {}))
+      rejectUnknownFields(part, fields, `${kind} "${name}" of ${label}`);
   }
   for (const [name, rule] of Object.entries(definition.rules ?? {})) {
     const changes = { provide: true, patch: true, recover: true } as const;

@@ -1,6 +1,6 @@
 /**
  * Defines systems: nodes, network, timing and properties, as a function of parameters. Also defines variants, which
- * lessons, injected bugs and protocol variants all use.
+ * implement lessons, injected bugs and alternative versions of a protocol.
  */
 import type { AnyStateMachine, InputFrom } from 'xstate';
 import { suggestion, UserError } from '../data/errors.ts';
@@ -87,11 +87,14 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   readonly observe?: Observer<O>;
   readonly properties?: Properties<View<N, O, ParameterValues<P>>>;
   /**
-   * Further invariants, from the system's safety argument. The parameter `lemmas` adds them to the properties, and
-   * `fuzz` sets it in most runs.
+   * Auxiliary invariants from the system's safety argument. The parameter `lemmas` adds them to the properties; `fuzz`
+   * enables that parameter in most runs.
    */
   readonly lemmas?: readonly Property<View<N, O, ParameterValues<P>>>[];
-  /** Extends the observer while lemmas are evaluated, so that history that only they read does not enlarge a check. */
+  /**
+   * Extends the observer only when lemmas are enabled, so that their ghost state does not enlarge the state space of
+   * other checks.
+   */
   readonly observeForLemmas?: (observer: Observer<NoInfer<O>>) => Observer<NoInfer<O>>;
   /** Whether all work is finished, which is the goal of a run. */
   readonly settled?: (view: View<N, O, ParameterValues<P>>) => boolean;
@@ -236,7 +239,8 @@ export function variant<P extends ParameterSpecs, N extends Nodes, O>(
 ): System<P, N, O> {
   const variantName = `${system.name}/${name}`;
   validateVariation(variation, variantName);
-  const { provide, patch, recover, parameters, configurations, properties, ...changed } = variation;
+  const { provide, patch, recover, parameters, configurations, properties, ...optionOverrides } =
+    variation;
   const rules: Variation = {
     ...(provide && { provide }),
     ...(patch && { patch }),
@@ -246,7 +250,7 @@ export function variant<P extends ParameterSpecs, N extends Nodes, O>(
   };
   return {
     ...system,
-    ...changed,
+    ...optionOverrides,
     properties:
       properties === undefined ? system.properties : resolveProperties(properties, variantName),
     // A variant with other properties drops the lemmas, which were written for the original ones.
@@ -262,11 +266,11 @@ export function applyVariation(process: Process, variation: Variation): Process 
   let { machine } = process;
   const patch = variation.patch?.[id];
   if (patch !== undefined) {
-    const create = machine.constructor as new (
+    const Machine = machine.constructor as new (
       config: MachineConfigData,
       implementations: AnyStateMachine['implementations'],
     ) => AnyStateMachine;
-    machine = new create(patch(machine.config), machine.implementations);
+    machine = new Machine(patch(machine.config), machine.implementations);
   }
   const provide = variation.provide?.[id];
   // A patch may add guards and actions that the machine did not have.
@@ -282,7 +286,7 @@ export function applyVariation(process: Process, variation: Variation): Process 
     ...process,
     machine,
     recover: ((records: readonly unknown[], input: unknown) =>
-      recover(records, (found) => original(found, input))) as never,
+      recover(records, (inputRecords) => original(inputRecords, input))) as never,
   };
 }
 

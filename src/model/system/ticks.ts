@@ -20,11 +20,11 @@ export interface TickRange {
  * {@link UserError} that names `label` if a bound is not a whole number of ticks.
  */
 export function toTickRange(distribution: Distribution, tickMs: number, label: string): TickRange {
-  const tick = toMicroseconds(tickMs);
+  const tickMicroseconds = toMicroseconds(tickMs);
   const toTicks = (ms: number): number => {
-    const ticks = toMicroseconds(ms) / tick;
+    const ticks = toMicroseconds(ms) / tickMicroseconds;
     if (Number.isInteger(ticks)) return ticks;
-    const shorterTickMs = greatestCommonDivisor(tick, toMicroseconds(ms)) / 1000;
+    const shorterTickMs = greatestCommonDivisor(tickMicroseconds, toMicroseconds(ms)) / 1000;
     throw new UserError(
       `${label} is ${describeDistribution(distribution)}, which is not a whole number of ticks of ${tickMs} ms; a tick of ${shorterTickMs} ms would work (scope tickMs=${shorterTickMs})`,
     );
@@ -54,41 +54,45 @@ function boundsOf(distribution: Distribution): readonly [least: number, most: nu
 }
 
 /**
- * The longest tick, in ms, that divides all delays declared as data; 1 if there are none. Delays that depend on a
- * context are not known before they are armed.
+ * The longest tick, in ms, that divides all statically declared delays; 1 if there are none. Delays computed from a
+ * machine's context are ignored, since they are unknown until the timer is armed.
  */
 export function longestTick(nodes: readonly NodeDefinition[]): number {
   let divisor = 0;
-  const note = (ms: number): void => {
+  const includeDelay = (ms: number): void => {
     divisor = greatestCommonDivisor(divisor, toMicroseconds(ms));
   };
   for (const { processes, families } of nodes)
     for (const { process } of [...processes, ...families.values()]) {
       const processDelays = process.delays ?? {};
       for (const distribution of Object.values(processDelays))
-        if (typeof distribution === 'object') visitBounds(distribution, note);
+        if (typeof distribution === 'object') visitBounds(distribution, includeDelay);
       for (const { after } of process.choices ?? [])
-        if (after !== undefined) visitBounds(after, note);
-      for (const ms of numericDelaysOf(process.machine, Object.keys(processDelays))) note(ms);
+        if (after !== undefined) visitBounds(after, includeDelay);
+      for (const ms of numericDelaysOf(process.machine, Object.keys(processDelays)))
+        includeDelay(ms);
     }
   return divisor === 0 ? 1 : divisor / 1000;
 }
 
-function visitBounds(distribution: Distribution, note: (ms: number) => void): void {
-  for (const ms of boundsOf(distribution)) if (ms !== Infinity) note(ms);
+function visitBounds(distribution: Distribution, visit: (ms: number) => void): void {
+  for (const ms of boundsOf(distribution)) if (ms !== Infinity) visit(ms);
 }
 
 /** The numeric delays of a machine, named or inline, that its process does not override. */
-function numericDelaysOf({ implementations, root }: AnyStateMachine, replaced: readonly string[]) {
-  const found: number[] = [];
+function numericDelaysOf(
+  { implementations, root }: AnyStateMachine,
+  overriddenNames: readonly string[],
+) {
+  const delaysMs: number[] = [];
   for (const [name, ms] of Object.entries(implementations.delays))
-    if (typeof ms === 'number' && !replaced.includes(name)) found.push(ms);
+    if (typeof ms === 'number' && !overriddenNames.includes(name)) delaysMs.push(ms);
   const visit = (node: AnyStateNode): void => {
-    for (const { delay } of node.after) if (typeof delay === 'number') found.push(delay);
+    for (const { delay } of node.after) if (typeof delay === 'number') delaysMs.push(delay);
     for (const child of Object.values(node.states)) visit(child);
   };
   visit(root);
-  return found.filter((ms) => Number.isFinite(ms) && ms > 0);
+  return delaysMs.filter((ms) => Number.isFinite(ms) && ms > 0);
 }
 
 function greatestCommonDivisor(a: number, b: number): number {

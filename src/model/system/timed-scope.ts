@@ -52,14 +52,17 @@ export function scopeUnder(
   return { scope: timed, bounds };
 }
 
-function timedBounds(chosen: Readonly<Record<string, unknown>>, { nodes }: Instance): TimedBounds {
+function timedBounds(
+  boundValues: Readonly<Record<string, unknown>>,
+  { nodes }: Instance,
+): TimedBounds {
   return {
-    tickMs: chosen.tickMs === undefined ? longestTick(nodes) : parseTick(chosen.tickMs),
-    latency: parseRange('latency', chosen.latency ?? '0..1'),
-    forceLatency: parseRange('forceLatency', chosen.forceLatency ?? '0..1'),
-    drift: parseDrift(chosen.drift ?? '0'),
-    skew: parseInteger('skew', chosen.skew ?? 0),
-    ticks: chosen.ticks === undefined ? undefined : parseInteger('ticks', chosen.ticks),
+    tickMs: boundValues.tickMs === undefined ? longestTick(nodes) : parseTick(boundValues.tickMs),
+    latency: parseRange('latency', boundValues.latency ?? '0..1'),
+    forceLatency: parseRange('forceLatency', boundValues.forceLatency ?? '0..1'),
+    drift: parseDrift(boundValues.drift ?? '0'),
+    skew: parseInteger('skew', boundValues.skew ?? 0),
+    ticks: boundValues.ticks === undefined ? undefined : parseInteger('ticks', boundValues.ticks),
   };
 }
 

@@ -103,18 +103,18 @@ export function withPurityChecks(system: AnyTransitionSystem): AnyTransitionSyst
     name: 'its answer',
     hint: 'derive new states only from the given one: { ...state, count: state.count + 1 }',
   });
-  const successors = withPurityCheck(
+  const checkedNext = withPurityCheck(
     (state: unknown, parameters: ParameterValues<ParameterSpecs>) => {
       const result = next(deepFreeze(state), parameters);
       // An array is not frozen here: most successors are already known, and the search freezes the ones that it stores.
       if (Array.isArray(result)) return result as readonly Successor<unknown>[];
-      const all: Successor<unknown>[] = [];
+      const yielded: Successor<unknown>[] = [];
       // Frozen one by one, since a generator may reuse a state that it has yielded.
       for (const successor of result) {
         deepFreeze(successor.state);
-        all.push(successor);
+        yielded.push(successor);
       }
-      return all;
+      return yielded;
     },
     labelsFor('next'),
   );
@@ -124,7 +124,7 @@ export function withPurityChecks(system: AnyTransitionSystem): AnyTransitionSyst
       (parameters: ParameterValues<ParameterSpecs>) => deepFreeze(initial(parameters)),
       labelsFor('initial'),
     ),
-    next: withErrorContext(`next of "${name}"`, successors, describeData),
+    next: withErrorContext(`next of "${name}"`, checkedNext, describeData),
     // The interning table needs no size limit, since a search stores all states anyway.
     properties: (properties as readonly Property<unknown>[]).map((property) =>
       withPropertyContext(

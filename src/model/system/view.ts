@@ -96,12 +96,12 @@ export interface View<N extends Nodes = Nodes, O = unknown, P = Readonly<Record<
 }
 
 /** Whether a state value includes the state of that path. */
-export function valueIncludes(value: StateValue, path: readonly string[], from = 0): boolean {
-  const key = path[from];
+export function valueIncludes(value: StateValue, path: readonly string[], depth = 0): boolean {
+  const key = path[depth];
   if (key === undefined) return true;
-  if (typeof value === 'string') return value === key && from === path.length - 1;
+  if (typeof value === 'string') return value === key && depth === path.length - 1;
   const inner = value[key];
-  return inner !== undefined && valueIncludes(inner, path, from + 1);
+  return inner !== undefined && valueIncludes(inner, path, depth + 1);
 }
 
 /** Formats a state value: `prepared`, `leader.waiting`, `role.leader | link.up`. */

@@ -74,10 +74,10 @@ export function defineExporter(node: string, buckets: readonly number[] = defaul
     if (classified.type === 'begins')
       return startedAtMs === undefined ? { open: { ...open, [call]: now } } : {};
     if (startedAtMs === undefined) return {};
-    const { [call]: _, ...others } = open;
+    const { [call]: _, ...stillOpen } = open;
     const seconds = Math.max(0, now - startedAtMs) / 1000;
     return {
-      open: others,
+      open: stillOpen,
       counters: applyIncrements(counters, requestIncrements(classified.code, seconds, buckets)),
     };
   };

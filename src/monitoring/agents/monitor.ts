@@ -103,13 +103,13 @@ export function defineMonitor(options: MonitorOptions) {
       evaluate: enqueueActions(({ context, enqueue }) => {
         const next = evaluateScrape(context, options);
         enqueue.assign(next);
-        const changed = (
-          nodeIds: readonly string[],
-          others: readonly string[],
-        ): readonly string[] => nodeIds.filter((name) => !others.includes(name));
-        for (const alert of changed(next.firing, context.firing))
+        const difference = (
+          alerts: readonly string[],
+          excluded: readonly string[],
+        ): readonly string[] => alerts.filter((name) => !excluded.includes(name));
+        for (const alert of difference(next.firing, context.firing))
           enqueue.emit(mark('alerted', { alert }));
-        for (const alert of changed(context.firing, next.firing))
+        for (const alert of difference(context.firing, next.firing))
           enqueue.emit(mark('resolved', { alert }));
         for (const [alert, addresses] of Object.entries(receivers))
           enqueue.emit(
@@ -149,13 +149,19 @@ export function defineMonitor(options: MonitorOptions) {
 
 /** Adds the samples of the scrape to the series, and evaluates the rules on them. */
 function evaluateScrape(
-  { atMs, answers, series, memory, written: before }: MonitorContext,
+  { atMs, answers, series, memory, written: previousLabels }: MonitorContext,
   { nodes, rules, timeoutMs: _, receivers: __, ...options }: MonitorOptions,
 ): Pick<MonitorContext, 'series' | 'written' | 'memory' | 'firing'> {
   const store = deserializeSeries(series);
   const written: Record<string, readonly Labels[]> = {};
   for (const node of nodes)
-    written[node] = addScrape(store, atMs, targetLabels(node), answers[node], before[node] ?? []);
+    written[node] = addScrape(
+      store,
+      atMs,
+      targetLabels(node),
+      answers[node],
+      previousLabels[node] ?? [],
+    );
   const evaluator = new RuleEvaluator(rules, store, options, memory ?? undefined);
   evaluator.evaluateAt(atMs);
   const firing = evaluator.alerts().filter(({ state }) => state === 'firing');

@@ -12,11 +12,13 @@ export function serializeSeries(store: SeriesStore): readonly SerializedSeries[]
   return store.all().map(({ labels, timesMs, values }) => ({
     labels,
     timesMs,
-    values: values.every(isPlain) ? values : values.map((one) => (isPlain(one) ? one : `${one}`)),
+    values: values.every(isJsonSafe)
+      ? values
+      : values.map((value) => (isJsonSafe(value) ? value : `${value}`)),
   }));
 }
 
-const isPlain = (value: number | null): boolean => value === null || Number.isFinite(value);
+const isJsonSafe = (value: number | null): boolean => value === null || Number.isFinite(value);
 
 /** Restores a store from serialised series. */
 export function deserializeSeries(series: readonly SerializedSeries[]): SeriesStore {

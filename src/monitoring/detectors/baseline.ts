@@ -1,4 +1,4 @@
-/** The baseline mean and standard deviation of a series, given or learnt from its first values. */
+/** The baseline mean and standard deviation of a series, either configured or estimated from its first values. */
 
 /** A detector's verdict on a value; `unknown` while it learns the baseline. */
 export type DetectorState = 'unknown' | 'normal' | 'alarm';

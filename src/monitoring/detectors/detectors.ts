@@ -33,8 +33,8 @@ export function zScore(options: BaselineOptions & { readonly limit?: number } = 
 }
 
 /**
- * An exponentially weighted moving average (Roberts 1959): `z = lambda x + (1 - lambda) z`. It finds small shifts that
- * last. Defaults: lambda 0.2, limit 2.962 standard deviations of z.
+ * An exponentially weighted moving average (Roberts 1959): `z = lambda x + (1 - lambda) z`. Detects small, sustained
+ * shifts. Defaults: lambda 0.2, limit 2.962 standard deviations of z.
  */
 export function ewma(
   options: BaselineOptions & { readonly lambda?: number; readonly limit?: number } = {},

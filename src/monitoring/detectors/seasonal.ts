@@ -26,7 +26,7 @@ export function holtWinters(options: SeasonOptions): (value: number) => Detector
   });
   const { period = 1, limit = 5 } = options;
   const { level: alpha = 0.3, trend: beta = 0.05, season: gamma = 0.2 } = options;
-  const first: number[] = [];
+  const firstSeason: number[] = [];
   const seasons: number[] = [];
   let level = 0;
   let trend = 0;
@@ -37,11 +37,11 @@ export function holtWinters(options: SeasonOptions): (value: number) => Detector
   return (value) => {
     const seasonIndex = count % period;
     count++;
-    if (first.length < period) {
-      first.push(value);
-      if (first.length < period) return 'unknown';
-      level = first.reduce((sum, one) => sum + one, 0) / period;
-      seasons.push(...first.map((one) => (period === 1 ? 0 : one - level)));
+    if (firstSeason.length < period) {
+      firstSeason.push(value);
+      if (firstSeason.length < period) return 'unknown';
+      level = firstSeason.reduce((sum, sample) => sum + sample, 0) / period;
+      seasons.push(...firstSeason.map((sample) => (period === 1 ? 0 : sample - level)));
       return 'unknown';
     }
     const predicted = level + trend + (seasons[seasonIndex] as number);
@@ -49,13 +49,14 @@ export function holtWinters(options: SeasonOptions): (value: number) => Detector
     const isAnomalous =
       count > warmUpCount && error > limit * Math.max(typicalError, Math.abs(level) / 1000, 1e-9);
     // An anomaly must not shift the baseline.
-    const seen = isAnomalous ? predicted : value;
-    const before = level;
-    level = alpha * (seen - (seasons[seasonIndex] as number)) + (1 - alpha) * (level + trend);
-    trend = beta * (level - before) + (1 - beta) * trend;
+    const observation = isAnomalous ? predicted : value;
+    const previousLevel = level;
+    level =
+      alpha * (observation - (seasons[seasonIndex] as number)) + (1 - alpha) * (level + trend);
+    trend = beta * (level - previousLevel) + (1 - beta) * trend;
     if (period > 1)
       seasons[seasonIndex] =
-        gamma * (seen - level) + (1 - gamma) * (seasons[seasonIndex] as number);
+        gamma * (observation - level) + (1 - gamma) * (seasons[seasonIndex] as number);
     if (!isAnomalous) typicalError = typicalError === 0 ? error : 0.1 * error + 0.9 * typicalError;
     if (count <= warmUpCount) return 'unknown';
     return isAnomalous ? 'alarm' : 'normal';

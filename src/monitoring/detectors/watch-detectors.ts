@@ -30,7 +30,10 @@ export function watchDetectors(
 
 export type TimedValue = readonly [atMs: number, value: number];
 
-/** The finite values of an expression that has at most one at a time. */
+/**
+ * Evaluates the expression at each time and keeps the finite values. Throws if it yields more than one sample at a
+ * time.
+ */
 export function valuesOf(
   source: SeriesSource,
   expression: string,

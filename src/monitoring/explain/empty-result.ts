@@ -49,8 +49,8 @@ export class EmptyResultExplainer {
   /** The reasons; empty if the expression had a result at some time. */
   reasons(expression: Expression): readonly Reason[] {
     if (this.#valuesOf(expression).some(hasResult)) return [];
-    if (expression.kind === 'selector') return this.#selector(expression);
-    if (expression.kind === 'binary') return distinctReasons(this.#binary(expression));
+    if (expression.kind === 'selector') return this.#explainSelector(expression);
+    if (expression.kind === 'binary') return distinctReasons(this.#explainBinary(expression));
     if (expression.kind === 'call' && expression.name.startsWith('absent'))
       return [
         {
@@ -59,9 +59,11 @@ export class EmptyResultExplainer {
         },
       ];
     const operands = operandsOf(expression);
-    const inner = operands.flatMap((operand) => this.reasons(operand));
-    if (inner.length > 0) return inner;
-    const window = operands.find((one) => one.kind === 'range' || one.kind === 'subquery');
+    const operandReasons = operands.flatMap((operand) => this.reasons(operand));
+    if (operandReasons.length > 0) return operandReasons;
+    const window = operands.find(
+      (operand) => operand.kind === 'range' || operand.kind === 'subquery',
+    );
     if (window === undefined)
       return [{ kind: 'no-data', text: `${formatExpression(expression)} had no result` }];
     const length = describeDuration(window.rangeMs);
@@ -69,9 +71,9 @@ export class EmptyResultExplainer {
     return [{ kind: 'few-samples', text }];
   }
 
-  #selector(selector: Selector): readonly Reason[] {
+  #explainSelector(selector: Selector): readonly Reason[] {
     const { rules, store } = this.#run;
-    const recorded = recordersOf(selector, rules).flatMap((rule) => {
+    const recordingRuleReasons = recordersOf(selector, rules).flatMap((rule) => {
       if (!this.#reasonsByRule.has(rule)) {
         // The empty placeholder stops infinite recursion when a rule reads its own series.
         this.#reasonsByRule.set(rule, []);
@@ -79,12 +81,12 @@ export class EmptyResultExplainer {
       }
       return this.#reasonsByRule.get(rule) ?? [];
     });
-    if (recorded.length > 0) return recorded;
+    if (recordingRuleReasons.length > 0) return recordingRuleReasons;
     const text = `${describeSelector(selector)} had no sample after the start of the incident`;
     return [explainNoMatch(selector, store) ?? { kind: 'no-data', text }];
   }
 
-  #binary(expression: Binary): readonly Reason[] {
+  #explainBinary(expression: Binary): readonly Reason[] {
     const { operator, left, right } = expression;
     const [leftReasons, rightReasons] = [
       this.reasons(left),
@@ -102,7 +104,7 @@ export class EmptyResultExplainer {
       return [{ kind: 'suppressed', text }];
     }
     if (operator in mirroredOperators) {
-      const reasons = this.#comparison(expression);
+      const reasons = this.#explainComparison(expression);
       if (reasons.length > 0) return reasons;
     }
     const [leftValues, rightValues] = [this.#valuesOf(left), this.#valuesOf(right)];
@@ -127,7 +129,7 @@ export class EmptyResultExplainer {
    * Explains an empty comparison by the value that came closest to the threshold. No reasons if the two sides never
    * matched.
    */
-  #comparison(expression: Binary): readonly Reason[] {
+  #explainComparison(expression: Binary): readonly Reason[] {
     const { left, right } = expression;
     const isMirrored = this.#valuesOf(left)[0]?.type === 'scalar';
     const measured = isMirrored ? right : left;
@@ -137,9 +139,11 @@ export class EmptyResultExplainer {
     const pairs = this.#valuesOf(left).flatMap((a, index) => {
       const b = this.#valuesOf(right)[index] as Value;
       const [leftValues, rightValues] = matchedSides(expression, a, b);
-      return leftValues.map((one, at) => {
-        const other = rightValues[at] as number;
-        return isMirrored ? { peak: other, threshold: one } : { peak: one, threshold: other };
+      return leftValues.map((leftValue, at) => {
+        const rightValue = rightValues[at] as number;
+        return isMirrored
+          ? { peak: rightValue, threshold: leftValue }
+          : { peak: leftValue, threshold: rightValue };
       });
     });
     if (pairs.length === 0) return [];
@@ -149,9 +153,11 @@ export class EmptyResultExplainer {
       .filter((pair) => !Number.isNaN(distance(pair)))
       .sort((a, b) => distance(a) - distance(b));
     const selectors = scrapedSelectors(measured, this.#run.rules);
-    const unused = selectors.flatMap((selector) => this.#unusedStatus(selector));
+    const unusedStatusReasons = selectors.flatMap((selector) =>
+      this.#explainUnusedStatus(selector),
+    );
     const isConstant = pairs.every(({ peak }) => Number.isNaN(peak) || peak === closest?.peak);
-    if (unused.length > 0 && isConstant) return unused;
+    if (unusedStatusReasons.length > 0 && isConstant) return unusedStatusReasons;
     if (closest === undefined)
       return [
         {
@@ -173,10 +179,13 @@ export class EmptyResultExplainer {
       metrics: [...new Set(selectors.flatMap((selector) => metricOf(selector) ?? []))],
       text: `${formatExpression(measured)} ${verb} ${describeNumber(peak)}, and the rule needs ${operator} ${describeNumber(threshold)}`,
     };
-    return [reason, ...(peak === 0 ? selectors.flatMap((one) => this.#counterStart(one)) : [])];
+    return [
+      reason,
+      ...(peak === 0 ? selectors.flatMap((selector) => this.#explainCounterStart(selector)) : []),
+    ];
   }
 
-  #unusedStatus(selector: Selector): readonly Reason[] {
+  #explainUnusedStatus(selector: Selector): readonly Reason[] {
     const metric = this.#run.mapping.find(({ name }) => name === metricOf(selector));
     const series = this.#run.store.select(selector.matchers);
     const isUnused = ({ labels, values }: (typeof series)[number]): boolean =>
@@ -190,7 +199,7 @@ export class EmptyResultExplainer {
   }
 
   /** Detects increments before a counter's first scrape, which `rate` and `increase` do not see. */
-  #counterStart(selector: Selector): readonly Reason[] {
+  #explainCounterStart(selector: Selector): readonly Reason[] {
     return this.#run.store
       .select(selector.matchers)
       .filter(({ timesMs, values }) => (timesMs[0] ?? 0) > 0 && (values[0] ?? 0) > 0)

@@ -25,9 +25,9 @@ export function errorsOf(
   { rules, errors }: Pick<SilentRun, 'rules' | 'errors'>,
 ): readonly Reason[] {
   if (errors.length === 0) return [];
-  const read = withDependencies(rule, rules);
+  const dependencies = withDependencies(rule, rules);
   return errors
-    .filter((error) => read.includes(error.rule))
+    .filter((error) => dependencies.includes(error.rule))
     .map(({ rule: failed, why, fromMs, untilMs }) => ({
       kind: 'error',
       rule: failed.name,
@@ -39,7 +39,7 @@ export function errorsOf(
 export function explainSilence(rule: AlertRule, run: SilentRun): readonly Reason[] {
   const errors = errorsOf(rule, run);
   if (errors.length > 0) return errors;
-  if (run.periods.length > 0) return [shorterThanForReasons(rule, run)];
+  if (run.periods.length > 0) return [explainPending(rule, run)];
   if (run.timesMs.length === 0)
     return [
       { kind: 'no-data', text: 'its group was not evaluated after the start of the incident' },
@@ -50,10 +50,7 @@ export function explainSilence(rule: AlertRule, run: SilentRun): readonly Reason
     : [{ kind: 'no-data', text: 'its inputs were written only after the rule was evaluated' }];
 }
 
-function shorterThanForReasons(
-  { forMs, labels }: AlertRule,
-  { periods, horizonMs }: SilentRun,
-): Reason {
+function explainPending({ forMs, labels }: AlertRule, { periods, horizonMs }: SilentRun): Reason {
   let longest = { pendingMs: 0, isPendingAtEnd: false };
   let heldMs = 0;
   let interval = { fromMs: 0, untilMs: Number.NEGATIVE_INFINITY };

@@ -1,4 +1,4 @@
-/** The reasons why an alert does not fire, as data with a sentence. */
+/** The reasons why an alert does not fire, each as structured data with a human-readable `text`. */
 
 export type Reason = { readonly text: string } & (
   | { readonly kind: 'missing-metric'; readonly metric: string }

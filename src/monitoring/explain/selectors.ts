@@ -28,9 +28,9 @@ export function explainNoMatch(selector: Selector, store: SeriesStore): Reason |
   }
   for (const matcher of selector.matchers) {
     const { label, operator, matches } = matcher;
-    const left = series.filter(({ labels }) => matches(labels[label] ?? ''));
-    if (left.length > 0) {
-      series = left;
+    const matching = series.filter(({ labels }) => matches(labels[label] ?? ''));
+    if (matching.length > 0) {
+      series = matching;
       continue;
     }
     const values = [...new Set(series.flatMap(({ labels }) => labels[label] ?? []))];
@@ -49,7 +49,7 @@ export function explainNoMatch(selector: Selector, store: SeriesStore): Reason |
   return undefined;
 }
 
-/** The expression, and those of the recording rules that it reads, directly or not. */
+/** The expression, plus the expressions of the recording rules that it reads, directly or transitively. */
 function withRecordingRules(expression: Expression, rules: readonly Rule[]): readonly Expression[] {
   const seen = new Set<Rule>();
   const recording = selectorsOf(expression)
@@ -68,8 +68,8 @@ export function scrapedSelectors(
 }
 
 export function longestWindowMs(expression: Expression, rules: readonly Rule[]): number {
-  const longestIn = (one: Expression): number =>
-    Math.max('rangeMs' in one ? one.rangeMs : 0, ...operandsOf(one).map(longestIn));
+  const longestIn = (node: Expression): number =>
+    Math.max('rangeMs' in node ? node.rangeMs : 0, ...operandsOf(node).map(longestIn));
   return Math.max(...withRecordingRules(expression, rules).map(longestIn));
 }
 

@@ -29,9 +29,9 @@ export class HealthyHistory {
   readonly #events: readonly TrafficEvent[];
   readonly #scraping: ScrapeSettings;
   readonly #periodMs: number;
-  readonly #periods: number;
+  readonly #periodCount: number;
   readonly #past = new SeriesStore();
-  #samples = 0;
+  #sampleCount = 0;
 
   /** The first argument holds the traffic of the healthy period, starting at time 0. */
   constructor(
@@ -46,17 +46,17 @@ export class HealthyHistory {
     this.#periodMs = Math.max(1, Math.floor(lengthMs / everyMs)) * everyMs;
     const lookbacks = lookbacksOf(rules, this.#periodMs, watch.evaluateEveryMs);
     this.lengthMs = lookbacks.selectors.reduce((max, { ms }) => Math.max(max, ms), 0);
-    this.#periods = Math.ceil((this.lengthMs + everyMs) / this.#periodMs);
+    this.#periodCount = Math.ceil((this.lengthMs + everyMs) / this.#periodMs);
 
     const period = new SeriesStore();
     const scraper = new TrafficScraper(nodes, period, scraping);
-    scraper.preload(events, this.#periodMs, this.#periods);
+    scraper.preload(events, this.#periodMs, this.#periodCount);
     const growth = new Map(
       scraper
         .read()
         .map(({ labels, value, isCounter }) => [
           labelsKey(labels),
-          isCounter ? value / this.#periods : 0,
+          isCounter ? value / this.#periodCount : 0,
         ]),
     );
     for (const event of events) if (event.atUs < this.#periodMs * 1000) scraper.add(event);
@@ -71,10 +71,15 @@ export class HealthyHistory {
         pattern[(atMs - offsetMs) / everyMs] = values[index] as number | null;
       const perPeriod = growth.get(labelsKey(labels)) ?? 0;
       // The pattern covers the first period after time 0. Subtract one period's growth to get the period before time 0.
-      const before = pattern.map((value) => (value === null ? null : value - perPeriod));
-      this.#repeat(labels, before, { lastMs: offsetMs - everyMs, everyMs, depthMs, perPeriod });
+      const previousPeriod = pattern.map((value) => (value === null ? null : value - perPeriod));
+      this.#repeat(labels, previousPeriod, {
+        lastMs: offsetMs - everyMs,
+        everyMs,
+        depthMs,
+        perPeriod,
+      });
     }
-    for (const one of lookbacks.recorded) this.#record(one, watch);
+    for (const lookback of lookbacks.recorded) this.#record(lookback, watch);
   }
 
   /** Returns the series of the history before time 0, followed by the scrapes of these events. */
@@ -82,7 +87,7 @@ export class HealthyHistory {
     const { nodes, horizonMs } = this.#scraping;
     const store = this.#past.copy();
     const scraper = new TrafficScraper(nodes, store, this.#scraping);
-    scraper.preload(this.#events, this.#periodMs, this.#periods);
+    scraper.preload(this.#events, this.#periodMs, this.#periodCount);
     for (const event of events) if (event.atUs <= horizonMs * 1000) scraper.add(event);
     scraper.scrapeUntil(horizonMs * 1000 + 1);
     return store;
@@ -124,7 +129,7 @@ export class HealthyHistory {
     for (const [key, { labels, values }] of patterns) {
       // A recorded counter keeps growing from period to period; a rate or a ratio repeats.
       const isCounter = values.every(
-        (one, index) => one !== null && one >= (values[index - 1] ?? one),
+        (value, index) => value !== null && value >= (values[index - 1] ?? value),
       );
       const increase = (values.at(-1) as number) - (periodBefore.get(key) ?? Number.NaN);
       const perPeriod =
@@ -143,8 +148,8 @@ export class HealthyHistory {
     { lastMs, everyMs, depthMs, perPeriod }: Repetition,
   ): void {
     const count = Math.ceil(depthMs / everyMs) + 1;
-    this.#samples += count;
-    if (this.#samples > maxSamples)
+    this.#sampleCount += count;
+    if (this.#sampleCount > maxSamples)
       throw new UserError(
         `the rules look back ${describeDuration(depthMs)}, which needs more than ${maxSamples / 1e6} million samples of history; use a longer scrape interval, or fewer rule files at a time`,
       );

@@ -18,24 +18,24 @@ export interface RecordedLookback {
 const lookbackDeltaMs = 300_000;
 
 /**
- * Computes how far before time 0 each series is read. `recorded` lists each recording rule after those that it reads. A
- * recording rule is evaluated for at most one period and its results are repeated before that, which bounds its
- * lookback.
+ * Computes how far before time 0 each series is read. `recorded` lists the recording rules in dependency order. A
+ * recording rule is evaluated for at most one period, and its results are repeated further into the past, which bounds
+ * its lookback.
  */
 export function lookbacksOf(groups: readonly RuleGroup[], periodMs: number, everyMs: number) {
   const selectors: Lookback[] = [];
   const recorded: RecordedLookback[] = [];
   const ordered = inDependencyOrder(groups);
-  const byName = new Map<string | undefined, number>();
+  const lookbackMsByMetric = new Map<string | undefined, number>();
   for (const { rule, group } of ordered.toReversed()) {
-    const ms = rule.kind === 'record' ? (byName.get(rule.name) ?? 0) : 0;
+    const ms = rule.kind === 'record' ? (lookbackMsByMetric.get(rule.name) ?? 0) : 0;
     if (rule.kind === 'record' && ms > 0) recorded.unshift({ rule, group, ms });
     const { intervalMs = everyMs, queryOffsetMs = 0 } = group;
     const evaluatedMs = ms === 0 ? 0 : Math.min(ms, periodMs) + 2 * intervalMs;
-    for (const one of lookbacksIn(rule.expression, evaluatedMs + queryOffsetMs)) {
-      selectors.push(one);
-      const name = metricOf(one.selector);
-      byName.set(name, Math.max(byName.get(name) ?? 0, one.ms));
+    for (const lookback of lookbacksIn(rule.expression, evaluatedMs + queryOffsetMs)) {
+      selectors.push(lookback);
+      const name = metricOf(lookback.selector);
+      lookbackMsByMetric.set(name, Math.max(lookbackMsByMetric.get(name) ?? 0, lookback.ms));
     }
   }
   return { selectors, recorded };
@@ -70,7 +70,7 @@ export function recordersOf(selector: Selector, rules: readonly Rule[]): readonl
   );
 }
 
-/** The rule and the recording rules that it reads, directly or not; each after those that it reads. */
+/** The rule and the recording rules that it transitively reads, dependencies first. */
 export function withDependencies(
   rule: Rule,
   rules: readonly Rule[],
@@ -78,8 +78,10 @@ export function withDependencies(
 ): readonly Rule[] {
   if (seen.has(rule)) return [];
   seen.add(rule);
-  const read = selectorsOf(rule.expression).flatMap((selector) => recordersOf(selector, rules));
-  return [...read.flatMap((one) => withDependencies(one, rules, seen)), rule];
+  const dependencies = selectorsOf(rule.expression).flatMap((selector) =>
+    recordersOf(selector, rules),
+  );
+  return [...dependencies.flatMap((dependency) => withDependencies(dependency, rules, seen)), rule];
 }
 
 function inDependencyOrder(groups: readonly RuleGroup[]) {

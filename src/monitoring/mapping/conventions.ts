@@ -1,5 +1,6 @@
 /**
- * Recognises what a metric measures by its name: the conventions of common libraries and proxies, then common words.
+ * Infers what a metric measures from its name: first by the naming conventions of common libraries and proxies, then by
+ * keywords.
  */
 import { defaultBuckets } from '../scrape/counted-marks.ts';
 
@@ -29,7 +30,10 @@ export interface Convention {
 
 export const clientBuckets = [0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10];
 
-/** Micrometer's percentile histogram from 1 ms to 30 s: each power of 4 in ns, and steps of a third of it. */
+/**
+ * The buckets of Micrometer's percentile histogram from 1 ms to 30 s: each power of 4 (in ns), followed by increments
+ * of a third of that power.
+ */
 const micrometerBuckets = Array.from({ length: 9 * 9 }, (_, index) => {
   const power = 4 ** (9 + Math.floor(index / 9));
   return (power + Math.floor(power / 3) * (index % 9)) / 1e9;
@@ -136,8 +140,8 @@ export function durationRoleOf(name: string): Role {
 }
 
 /**
- * Infers what a metric measures; undefined if it is not about the requests to a service. `labels` are those that rules
- * select it by.
+ * Infers what a metric measures; undefined if it does not describe requests to a service. `labels` are the label names
+ * that rules use with this metric.
  */
 export function roleOf(name: string, labels: readonly string[]): Role | undefined {
   const family = familyOf(name);

@@ -39,14 +39,14 @@ export function selectionsToExport({
 }: MappingInput): readonly ExportedSelection[] {
   const selections = selectionsOf(rules);
   const { metrics = [], statuses = [] } = overrides;
-  const unused = metrics.find(({ appliesTo }) => !selections.some(appliesTo));
-  if (unused !== undefined) {
+  const unusedOverride = metrics.find(({ appliesTo }) => !selections.some(appliesTo));
+  if (unusedOverride !== undefined) {
     const names = selections.map(({ metric }) => metric);
-    const hint = suggestion(unused.text.replace(/[{=].*/, ''), names);
-    throw new UserError(`--map ${unused.text}: no rule selects this${hint}`);
+    const hint = suggestion(unusedOverride.text.replace(/[{=].*/, ''), names);
+    throw new UserError(`--map ${unusedOverride.text}: no rule selects this${hint}`);
   }
   for (const { label } of statuses)
-    if (!selections.some((one) => labelsIn(one).includes(label)))
+    if (!selections.some((selection) => labelsIn(selection).includes(label)))
       throw new UserError(
         `--status ${label}: no rule uses this label${suggestion(label, selections.flatMap(labelsIn))}`,
       );
@@ -55,34 +55,41 @@ export function selectionsToExport({
   const isNative = (metric: string): boolean =>
     isSimulatorMetric(metric) || nativeNames.includes(metric);
   const roles = new Map(
-    [...byMetric].map(([name, all]) => [name, roleOf(name, all.flatMap(labelsIn))]),
+    [...byMetric].map(([name, metricSelections]) => [
+      name,
+      roleOf(name, metricSelections.flatMap(labelsIn)),
+    ]),
   );
   // `shop_errors_total` counts failed requests if the rules also use `shop_requests_total`.
   for (const [name, role] of roles) {
     const prefix = /^(\w*?)(errors?|failures?)(_count)?(_total)?$/.exec(name)?.[1];
-    const isSibling = (other: string) =>
-      roles.get(other) === 'requests' && new RegExp(`^${prefix}(https?_|api_)?request`).test(other);
+    const isSibling = (otherName: string) =>
+      roles.get(otherName) === 'requests' &&
+      new RegExp(`^${prefix}(https?_|api_)?request`).test(otherName);
     if (role === undefined && prefix !== undefined && [...roles.keys()].some(isSibling))
       roles.set(name, 'errors');
   }
-  const isForeign = [...roles].some(([name, role]) => role !== undefined && !isNative(name));
-  const shouldMap = isForeign || (!isOwnSystem && ![...roles.keys()].some(isSimulatorMetric));
+  const hasForeignMetric = [...roles].some(([name, role]) => role !== undefined && !isNative(name));
+  const shouldMap =
+    hasForeignMetric || (!isOwnSystem && ![...roles.keys()].some(isSimulatorMetric));
   const hasSeries = ({ metric, matchers }: Selection): boolean =>
     own.select(matchers).some(({ labels }) => labels[metricName] === metric);
   return selections.flatMap((selection) => {
     const { metric } = selection;
     const override = metrics.findLast(({ appliesTo }) => appliesTo(selection));
-    const role = (): Role | undefined => {
+    const resolveRole = (): Role | undefined => {
       if (override !== undefined) return override.roleOf(metric);
       if (!shouldMap) return undefined;
       if (metric === 'up') return hasSeries(selection) ? undefined : 'up';
-      const family = selections.filter((one) => familyOf(one.metric) === familyOf(metric));
+      const family = selections.filter(
+        (candidate) => familyOf(candidate.metric) === familyOf(metric),
+      );
       const isExported =
         isNative(metric) && (!isSimulatorMetric(metric) || family.every(hasSeries));
       return isExported ? undefined : roles.get(metric);
     };
-    const found = role();
-    return found === undefined ? [] : [{ ...selection, role: found, override }];
+    const exportedRole = resolveRole();
+    return exportedRole === undefined ? [] : [{ ...selection, role: exportedRole, override }];
   });
 }
 

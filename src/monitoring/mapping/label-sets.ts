@@ -5,7 +5,7 @@ import { valueMatching } from './label-values.ts';
 /** A set of labels, and the matchers that it satisfies. */
 export interface LabelSet {
   matchers: readonly Matcher[];
-  /** The labels of the set, limited to those that differ from the scraped node's. */
+  /** Only the labels that differ from the scraped node's target labels. */
   labels: Labels;
 }
 
@@ -19,17 +19,18 @@ export class LabelSets {
   }
 
   /**
-   * Returns the label set that satisfies the matchers, extending one if necessary; undefined if they are contradictory.
+   * Returns a label set that satisfies the matchers, extending an existing set or creating a new one if necessary;
+   * undefined if the matchers are contradictory.
    */
   add(matchers: readonly Matcher[]): LabelSet | undefined {
     const satisfied = this.sets.find((set) => this.satisfies(set, matchers));
     for (const set of satisfied === undefined ? this.sets : [satisfied]) {
       const labels = this.solve([...set.matchers, ...matchers]);
       if (labels === undefined) continue;
-      const isNew = (one: Matcher): boolean =>
+      const isNew = (matcher: Matcher): boolean =>
         !set.matchers.some(
           ({ label, operator, value }) =>
-            label === one.label && operator === one.operator && value === one.value,
+            label === matcher.label && operator === matcher.operator && value === matcher.value,
         );
       set.matchers = [...set.matchers, ...matchers.filter(isNew)];
       set.labels = labels;
@@ -49,10 +50,10 @@ export class LabelSets {
 
   solve(matchers: readonly Matcher[]): Labels | undefined {
     const labels: Record<string, string> = {};
-    for (const label of new Set(matchers.map((one) => one.label))) {
+    for (const label of new Set(matchers.map((matcher) => matcher.label))) {
       const defaultValue = this.#target[label] ?? '';
       const value = valueMatching(
-        matchers.filter((one) => one.label === label),
+        matchers.filter((matcher) => matcher.label === label),
         [defaultValue],
       );
       if (value === undefined) return undefined;

@@ -2,7 +2,10 @@
 import { compileRegex } from '../promql/regex.ts';
 import type { Matcher } from '../series.ts';
 
-/** The first of `preferred` that satisfies all matchers, or else an example of one of them; undefined if none does. */
+/**
+ * Returns a value that satisfies all matchers: the first such value in `preferred`, or else one generated from the
+ * matchers; undefined if none is found.
+ */
 export function valueMatching(
   matchers: readonly Matcher[],
   preferred: readonly string[],
@@ -24,34 +27,38 @@ const tokenPattern =
 /** Short strings that the pattern is likely to match, one for each alternative. The caller verifies them. */
 export function examplesOf(pattern: string): readonly string[] {
   const tokens = pattern.match(tokenPattern) ?? [];
-  let next = 0;
-  const alternatives = (): readonly string[] => {
-    const all: string[] = [];
+  let position = 0;
+  const parseAlternatives = (): readonly string[] => {
+    const completed: string[] = [];
     let current: readonly string[] = [''];
-    for (let token = tokens[next++]; token !== undefined && token !== ')'; token = tokens[next++]) {
+    for (
+      let token = tokens[position++];
+      token !== undefined && token !== ')';
+      token = tokens[position++]
+    ) {
       if (token === '|') {
-        all.push(...current);
+        completed.push(...current);
         current = [''];
         continue;
       }
       const atoms =
-        token.startsWith('(') && !token.endsWith(')') ? alternatives() : [characterOf(token)];
-      const parts = repetitions().flatMap((times) => atoms.map((atom) => atom.repeat(times)));
+        token.startsWith('(') && !token.endsWith(')') ? parseAlternatives() : [characterOf(token)];
+      const parts = parseRepetitions().flatMap((times) => atoms.map((atom) => atom.repeat(times)));
       current = current.flatMap((start) => parts.map((part) => start + part)).slice(0, maxExamples);
     }
-    return [...all, ...current];
+    return [...completed, ...current];
   };
-  const repetitions = (): readonly number[] => {
-    const quantifier = /^(?:[*+?]|\{(\d+)(?:,\d*)?\})$/.exec(tokens[next] ?? '');
+  const parseRepetitions = (): readonly number[] => {
+    const quantifier = /^(?:[*+?]|\{(\d+)(?:,\d*)?\})$/.exec(tokens[position] ?? '');
     if (quantifier === null) return [1];
-    next += tokens[next + 1] === '?' ? 2 : 1;
+    position += tokens[position + 1] === '?' ? 2 : 1;
     return quantifier[0] === '+'
       ? [1]
       : quantifier[1] === undefined
         ? [0, 1]
         : [Number(quantifier[1])];
   };
-  return alternatives();
+  return parseAlternatives();
 }
 
 function characterOf(token: string): string {
@@ -59,5 +66,5 @@ function characterOf(token: string): string {
   if (token === '.') return '0';
   if (!/^\[.|^\\[dDwWsS]$/.test(token)) return token.replace(/^\\/, '');
   const regex = compileRegex(token);
-  return alphabet.find((one) => regex.testExact(one)) ?? '';
+  return alphabet.find((character) => regex.testExact(character)) ?? '';
 }

@@ -1,6 +1,4 @@
-/**
- * Decides under which metric names, labels and buckets the simulated traffic is exported, from what the rules select.
- */
+/** Infers the exported metric names, labels and buckets from the rules' selectors. */
 
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { groupBy } from '../../model/data/group-by.ts';
@@ -56,60 +54,64 @@ export function mapMetrics(input: MappingInput): readonly MappedMetric[] {
   const nodesOf = ({ override }: ExportedSelection): readonly string[] => {
     const source = override?.source;
     if (source === undefined) return servingNodes;
-    const found = nodes.filter((node) => node === source || targetLabels(node).job === source);
-    if (found.length > 0) return found;
+    const sourceNodes = nodes.filter(
+      (node) => node === source || targetLabels(node).job === source,
+    );
+    if (sourceNodes.length > 0) return sourceNodes;
     throw new UserError(
       `--map ${override?.text}: there is no node "${source}"${suggestion(source, nodes)}`,
     );
   };
-  const selections = selectionsToExport(input).filter((one) => nodesOf(one).length > 0);
+  const selections = selectionsToExport(input).filter((selection) => nodesOf(selection).length > 0);
   const requests = selections.filter(({ role }) => role !== 'up');
   const families = groupBy(requests, ({ metric }) => familyOf(metric));
-  const statuses = new Map([...families].map(([name, all]) => [name, statusesOf(all, overrides)]));
+  const statuses = new Map(
+    [...families].map(([name, family]) => [name, statusesOf(family, overrides)]),
+  );
   const statusesFor = ({ metric }: ExportedSelection) => statuses.get(familyOf(metric)) ?? [];
-  const identityOf = (one: ExportedSelection): readonly Matcher[] =>
-    one.matchers.filter(
+  const identityMatchers = (selection: ExportedSelection): readonly Matcher[] =>
+    selection.matchers.filter(
       (matcher) =>
-        !isBound(matcher) && !statusesFor(one).some(({ label }) => label === matcher.label),
+        !isBound(matcher) && !statusesFor(selection).some(({ label }) => label === matcher.label),
     );
   const sets = new LabelSets(targetLabels(servingNodes[0] ?? ''));
-  for (const one of requests) sets.add(identityOf(one));
+  for (const selection of requests) sets.add(identityMatchers(selection));
   const requestSets = [...sets.sets];
   const relatedFamilies = familiesReadTogether(input.rules);
   const up = upMetrics(selections, sets, nodesOf);
-  const metrics = [...groupBy(requests, (one) => `${one.metric} ${nodesOf(one)}`).values()].map(
-    (all) => {
-      const first = all[0] as ExportedSelection;
-      const { metric: name, role, override } = first;
-      const family = (families.get(familyOf(name)) ?? []).filter(
-        (one) => one.override?.source === override?.source,
-      );
-      const convention = conventionOf(name);
-      const unitsPerSecond = override?.unitsPerSecond ?? unitsPerSecondOf(name);
-      const selected = requestSets.filter((set) =>
-        family.some((one) => sets.satisfies(set, identityOf(one))),
-      );
-      // Keep only the labels of metrics that rules read together with this one; others would only multiply the series.
-      const related = relatedFamilies.filter((names) => names.has(familyOf(name)));
-      const included = selections
-        .filter((one) => related.some((names) => names.has(familyOf(one.metric))))
-        .flatMap(labelsIn);
-      return {
-        name,
-        role,
-        convention: override === undefined ? convention.name : '--map',
-        nodes: nodesOf(first),
-        isProxy: convention.isProxy === true,
-        labelSets: distinctLabelSets(selected.map(({ labels }) => pickLabels(labels, included))),
-        statuses: statusesFor(first),
-        unusedStatuses: distinctLabelSets(
-          family.flatMap((one) => unusedStatus(one, statusesFor(first))),
-        ),
-        unitsPerSecond,
-        bounds: boundsOf(all, unitsPerSecond, input),
-      };
-    },
-  );
+  const metrics = [
+    ...groupBy(requests, (selection) => `${selection.metric} ${nodesOf(selection)}`).values(),
+  ].map((group) => {
+    const first = group[0] as ExportedSelection;
+    const { metric: name, role, override } = first;
+    const family = (families.get(familyOf(name)) ?? []).filter(
+      (selection) => selection.override?.source === override?.source,
+    );
+    const convention = conventionOf(name);
+    const unitsPerSecond = override?.unitsPerSecond ?? unitsPerSecondOf(name);
+    const selected = requestSets.filter((set) =>
+      family.some((selection) => sets.satisfies(set, identityMatchers(selection))),
+    );
+    // Keep only the labels of metrics that rules read together with this one; others would only multiply the series.
+    const related = relatedFamilies.filter((names) => names.has(familyOf(name)));
+    const usedLabels = selections
+      .filter((selection) => related.some((names) => names.has(familyOf(selection.metric))))
+      .flatMap(labelsIn);
+    return {
+      name,
+      role,
+      convention: override === undefined ? convention.name : '--map',
+      nodes: nodesOf(first),
+      isProxy: convention.isProxy === true,
+      labelSets: distinctLabelSets(selected.map(({ labels }) => pickLabels(labels, usedLabels))),
+      statuses: statusesFor(first),
+      unusedStatuses: distinctLabelSets(
+        family.flatMap((selection) => unusedStatus(selection, statusesFor(first))),
+      ),
+      unitsPerSecond,
+      bounds: boundsOf(group, unitsPerSecond, input),
+    };
+  });
   return [...metrics, ...up];
 }
 
@@ -134,32 +136,37 @@ const infrastructureJobPattern =
 function upMetrics(
   selections: readonly ExportedSelection[],
   sets: LabelSets,
-  nodesOf: (one: ExportedSelection) => readonly string[],
+  nodesOf: (selection: ExportedSelection) => readonly string[],
 ): readonly MappedMetric[] {
   const services = sets.sets.map(({ matchers }) => matchers);
   const isService = ({ matchers }: ExportedSelection): boolean => {
     const compatible = services.filter(
-      (others) => sets.solve([...others, ...matchers]) !== undefined,
+      (serviceMatchers) => sets.solve([...serviceMatchers, ...matchers]) !== undefined,
     );
     const isNamed = compatible
       .flat()
-      .some(({ value }) => matchers.some((one) => one.value === value));
+      .some(({ value }) => matchers.some((matcher) => matcher.value === value));
     const isInfrastructure = matchers.some(
       ({ operator, value }) => operator[0] === '=' && infrastructureJobPattern.test(value),
     );
     return isNamed || (!isInfrastructure && (services.length === 0 || compatible.length > 0));
   };
   const upSelections = selections
-    .filter((one) => one.role === 'up' && (one.override !== undefined || isService(one)))
+    .filter(
+      (selection) =>
+        selection.role === 'up' && (selection.override !== undefined || isService(selection)),
+    )
     .map((one) => {
-      const isElsewhere = one.override?.source !== undefined;
-      const set: LabelSet | undefined = (isElsewhere ? new LabelSets({}) : sets).add(one.matchers);
+      const hasExplicitSource = one.override?.source !== undefined;
+      const set: LabelSet | undefined = (hasExplicitSource ? new LabelSets({}) : sets).add(
+        one.matchers,
+      );
       return { one, set };
     });
   return [...groupBy(upSelections, ({ one }) => `${one.metric} ${nodesOf(one)}`).values()].map(
-    (all) => {
-      const { one: first } = all[0] as (typeof all)[number];
-      const included = ['job', 'instance', ...all.flatMap(({ one }) => labelsIn(one))];
+    (group) => {
+      const { one: first } = group[0] as (typeof group)[number];
+      const usedLabels = ['job', 'instance', ...group.flatMap(({ one }) => labelsIn(one))];
       return {
         name: first.metric,
         role: 'up',
@@ -167,7 +174,9 @@ function upMetrics(
         nodes: nodesOf(first),
         isProxy: false,
         labelSets: distinctLabelSets(
-          all.flatMap(({ set }) => (set === undefined ? [] : [pickLabels(set.labels, included)])),
+          group.flatMap(({ set }) =>
+            set === undefined ? [] : [pickLabels(set.labels, usedLabels)],
+          ),
         ),
         statuses: [],
         unusedStatuses: [],
@@ -182,14 +191,14 @@ function statusesOf(
   family: readonly ExportedSelection[],
   { statuses = [] }: MappingOverrides,
 ): readonly StatusLabel[] {
-  const matchers = family.flatMap((one) => one.matchers);
+  const matchers = family.flatMap((selection) => selection.matchers);
   const convention = conventionOf((family[0] as ExportedSelection).metric).statusLabels;
   return [...new Set([...convention, ...family.flatMap(labelsIn)])].flatMap(
     (label) =>
-      statuses.find((one) => one.label === label) ??
+      statuses.find((status) => status.label === label) ??
       statusLabelOf(
         label,
-        matchers.filter((one) => one.label === label),
+        matchers.filter((matcher) => matcher.label === label),
       ) ??
       [],
   );
@@ -199,7 +208,7 @@ function unusedStatus(
   { matchers }: ExportedSelection,
   statuses: readonly StatusLabel[],
 ): readonly Labels[] {
-  const matchersOn = (label: string) => matchers.filter((one) => one.label === label);
+  const matchersOn = (label: string) => matchers.filter((matcher) => matcher.label === label);
   const selects = (outcome: 'ok' | 'failed'): boolean =>
     statuses.every((status) =>
       matchersOn(status.label).every(({ matches }) => matches(status[outcome])),
@@ -218,14 +227,14 @@ function unusedStatus(
  * stores `1` as `1.0`.
  */
 function boundsOf(
-  all: readonly ExportedSelection[],
+  selections: readonly ExportedSelection[],
   unitsPerSecond: number,
   { version, overrides }: MappingInput,
 ) {
-  const { role, metric, override } = all[0] as ExportedSelection;
+  const { role, metric, override } = selections[0] as ExportedSelection;
   if (role !== 'bucket' && role !== 'quantile') return [];
   const scaled = (seconds: readonly number[]) =>
-    seconds.map((one) => Number((one * unitsPerSecond).toPrecision(12)));
+    seconds.map((bound) => Number((bound * unitsPerSecond).toPrecision(12)));
   const conventional = override === undefined ? conventionOf(metric).buckets : undefined;
   const buckets = overrides.buckets
     ? scaled(overrides.buckets)
@@ -235,7 +244,7 @@ function boundsOf(
   const bounds = new Map(
     (role === 'bucket' ? buckets : []).map((bound) => [bound, formatBound(bound)]),
   );
-  for (const { matchers } of all) {
+  for (const { matchers } of selections) {
     const boundMatchers = matchers.filter(isBound);
     const text =
       boundMatchers.length === 0
@@ -251,6 +260,6 @@ function boundsOf(
   return role === 'bucket' ? [...sorted, '+Inf'] : sorted;
 }
 
-const distinctLabelSets = (all: readonly Labels[]): readonly Labels[] => [
-  ...new Map(all.map((labels) => [labelsKey(labels), labels])).values(),
+const distinctLabelSets = (labelSets: readonly Labels[]): readonly Labels[] => [
+  ...new Map(labelSets.map((labels) => [labelsKey(labels), labels])).values(),
 ];

@@ -5,7 +5,7 @@ import { isSuccess } from '../scrape/traffic.ts';
 import { type Labels, labelsKey, metricName } from '../series.ts';
 import type { MappedMetric } from './map-metrics.ts';
 
-/** The windows of a summary of the Go client, and of Micrometer's maximum. */
+/** The sliding windows of the Go client's summary quantiles and of Micrometer's maximum, respectively. */
 const quantileWindowUs = 600_000_000;
 const maxWindowUs = 120_000_000;
 
@@ -58,7 +58,7 @@ function readMetric(
  * failures before.
  */
 function byStatus({ role, statuses, unusedStatuses, isProxy }: MappedMetric, node: NodeMetrics) {
-  const counts = (code: string): boolean => role !== (isSuccess(code) ? 'errors' : 'successes');
+  const isCounted = (code: string): boolean => role !== (isSuccess(code) ? 'errors' : 'successes');
   const statusOf = (code: string): Labels =>
     Object.fromEntries(
       statuses.map(({ label, ok, failed }) => {
@@ -73,11 +73,11 @@ function byStatus({ role, statuses, unusedStatuses, isProxy }: MappedMetric, nod
     groups.set(labelsKey(status), group);
     return group;
   };
-  const codes = role === 'in-flight' ? ['ok'] : ['ok', 'error'].filter(counts);
+  const codes = role === 'in-flight' ? ['ok'] : ['ok', 'error'].filter(isCounted);
   for (const status of [...codes.map(statusOf), ...unusedStatuses]) groupOf(status);
   if (role !== 'in-flight')
     for (const [code, responses] of isProxy ? node.proxied : node.responses)
-      if (counts(code)) groupOf(statusOf(code)).responses.push(responses);
+      if (isCounted(code)) groupOf(statusOf(code)).responses.push(responses);
   return [...groups.values()];
 }
 
@@ -88,10 +88,12 @@ function valuesOf(
   atUs: number,
 ): readonly (readonly [bound: Labels, value: number])[] {
   const { role, bounds, unitsPerSecond } = metric;
-  const sum = (select: (one: Responses) => number): number =>
-    responses.reduce((total, one) => total + select(one), 0);
+  const sum = (select: (group: Responses) => number): number =>
+    responses.reduce((total, group) => total + select(group), 0);
   const recent = (windowUs: number) =>
-    responses.flatMap((one) => one.since(atUs - windowUs)).sort((a, b) => a.seconds - b.seconds);
+    responses
+      .flatMap((group) => group.since(atUs - windowUs))
+      .sort((a, b) => a.seconds - b.seconds);
   switch (role) {
     case 'up':
       return [[{}, Number(node.isUp)]];
@@ -102,19 +104,19 @@ function valuesOf(
     case 'sum':
       return [[{}, sum(({ seconds }) => seconds) * unitsPerSecond]];
     case 'bucket':
-      return bounds.map((le) => [{ le }, sum((one) => one.upTo(secondsOf(le, metric)))]);
+      return bounds.map((le) => [{ le }, sum((group) => group.upTo(secondsOf(le, metric)))]);
     case 'max':
       return [[{}, (recent(maxWindowUs).at(-1)?.seconds ?? 0) * unitsPerSecond]];
     case 'quantile': {
       const sorted = recent(quantileWindowUs);
-      const total = sorted.reduce((all, { count }) => all + count, 0);
+      const total = sorted.reduce((subtotal, { count }) => subtotal + count, 0);
       return bounds.map((quantile) => {
-        let below = 0;
-        const found = sorted.find(({ count }) => {
-          below += count;
-          return below >= Number(quantile) * total;
+        let cumulativeCount = 0;
+        const quantileEntry = sorted.find(({ count }) => {
+          cumulativeCount += count;
+          return cumulativeCount >= Number(quantile) * total;
         });
-        return [{ quantile }, (found?.seconds ?? Number.NaN) * unitsPerSecond];
+        return [{ quantile }, (quantileEntry?.seconds ?? Number.NaN) * unitsPerSecond];
       });
     }
     default:

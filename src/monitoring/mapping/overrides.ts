@@ -54,7 +54,7 @@ export function parseMetricOverride(text: string): MetricOverride {
     text,
     appliesTo: ({ metric, matchers }) =>
       (metric === name || familyOf(metric) === (isDuration ? familyOf(name) : name)) &&
-      required.every((one) => matchers.map(describeMatcher).includes(one)),
+      required.every((matcherText) => matchers.map(describeMatcher).includes(matcherText)),
     roleOf: (metric) => {
       if (kind === 'none') return undefined;
       return isDuration ? durationRoleOf(metric) : (kind as Role);

@@ -19,25 +19,25 @@ export interface Selection {
  */
 export function selectionsOf(rules: readonly Rule[]): readonly Selection[] {
   const recordedNames = new Set(rules.flatMap(({ kind, name }) => (kind === 'record' ? name : [])));
-  const found = new Map<string, Selection>();
+  const selections = new Map<string, Selection>();
   const visited = new Map<Rule, Set<string>>();
   const visit = (
     expression: Expression,
-    outer: readonly Matcher[],
+    outerMatchers: readonly Matcher[],
     groupedBy: readonly string[],
   ) => {
     if (expression.kind !== 'selector') {
-      const inner = outer.filter(({ label }) => keepsLabel(expression, label));
+      const innerMatchers = outerMatchers.filter(({ label }) => keepsLabel(expression, label));
       const by = expression.kind === 'aggregation' && expression.by ? expression.labels : groupedBy;
-      for (const operand of operandsOf(expression)) visit(operand, inner, by);
+      for (const operand of operandsOf(expression)) visit(operand, innerMatchers, by);
       return;
     }
     const metric = metricOf(expression);
     if (metric === undefined) return;
     const labelMatchers = expression.matchers.filter(({ label }) => label !== metricName);
-    const matchers = [...new Set([...labelMatchers, ...outer])];
+    const matchers = [...new Set([...labelMatchers, ...outerMatchers])];
     if (!recordedNames.has(metric))
-      found.set(`${metric} ${describeSelector({ matchers })} ${groupedBy}`, {
+      selections.set(`${metric} ${describeSelector({ matchers })} ${groupedBy}`, {
         metric,
         matchers,
         groupedBy,
@@ -46,17 +46,17 @@ export function selectionsOf(rules: readonly Rule[]): readonly Selection[] {
       const inherited = matchers.filter(({ label }) => !(label in rule.labels));
       const key = describeSelector({ matchers: inherited });
       const keys = visited.get(rule) ?? new Set();
-      if (keys.has(key) || keys.size >= maxVariants) continue;
+      if (keys.has(key) || keys.size >= maxVisitsPerRule) continue;
       visited.set(rule, keys.add(key));
       visit(rule.expression, inherited, []);
     }
   };
   for (const rule of rules) visit(rule.expression, [], []);
-  return [...found.values()];
+  return [...selections.values()];
 }
 
 /** Bounds the work for recording rules that read each other. */
-const maxVariants = 100;
+const maxVisitsPerRule = 100;
 
 /** Whether the expression passes this label from its operands to its result. */
 function keepsLabel(expression: Expression, label: string): boolean {

@@ -63,9 +63,9 @@ const identityLabelPattern =
   /job|instance|namespace|service|pod|app|cluster|env|path|route|uri|url|handler|method|host|ingress|name|^le$|^quantile$/;
 
 /**
- * Chooses the success and failure values of a status label: the pair that the most matchers distinguish. Undefined if
- * the label is not a status. A label with an unknown name counts as a status if it is matched against a status value,
- * as in `type="error"`.
+ * Chooses the success and failure values of a status label: the pair that is distinguished by the largest number of
+ * matchers. Undefined if the label is not a status. A label with an unknown name counts as a status if it is matched
+ * against a status value, as in `type="error"`.
  */
 export function statusLabelOf(
   label: string,

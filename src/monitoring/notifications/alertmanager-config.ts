@@ -13,7 +13,7 @@ export interface Route {
   readonly groupWaitMs: number;
   readonly groupIntervalMs: number;
   readonly repeatIntervalMs: number;
-  /** The time intervals that mute or activate the route. They are not applied. */
+  /** The time intervals that mute or activate the route. They are recorded, but not simulated. */
   readonly timeIntervals: readonly string[];
   readonly routes: readonly Route[];
 }
@@ -95,19 +95,23 @@ export function readAlertmanagerConfig(text: string, file: string): Alertmanager
 }
 
 function readReceiver(node: YamlNode): readonly [string, Receiver] {
-  const resolved = [...node.entries()]
+  const sendResolvedFlags = [...node.entries()]
     .filter(([field]) => field.endsWith('_configs'))
     .flatMap(([field, list]) =>
       list
         .items()
         .map(
-          (one) =>
-            one.get('send_resolved').boolean() ?? !/^(email|slack|wechat|rocketchat)_/.test(field),
+          (integration) =>
+            integration.get('send_resolved').boolean() ??
+            !/^(email|slack|wechat|rocketchat)_/.test(field),
         ),
     );
   return [
     node.get('name').text() ?? 'null',
-    { hasIntegrations: resolved.length > 0, sendsResolved: resolved.includes(true) },
+    {
+      hasIntegrations: sendResolvedFlags.length > 0,
+      sendsResolved: sendResolvedFlags.includes(true),
+    },
   ];
 }
 
@@ -182,7 +186,7 @@ export function parseMatchers(text: string): readonly Matcher[] {
       const unquoted = value
         .trim()
         .replace(/^"(.*)"$/s, '$1')
-        .replace(/\\(["\\n])/g, (_, one: string) => (one === 'n' ? '\n' : one));
+        .replace(/\\(["\\n])/g, (_, character: string) => (character === 'n' ? '\n' : character));
       return matcherOf(label, operator as Matcher['operator'], unquoted);
     });
 }

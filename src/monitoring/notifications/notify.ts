@@ -39,8 +39,8 @@ export function notificationsOf(
   const groups = new Map<Route, Map<string, Group>>();
   for (const period of fired)
     for (const route of routesOf(config.route, period.alert.labels)) {
-      const { labels: all } = period.alert;
-      const labels = route.groupBy === 'all' ? all : pickLabels(all, route.groupBy);
+      const { labels: alertLabels } = period.alert;
+      const labels = route.groupBy === 'all' ? alertLabels : pickLabels(alertLabels, route.groupBy);
       const routeGroups = groups.get(route) ?? new Map<string, Group>();
       const group = routeGroups.get(labelsKey(labels)) ?? { route, labels, periods: [] };
       group.periods.push(period);
@@ -51,13 +51,13 @@ export function notificationsOf(
       ({ source, target, equal }) =>
         matchesAll(target, labels) &&
         fired.some(
-          (other) =>
-            isFiring(other, atMs) &&
-            matchesAll(source, other.alert.labels) &&
+          (inhibitor) =>
+            isFiring(inhibitor, atMs) &&
+            matchesAll(source, inhibitor.alert.labels) &&
             // Alerts that match both the source and the target of an inhibit rule do not inhibit each other or
             // themselves.
-            !(matchesAll(source, labels) && matchesAll(target, other.alert.labels)) &&
-            equal.every((name) => labels[name] === other.alert.labels[name]),
+            !(matchesAll(source, labels) && matchesAll(target, inhibitor.alert.labels)) &&
+            equal.every((name) => labels[name] === inhibitor.alert.labels[name]),
         ),
     );
   return [...groups.values()]
@@ -75,13 +75,13 @@ export function notificationsOf(
 /** The deepest matching routes. The search stops at the first matching child without `continue`. */
 function routesOf(route: Route, labels: Labels): readonly Route[] {
   if (!matchesAll(route.matchers, labels)) return [];
-  const found: Route[] = [];
+  const routes: Route[] = [];
   for (const child of route.routes) {
     const matched = routesOf(child, labels);
-    found.push(...matched);
+    routes.push(...matched);
     if (matched.length > 0 && !child.continues) break;
   }
-  return found.length > 0 ? found : [route];
+  return routes.length > 0 ? routes : [route];
 }
 
 const firingTimeOf = ({ firingMs }: AlertPeriod): number => firingMs as number;
@@ -102,29 +102,29 @@ function flushGroup(
   const sent: Notification[] = [];
   const alerts = new Map<string, AlertPeriod>();
   let log = { atMs: 0, firing: new Set<string>(), resolved: new Set<string>() };
-  let next = 0;
-  for (let atMs = 0; alerts.size > 0 || next < periods.length; ) {
+  let nextIndex = 0;
+  for (let atMs = 0; alerts.size > 0 || nextIndex < periods.length; ) {
     atMs =
       alerts.size > 0
         ? atMs + route.groupIntervalMs
-        : firingTimeOf(periods[next] as AlertPeriod) + route.groupWaitMs;
+        : firingTimeOf(periods[nextIndex] as AlertPeriod) + route.groupWaitMs;
     if (atMs > endMs) break;
     for (
-      let one = periods[next];
-      one !== undefined && firingTimeOf(one) <= atMs;
-      one = periods[++next]
+      let period = periods[nextIndex];
+      period !== undefined && firingTimeOf(period) <= atMs;
+      period = periods[++nextIndex]
     )
-      alerts.set(keyOf(one), one);
-    const visible = [...alerts.values()].filter((one) => !isInhibited(one, atMs));
-    for (const [key, one] of alerts) if (!isFiring(one, atMs)) alerts.delete(key);
+      alerts.set(keyOf(period), period);
+    const visible = [...alerts.values()].filter((period) => !isInhibited(period, atMs));
+    for (const [key, period] of alerts) if (!isFiring(period, atMs)) alerts.delete(key);
     if (visible.length === 0) continue;
-    const firing = visible.filter((one) => isFiring(one, atMs));
-    const resolved = visible.filter((one) => !isFiring(one, atMs));
+    const firing = visible.filter((period) => isFiring(period, atMs));
+    const resolved = visible.filter((period) => !isFiring(period, atMs));
     const isDue =
       firing.length === 0
         ? log.firing.size > 0
-        : firing.some((one) => !log.firing.has(keyOf(one))) ||
-          (sendsResolved && resolved.some((one) => !log.resolved.has(keyOf(one)))) ||
+        : firing.some((period) => !log.firing.has(keyOf(period))) ||
+          (sendsResolved && resolved.some((period) => !log.resolved.has(keyOf(period)))) ||
           // The comparison is strict, because Alertmanager writes the log entry just after the flush.
           log.atMs < atMs - route.repeatIntervalMs;
     if (!isDue) continue;

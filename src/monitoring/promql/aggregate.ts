@@ -11,7 +11,7 @@ export interface Aggregation {
   readonly labels: readonly string[];
 }
 
-/** `parameter` is the number of `topk`, `bottomk` and `quantile`, or the label of `count_values`. */
+/** `parameter` is the numeric argument of `topk`, `bottomk` and `quantile`, or the label name for `count_values`. */
 export function aggregate(
   { operator, by, labels }: Aggregation,
   samples: readonly Sample[],
@@ -126,10 +126,10 @@ export function numberText(value: number): string {
   if (value === Number.POSITIVE_INFINITY) return '+Inf';
   if (value === Number.NEGATIVE_INFINITY) return '-Inf';
   if (Object.is(value, -0)) return '-0';
-  const [, sign = '', whole = '', part = '', exponent] =
+  const [, sign = '', whole = '', fraction = '', exponent] =
     /^(-?)(\d+)(?:\.(\d+))?e([+-]\d+)$/.exec(String(value)) ?? [];
   if (exponent === undefined) return String(value);
-  const digits = whole + part;
+  const digits = whole + fraction;
   const point = whole.length + Number(exponent);
   if (point <= 0) return `${sign}0.${'0'.repeat(-point)}${digits}`;
   return `${sign}${digits.padEnd(point, '0')}`;

@@ -54,8 +54,10 @@ export const metricOf = ({ matchers }: Pick<Selector, 'matchers'>): string | und
   matchers.find(isName)?.value;
 
 export function describeSelector(selector: Pick<Selector, 'matchers'>): string {
-  const others = selector.matchers.filter((one) => !isName(one)).map(describeMatcher);
-  return `${metricOf(selector) ?? ''}${others.length === 0 ? '' : `{${others.join(', ')}}`}`;
+  const labelMatchers = selector.matchers
+    .filter((matcher) => !isName(matcher))
+    .map(describeMatcher);
+  return `${metricOf(selector) ?? ''}${labelMatchers.length === 0 ? '' : `{${labelMatchers.join(', ')}}`}`;
 }
 
 function describeShift({ offsetMs, atMs }: TimeModifier): string {

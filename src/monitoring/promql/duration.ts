@@ -37,13 +37,13 @@ export function parseDurationMs(text: unknown, field: string): number {
 
 /** Formats milliseconds as the shortest Prometheus duration, such as `1h30m`. */
 export function describeDuration(ms: number): string {
-  let left = ms;
+  let remainingMs = ms;
   let text = '';
   for (const [unit, size] of Object.entries(unitsMs)) {
     if (unit === 'y' || unit === 'w') continue;
-    const count = Math.floor(left / size);
+    const count = Math.floor(remainingMs / size);
     if (count > 0) text += `${count}${unit}`;
-    left -= count * size;
+    remainingMs -= count * size;
   }
   return text === '' ? '0s' : text;
 }

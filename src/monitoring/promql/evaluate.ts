@@ -22,14 +22,11 @@ import { endsOf, firstAfter, windowOf } from './windows.ts';
 type Range = Extract<Expression, { kind: 'range' }>;
 
 export interface EvaluationOptions {
-  /** How old the last sample of a series can be. Default 5 minutes. */
+  /** The lookback delta: the maximum age of a sample that an instant selector returns. Default 5 minutes. */
   readonly lookbackMs?: number;
-  /** The step of a subquery without one. Default 1 minute. */
+  /** The step of a subquery that does not specify one. Default 1 minute. */
   readonly stepMs?: number;
-  /**
-   * The major version of Prometheus. In version 2 a window contains both of its ends, in version 3 only the later
-   * one. Default 2.
-   */
+  /** The major version of Prometheus. Range windows are closed in version 2 and left-open in version 3. Default 2. */
   readonly version?: 2 | 3;
 }
 
@@ -161,7 +158,7 @@ class Evaluation {
         })),
       );
     const values = args.map((arg) => this.at(arg, atMs));
-    const [value, other] = values as [Value, Value?];
+    const [value, secondValue] = values as [Value, Value?];
     if (name === 'timestamp')
       return rejectDuplicateLabels(
         samplesOf(value).map(({ labels }) => ({ labels: withoutName(labels), value: atMs / 1000 })),
@@ -178,7 +175,7 @@ class Evaluation {
       const labels = selector?.kind === 'selector' ? absentLabels(selector.matchers) : {};
       return vectorOf([{ labels, value: 1 }]);
     }
-    const matrix = values.find((one) => one.type === 'matrix');
+    const matrix = values.find((argument) => argument.type === 'matrix');
     if (matrix === undefined) {
       const samples = callFunction(name, values, atMs, this.#options.version);
       if (samples === undefined) throw new UserError(`the function ${name}() is not supported`);
@@ -186,7 +183,7 @@ class Evaluation {
     }
     const { fromMs, toMs, windows } = matrix;
     const bounds = { fromMs, toMs, version: this.#options.version };
-    const parameter = [value, other].find((one) => one?.type === 'scalar') as
+    const parameter = [value, secondValue].find((argument) => argument?.type === 'scalar') as
       | { readonly value: number }
       | undefined;
     const results = windows.flatMap((window): readonly Sample[] => {
@@ -225,7 +222,7 @@ class Evaluation {
     );
   }
 
-  /** The last sample of each series that is not too old. */
+  /** The latest sample of each series within the lookback delta. */
   #latest({ matchers, shift }: Selector, atMs: number) {
     const { lookbackMs, version } = this.#options;
     const toMs = this.#shiftedTime(shift, atMs);

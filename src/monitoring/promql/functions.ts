@@ -140,11 +140,11 @@ function histogramQuantile(q: number, samples: readonly Sample[]): readonly Samp
 
 function labelReplace(
   samples: readonly Sample[],
-  [to = '', replacement = '', from = '', source = '']: readonly string[],
+  [to = '', replacement = '', from = '', pattern = '']: readonly string[],
   version: 2 | 3,
 ): readonly Sample[] {
   validateLabel('label_replace', to, version);
-  const regex = compileRegex(source, version === 3);
+  const regex = compileRegex(pattern, version === 3);
   return samples.map((sample) => {
     const match = regex.matcher(sample.labels[from] ?? '');
     if (!match.matches()) return sample;
@@ -166,8 +166,8 @@ function labelJoin(
 }
 
 function withLabel(labels: Labels, name: string, value: string): Labels {
-  const others = omitLabels(labels, [name]);
-  return value === '' ? others : { ...others, [name]: value };
+  const otherLabels = omitLabels(labels, [name]);
+  return value === '' ? otherLabels : { ...otherLabels, [name]: value };
 }
 
 function validateLabel(name: string, label: string, version: 2 | 3): void {
@@ -186,6 +186,6 @@ export function absentLabels(
   const equal = matchers.filter(({ label, operator }) => operator === '=' && label !== metricName);
   const names = equal
     .map(({ label }) => label)
-    .filter((label) => matchers.filter((one) => one.label === label).length === 1);
+    .filter((label) => matchers.filter((matcher) => matcher.label === label).length === 1);
   return pickLabels(Object.fromEntries(equal.map(({ label, value }) => [label, value])), names);
 }

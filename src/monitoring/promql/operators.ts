@@ -1,4 +1,4 @@
-/** Binary operators between scalars and vectors, with the matching of series. */
+/** Binary operators on scalars and vectors, including vector matching. */
 import { UserError } from '../../model/data/errors.ts';
 import { describeLabels, type Labels, labelsKey, metricName } from '../series.ts';
 import type { VectorMatching } from './expression.ts';
@@ -21,7 +21,7 @@ const arithmeticOperators: Readonly<Record<string, Arithmetic>> = {
   '*': (a, b) => a * b,
   '/': (a, b) => a / b,
   '%': (a, b) => a % b,
-  // In Go 1 to any power is 1; in JavaScript it is NaN for NaN and infinity.
+  // In Go, `1 ^ b` is always 1, and so is `-1 ^ ±Inf`. JavaScript returns NaN if the exponent is NaN or infinite.
   '^': (a, b) => (a === 1 || (a === -1 && !Number.isFinite(b) && !Number.isNaN(b)) ? 1 : a ** b),
   atan2: Math.atan2,
 };
@@ -101,50 +101,50 @@ function applyToVectors(
   const { matching, operator, bool } = operation;
   const signature = signatureOf(matching);
   const isSwapped = matching.many === 'right';
-  const [many, one] = isSwapped ? [right, left] : [left, right];
+  const [manySide, oneSide] = isSwapped ? [right, left] : [left, right];
   const oneBySignature = new Map<string, Sample>();
-  for (const sample of one) {
+  for (const sample of oneSide) {
     const key = signature(sample.labels);
-    const other = oneBySignature.get(key);
-    if (other !== undefined)
+    const duplicate = oneBySignature.get(key);
+    if (duplicate !== undefined)
       throw new UserError(
-        `\`${operator}\` has two matching series on its ${isSwapped ? 'left' : 'right'} side, ${describeLabels(other.labels)} and ${describeLabels(sample.labels)}; select one of them, or match by more labels`,
+        `\`${operator}\` has two matching series on its ${isSwapped ? 'left' : 'right'} side, ${describeLabels(duplicate.labels)} and ${describeLabels(sample.labels)}; select one of them, or match by more labels`,
       );
     oneBySignature.set(key, sample);
   }
   const dropsName = !(operator in comparisonOperators) || bool;
   const matched = new Set<string>();
   const results: Sample[] = [];
-  for (const sample of many) {
+  for (const sample of manySide) {
     const key = signature(sample.labels);
-    const other = oneBySignature.get(key);
-    if (other === undefined) continue;
-    const [a, b] = isSwapped ? [other.value, sample.value] : [sample.value, other.value];
+    const match = oneBySignature.get(key);
+    if (match === undefined) continue;
+    const [a, b] = isSwapped ? [match.value, sample.value] : [sample.value, match.value];
     const value = applyToNumbers(operation, a, b, a);
     // Prometheus 3 reports an ambiguous match even if the comparison filters it out.
     if (value === undefined && version === 2) continue;
-    const labels = resultLabels(sample.labels, other.labels, matching, dropsName);
-    const result = matching.many === 'none' ? key : labelsKey(labels);
-    if (matched.has(result))
+    const labels = resultLabels(sample.labels, match.labels, matching, dropsName);
+    const resultKey = matching.many === 'none' ? key : labelsKey(labels);
+    if (matched.has(resultKey))
       throw new UserError(
-        `\`${operator}\` finds several series for ${describeLabels(other.labels)}; use group_left or group_right for many-to-one matching`,
+        `\`${operator}\` finds several series for ${describeLabels(match.labels)}; use group_left or group_right for many-to-one matching`,
       );
-    matched.add(result);
+    matched.add(resultKey);
     if (value !== undefined) results.push({ labels, value });
   }
   return results;
 }
 
 function resultLabels(
-  many: Labels,
-  one: Labels,
+  manySideLabels: Labels,
+  oneSideLabels: Labels,
   { on, labels, many: side, include }: VectorMatching,
   dropsName: boolean,
 ): Labels {
-  let result = dropsName ? withoutName(many) : many;
+  let result = dropsName ? withoutName(manySideLabels) : manySideLabels;
   if (side === 'none') result = on ? pickLabels(result, labels) : omitLabels(result, labels);
   if (include.length === 0) return result;
-  return { ...omitLabels(result, include), ...pickLabels(one, include) };
+  return { ...omitLabels(result, include), ...pickLabels(oneSideLabels, include) };
 }
 
 type SetOperation = (
@@ -162,10 +162,10 @@ const setOperators: Readonly<Record<string, SetOperation>> = {
     return left.filter(({ labels }) => rightSignatures.has(signatureOf(matching)(labels)));
   },
   or: (left, right, matching) => {
-    const rightSignatures = signatures(left, matching);
+    const leftSignatures = signatures(left, matching);
     return [
       ...left,
-      ...right.filter(({ labels }) => !rightSignatures.has(signatureOf(matching)(labels))),
+      ...right.filter(({ labels }) => !leftSignatures.has(signatureOf(matching)(labels))),
     ];
   },
   unless: (left, right, matching) => {

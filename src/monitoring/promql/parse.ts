@@ -76,7 +76,7 @@ class ExpressionParser {
       // positions.
       this.#text.replace(
         /"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|(?<=\b\d+)\.(?![\w.])/g,
-        (found) => (found === '.' ? ' ' : found),
+        (token) => (token === '.' ? ' ' : token),
       ),
     );
     let errorAt: number | undefined;
@@ -271,7 +271,9 @@ class ExpressionParser {
     const operator = this.#textOf(children[0] as SyntaxNode).toLowerCase();
     if (!(operator in aggregations)) this.#reject(`\`${operator}\` is not supported`);
     const body = children.find(({ name }) => name === 'FunctionCallBody');
-    const args = (body === undefined ? [] : childrenOf(body)).map((one) => this.#expression(one));
+    const args = (body === undefined ? [] : childrenOf(body)).map((argument) =>
+      this.#expression(argument),
+    );
     const modifier = children.find(({ name }) => name === 'AggregateModifier');
     const [keyword, grouping] = modifier === undefined ? [] : childrenOf(modifier);
     const type = aggregations[operator];
@@ -292,7 +294,9 @@ class ExpressionParser {
     const signature = signatures[name];
     if (signature === undefined) this.#reject(`the function ${name}() is not supported`);
     const body = children[1];
-    const args = (body === undefined ? [] : childrenOf(body)).map((one) => this.#expression(one));
+    const args = (body === undefined ? [] : childrenOf(body)).map((argument) =>
+      this.#expression(argument),
+    );
     this.#checkTypes(name, args, signature.args, signature.optional);
     return { kind: 'call', name, args };
   }
@@ -301,12 +305,14 @@ class ExpressionParser {
     name: string,
     args: readonly Expression[],
     expected: readonly ValueType[],
-    optional: number,
+    optionalCount: number,
   ): void {
     const minArgs =
-      optional === Number.POSITIVE_INFINITY ? expected.length - 1 : expected.length - optional;
+      optionalCount === Number.POSITIVE_INFINITY
+        ? expected.length - 1
+        : expected.length - optionalCount;
     const maxArgs =
-      optional === Number.POSITIVE_INFINITY ? Number.POSITIVE_INFINITY : expected.length;
+      optionalCount === Number.POSITIVE_INFINITY ? Number.POSITIVE_INFINITY : expected.length;
     if (args.length < minArgs || args.length > maxArgs)
       this.#reject(
         `${name}() takes ${minArgs === maxArgs ? minArgs : `${minArgs} or more`} arguments, not ${args.length}`,
@@ -336,10 +342,10 @@ class ExpressionParser {
       if (node.name === 'Identifier')
         matchers.push(this.#matcher(metricName, '=', this.#textOf(node)));
       else
-        for (const one of childrenOf(node)) {
-          const parts = childrenOf(one);
-          if (one.name === 'QuotedLabelName') {
-            matchers.push(this.#matcher(metricName, '=', this.#string(this.#textOf(one))));
+        for (const matcherNode of childrenOf(node)) {
+          const parts = childrenOf(matcherNode);
+          if (matcherNode.name === 'QuotedLabelName') {
+            matchers.push(this.#matcher(metricName, '=', this.#string(this.#textOf(matcherNode))));
             continue;
           }
           const [label, operator, value] = parts.map((part) => this.#textOf(part)) as [
@@ -363,7 +369,9 @@ class ExpressionParser {
   #string(literal: string): string {
     const invalid = literal.startsWith('`')
       ? undefined
-      : literal.match(/\\[\s\S]/g)?.find((one) => !/[abfnrtvxuU0-7\\'"]/.test(one.charAt(1)));
+      : literal
+          .match(/\\[\s\S]/g)
+          ?.find((sequence) => !/[abfnrtvxuU0-7\\'"]/.test(sequence.charAt(1)));
     if (invalid !== undefined)
       this.#reject(`${invalid} is not an escape sequence; write \\${invalid}`);
     return literal.startsWith('`')
@@ -430,7 +438,7 @@ export function unquote(literal: string): string | undefined {
       const values = bytes
         .split('\\')
         .slice(1)
-        .map((one) => Number(one.startsWith('x') ? `0${one}` : `0o${one}`));
+        .map((byte) => Number(byte.startsWith('x') ? `0${byte}` : `0o${byte}`));
       return new TextDecoder('utf-8', { fatal: true }).decode(Uint8Array.from(values));
     });
   } catch {

@@ -1,6 +1,7 @@
 /**
- * Rebuilds a chain of operators with the precedence of Prometheus. The editor grammar accepts the right expressions
- * but groups some differently: it reads `a - b offset 5m` as `(a - b) offset 5m`, and `-3 ^ 2` as `(-3) ^ 2`.
+ * Rebuilds a chain of operators with Prometheus's precedence. The Lezer grammar of its editor accepts the same
+ * expressions but groups some differently: it reads `a - b offset 5m` as `(a - b) offset 5m`, and `-3 ^ 2` as
+ * `(-3) ^ 2`.
  */
 import type { parser } from '@prometheus-io/lezer-promql';
 
@@ -41,31 +42,35 @@ export function buildTree<T>(root: SyntaxNode, text: string, builder: TreeBuilde
       ? [{ kind: 'prefix', node: token.node }, token]
       : [token],
   );
-  let next = 0;
-  const operand = (): T => {
-    const first = tokens[next++] as Token;
+  let position = 0;
+  const parseOperand = (): T => {
+    const first = tokens[position++] as Token;
     // Only `^` binds more tightly than a unary sign.
-    if (first.kind === 'prefix') return builder.prefix(first.node, chain(powerLevel));
+    if (first.kind === 'prefix') return builder.prefix(first.node, parseChain(powerLevel));
     let value = builder.operand(first.node);
-    for (; tokens[next]?.kind === 'suffix'; next++)
-      value = builder.suffix((tokens[next] as Token).node, value, (tokens[next - 1] as Token).node);
+    for (; tokens[position]?.kind === 'suffix'; position++)
+      value = builder.suffix(
+        (tokens[position] as Token).node,
+        value,
+        (tokens[position - 1] as Token).node,
+      );
     return value;
   };
-  const chain = (minLevel: number): T => {
-    let left = operand();
-    for (let token = tokens[next]; token !== undefined; token = tokens[next]) {
+  const parseChain = (minLevel: number): T => {
+    let left = parseOperand();
+    for (let token = tokens[position]; token !== undefined; token = tokens[position]) {
       const { name } = operatorOf(token.node);
       const level = Math.max(
         0,
         precedenceLevels.findIndex((names) => names.includes(name)),
       );
       if (level < minLevel) break;
-      next++;
-      left = builder.infix(token.node, left, chain(level === powerLevel ? level : level + 1));
+      position++;
+      left = builder.infix(token.node, left, parseChain(level === powerLevel ? level : level + 1));
     }
     return left;
   };
-  return chain(0);
+  return parseChain(0);
 }
 
 function tokensOf(node: SyntaxNode): readonly Token[] {

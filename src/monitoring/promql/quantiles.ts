@@ -44,9 +44,9 @@ export function bucketQuantile(q: number, rawBuckets: readonly Bucket[]): number
   if (index === buckets.length - 1) return (buckets.at(-2) as Bucket).upperBound;
   const { upperBound, count } = buckets[index] as Bucket;
   if (index === 0 && upperBound <= 0) return upperBound;
-  const before = buckets[index - 1] ?? { upperBound: 0, count: 0 };
-  const fraction = (rank - before.count) / (count - before.count);
-  return before.upperBound + (upperBound - before.upperBound) * fraction;
+  const previous = buckets[index - 1] ?? { upperBound: 0, count: 0 };
+  const fraction = (rank - previous.count) / (count - previous.count);
+  return previous.upperBound + (upperBound - previous.upperBound) * fraction;
 }
 
 /** Sorts the buckets by bound, merges equal bounds, and makes the counts monotonic. */

@@ -58,8 +58,9 @@ export function predictLinear(window: Window, nowMs: number, seconds: number): n
 }
 
 /**
- * The increase over the window, extrapolated to its edges as in Prometheus: only if the outer samples are within about
- * one scrape interval of them, and never below zero for a counter.
+ * The increase over the window, extrapolated as in Prometheus: up to an edge of the window if the nearest sample is
+ * within about one scrape interval of it, and otherwise by half an interval. A counter is never extrapolated below
+ * zero.
  */
 export function extrapolatedRate(
   name: string,
@@ -88,11 +89,11 @@ export function extrapolatedRate(
 function instantDelta({ timesMs, values }: Window, isRate: boolean): number | undefined {
   const count = values.length;
   if (count < 2) return undefined;
-  const [before, last] = [values[count - 2] as number, values[count - 1] as number];
+  const [previous, last] = [values[count - 2] as number, values[count - 1] as number];
   const seconds = ((timesMs[count - 1] as number) - (timesMs[count - 2] as number)) / 1000;
   if (seconds === 0) return undefined;
-  if (!isRate) return last - before;
-  return (last < before ? last : last - before) / seconds;
+  if (!isRate) return last - previous;
+  return (last < previous ? last : last - previous) / seconds;
 }
 
 /** Linear regression by least squares. The intercept is the value at `atMs`. */

@@ -35,9 +35,9 @@ export function matcherOf(
 ): Matcher {
   const test = operator.endsWith('~')
     ? fullMatcher(value, dotAll)
-    : (other: string) => other === value;
+    : (labelValue: string) => labelValue === value;
   const shouldMatch = operator.startsWith('=');
-  return { label, operator, value, matches: (other) => test(other) === shouldMatch };
+  return { label, operator, value, matches: (labelValue) => test(labelValue) === shouldMatch };
 }
 
 /** Tests whole strings. Results are cached, since every evaluation tests the same label values. */

@@ -14,8 +14,8 @@ const signature = (
   optional = 0,
 ): Signature => ({ args, optional, returns });
 
-const signaturesFor = (names: string, one: Signature): Record<string, Signature> =>
-  Object.fromEntries(names.split(' ').map((name) => [name, one]));
+const signaturesFor = (names: string, sharedSignature: Signature): Record<string, Signature> =>
+  Object.fromEntries(names.split(' ').map((name) => [name, sharedSignature]));
 
 export const signatures: Readonly<Record<string, Signature>> = {
   ...signaturesFor(
@@ -49,7 +49,7 @@ export const signatures: Readonly<Record<string, Signature>> = {
   pi: signature([], 'scalar'),
 };
 
-/** Aggregation operators; those with a type take a parameter before the vector. */
+/** Maps each aggregation operator to the type of its leading parameter, or to undefined if it has none. */
 export const aggregations: Readonly<Record<string, ValueType | undefined>> = {
   sum: undefined,
   avg: undefined,

@@ -20,7 +20,7 @@ export type Value =
   | {
       readonly type: 'matrix';
       readonly windows: readonly Window[];
-      /** The bounds of the window, and its length. */
+      /** The start and end time of the window. */
       readonly fromMs: number;
       readonly toMs: number;
     };
@@ -30,8 +30,8 @@ export const vectorOf = (samples: readonly Sample[]): Value => ({ type: 'vector'
 
 export function withoutName(labels: Labels): Labels {
   if (!(metricName in labels)) return labels;
-  const { [metricName]: _, ...others } = labels;
-  return others;
+  const { [metricName]: _, ...otherLabels } = labels;
+  return otherLabels;
 }
 
 export function pickLabels(labels: Labels, names: readonly string[]): Labels {

@@ -1,4 +1,4 @@
-/** The samples of a series between two indexes, without visiting each of them where that can be avoided. */
+/** Reads a window of a series by sample index. Long windows use a cached index of counter resets instead of a scan. */
 import type { Series } from '../series.ts';
 import type { Window } from './value.ts';
 
@@ -23,7 +23,7 @@ interface ResetIndex {
 
 const resetIndexes = new WeakMap<Series, ResetIndex>();
 /** The minimum window length for using the index. Shorter windows are cheaper to scan. */
-const minIndexed = 256;
+const minIndexedSamples = 256;
 
 /** The window of the samples from index `from` to `to` (exclusive), without stale markers. */
 export function windowOf(series: Series, from: number, to: number): Window {
@@ -48,7 +48,7 @@ export function endsOf(
   while (start < end && values[end] === null) end--;
   if (start >= end) return undefined;
   let resetIndex = newResetIndex(start);
-  if (end - start >= minIndexed) {
+  if (end - start >= minIndexedSamples) {
     resetIndex = resetIndexes.get(series) ?? newResetIndex(0);
     resetIndexes.set(series, resetIndex);
   }
@@ -57,7 +57,7 @@ export function endsOf(
   const isInside = (index: number): boolean => index > start && index < end;
   const beforeResets = resetIndex.resets
     .filter(({ index }) => isInside(index))
-    .map((one) => one.before);
+    .map((reset) => reset.before);
   const last = values[end] as number;
   let previous = end - 1;
   while (values[previous] === null) previous--;
@@ -93,7 +93,7 @@ function extendResetIndex(resetIndex: ResetIndex, values: Series['values'], to: 
   resetIndex.previous = previous;
 }
 
-/** The index of the first time after this one, by binary search. */
+/** The index of the first timestamp later than `timeMs`, found by binary search. */
 export function firstAfter(timesMs: readonly number[], timeMs: number): number {
   let low = 0;
   let high = timesMs.length;

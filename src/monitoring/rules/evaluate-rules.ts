@@ -88,12 +88,12 @@ export class RuleEvaluator {
   /** When each group was last evaluated: a group can have an interval of its own. */
   readonly #evaluatedMs = new Map<RuleGroup, number>();
 
-  /** If `memory`, the saved state of an earlier evaluator of the same rules, is given, evaluation resumes from it. */
+  /** If `savedState` from an earlier evaluator of the same rules is given, evaluation resumes from it. */
   constructor(
     groups: readonly RuleGroup[],
     store: SeriesStore,
     options: RuleOptions = {},
-    memory?: EvaluatorState,
+    savedState?: EvaluatorState,
   ) {
     validateWatchOptions('RuleEvaluator', options);
     this.#groups = groups;
@@ -108,16 +108,16 @@ export class RuleEvaluator {
     for (const { rules } of groups)
       for (const rule of rules)
         this.#states.set(rule, { active: new Map(), written: new Map(), error: undefined });
-    if (memory !== undefined) this.#resume(memory);
+    if (savedState !== undefined) this.#resume(savedState);
   }
 
   memory(): EvaluatorState {
     return {
       rules: [...this.#states.values()].map(({ active, written }) => ({
-        active: [...active.values()].map((one) => ({
-          ...one,
-          alert: serializeAlert(one.alert),
-          value: String(one.value),
+        active: [...active.values()].map((entry) => ({
+          ...entry,
+          alert: serializeAlert(entry.alert),
+          value: String(entry.value),
         })),
         written: [...written.values()],
       })),
@@ -128,11 +128,11 @@ export class RuleEvaluator {
   #resume({ rules, evaluatedMs }: EvaluatorState): void {
     for (const [index, state] of [...this.#states.values()].entries()) {
       const { active = [], written = [] } = rules[index] ?? {};
-      for (const one of active)
-        state.active.set(labelsKey(one.labels), {
-          ...one,
-          alert: restoreAlert(one.alert),
-          value: Number(one.value),
+      for (const entry of active)
+        state.active.set(labelsKey(entry.labels), {
+          ...entry,
+          alert: restoreAlert(entry.alert),
+          value: Number(entry.value),
         });
       for (const labels of written) state.written.set(labelsKey(labels), labels);
     }
@@ -214,10 +214,12 @@ export class RuleEvaluator {
     const matching = new Map<string, Omit<ActiveAlert, 'alert'>>();
     for (const sample of samples) {
       const sampleLabels = withoutName(sample.labels);
-      const text = (template: string): string =>
+      const expand = (template: string): string =>
         this.#expand(template, sample.labels, sample.value, atMs);
       const expandAll = (templates: Labels): Labels =>
-        Object.fromEntries(Object.entries(templates).map(([name, one]) => [name, text(one)]));
+        Object.fromEntries(
+          Object.entries(templates).map(([name, template]) => [name, expand(template)]),
+        );
       const labels = withoutEmptyLabels({
         ...sampleLabels,
         ...expandAll(rule.labels),
@@ -229,14 +231,14 @@ export class RuleEvaluator {
     }
     const next = new Map<string, ActiveAlert>();
     for (const key of new Set([...state.active.keys(), ...matching.keys()])) {
-      const before = state.active.get(key);
-      const now = matching.get(key);
+      const previous = state.active.get(key);
+      const match = matching.get(key);
       const alert = nextAlert(
-        before?.alert ?? newAlert(rule.forMs, rule.keepFiringForMs),
-        now !== undefined,
+        previous?.alert ?? newAlert(rule.forMs, rule.keepFiringForMs),
+        match !== undefined,
         atMs,
       );
-      const current = now ?? before;
+      const current = match ?? previous;
       if (alert.value !== 'inactive' && current !== undefined) next.set(key, { ...current, alert });
     }
     state.active = next;

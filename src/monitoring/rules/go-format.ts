@@ -62,7 +62,7 @@ function trimTrailingZeros(text: string): string {
 
 /** `printf` with the verbs that alerts use. */
 export function printf(format: string, args: readonly unknown[]): string {
-  let next = 0;
+  let argIndex = 0;
   return format.replace(
     /%([-+ 0#]*)(\d+)?(?:\.(\d+))?([a-zA-Z%])/g,
     (
@@ -73,8 +73,8 @@ export function printf(format: string, args: readonly unknown[]): string {
       verb: string,
     ) => {
       if (verb === '%') return '%';
-      if (next >= args.length) return `%!${verb}(MISSING)`;
-      const arg = args[next++];
+      if (argIndex >= args.length) return `%!${verb}(MISSING)`;
+      const arg = args[argIndex++];
       const text = formatVerb(verb, arg, precision === undefined ? undefined : Number(precision));
       if (text === undefined) return `%!${verb}(${formatValue(arg)})`;
       const signed = flags.includes('+') && Number(arg) >= 0 ? `+${text}` : text;
@@ -117,5 +117,5 @@ export function formatValue(value: unknown): string {
   if (typeof value === 'string' || typeof value === 'boolean') return String(value);
   if (Array.isArray(value)) return `[${value.map(formatValue).join(' ')}]`;
   const entries = Object.entries(value as object).sort(([a], [b]) => (a < b ? -1 : 1));
-  return `map[${entries.map(([name, one]) => `${name}:${formatValue(one)}`).join(' ')}]`;
+  return `map[${entries.map(([name, entry]) => `${name}:${formatValue(entry)}`).join(' ')}]`;
 }

@@ -58,7 +58,7 @@ const isLess = (a: unknown, b: unknown): boolean =>
   typeof a === 'number' && typeof b === 'number' ? a < b : toText(a) < toText(b);
 
 const comparisonFunctions: TemplateFunctions = {
-  eq: (a, ...others) => others.some((b) => a === b),
+  eq: (a, ...candidates) => candidates.some((b) => a === b),
   ne: (a, b) => a !== b,
   lt: isLess,
   // As in Go, `gt`, `le` and `ge` are derived from `lt` and `eq`, which matters for NaN.
@@ -66,8 +66,8 @@ const comparisonFunctions: TemplateFunctions = {
   le: (a, b) => isLess(a, b) || a === b,
   ge: (a, b) => !isLess(a, b),
   not: (a) => !a,
-  and: (...all) => all.find((one) => !one) ?? all.at(-1),
-  or: (...all) => all.find(Boolean) ?? all.at(-1),
+  and: (...args) => args.find((arg) => !arg) ?? args.at(-1),
+  or: (...args) => args.find(Boolean) ?? args.at(-1),
   len: (value) => (typeof value === 'string' ? value.length : Object.keys(value as object).length),
   index: (value, key) => (value as Record<string, unknown>)[toText(key)] ?? '',
 };
@@ -97,21 +97,21 @@ const smallPrefixes = ['m', 'u', 'n', 'p', 'f', 'a', 'z', 'y'];
 /** Formats a number with four significant digits and an SI prefix: `1.234k`, `12m`. */
 function withSiPrefix(value: number, base = 1000): string {
   if (value === 0 || !Number.isFinite(value)) return formatGeneral(value, 4);
-  let left = value;
+  let scaled = value;
   let prefix = '';
   if (Math.abs(value) >= 1)
-    for (const next of largePrefixes) {
-      if (Math.abs(left) < base) break;
-      prefix = base === 1024 ? `${next}i` : next;
-      left /= base;
+    for (const candidate of largePrefixes) {
+      if (Math.abs(scaled) < base) break;
+      prefix = base === 1024 ? `${candidate}i` : candidate;
+      scaled /= base;
     }
   else if (base === 1000)
-    for (const next of smallPrefixes) {
-      if (Math.abs(left) >= 1) break;
-      prefix = next;
-      left *= 1000;
+    for (const candidate of smallPrefixes) {
+      if (Math.abs(scaled) >= 1) break;
+      prefix = candidate;
+      scaled *= 1000;
     }
-  return `${formatGeneral(left, 4)}${prefix}`;
+  return `${formatGeneral(scaled, 4)}${prefix}`;
 }
 
 function humanizeDuration(value: number): string {

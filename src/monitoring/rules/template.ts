@@ -105,25 +105,25 @@ const tokenPattern = /"(?:[^"\\]|\\.)*"|`[^`]*`|:=|[()|,]|(?:(?!:=)[^\s()|,"`])+
 
 class TemplateReader {
   readonly #parts: readonly ({ readonly text: string } | { readonly action: readonly string[] })[];
-  #next = 0;
+  #position = 0;
 
   constructor(template: string) {
     const parts: ({ readonly text: string } | { readonly action: readonly string[] })[] = [];
     let text = '';
-    let trims = false;
+    let shouldTrimStart = false;
     let rest = template;
     for (;;) {
-      const found = /\{\{(- )?((?:"(?:[^"\\]|\\.)*"|`[^`]*`|[^"`])*?)( -)?\}\}/.exec(rest);
-      const before = found === null ? rest : rest.slice(0, found.index);
-      text = trims ? before.trimStart() : before;
-      if (found === null) break;
-      if (found[1] !== undefined) text = text.trimEnd();
+      const match = /\{\{(- )?((?:"(?:[^"\\]|\\.)*"|`[^`]*`|[^"`])*?)( -)?\}\}/.exec(rest);
+      const before = match === null ? rest : rest.slice(0, match.index);
+      text = shouldTrimStart ? before.trimStart() : before;
+      if (match === null) break;
+      if (match[1] !== undefined) text = text.trimEnd();
       if (text !== '') parts.push({ text });
-      const actionText = (found[2] ?? '').trim();
+      const actionText = (match[2] ?? '').trim();
       if (!actionText.startsWith('/*'))
         parts.push({ action: actionText.match(tokenPattern) ?? [] });
-      trims = found[3] !== undefined;
-      rest = rest.slice(found.index + found[0].length);
+      shouldTrimStart = match[3] !== undefined;
+      rest = rest.slice(match.index + match[0].length);
     }
     if (text.includes('{{')) throw new UserError('an action is not closed: }} is missing');
     if (text !== '') parts.push({ text });
@@ -131,46 +131,46 @@ class TemplateReader {
   }
 
   parseAll(): readonly Node[] {
-    const nodes = this.#nodes();
-    if (this.#next < this.#parts.length) throw new UserError('there is an unexpected `end`');
+    const nodes = this.#parseNodes();
+    if (this.#position < this.#parts.length) throw new UserError('there is an unexpected `end`');
     return nodes;
   }
 
   /** Parses up to the next `else` or `end` of an enclosing block. */
-  #nodes(): readonly Node[] {
+  #parseNodes(): readonly Node[] {
     const nodes: Node[] = [];
-    while (this.#next < this.#parts.length) {
-      const part = this.#parts[this.#next] as { text?: string; action?: readonly string[] };
+    while (this.#position < this.#parts.length) {
+      const part = this.#parts[this.#position] as { text?: string; action?: readonly string[] };
       if (part.text !== undefined) nodes.push({ kind: 'text', text: part.text });
       else {
-        const [keyword = '', ...others] = part.action ?? [];
+        const [keyword = '', ...args] = part.action ?? [];
         if (keyword === 'end' || keyword === 'else') return nodes;
         if (keyword === 'if' || keyword === 'with' || keyword === 'range') {
-          this.#next++;
-          nodes.push(this.#block(keyword, others));
+          this.#position++;
+          nodes.push(this.#parseBlock(keyword, args));
           continue;
         }
         nodes.push({ kind: 'output', pipeline: part.action ?? [] });
       }
-      this.#next++;
+      this.#position++;
     }
     return nodes;
   }
 
-  #block(kind: 'if' | 'with' | 'range', pipeline: readonly string[]): Node {
-    const then = this.#nodes();
-    const [keyword, ...others] = this.#action();
+  #parseBlock(kind: 'if' | 'with' | 'range', pipeline: readonly string[]): Node {
+    const then = this.#parseNodes();
+    const [keyword, ...args] = this.#readAction();
     if (keyword === 'end') return { kind, pipeline, then, otherwise: [] };
-    const [nested, ...condition] = others;
+    const [nested, ...condition] = args;
     if (nested === 'if' || nested === 'with')
-      return { kind, pipeline, then, otherwise: [this.#block(nested, condition)] };
-    const otherwise = this.#nodes();
-    if (this.#action()[0] !== 'end') throw new UserError('a block has two `else`');
+      return { kind, pipeline, then, otherwise: [this.#parseBlock(nested, condition)] };
+    const otherwise = this.#parseNodes();
+    if (this.#readAction()[0] !== 'end') throw new UserError('a block has two `else`');
     return { kind, pipeline, then, otherwise };
   }
 
-  #action(): readonly string[] {
-    const part = this.#parts[this.#next++];
+  #readAction(): readonly string[] {
+    const part = this.#parts[this.#position++];
     if (part === undefined || !('action' in part)) throw new UserError('a block has no `end`');
     return part.action;
   }
@@ -294,7 +294,8 @@ function operandValue(reader: TokenReader, dot: unknown, context: Context): unkn
 
 /** Follows a chain of field names. A missing label gives an empty string. */
 function fieldOf(value: unknown, fields: readonly string[]): unknown {
-  let found = value;
-  for (const field of fields) found = (found as Record<string, unknown> | undefined)?.[field] ?? '';
-  return found;
+  let current = value;
+  for (const field of fields)
+    current = (current as Record<string, unknown> | undefined)?.[field] ?? '';
+  return current;
 }

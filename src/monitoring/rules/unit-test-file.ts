@@ -89,8 +89,11 @@ function readTest(node: YamlNode, index: number, everyMs: number): UnitTest {
         atMs: timeOf(check.eval_time),
         expected: check.exp_alerts.items().map((alert) => {
           if (alert.isEmpty) return { labels: {}, annotations: {} };
-          const one = alert.fields('an expected alert', ['exp_labels', 'exp_annotations']);
-          return { labels: one.exp_labels.labels(), annotations: one.exp_annotations.labels() };
+          const alertFields = alert.fields('an expected alert', ['exp_labels', 'exp_annotations']);
+          return {
+            labels: alertFields.exp_labels.labels(),
+            annotations: alertFields.exp_annotations.labels(),
+          };
         }),
       };
     }),

@@ -96,13 +96,13 @@ function checkAlerts({ name, atMs, expected }: AlertCheck, evaluator: RuleEvalua
       .map(([key, text]) => `${key}: ${JSON.stringify(text)}`);
     return `${describeLabels(withoutEmptyLabels(labels))} ${texts.join(', ')}`;
   };
-  const found = evaluator
+  const actual = evaluator
     .alerts()
     .filter(({ rule, state }) => rule.name === name && state === 'firing');
   return describeDifference(
     `${name} at ${describeDuration(atMs)}`,
-    expected.map((one) => describe({ ...one.labels, alertname: name }, one.annotations)),
-    found.map((one) => describe(one.labels, one.annotations)),
+    expected.map((alert) => describe({ ...alert.labels, alertname: name }, alert.annotations)),
+    actual.map((alert) => describe(alert.labels, alert.annotations)),
   );
 }
 
@@ -122,20 +122,21 @@ function checkQuery(
   }
   if (value.type !== 'vector' && value.type !== 'scalar')
     return [`${label}: the result is not an instant vector`];
-  const found = value.type === 'scalar' ? [{ labels: {}, value: value.value }] : value.samples;
+  const actual = value.type === 'scalar' ? [{ labels: {}, value: value.value }] : value.samples;
   // promtool compares values exactly; with `fuzzy_compare` it ignores the last bit.
   const describe = (sample: Sample): string => {
     const closeMatch = expected.find(
-      (one) =>
-        isFuzzy && Math.abs(one.value - sample.value) <= Math.abs(one.value) * Number.EPSILON,
+      (candidate) =>
+        isFuzzy &&
+        Math.abs(candidate.value - sample.value) <= Math.abs(candidate.value) * Number.EPSILON,
     );
     return `${describeLabels(withoutEmptyLabels(sample.labels))} ${(closeMatch ?? sample).value}`;
   };
-  const failures = describeDifference(label, expected.map(describe), found.map(describe));
+  const failures = describeDifference(label, expected.map(describe), actual.map(describe));
   if (
     failures.length === 0 &&
     options.version === 2 &&
-    found.some((one) => Number.isNaN(one.value))
+    actual.some((sample) => Number.isNaN(sample.value))
   )
     return [`${label}: promtool 2 does not accept NaN as equal to NaN`];
   return failures;
@@ -144,15 +145,15 @@ function checkQuery(
 function describeDifference(
   label: string,
   expected: readonly string[],
-  found: readonly string[],
+  actual: readonly string[],
 ): readonly string[] {
-  const [sortedExpected, sortedFound] = [[...expected].sort(), [...found].sort()];
+  const [sortedExpected, sortedActual] = [[...expected].sort(), [...actual].sort()];
   if (
-    sortedExpected.length === sortedFound.length &&
-    sortedExpected.every((one, index) => one === sortedFound[index])
+    sortedExpected.length === sortedActual.length &&
+    sortedExpected.every((text, index) => text === sortedActual[index])
   )
     return [];
   const list = (texts: readonly string[]): string =>
     texts.length === 0 ? 'nothing' : texts.join('; ');
-  return [`${label}: expected ${list(sortedExpected)}, found ${list(sortedFound)}`];
+  return [`${label}: expected ${list(sortedExpected)}, found ${list(sortedActual)}`];
 }

@@ -6,7 +6,7 @@ import type { Address } from '../../model/machine/effects.ts';
 import { callOf } from '../../model/situation/loops.ts';
 import type { Labels } from '../series.ts';
 
-/** The default bounds of OpenTelemetry, in seconds. */
+/** OpenTelemetry's default histogram bucket bounds, in seconds. */
 export const defaultBuckets = [
   0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10,
 ];
@@ -59,7 +59,7 @@ export function requestIncrements(
   ];
 }
 
-/** The labels of a node. Replicas have one name with different numbers: they are instances of one job. */
+/** The target labels of a node. Replicas whose names differ only in a trailing number are instances of the same job. */
 export function targetLabels(node: string): Labels {
   return { job: node.replace(/\d+$/, '') || node, instance: node };
 }

@@ -27,7 +27,7 @@ export class Responses {
     if (this.#recent.length % 1024 === 0)
       this.#recent.splice(
         0,
-        this.#recent.findIndex((one) => one.atUs >= atUs - maxRecentUs),
+        this.#recent.findIndex((entry) => entry.atUs >= atUs - maxRecentUs),
       );
   }
 
@@ -38,7 +38,7 @@ export class Responses {
 
   /** The requests that ended since the given time, which is at most ten minutes ago. */
   since(atUs: number) {
-    return this.#recent.filter((one) => one.atUs >= atUs);
+    return this.#recent.filter((entry) => entry.atUs >= atUs);
   }
 }
 
@@ -61,7 +61,7 @@ export class NodeMetrics {
   readonly #counters = new Map<string, { readonly labels: Labels; value: number }>();
   readonly #bounds: readonly number[];
 
-  /** `bounds`: those of all histograms that will be read, in seconds and ascending. */
+  /** `bounds` are the bucket bounds of all histograms that will be read, in seconds and in ascending order. */
   constructor(node: string, bounds: readonly number[]) {
     this.node = node;
     this.target = targetLabels(node);
@@ -112,11 +112,11 @@ export class NodeMetrics {
       value,
       isCounter: name !== 'requests_in_flight',
     });
-    const all = [...this.responses.values()];
+    const histograms = [...this.responses.values()];
     const sum = (select: (responses: Responses) => number): number =>
-      all.reduce((total, one) => total + select(one), 0);
+      histograms.reduce((total, histogram) => total + select(histogram), 0);
     const duration = 'request_duration_seconds';
-    const histogram = (): readonly ScrapedMetric[] => [
+    const durationMetrics = (): readonly ScrapedMetric[] => [
       metric(
         `${duration}_count`,
         sum(({ count }) => count),
@@ -128,7 +128,7 @@ export class NodeMetrics {
       ...[...buckets, Number.POSITIVE_INFINITY].map((bound) =>
         metric(
           `${duration}_bucket`,
-          sum((one) => one.upTo(bound)),
+          sum((responses) => responses.upTo(bound)),
           {
             le: Number.isFinite(bound) ? String(bound) : '+Inf',
           },
@@ -143,7 +143,7 @@ export class NodeMetrics {
         isCounter: true,
       })),
       ...[...this.responses].map(([code, { count }]) => metric('requests_total', count, { code })),
-      ...(all.length === 0 ? [] : histogram()),
+      ...(histograms.length === 0 ? [] : durationMetrics()),
     ];
   }
 

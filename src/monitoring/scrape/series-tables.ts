@@ -27,12 +27,12 @@ export function seriesCsv(store: SeriesStore): string {
  */
 function headersOf(labels: readonly string[]): readonly string[] {
   const usedNames = new Set(['metric', 'time_ms', 'value']);
-  const others = new Set(labels.map((label) => label.toLowerCase()));
+  const lowerCaseLabels = new Set(labels.map((label) => label.toLowerCase()));
   return labels.map((label) => {
     let header = label;
     while (
       usedNames.has(header.toLowerCase()) ||
-      (header !== label && others.has(header.toLowerCase()))
+      (header !== label && lowerCaseLabels.has(header.toLowerCase()))
     )
       header = `label_${header}`;
     usedNames.add(header.toLowerCase());
@@ -48,7 +48,9 @@ function textCell(text: string): string {
   return /[",;\t\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
-/** One line for each series: `{"labels":{...},"timesMs":[...],"values":[...]}`. Numbers that JSON lacks are strings. */
+/**
+ * One line per series: `{"labels":{...},"timesMs":[...],"values":[...]}`. NaN and infinities are written as strings.
+ */
 export function seriesJsonLines(store: SeriesStore): string {
   return store
     .all()

@@ -32,7 +32,7 @@ export interface Request {
   readonly beganUs: number;
 }
 
-/** Whether the code counts as a success. A degraded response, such as that of a fallback, does. */
+/** Whether the code counts as a success. This includes degraded responses, such as those from a fallback. */
 export const isSuccess = (code: string): boolean => code === 'ok' || code === 'degraded';
 
 const noLabels: Labels = {};
@@ -74,8 +74,8 @@ export function trafficListener(emit: (event: TrafficEvent) => void): Required<R
 }
 
 /**
- * Multiplies the counts by a factor that depends on the time; for a request, on the time at which it began. Counts
- * stay whole numbers: remainders are carried to the next event of the same kind.
+ * Multiplies the counts by a time-dependent factor. A request uses the factor at its start time. Counts stay whole
+ * numbers: remainders are carried over to the next event of the same kind.
  */
 export function scaleTraffic(
   events: readonly TrafficEvent[],

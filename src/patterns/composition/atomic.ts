@@ -105,8 +105,11 @@ const protocols: Readonly<
     ask: (parts) =>
       sequence(
         parallel(...parts.map((part) => collectingCall(part, 'prepare'))),
-        compute((all: readonly Undecided[]): Undecided => {
-          return { data: all[0]?.data, outputs: all.flatMap(({ outputs }) => outputs) };
+        compute((branchStates: readonly Undecided[]): Undecided => {
+          return {
+            data: branchStates[0]?.data,
+            outputs: branchStates.flatMap(({ outputs }) => outputs),
+          };
         }),
       ),
     keep: (parts) =>
@@ -130,15 +133,15 @@ const protocols: Readonly<
 export function atomic(parts: readonly Task[], options: AtomicOptions = {}): Sequence {
   validateOptions('atomic', options, { spans: true, last: true, within: true });
   const { spans = '2pc', last, within = constant(1000) } = options;
-  const all = last === undefined ? parts : [...parts, last];
+  const tasks = last === undefined ? parts : [...parts, last];
   const isList = Array.isArray(parts) && parts.length > 0;
-  for (const one of isList ? all : [parts])
-    if (!isComposition(one) || one.kind !== 'task')
+  for (const part of isList ? tasks : [parts])
+    if (!isComposition(part) || part.kind !== 'task')
       throw new UserError(
-        `an atomic step has the part ${JSON.stringify(one) ?? typeof one}; it takes a list of tasks, such as [task("stock"), task("payments")]`,
+        `an atomic step has the part ${JSON.stringify(part) ?? typeof part}; it takes a list of tasks, such as [task("stock"), task("payments")]`,
       );
-  const services = all.map(({ service }) => service);
-  const duplicate = services.find((one, index) => services.indexOf(one) !== index);
+  const services = tasks.map(({ service }) => service);
+  const duplicate = services.find((service, index) => services.indexOf(service) !== index);
   if (duplicate !== undefined)
     throw new UserError(
       `an atomic step calls ${JSON.stringify(duplicate)} twice, which would deadlock; merge the two calls`,
@@ -179,7 +182,7 @@ export function atomic(parts: readonly Task[], options: AtomicOptions = {}): Seq
   );
   // Services identify the atomic step by its key, so its id is derived from a task's id and stays the same when a new
   // release moves the task.
-  const firstWithId = (all as readonly WithId[]).find(({ id }) => id !== undefined);
+  const firstWithId = (tasks as readonly WithId[]).find(({ id }) => id !== undefined);
   return {
     ...composition,
     spans,

@@ -83,9 +83,9 @@ function compilePart(
     states,
     parts,
     waits,
-    families: own,
+    families: itemFamilies,
   } = statechart(composition, id, family, directory.wait !== undefined);
-  for (const [at, name] of own) {
+  for (const [at, name] of itemFamilies) {
     const { body } = parts.get(at) as ForEach;
     const itemId = `${id}-${name.slice(family.length + 1)}`.replaceAll('.', '-');
     families[name] = compilePart(body, itemId, name, directory, families);
@@ -142,7 +142,7 @@ function meanMs(distribution: Distribution): number {
     }
     case 'empirical': {
       const { samplesMs } = distribution;
-      return samplesMs.reduce((sum, one) => sum + one, 0) / samplesMs.length;
+      return samplesMs.reduce((sum, sampleMs) => sum + sampleMs, 0) / samplesMs.length;
     }
   }
 }

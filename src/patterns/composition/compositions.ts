@@ -42,13 +42,13 @@ export function registryWith<TService extends string, TId extends string>(
   for (const id of compositionIds) {
     if ((services.ids as readonly string[]).includes(id))
       throw new UserError(`the composition ${id} has the same id as a service; rename it`);
-    const all = ([compositions[id]].flat() as unknown[]).filter(isComposition);
-    for (const service of all.flatMap((one) => [...servicesOf(one)]))
+    const releases = ([compositions[id]].flat() as unknown[]).filter(isComposition);
+    for (const service of releases.flatMap((release) => [...servicesOf(release)]))
       if (!(ids as readonly string[]).includes(service))
         throw new UserError(
           `the composition ${id} calls ${JSON.stringify(service)}, which is not a known service${suggestion(service, ids)}`,
         );
-    for (const service of all.flatMap((one) => [...transactionalServicesOf(one)]))
+    for (const service of releases.flatMap((release) => [...transactionalServicesOf(release)]))
       if (!isService(service) || services.canHold?.(service) !== true)
         throw new UserError(
           `the composition ${id} has an atomic step over ${service}, which supports neither prepare nor compensation; make it a resource (withResources), or the last call of the step: { last: task("${service}") }`,

@@ -50,8 +50,8 @@ export function responseOf(key: string, outcome: Outcome): ServiceResponse {
 }
 
 /**
- * The key prefix of a flow's calls. It includes the composition's id, since another one may be called with the same
- * key.
+ * The key prefix of a flow's calls. It includes the composition's id, since another composition may be called with the
+ * same key.
  */
 const flowKey = (id: string, key: string): string => `${id}:${key}`;
 

@@ -32,10 +32,10 @@ export type FlowEvent = Received<ServiceMessage> | Received<CancelFlow> | Finish
 export type FlowEffect = Effect<Message>;
 
 /** The single name for an error or a list of errors. */
-export const errorName = (fault: CompositionError): string =>
-  typeof fault === 'string' ? fault : builtInErrors.allFailed;
+export const errorName = (error: CompositionError): string =>
+  typeof error === 'string' ? error : builtInErrors.allFailed;
 
-/** The response to a call that failed, with all errors where there are several. */
+/** A failure response that also lists the individual errors if there are several. */
 export interface FailedWithAll extends Failed {
   readonly errors?: readonly CompositionError[];
 }

@@ -2,9 +2,9 @@
 import { type Composition, type CompositionError, childrenOf, type WithId } from './plan.ts';
 
 /**
- * The position of a part in a composition: `2.1` is the first part of the second part. `*` is a placeholder for the
- * iteration of the loop before it. A branch of a parallel or a race is a thread, named by its position; `''` is the
- * root.
+ * The position of a part in a composition: `2.1` is the first child of the second part. `*` stands for the current
+ * iteration of the enclosing loop. Each branch of a parallel or a race is a thread, named by its position; `''` is the
+ * root thread.
  */
 export type Position = string;
 
@@ -142,10 +142,12 @@ const isInside = (position: Position, outer: Position): boolean =>
   outer === '' || position === outer || position.startsWith(`${outer}.`);
 
 function omitSubtree<T>(
-  all: Readonly<Record<Position, T>>,
+  byPosition: Readonly<Record<Position, T>>,
   outer: Position,
 ): Readonly<Record<Position, T>> {
-  return Object.fromEntries(Object.entries(all).filter(([position]) => !isInside(position, outer)));
+  return Object.fromEntries(
+    Object.entries(byPosition).filter(([position]) => !isInside(position, outer)),
+  );
 }
 
 /** Removes the state of the part at that position, and of all parts inside it, from the context. */
@@ -163,11 +165,11 @@ export function leavePart(context: FlowContext, outer: Position): FlowContext {
 
 /** Sets the thread's data, and moves the thread to the head of the run queue. */
 export function continueThread(context: FlowContext, thread: Position, data: unknown): FlowContext {
-  const turns = [thread, ...context.turns.filter((other) => other !== thread)];
+  const turns = [thread, ...context.turns.filter((queued) => queued !== thread)];
   return { ...context, turns, data: { ...context.data, [thread]: data } };
 }
 
 /** Suspends the thread until an event arrives. */
 export function suspendThread(context: FlowContext, thread: Position): FlowContext {
-  return { ...context, turns: context.turns.filter((other) => other !== thread) };
+  return { ...context, turns: context.turns.filter((queued) => queued !== thread) };
 }

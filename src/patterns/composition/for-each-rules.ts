@@ -24,13 +24,13 @@ import {
   withAbandoned,
 } from './rule-helpers.ts';
 
-/** The guards and actions for the forEach parts among these. */
+/** The guards and actions for the forEach parts of a composition. */
 export function forEachRules(parts: Parts) {
   const forEachAt = (at: Position): ForEach => parts.get(at) as ForEach;
   const keyOf = (context: FlowContext, at: Position): string => callKey(context, at, parts);
 
   /** The index of the item that this event reports as finished; undefined if it is not an item of this forEach. */
-  const endedItem = (context: FlowContext, event: FlowEvent, { at, family }: Params) => {
+  const endedItemIndex = (context: FlowContext, event: FlowEvent, { at, family }: Params) => {
     if (event.type !== 'FINISHED' || event.family !== family) return undefined;
     return context.items[at]?.running.find(
       (index) => instanceName(`${keyOf(context, at)}.${index}`) === event.key,
@@ -46,27 +46,30 @@ export function forEachRules(parts: Parts) {
   ): ForEachProgress => {
     const { concurrency } = forEachAt(at);
     let { running } = progress;
-    let next = Object.keys(progress.outputs).length + running.length;
-    while (next < progress.items.length && (concurrency === 0 || running.length < concurrency)) {
-      const key = `${keyOf(context, at)}.${next}`;
-      const input: FlowInput = { key, data: progress.items[next] };
+    let nextIndex = Object.keys(progress.outputs).length + running.length;
+    while (
+      nextIndex < progress.items.length &&
+      (concurrency === 0 || running.length < concurrency)
+    ) {
+      const key = `${keyOf(context, at)}.${nextIndex}`;
+      const input: FlowInput = { key, data: progress.items[nextIndex] };
       enqueue.emit(start(family, instanceName(key), input));
-      running = [...running, next++];
+      running = [...running, nextIndex++];
     }
     return { ...progress, running };
   };
 
-  const outputOfItem = (event: FlowEvent): Outcome => (event as Finished).output as Outcome;
+  const outcomeOfItem = (event: FlowEvent): Outcome => (event as Finished).output as Outcome;
 
   /** Records the output of the item that this event reports as finished. */
   function withItem(context: FlowContext, event: FlowEvent, params: Params): FlowContext {
-    const index = endedItem(context, event, params);
+    const index = endedItemIndex(context, event, params);
     const progress = context.items[params.at];
     if (index === undefined || progress === undefined) return context;
-    const outcome = outputOfItem(event);
+    const outcome = outcomeOfItem(event);
     const output = outcome.status === 'completed' ? outcome.output : null;
     const outputs = { ...progress.outputs, [index]: output };
-    const running = progress.running.filter((one) => one !== index);
+    const running = progress.running.filter((runningIndex) => runningIndex !== index);
     const items = { ...context.items, [params.at]: { ...progress, outputs, running } };
     return withAbandoned({ ...context, items }, outcome.abandoned);
   }
@@ -75,19 +78,19 @@ export function forEachRules(parts: Parts) {
     guards: {
       hasNoItems: ({ context }: GuardArgs, { at }: Params) => context.items[at]?.items.length === 0,
       isFailedItem: ({ context, event }: GuardArgs, params: Params) =>
-        endedItem(context, event, params) !== undefined &&
-        outputOfItem(event).status !== 'completed',
+        endedItemIndex(context, event, params) !== undefined &&
+        outcomeOfItem(event).status !== 'completed',
       isLastItem: ({ context, event }: GuardArgs, params: Params) => {
         const { items = [], outputs = {} } = context.items[params.at] ?? {};
-        const hasItemEnded = endedItem(context, event, params) !== undefined;
+        const hasItemEnded = endedItemIndex(context, event, params) !== undefined;
         return hasItemEnded && Object.keys(outputs).length + 1 === items.length;
       },
       isItem: ({ context, event }: GuardArgs, params: Params) =>
-        endedItem(context, event, params) !== undefined,
+        endedItemIndex(context, event, params) !== undefined,
     },
     actions: {
       failAsItem: contextAction(({ context, event }, params) => {
-        const outcome = outputOfItem(event);
+        const outcome = outcomeOfItem(event);
         const error = outcome.status === 'failed' ? outcome.error : outcome.status;
         return failPart(withAbandoned(context, outcome.abandoned), params, error);
       }),
@@ -123,7 +126,7 @@ export function forEachRules(parts: Parts) {
       /** Cancels the running items when their forEach is left. */
       cancelItems: contextAction(({ context, event, enqueue }, params) => {
         const { at, family } = params;
-        const ended = endedItem(context, event, params);
+        const ended = endedItemIndex(context, event, params);
         for (const index of context.items[at]?.running ?? []) {
           if (index === ended) continue;
           const name = instanceName(`${keyOf(context, at)}.${index}`);
@@ -134,7 +137,7 @@ export function forEachRules(parts: Parts) {
       }),
       /** Records the abandoned calls of an item that ends after its parent has stopped waiting for it. */
       noteAbandonedOfItem: contextAction(({ context, event }) =>
-        withAbandoned(context, outputOfItem(event).abandoned),
+        withAbandoned(context, outcomeOfItem(event).abandoned),
       ),
     },
   };

@@ -140,7 +140,7 @@ function validateComposition(composition: Composition, label: string): Compositi
 }
 
 const validateAll = (list: readonly Composition[], label: string) =>
-  list.map((one, index) => validateComposition(one, `${label} ${index + 1}`));
+  list.map((part, index) => validateComposition(part, `${label} ${index + 1}`));
 
 function validateFunction(value: unknown, label: string): void {
   if (typeof value !== 'function')
@@ -257,14 +257,14 @@ export function choice<T>(
 ): Choice {
   const rules: Choice['rules'][number][] = [];
   let otherwise: Composition | undefined;
-  for (const [index, one] of args.entries()) {
+  for (const [index, argument] of args.entries()) {
     const label = `of a choice, rule ${index + 1}`;
-    if (Array.isArray(one)) {
-      const [when, part] = one as Rule<T>;
+    if (Array.isArray(argument)) {
+      const [when, part] = argument as Rule<T>;
       validateFunction(when, `${label}: the guard`);
       rules.push({ when, part: validateComposition(part, label) });
     } else if (index === args.length - 1)
-      otherwise = validateComposition(one as Composition, label);
+      otherwise = validateComposition(argument as Composition, label);
     else
       throw new UserError(
         `${label} is not a [when, then] pair; only the last argument may be a default branch`,

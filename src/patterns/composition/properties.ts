@@ -13,10 +13,12 @@ export const flowObserver: Observer<ObservedFlows> = {
   on: (observed, { name, data }) => {
     if (!name.startsWith('flow-')) return observed;
     const { key } = data as { readonly key: string };
-    const at = lowerBound(observed.flows, key);
-    const isKnown = observed.flows[at] === key;
-    if (isKnown === (name === 'flow-started')) return observed;
-    const flows = isKnown ? observed.flows.toSpliced(at, 1) : observed.flows.toSpliced(at, 0, key);
+    const index = lowerBound(observed.flows, key);
+    const isTracked = observed.flows[index] === key;
+    if (isTracked === (name === 'flow-started')) return observed;
+    const flows = isTracked
+      ? observed.flows.toSpliced(index, 1)
+      : observed.flows.toSpliced(index, 0, key);
     return { ...observed, flows };
   },
 };

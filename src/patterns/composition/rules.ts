@@ -179,12 +179,12 @@ export function flowRules(parts: Parts, directory: Directory, delays: WaitDelays
       }),
 
       fork: contextAction(({ context }, { thread, branches }) => {
-        const { [thread]: data, ...others } = context.data;
-        const copies = Object.fromEntries(branches.map((branch) => [branch, data]));
-        const turns = context.turns.filter((other) => other !== thread);
+        const { [thread]: data, ...otherData } = context.data;
+        const branchData = Object.fromEntries(branches.map((branch) => [branch, data]));
+        const queue = context.turns.filter((queued) => queued !== thread);
         // A part without branches finishes immediately, before any other thread runs.
         const next = branches.length === 0 ? [thread] : branches;
-        return { ...context, data: { ...others, ...copies }, turns: [...next, ...turns] };
+        return { ...context, data: { ...otherData, ...branchData }, turns: [...next, ...queue] };
       }),
       /**
        * Marks a branch as ended. The last branch to end stays runnable, so the step after the join runs before a later

@@ -1,4 +1,6 @@
-/** Scenarios of an order flow: fault-free, with failures, a service down, and message loss with and without retries. */
+/**
+ * Scenarios of an order flow: no faults, failing calls, a slow service, and crashes of services and of the composition.
+ */
 import { constant } from '../../model/data/distribution.ts';
 import type { Loop } from '../../model/situation/loops.ts';
 import type { Scenario } from '../../model/situation/scenario.ts';

@@ -85,12 +85,12 @@ export function soundness(id: string, composition: Composition): readonly Proper
           'Proper completion: when a flow has ended, none of its items is still running.',
       },
     ),
-    ...machines.flatMap(([family, own]) =>
-      waitingStates(own).map((path) =>
+    ...machines.flatMap(([family, familyMachine]) =>
+      waitingStates(familyMachine).map((path) =>
         reachable<View>(
           `${id} waits in ${isFlow(family) ? '' : `${family} `}${path.join('.')}`,
           (view) =>
-            instancesOf(view, id, (other) => other === family).some(({ value }) =>
+            instancesOf(view, id, (candidate) => candidate === family).some(({ value }) =>
               valueIncludes(value, path),
             ),
           { description: 'No dead step.' },
@@ -102,12 +102,12 @@ export function soundness(id: string, composition: Composition): readonly Proper
 
 /** The paths of the states in which a flow waits for a response, a delay or its items. */
 function waitingStates(machine: AnyStateMachine): readonly (readonly string[])[] {
-  const found: (readonly string[])[] = [];
+  const paths: (readonly string[])[] = [];
   const visit = (node: AnyStateMachine['root']): void => {
     const isLeaf = Object.keys(node.states).length === 0;
-    if (isLeaf && node.type !== 'final' && node.transitions.size > 0) found.push(node.path);
+    if (isLeaf && node.type !== 'final' && node.transitions.size > 0) paths.push(node.path);
     for (const child of Object.values(node.states)) visit(child as AnyStateMachine['root']);
   };
   visit(machine.root);
-  return found;
+  return paths;
 }

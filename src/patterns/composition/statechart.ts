@@ -85,10 +85,10 @@ export function statechart(
   const targets = new Map<string, string>();
   const ids = new Set<string>();
 
-  const region = (path: string, thread: Position): Region => ({ path, thread, states: {} });
+  const newRegion = (path: string, thread: Position): Region => ({ path, thread, states: {} });
 
   /** Reserves a unique state name in the region for a part, based on `preferredId`. */
-  const name = ({ path, states }: Region, at: string, preferredId: string): void => {
+  const reserveName = ({ path, states }: Region, at: string, preferredId: string): void => {
     const baseName = preferredId.replaceAll(/[^A-Za-z0-9_-]/g, '-').replace(/^(?=\d)/, '_');
     let uniqueName = baseName;
     for (
@@ -110,24 +110,24 @@ export function statechart(
       );
     if (part.id !== undefined) ids.add(part.id);
     if (part.kind === 'parallel' || part.kind === 'race')
-      return name(partRegion, at, stateNames[part.kind]);
-    if (part.kind === 'forEach') return name(partRegion, at, 'each');
+      return reserveName(partRegion, at, stateNames[part.kind]);
+    if (part.kind === 'forEach') return reserveName(partRegion, at, 'each');
     const hasOwnState = part.kind !== 'sequence' || part.steps.length === 0;
     if (hasOwnState)
-      name(partRegion, at, part.kind === 'task' ? part.service : stateNames[part.kind]);
+      reserveName(partRegion, at, part.kind === 'task' ? part.service : stateNames[part.kind]);
     for (const [index, inner] of childrenOf(part).entries()) {
-      if (part.kind === 'attempt' && index === 1) name(partRegion, `${at} catch`, 'catch');
+      if (part.kind === 'attempt' && index === 1) reserveName(partRegion, `${at} catch`, 'catch');
       nameAll(inner, childAt(at, part.kind === 'loop' ? '*' : index + 1), partRegion);
     }
   };
 
-  const target = (at: string): string => targets.get(at) as string;
+  const targetOf = (at: string): string => targets.get(at) as string;
 
   /** The entry state of a part. */
-  const entry = (part: Composition, at: Position): string =>
+  const entryOf = (part: Composition, at: Position): string =>
     part.kind === 'sequence' && part.steps[0] !== undefined
-      ? entry(part.steps[0], childAt(at, 1))
-      : target(at);
+      ? entryOf(part.steps[0], childAt(at, 1))
+      : targetOf(at);
 
   const addState = (
     { region: partRegion, at, isAtomic }: PartLocation,
@@ -135,7 +135,7 @@ export function statechart(
     role = '',
   ): void => {
     const on = { ...(state.on as object), CANCEL: { guard: 'isToWait', actions: 'noteCancel' } };
-    partRegion.states[target(at + role).slice(partRegion.path.length + 2)] = isAtomic
+    partRegion.states[targetOf(at + role).slice(partRegion.path.length + 2)] = isAtomic
       ? { ...state, on }
       : state;
   };
@@ -164,7 +164,7 @@ export function statechart(
     };
   };
 
-  const add = (part: Composition, site: PartLocation): void => {
+  const addPart = (part: Composition, site: PartLocation): void => {
     const action = actionsAt(site);
     switch (part.kind) {
       case 'task':
@@ -224,23 +224,23 @@ export function statechart(
   const addSequence = (steps: readonly Composition[], site: PartLocation): void => {
     if (steps.length === 0) return addState(site, { always: proceed(site) });
     for (const [index, step] of steps.entries()) {
-      const after = steps[index + 1];
+      const nextStep = steps[index + 1];
       const next: Continuation =
-        after === undefined
+        nextStep === undefined
           ? site.next
-          : { target: entry(after, childAt(site.at, index + 2)), actions: [] };
-      add(step, { ...site, at: childAt(site.at, index + 1), next });
+          : { target: entryOf(nextStep, childAt(site.at, index + 2)), actions: [] };
+      addPart(step, { ...site, at: childAt(site.at, index + 1), next });
     }
   };
 
   const addChoice = ({ rules, otherwise }: Choice, site: PartLocation): void => {
-    const inner = rules.map(({ part }) => part);
+    const cases = rules.map(({ part }) => part);
     const addCase = (part: Composition, index: number): string => {
       const at = childAt(site.at, index + 1);
-      add(part, { ...site, at });
-      return entry(part, at);
+      addPart(part, { ...site, at });
+      return entryOf(part, at);
     };
-    const always: object[] = inner.map((part, index) => ({
+    const always: object[] = cases.map((part, index) => ({
       guard: actionsAt(site)('isTrue', { number: index }),
       target: addCase(part, index),
     }));
@@ -254,35 +254,37 @@ export function statechart(
     const at = childAt(site.at, '*');
     addState(site, {
       always: [
-        { guard: action('isToGoOn'), target: entry(body, at), actions: action('nextRound') },
+        { guard: action('isToGoOn'), target: entryOf(body, at), actions: action('nextRound') },
         { guard: action('isPastItsBound'), ...failureTransition(site, 'failAtTheBound') },
         proceed(site, action('leaveLoop')),
       ],
     });
-    add(body, { ...site, at, next: { target: target(site.at), actions: [] } });
+    addPart(body, { ...site, at, next: { target: targetOf(site.at), actions: [] } });
   };
 
   const addAttempt = ({ body, catchers }: Attempt, site: PartLocation): void => {
     const action = actionsAt(site);
-    const first = childAt(site.at, 1);
-    addState(site, { always: { target: entry(body, first), actions: action('keepInput') } });
+    const bodyPosition = childAt(site.at, 1);
+    addState(site, {
+      always: { target: entryOf(body, bodyPosition), actions: action('keepInput') },
+    });
     const caught: CatchTarget = {
-      target: target(`${site.at}${catchers.length === 0 ? '' : ' catch'}`),
+      target: targetOf(`${site.at}${catchers.length === 0 ? '' : ' catch'}`),
       caughtBy: site.region.thread,
-      inside: first,
+      inside: bodyPosition,
       actions: [],
     };
     const next = proceed(site, action('forgetInput'));
     // Without catchers, failures of the body propagate to the enclosing handler.
     const failed = catchers.length === 0 ? site.failed : caught;
-    add(body, { ...site, at: first, next, failed });
+    addPart(body, { ...site, at: bodyPosition, next, failed });
     if (catchers.length === 0) return;
     const rules: object[] = catchers.map(({ handler }, index) => {
       const at = childAt(site.at, index + 2);
-      add(handler, { ...site, at });
+      addPart(handler, { ...site, at });
       return {
         guard: action('catches', { number: index }),
-        target: entry(handler, at),
+        target: entryOf(handler, at),
         actions: action('handle'),
       };
     });
@@ -296,21 +298,21 @@ export function statechart(
     const regions = branches.map((branch, index): readonly [string, StateConfig] => {
       const thread = threads[index] as Position;
       const branchName = `branch${index + 1}`;
-      const branchRegion = region(`${target(site.at).slice(1)}.${branchName}`, thread);
+      const branchRegion = newRegion(`${targetOf(site.at).slice(1)}.${branchName}`, thread);
       nameAll(branch, thread, branchRegion);
       const end = isRace ? 'failed' : 'done';
       const branchEnd: Continuation = { target: `#${branchRegion.path}.${end}`, actions: [] };
-      const inner = isRace
+      const continuations = isRace
         ? {
             next: proceed(site, action('win', { branch: thread })),
             failed: { ...branchEnd, caughtBy: thread, inside: thread },
           }
         : { next: branchEnd, failed: site.failed };
-      add(branch, { region: branchRegion, at: thread, ...inner });
+      addPart(branch, { region: branchRegion, at: thread, ...continuations });
       const start = {
         always: {
           guard: { type: 'isItsTurn', params: { at: thread, thread } },
-          target: entry(branch, thread),
+          target: entryOf(branch, thread),
         },
       };
       const endBranch = {
@@ -353,20 +355,20 @@ export function statechart(
     });
   };
 
-  const root = region(id, '');
+  const root = newRegion(id, '');
   const plan = asRootSequence(composition);
   const end = (name: string, type: string): Continuation => ({
     target: `#${id}.${name}`,
     actions: [{ type, params: {} }],
   });
   nameAll(plan, '', root);
-  add(plan, {
+  addPart(plan, {
     region: root,
     at: '',
     next: end('completed', 'complete'),
     failed: { ...end('failed', 'giveUp'), caughtBy: '', inside: '' },
   });
-  const initial = entry(plan, '').slice(id.length + 2);
+  const initial = entryOf(plan, '').slice(id.length + 2);
   return { initial, states: root.states, parts, waits, families };
 }
 

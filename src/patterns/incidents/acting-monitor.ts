@@ -51,8 +51,8 @@ export interface ActingMonitorContext {
 type Event = Received<ScrapeResponse> | Evaluation | { readonly type: 'xstate.after' };
 
 /**
- * The alert's state after the next evaluation. Times are relative to now and capped at the alert's longest duration, so
- * that states with equal futures are equal.
+ * The alert's state after the next evaluation. Times are stored relative to now and clamped to `for` and
+ * `keep_firing_for`, so that equivalent states compare equal.
  */
 export function nextAlertState(
   { state, context }: SerializedAlert,
@@ -60,13 +60,13 @@ export function nextAlertState(
   machine: AlertMachine,
 ): SerializedAlert {
   const { forMs, keepFiringForMs, activeSinceMs, endedAtMs } = context;
-  const before = {
+  const agedContext = {
     ...context,
     activeSinceMs: Math.max(-forMs, activeSinceMs - 1),
     endedAtMs: endedAtMs === undefined ? undefined : Math.max(-keepFiringForMs, endedAtMs - 1),
   };
   const next = serializeAlert(
-    nextAlert(restoreAlert({ state, context: before }, machine), holds, 0, machine),
+    nextAlert(restoreAlert({ state, context: agedContext }, machine), holds, 0, machine),
   );
   if (next.state === 'pending') return next;
   const { endedAtMs: ended } = next.context;

@@ -87,7 +87,9 @@ function requestsMachine(action: Remediation, countsRejected: boolean) {
 type ActingView = View;
 
 const contextOf = <T>(view: ActingView, address: string): T | undefined => {
-  const process = (view.all as readonly ProcessView[]).find((one) => one.address === address);
+  const process = (view.all as readonly ProcessView[]).find(
+    (candidate) => candidate.address === address,
+  );
   return process?.up === true ? (process.context as T) : undefined;
 };
 const stateOf = (view: ActingView): string =>

@@ -76,8 +76,8 @@ export function controlMachine(options: ControlOptions, layer: Pick<Place, 'belo
     activeActions(options, context).includes(action);
   const targetOf = (args: Args, { key }: Call): string => {
     const siteReplicas = isActive('failover', args) ? sites.standby : sites.usual;
-    const all = isActive('scale-out', args) ? [...siteReplicas, ...sites.extra] : siteReplicas;
-    return replicaFor(all, key);
+    const replicas = isActive('scale-out', args) ? [...siteReplicas, ...sites.extra] : siteReplicas;
+    return replicaFor(replicas, key);
   };
   const reject = (error: string) =>
     emit(({ event }: Args) => {
@@ -112,7 +112,7 @@ export function controlMachine(options: ControlOptions, layer: Pick<Place, 'belo
       }),
       takeBack: enqueueActions(({ context, event, enqueue }) => {
         const { alert } = event as AlertNotice;
-        enqueue.assign({ heard: context.heard.filter((one) => one !== alert) });
+        enqueue.assign({ heard: context.heard.filter((firingAlert) => firingAlert !== alert) });
         enqueue.emit(mark('taken back', { alert, act: acts[alert] }));
       }),
       letThrough: assign({ letThrough: true }),

@@ -19,11 +19,11 @@ export interface MonitoredOptions extends Pick<MonitorOptions, 'rules' | 'everyM
 }
 
 export function monitoredShop({ acts, stays = false, ...monitoring }: MonitoredOptions): AnySystem {
-  const all = Object.values(acts);
+  const actions = Object.values(acts);
   const sitesOf = (values: IncidentParameters): ControlOptions['sites'] => {
     const defaultTargets = targetsOf(values);
     const replicasFor = (prefix: string, action: Remediation): readonly string[] =>
-      all.includes(action) ? defaultTargets.map((_, index) => `${prefix}${index + 1}`) : [];
+      actions.includes(action) ? defaultTargets.map((_, index) => `${prefix}${index + 1}`) : [];
     return {
       usual: defaultTargets,
       standby: replicasFor('standby', 'failover'),
@@ -34,7 +34,7 @@ export function monitoredShop({ acts, stays = false, ...monitoring }: MonitoredO
     ...incidentSystem,
     name: 'monitored-incidents',
     nodes: (values: IncidentParameters) => {
-      validateRouting(values.policy, all);
+      validateRouting(values.policy, actions);
       const sites = sitesOf(values);
       const nodes = nodesOf(values, {
         control: control({ acts, stays, sites }),
@@ -56,7 +56,7 @@ export function monitoredShop({ acts, stays = false, ...monitoring }: MonitoredO
  * Rejects a rerouting action combined with a policy that chooses the replica itself, which would undo the rerouting.
  */
 export function validateRouting(policy: string, actions: readonly Remediation[]): void {
-  const action = actions.find((one) => one === 'failover' || one === 'scale-out');
+  const action = actions.find((candidate) => candidate === 'failover' || candidate === 'scale-out');
   const routingPolicy = namedPolicies(policy).find(
     (name) => name === 'failover' || name === 'hedge',
   );

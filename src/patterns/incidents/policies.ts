@@ -1,4 +1,4 @@
-/** The policies by name. A new line here adds a policy to all incidents. */
+/** The policies by name. Adding an entry here makes the policy available in every incident. */
 import { constant } from '../../model/data/distribution.ts';
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { circuitBreaker } from '../resilience/breaker.ts';
@@ -45,7 +45,7 @@ export const policyTable = {
   breaker: (settings) =>
     circuitBreaker({
       window: windowOf(settings),
-      // Where slow calls count as bad, a successful slow call can open the breaker too.
+      // If a slow-call threshold is set, a slow but successful call can also open the breaker.
       onSuccess: settings.slowMs > 0,
       open: constant(settings.openMs),
       probe: constant(settings.openMs),
@@ -81,7 +81,7 @@ export const policyNames = Object.keys(policyTable) as readonly PolicyName[];
 export function namedPolicies(policy: string): readonly PolicyName[] {
   if (policy === 'none') return [];
   return policy.split(',').map((entry) => {
-    const name = policyNames.find((one) => one === entry.trim());
+    const name = policyNames.find((candidate) => candidate === entry.trim());
     if (name === undefined)
       throw new UserError(
         `parameter policy names ${JSON.stringify(entry.trim())}${suggestion(entry.trim(), policyNames)}; it must be none, or a list, the outermost first, such as retry,breaker,timeout, of ${policyNames.join(', ')}`,

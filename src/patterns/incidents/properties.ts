@@ -186,8 +186,10 @@ export function settled({ observed }: IncidentView): boolean {
  * every request gets a response as long as the shop is up.
  */
 export function blocked(view: IncidentView): string | undefined {
-  const count = entriesOf(view.observed.requests).filter(([, [, responses]]) => responses === 0);
-  const requests = `${count.length} request${count.length === 1 ? '' : 's'}`;
+  const unanswered = entriesOf(view.observed.requests).filter(
+    ([, [, responses]]) => responses === 0,
+  );
+  const requests = `${unanswered.length} request${unanswered.length === 1 ? '' : 's'}`;
   const dispatchers = (view.all as readonly ProcessView[]).filter(({ address }) =>
     address.endsWith('/desk'),
   );

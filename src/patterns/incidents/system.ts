@@ -126,13 +126,13 @@ export function nodesOf(
       ]),
     ),
   );
-  const named = policiesOf(values.policy, { ...values, targets });
-  const policies = control === undefined ? named : [control, ...named];
-  const others = Object.fromEntries(replicas.map((id) => [id, registry.nodes[id] as Node]));
+  const configuredPolicies = policiesOf(values.policy, { ...values, targets });
+  const policies = control === undefined ? configuredPolicies : [control, ...configuredPolicies];
+  const extraNodes = Object.fromEntries(replicas.map((id) => [id, registry.nodes[id] as Node]));
   return {
     shop: shopOf(registry, policies, values.requests, targets),
     ...replicate('payments', values.replicas, (id) => registry.nodes[id] as Node),
-    ...others,
+    ...extraNodes,
   };
 }
 

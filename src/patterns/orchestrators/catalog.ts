@@ -38,7 +38,10 @@ export interface Catalog {
   has(workflow: string): boolean;
   familyOf(workflow: string, release: number): string;
   workflowOf(family: string): string;
-  /** Whether the workflow has several releases, so that its log may be replayed by different code than wrote it. */
+  /**
+   * Whether the workflow has several releases, so that its log may be replayed by a release other than the one that
+   * wrote it.
+   */
   isVersioned(workflow: string): boolean;
   /** Whether the workflow has a `forEach`, whose items run as separate processes. */
   hasItems(workflow: string): boolean;
@@ -82,17 +85,20 @@ export function catalogOf(workflows: Readonly<Record<string, Releases>>, engine:
       return [workflow, compiledReleases] as const;
     }),
   );
-  const all = [...releases].flatMap(([workflow, own]) => own.map((one) => ({ ...one, workflow })));
+  const allReleases = [...releases].flatMap(([workflow, workflowReleases]) =>
+    workflowReleases.map((release) => ({ ...release, workflow })),
+  );
   const releaseOf = (workflow: string, release: number) =>
     releases.get(workflow)?.[release - 1] ?? releases.get(workflow)?.at(-1);
   return {
-    families: Object.assign({}, ...all.map(({ families }) => families)),
+    families: Object.assign({}, ...allReleases.map(({ families }) => families)),
     compositions: Object.values(workflows).flat().filter(isComposition),
     hasCode: !Object.values(workflows).flat().every(isComposition),
-    hasTimers: all.some(({ hasTimers }) => hasTimers),
+    hasTimers: allReleases.some(({ hasTimers }) => hasTimers),
     has: (workflow) => releases.has(workflow),
     familyOf: (workflow, release) => releaseOf(workflow, release)?.family ?? workflow,
-    workflowOf: (family) => all.find((one) => one.family === family)?.workflow ?? family,
+    workflowOf: (family) =>
+      allReleases.find((release) => release.family === family)?.workflow ?? family,
     isVersioned: (workflow) => (releases.get(workflow)?.length ?? 0) > 1,
     hasItems: (workflow) => releases.get(workflow)?.some(({ hasItems }) => hasItems) === true,
     hasStep: (workflow, release, key) =>

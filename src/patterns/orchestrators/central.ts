@@ -45,8 +45,8 @@ export interface OrchestratorOptions {
    */
   readonly remembers?: Distribution;
   /**
-   * The log is compacted after this many records, or after as many as the last snapshot had if that is more. Default
-   * 1000.
+   * The log is compacted after this many records, or after as many records as the last snapshot has entries, whichever
+   * is larger. Default 1000.
    */
   readonly compactAfter?: number;
   /**
@@ -189,9 +189,9 @@ export function withOrchestrator<
 /** Throws a {@link UserError} for a workflow whose id is reserved for a process of the orchestrator. */
 export function validateWorkflowIds(
   workflows: Readonly<Record<string, Releases>>,
-  others: readonly string[] = [],
+  extraReservedIds: readonly string[] = [],
 ): void {
-  for (const reserved of ['desk', 'step', ...others])
+  for (const reserved of ['desk', 'step', ...extraReservedIds])
     if (Object.hasOwn(workflows, reserved))
       throw new UserError(
         `a workflow has the id ${JSON.stringify(reserved)}, which is reserved for the orchestrator; rename it`,

@@ -17,8 +17,8 @@ export interface LocalLog {
 }
 
 /**
- * How many records may follow a snapshot: at least as many as the snapshot's own size. So the log is at most twice as
- * long as necessary, and all snapshots together cost about as much as the records.
+ * The number of records to append before the next snapshot: at least the size of the current one. This keeps the log
+ * within twice its minimal size, and makes the total cost of snapshots proportional to the number of records.
  */
 function recordsUntilSnapshot(recovered: Recovered, compactAfter: number): number {
   const { flows, outcomes, older } = recovered;
@@ -32,9 +32,9 @@ export function readLog(records: readonly LogRecord[], compactAfter: number): Lo
   const [first] = records;
   const isCompacted = first?.record === 'snapshot';
   const snapshot = isCompacted ? first.known : emptyRecovered;
-  const others = (isCompacted ? records.slice(1) : records) as readonly FlowRecord[];
-  const left = recordsUntilSnapshot(snapshot, compactAfter) - others.length;
-  return { known: others.reduce(withRecord, snapshot), left, compactAfter };
+  const laterRecords = (isCompacted ? records.slice(1) : records) as readonly FlowRecord[];
+  const recordsLeft = recordsUntilSnapshot(snapshot, compactAfter) - laterRecords.length;
+  return { known: laterRecords.reduce(withRecord, snapshot), left: recordsLeft, compactAfter };
 }
 
 export function appendRecord(log: LocalLog, record: FlowRecord): LocalLog {

@@ -16,14 +16,14 @@ const goldenRatio = (Math.sqrt(5) - 1) / 2;
  * again and counted from the original start.
  */
 export function remainingDelay(delay: Distribution, elapsedMs: number): Distribution {
-  const left = (ms: number): number => Math.max(0, ms - Math.max(0, elapsedMs));
-  if (delay.kind === 'constant') return constant(left(delay.ms));
-  if (delay.kind === 'empirical') return empirical(delay.samplesMs.map(left));
+  const remainingMs = (ms: number): number => Math.max(0, ms - Math.max(0, elapsedMs));
+  if (delay.kind === 'constant') return constant(remainingMs(delay.ms));
+  if (delay.kind === 'empirical') return empirical(delay.samplesMs.map(remainingMs));
   return empirical(
     Array.from({ length: quantileCount }, (_, index) => {
       // Two random numbers are supplied, because sampling a log-normal distribution needs both.
       const draws = [(index * goldenRatio) % 1, (index + 0.5) / quantileCount];
-      return left(sample(delay, () => draws.pop() ?? 0) / 1000);
+      return remainingMs(sample(delay, () => draws.pop() ?? 0) / 1000);
     }),
   );
 }

@@ -26,9 +26,9 @@ export const liveProcessesNamed = <TContext>(view: View, name: string): readonly
 
 /** The journal of the node that leads in the newest epoch that any journal knows. */
 export function leadingJournal(view: View): Live<JournalContext> | undefined {
-  const all = liveProcessesNamed<JournalContext>(view, 'journal');
-  const newest = Math.max(0, ...all.map(({ context }) => context.epoch));
-  return all.find(({ context }) => context.isActing && context.own === newest);
+  const journals = liveProcessesNamed<JournalContext>(view, 'journal');
+  const newestEpoch = Math.max(0, ...journals.map(({ context }) => context.epoch));
+  return journals.find(({ context }) => context.isActing && context.own === newestEpoch);
 }
 
 /** The workflows that are open, or were requested while there was no leader. */
@@ -58,7 +58,7 @@ export function hasUnloggedRequest(view: View, coordination: string): boolean {
   const leader = leadingJournal(view);
   if (leader === undefined || reachedBound(view, coordination) !== undefined) return false;
   const address = `${leader.node}/${engineAddress}`;
-  const engine = liveProcesses(view).find((one) => one.address === address);
+  const engine = liveProcesses(view).find((process) => process.address === address);
   return ((engine?.context.writing ?? []) as readonly PendingWrite[]).length > 0;
 }
 
@@ -72,7 +72,7 @@ export function reachedBound(view: View, coordination: string): string | undefin
   const noElection = 'there is no leader, and the bound on epochs allows no further election';
   if (coordination === 'paxos') {
     const servers = liveProcessesNamed(view, 'server');
-    return servers.every((one) => one.in('serving.exhausted')) ? noElection : undefined;
+    return servers.every((server) => server.in('serving.exhausted')) ? noElection : undefined;
   }
   const members = liveProcessesNamed<GroupContext>(view, 'server').map(({ context }) => context);
   if (members.some(({ known, epochs }) => (known.latest?.attempt ?? 0) >= epochs))
@@ -94,17 +94,17 @@ export function missingQuorum(view: View, coordination: string): string | undefi
 /** A connected group of orchestrators that is large enough to make progress. */
 export function connectedGroup(view: View, coordination: string): readonly string[] | undefined {
   const nodes = (view.all as readonly ProcessView[]).map(({ node }) => node);
-  const all = [...new Set(nodes)].filter(isOrchestrator);
-  const up = all.filter((node) => view.isUp(node));
+  const orchestrators = [...new Set(nodes)].filter(isOrchestrator);
+  const up = orchestrators.filter((node) => view.isUp(node));
   const reaches = (from: string, to: string) => from === to || view.isConnected(from, to);
   const needsAll = coordination === '2pc' || (coordination === '3pc' && hasFailedTotally(view));
-  const majority = coordination === '3pc' ? 1 : Math.floor(all.length / 2) + 1;
+  const majority = coordination === '3pc' ? 1 : Math.floor(orchestrators.length / 2) + 1;
   return up
-    .map((one) => up.filter((other) => reaches(one, other) || reaches(other, one)))
+    .map((node) => up.filter((peer) => reaches(node, peer) || reaches(peer, node)))
     .find(
       (group) =>
-        group.length >= (needsAll ? all.length : majority) &&
-        group.every((one) => group.every((other) => reaches(one, other))),
+        group.length >= (needsAll ? orchestrators.length : majority) &&
+        group.every((node) => group.every((peer) => reaches(node, peer))),
     );
 }
 

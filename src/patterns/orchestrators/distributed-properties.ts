@@ -32,21 +32,21 @@ export type OrchestratorsView = View<Nodes, Observed>;
 
 export const observer: Observer<Observed> = {
   initial: { ...orderObserver.initial, epochs: {}, hasObeyedOld: false, wasEarly: false },
-  on: markReadOnly((observed, seen) => {
-    const { service, key, epoch } = (seen.data ?? {}) as {
+  on: markReadOnly((observed, mark) => {
+    const { service, key, epoch } = (mark.data ?? {}) as {
       readonly service: string;
       readonly key: string;
       readonly epoch: number;
     };
-    if (seen.name === 'admitted') {
+    if (mark.name === 'admitted') {
       const newest = observed.epochs[service] ?? 0;
       if (epoch < newest) return { ...observed, hasObeyedOld: true };
       return epoch === newest
         ? observed
         : { ...observed, epochs: { ...observed.epochs, [service]: epoch } };
     }
-    const next = { ...observed, ...orderObserver.on(observed, seen) };
-    if (seen.name !== 'effect' || service !== 'bookings') return next;
+    const next = { ...observed, ...orderObserver.on(observed, mark) };
+    if (mark.name !== 'effect' || service !== 'bookings') return next;
     const isChosen = ['post', 'courier'].some((carrier) =>
       hasRow(observed.effects, purposeOf(carrier, key)),
     );
@@ -64,7 +64,10 @@ const coordinationOf = ({ parameters }: OrchestratorsView) =>
 export function haveConsistentLogs(view: OrchestratorsView): boolean {
   const { logOf }: Coordination = replicationProtocols[coordinationOf(view)];
   const logs = liveProcessesNamed<unknown>(view, 'server').map(({ context }) => logOf(context));
-  const longest = logs.reduce((one, other) => (other.length > one.length ? other : one), emptyLog);
+  const longest = logs.reduce(
+    (longestSoFar, log) => (log.length > longestSoFar.length ? log : longestSoFar),
+    emptyLog,
+  );
   return logs.every(
     ({ length, at }) => length === 0 || jsonOf(at(length)) === jsonOf(longest.at(length)),
   );
@@ -124,7 +127,7 @@ export function blocked(view: OrchestratorsView): string | undefined {
   const unreachable = (view.all as readonly ProcessView[]).find(
     ({ node }) =>
       !node.startsWith('orchestrator') &&
-      !(view.isUp(node) && group.every((one) => areConnected(one, node))),
+      !(view.isUp(node) && group.every((member) => areConnected(member, node))),
   );
   if (unreachable !== undefined) return `${unreachable.node} is down or cut off`;
   const unfinished = unfinishedAtGroup(view, coordination);

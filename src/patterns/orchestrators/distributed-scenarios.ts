@@ -6,11 +6,8 @@ import { scenarios as central, deployment } from './scenarios.ts';
 const baseScenario = central.quiet;
 const firstOrchestrator = 'orchestrator1';
 /** The links in both directions between the first orchestrator and each of the given ones. */
-const linksTo = (others: readonly string[]) =>
-  others.flatMap((other) => [
-    [firstOrchestrator, other] as const,
-    [other, firstOrchestrator] as const,
-  ]);
+const linksTo = (peers: readonly string[]) =>
+  peers.flatMap((peer) => [[firstOrchestrator, peer] as const, [peer, firstOrchestrator] as const]);
 
 export const distributedScenarios = {
   calm: {

@@ -81,8 +81,8 @@ export const distributedOrchestrator = defineSystem({
     } as const;
     const carrierServices: Readonly<Record<string, ServiceOptions>> =
       carriers === 'asked' ? { post: serviceOptions, courier: serviceOptions } : {};
-    const chosen = carriers === 'asked' ? undefined : fasterCarrier;
-    const [first, second] = parcelReleases(parcels, deploys !== 'numbered', chosen) as [
+    const carrierSelection = carriers === 'asked' ? undefined : fasterCarrier;
+    const [first, second] = parcelReleases(parcels, deploys !== 'numbered', carrierSelection) as [
       Composition,
       Composition,
     ];
@@ -130,7 +130,7 @@ export const distributedOrchestratorSmall: typeof distributedOrchestrator = vari
     network: { order: 'fifo' },
     parameters: { orchestrators: 2, epochs: 2, heartbeatMs: 0, carriers: 'timed' },
     scope: { crashes: 0 },
-    properties: properties.filter((one) => one !== stepsInOrder),
+    properties: properties.filter((property) => property !== stepsInOrder),
     scenarios: {},
   },
 );

@@ -159,11 +159,13 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
       hasFlows: ({ context }) => context.flows.size > 0,
       /** The workflow is still being replayed, so the log may have the response to this step. */
       isInLog: ({ context: { flows }, event }) => {
-        const at = rowOf(flows, flowOf(flows, (event as StepRequest).key) ?? '');
-        return at !== undefined && isReplaying(at);
+        const flowState = rowOf(flows, flowOf(flows, (event as StepRequest).key) ?? '');
+        return flowState !== undefined && isReplaying(flowState);
       },
       canPlay: ({ context: { flows, release } }) =>
-        entriesOf(flows).some(([, at]) => 'deliver' in nextMove(at, release, catalog)),
+        entriesOf(flows).some(
+          ([, flowState]) => 'deliver' in nextMove(flowState, release, catalog),
+        ),
     },
     actions: {
       answerAgain: action<Received<Call>>((call, _, transaction) => {
@@ -230,7 +232,8 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
       holdLogged: action<Logged>((logged, runs) => runs.apply(logged, true)),
       /** Replays the next logged event of each workflow. Workflows are independent of each other. */
       playBack: action((_, runs, { context }) => {
-        for (const [flow, at] of sortedByKey(context.flows)) runs.replayNext(flow, at);
+        for (const [flow, flowState] of sortedByKey(context.flows))
+          runs.replayNext(flow, flowState);
       }),
       askForHeld: action((_, runs, transaction) => {
         runs.resume(sortedByKey(transaction.context.flows), true);
@@ -241,10 +244,10 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
        * inserted has held up the replay.
        */
       catchUp: action<Replay>(({ flow }, runs, transaction) => {
-        const at = rowOf(transaction.context.flows, flow);
-        if (at === undefined) return;
-        if (!runs.replayNext(flow, at)) runs.resume([[flow, at]], false);
-        else if (isReplaying(rowOf(transaction.context.flows, flow) ?? at))
+        const flowState = rowOf(transaction.context.flows, flow);
+        if (flowState === undefined) return;
+        if (!runs.replayNext(flow, flowState)) runs.resume([[flow, flowState]], false);
+        else if (isReplaying(rowOf(transaction.context.flows, flow) ?? flowState))
           transaction.toReplay.add(flow);
       }),
       /** A skip that arrives during a recovery is logged when the recovery has ended. */
@@ -265,11 +268,11 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
       }),
       /** Cancels all flows on retirement. They abandon their steps, and all end within the same step of the node. */
       cancelFlows: action((_, runs, transaction) => {
-        for (const [, at] of sortedByKey(transaction.context.flows)) {
-          transaction.emit(send(runs.addressOf(at), { type: 'CANCEL', isMoved: true }));
-          if (engine.isOwnStep(at.from)) continue;
+        for (const [, flowState] of sortedByKey(transaction.context.flows)) {
+          transaction.emit(send(runs.addressOf(flowState), { type: 'CANCEL', isMoved: true }));
+          if (engine.isOwnStep(flowState.from)) continue;
           // The workflow's start record may never be committed, so hand its request back to the journal.
-          const { workflow: service, key, input, from } = at;
+          const { workflow: service, key, input, from } = flowState;
           const request = { type: 'call', service, key, input, from } as const;
           transaction.emit(send<Defer>('journal', { type: 'DEFER', request }));
         }

@@ -97,12 +97,12 @@ export class Transaction {
   force(record: FlowRecord, pending: PendingWrite): void {
     this.emit(this.#log.force(record));
     this.assign({ writing: [...this.context.writing, pending] });
-    this.#count(record);
+    this.#trackForCompaction(record);
   }
 
   note(record: FlowRecord): void {
     this.emit(this.#log.note(record));
-    this.#count(record);
+    this.#trackForCompaction(record);
   }
 
   /** Logs an event of a workflow with the time and the release, which a replay needs. */
@@ -120,15 +120,19 @@ export class Transaction {
     return this.nowMs === undefined ? {} : { atMs: this.nowMs };
   }
 
-  /** Removes the write that has become durable. A replicated log also reports records that nothing waits for. */
+  /**
+   * Removes and returns the pending write that has become durable. Undefined if there is none: a replicated log also
+   * reports records that no write is waiting for.
+   */
   takeDurable({ record }: Logged): PendingWrite | undefined {
     const { writing } = this.context;
-    const index = record === undefined ? 0 : writing.findIndex((one) => isWriteOf(record, one));
+    const index =
+      record === undefined ? 0 : writing.findIndex((pending) => isWriteOf(record, pending));
     if (index >= 0) this.assign({ writing: writing.toSpliced(index, 1) });
     return writing[index];
   }
 
-  #count(record: FlowRecord): void {
+  #trackForCompaction(record: FlowRecord): void {
     const { log } = this.context;
     if (log !== undefined) this.assign({ log: appendRecord(log, record) });
   }

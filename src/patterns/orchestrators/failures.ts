@@ -1,7 +1,7 @@
 /**
- * Definite failure or unknown outcome. A step has definitely failed if no request of it has had an effect or can still
- * have one. Otherwise it fails with `timeout` or `outcome-unknown`, and the workflow must compensate as if it had
- * succeeded.
+ * Classifies a failed step as a definite failure or an unknown outcome. The failure is definite if none of the step's
+ * requests has had an effect or can still have one. Otherwise the step fails with `timeout` or `outcome-unknown`, and
+ * the workflow must compensate as if it had succeeded.
  */
 import { builtInErrors } from '../composition/plan.ts';
 import type { FallbackOptions } from '../resilience/fallback-machine.ts';
@@ -46,7 +46,8 @@ function isDefinite(error: string, requests: RequestHistory): boolean {
   if (isAnyOpen || isAnyDuplicated) return false;
   if (!isResumed) return true;
   return (
-    isCalleeFailure(error) && policies.every((one) => repeatsAllAttempts(one, error, policies))
+    isCalleeFailure(error) &&
+    policies.every((policy) => repeatsAllAttempts(policy, error, policies))
   );
 }
 
@@ -64,11 +65,11 @@ export function isPlainRetry({ kind, options }: Policy): boolean {
  * Whether the policy, after a crash, repeats every attempt that it may have made before the crash. Services store the
  * failure of each attempt, so no attempt is then left with an unknown outcome.
  */
-function repeatsAllAttempts(policy: Policy, error: string, all: readonly Policy[]): boolean {
+function repeatsAllAttempts(policy: Policy, error: string, stack: readonly Policy[]): boolean {
   if (policy.kind === 'retry') {
     const isExhausted = includesError((policy.options as ResolvedRetryOptions).on, error);
-    return isPlainRetry(policy) && (isExhausted || all.every(({ kind }) => kind !== 'timeout'));
+    return isPlainRetry(policy) && (isExhausted || stack.every(({ kind }) => kind !== 'timeout'));
   }
-  const local = ['circuit-breaker', 'bulkhead', 'rate-limit', 'timeout', 'fallback'];
-  return local.includes(policy.kind) && !callsOtherServices(policy);
+  const localKinds = ['circuit-breaker', 'bulkhead', 'rate-limit', 'timeout', 'fallback'];
+  return localKinds.includes(policy.kind) && !callsOtherServices(policy);
 }

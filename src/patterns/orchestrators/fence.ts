@@ -52,11 +52,11 @@ export function fenceMachine(service: string) {
       noteAsker: assign(({ context: { askers }, event }) => {
         const { key, from, epoch } = event as PendingCall;
         const attempt = attemptKey(key, event);
-        const others = (rowOf(askers, attempt) ?? []).filter(
-          (one) => one.from !== from && (epoch === undefined || one.epoch === undefined),
+        const otherCallers = (rowOf(askers, attempt) ?? []).filter(
+          (waiter) => waiter.from !== from && (epoch === undefined || waiter.epoch === undefined),
         );
         const caller = epoch === undefined ? { from } : { from, epoch };
-        return { askers: withRow(askers, attempt, [...others, caller]) };
+        return { askers: withRow(askers, attempt, [...otherCallers, caller]) };
       }),
       handOn: enqueueActions(({ event, enqueue }) => {
         const { from: _, epoch, ...request } = event as PendingCall;

@@ -80,7 +80,7 @@ const claimantOf = (event: unknown): NodeId | undefined => {
 };
 
 /** The transition for operator commands: only the leader passes them to its engine. */
-const operatorCommandResult = { guard: 'isActing', actions: 'passToDesk' } as const;
+const operatorCommandTransition = { guard: 'isActing', actions: 'passToDesk' } as const;
 
 export function journalMachine(propose: Propose) {
   /** The single entry point for replicating events, whatever the protocol. */
@@ -176,10 +176,10 @@ export function journalMachine(propose: Propose) {
       LEADS: { guard: 'isNewTurn', actions: ['retire', 'claim'] },
       APPEND: { guard: 'isActing', actions: 'append' },
       DEPLOY: { guard: 'isActing', actions: 'deploy' },
-      LIST_WORKFLOWS: operatorCommandResult,
-      RETRY_STEP: operatorCommandResult,
-      SKIP_STEP: operatorCommandResult,
-      CANCEL_WORKFLOW: operatorCommandResult,
+      LIST_WORKFLOWS: operatorCommandTransition,
+      RETRY_STEP: operatorCommandTransition,
+      SKIP_STEP: operatorCommandTransition,
+      CANCEL_WORKFLOW: operatorCommandTransition,
       DEFER: { actions: 'keepRequest' },
       ACTED: { actions: 'noteActed' },
       AGREED: [

@@ -28,7 +28,9 @@ export function withCompletedOrder<O extends object>({ initial, on }: Observer<O
   };
 }
 
-/** Read from the service's disk, because a crash right after the write loses the mark of an effect. */
+/**
+ * The booked parcels, read from the service's disk, because a crash right after the write would lose the `effect` mark.
+ */
 const bookedParcels = memoize(
   (records: readonly unknown[]) =>
     new Set(
@@ -59,7 +61,7 @@ const startIsDurable = lemma<OrchestratorView>(
   'A step calls a service only for a workflow whose start is on disk.',
   (view) => {
     const callingSteps = liveProcesses(view).filter(
-      (one) => one.address.startsWith('orchestrator/step/') && one.in('asked'),
+      (process) => process.address.startsWith('orchestrator/step/') && process.in('asked'),
     );
     if (callingSteps.length === 0) return true;
     const flows = durableWorkflows(view.records('orchestrator/desk').durable);

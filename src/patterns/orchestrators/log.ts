@@ -113,31 +113,31 @@ export function flowKey(workflow: string, key: string): string {
 }
 
 /** Applies one log record to the recovered state. */
-export function withRecord(recovered: Recovered, one: FlowRecord): Recovered {
+export function withRecord(recovered: Recovered, entry: FlowRecord): Recovered {
   const { flows, outcomes } = recovered;
-  if (one.record === 'deployed') return { ...recovered, release: one.release };
-  if (one.record === 'forgotten') return { ...recovered, outcomes: emptyTable, older: outcomes };
-  if (one.record === 'started') {
-    const at: FlowAt = mergeFields(one.started, { unheard: [], held: [] });
-    return { ...recovered, flows: withRow(flows, one.flow, at) };
+  if (entry.record === 'deployed') return { ...recovered, release: entry.release };
+  if (entry.record === 'forgotten') return { ...recovered, outcomes: emptyTable, older: outcomes };
+  if (entry.record === 'started') {
+    const flowState: FlowAt = mergeFields(entry.started, { unheard: [], held: [] });
+    return { ...recovered, flows: withRow(flows, entry.flow, flowState) };
   }
-  if (one.record === 'decided')
-    return { ...recovered, flows: withFlow(flows, one.flow, () => ({ outcome: one.outcome })) };
-  if (one.record === 'timer') {
-    const withTimer = ({ timers }: FlowAt) => ({ timers: { ...timers, [one.key]: one.atMs } });
-    return { ...recovered, flows: withFlow(flows, one.flow, withTimer) };
+  if (entry.record === 'decided')
+    return { ...recovered, flows: withFlow(flows, entry.flow, () => ({ outcome: entry.outcome })) };
+  if (entry.record === 'timer') {
+    const withTimer = ({ timers }: FlowAt) => ({ timers: { ...timers, [entry.key]: entry.atMs } });
+    return { ...recovered, flows: withFlow(flows, entry.flow, withTimer) };
   }
-  if (one.record === 'heard') {
+  if (entry.record === 'heard') {
     const withEvent = ({ unheard }: FlowAt) => ({
-      unheard: [...unheard, one.heard],
-      ...(one.heard.by === operatorCancelReason && { isStopped: true as const }),
+      unheard: [...unheard, entry.heard],
+      ...(entry.heard.by === operatorCancelReason && { isStopped: true as const }),
     });
-    return { ...recovered, flows: withFlow(flows, one.flow, withEvent) };
+    return { ...recovered, flows: withFlow(flows, entry.flow, withEvent) };
   }
   return {
     ...recovered,
-    flows: withoutRow(flows, one.flow),
-    outcomes: withRow(outcomes, one.flow, one.outcome),
+    flows: withoutRow(flows, entry.flow),
+    outcomes: withRow(outcomes, entry.flow, entry.outcome),
   };
 }
 
@@ -166,8 +166,10 @@ export function flowOf(flows: Table<FlowAt>, step: string): string | undefined {
 export function withFlow(
   flows: Table<FlowAt>,
   flow: string,
-  change: (at: FlowAt) => Partial<FlowAt>,
+  change: (flowState: FlowAt) => Partial<FlowAt>,
 ): Table<FlowAt> {
-  const at = rowOf(flows, flow);
-  return at === undefined ? flows : withRow(flows, flow, { ...at, ...change(at) });
+  const flowState = rowOf(flows, flow);
+  return flowState === undefined
+    ? flows
+    : withRow(flows, flow, { ...flowState, ...change(flowState) });
 }

@@ -49,7 +49,9 @@ export function stepPolicies(
 ): StepPolicies {
   // A workflow written as code can call any service.
   const codeTasks = catalog.hasCode ? (directory.ids ?? []).map((id) => task(id)) : [];
-  const tasks = [...catalog.compositions, ...codeTasks].flatMap((one) => tasksOf(one));
+  const tasks = [...catalog.compositions, ...codeTasks].flatMap((composition) =>
+    tasksOf(composition),
+  );
   const calls = tasks.filter(({ service }) => !catalog.has(service));
   const lists = listsOf(configured, calls);
   const names = [...new Set(calls.flatMap(({ service, id }) => [service, id ?? service]))];
@@ -78,7 +80,7 @@ export function stepPolicies(
     Object.assign(families, parts.families);
   }
   const stackFor = (service: string, id: string | undefined): PolicyStack | undefined => {
-    const isStepOfService = calls.some((one) => one.id === id && one.service === service);
+    const isStepOfService = calls.some((call) => call.id === id && call.service === service);
     const stack = (isStepOfService ? stacks.get(id ?? '') : undefined) ?? stacks.get(service);
     return stack?.policies.length === 0 ? undefined : stack;
   };
@@ -132,9 +134,9 @@ function unknownTarget(
  * may replace or redirect a response, or leave it unknown.
  */
 function validateAtomic(service: string, stack: PolicyStack | undefined): void {
-  const other = stack?.policies.find((policy) => !isPlainRetry(policy));
-  if (other !== undefined)
+  const unsafePolicy = stack?.policies.find((policy) => !isPlainRetry(policy));
+  if (unsafePolicy !== undefined)
     throw new UserError(
-      `an atomic step calls ${service}, which has the policy ${other.kind}; such a call needs a definite response, so it can only have a retry without totalTime, budget or onRejection. Limit its time with the option "within" of atomic, and give policies by service: { policies: { payments: [...] } }`,
+      `an atomic step calls ${service}, which has the policy ${unsafePolicy.kind}; such a call needs a definite response, so it can only have a retry without totalTime, budget or onRejection. Limit its time with the option "within" of atomic, and give policies by service: { policies: { payments: [...] } }`,
     );
 }

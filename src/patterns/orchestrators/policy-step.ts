@@ -49,7 +49,10 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
   const attemptOf = ({ attempts }: PolicyStepContext, event: unknown) =>
     attempts.find(({ attempt }) => attempt === (event as Response).attempt);
   const closeAttempt = ({ attempts }: PolicyStepContext, attempt: Attempt | undefined) =>
-    attempts.map((one): Attempt => (one === attempt ? { ...one, isClosed: true } : one));
+    attempts.map(
+      (candidate): Attempt =>
+        candidate === attempt ? { ...candidate, isClosed: true } : candidate,
+    );
   const executesDuplicates = (service = '') => services.effects?.(service) === 'every';
   const responseTransitions = [
     { guard: 'isResult', target: '.over', actions: ['keepResult', 'cancelAttempts'] },
@@ -107,9 +110,9 @@ export function policyStepMachine(services: Directory, { stackOf }: StepPolicies
         const attempt = attemptOf(context, event);
         if (attempt === undefined) return;
         if (attempt.isClosed !== true) enqueue.emit(send(attempt.from, response));
-        const others = context.attempts.filter((one) => one !== attempt);
+        const otherAttempts = context.attempts.filter((candidate) => candidate !== attempt);
         enqueue.assign({
-          attempts: response.type === 'failed' ? others : closeAttempt(context, attempt),
+          attempts: response.type === 'failed' ? otherAttempts : closeAttempt(context, attempt),
         });
       }),
       keepResult: assign(({ context, event }) => {

@@ -15,7 +15,7 @@ import { type FlowAt, flowKey, flowOf, type Step } from './log.ts';
 const noResponse = 'has not responded';
 
 export const liveProcesses = ({ all }: Pick<View, 'all'>): readonly LiveProcess[] =>
-  (all as readonly ProcessView[]).filter((one): one is LiveProcess => one.up);
+  (all as readonly ProcessView[]).filter((process): process is LiveProcess => process.up);
 
 export const isCentralEngine = (process: ProcessView): boolean =>
   process.up &&
@@ -32,9 +32,9 @@ export function acceptedWorkflows(view: View, engine: string): Table<FlowAt> {
 /** The workflows that are open according to these records of an engine. */
 export function workflowsIn(log: readonly unknown[]): Table<FlowAt> {
   const records = log as readonly LogRecord[];
-  const compaction = records.findLastIndex(({ record }) => record === 'snapshot');
+  const snapshotIndex = records.findLastIndex(({ record }) => record === 'snapshot');
   if (records.length === 0) return emptyTable;
-  return readLog(records.slice(Math.max(0, compaction)), 1).known.flows;
+  return readLog(records.slice(Math.max(0, snapshotIndex)), 1).known.flows;
 }
 
 export function unfinishedAtCentral(view: View, engine: string): UnfinishedWork | undefined {
@@ -57,7 +57,9 @@ export function unfinishedWorkflows(
   const reasons = new Map<string, string>();
   // Only a central engine's pending write is a reason to wait: a local disk always completes it; a replicated log may
   // not.
-  const engine = liveProcesses(view).find((one) => one.node === node && isCentralEngine(one));
+  const engine = liveProcesses(view).find(
+    (process) => process.node === node && isCentralEngine(process),
+  );
   // Waiting for a record that is already durable is not a valid reason: such an engine is stuck.
   const isWriting =
     engine !== undefined && (!engine.in('open') || view.records(engine.address).tail.length > 0);
@@ -70,12 +72,12 @@ export function unfinishedWorkflows(
     const reason = flow === undefined ? undefined : reasonToWait(view, step, flows);
     if (flow !== undefined && reason !== undefined) reasons.set(flow, reason);
   }
-  const all = entriesOf(flows).map(([flow]) => flow);
-  const stuck = all.filter((flow) => !reasons.has(flow));
+  const flowKeys = entriesOf(flows).map(([flow]) => flow);
+  const stuck = flowKeys.filter((flow) => !reasons.has(flow));
   if (stuck.length > 0) return { what: describeWorkflows(stuck) };
-  const distinct = [...new Set(reasons.values())].sort();
-  const isPresumed = distinct.some((reason) => reason.endsWith(noResponse));
-  return { what: describeWorkflows(all), waitsFor: joinWithAnd(distinct), isPresumed };
+  const distinctReasons = [...new Set(reasons.values())].sort();
+  const isPresumed = distinctReasons.some((reason) => reason.endsWith(noResponse));
+  return { what: describeWorkflows(flowKeys), waitsFor: joinWithAnd(distinctReasons), isPresumed };
 }
 
 export function describeWorkflows(flows: readonly string[]): string {

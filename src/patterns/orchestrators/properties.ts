@@ -22,16 +22,16 @@ export function purposeOf(service: string, key: string): string {
 /** Counts effects by purpose, so that a step that is repeated under another key is detected. */
 export const observer: Observer<Observed> = {
   ...serviceObserver,
-  on: (observed, seen) => {
-    if (seen.name !== 'effect') return serviceObserver.on(observed, seen);
-    const { service, key } = seen.data as { readonly service: string; readonly key: string };
+  on: (observed, mark) => {
+    if (mark.name !== 'effect') return serviceObserver.on(observed, mark);
+    const { service, key } = mark.data as { readonly service: string; readonly key: string };
     return withEffect(observed, purposeOf(service, key));
   },
 };
 
 const liveProcessesOf = ({ all }: OrchestratorView): readonly LiveProcess[] =>
   (all as readonly ProcessView[]).filter(
-    (one): one is LiveProcess => one.up && one.address.startsWith('orchestrator/'),
+    (process): process is LiveProcess => process.up && process.address.startsWith('orchestrator/'),
   );
 
 export const engineContextOf = (view: OrchestratorView): OrchestratorContext | undefined =>
@@ -53,10 +53,10 @@ export const properties = [
       const flows = engineContextOf(view)?.flows;
       if (flows === undefined) return true;
       return liveProcessesOf(view).every(
-        (one) =>
-          !one.address.startsWith('orchestrator/step/') ||
-          !one.in('asked') ||
-          flowOf(flows, (one.context as { readonly key: string }).key) !== undefined,
+        (process) =>
+          !process.address.startsWith('orchestrator/step/') ||
+          !process.in('asked') ||
+          flowOf(flows, (process.context as { readonly key: string }).key) !== undefined,
       );
     },
     { description: 'A cancelled branch sends no further requests.' },

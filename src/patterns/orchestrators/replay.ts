@@ -18,15 +18,16 @@ export const isReplaying = ({ unheard, held, children = [] }: FlowAt): boolean =
  * earlier release afterwards.
  */
 export function waitsForInserted({ workflow, held }: FlowAt, release: number, catalog: Catalog) {
-  const earlier = Array.from({ length: release - 1 }, (_, index) => index + 1);
+  const earlierReleases = Array.from({ length: release - 1 }, (_, index) => index + 1);
   return held.some(
     ({ key, isTakenBack }) =>
-      isTakenBack !== true && earlier.some((one) => !catalog.hasStep(workflow, one, key)),
+      isTakenBack !== true &&
+      earlierReleases.some((earlierRelease) => !catalog.hasStep(workflow, earlierRelease, key)),
   );
 }
 
-export function nextMove(at: FlowAt, release: number, catalog: Catalog): ReplayMove {
-  const { workflow, unheard: history, held } = at;
+export function nextMove(flowState: FlowAt, release: number, catalog: Catalog): ReplayMove {
+  const { workflow, unheard: history, held } = flowState;
   for (const [index, { key, release: loggedRelease = 1 }] of history.entries()) {
     if (key === undefined || held.some((step) => step.key === key)) return { deliver: index };
     if (loggedRelease === release || !catalog.hasStep(workflow, release, key)) continue;
@@ -36,8 +37,10 @@ export function nextMove(at: FlowAt, release: number, catalog: Catalog): ReplayM
       (step) => step.isTakenBack !== true && !catalog.hasStep(workflow, loggedRelease, step.key),
     );
     if (inserted.length === 0) continue;
-    const result = history.findIndex((event) => inserted.some((step) => step.key === event.key));
-    return result < 0 ? { start: inserted } : { deliver: result };
+    const resultIndex = history.findIndex((event) =>
+      inserted.some((step) => step.key === event.key),
+    );
+    return resultIndex < 0 ? { start: inserted } : { deliver: resultIndex };
   }
   return { start: held };
 }

@@ -1,6 +1,7 @@
 /**
- * Buffers the requests that reach a standby orchestrator. Each is kept until the log shows that a leader has accepted
- * it, and the rest are handled on takeover. So no request is lost before the first election or during a failover.
+ * Buffers the requests that reach a standby orchestrator. A request is dropped once the log shows that a leader has
+ * accepted it; those still buffered are handled on takeover. So no request is lost before the first election or during
+ * a failover.
  */
 import type { Received } from '../../model/machine/effects.ts';
 import type { Call, Cancel } from '../services/messages.ts';
@@ -53,7 +54,7 @@ export function pendingRequests(
 ): readonly Deferred[] {
   return [pending.requests, pending.cancellations].flatMap((table) =>
     entriesOf(table)
-      .toSorted(([one], [other]) => (one < other ? -1 : 1))
+      .toSorted(([a], [b]) => (a < b ? -1 : 1))
       .map(([, request]) => (now === undefined ? request : { ...request, now })),
   );
 }

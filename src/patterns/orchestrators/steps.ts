@@ -48,7 +48,7 @@ const dependsOnEarlierRequests = (setup: EngineSetup, { service, key }: Step): b
 export function startStep(
   setup: EngineSetup,
   transaction: Transaction,
-  at: FlowAt | undefined,
+  flowState: FlowAt | undefined,
   requested: Step,
   isResumed: boolean,
 ): void {
@@ -57,7 +57,7 @@ export function startStep(
   const input: Step = mergeFields(step, {
     ...(epoch !== undefined && { epoch }),
     ...(isResumed && dependsOnEarlierRequests(setup, step) && { isResumed }),
-    ...(step.law !== undefined && { law: delayOf(transaction, at, requested, isResumed) }),
+    ...(step.law !== undefined && { law: delayOf(transaction, flowState, requested, isResumed) }),
   });
   const hasPolicies =
     step.service !== undefined && setup.policies.stackOf(step.service, step.key) !== undefined;
@@ -66,15 +66,21 @@ export function startStep(
   // A cancelled step may still be running from an earlier workflow with this key, whose outcome has expired.
   if (setup.isForgetful) transaction.emit(stop(family, instance));
   transaction.emit(start(family, instance, input));
-  if (at !== undefined && step.law !== undefined) logTimer(setup, transaction, at, requested);
+  if (flowState !== undefined && step.law !== undefined)
+    logTimer(setup, transaction, flowState, requested);
 }
 
-const startOf = (at: FlowAt | undefined, { key, startedAtMs }: Step): number | undefined =>
-  at?.timers?.[key] ?? startedAtMs;
+const startOf = (flowState: FlowAt | undefined, { key, startedAtMs }: Step): number | undefined =>
+  flowState?.timers?.[key] ?? startedAtMs;
 
-function delayOf({ nowMs }: Transaction, at: FlowAt | undefined, step: Step, isResumed: boolean) {
+function delayOf(
+  { nowMs }: Transaction,
+  flowState: FlowAt | undefined,
+  step: Step,
+  isResumed: boolean,
+) {
   const delay = step.law as NonNullable<Step['law']>;
-  const startedAtMs = startOf(at, step);
+  const startedAtMs = startOf(flowState, step);
   if (nowMs === undefined) return isResumed ? anyRemainingDelay(delay) : delay;
   return startedAtMs === undefined ? delay : remainingDelay(delay, nowMs - startedAtMs);
 }
@@ -83,12 +89,17 @@ function delayOf({ nowMs }: Transaction, at: FlowAt | undefined, step: Step, isR
  * Logs the start time of a timer, for a workflow with several releases. Normally that is the time of the preceding
  * logged event, but a new release can insert another step before the timer.
  */
-function logTimer({ catalog }: EngineSetup, transaction: Transaction, at: FlowAt, step: Step) {
+function logTimer(
+  { catalog }: EngineSetup,
+  transaction: Transaction,
+  flowState: FlowAt,
+  step: Step,
+) {
   const { key } = step;
   const atMs = step.startedAtMs ?? transaction.nowMs;
-  if (!catalog.isVersioned(at.workflow) || step.isTakenBack === true) return;
-  if (atMs === undefined || at.timers?.[key] !== undefined) return;
-  const flow = flowKey(at.workflow, at.key);
+  if (!catalog.isVersioned(flowState.workflow) || step.isTakenBack === true) return;
+  if (atMs === undefined || flowState.timers?.[key] !== undefined) return;
+  const flow = flowKey(flowState.workflow, flowState.key);
   transaction.force({ record: 'timer', flow, key, atMs }, { flow, kind: 'timer' });
 }
 
@@ -102,5 +113,5 @@ export function byDeadline<T extends { readonly at: FlowAt; readonly step: Step 
       ? Number.MAX_VALUE
       : startedAtMs + typicalMs(step.law);
   };
-  return steps.toSorted((one, other) => deadline(one) - deadline(other));
+  return steps.toSorted((a, b) => deadline(a) - deadline(b));
 }

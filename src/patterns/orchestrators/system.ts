@@ -38,15 +38,19 @@ const callForCarrier = (service: string): Composition => {
 export function parcelReleases(
   parcels: number,
   hasIds: boolean,
-  chosen: Composition = fastestCarrier,
+  carrierSelection: Composition = fastestCarrier,
 ): readonly Composition[] {
   const withOptionalId = (id: string, part: Composition) => (hasIds ? withId(id, part) : part);
   const booking = withOptionalId('booking', callForCarrier('bookings'));
   const insurance = withOptionalId('insurance', callForCarrier('insurance'));
   return [[booking], [insurance, booking]].map((steps) =>
-    loop((_, rounds) => rounds < parcels, sequence(withOptionalId('carrier', chosen), ...steps), {
-      atMost: parcels,
-    }),
+    loop(
+      (_, rounds) => rounds < parcels,
+      sequence(withOptionalId('carrier', carrierSelection), ...steps),
+      {
+        atMost: parcels,
+      },
+    ),
   );
 }
 
@@ -142,7 +146,7 @@ export const withoutKeys: typeof centralOrchestrator = {
     description:
       'The same with services that are not idempotent: how often a step is executed twice.',
     parameters: { effects: 'every' },
-    properties: properties.filter((one) => one !== everyStepOnce),
+    properties: properties.filter((property) => property !== everyStepOnce),
     scenarios: withoutKeysScenarios,
   }),
   // Each booking is one forced write of its service.

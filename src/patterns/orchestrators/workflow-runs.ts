@@ -20,36 +20,37 @@ import { byDeadline, type EngineSetup, notifyStep, startStep, stepInstance } fro
 
 /** Workflows in the order of their keys, so that equal tables give equal lists. */
 export const sortedByKey = (flows: Table<FlowAt>) =>
-  entriesOf(flows).toSorted(([one], [other]) => (one < other ? -1 : 1));
+  entriesOf(flows).toSorted(([a], [b]) => (a < b ? -1 : 1));
 
 export function workflowRuns(setup: EngineSetup, transaction: Transaction) {
   const { catalog } = setup;
-  const get = (flow: string | undefined): FlowAt | undefined =>
+  const stateOf = (flow: string | undefined): FlowAt | undefined =>
     flow === undefined ? undefined : rowOf(transaction.context.flows, flow);
-  const update = (flow: string, change: (at: FlowAt) => Partial<FlowAt>): void =>
+  const update = (flow: string, change: (flowState: FlowAt) => Partial<FlowAt>): void =>
     transaction.assign({ flows: withFlow(transaction.context.flows, flow, change) });
   const ownerOf = (step: string): string | undefined => flowOf(transaction.context.flows, step);
   const familyOf = ({ workflow }: FlowAt): string =>
     catalog.familyOf(workflow, transaction.context.release);
-  const addressOf = (at: FlowAt): string => `${familyOf(at)}/${instanceName(at.key)}`;
-  const isChild = (at: FlowAt): boolean => setup.isOwnStep(at.from);
+  const addressOf = (flowState: FlowAt): string =>
+    `${familyOf(flowState)}/${instanceName(flowState.key)}`;
+  const isChild = (flowState: FlowAt): boolean => setup.isOwnStep(flowState.from);
 
   function accept({ service: workflow, key, from, input = null }: Received<Call>): void {
     const started = { workflow, key, from, input, ...transaction.timestamp };
     const flow = flowKey(workflow, key);
-    const at: FlowAt = mergeFields(started, { unheard: [], held: [] });
-    transaction.assign({ flows: withRow(transaction.context.flows, flow, at) });
+    const flowState: FlowAt = mergeFields(started, { unheard: [], held: [] });
+    transaction.assign({ flows: withRow(transaction.context.flows, flow, flowState) });
     transaction.force({ record: 'started', flow, started }, { flow });
   }
 
-  function launch(at: FlowAt): void {
-    const input = { key: flowKey(at.workflow, at.key), data: at.input };
-    transaction.emit(start(familyOf(at), instanceName(at.key), input));
+  function launch(flowState: FlowAt): void {
+    const input = { key: flowKey(flowState.workflow, flowState.key), data: flowState.input };
+    transaction.emit(start(familyOf(flowState), instanceName(flowState.key), input));
   }
 
-  function deliver(at: FlowAt, event: LoggedEvent, requester: string | undefined): void {
+  function deliver(flowState: FlowAt, event: LoggedEvent, requester: string | undefined): void {
     const { atMs: _, release: __, ...message } = event;
-    transaction.emit(send(requester ?? addressOf(at), message));
+    transaction.emit(send(requester ?? addressOf(flowState), message));
   }
 
   /** Defers the step during a replay, because its result may already be in the log. */
@@ -64,8 +65,8 @@ export function workflowRuns(setup: EngineSetup, transaction: Transaction) {
   }
 
   function request(step: Step): void {
-    const at = get(ownerOf(step.key));
-    startStep(setup, transaction, at, step, at?.mayRepeat === true);
+    const flowState = stateOf(ownerOf(step.key));
+    startStep(setup, transaction, flowState, step, flowState?.mayRepeat === true);
   }
 
   function holdForReplay(step: Step): void {
@@ -75,12 +76,14 @@ export function workflowRuns(setup: EngineSetup, transaction: Transaction) {
 
   function abandon(key: string, isRecovering: boolean): void {
     const flow = ownerOf(key) ?? '';
-    const held = get(flow)?.held.find((step) => step.key === key);
+    const held = stateOf(flow)?.held.find((step) => step.key === key);
     if (held === undefined ? !isRecovering : held.isStarted)
       notifyStep(setup, transaction, key, { type: 'TAKE_BACK' });
     if (held === undefined) return;
     const cancelled: Step = { ...held, isTakenBack: true };
-    update(flow, (at) => ({ held: at.held.map((step) => (step === held ? cancelled : step)) }));
+    update(flow, (flowState) => ({
+      held: flowState.held.map((step) => (step === held ? cancelled : step)),
+    }));
   }
 
   /** Applies a record that has become durable. */
@@ -89,36 +92,47 @@ export function workflowRuns(setup: EngineSetup, transaction: Transaction) {
     if (write === undefined) return;
     const { flow, heard, kind, isAct } = write;
     if (isAct || flow === undefined) transaction.acknowledge();
-    const at = get(flow);
-    if (flow === undefined || at === undefined || kind === 'timer') return;
-    if (kind === 'decided') respond(at, at.outcome as Outcome);
-    else if (heard === undefined) launch(at);
-    else if (at.outcome === undefined) receive(flow, at, write, isRecovering);
+    const flowState = stateOf(flow);
+    if (flow === undefined || flowState === undefined || kind === 'timer') return;
+    if (kind === 'decided') respond(flowState, flowState.outcome as Outcome);
+    else if (heard === undefined) launch(flowState);
+    else if (flowState.outcome === undefined) receive(flow, flowState, write, isRecovering);
   }
 
-  function receive(flow: string, at: FlowAt, write: PendingWrite, isRecovering: boolean): void {
+  function receive(
+    flow: string,
+    flowState: FlowAt,
+    write: PendingWrite,
+    isRecovering: boolean,
+  ): void {
     const { heard, by } = write as PendingWrite & { readonly heard: LoggedEvent };
     // A replicated log can commit several events at once. Workflows with a forEach get them one at a time, as in a
     // replay, so that the second event cannot overtake the effects of the first on the items.
-    const isSerial = transaction.context.epoch !== undefined && catalog.hasItems(at.workflow);
-    if (!isRecovering && !isSerial && !isReplaying(at)) return deliver(at, heard, by);
+    const isSerial =
+      transaction.context.epoch !== undefined && catalog.hasItems(flowState.workflow);
+    if (!isRecovering && !isSerial && !isReplaying(flowState)) return deliver(flowState, heard, by);
     const { key } = heard;
-    const isHeld = key === undefined || by === undefined || at.held.some((one) => one.key === key);
-    const held = isHeld ? at.held : [...at.held, { key, by, isStarted: true as const }];
+    const isHeld =
+      key === undefined ||
+      by === undefined ||
+      flowState.held.some((heldStep) => heldStep.key === key);
+    const held = isHeld
+      ? flowState.held
+      : [...flowState.held, { key, by, isStarted: true as const }];
     update(flow, ({ unheard }) => ({ unheard: [...unheard, heard], held }));
     if (!isRecovering) transaction.toReplay.add(flow);
   }
 
   /** Delivers the next logged event to the workflow. Returns false if there is none that it can receive now. */
-  function replayNext(flow: string, at: FlowAt): boolean {
-    const move = nextMove(at, transaction.context.release, catalog);
+  function replayNext(flow: string, flowState: FlowAt): boolean {
+    const move = nextMove(flowState, transaction.context.release, catalog);
     if (!('deliver' in move)) return false;
-    const event = at.unheard[move.deliver] as LoggedEvent;
-    const step = at.held.find(({ key }) => key === event.key);
-    deliver(at, event, step?.by);
+    const event = flowState.unheard[move.deliver] as LoggedEvent;
+    const step = flowState.held.find(({ key }) => key === event.key);
+    deliver(flowState, event, step?.by);
     update(flow, ({ unheard, held }) => ({
       unheard: unheard.toSpliced(move.deliver, 1),
-      held: held.filter((one) => one !== step),
+      held: held.filter((heldStep) => heldStep !== step),
       ...(event.atMs !== undefined && { atMs: event.atMs }),
     }));
     return true;
@@ -126,17 +140,18 @@ export function workflowRuns(setup: EngineSetup, transaction: Transaction) {
 
   /** Starts the steps that the log has no result for, under the keys that they may have had before a crash. */
   function resume(flows: readonly (readonly [string, FlowAt])[], isRecovering: boolean): void {
-    const steps = flows.flatMap(([flow, at]) => {
-      const move = nextMove(at, transaction.context.release, catalog);
+    const steps = flows.flatMap(([flow, flowState]) => {
+      const move = nextMove(flowState, transaction.context.release, catalog);
       const due = 'start' in move ? move.start.filter(({ isStarted }) => !isStarted) : [];
-      const started = (step: Step): Step =>
+      const markStarted = (step: Step): Step =>
         due.includes(step) ? { ...step, isStarted: true } : step;
-      if (!waitsForInserted(at, transaction.context.release, catalog)) cancelChildren(flow, at);
-      if (at.held.length > 0)
-        update(flow, (now) => ({
-          held: isReplaying({ ...now, held: [] }) ? at.held.map(started) : [],
+      if (!waitsForInserted(flowState, transaction.context.release, catalog))
+        cancelChildren(flow, flowState);
+      if (flowState.held.length > 0)
+        update(flow, (current) => ({
+          held: isReplaying({ ...current, held: [] }) ? flowState.held.map(markStarted) : [],
         }));
-      return due.map((step) => ({ at, step }));
+      return due.map((step) => ({ at: flowState, step }));
     });
     for (const { at, step } of byDeadline(steps))
       startStep(setup, transaction, at, step, isRecovering || at.mayRepeat === true);
@@ -149,60 +164,68 @@ export function workflowRuns(setup: EngineSetup, transaction: Transaction) {
   function cancelChildren(flow: string, { children = [] }: FlowAt): void {
     if (children.length === 0) return;
     update(flow, () => ({ children: [] }));
-    for (const [child, at] of sortedByKey(transaction.context.flows))
-      if (isChild(at) && children.includes(at.key))
+    for (const [child, flowState] of sortedByKey(transaction.context.flows))
+      if (isChild(flowState) && children.includes(flowState.key))
         transaction.forceEvent(child, { type: 'CANCEL' });
   }
 
   function finish(flow: string, outcome: Outcome): void {
-    const at = get(flow);
-    if (at === undefined) return;
+    const flowState = stateOf(flow);
+    if (flowState === undefined) return;
     // Cancel the held steps, since requests that they sent before a crash may still be in progress.
-    for (const step of at.held.filter(({ isStarted }) => !isStarted))
-      startStep(setup, transaction, at, { ...step, isTakenBack: true }, false);
-    cancelChildren(flow, at);
+    for (const step of flowState.held.filter(({ isStarted }) => !isStarted))
+      startStep(setup, transaction, flowState, { ...step, isTakenBack: true }, false);
+    cancelChildren(flow, flowState);
     // With one release, a replay reproduces the outcome. Another release might not, so the outcome is then logged
     // before the response.
-    if (!catalog.isVersioned(at.workflow)) return respond(at, outcome);
+    if (!catalog.isVersioned(flowState.workflow)) return respond(flowState, outcome);
     update(flow, () => ({ outcome, held: [], unheard: [] }));
     transaction.force({ record: 'decided', flow, outcome }, { flow, kind: 'decided' });
   }
 
-  function respond(at: FlowAt, outcome: Outcome): void {
-    const record = { record: 'ended', flow: flowKey(at.workflow, at.key), outcome } as const;
+  function respond(flowState: FlowAt, outcome: Outcome): void {
+    const record = {
+      record: 'ended',
+      flow: flowKey(flowState.workflow, flowState.key),
+      outcome,
+    } as const;
     transaction.note(record);
     transaction.assign(withRecord(transaction.context, record));
     // If the caller itself cancelled the workflow, it expects no response.
-    if (outcome.status === 'cancelled' && !at.isStopped) return;
+    if (outcome.status === 'cancelled' && !flowState.isStopped) return;
     const { epoch } = transaction.context;
-    const caller = isChild(at) ? `step/${stepInstance(at.key, epoch)}` : at.from;
-    transaction.emit(send(caller, responseOf(at.key, outcome)));
+    const caller = isChild(flowState)
+      ? `step/${stepInstance(flowState.key, epoch)}`
+      : flowState.from;
+    transaction.emit(send(caller, responseOf(flowState.key, outcome)));
   }
 
   /**
    * Whether this is a child workflow that its parent no longer needs. A crash can come between the parent's decision
    * and the cancellation of its child.
    */
-  function isOrphan(at: FlowAt): boolean {
-    if (!isChild(at) || at.unheard.some(({ key }) => key === undefined)) return false;
-    const parent = get(ownerOf(at.key));
+  function isOrphan(flowState: FlowAt): boolean {
+    if (!isChild(flowState) || flowState.unheard.some(({ key }) => key === undefined)) return false;
+    const parent = stateOf(ownerOf(flowState.key));
     if (parent === undefined || parent.outcome !== undefined) return true;
-    return parent.unheard.some(({ key }) => key === at.key);
+    return parent.unheard.some(({ key }) => key === flowState.key);
   }
 
   /** Restarts the workflows that the log shows as unfinished. */
   function restart(): void {
     const flows = sortedByKey(transaction.context.flows);
-    const orphans = flows.filter(([, at]) => at.outcome === undefined && isOrphan(at));
-    for (const [flow, at] of flows) {
-      if (at.outcome !== undefined) respond(at, at.outcome);
-      else launch(at);
+    const orphans = flows.filter(
+      ([, flowState]) => flowState.outcome === undefined && isOrphan(flowState),
+    );
+    for (const [flow, flowState] of flows) {
+      if (flowState.outcome !== undefined) respond(flowState, flowState.outcome);
+      else launch(flowState);
       // If the release inserted a step, a step that was in progress at the crash may be requested again long after
       // recovery.
-      if (catalog.isVersioned(at.workflow) && transaction.context.release > 1)
+      if (catalog.isVersioned(flowState.workflow) && transaction.context.release > 1)
         update(flow, () => ({ mayRepeat: true, children: [] }));
     }
-    for (const [, child] of flows.filter(([, at]) => isChild(at)))
+    for (const [, child] of flows.filter(([, flowState]) => isChild(flowState)))
       update(ownerOf(child.key) ?? '', ({ children }) =>
         children === undefined ? {} : { children: [...children, child.key] },
       );

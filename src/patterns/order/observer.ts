@@ -87,11 +87,11 @@ export const observer: Observer<Observed> = {
 function afterChange(order: ObservedOrder, service: ServiceName, change: Change): ObservedOrder {
   const { done, held } = order;
   const wasHeld = held.includes(service);
-  const others = held.filter((one) => one !== service);
-  if (change === 'held') return { ...order, held: [...others, service].toSorted() };
+  const otherHolders = held.filter((holder) => holder !== service);
+  if (change === 'held') return { ...order, held: [...otherHolders, service].toSorted() };
   if (change === 'compensation-failed') return { ...order, needsPerson: true };
   const difference = change === 'undone' ? (wasHeld ? 0 : -1) : 1;
-  return { ...order, held: others, done: { ...done, [service]: done[service] + difference } };
+  return { ...order, held: otherHolders, done: { ...done, [service]: done[service] + difference } };
 }
 
 /** Stores the order's state, and records any violations in it. */
@@ -147,12 +147,12 @@ function withRecovered(
   let next = observed;
   for (const { order: key, status } of orders) {
     const order = rowOf(next.orders, key) ?? newOrder;
-    const others = order.held.filter((one) => one !== service);
+    const otherHolders = order.held.filter((holder) => holder !== service);
     const isDone = status === 'taken' || status === 'compensation-failed';
     next = withOrder(next, key, {
       ...order,
       done: { ...order.done, [service]: isDone ? 1 : 0 },
-      held: status === 'held' ? [...others, service].toSorted() : others,
+      held: status === 'held' ? [...otherHolders, service].toSorted() : otherHolders,
       needsPerson: order.needsPerson || status === 'compensation-failed',
     });
   }

@@ -31,28 +31,31 @@ const outcomeByMark: Readonly<Record<string, string>> = {
 
 export const observer: Observer<Observed> = {
   initial: { ...orders.initial, calls: calls.initial },
-  on(observed, seen) {
-    const withCalls = { ...observed, calls: calls.on(observed.calls, seen) };
-    const markData = (seen.data ?? {}) as MarkData;
+  on(observed, mark) {
+    const withCalls = { ...observed, calls: calls.on(observed.calls, mark) };
+    const markData = (mark.data ?? {}) as MarkData;
     const observeAs = (name: string, data: object): Observed => ({
       ...withCalls,
       ...orders.on(withCalls, {
-        ...seen,
+        ...mark,
         name,
         data,
-        process: seen.process.split('/')[0] as never,
+        process: mark.process.split('/')[0] as never,
       }),
     });
-    if (seen.name === 'flow-started') return observeAs('started', { order: markData.key });
-    const outcome = outcomeByMark[seen.name];
+    if (mark.name === 'flow-started') return observeAs('started', { order: markData.key });
+    const outcome = outcomeByMark[mark.name];
     if (outcome !== undefined) return observeAs('ended', { order: markData.key, outcome });
     if (markData.orders !== undefined) {
-      const recoveredOrders = markData.orders.map((one) => ({ ...one, order: orderOf(one.order) }));
-      return observeAs(seen.name, { ...markData, orders: recoveredOrders });
+      const recoveredOrders = markData.orders.map((entry) => ({
+        ...entry,
+        order: orderOf(entry.order),
+      }));
+      return observeAs(mark.name, { ...markData, orders: recoveredOrders });
     }
-    return markData.order === undefined && !['dirty-read', 'turned-away'].includes(seen.name)
+    return markData.order === undefined && !['dirty-read', 'turned-away'].includes(mark.name)
       ? withCalls
-      : observeAs(seen.name, { ...markData, order: orderOf(markData.order ?? '') });
+      : observeAs(mark.name, { ...markData, order: orderOf(markData.order ?? '') });
   },
 };
 
@@ -75,8 +78,8 @@ export function settled({ observed }: OrchestratedView): boolean {
 
 /** The reason why an order has no response yet. Undefined if it is stuck. */
 export function blocked(view: OrchestratedView): string | undefined {
-  const { open, calls: withCalls } = view.observed;
-  const count = Math.max(open, withCalls.open.size);
+  const { open, calls: observedCalls } = view.observed;
+  const count = Math.max(open, observedCalls.open.size);
   const ordersText = `${count} order${count === 1 ? '' : 's'}`;
   const { coordination } = view.parameters as { readonly coordination: string };
   const unfinished =

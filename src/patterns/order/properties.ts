@@ -63,8 +63,8 @@ export function settled({ observed }: OrderView): boolean {
 export function blocked(view: OrderView): string | undefined {
   const { open } = view.observed;
   const ordersText = `${open} order${open === 1 ? '' : 's'}`;
-  const all = view.all as readonly ProcessView[];
-  const nodes = [...new Set(all.map(({ node }) => node))];
+  const processes = view.all as readonly ProcessView[];
+  const nodes = [...new Set(processes.map(({ node }) => node))];
   const down = nodes.filter((node) => !view.isUp(node));
   if (down.length > 0)
     return `${ordersText} open: ${down.join(' and ')} ${down.length === 1 ? 'is' : 'are'} down`;
@@ -73,7 +73,7 @@ export function blocked(view: OrderView): string | undefined {
   const cutOff = nodes.filter((node) => node !== 'shop' && isCutOff(node));
   if (cutOff.length > 0) return `${ordersText} open: ${cutOff.join(' and ')} cannot be reached`;
   // A coordinator retries until it has a response, and an event is repeated until it is acknowledged.
-  const isActive = all.some(
+  const isActive = processes.some(
     (process) => process.address.startsWith('shop/order/') || process.in('publishing'),
   );
   return isActive || view.inFlight.length > 0

@@ -17,9 +17,11 @@ import { type ServiceInput, serviceMachine } from './service.ts';
 export interface ResourceOptions {
   /** Free units of each row at the start. Default: 1. */
   readonly units?: number;
-  /** The row from which an input takes its unit, such as the item of an order. Default: each step has its own. */
+  /**
+   * The row from which an input takes its unit, such as the item of an order. Default: a separate row for each step.
+   */
   readonly row?: (input: unknown) => string;
-  /** Whether the resource rejects such an input. Default: only when the row has no free unit. */
+  /** Whether the resource rejects this input. By default, it rejects a request only when the row has no free unit. */
   readonly refuses?: (input: unknown) => boolean;
 }
 

@@ -92,7 +92,7 @@ function contextOf({ recovered, ...input }: ServiceInput): ServiceContext {
 }
 
 const sortedEntries = <T>(table: Table<T>) =>
-  entriesOf(table).toSorted(([one], [other]) => (one < other ? -1 : 1));
+  entriesOf(table).toSorted(([a], [b]) => (a < b ? -1 : 1));
 
 const rules = setup({
   types: {
@@ -102,7 +102,9 @@ const rules = setup({
     emitted: {} as Effect<Message, ServiceRecord>,
   },
   guards: {
-    /** Idempotency and fencing: a known key is a duplicate, or a request that arrives after its undo. */
+    /**
+     * Idempotency and fencing: a request with a known key is either a duplicate, or has arrived after its compensation.
+     */
     isKnown: ({ context, event }) => hasRow(context.steps, event.order.call),
     isQueued: ({ context, event }) =>
       context.queue.some(({ order }) => order.call === event.order.call),
@@ -158,9 +160,9 @@ const rules = setup({
     /** Handles the first request that waits for the unlocked row. */
     grantNext: enqueueActions(({ context, event, enqueue }) => {
       const row = rowKeyOf(context, event);
-      const next = context.queue.find((one) => rowKeyOf(context, one) === row);
+      const next = context.queue.find((request) => rowKeyOf(context, request) === row);
       if (next === undefined) return;
-      enqueue.assign({ queue: context.queue.filter((one) => one !== next) });
+      enqueue.assign({ queue: context.queue.filter((request) => request !== next) });
       enqueue.raise(next);
     }),
     /**

@@ -38,7 +38,7 @@ export function orderOf({ defaults }: Pick<ShopContext, 'defaults'>, event: Orde
 
 /** Reads the log: all order keys, and the orders that have not ended. */
 export function recoverOrders(records: readonly (ShopRecord | AcknowledgedRecord)[]) {
-  const started = records.flatMap((one) => (one.record === 'started' ? [one.order] : []));
+  const started = records.flatMap((entry) => (entry.record === 'started' ? [entry.order] : []));
   const ended = new Set(records.map(({ record, order }) => (record === 'ended' ? order : '')));
   return {
     known: keysOf(started),

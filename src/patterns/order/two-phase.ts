@@ -10,7 +10,7 @@ import { assign, emit, setup } from 'xstate';
 import { type Effect, type Received, send, write } from '../../model/machine/effects.ts';
 import { type Message, markEnded, markResponse, type Order, type Request } from './messages.ts';
 
-/** The requests of each protocol for the same phases. */
+/** The request type of each phase, by protocol. */
 const requestsByProtocol = {
   '2pc': { hold: 'PREPARE', commit: 'COMMIT', abort: 'ABORT' },
   reservation: { hold: 'TRY', commit: 'CONFIRM', abort: 'CANCEL' },
@@ -60,7 +60,8 @@ export function coordinatorMachine(protocol: keyof typeof requestsByProtocol) {
       awaitAll: assign({ awaiting: participants }),
       countRetry: assign({ retries: ({ context }) => context.retries + 1 }),
       noteAnswer: assign({
-        awaiting: ({ context, event }) => context.awaiting.filter((one) => one !== event.from),
+        awaiting: ({ context, event }) =>
+          context.awaiting.filter((participant) => participant !== event.from),
       }),
       requestVotes: emit(({ context: { awaiting, order } }) =>
         send(awaiting, { type: hold, order }),

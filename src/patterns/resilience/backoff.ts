@@ -156,18 +156,19 @@ function delayWithoutJitter(backoff: Backoff, n: number): number {
 const jitterCurve = (t: number): number => 2 ** t * Math.tanh(Math.sqrt(4 * t));
 
 /**
- * The wait before retry `n` for the random number `r`; `previous` holds the random number of the wait before.
+ * The backoff before retry `n`, given the random number `r`. `previous` holds the duration and random number of the
+ * previous backoff.
  */
 export function delayAt(backoff: Backoff, n: number, r: number, previous?: Drawn): number {
   if (backoff.kind === 'decorrelated') {
-    const last = previous?.ms ?? backoff.ms;
+    const previousMs = previous?.ms ?? backoff.ms;
     const cap = backoff.capMs ?? defaultCapMs;
-    return Math.min(cap, backoff.ms + r * (3 * last - backoff.ms));
+    return Math.min(cap, backoff.ms + r * (3 * previousMs - backoff.ms));
   }
   if (backoff.kind === 'decorrelated-v2') {
     const cap = backoff.capMs ?? defaultCapMs;
-    const before = previous === undefined ? 0 : jitterCurve(n - 1 + previous.r);
-    const delay = ((jitterCurve(n + r) - before) * backoff.ms) / 1.4;
+    const previousCurveValue = previous === undefined ? 0 : jitterCurve(n - 1 + previous.r);
+    const delay = ((jitterCurve(n + r) - previousCurveValue) * backoff.ms) / 1.4;
     // At very high retry numbers the formula gives infinity minus infinity. The cap applies long before that.
     return Number.isNaN(delay) ? (backoff.ms === 0 ? 0 : cap) : Math.min(cap, delay);
   }

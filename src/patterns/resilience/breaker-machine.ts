@@ -37,7 +37,7 @@ export interface BreakerOptions {
   readonly open?: Distribution | ((times: number) => Distribution);
   /** The number of probe calls admitted while half-open; further calls are rejected. Default 1. */
   readonly permits?: number;
-  /** The number of half-open probe calls that may fail without keeping the breaker from closing. Default 0. */
+  /** The number of half-open probe calls that may fail while still allowing the breaker to close. Default 0. */
   readonly mayFail?: number;
   /**
    * The timeout of a half-open probe call, after which the breaker opens again. Default 10 s. Null: no timeout, as in
@@ -69,7 +69,7 @@ export interface BreakerContext {
   readonly window: readonly Slice[];
   /** The probe results of this epoch while the breaker is half-open. */
   readonly probes: { readonly good: number; readonly bad: number };
-  /** How often the breaker has opened since it was last closed; counted if the open time depends on it. */
+  /** How often the breaker has opened since it was last closed. Counted only if the open duration depends on it. */
   readonly opened: number;
 }
 
@@ -87,13 +87,16 @@ function findCall({ context, event }: Args): Admitted | undefined {
 /** The machine of the circuit breaker policy. `layer` gives its process name and the layer below. */
 export function breakerMachine(options: ResolvedBreakerOptions, layer: Place) {
   const { window, above, onSuccess, on, permits, mayFail, tagged, probe, open } = options;
-  const limit = window.kind === 'consecutive' ? undefined : window.slow?.afterMs;
-  const isCounted = ({ context, event }: Args, one: Admitted | undefined): boolean =>
-    one !== undefined && (!tagged || one.epoch === context.epoch) && event.type !== 'cancel';
+  const slowAfterMs = window.kind === 'consecutive' ? undefined : window.slow?.afterMs;
+  const isCounted = ({ context, event }: Args, call: Admitted | undefined): boolean =>
+    call !== undefined && (!tagged || call.epoch === context.epoch) && event.type !== 'cancel';
   const resultOf = (args: Args): Result => {
     const { event } = args;
     const elapsedMs = (event.now ?? 0) - (findCall(args)?.atMs ?? 0);
-    return { failed: event.type === 'failed', slow: limit !== undefined && elapsedMs >= limit };
+    return {
+      failed: event.type === 'failed',
+      slow: slowAfterMs !== undefined && elapsedMs >= slowAfterMs,
+    };
   };
   const windowAfter = (args: Args) =>
     recordResult(window, args.context.window, resultOf(args), args.event.now);
@@ -102,8 +105,8 @@ export function breakerMachine(options: ResolvedBreakerOptions, layer: Place) {
     const { failed, slow } = resultOf(args);
     return failed || slow ? { good, bad: bad + 1 } : { good: good + 1, bad };
   };
-  const out = ({ epoch, admitted }: BreakerContext): number =>
-    admitted.filter((one) => one.epoch === epoch).length;
+  const inFlightCount = ({ epoch, admitted }: BreakerContext): number =>
+    admitted.filter((call) => call.epoch === epoch).length;
   return setup({
     types: {
       context: {} as BreakerContext,
@@ -122,7 +125,8 @@ export function breakerMachine(options: ResolvedBreakerOptions, layer: Place) {
       opensClosed: (args) =>
         (onSuccess || args.event.type === 'failed') &&
         exceedsThreshold(window, windowAfter(args), above),
-      hasPermit: ({ context }) => out(context) + context.probes.good + context.probes.bad < permits,
+      hasPermit: ({ context }) =>
+        inFlightCount(context) + context.probes.good + context.probes.bad < permits,
       /** Whether the last half-open probe has ended and too many probes have failed. */
       opensHalfOpen: (args) => {
         const { good, bad } = probesAfter(args);
@@ -133,15 +137,15 @@ export function breakerMachine(options: ResolvedBreakerOptions, layer: Place) {
         return good + bad >= permits && bad <= mayFail;
       },
       /** Whether no probe call is in flight. */
-      isLastOut: ({ context }) => out(context) === 0,
+      isLastOut: ({ context }) => inFlightCount(context) === 0,
       isWatched: () => probe !== null,
       isAnswered: ({ event }) => (event as Cancel).answered === true,
     },
     actions: {
       admit: enqueueActions(({ context, event, enqueue }) => {
         const call = toPendingCall(event as Received<Call>);
-        const at = event.now === undefined ? {} : { atMs: event.now };
-        const admitted: Admitted = { ...call, epoch: context.epoch, ...at };
+        const timestamp = event.now === undefined ? {} : { atMs: event.now };
+        const admitted: Admitted = { ...call, epoch: context.epoch, ...timestamp };
         enqueue.assign({ admitted: withCall(context.admitted, admitted) });
         enqueue.emit(layer.below(toCallMessage(call)));
       }),
@@ -166,7 +170,7 @@ export function breakerMachine(options: ResolvedBreakerOptions, layer: Place) {
         admitted: (args) => without(args.context.admitted, findCall(args)),
       }),
       beginEpoch: assign(({ context: { admitted } }) => {
-        const epoch = lowestFreeSlot(admitted.map((one) => one.epoch));
+        const epoch = lowestFreeSlot(admitted.map((call) => call.epoch));
         return { epoch, window: [], probes: { good: 0, bad: 0 } };
       }),
       countOpening: assign({

@@ -8,8 +8,8 @@ export type Budget =
    */
   | { readonly kind: 'share'; readonly ratio: number; readonly floor: number }
   /**
-   * A bucket that holds at most `capacity` retries and is full at the start: each call adds `1 / callsPerRetry`,
-   * each retry takes 1. In the long run there are at most `1 + 1 / callsPerRetry` attempts for each call.
+   * A token bucket that holds at most `capacity` tokens and starts full. Each call adds `1 / callsPerRetry` tokens, and
+   * each retry takes 1. In the long run there are at most `1 + 1 / callsPerRetry` attempts per call.
    */
   | { readonly kind: 'tokens'; readonly capacity: number; readonly callsPerRetry: number };
 
@@ -43,14 +43,16 @@ export function afterRetry(budget: Budget | undefined, bucket: number): number {
   return budget?.kind === 'tokens' ? bucket - budget.callsPerRetry : bucket;
 }
 
-/** Whether the budget allows another retry. `calls` is the number of open calls, of which `retryCount` are retrying. */
+/**
+ * Whether the budget allows another retry. `callCount` is the number of open calls, of which `retryCount` are retrying.
+ */
 export function allowsRetry(
   budget: Budget | undefined,
   bucket: number,
-  calls: number,
+  callCount: number,
   retryCount: number,
 ): boolean {
   if (budget === undefined) return true;
   if (budget.kind === 'tokens') return bucket >= budget.callsPerRetry;
-  return retryCount < Math.max(budget.floor, budget.ratio * calls);
+  return retryCount < Math.max(budget.floor, budget.ratio * callCount);
 }

@@ -32,8 +32,8 @@ export function describePolicies(policies: readonly Policy[]): string {
 
 function namesOf(policies: readonly Policy[]): readonly string[] {
   return policies.map(({ kind }, index) => {
-    const before = policies.slice(0, index).filter((one) => one.kind === kind).length;
-    return before === 0 ? kind : `${kind}${before + 1}`;
+    const earlierCount = policies.slice(0, index).filter((policy) => policy.kind === kind).length;
+    return earlierCount === 0 ? kind : `${kind}${earlierCount + 1}`;
   });
 }
 
@@ -70,16 +70,16 @@ export function stackPolicies(
   policies: readonly Policy[],
   { prefix, addressOf, effects }: StackLocation,
 ) {
-  for (const [index, one] of policies.entries())
-    if (typeof one?.parts !== 'function')
+  for (const [index, policy] of policies.entries())
+    if (typeof policy?.parts !== 'function')
       throw new UserError(
-        `policy ${index + 1} is ${JSON.stringify(one)}; write a policy, such as retry({ attempts: 3 })`,
+        `policy ${index + 1} is ${JSON.stringify(policy)}; write a policy, such as retry({ attempts: 3 })`,
       );
   const names = namesOf(policies).map((name) => prefix + name);
   const direct = <M extends Call | Cancel | Probe>(message: M): Send<M> =>
     send(addressOf(message), message);
-  /** Where a message goes at this depth: to the next policy, or to the service. */
-  const sent = <M extends Call | Cancel>(depth: number, message: M): Send<M> => {
+  /** Sends a message to the policy at this depth or, below the innermost policy, to the service. */
+  const sendAtDepth = <M extends Call | Cancel>(depth: number, message: M): Send<M> => {
     // Resolve the address at every depth, so that an unknown service is rejected before any effect.
     const { to } = direct(message);
     return send(names[depth] ?? to, message);
@@ -89,7 +89,7 @@ export function stackPolicies(
     const layer: Place = {
       name,
       family: (suffix) => `${name}-${suffix}`,
-      below: (message) => sent(index + 1, message),
+      below: (message) => sendAtDepth(index + 1, message),
       direct,
       effects,
     };
@@ -98,8 +98,8 @@ export function stackPolicies(
   const processes: Guarded['processes'] = Object.fromEntries(
     layers.map(({ process }, index) => [names[index], process]),
   );
-  const families: Guarded['families'] = Object.assign({}, ...layers.map((one) => one.families));
-  return { names, processes, families, sent };
+  const families: Guarded['families'] = Object.assign({}, ...layers.map((parts) => parts.families));
+  return { names, processes, families, sent: sendAtDepth };
 }
 
 /** A node with a client and its policies. The client is the process `client`. */

@@ -87,7 +87,7 @@ export function failover(options: FailoverOptions): Policy {
     parts(layer) {
       const { targets, eject, forgive, probes, window } = resolved;
       // This lookup throws for an unknown service, so it is rejected before any call.
-      for (const one of targets) layer.effects(one);
+      for (const target of targets) layer.effects(target);
       const ejection = defineFamily({
         machine: variableTimerMachine,
         delays: {

@@ -129,28 +129,28 @@ const fallbackCall = (call: Backed, service: string): PendingCall => ({
 
 function findCall({ context: { calls }, event }: Args): Backed | undefined {
   if (event.type !== 'reply' && event.type !== 'failed') return findHeldCall(calls, event);
-  return callsOfKey(calls, event.key).find((one) =>
-    isSameCall(one.failedWith === undefined ? one : fallbackCall(one, ''), event),
+  return callsOfKey(calls, event.key).find((call) =>
+    isSameCall(call.failedWith === undefined ? call : fallbackCall(call, ''), event),
   );
 }
 
-/** The machine of the fallback policy. `place` gives its process name and the layer below. */
+/** The machine of the fallback policy. `layer` gives its process name and the layer below. */
 export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptions, layer: Place) {
   const families = { age: layer.family('age'), limit: layer.family('limit') };
   const cacheOptions = give.kind === 'cached' ? give : undefined;
-  const other = give.kind === 'service' ? give : undefined;
+  const serviceOptions = give.kind === 'service' ? give : undefined;
   const serviceCall = (call: Backed): PendingCall => {
-    const { input: _, ...rest } = fallbackCall(call, other?.service ?? '');
-    const input = other?.input(call.input ?? null, call.failedWith ?? '');
+    const { input: _, ...rest } = fallbackCall(call, serviceOptions?.service ?? '');
+    const input = serviceOptions?.input(call.input ?? null, call.failedWith ?? '');
     return { ...rest, ...(input === undefined || input === null ? {} : { input }) };
   };
   /** The cache key of a call. Calls with the same cache key share a cached response. */
-  const nameOf = (call: PendingCall | undefined): string =>
+  const cacheKeyOf = (call: PendingCall | undefined): string =>
     call === undefined ? '' : canonical(cacheOptions?.by(call.service, call.input ?? null) ?? null);
   const cachedFor = (
     context: FallbackContext,
     call: PendingCall | undefined,
-  ): CacheEntry | undefined => context.kept.find(({ of }) => of === nameOf(call));
+  ): CacheEntry | undefined => context.kept.find(({ of }) => of === cacheKeyOf(call));
   const degradedReply = (call: PendingCall, output: unknown): Reply => {
     return responseOf(call, { type: 'reply', key: call.key, output, degraded: true }) as Reply;
   };
@@ -176,7 +176,7 @@ export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptio
       },
       givesValue: () => give.kind === 'value' || give.kind === 'computed',
       hasKept: (args) => cachedFor(args.context, findCall(args)) !== undefined,
-      asksElsewhere: () => other !== undefined,
+      asksElsewhere: () => serviceOptions !== undefined,
       /** Whether the response is to be cached. A degraded response is not. */
       isFull: ({ event }) => cacheOptions !== undefined && (event as Reply).degraded !== true,
       isAge: ({ event }) => (event as Finished).family === families.age,
@@ -197,17 +197,17 @@ export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptio
       /** Caches the response, replacing any entry with the same cache key and resetting its age. */
       keep: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event });
-        const before = cachedFor(context, call);
+        const existing = cachedFor(context, call);
         const [oldest, ...newer] = context.kept;
-        const others =
-          before !== undefined || context.kept.length < (cacheOptions?.size ?? 1)
-            ? context.kept.filter((one) => one !== before)
+        const retained =
+          existing !== undefined || context.kept.length < (cacheOptions?.size ?? 1)
+            ? context.kept.filter((cached) => cached !== existing)
             : newer;
-        const evicted = before ?? (others === newer ? oldest : undefined);
-        const slot = lowestFreeSlot(others.map((one) => one.place));
+        const evicted = existing ?? (retained === newer ? oldest : undefined);
+        const slot = lowestFreeSlot(retained.map((cached) => cached.place));
         const { output } = event as Reply;
-        const entry: CacheEntry = { of: nameOf(call), output: output ?? null, place: slot };
-        enqueue.assign({ kept: [...others, entry] });
+        const entry: CacheEntry = { of: cacheKeyOf(call), output: output ?? null, place: slot };
+        enqueue.assign({ kept: [...retained, entry] });
         if ((cacheOptions?.maxAge ?? null) === null) return;
         if (evicted !== undefined) enqueue.emit(stop(families.age, String(evicted.place)));
         enqueue.emit(start(families.age, String(slot), {}));
@@ -215,7 +215,7 @@ export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptio
       /** Removes a cache entry that has reached its maximum age. */
       expire: assign({
         kept: ({ context, event }) =>
-          context.kept.filter((one) => String(one.place) !== (event as Finished).key),
+          context.kept.filter((cached) => String(cached.place) !== (event as Finished).key),
       }),
       giveValue: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event }) as Backed;
@@ -239,7 +239,8 @@ export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptio
         const call = findCall({ context, event }) as Backed;
         const fallbackCall: Backed = { ...call, failedWith: (event as Failed).error };
         enqueue.assign({ calls: replaced(context.calls, call, fallbackCall) });
-        if (other?.within !== null) enqueue.emit(start(families.limit, String(call.place), {}));
+        if (serviceOptions?.within !== null)
+          enqueue.emit(start(families.limit, String(call.place), {}));
         enqueue.emit(layer.direct(toCallMessage(serviceCall(fallbackCall))));
       }),
       giveOther: enqueueActions(({ context, event, enqueue }) => {
@@ -273,7 +274,11 @@ export function fallbackMachine({ on, onRejection, give }: ResolvedFallbackOptio
         const call = findCall({ context, event });
         if (call === undefined) return;
         enqueue.assign({ calls: without(context.calls, call) });
-        if (call.failedWith !== undefined && other?.within !== null && event.type !== 'FINISHED')
+        if (
+          call.failedWith !== undefined &&
+          serviceOptions?.within !== null &&
+          event.type !== 'FINISHED'
+        )
           enqueue.emit(stop(families.limit, String(call.place)));
       }),
     },

@@ -57,7 +57,7 @@ export interface HedgeOptions {
   readonly on?: Errors;
   /** Whether the losing copies are cancelled, so that any that are still queued are dropped. Default true. */
   readonly tells?: boolean;
-  /** How many calls may be hedged in relation to all calls. Default: no limit. */
+  /** Limits hedged requests relative to the total number of calls. Default: no limit. */
   readonly budget?: Budget;
 }
 
@@ -100,34 +100,37 @@ function copyNumberOf(call: Hedged, response: ServiceResponse): number | undefin
 
 function findCall({ context: { calls }, event }: Args): Hedged | undefined {
   return event.type === 'reply' || event.type === 'failed'
-    ? callsOfKey(calls, event.key).find((one) => copyNumberOf(one, event) !== undefined)
+    ? callsOfKey(calls, event.key).find((call) => copyNumberOf(call, event) !== undefined)
     : findHeldCall(calls, event);
 }
 
-/** The machine of the hedge policy. `place` gives its process name and the layer below. */
+/** The machine of the hedge policy. `layer` gives its process name and the layer below. */
 export function hedgeMachine(options: ResolvedHedgeOptions, layer: Place) {
   const { copies, after, replicas, on, calls: hedgedCalls, tells, budget } = options;
   const family = layer.family('delay');
   const percentile = 'percentile' in after ? after : undefined;
   /** The first copy goes to the service that was called, further copies to its replicas in turn. */
   const copy = (call: Hedged, number: number): PendingCall => {
-    const first = replicas.indexOf(call.service);
-    const next = first < 0 ? undefined : replicas[(first + number - 1) % replicas.length];
-    return { ...copyOf(call, number), service: next ?? call.service };
+    const serviceIndex = replicas.indexOf(call.service);
+    const replica =
+      serviceIndex < 0 ? undefined : replicas[(serviceIndex + number - 1) % replicas.length];
+    return { ...copyOf(call, number), service: replica ?? call.service };
   };
   /** Idempotency keys are per service, so a call with an effect is not hedged to a replica. */
   const isSafe = (call: PendingCall): boolean => {
     if (hedgedCalls === 'all') return true;
     if (hedgedCalls !== 'idempotent') return hedgedCalls(call.service, call.input);
     return replicas.includes(call.service)
-      ? replicas.every((one) => layer.effects(one) === 'none')
+      ? replicas.every((replica) => layer.effects(replica) === 'none')
       : layer.effects(call.service) !== 'every';
   };
   /** The other in-flight copies of the call that this response belongs to. */
-  const others = (args: Args): readonly PendingCall[] => {
+  const otherCopies = (args: Args): readonly PendingCall[] => {
     const call = findCall(args) as Hedged;
     const respondingCopy = copyNumberOf(call, args.event as ServiceResponse);
-    return call.out.filter((one) => one !== respondingCopy).map((number) => copy(call, number));
+    return call.out
+      .filter((copyNumber) => copyNumber !== respondingCopy)
+      .map((number) => copy(call, number));
   };
   const hasCopiesLeft = (args: Args): boolean => {
     const call = findCall(args);
@@ -137,7 +140,7 @@ export function hedgeMachine(options: ResolvedHedgeOptions, layer: Place) {
     const { calls, bucket } = args.context;
     if (budget === undefined) return true;
     const current = findCall(args);
-    const hedgedCount = calls.filter((one) => one !== current && one.copies > 1).length;
+    const hedgedCount = calls.filter((call) => call !== current && call.copies > 1).length;
     return allowsRetry(budget, bucket, calls.length, hedgedCount);
   };
   return setup({
@@ -163,8 +166,13 @@ export function hedgeMachine(options: ResolvedHedgeOptions, layer: Place) {
     },
     actions: {
       begin: enqueueActions(({ context, event, enqueue }) => {
-        const at = percentile === undefined ? {} : { atMs: event.now ?? 0 };
-        const call: Hedged = { ...assignSlot(event, context.calls), copies: 1, out: [1], ...at };
+        const timestamp = percentile === undefined ? {} : { atMs: event.now ?? 0 };
+        const call: Hedged = {
+          ...assignSlot(event, context.calls),
+          copies: 1,
+          out: [1],
+          ...timestamp,
+        };
         enqueue.assign({
           calls: withCall(context.calls, call),
           bucket: afterCall(budget, context.bucket),
@@ -203,7 +211,7 @@ export function hedgeMachine(options: ResolvedHedgeOptions, layer: Place) {
           const failed = copyNumberOf(call, event as ServiceResponse);
           return replaced(context.calls, call, {
             ...call,
-            out: call.out.filter((one) => one !== failed),
+            out: call.out.filter((copyNumber) => copyNumber !== failed),
           });
         },
       }),
@@ -218,13 +226,13 @@ export function hedgeMachine(options: ResolvedHedgeOptions, layer: Place) {
       }),
       tellLosers: enqueueActions(({ context, event, enqueue }) => {
         if (!tells) return;
-        for (const loser of others({ context, event }))
+        for (const loser of otherCopies({ context, event }))
           enqueue.emit(layer.below(toCancelMessage(loser, false)));
       }),
       tellBelow: enqueueActions(({ context, event, enqueue }) => {
-        const respondingCopy = event.type === 'cancel' && event.answered === true;
-        for (const one of others({ context, event }))
-          enqueue.emit(layer.below(toCancelMessage(one, respondingCopy)));
+        const expectsResponse = event.type === 'cancel' && event.answered === true;
+        for (const openCopy of otherCopies({ context, event }))
+          enqueue.emit(layer.below(toCancelMessage(openCopy, expectsResponse)));
       }),
       passOn: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event }) as Hedged;

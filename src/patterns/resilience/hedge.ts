@@ -59,7 +59,7 @@ export function hedge(options: HedgeOptions): Policy {
     parts(layer) {
       const { after, replicas } = resolved;
       // This lookup throws for an unknown service, so it is rejected before any call.
-      for (const one of replicas) layer.effects(one);
+      for (const replica of replicas) layer.effects(replica);
       const machine = hedgeMachine(resolved, layer);
       if (!('percentile' in after))
         return {

@@ -27,10 +27,10 @@ export interface Placed extends PendingCall {
 /** The lowest free slot, so that slots are reused. It takes one pass, since many calls may be open. */
 export function lowestFreeSlot(usedSlots: readonly number[]): number {
   const isUsed: boolean[] = [];
-  for (const number of usedSlots) isUsed[number] = true;
-  let number = 1;
-  while (isUsed[number] === true) number++;
-  return number;
+  for (const slot of usedSlots) isUsed[slot] = true;
+  let slot = 1;
+  while (isUsed[slot] === true) slot++;
+  return slot;
 }
 
 /** Assigns the lowest free slot to a new call. */
@@ -51,7 +51,7 @@ export function findCallOfMessage<T extends ListedCall & { readonly attempt?: st
   calls: readonly T[],
   message: { readonly key: string; readonly attempt?: string },
 ): T | undefined {
-  return callsOfKey(calls, message.key).find((one) => isSameCall(one, message));
+  return callsOfKey(calls, message.key).find((call) => isSameCall(call, message));
 }
 
 export {

@@ -29,13 +29,13 @@ export interface FailoverOptions {
    * `round-robin`: the next healthy one. `sticky`: the target of the last call, as long as it is healthy.
    */
   readonly choose?: Choice;
-  /** The largest number of targets that a call is sent to. Default: each once. */
+  /** The maximum number of targets that a call is sent to. Default: every target, once each. */
   readonly attempts?: number;
   /**
    * Failures that count against the target and let the call go to the next one. Default: all except rejections.
    */
   readonly on?: Errors;
-  /** When a target is ejected for its results. Default: 5 failures in a row. */
+  /** The failure threshold at which a target is ejected. Default: 5 consecutive failures. */
   readonly window?: Window;
   /** Also ejects a target whose success rate is below that of the others. Default: off. */
   readonly outlier?: Outlier;
@@ -47,11 +47,11 @@ export interface FailoverOptions {
   /** After this time without an ejection, the next ejection is one step shorter. Null: never. Default 10 s. */
   readonly forgive?: Distribution | null;
   /**
-   * The maximum fraction of the targets that can be ejected for their results; ejecting one is always allowed. Default
-   * 0.5.
+   * The maximum fraction of targets that can be ejected because of failures or outlier detection. Ejecting a single
+   * target is always allowed. Default 0.5.
    */
   readonly maxShare?: number;
-  /** Active health checks in addition to results. Null, the default: none. */
+  /** Active health checks, in addition to the passive tracking of call results. Default null: none. */
   readonly probes?: Probes | null;
   /**
    * Panic mode begins if the fraction of healthy targets is below this, and always if no target is healthy. Default 0.
@@ -105,7 +105,7 @@ export function downstreamCall(call: Placement): PendingCall {
 export function findCall({ context: { calls }, event }: FailoverArgs): Placement | undefined {
   if (event.type === 'PROBED') return undefined;
   return event.type === 'reply' || event.type === 'failed'
-    ? callsOfKey(calls, event.key).find((one) => isSameCall(downstreamCall(one), event))
+    ? callsOfKey(calls, event.key).find((call) => isSameCall(downstreamCall(call), event))
     : findHeldCall(calls, event);
 }
 
@@ -113,7 +113,7 @@ export function targetNamed(
   { targets }: FailoverContext,
   name: string | undefined,
 ): Target | undefined {
-  return targets.find((one) => one.name === name);
+  return targets.find((target) => target.name === name);
 }
 
 /** Updates one of the targets. */
@@ -122,7 +122,7 @@ export function updateTarget(
   name: string,
   changes: Partial<Target>,
 ): readonly Target[] {
-  return targets.map((one) => (one.name === name ? { ...one, ...changes } : one));
+  return targets.map((target) => (target.name === name ? { ...target, ...changes } : target));
 }
 
 /** The name of the target whose timer has expired. */
@@ -132,8 +132,8 @@ export function targetOfTimer({ event }: FailoverArgs): string {
 
 /** The target's next epoch: the lowest number that no in-flight call to the target carries. */
 export function epochAfter({ calls }: FailoverContext, name: string): number {
-  const to = calls.filter(({ tried }) => tried.at(-1) === name);
-  return lowestFreeSlot(to.map(({ epoch }) => epoch));
+  const callsToTarget = calls.filter(({ tried }) => tried.at(-1) === name);
+  return lowestFreeSlot(callsToTarget.map(({ epoch }) => epoch));
 }
 
 /** The call as it is sent to a target. */
@@ -144,8 +144,8 @@ export function withTarget(
   now: number | undefined,
 ): Placement {
   const epoch = targetNamed(context, target)?.epoch ?? 1;
-  const at = now === undefined ? {} : { atMs: now };
-  return { ...call, tried: [...call.tried, target], epoch, ...at };
+  const timestamp = now === undefined ? {} : { atMs: now };
+  return { ...call, tried: [...call.tried, target], epoch, ...timestamp };
 }
 
 /** The target of a new call, or undefined if there is none. */
@@ -166,8 +166,8 @@ export function nextTarget(
   const { targets, last } = args.context;
   const { tried } = findCall(args) as Placement;
   if (tried.length >= attempts) return undefined;
-  const left = targets.filter((one) => isHealthy(one) && !tried.includes(one.name));
-  return chooseTarget(choose, targets, left, last);
+  const candidates = targets.filter((target) => isHealthy(target) && !tried.includes(target.name));
+  return chooseTarget(choose, targets, candidates, last);
 }
 
 /** Records the result of a call for its target, and returns the updated targets. */
@@ -194,7 +194,7 @@ export function isUnhealthy(options: ResolvedFailoverOptions, args: FailoverArgs
   const { window, outlier } = options;
   const name = findCall(args)?.tried.at(-1) ?? '';
   const targets = withResult(options, args);
-  const results = targets.find((one) => one.name === name)?.window ?? [];
+  const results = targets.find((target) => target.name === name)?.window ?? [];
   return (
     exceedsThreshold(window, results, false) ||
     (outlier !== undefined && isOutlier(outlier, targets, name))

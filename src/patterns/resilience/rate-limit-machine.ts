@@ -62,7 +62,7 @@ function findQueuedCall({ context, event }: Args): Placed | undefined {
   return findHeldCall(context.waiting, event);
 }
 
-/** The machine of the rate limit policy. `place` gives its process name and the layer below. */
+/** The machine of the rate limit policy. `layer` gives its process name and the layer below. */
 export function rateLimitMachine(options: ResolvedRateLimitOptions, layer: Place) {
   const { tokens, capacity, queue, waitsAtMost } = options;
   const family = layer.family('wait');
@@ -103,14 +103,14 @@ export function rateLimitMachine(options: ResolvedRateLimitOptions, layer: Place
       /** The calls that have waited longest take the new tokens before the bucket keeps any. */
       refill: enqueueActions(({ context, enqueue }) => {
         const refilled = context.tokens + tokens;
-        const next = context.waiting.slice(0, refilled);
-        const admitted = next.map(({ place: _, ...call }): PendingCall => call);
+        const dequeued = context.waiting.slice(0, refilled);
+        const admitted = dequeued.map(({ place: _, ...call }): PendingCall => call);
         enqueue.assign({
-          tokens: Math.min(capacity, refilled - next.length),
-          waiting: next.reduce<readonly Placed[]>(without, context.waiting),
+          tokens: Math.min(capacity, refilled - dequeued.length),
+          waiting: dequeued.reduce<readonly Placed[]>(without, context.waiting),
           out: admitted.reduce<readonly PendingCall[]>(withCall, context.out),
         });
-        for (const { place: slot } of next)
+        for (const { place: slot } of dequeued)
           if (waitsAtMost !== undefined) enqueue.emit(stop(family, String(slot)));
         for (const call of admitted) enqueue.emit(layer.below(toCallMessage(call)));
       }),

@@ -95,7 +95,7 @@ function downstreamCall(call: Retried): PendingCall {
   return copyOf(call, call.attempts);
 }
 
-function isFirst({ attempts, waitsAfter }: Retried): boolean {
+function isFirstAttempt({ attempts, waitsAfter }: Retried): boolean {
   return attempts === 1 && waitsAfter === undefined;
 }
 
@@ -105,19 +105,19 @@ function findCall({ context: { calls }, event }: Args): Retried | undefined {
     case 'reply':
     case 'failed':
       return callsOfKey(calls, event.key).find(
-        (one) => one.waitsAfter === undefined && isSameCall(downstreamCall(one), event),
+        (call) => call.waitsAfter === undefined && isSameCall(downstreamCall(call), event),
       );
     default:
       return findHeldCall(calls, event);
   }
 }
 
-/** The machine of the retry policy. `place` gives its process name and the layer below. */
+/** The machine of the retry policy. `layer` names its timer families and addresses the layer below. */
 export function retryMachine(options: ResolvedRetryOptions, layer: Place) {
   const { attempts, on, onRejection, budget, totalTime } = options;
   const families = { backoff: layer.family('backoff'), total: layer.family('total') };
-  const name = (call: Retried): string => String(call.place);
-  const error = ({ event }: Args): string => (event as Failed).error;
+  const timerKey = (call: Retried): string => String(call.place);
+  const errorOf = ({ event }: Args): string => (event as Failed).error;
   return setup({
     types: {
       context: {} as RetryContext,
@@ -130,7 +130,7 @@ export function retryMachine(options: ResolvedRetryOptions, layer: Place) {
       /** Whether the response or timer belongs to no call in progress. Such an event is ignored. */
       isUnknown: (args) => findCall(args) === undefined,
       isNotRetryable: (args) => {
-        const errorName = error(args);
+        const errorName = errorOf(args);
         if (nonRetryableErrors.includes(errorName) || (isRejection(errorName) && !onRejection))
           return true;
         return !includesError(on, errorName);
@@ -141,7 +141,7 @@ export function retryMachine(options: ResolvedRetryOptions, layer: Place) {
         const { calls, bucket } = args.context;
         if (budget === undefined) return false;
         const current = findCall(args);
-        const retryCount = calls.filter((one) => one !== current && !isFirst(one)).length;
+        const retryCount = calls.filter((call) => call !== current && !isFirstAttempt(call)).length;
         return !allowsRetry(budget, bucket, calls.length, retryCount);
       },
       isWaiting: (args) => findCall(args)?.waitsAfter !== undefined,
@@ -157,7 +157,7 @@ export function retryMachine(options: ResolvedRetryOptions, layer: Place) {
           calls: withCall(context.calls, call),
           bucket: afterCall(budget, context.bucket),
         });
-        if (totalTime !== undefined) enqueue.emit(start(families.total, name(call), {}));
+        if (totalTime !== undefined) enqueue.emit(start(families.total, timerKey(call), {}));
         enqueue.emit(layer.below(toCallMessage(downstreamCall(call))));
       }),
       /** Forwards the response to the caller, and removes the call. */
@@ -165,20 +165,20 @@ export function retryMachine(options: ResolvedRetryOptions, layer: Place) {
         const call = findCall({ context, event });
         if (call === undefined) return;
         enqueue.assign({ calls: without(context.calls, call) });
-        if (totalTime !== undefined) enqueue.emit(stop(families.total, name(call)));
+        if (totalTime !== undefined) enqueue.emit(stop(families.total, timerKey(call)));
         enqueue.emit(send(call.from, responseOf(call, event as ServiceResponse)));
       }),
       backOff: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event });
         if (call === undefined) return;
-        const waiting = { ...call, waitsAfter: error({ context, event }) };
+        const waiting = { ...call, waitsAfter: errorOf({ context, event }) };
         const { drawn } = call;
         enqueue.assign({
           calls: replaced(context.calls, call, waiting),
           bucket: afterRetry(budget, context.bucket),
         });
         const input = { n: call.attempts - 1, ...(drawn && { previous: drawn }) };
-        enqueue.emit(start(families.backoff, name(call), input));
+        enqueue.emit(start(families.backoff, timerKey(call), input));
       }),
       again: enqueueActions(({ context, event, enqueue }) => {
         const call = findCall({ context, event });
@@ -199,7 +199,7 @@ export function retryMachine(options: ResolvedRetryOptions, layer: Place) {
         const call = findCall({ context, event });
         if (call?.waitsAfter === undefined) return;
         enqueue.assign({ calls: without(context.calls, call) });
-        enqueue.emit(stop(families.backoff, name(call)));
+        enqueue.emit(stop(families.backoff, timerKey(call)));
         enqueue.emit(send(call.from, toFailedMessage(call, call.waitsAfter)));
       }),
       noFurther: assign({
@@ -218,8 +218,8 @@ export function retryMachine(options: ResolvedRetryOptions, layer: Place) {
         const call = findCall({ context, event });
         if (call === undefined) return;
         enqueue.assign({ calls: without(context.calls, call) });
-        if (totalTime !== undefined) enqueue.emit(stop(families.total, name(call)));
-        if (call.waitsAfter !== undefined) enqueue.emit(stop(families.backoff, name(call)));
+        if (totalTime !== undefined) enqueue.emit(stop(families.total, timerKey(call)));
+        if (call.waitsAfter !== undefined) enqueue.emit(stop(families.backoff, timerKey(call)));
       }),
       answerCancelled: emit(({ context, event }) => {
         const call = findCall({ context, event }) as Retried;

@@ -47,10 +47,10 @@ export function retry(options: RetryOptions = {}): Policy {
     parts(layer) {
       const { backoff, levels, totalTime } = resolved;
       const isChoice = usesChoice(backoff);
-      const waits = defineFamily({
+      const backoffFamily = defineFamily({
         machine: backoffMachine((n, level, previous) => {
-          const r = (level + 0.5) / levels;
-          return { ms: delayAt(backoff, n, r, previous), r };
+          const jitterFraction = (level + 0.5) / levels;
+          return { ms: delayAt(backoff, n, jitterFraction, previous), r: jitterFraction };
         }, isChoice),
         delays: {
           backoff: ({ context: { n, drawn } }) =>
@@ -63,7 +63,7 @@ export function retry(options: RetryOptions = {}): Policy {
       return {
         process: defineProcess({ machine: retryMachine(resolved, layer) }),
         families: {
-          [layer.family('backoff')]: waits,
+          [layer.family('backoff')]: backoffFamily,
           ...timerFamily(layer, 'total', totalTime),
         },
       };

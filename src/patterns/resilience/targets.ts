@@ -81,15 +81,15 @@ export function isPanic(targets: readonly Target[], threshold: number): boolean 
 /** Chooses the target of the next call. `last` is the target of the previous call. */
 export function chooseTarget(
   choice: Choice,
-  all: readonly Target[],
+  targets: readonly Target[],
   candidates: readonly Target[],
   last: string | null,
 ): string | undefined {
-  const isCandidate = (name: string) => candidates.some((one) => one.name === name);
+  const isCandidate = (name: string) => candidates.some((target) => target.name === name);
   if (choice === 'priority' || last === null) return candidates[0]?.name;
   if (choice === 'sticky' && isCandidate(last)) return last;
-  const from = all.findIndex(({ name }) => name === last);
-  const rotated = [...all.slice(from + 1), ...all.slice(0, from + 1)];
+  const lastIndex = targets.findIndex(({ name }) => name === last);
+  const rotated = [...targets.slice(lastIndex + 1), ...targets.slice(0, lastIndex + 1)];
   return rotated.find(({ name }) => isCandidate(name))?.name;
 }
 
@@ -107,11 +107,11 @@ export function isOutlier(
 ): boolean {
   const successRates = targets
     .filter(({ isEjected, recent }) => !isEjected && recent.length >= minimum)
-    .map((one) => ({
-      name: one.name,
-      share: one.recent.filter(({ failed }) => failed === 0).length / one.recent.length,
+    .map((target) => ({
+      name: target.name,
+      share: target.recent.filter(({ failed }) => failed === 0).length / target.recent.length,
     }));
-  const successRate = successRates.find((one) => one.name === name)?.share;
+  const successRate = successRates.find((target) => target.name === name)?.share;
   if (successRate === undefined || successRates.length < minTargets) return false;
   const mean = successRates.reduce((sum, { share }) => sum + share, 0) / successRates.length;
   const variance =

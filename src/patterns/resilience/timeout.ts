@@ -1,6 +1,6 @@
 /**
  * Timeout: a limit on the response time. `cooperate` cancels the call in the layers below and waits for their response.
- * `abandon` fails the call immediately, while the work continues, keeps its worker busy and has its effect.
+ * `abandon` fails the call immediately; work that has started continues, occupies its worker and still has its effect.
  */
 import { assign, emit, enqueueActions, setup } from 'xstate';
 import type { Distribution } from '../../model/data/distribution.ts';

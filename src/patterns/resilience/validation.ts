@@ -51,12 +51,12 @@ export function optionValidators(policy: string) {
     },
     oneOf(name: string, value: unknown, values: readonly string[]): void {
       if (!values.includes(value as string))
-        reject(name, value, values.map((one) => JSON.stringify(one)).join(' or '));
+        reject(name, value, values.map((choice) => JSON.stringify(choice)).join(' or '));
     },
     /** Requires a list of error names, or a predicate on errors. */
     errors(name: string, value: unknown): void {
       if (typeof value === 'function') return;
-      if (!(Array.isArray(value) && value.every((one) => typeof one === 'string')))
+      if (!(Array.isArray(value) && value.every((element) => typeof element === 'string')))
         reject(name, value, 'a list of errors, or a function from an error to true or false');
     },
     function(name: string, value: unknown): void {
@@ -64,7 +64,7 @@ export function optionValidators(policy: string) {
     },
     /** Requires a list of service names without duplicates. */
     services(name: string, value: unknown): void {
-      const isList = Array.isArray(value) && value.every((one) => typeof one === 'string');
+      const isList = Array.isArray(value) && value.every((element) => typeof element === 'string');
       if (!isList || new Set(value).size < value.length)
         reject(name, value, 'a list of services without duplicates');
     },

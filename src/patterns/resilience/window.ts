@@ -101,17 +101,17 @@ export function recordResult(
 ): readonly Slice[] {
   if (window.kind === 'consecutive') {
     if (!result.failed) return [];
-    const row = (slices[0]?.failed ?? 0) + 1;
-    return [{ total: row, failed: row, slow: 0 }];
+    const consecutiveFailures = (slices[0]?.failed ?? 0) + 1;
+    return [{ total: consecutiveFailures, failed: consecutiveFailures, slow: 0 }];
   }
   if (window.kind === 'count') return [...slices, toSlice(result)].slice(-window.size);
-  const { ms, slices: count = 10 } = window;
-  const length = ms / count;
-  const fromMs = Math.floor(nowMs / length) * length;
-  const left = slices.filter((slice) => nowMs - (slice.fromMs ?? 0) < ms);
-  const last = left.at(-1);
-  if (last?.fromMs !== fromMs) return [...left, { fromMs, ...toSlice(result) }];
-  return [...left.slice(0, -1), { fromMs, ...sumSlices([last, toSlice(result)]) }];
+  const { ms, slices: sliceCount = 10 } = window;
+  const sliceMs = ms / sliceCount;
+  const fromMs = Math.floor(nowMs / sliceMs) * sliceMs;
+  const unexpired = slices.filter((slice) => nowMs - (slice.fromMs ?? 0) < ms);
+  const last = unexpired.at(-1);
+  if (last?.fromMs !== fromMs) return [...unexpired, { fromMs, ...toSlice(result) }];
+  return [...unexpired.slice(0, -1), { fromMs, ...sumSlices([last, toSlice(result)]) }];
 }
 
 function sumSlices(slices: readonly Slice[]): Slice {

@@ -1,6 +1,6 @@
 /**
  * Lists of open calls, in order of arrival. A list can be long, because a call without a response stays in it. Lookups
- * (by key, by place, or for a free place) use an index that is stored separately from the list. An updated list takes
+ * (by key, by slot, or for a free slot) use an index that is stored separately from the list. An updated list takes
  * over the previous list's index, so a response costs the same however many calls are open. The lists are plain data,
  * and a missing index is rebuilt.
  */
@@ -47,8 +47,8 @@ class CallIndex<T extends ListedCall> {
   }
 
   remove(call: T): void {
-    const others = this.withKey(call.key).filter((one) => one !== call);
-    if (others.length > 0) this.#byKey.set(call.key, others);
+    const remaining = this.withKey(call.key).filter((candidate) => candidate !== call);
+    if (remaining.length > 0) this.#byKey.set(call.key, remaining);
     else this.#byKey.delete(call.key);
     if (call.place === undefined) return;
     const slot = Number(call.place);
@@ -62,15 +62,17 @@ class CallIndex<T extends ListedCall> {
       this.add(replacement);
       return;
     }
-    const same = this.withKey(call.key).map((one) => (one === call ? replacement : one));
-    this.#byKey.set(call.key, same);
+    const updated = this.withKey(call.key).map((candidate) =>
+      candidate === call ? replacement : candidate,
+    );
+    this.#byKey.set(call.key, updated);
     if (replacement.place !== undefined) this.#bySlot.set(Number(replacement.place), replacement);
   }
 }
 
-/** The first position in an ascending list whose value is not less than this one. */
-export function lowerBound<T extends number | string>(sorted: readonly T[], one: T): number {
-  return partitionPoint(sorted, (other) => other < one);
+/** The first position in an ascending list whose element is not less than `value`. */
+export function lowerBound<T extends number | string>(sorted: readonly T[], value: T): number {
+  return partitionPoint(sorted, (element) => element < value);
 }
 
 /** Scanning a list up to this length is cheaper than maintaining its index. */
@@ -120,7 +122,7 @@ export function callAt<T extends ListedCall>(
 /** The lowest free slot, counted from 1, so that slots are reused. */
 export function nextFreeSlot(calls: readonly ListedCall[]): number {
   if (calls.length > maxScanned) return indexOf(calls).lowestFree;
-  // Bit n is set if place n is taken. One of the first `maxScanned + 1` places is free.
+  // Bit n is set if slot n is taken. At least one of the first `maxScanned + 1` slots is free.
   let usedMask = 1;
   for (const { place } of calls) if (Number(place) <= maxScanned) usedMask |= 1 << Number(place);
   return 31 - Math.clz32(~usedMask & (usedMask + 1));
@@ -144,12 +146,12 @@ export function withoutCall<T extends ListedCall>(
 /** The list with one of its calls replaced. */
 export function withCallReplaced<T extends ListedCall>(
   calls: readonly T[],
-  one: T | undefined,
+  call: T | undefined,
   replacement: T,
 ): readonly T[] {
-  const position = one === undefined ? -1 : calls.indexOf(one);
-  if (one === undefined || position < 0) return calls;
+  const position = call === undefined ? -1 : calls.indexOf(call);
+  if (call === undefined || position < 0) return calls;
   return transferIndex(calls, calls.with(position, replacement), (index) =>
-    index.replace(one, replacement),
+    index.replace(call, replacement),
   );
 }

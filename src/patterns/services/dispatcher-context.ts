@@ -1,7 +1,7 @@
 /** The context and events of a service's dispatcher, and lookups in its lists of calls. */
 import type { Effect, Finished, Received } from '../../model/machine/effects.ts';
 import { callAt, callsOfKey, type ListedCall } from './call-lists.ts';
-import { type Held, isSame } from './held.ts';
+import { type Held, isSameCaller } from './held.ts';
 import type { Call, EffectRecord, ServiceMessage } from './messages.ts';
 import { rowOf, type Table } from './table.ts';
 
@@ -50,9 +50,12 @@ export function hasCallWithKey(calls: readonly ListedCall[], event: unknown): bo
 }
 
 /** How many waiting requests are exact duplicates of the event. */
-export function queuedCopies({ waiting }: DispatcherContext, event: DispatcherEvent): number {
+export function queuedDuplicateCount(
+  { waiting }: DispatcherContext,
+  event: DispatcherEvent,
+): number {
   if (event.type !== 'call') return 0;
-  return waiting.filter((held) => held.key === event.key && isSame(held, event)).length;
+  return waiting.filter((held) => held.key === event.key && isSameCaller(held, event)).length;
 }
 
 /** The number of the attempt that is in service for this key, from 1. */

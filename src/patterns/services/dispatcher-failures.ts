@@ -25,24 +25,24 @@ export function failureHelpers(options: ResolvedOptions) {
   const senderOf = (call: Received<Call>): Caller => {
     return { from: call.from, ...attemptOf(call), ...(isFinal(call) && { final: true }) };
   };
-  /** Fails the call for these senders. A final failure is durable before it is reported. */
+  /** Fails the call for these senders. A final failure is written to the log before it is reported. */
   const fail = (
     { context, enqueue }: FailArgs,
     key: string,
     senders: readonly Caller[],
     error: Failure | string,
   ): void => {
-    const responses = senders.map((one) => send(one.from, failed({ key, ...one }, error)));
+    const responses = senders.map((sender) => send(sender.from, failed({ key, ...sender }, error)));
     const records = senders
       .filter(({ final }) => final)
-      .map((one) => ({ failed: attemptKey(key, one), error }));
+      .map((sender) => ({ failed: attemptKey(key, sender), error }));
     if (records.length === 0) {
       for (const response of responses) enqueue.emit(response);
       return;
     }
     const { failures = emptyTable } = context;
     enqueue.assign({
-      failures: records.reduce((all, one) => withRow(all, one.failed, error), failures),
+      failures: records.reduce((table, record) => withRow(table, record.failed, error), failures),
     });
     enqueue.emit(start('failures', 'log', { records, responses } satisfies FailureJob));
   };

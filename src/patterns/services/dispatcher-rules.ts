@@ -28,7 +28,7 @@ import {
   type Caller,
   callersOf,
   type Held,
-  isSame,
+  isSameCaller,
   leastImportantCall,
   nextCallToServe,
 } from './held.ts';
@@ -69,8 +69,8 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
       isKnown: ({ context, event }) =>
         effects === 'once' && hasRow(context.answers, (event as Call).key),
       /**
-       * Whether the failure log must be read first. It may hold failures from before a crash, so it is read until the
-       * dispatcher has a failure in memory.
+       * Whether the failure log must be read before the call is handled. The log may hold failures from before a crash,
+       * so it is read for each call marked as final until the dispatcher has a failure in memory.
        */
       needsFailures: ({ context, event }) =>
         context.failures === undefined && isFinal(event as Received<Call>) && !('isRead' in event),
@@ -122,21 +122,26 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
         for (const response of responses) enqueue.emit(response);
         if (request === undefined) return;
         if (records.length > 0)
-          enqueue.assign({ failures: tableOf(records.map((one) => [one.failed, one.error])) });
+          enqueue.assign({
+            failures: tableOf(records.map((record) => [record.failed, record.error])),
+          });
         enqueue.raise({ ...request, isRead: true } as Received<Call>);
       }),
       failAgain: emit(({ context, event }) => {
         const call = event as Received<Call>;
         return send(call.from, failed(call, earlierError(context, call) as string));
       }),
-      /** A retry of a running call shares its response. Exact duplicates are ignored. */
+      /**
+       * Attaches a retry to the call in progress with the same key, so that both get its response. Exact duplicates are
+       * ignored.
+       */
       join: assign(({ context, event }) => {
         const { key } = event as Received<Call>;
-        const other = senderOf(event as Received<Call>);
+        const sender = senderOf(event as Received<Call>);
         const withSender = (held: Held): Held =>
-          held.key !== key || callersOf(held).some((one) => isSame(one, other))
+          held.key !== key || callersOf(held).some((caller) => isSameCaller(caller, sender))
             ? held
-            : { ...held, others: [...(held.others ?? []), other] };
+            : { ...held, others: [...(held.others ?? []), sender] };
         return {
           waiting: context.waiting.map(withSender),
           working: context.working.map(withSender),
@@ -245,14 +250,16 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
       forget: enqueueActions(({ context, event, enqueue }) => {
         const { key, from, attempt, answered } = event as Received<Cancel>;
         const canceller: Caller = { from, ...attemptOf({ attempt }) };
-        const held = callsOfKey(context.waiting, key).find((one) =>
-          callersOf(one).some((other) => isSame(other, canceller)),
+        const held = callsOfKey(context.waiting, key).find((call) =>
+          callersOf(call).some((caller) => isSameCaller(caller, canceller)),
         );
         if (held === undefined) return;
-        const left = callersOf(held).filter((one) => !isSame(one, canceller));
-        const cancelled = callersOf(held).filter((one) => isSame(one, canceller));
+        const remainingCallers = callersOf(held).filter(
+          (caller) => !isSameCaller(caller, canceller),
+        );
+        const cancelled = callersOf(held).filter((caller) => isSameCaller(caller, canceller));
         if (answered === true) fail({ context, enqueue }, key, cancelled, 'cancelled');
-        const [first, ...others] = left;
+        const [first, ...others] = remainingCallers;
         if (first !== undefined) {
           // Keep the call in the queue, because other callers are still waiting for it.
           const { key, input, place } = held;

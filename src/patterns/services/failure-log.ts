@@ -1,8 +1,8 @@
 /**
  * The failures that an idempotent service has reported as final. A request can arrive again after it has failed,
- * because the network duplicates it or its sender repeats it. If the service executed that copy, the caller would have
- * compensated for an effect that then happens. The failures have a log of their own, so that the dispatcher's records
- * are exactly its effects.
+ * because the network duplicates it or its sender repeats it. If the service executed the duplicate, its effect would
+ * happen after the caller had already compensated. Failures have a separate log, so that the dispatcher's log contains
+ * only effects.
  */
 import { enqueueActions, setup } from 'xstate';
 import { type Effect, type Received, type Send, write } from '../../model/machine/effects.ts';
@@ -42,7 +42,8 @@ const machine = setup({
   },
   actions: {
     append: enqueueActions(({ context: { request, records }, enqueue }) => {
-      if (request === undefined) for (const one of records) enqueue.emit(write(one, 'forced'));
+      if (request === undefined)
+        for (const record of records) enqueue.emit(write(record, 'forced'));
     }),
   },
 }).createMachine({

@@ -26,8 +26,8 @@ export function callersOf({ from, attempt, final, others = [] }: Held): readonly
   return [{ from, ...attemptOf({ attempt }), ...(final && { final }) }, ...others];
 }
 
-export function isSame(one: Caller, other: Caller): boolean {
-  return one.from === other.from && one.attempt === other.attempt;
+export function isSameCaller(a: Caller, b: Caller): boolean {
+  return a.from === b.from && a.attempt === b.attempt;
 }
 
 /** Computes a call's priority from its input. Default: all calls have the same priority. */
@@ -36,7 +36,7 @@ export type Priority = ((input: unknown) => number) | undefined;
 /** The waiting call with the lowest priority; among equals, the last to arrive. */
 export function leastImportantCall(waiting: readonly Held[], priority: Priority): Held {
   const priorityOf = ({ input }: Held): number => priority?.(input) ?? 0;
-  return waiting.reduce((lowest, one) => (priorityOf(one) <= priorityOf(lowest) ? one : lowest));
+  return waiting.reduce((lowest, call) => (priorityOf(call) <= priorityOf(lowest) ? call : lowest));
 }
 
 /** The next call to serve: the one with the highest priority; among equals, the first or the last to arrive. */
@@ -47,6 +47,6 @@ export function nextCallToServe(
 ): Held | undefined {
   if (priority === undefined) return discipline === 'fifo' ? waiting[0] : waiting.at(-1);
   const maxPriority = Math.max(...waiting.map(({ input }) => priority(input)));
-  const first = waiting.filter(({ input }) => priority(input) === maxPriority);
-  return discipline === 'fifo' ? first[0] : first.at(-1);
+  const mostImportant = waiting.filter(({ input }) => priority(input) === maxPriority);
+  return discipline === 'fifo' ? mostImportant[0] : mostImportant.at(-1);
 }

@@ -9,7 +9,7 @@ export interface Call {
   readonly service: string;
   readonly key: string;
   readonly input?: unknown;
-  /** The attempt of the call, where there can be several. The response repeats it. */
+  /** The attempt id, if the call can have several attempts. The response echoes it. */
   readonly attempt?: string;
   /**
    * The caller takes a failure of this attempt as final, so a service with `effects: 'once'` must never execute it

@@ -26,8 +26,8 @@ export interface ServiceOptions {
   /** A call that has waited for this time fails. Default: calls wait without a limit. */
   readonly waitsAtMost?: Distribution;
   /**
-   * The importance of a call by its input. The most important waiting call is served first; if the queue is
-   * full, a call takes the place of a less important one. Default: all calls are equal.
+   * Computes a call's priority from its input. The waiting call with the highest priority is served first; if the queue
+   * is full, a new call displaces one with a lower priority. Default: all calls have the same priority.
    */
   readonly priority?: (input: unknown) => number;
   /**
@@ -109,9 +109,9 @@ export function resolveOptions(id: string, options: ServiceOptions): ResolvedOpt
     reject('effects', effects, '"none", "every" or "once"');
   if (script !== undefined && script.length === 0)
     reject('script', script, 'a list of at least one of "reply", "fail", "silent"');
-  for (const one of script ?? [])
-    if (one !== 'reply' && one !== 'fail' && one !== 'silent')
-      reject('script', one, '"reply", "fail" or "silent"');
+  for (const outcome of script ?? [])
+    if (outcome !== 'reply' && outcome !== 'fail' && outcome !== 'silent')
+      reject('script', outcome, '"reply", "fail" or "silent"');
   if (typeof time !== 'function') validateDistribution(time, `service ${id}: time`);
   if (resolved.waitsAtMost !== undefined)
     validateDistribution(resolved.waitsAtMost, `service ${id}: waitsAtMost`);

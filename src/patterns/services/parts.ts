@@ -30,7 +30,7 @@ export const workMachine = setup({
   output: ({ context }) => context.outcome,
 });
 
-/** The timer of a waiting call, which fails when it expires. */
+/** The queue timeout of a waiting call. The call fails when the timer expires. */
 export const waitMachine = setup({ delays: { patience: 0 } }).createMachine({
   id: 'service-wait',
   initial: 'waiting',

@@ -9,7 +9,8 @@ import type { Held } from './held.ts';
 import { emptyTable, hasRow, type Table, withoutRow, withRow } from './table.ts';
 
 /**
- * The observer's state: the callers that wait for a response, the keys with an effect, and the keys with more than one.
+ * The observer's state: the calls that await a response, the keys that have had an effect, and the keys that have had
+ * more than one.
  */
 export interface Observed {
   readonly open: Table<true>;
@@ -89,12 +90,12 @@ export const properties = [
       const waitingBefore = keysOf(earlier.waiting);
       const waiting = keysOf(later.waiting);
       const dequeuedCount =
-        waitingBefore.length - waitingBefore.filter((one) => waiting.includes(one)).length;
-      const left =
+        waitingBefore.length - waitingBefore.filter((key) => waiting.includes(key)).length;
+      const remaining =
         before.parameters.discipline === 'fifo'
           ? waitingBefore.slice(dequeuedCount)
           : waitingBefore.slice(0, waitingBefore.length - dequeuedCount);
-      return left.every((one, index) => waiting[index] === one);
+      return remaining.every((key, index) => waiting[index] === key);
     }),
     { description: 'Waiting calls are served in FIFO order, or LIFO if so configured.' },
   ),

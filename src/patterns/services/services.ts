@@ -10,7 +10,7 @@ import {
   type Process,
 } from '../../model/machine/process.ts';
 import { dispatcherMachine } from './dispatcher.ts';
-import { queuedCopies } from './dispatcher-context.ts';
+import { queuedDuplicateCount } from './dispatcher-context.ts';
 import { failureLog } from './failure-log.ts';
 import type { Call, Cancel, EffectRecord } from './messages.ts';
 import {
@@ -35,7 +35,7 @@ export function defineService(id: NodeId, options: ServiceOptions = {}): Node {
     machine: dispatcherMachine(id, resolved),
     input: { records: [] },
     recover: (records: readonly EffectRecord[]) => ({ records }),
-    ...(resolved.queue === null && { queuedCopies }),
+    ...(resolved.queue === null && { queuedCopies: queuedDuplicateCount }),
   });
   const { breakdowns } = resolved;
   const health = breakdowns && {

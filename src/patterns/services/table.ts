@@ -67,45 +67,50 @@ function updateTrie<T>(
 ): Table<T> {
   if (isBranch(rows)) {
     const digit = digitOf(hash, depth);
-    const part = rows[digit] as Table<T>;
-    const next = updateTrie(part, key, row, hash, depth + 1);
-    const parts = withElement(rows, digit, next);
-    const left = size + next.size - part.size;
+    const subtable = rows[digit] as Table<T>;
+    const next = updateTrie(subtable, key, row, hash, depth + 1);
+    const subtables = withElement(rows, digit, next);
+    const newSize = size + next.size - subtable.size;
     // Subtables are merged once few rows are left, so that the structure depends only on the current rows.
-    return left > maxRows ? { size: left, rows: parts } : { size: left, rows: mergeLeaves(parts) };
+    return newSize > maxRows
+      ? { size: newSize, rows: subtables }
+      : { size: newSize, rows: mergeLeaves(subtables) };
   }
   // An object without a prototype is stored as a hash table. An ordinary one would need new hidden classes for each set
   // of keys.
-  const all: Record<string, T> = Object.create(null);
-  let left = 0;
-  for (const other of Object.keys(rows))
-    if (other !== key) {
-      all[other] = rows[other] as T;
-      left++;
+  const leaf: Record<string, T> = Object.create(null);
+  let rowCount = 0;
+  for (const existingKey of Object.keys(rows))
+    if (existingKey !== key) {
+      leaf[existingKey] = rows[existingKey] as T;
+      rowCount++;
     }
-  if (row.length === 0) return { size: left, rows: all };
-  all[key] = row[0] as T;
-  if (left < maxRows || depth === hashDigits) return { size: left + 1, rows: all };
-  return { size: left + 1, rows: splitLeaf(all, depth) };
+  if (row.length === 0) return { size: rowCount, rows: leaf };
+  leaf[key] = row[0] as T;
+  if (rowCount < maxRows || depth === hashDigits) return { size: rowCount + 1, rows: leaf };
+  return { size: rowCount + 1, rows: splitLeaf(leaf, depth) };
 }
 
 function splitLeaf<T>(rows: Readonly<Record<string, T>>, depth: number): readonly Table<T>[] {
-  let parts: readonly Table<T>[] = Array.from({ length: branchingFactor }, () => emptyTable);
+  let subtables: readonly Table<T>[] = Array.from({ length: branchingFactor }, () => emptyTable);
   for (const [key, row] of Object.entries(rows)) {
     const hash = hashOf(key);
     const digit = digitOf(hash, depth);
-    parts = parts.with(digit, updateTrie(parts[digit] as Table<T>, key, [row], hash, depth + 1));
+    subtables = subtables.with(
+      digit,
+      updateTrie(subtables[digit] as Table<T>, key, [row], hash, depth + 1),
+    );
   }
-  return parts;
+  return subtables;
 }
 
-function mergeLeaves<T>(parts: readonly Table<T>[]): Readonly<Record<string, T>> {
-  return Object.fromEntries(parts.flatMap((part) => entriesOf(part)));
+function mergeLeaves<T>(subtables: readonly Table<T>[]): Readonly<Record<string, T>> {
+  return Object.fromEntries(subtables.flatMap((subtable) => entriesOf(subtable)));
 }
 
 /** All rows, in no particular order. */
 export function entriesOf<T>({ rows }: Table<T>): readonly (readonly [string, T])[] {
-  return isBranch(rows) ? rows.flatMap((part) => entriesOf(part)) : Object.entries(rows);
+  return isBranch(rows) ? rows.flatMap((subtable) => entriesOf(subtable)) : Object.entries(rows);
 }
 
 /** A table of these rows. If a key appears twice, the last row counts. */

@@ -112,9 +112,9 @@ export const fischer = defineSystem({
   properties: ({ invariant, alwaysPossible }) => [
     invariant(
       'mutual exclusion',
-      ({ all }) => all.filter((one) => one.in('critical')).length <= 1,
+      ({ all }) => all.filter((member) => member.in('critical')).length <= 1,
       { description: 'At most one thread is in its critical section.' },
     ),
-    alwaysPossible('a thread can enter', ({ all }) => all.some((one) => one.in('critical'))),
+    alwaysPossible('a thread can enter', ({ all }) => all.some((member) => member.in('critical'))),
   ],
 });

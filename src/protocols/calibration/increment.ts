@@ -34,8 +34,8 @@ export const increment = defineTransitionSystem({
   ],
   *next({ shared, threads }, { symmetric }) {
     // A thread is fully described by its pair (t, pc), so a sorted list of pairs is a canonical form.
-    const normalize = (all: readonly Thread[]): readonly Thread[] =>
-      symmetric ? all.toSorted((a, b) => a.t - b.t || a.pc - b.pc) : all;
+    const normalize = (unsorted: readonly Thread[]): readonly Thread[] =>
+      symmetric ? unsorted.toSorted((a, b) => a.t - b.t || a.pc - b.pc) : unsorted;
     for (const [i, { t, pc }] of threads.entries()) {
       const withThread = (thread: Thread): readonly Thread[] => normalize(threads.with(i, thread));
       if (pc === 1)

@@ -62,7 +62,7 @@ function quorums(acceptors: number): readonly (readonly number[])[] {
  * The number of witnesses for proposing `value` in phase 2a, as TLC counts them. A quorum that reports no vote is one
  * witness for any value. Otherwise each of its reports of the highest vote is a witness for that vote's value.
  */
-function proposalOptions(
+function countWitnesses(
   promises: readonly (Vote | null)[],
   value: number,
   majorities: readonly (readonly number[])[],
@@ -88,7 +88,7 @@ function* leaderSteps(state: State, { acceptors, values, witnesses }: Values) {
       yield { label: `1a(${b})`, state: { ...state, prepares: state.prepares.with(b, true) } };
     if (state.proposals[b] !== noValue) continue;
     for (const v of range(values)) {
-      const witnessCount = proposalOptions(state.promises[b] ?? [], v, majorities);
+      const witnessCount = countWitnesses(state.promises[b] ?? [], v, majorities);
       for (
         let witness = 0;
         witness < (witnesses ? witnessCount : Math.min(witnessCount, 1));

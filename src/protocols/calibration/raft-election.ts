@@ -148,10 +148,10 @@ export const raftElection = defineSystem({
     initial: noLeaders,
     on: ({ byTerm, ledTwice }, { process, data }) => {
       const { term } = data as { readonly term: number };
-      const before = byTerm[term];
+      const previousLeader = byTerm[term];
       return {
         byTerm: { ...byTerm, [term]: process },
-        ledTwice: ledTwice || (before !== undefined && before !== process),
+        ledTwice: ledTwice || (previousLeader !== undefined && previousLeader !== process),
       };
     },
   },

@@ -19,7 +19,7 @@ export interface RegisterSystemOptions {
   readonly description: string;
   readonly servers: Parameter<number>;
   readonly server: (identity: RegisterServer) => Process;
-  /** Reachability properties, which show that the model is not vacuous. */
+  /** A reachability property, which shows that the model is not vacuous. */
   readonly reaches: {
     readonly name: string;
     readonly holds: (clients: readonly ProcessView[]) => boolean;

@@ -62,28 +62,30 @@ function* rmSteps(state: State): Generator<Successor<State>> {
 
 function* managerSteps(state: State): Generator<Successor<State>> {
   const { rms, tm, tmStep, backupStep } = state;
-  const times = function* (witnessCount: number, label: string, changed: Partial<State>) {
+  const stepPerWitness = function* (witnessCount: number, label: string, changed: Partial<State>) {
     for (let witness = 0; witness < witnessCount; witness++)
       yield { label, state: { ...state, ...changed } };
   };
   if (tmStep === 'start') {
-    yield* times(commitWitnesses(rms), 'tmChooseCommit', { tmStep: 'decideCommit' });
-    yield* times(abortWitnesses(rms), 'tmChooseAbort', { tmStep: 'decideAbort' });
+    yield* stepPerWitness(commitWitnesses(rms), 'tmChooseCommit', { tmStep: 'decideCommit' });
+    yield* stepPerWitness(abortWitnesses(rms), 'tmChooseAbort', { tmStep: 'decideAbort' });
   }
   if (tmStep === 'decideCommit')
-    yield* times(1, 'tmWriteCommit', { tm: 'commit', tmStep: 'failAfterCommit' });
+    yield* stepPerWitness(1, 'tmWriteCommit', { tm: 'commit', tmStep: 'failAfterCommit' });
   if (tmStep === 'decideAbort')
-    yield* times(1, 'tmWriteAbort', { tm: 'abort', tmStep: 'failAfterAbort' });
+    yield* stepPerWitness(1, 'tmWriteAbort', { tm: 'abort', tmStep: 'failAfterAbort' });
   if (tmStep === 'failAfterCommit' || tmStep === 'failAfterAbort')
-    yield* times(1, 'tmFail', { tm: 'hidden', tmStep: 'done' });
+    yield* stepPerWitness(1, 'tmFail', { tm: 'hidden', tmStep: 'done' });
   if (backupStep === 'start' && tm === 'hidden') {
-    yield* times(commitWitnesses(rms), 'backupChooseCommit', { backupStep: 'decideCommit' });
-    yield* times(abortWitnesses(rms), 'backupChooseAbort', { backupStep: 'decideAbort' });
+    yield* stepPerWitness(commitWitnesses(rms), 'backupChooseCommit', {
+      backupStep: 'decideCommit',
+    });
+    yield* stepPerWitness(abortWitnesses(rms), 'backupChooseAbort', { backupStep: 'decideAbort' });
   }
   if (backupStep === 'decideCommit')
-    yield* times(1, 'backupWriteCommit', { tm: 'commit', backupStep: 'done' });
+    yield* stepPerWitness(1, 'backupWriteCommit', { tm: 'commit', backupStep: 'done' });
   if (backupStep === 'decideAbort')
-    yield* times(1, 'backupWriteAbort', { tm: 'abort', backupStep: 'done' });
+    yield* stepPerWitness(1, 'backupWriteAbort', { tm: 'abort', backupStep: 'done' });
   if (rms.every(({ done }) => done) && tmStep === 'done' && backupStep === 'done')
     yield { label: 'terminated', state };
 }

@@ -31,8 +31,8 @@ export const observer: Observer<Observed> = {
       const { decision } = data as { readonly decision: Decision };
       const before = observed.decided[process];
       if (before === decision || before === 'reversed') return observed;
-      const now = before === undefined ? decision : 'reversed';
-      return { ...observed, decided: mergeFields(observed.decided, { [process]: now }) };
+      const recorded = before === undefined ? decision : 'reversed';
+      return { ...observed, decided: mergeFields(observed.decided, { [process]: recorded }) };
     }
     if (name === 'voted') {
       const { yes, reads } = data as { readonly yes: boolean; readonly reads?: boolean };
@@ -143,11 +143,17 @@ export const isWaiting = (process: ProcessView): process is LiveProcess =>
 /** No process waits for a decision. */
 export const nobodyWaits = ({ all }: CommitView): boolean => !all.some(isWaiting);
 
-/** Whether a decision repairs a failure: a restart, or a healed partition. A non-blocking protocol needs neither. */
+/**
+ * Whether a scheduler decision repairs a failure: a restart, or a healed partition. A non-blocking protocol needs
+ * neither.
+ */
 export const isRepair = ({ type }: { readonly type: string }): boolean =>
   type === 'restart' || type === 'mend';
 
-/** Non-blocking: a decision needs no failed process to recover. Two-phase commit violates this. */
+/**
+ * Non-blocking: live participants can decide without waiting for a failed process to recover. Two-phase commit violates
+ * this.
+ */
 export const nonBlocking = alwaysPossible<CommitView>(
   'non-blocking',
   (view) => participants(view).every((process) => !process.up || hasDecided(process)),
@@ -163,8 +169,8 @@ export function reaches(view: CommitView, a: Address, b: Address): boolean {
 }
 
 export function hasRecord(records: readonly unknown[], name: string): boolean {
-  for (const one of records)
-    if ((one as { readonly record?: unknown }).record === name) return true;
+  for (const entry of records)
+    if ((entry as { readonly record?: unknown }).record === name) return true;
   return false;
 }
 
@@ -181,10 +187,12 @@ export const durabilityOf = (presumed: Decision | 'nothing') =>
         const { durable } = view.records(address);
         const has = (name: string): boolean => hasRecord(durable, name);
         // Without a `prepared` record, recovery aborts, so an abort needs no record.
-        const aborts = !has('commit') && (has('abort') || !has('prepared') || presumed === 'abort');
-        const commits =
+        const recoversAbort =
+          !has('commit') && (has('abort') || !has('prepared') || presumed === 'abort');
+        const recoversCommit =
           has('commit') || (presumed === 'commit' && !has('abort') && !has('initiation'));
-        if (decided[address] === 'commit' ? !commits : !aborts) return isReadOnlyTransaction(view);
+        if (decided[address] === 'commit' ? !recoversCommit : !recoversAbort)
+          return isReadOnlyTransaction(view);
       }
       return true;
     },

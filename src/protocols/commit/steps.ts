@@ -20,14 +20,20 @@ type DecisionRecord = { readonly record: 'commit' } | { readonly record: 'abort'
 
 /** The actions with which a site forces its decision to the log, emits it as a mark, and responds to inquiries. */
 function decisionActions<TContext extends MachineContext, TEvent extends AnyEvent>() {
-  const step = emit<TContext, TEvent, undefined, TEvent, Effect<DecisionMessage, DecisionRecord>>;
+  const emitEffect = emit<
+    TContext,
+    TEvent,
+    undefined,
+    TEvent,
+    Effect<DecisionMessage, DecisionRecord>
+  >;
   return {
-    forceCommit: step(write({ record: 'commit' }, 'forced')),
-    forceAbort: step(write({ record: 'abort' }, 'forced')),
-    markCommit: step(mark('decided', { decision: 'commit' })),
-    markAbort: step(mark('decided', { decision: 'abort' })),
-    tellCommit: step(({ event }) => send(senderOf(event), { type: 'COMMIT' })),
-    tellAbort: step(({ event }) => send(senderOf(event), { type: 'ABORT' })),
+    forceCommit: emitEffect(write({ record: 'commit' }, 'forced')),
+    forceAbort: emitEffect(write({ record: 'abort' }, 'forced')),
+    markCommit: emitEffect(mark('decided', { decision: 'commit' })),
+    markAbort: emitEffect(mark('decided', { decision: 'abort' })),
+    tellCommit: emitEffect(({ event }) => send(senderOf(event), { type: 'COMMIT' })),
+    tellAbort: emitEffect(({ event }) => send(senderOf(event), { type: 'ABORT' })),
   };
 }
 
@@ -38,17 +44,17 @@ export function participantActions<
   TContext extends MachineContext & { readonly coordinator: Address },
   TEvent extends AnyEvent,
 >() {
-  const step = emit<TContext, TEvent, undefined, TEvent, Effect<Vote, PreparedRecord>>;
+  const emitEffect = emit<TContext, TEvent, undefined, TEvent, Effect<Vote, PreparedRecord>>;
   return {
     ...decisionActions<TContext, TEvent>(),
     /** Persisted before the vote is sent, so that the promise survives a crash. */
-    forcePrepared: step(write({ record: 'prepared' }, 'forced')),
-    markVotedYes: step(mark('voted', { yes: true })),
-    markVotedNo: step(mark('voted', { yes: false })),
-    markUncertain: step(mark('uncertain')),
-    markCertain: step(mark('certain')),
-    voteYes: step(({ context }) => send(context.coordinator, { type: 'VOTE', yes: true })),
-    voteNo: step(({ context }) => send(context.coordinator, { type: 'VOTE', yes: false })),
+    forcePrepared: emitEffect(write({ record: 'prepared' }, 'forced')),
+    markVotedYes: emitEffect(mark('voted', { yes: true })),
+    markVotedNo: emitEffect(mark('voted', { yes: false })),
+    markUncertain: emitEffect(mark('uncertain')),
+    markCertain: emitEffect(mark('certain')),
+    voteYes: emitEffect(({ context }) => send(context.coordinator, { type: 'VOTE', yes: true })),
+    voteNo: emitEffect(({ context }) => send(context.coordinator, { type: 'VOTE', yes: false })),
   };
 }
 
@@ -56,7 +62,7 @@ export function coordinatorActions<
   TContext extends MachineContext & VoteCount,
   TEvent extends AnyEvent,
 >() {
-  const step = emit<
+  const emitEffect = emit<
     TContext,
     TEvent,
     undefined,
@@ -65,14 +71,14 @@ export function coordinatorActions<
   >;
   return {
     ...decisionActions<TContext, TEvent>(),
-    requestVotes: step(({ context }) => send(context.participants, { type: 'PREPARE' })),
-    returnCommit: step(mark('returned', { decision: 'commit' })),
-    returnAbort: step(mark('returned', { decision: 'abort' })),
-    sendCommit: step(({ context }) => send(context.participants, { type: 'COMMIT' })),
+    requestVotes: emitEffect(({ context }) => send(context.participants, { type: 'PREPARE' })),
+    returnCommit: emitEffect(mark('returned', { decision: 'commit' })),
+    returnAbort: emitEffect(mark('returned', { decision: 'abort' })),
+    sendCommit: emitEffect(({ context }) => send(context.participants, { type: 'COMMIT' })),
     /** Sends ABORT to all participants except those that voted no, which have already aborted. */
-    sendAbort: step(({ context }) =>
+    sendAbort: emitEffect(({ context }) =>
       send(
-        context.participants.filter((one) => !context.no.includes(one)),
+        context.participants.filter((participant) => !context.no.includes(participant)),
         { type: 'ABORT' },
       ),
     ),

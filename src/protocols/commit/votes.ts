@@ -38,14 +38,14 @@ export interface VoteCount {
 
 /** The participants whose vote is missing. */
 export const missingVoters = ({ participants, yes, no }: VoteCount): readonly Address[] =>
-  participants.filter((one) => !yes.includes(one) && !no.includes(one));
+  participants.filter((participant) => !yes.includes(participant) && !no.includes(participant));
 
 /** Adds a member to a set that is stored as a list in `order`, so that equal sets are equal lists. */
 export const withMember = (
   members: readonly Address[],
   member: Address,
   order: readonly Address[],
-): readonly Address[] => order.filter((one) => one === member || members.includes(one));
+): readonly Address[] => order.filter((address) => address === member || members.includes(address));
 
 /** The sender of a message; empty for an event that is not a message. */
 export function senderOf(event: { readonly type: string; readonly from?: Address }): Address {

@@ -34,7 +34,8 @@ export function withMember<T extends string | number>(
 }
 
 /**
- * The observer for consensus marks. A protocol that observes more calls {@link observeConsensus} from its own observer.
+ * The observer for consensus marks. A protocol that observes additional marks should call {@link observeConsensus} from
+ * its own observer.
  */
 export const consensusObserver: Observer<ObservedConsensus> = {
   initial: initialObserved,
@@ -54,8 +55,8 @@ export function observeConsensus<O extends ObservedConsensus>(
   }
   const before = observed.decided[process];
   if (before === value || before === changedDecision) return observed;
-  const now = before === undefined ? value : changedDecision;
-  return { ...observed, decided: { ...observed.decided, [process]: now } };
+  const recorded = before === undefined ? value : changedDecision;
+  return { ...observed, decided: { ...observed.decided, [process]: recorded } };
 }
 
 /** The part of the view that these properties read, in any system whose observer keeps {@link ObservedConsensus}. */

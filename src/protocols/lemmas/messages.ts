@@ -6,14 +6,19 @@ import type { View } from '../../model/system/view.ts';
 
 type FlightView = Pick<View, 'inFlight'>;
 
-/** The envelopes of `all` that `others` lacks, counting copies. */
-function difference(all: readonly Envelope[], others: readonly Envelope[]): readonly Envelope[] {
-  const unmatched = [...others];
-  return all.filter((one) => {
+/** The multiset difference: `envelopes` without `excluded`. */
+function difference(
+  envelopes: readonly Envelope[],
+  excluded: readonly Envelope[],
+): readonly Envelope[] {
+  const unmatched = [...excluded];
+  return envelopes.filter((envelope) => {
     const index = unmatched.findIndex(
-      (other) =>
-        other === one ||
-        (other.from === one.from && other.to === one.to && isSameData(other.message, one.message)),
+      (candidate) =>
+        candidate === envelope ||
+        (candidate.from === envelope.from &&
+          candidate.to === envelope.to &&
+          isSameData(candidate.message, envelope.message)),
     );
     if (index >= 0) unmatched.splice(index, 1);
     return index < 0;
@@ -28,7 +33,10 @@ export function sentBy(sender: Address, before: FlightView, after: FlightView) {
   return difference(messagesOf(after), messagesOf(before));
 }
 
-/** The messages to the process that left the network in the step. It is empty if the network kept a copy. */
+/**
+ * The messages to the process that left the network in the step. A delivered message is omitted if the network kept a
+ * copy.
+ */
 export function consumedBy(receiver: Address, before: FlightView, after: FlightView) {
   const messagesOf = ({ inFlight }: FlightView) => inFlight.filter(({ to }) => to === receiver);
   return difference(messagesOf(before), messagesOf(after));

@@ -37,7 +37,8 @@ const installedEntry = 'installed';
 const conflictingEntry = 'changed';
 
 /**
- * The observer for replicated log marks. A protocol that observes more calls {@link observeLog} from its own observer.
+ * The observer for replicated log marks. A protocol that observes additional marks should call {@link observeLog} from
+ * its own observer.
  */
 export const replicatedLogObserver: Observer<ObservedLog> = {
   initial: { proposed: [], applied: {} },
@@ -54,7 +55,7 @@ export function observeLog<O extends ObservedLog>(
       const command = canonical((data as { readonly command: unknown }).command);
       const { proposed } = observed;
       if (sortedIncludes(proposed, command)) return observed;
-      const index = partitionPoint(proposed, (one) => one < command);
+      const index = partitionPoint(proposed, (element) => element < command);
       return { ...observed, proposed: spliced(proposed, index, 0, [command]) };
     }
     case 'applied': {
@@ -93,8 +94,9 @@ function withApplied<O extends ObservedLog>(
   const log = index > applied.length ? padLog(applied, index, missingEntry) : applied;
   const before = log[index - 1];
   if (before === command || before === conflictingEntry) return observed;
-  const now = before === missingEntry || before === installedEntry ? command : conflictingEntry;
-  return withLog(observed, process, spliced(log, index - 1, 1, [now]));
+  const recorded =
+    before === missingEntry || before === installedEntry ? command : conflictingEntry;
+  return withLog(observed, process, spliced(log, index - 1, 1, [recorded]));
 }
 
 /** The part of the view that these properties read, in any system whose observer keeps {@link ObservedLog}. */
@@ -102,7 +104,7 @@ export type ReplicatedLogView = Pick<View<Record<never, never>, ObservedLog>, 'o
 
 /** Whether a string is in a sorted list. */
 function sortedIncludes(sorted: readonly string[], text: string): boolean {
-  return sorted[partitionPoint(sorted, (one) => one < text)] === text;
+  return sorted[partitionPoint(sorted, (element) => element < text)] === text;
 }
 
 const appliedLogs = ({
@@ -118,8 +120,8 @@ const inAllLogs = (holdsAt: (logs: readonly (readonly string[])[], index: number
     holdsAt(Object.values(applied), index),
   );
 
-const logsAgree = inAllLogs((all, index) => {
-  const commands = all.map((log) => log[index] ?? missingEntry).filter(isCommand);
+const logsAgree = inAllLogs((logs, index) => {
+  const commands = logs.map((log) => log[index] ?? missingEntry).filter(isCommand);
   return commands.every((text) => text === commands[0]);
 });
 
@@ -133,7 +135,7 @@ export const logAgreement = invariant<ReplicatedLogView>(
   },
 );
 
-const haveNoGaps = inAllLogs((all, index) => all.every((log) => log[index] !== missingEntry));
+const haveNoGaps = inAllLogs((logs, index) => logs.every((log) => log[index] !== missingEntry));
 
 /** Prefix: a process applies an index only after all below it. */
 export const logPrefix = invariant<ReplicatedLogView>(
@@ -159,12 +161,15 @@ const areProposed = incrementalInvariant<ObservedLog>(
     }),
 );
 
-/** Whether every string of `subset` is in `all`. Both lists must be sorted. Later versions only add strings. */
-function isSubset(subset: readonly string[], all: readonly string[]): boolean {
-  if (subset === all || isLaterVersion(subset, all)) return true;
-  let found = 0;
-  for (const text of all) if (text === subset[found]) found++;
-  return found === subset.length;
+/**
+ * Whether every string of `subset` is in `superset`. Both lists must be sorted. A later version of a list only adds
+ * strings, so it needs no scan.
+ */
+function isSubset(subset: readonly string[], superset: readonly string[]): boolean {
+  if (subset === superset || isLaterVersion(subset, superset)) return true;
+  let matchedCount = 0;
+  for (const text of superset) if (text === subset[matchedCount]) matchedCount++;
+  return matchedCount === subset.length;
 }
 
 /** Validity: every applied command has been proposed, except no-ops. */
@@ -174,8 +179,8 @@ export const logValidity = invariant<ReplicatedLogView>(
   { description: 'Only commands that were proposed are applied.', premise: someApplied },
 );
 
-const keepsAllEntries = inAllLogs((all, index) =>
-  all.every((log) => log[index] !== conflictingEntry),
+const keepsAllEntries = inAllLogs((logs, index) =>
+  logs.every((log) => log[index] !== conflictingEntry),
 );
 
 /** Integrity: a process never applies a different command at an index, even after a crash. */

@@ -23,7 +23,7 @@ function stateOf(node: AnyStateNode, edges: ChartWay[]): ChartState {
   }
   const children = Object.values(node.states).map((child) => stateOf(child as AnyStateNode, edges));
   const initial = node.type === 'parallel' ? undefined : node.initial?.target[0]?.id;
-  const events = [...new Set(internalTransitions.filter((one) => one !== ''))];
+  const events = [...new Set(internalTransitions.filter((label) => label !== ''))];
   const note = events.length > 3 ? `${events.slice(0, 3).join(', ')}, ...` : events.join(', ');
   return {
     id: node.id,

@@ -33,12 +33,12 @@ export function mermaid(source: TraceSource, options: MermaidOptions = {}): stri
     const time = entry.atUs === undefined ? `${index + 1}.` : `${ms(entry.atUs / 1000)} ms`;
     lines.push(...entryLines(entry, time, lanes, tracker));
   }
-  const left = trace.length - decisions;
+  const omittedCount = trace.length - decisions;
   const note = (text: string): string => `Note over ${lanes.all}: ${escapeMermaid(text)}`;
-  if (left > 0) {
+  if (omittedCount > 0) {
     const endUs = trace.at(-1)?.atUs;
     const time = endUs === undefined ? '' : `, until ${ms(endUs / 1000)} ms,`;
-    lines.push(note(`${left} more decisions${time} are omitted here`));
+    lines.push(note(`${omittedCount} more decisions${time} are omitted here`));
   }
   const ending = describeEnd(source);
   if (ending !== undefined) lines.push(note(ending));
@@ -52,8 +52,8 @@ interface Lanes {
 
 /** Generated participant names, because node names can be Mermaid keywords. */
 function lanesOf(nodes: readonly NodeId[]): Lanes {
-  const one = (node: NodeId): string => `n${nodes.indexOf(node) + 1}`;
-  return { one, all: nodes.length > 1 ? `n1,n${nodes.length}` : 'n1' };
+  const laneOf = (node: NodeId): string => `n${nodes.indexOf(node) + 1}`;
+  return { one: laneOf, all: nodes.length > 1 ? `n1,n${nodes.length}` : 'n1' };
 }
 
 function entryLines(
@@ -66,7 +66,9 @@ function entryLines(
   const acts = actsOf([entry], tracker);
   const lines: string[] = [];
   if (decision.type === 'deliver' || decision.type === 'drop') {
-    const [from, to] = [decision.from, decision.to].map((one) => lanes.one(nodeOfAddress(one)));
+    const [from, to] = [decision.from, decision.to].map((address) =>
+      lanes.one(nodeOfAddress(address)),
+    );
     const text = `${time}: ${formatMessage(decision.message)}`;
     if (decision.type === 'deliver') {
       const copy = decision.duplicate === true ? ', and a copy stays in flight' : '';
@@ -83,8 +85,8 @@ function entryLines(
     const [actor] = act.actors;
     const noteLanes = actor === undefined ? lanes.all : lanes.one(nodeOfAddress(actor));
     const isArrow = act.opening.kind === 'deliver' || act.opening.kind === 'drop';
-    const [first = '', ...others] = notes;
-    const noteLines = [isArrow ? first : `${time}: ${first}`, ...others];
+    const [first = '', ...remainingNotes] = notes;
+    const noteLines = [isArrow ? first : `${time}: ${first}`, ...remainingNotes];
     lines.push(`Note over ${noteLanes}: ${noteLines.map(escapeMermaid).join('<br/>')}`);
   }
   return lines;
@@ -140,7 +142,7 @@ function actNote({ opening, change, actions, crashAfter }: Act): readonly string
   }
   if (change !== undefined && change.before !== change.after && change.after !== '')
     notes.push(change.before === undefined ? change.after : `${change.before} → ${change.after}`);
-  notes.push(...actions.map(actionNote).filter((one) => one !== undefined));
+  notes.push(...actions.map(actionNote).filter((note) => note !== undefined));
   if (crashAfter !== undefined) notes.push('crashes right there');
   return notes;
 }

@@ -54,7 +54,7 @@ export class ArrowCollector {
     if (source === target) return;
     const key = keyOf(envelope);
     const isRepeat = this.#arrows.some(
-      (one) => one.to.row === row && one.key === key && one.end === end,
+      (arrow) => arrow.to.row === row && arrow.key === key && arrow.end === end,
     );
     this.#arrows.push({
       from: { lane: source, row: fromRow },
@@ -68,7 +68,8 @@ export class ArrowCollector {
     const [lines, isLost] = [messageLines(envelope.message), end === 'lost'];
     const arrivals = this.#rows[row]?.cells[target]?.arrivals ?? [];
     const existing = arrivals.find(
-      (one) => one.side === side && one.isLost === isLost && one.lines.join() === lines.join(),
+      (arrival) =>
+        arrival.side === side && arrival.isLost === isLost && arrival.lines.join() === lines.join(),
     );
     if (existing === undefined) arrivals.push({ side, lines, isLost, count: 1 });
     else existing.count++;

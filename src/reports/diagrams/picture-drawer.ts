@@ -61,16 +61,16 @@ export class PictureDrawer {
     this.#rows = rows;
     this.#tracker = timersAndDisks(start);
     this.#arrows = new ArrowCollector(rows, (address) => this.#laneOf(address).index);
-    for (const effect of start) this.#effect(effect, { row: 0, isShown: true });
+    for (const effect of start) this.#drawEffect(effect, { row: 0, isShown: true });
   }
 
   entry(entry: TraceEntry, at: Position): void {
     const { decision, effects } = entry;
     if (decision.type === 'deliver' || decision.type === 'drop') this.#arrows.arrive(decision, at);
-    if (decision.type === 'cut' || decision.type === 'mend') this.#links(decision, at);
+    if (decision.type === 'cut' || decision.type === 'mend') this.#updateLinks(decision, at);
     const trigger = triggerOf(entry, this.#tracker);
     if (trigger !== undefined) this.box(trigger[0], at, trigger[1]);
-    if (decision.type === 'fire') this.#fired(decision.process, decision.timer, at);
+    if (decision.type === 'fire') this.#addTimerSegment(decision.process, decision.timer, at);
     if (decision.type === 'crash') this.#crash(this.#laneOf(decision.node), at);
     if (decision.type === 'loseDisk') this.#laneOf(decision.node).records.clear();
     if (decision.type === 'durable') {
@@ -83,7 +83,7 @@ export class PictureDrawer {
       lane.isDown = false;
       this.box(lane.node, at, { kind: 'restart', lines: ['restarts'] });
     }
-    for (const effect of effects) this.#effect(effect, at);
+    for (const effect of effects) this.#drawEffect(effect, at);
     if (isActing(decision) && decision.crashAfter !== undefined)
       this.#crash(this.#laneOf(actorOf(decision)), at);
     this.#tracker.note(entry);
@@ -120,23 +120,23 @@ export class PictureDrawer {
     return { arrows: this.#arrows.finish(row), segments: this.#segments, cuts: this.#cuts };
   }
 
-  #effect(effect: Executed, at: Position): void {
+  #drawEffect(effect: Executed, at: Position): void {
     if (effect.type === 'send') this.#arrows.send(effect.envelope, at);
     if (effect.type === 'send' || effect.type === 'local') return;
     const { process } = effect;
     const lane = this.#laneOf(process);
     switch (effect.type) {
       case 'step':
-        return this.#enter(lane, process, describeValue(effect.after), at);
+        return this.#enterState(lane, process, describeValue(effect.after), at);
       case 'write':
         return effect.durability === 'forced'
-          ? this.#force(lane, effect.record, at)
+          ? this.#startForcedWrite(lane, effect.record, at)
           : this.box(process, at, {
               kind: 'disk',
               lines: wrapLabel(`writes ${shortName(effect.record)}`),
             });
       case 'replace':
-        return this.#force(lane, this.#tracker.persisted(effect), at);
+        return this.#startForcedWrite(lane, this.#tracker.persisted(effect), at);
       case 'arm':
         this.#timers.set(`${process}|${effect.timer.id}`, at.row);
         return;
@@ -149,7 +149,7 @@ export class PictureDrawer {
     }
   }
 
-  #enter(lane: Lane, process: string, state: string, at: Position): void {
+  #enterState(lane: Lane, process: string, state: string, at: Position): void {
     if (lane.states.get(process) === state) return;
     if (lane.states.size > 0) lane.isConstant = false;
     this.#closeSegment(lane, at.row);
@@ -162,18 +162,18 @@ export class PictureDrawer {
     this.box(process, at, { kind: 'state', lines, process, state });
   }
 
-  #force(lane: Lane, record: unknown, at: Position): void {
+  #startForcedWrite(lane: Lane, record: unknown, at: Position): void {
     lane.writes.push(at.row);
     this.box(lane.node, at, { kind: 'force', lines: wrapLabel(`forces ${shortName(record)}`) });
   }
 
   /** In a timed trace, removes the box `forces prepared` if `prepared on disk` follows with nothing in between. */
   #removeForceBox(lane: Lane, row: number): void {
-    const [started] = lane.writes;
-    if (started === undefined || started === row || this.#rows[row]?.atUs === undefined) return;
-    for (let middleRow = started + 1; middleRow < row; middleRow++)
+    const [startRow] = lane.writes;
+    if (startRow === undefined || startRow === row || this.#rows[row]?.atUs === undefined) return;
+    for (let middleRow = startRow + 1; middleRow < row; middleRow++)
       if (this.#boxes(middleRow, lane).length > 0) return;
-    const boxes = this.#boxes(started, lane);
+    const boxes = this.#boxes(startRow, lane);
     const index = boxes.findIndex(({ kind }) => kind === 'force');
     if (index >= 0) boxes.splice(index, 1);
   }
@@ -187,19 +187,19 @@ export class PictureDrawer {
   }
 
   /** Adds the segment of a timer that fired. Other timers are not drawn, since most are cancelled. */
-  #fired(process: string, timer: string, { row, isShown }: Position): void {
+  #addTimerSegment(process: string, timer: string, { row, isShown }: Position): void {
     const fromRow = this.#timers.get(`${process}|${timer}`);
     if (fromRow === undefined || !isShown || fromRow === row) return;
     const lane = this.#laneOf(process).index;
-    const others = this.#segments.filter(
-      (other) => other.kind === 'timer' && other.lane === lane && other.toRow > fromRow,
+    const overlapping = this.#segments.filter(
+      (segment) => segment.kind === 'timer' && segment.lane === lane && segment.toRow > fromRow,
     );
     const slot =
-      [0, 1].find((candidate) => others.every((other) => other.place !== candidate)) ?? 2;
+      [0, 1].find((candidate) => overlapping.every((segment) => segment.place !== candidate)) ?? 2;
     this.#segments.push({ lane, fromRow, toRow: row, kind: 'timer', place: slot });
   }
 
-  #links({ type, links }: Cut | Heal, { row, isShown }: Position): void {
+  #updateLinks({ type, links }: Cut | Heal, { row, isShown }: Position): void {
     const before = this.#cutLinks;
     this.#cutLinks =
       type === 'cut'
@@ -237,7 +237,7 @@ export class PictureDrawer {
 
   #laneOf(address: string): Lane {
     const node = nodeOfAddress(address);
-    const lane = this.#lanes.find((one) => one.node === node);
+    const lane = this.#lanes.find((candidate) => candidate.node === node);
     if (lane === undefined)
       throw new Error(`invariant broken: the picture has no lane for ${node}`);
     return lane;

@@ -11,8 +11,8 @@ import type { Box } from './picture-parts.ts';
 export const fontSize = 12;
 const lineWidth = 112;
 const maxLines = 3;
-const maxWord = 20;
-const maxPayload = 19;
+const maxWordLength = 20;
+const maxPayloadLength = 19;
 
 /** Wraps at spaces, and after the dots of a nested state. A long state name keeps its innermost parts. */
 export function wrapLabel(text: string): readonly string[] {
@@ -25,13 +25,13 @@ export function wrapLabel(text: string): readonly string[] {
   }
   const visible = lines.length <= maxLines ? lines : [lines[0], `…${lines.at(-2)}`, lines.at(-1)];
   return visible.flatMap((line = '') =>
-    line === '' ? [] : [truncateText(line.trimEnd(), maxWord)],
+    line === '' ? [] : [truncateText(line.trimEnd(), maxWordLength)],
   );
 }
 
-/** The label of a message, such as `2a (ballot 2, v1)`, on two lines if one would be too wide. */
+/** The label of a message, such as `2a (ballot 2, v1)`. It takes two lines if it is too wide for one. */
 export function messageLines({ type, ...payload }: Message): readonly string[] {
-  return withPayload(truncateText(type, maxWord), payload);
+  return withPayload(truncateText(type, maxWordLength), payload);
 }
 
 /** The label lines of a log record, such as `vote on disk` and `(ballot 1, v1)`. `phrase` formats the record's name. */
@@ -44,7 +44,7 @@ export function recordLines(record: unknown, phrase: (name: string) => string): 
 
 export function shortName(record: unknown): string {
   if (typeof record !== 'object' || record === null)
-    return truncateText(formatPayloadValue(record), maxWord);
+    return truncateText(formatPayloadValue(record), maxWordLength);
   const name = recordName(record);
   return Object.values(record).includes(name) ? name : 'record';
 }
@@ -67,7 +67,7 @@ function shortPayload(payload: object): string {
   const formatField = ([key, value]: readonly [string, unknown]): string =>
     value === null ? `no ${key}` : formatPayloadValue({ [key]: value }).slice(1, -1);
   const fullText = entries.map(formatField).join(', ');
-  if (fullText.length <= maxPayload) return fullText;
+  if (fullText.length <= maxPayloadLength) return fullText;
   const parts = [
     ...entries
       .filter(([, value]) => typeof value === 'number')
@@ -77,8 +77,10 @@ function shortPayload(payload: object): string {
     ...entries.filter(([, value]) => typeof value === 'boolean').map(formatField),
   ];
   return parts.reduce((visible, part) => {
-    if (visible === '') return truncateText(part, maxPayload);
-    return visible.length + part.length + 2 <= maxPayload + 1 ? `${visible}, ${part}` : visible;
+    if (visible === '') return truncateText(part, maxPayloadLength);
+    return visible.length + part.length + 2 <= maxPayloadLength + 1
+      ? `${visible}, ${part}`
+      : visible;
   }, '');
 }
 

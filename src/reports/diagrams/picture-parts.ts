@@ -5,7 +5,7 @@ export interface Row {
   readonly kind: 'start' | 'moment' | 'repeated' | 'end';
   /** Virtual time, if the trace has times. */
   readonly atUs?: number | undefined;
-  /** Text across all lanes: what was folded or cut, and how the run ended. */
+  /** Text across all lanes: notes on collapsed rows and cut links, and how the run ended. */
   readonly banners: string[];
   readonly cells: readonly Cell[];
   /** The description of the row's events. */
@@ -31,7 +31,7 @@ export interface Arrival {
 }
 
 export interface Box {
-  /** `force`: a forced write starts. `conflict`: one of the different decisions in a violating run. */
+  /** `force`: a forced write starts. `conflict`: one of the conflicting decided values in a violating run. */
   readonly kind: 'state' | 'note' | 'disk' | 'force' | 'crash' | 'restart' | 'conflict';
   readonly lines: readonly string[];
   /** For a state: its process and its full name. */

@@ -24,15 +24,17 @@ const maxRowsWithRetries = 20;
 /** The minimum number of retries to collapse. A single retry takes no more room than the note that would replace it. */
 const minRetries = 2;
 
-/** Builds the rows, and maps each moment to its row. Repetitions are never collapsed across `split`. */
+/**
+ * Builds the rows, and maps each moment to its row. Repetitions are never collapsed across the moment at index `split`.
+ */
 export function rowsOf(
   moments: readonly Moment[],
-  lanes: number,
+  laneCount: number,
   maxRows: number,
   split = 0,
 ): { readonly rows: readonly Row[]; readonly positions: readonly Position[] } {
   let decisions = 0;
-  const decided = moments.map(({ entries }) => {
+  const cumulativeDecisions = moments.map(({ entries }) => {
     decisions += entries.length;
     return decisions;
   });
@@ -43,7 +45,7 @@ export function rowsOf(
     sentences: [],
     states: [],
     decisions: 0,
-    cells: Array.from({ length: lanes }, () => ({ arrivals: [], boxes: [] })),
+    cells: Array.from({ length: laneCount }, () => ({ arrivals: [], boxes: [] })),
     ...overrides,
   });
   // Events at time 0 get their own row, below the initial states.
@@ -63,11 +65,14 @@ export function rowsOf(
     for (let index = first; index <= last; index++)
       positions[index] = { row: rows.length, isShown: part.kind === 'moment' };
     const { when, entries, sentences } = moments[last] as Moment;
-    const upTo = decided[last] ?? 0;
+    const decisionsSoFar = cumulativeDecisions[last] ?? 0;
     rows.push(
       part.kind === 'moment'
-        ? newRow('moment', { when, atUs: entries[0]?.atUs, sentences, decisions: upTo })
-        : newRow('repeated', { banners: [noteOf(part, formatTime(when))], decisions: upTo }),
+        ? newRow('moment', { when, atUs: entries[0]?.atUs, sentences, decisions: decisionsSoFar })
+        : newRow('repeated', {
+            banners: [noteOf(part, formatTime(when))],
+            decisions: decisionsSoFar,
+          }),
     );
   }
   rows.push(newRow('end', { when: 'end', decisions }));
@@ -97,16 +102,16 @@ function shiftParts(parts: readonly Folded[], offset: number): readonly Folded[]
 }
 
 /**
- * For each moment but the last, whether all its steps have happened before with the same effects. In a counterexample
- * every step matters, so nothing is a retry.
+ * Flags the moments that are retries: all their steps have happened before with the same effects. The last moment is
+ * never flagged, nor is any moment of an untimed counterexample, where every step matters.
  */
 function retryFlags(moments: readonly Moment[]): readonly boolean[] {
   const seen = new Set<string | undefined>();
   const isRetry = (entry: TraceEntry): boolean => {
     const signature = signatureOf(entry);
-    const isKnown = seen.has(signature);
+    const wasSeen = seen.has(signature);
     seen.add(signature);
-    return isKnown && signature !== undefined;
+    return wasSeen && signature !== undefined;
   };
   return moments.map(
     ({ entries }, index) => entries.map(isRetry).every(Boolean) && index < moments.length - 1,
@@ -159,8 +164,8 @@ function withRetriesFolded(parts: readonly Folded[], isRetry: readonly boolean[]
 }
 
 /**
- * Shortens a long run by omitting its middle, since the last moments show how it ended. If those only repeat earlier
- * ones, the end is omitted instead.
+ * Shortens a long run by omitting its middle, since the last moments show how it ended. If the last moments only repeat
+ * earlier ones, the end is omitted instead.
  */
 function withoutMiddle(parts: readonly Part[], maxRows: number): readonly Part[] {
   if (parts.length <= maxRows + 1) return parts;

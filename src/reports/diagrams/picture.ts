@@ -40,7 +40,7 @@ export function pictureOf(source: TraceSource, maxRows: number, split?: number):
     const at = positions[index] as Position;
     for (const entry of entries) {
       drawer.entry(entry, at);
-      for (const mark of conflicts.filter((one) => entry.effects.includes(one)))
+      for (const mark of conflicts.filter((conflict) => entry.effects.includes(conflict)))
         drawer.box(mark.process, at, { kind: 'conflict', lines: wrapLabel(decisionText(mark)) });
     }
     // A row that represents several moments shows the states after the last one.
@@ -97,10 +97,10 @@ function conflictingDecisions({ trace }: TraceSource): readonly Mark[] {
 /** The index of the moment that contains the decision with this index. */
 function momentWith(moments: readonly Moment[], decision: number | undefined): number | undefined {
   if (decision === undefined) return undefined;
-  let before = 0;
-  const found = moments.findIndex(({ entries }) => {
-    before += entries.length;
-    return before > decision;
+  let decisionCount = 0;
+  const index = moments.findIndex(({ entries }) => {
+    decisionCount += entries.length;
+    return decisionCount > decision;
   });
-  return found < 0 ? undefined : found;
+  return index < 0 ? undefined : index;
 }

@@ -16,8 +16,8 @@ import { ms } from '../story/words.ts';
 export const shivizExpression = '(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})';
 
 /**
- * The log of a run that kept its full trace, or of a replay. What happens to the network alone (losses,
- * cuts) is at no host and so is left out.
+ * The ShiViz log of a run that kept its full trace, or of a replay. Network events (losses, cut links) belong to no
+ * host and are omitted.
  *
  *     shiviz(run(system, { seed: 1, trace: true }))
  */

@@ -57,9 +57,9 @@ function departureY({ lane, row }: Arrow['from'], { rows }: Picture, layout: Lay
   const { rowY, boxesY, isToScale } = layout;
   const boxes = rows[row]?.cells[lane]?.boxes ?? [];
   if (isToScale || boxes.length === 0) return rowY[row] ?? 0;
-  const crash = boxes.findIndex(({ kind }) => kind === 'crash');
-  const before = crash < 0 ? boxes.length : crash;
-  return (boxesY[row]?.[lane] ?? 0) + stackHeight(boxes.slice(0, before));
+  const crashIndex = boxes.findIndex(({ kind }) => kind === 'crash');
+  const countBeforeCrash = crashIndex < 0 ? boxes.length : crashIndex;
+  return (boxesY[row]?.[lane] ?? 0) + stackHeight(boxes.slice(0, countBeforeCrash));
 }
 
 export function arrowOf(arrow: Arrow, picture: Picture, layout: Layout): readonly string[] {
@@ -83,10 +83,10 @@ export function arrowOf(arrow: Arrow, picture: Picture, layout: Layout): readonl
     'stroke-dasharray': end === 'in flight' ? '4 4' : undefined,
     opacity: arrow.isRepeat === true ? 0.3 : undefined,
   });
-  const at = (along: number, across: number): string =>
+  const pointAt = (along: number, across: number): string =>
     `${round(x2 + ux * along - uy * across)},${round(y2 + uy * along + ux * across)}`;
   if (end === 'lost') {
-    const d = `M${at(-5, -5)}L${at(5, 5)}M${at(-5, 5)}L${at(5, -5)}`;
+    const d = `M${pointAt(-5, -5)}L${pointAt(5, 5)}M${pointAt(-5, 5)}L${pointAt(5, -5)}`;
     return [
       line,
       element('path', { d, class: 'lost', stroke: tone, 'stroke-width': 2.2, fill: 'none' }),
@@ -95,7 +95,10 @@ export function arrowOf(arrow: Arrow, picture: Picture, layout: Layout): readonl
   if (end === 'in flight') return [line];
   return [
     line,
-    element('polygon', { points: `${at(0, 0)} ${at(-9, 4)} ${at(-9, -4)}`, fill: tone }),
+    element('polygon', {
+      points: `${pointAt(0, 0)} ${pointAt(-9, 4)} ${pointAt(-9, -4)}`,
+      fill: tone,
+    }),
   ];
 }
 
@@ -142,8 +145,8 @@ function cellOf({ arrivals, boxes }: Cell, x: number, y: number, hueOf: HueOf): 
     const stacked = arrivals.slice(0, index + 1).filter(({ side }) => side === arrival.side);
     const top = y - 8 - labelsHeight(stacked);
     const edge = isLeft ? x - labelOffset(arrival) : x + labelOffset(arrival);
-    return labelLines(arrival).flatMap((line, number) => {
-      const [width, lineY] = [linesWidth([line]), top + number * lineHeight];
+    return labelLines(arrival).flatMap((line, lineIndex) => {
+      const [width, lineY] = [linesWidth([line]), top + lineIndex * lineHeight];
       const background = { x: isLeft ? edge - width : edge, y: lineY, width, height: lineHeight };
       return [
         element('rect', { ...background, class: 'paper', 'fill-opacity': 0.85 }),

@@ -36,7 +36,7 @@ export function bandOf({ fromRow, toRow }: Picture['cuts'][number], layout: Layo
   });
 }
 
-/** Rounds the time, since three decimals do not fit on the axis. */
+/** Rounds the time to one decimal if it is too wide for the axis. */
 function axisLabel(time: string): string {
   if (textWidth(time, fontSize) <= axisWidth - 16) return time;
   return time.replace(/\d+\.\d+/, (time) => String(Math.round(Number(time) * 10) / 10));

@@ -36,7 +36,8 @@ export interface Layout extends VerticalLayout {
 /** Lays out a picture. `from` aligns it with another diagram: `from.row` then starts at `from.y` or below. */
 export function layoutOf(picture: Picture, title: string | undefined, from?: RowStart): Layout {
   const { lanes, rows, violation } = picture;
-  // Lane positions depend on which labels share a height, so labels are wrapped to a width that is known in advance.
+  // Lane positions depend on the vertical layout, which depends on text wrapping. To break the cycle, titles and
+  // banners wrap at the minimum width of the diagram.
   const requiredWidth = Math.max(minWidth, axisWidth + 20 + lanes.length * minLaneDistance);
   const linesOf = (text: string | undefined, isViolation: boolean) =>
     text === undefined
@@ -82,24 +83,24 @@ function placeLanes(
   picture: Picture,
   verticalLayout: VerticalLayout,
 ): { laneX: readonly number[]; right: number } {
-  const widest = (extents: readonly Extent[]): number =>
+  const maxReach = (extents: readonly Extent[]): number =>
     Math.max(36, ...extents.map(({ reach }) => reach));
   let x = axisWidth - 8;
   let previous: readonly Extent[] = [];
   const laneX = picture.lanes.map((_, lane) => {
     const left = extentsOf(picture, verticalLayout, lane, 'left');
-    let distance = widest(left);
+    let distance = maxReach(left);
     if (lane > 0)
-      distance = Math.max(minLaneDistance, Math.max(distance, widest(previous)) + textGap);
-    for (const one of previous)
-      for (const other of left)
-        if (one.top < other.bottom && other.top < one.bottom)
-          distance = Math.max(distance, one.reach + other.reach + textGap);
+      distance = Math.max(minLaneDistance, Math.max(distance, maxReach(previous)) + textGap);
+    for (const previousExtent of previous)
+      for (const extent of left)
+        if (previousExtent.top < extent.bottom && extent.top < previousExtent.bottom)
+          distance = Math.max(distance, previousExtent.reach + extent.reach + textGap);
     previous = extentsOf(picture, verticalLayout, lane, 'right');
     x += distance;
     return x;
   });
-  return { laneX, right: x + widest(previous) + 8 };
+  return { laneX, right: x + maxReach(previous) + 8 };
 }
 
 function extentsOf(
@@ -112,10 +113,10 @@ function extentsOf(
   for (const [row, { cells }] of rows.entries()) {
     const { boxes = [], arrivals = [] } = cells[lane] ?? {};
     let top = boxesY[row]?.[lane] ?? 0;
-    const labels = arrivals.filter((one) => one.side === side);
+    const labels = arrivals.filter((arrival) => arrival.side === side);
     if (labels.length > 0) {
       const reach = Math.max(
-        ...labels.map((one) => labelOffset(one) + linesWidth(labelLines(one))),
+        ...labels.map((arrival) => labelOffset(arrival) + linesWidth(labelLines(arrival))),
       );
       extents.push({ top: top - 9 - labelsHeight(labels), bottom: top - 7, reach });
     }
@@ -149,15 +150,16 @@ export function legendLines(
     const boxes = rows[fromRow]?.cells[lane]?.boxes ?? [];
     return (rowY[toRow] ?? 0) > (boxesY[fromRow]?.[lane] ?? 0) + stackHeight(boxes) + 6;
   };
-  const has = (kind: Segment['kind']): boolean => segments.some((one) => one.kind === kind);
+  const hasSegment = (kind: Segment['kind']): boolean =>
+    segments.some((segment) => segment.kind === kind);
   const sentences = [
     isTimed(rows)
       ? 'Time runs downwards, to scale; torn edges leave time out.'
       : 'Each row is a step; distances are not times.',
-    segments.some((one) => one.kind === 'writing' && isVisible(one)) &&
+    segments.some((segment) => segment.kind === 'writing' && isVisible(segment)) &&
       'Hatched: a forced write is in progress.',
-    has('timer') && 'Thin line beside a node: its timer runs.',
-    has('down') && 'Red band: the node is down.',
+    hasSegment('timer') && 'Thin line beside a node: its timer runs.',
+    hasSegment('down') && 'Red band: the node is down.',
     arrows.some(({ end }) => end === 'lost') && 'Red cross: the message is lost.',
     arrows.some(({ end }) => end === 'in flight') && 'Dashed line: the message is still in flight.',
   ];

@@ -13,13 +13,15 @@ export function spaceTimePair(
   options: Omit<SpaceTimeOptions, 'title'> & { readonly titles: readonly [string, string] },
 ): readonly [string, string] {
   const pictures = runs.map((run) => pictureOf(run, options.rows ?? 40, commonLength));
-  const marks = pictures.map(({ split, rows }) => split ?? rows.length - 1);
-  const unaligned = pictures.map((picture, at) => layoutOf(picture, options.titles[at]));
-  const y = Math.max(...unaligned.map(({ rowTop }, at) => rowTop[marks[at] as number] ?? 0));
-  const [one, other] = pictures.map((picture, at) => {
-    const title = options.titles[at] as string;
-    const { scale } = unaligned[at] as Layout;
-    const layout = layoutOf(picture, title, { row: marks[at] as number, y, scale });
+  const splitRows = pictures.map(({ split, rows }) => split ?? rows.length - 1);
+  const unaligned = pictures.map((picture, index) => layoutOf(picture, options.titles[index]));
+  const y = Math.max(
+    ...unaligned.map(({ rowTop }, index) => rowTop[splitRows[index] as number] ?? 0),
+  );
+  const [firstSvg, secondSvg] = pictures.map((picture, index) => {
+    const title = options.titles[index] as string;
+    const { scale } = unaligned[index] as Layout;
+    const layout = layoutOf(picture, title, { row: splitRows[index] as number, y, scale });
     const line = element('line', {
       x1: axisWidth - 10,
       x2: layout.width - 6,
@@ -31,5 +33,5 @@ export function spaceTimePair(
     });
     return renderPicture(picture, layout, { ...options, title }, line);
   });
-  return [one as string, other as string];
+  return [firstSvg as string, secondSvg as string];
 }

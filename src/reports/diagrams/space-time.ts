@@ -45,7 +45,10 @@ export function spaceTimeSvg(source: TraceSource, options: SpaceTimeOptions = {}
   return renderPicture(picture, layoutOf(picture, options.title), { name, ...options });
 }
 
-/** The vertical position of each moment in such a diagram, with the number of decisions made up to it. */
+/**
+ * The vertical position of each moment in the diagram from {@link spaceTimeSvg}, with the number of decisions made up
+ * to that moment.
+ */
 export function momentPositions(
   source: TraceSource,
   { rows = 40, title }: SpaceTimeOptions = {},
@@ -55,7 +58,7 @@ export function momentPositions(
   return picture.rows.map(({ decisions }, index) => ({ y: rowY[index] ?? 0, decisions }));
 }
 
-/** Renders the picture as SVG. `extraMarkup` is extra markup, drawn beneath the labels. */
+/** Renders the picture as SVG. `extraMarkup` is drawn above the arrows and beneath the labels. */
 export function renderPicture(
   picture: Picture,
   layout: Layout,

@@ -14,18 +14,19 @@ export function huesOf({ rows }: Picture, overrides: Readonly<Record<string, Hue
   const pinned: Readonly<Record<string, Hue>> = hasRoles
     ? { ...roleHues, ...overrides }
     : overrides;
-  const chosen = new Map<string, Hue>();
+  const assigned = new Map<string, Hue>();
   // Red is reserved for faults and violations.
   const neutral = hues.filter((hue) => hue !== 'red');
   const unused = neutral.filter((hue) => !Object.values(pinned).includes(hue));
   const usable = unused.length > 0 ? unused : (['slate'] as const);
-  let next = 0;
+  let nextHueIndex = 0;
   const hueOf = (state: string): Hue => {
     // A nested state takes the colour of its innermost part that has one.
     const part = state.split('.').findLast((name) => pinned[name] !== undefined);
     const pinnedHue = pinned[state] ?? pinned[part ?? ''];
-    const hue = pinnedHue ?? chosen.get(state) ?? usable[next++ % usable.length] ?? 'slate';
-    chosen.set(state, hue);
+    const hue =
+      pinnedHue ?? assigned.get(state) ?? usable[nextHueIndex++ % usable.length] ?? 'slate';
+    assigned.set(state, hue);
     return hue;
   };
   for (const state of states) hueOf(state);

@@ -34,7 +34,7 @@ export interface Chart {
   readonly marked?: readonly string[];
 }
 
-// The types of the package describe its default export as a module.
+// The type declarations of `elkjs` describe its default export as a module, although it is a constructor.
 const Layout = ELK as unknown as new () => { layout(graph: ElkNode): Promise<ElkNode> };
 
 const fontSize = 13;
@@ -73,7 +73,7 @@ function graphOf({ states, ways, initial }: Chart): ElkNode {
     },
     children: [
       ...starts.filter(({ parent }) => parent === undefined).map(initialDot),
-      ...states.map((one) => nodeOf(one, starts)),
+      ...states.map((state) => nodeOf(state, starts)),
     ],
     edges,
   };
@@ -94,7 +94,7 @@ function initialsOf(
     initial === undefined ? [] : [{ id: `start of ${parent ?? 'chart'}`, to: initial, parent }];
   return [
     ...starts,
-    ...states.flatMap((one) => initialsOf(one.children ?? [], one.initial, one.id)),
+    ...states.flatMap((state) => initialsOf(state.children ?? [], state.initial, state.id)),
   ];
 }
 
@@ -109,10 +109,10 @@ function nodeOf(state: ChartState, starts: readonly Start[]): ElkNode {
   const { id, name, note = '', children = [] } = state;
   const width = Math.max(70, textWidth(name, fontSize) + 24, textWidth(note, smallFontSize) + 24);
   if (children.length === 0) return { id, width, height: note === '' ? 34 : 48 };
-  const inner = starts.filter(({ parent }) => parent === id).map(initialDot);
+  const initialDots = starts.filter(({ parent }) => parent === id).map(initialDot);
   return {
     id,
-    children: [...inner, ...children.map((one) => nodeOf(one, starts))],
+    children: [...initialDots, ...children.map((child) => nodeOf(child, starts))],
     layoutOptions: {
       'elk.padding': `[top=${note === '' ? 38 : 52},left=16,bottom=16,right=16]`,
       'elk.nodeSize.constraints': 'MINIMUM_SIZE',
@@ -126,8 +126,8 @@ function mergeTransitions(transitions: readonly ChartWay[]): readonly ChartWay[]
   const byEnds = new Map<string, ChartWay>();
   for (const transition of transitions) {
     const key = `${transition.from}\n${transition.to}\n${transition.isError === true}`;
-    const before = byEnds.get(key);
-    const labels = [before?.label, transition.label].filter(
+    const existing = byEnds.get(key);
+    const labels = [existing?.label, transition.label].filter(
       (label) => label !== undefined && label !== '',
     );
     byEnds.set(key, { ...transition, label: [...new Set(labels)].join('\n') });
@@ -138,11 +138,11 @@ function mergeTransitions(transitions: readonly ChartWay[]): readonly ChartWay[]
 function drawChart(chart: Chart, root: ElkNode): string {
   const marked = new Set(chart.marked ?? []);
   const states = new Map<string, ChartState>();
-  const note = (one: ChartState): void => {
-    states.set(one.id, one);
-    for (const child of one.children ?? []) note(child);
+  const indexState = (state: ChartState): void => {
+    states.set(state.id, state);
+    for (const child of state.children ?? []) indexState(child);
   };
-  for (const one of chart.states) note(one);
+  for (const state of chart.states) indexState(state);
   const transitions = mergeTransitions(chart.ways);
   const boxes: string[] = [];
   const lines: string[] = [];
@@ -157,7 +157,9 @@ function drawChart(chart: Chart, root: ElkNode): string {
     for (const edge of edges) {
       const transition = transitions[Number(/^transition (\d+)$/.exec(edge.id)?.[1] ?? -1)];
       for (const { startPoint, bendPoints = [], endPoint } of edge.sections ?? []) {
-        const points = [startPoint, ...bendPoints, endPoint].map((at) => `${at.x} ${at.y}`);
+        const points = [startPoint, ...bendPoints, endPoint].map(
+          (point) => `${point.x} ${point.y}`,
+        );
         lines.push(
           element('path', {
             d: `M${points.join('L')}`,
@@ -214,7 +216,7 @@ function stateBox(state: ChartState, area: Area, isMarked: boolean): string {
   const { name, note, children = [], isParallel = false } = state;
   const { x, y, width } = area;
   const isCompound = children.length > 0;
-  const at = isCompound ? { x: x + 12 } : { x: x + width / 2, 'text-anchor': 'middle' };
+  const textAnchor = isCompound ? { x: x + 12 } : { x: x + width / 2, 'text-anchor': 'middle' };
   const rect = element('rect', {
     ...area,
     'data-state': state.id,
@@ -227,7 +229,7 @@ function stateBox(state: ChartState, area: Area, isMarked: boolean): string {
   const text = (content: string, top: number, size: number, fill: 'ink' | 'faint'): string =>
     element(
       'text',
-      { ...at, y: y + top, 'font-size': size, fill: colour(fill) },
+      { ...textAnchor, y: y + top, 'font-size': size, fill: colour(fill) },
       escapeHtml(content),
     );
   return [

@@ -51,15 +51,16 @@ export function isTimed(rows: readonly Row[]): boolean {
   return moments.length > 0 && moments.every(({ atUs }) => atUs !== undefined);
 }
 
-/** Computes the vertical layout of the rows. `lines` is the number of banner lines of each row. */
+/** Computes the vertical layout of the rows. `bannerLineCounts` has one entry per row. */
 export function layoutRows(
   rows: readonly Row[],
-  lines: readonly number[],
+  bannerLineCounts: readonly number[],
   top: number,
   from?: RowStart,
 ): VerticalLayout {
-  if (from !== undefined || !isTimed(rows)) return placeRows(rows, lines, top, from?.scale, from);
-  const candidates = scalesFor(rows).map((scale) => placeRows(rows, lines, top, scale));
+  if (from !== undefined || !isTimed(rows))
+    return placeRows(rows, bannerLineCounts, top, from?.scale, from);
+  const candidates = scalesFor(rows).map((scale) => placeRows(rows, bannerLineCounts, top, scale));
   return candidates.reduce((best, next) => (next.cost < best.cost ? next : best));
 }
 
@@ -67,20 +68,20 @@ export function layoutRows(
 function scalesFor(rows: readonly Row[]): readonly number[] {
   const times = rows.flatMap(({ atUs }) => atUs ?? []);
   const gapsMs = times
-    .map((at, index) => (at - (times[index - 1] ?? 0)) / 1000)
-    .filter((wait) => wait > 0)
+    .map((atUs, index) => (atUs - (times[index - 1] ?? 0)) / 1000)
+    .filter((gapMs) => gapMs > 0)
     .sort((a, b) => a - b);
   if (gapsMs.length === 0) return [1];
   const quantiles = Array.from({ length: 13 }, (_, index) => index / 12);
-  const chosen = quantiles.map(
+  const sampledGapsMs = quantiles.map(
     (quantile) => gapsMs[Math.round(quantile * (gapsMs.length - 1))] as number,
   );
-  return [...new Set(chosen)].flatMap((wait) => [32 / wait, 50 / wait, 74 / wait]);
+  return [...new Set(sampledGapsMs)].flatMap((gapMs) => [32 / gapMs, 50 / gapMs, 74 / gapMs]);
 }
 
 function placeRows(
   rows: readonly Row[],
-  lines: readonly number[],
+  bannerLineCounts: readonly number[],
   top: number,
   scale: number | undefined,
   from?: RowStart,
@@ -93,12 +94,12 @@ function placeRows(
   const rowEnd: number[] = [];
   const pauses: { y: number; words: string }[] = [];
   let totalShift = 0;
-  let before: { readonly y: number; readonly atUs: number } | undefined;
+  let previousRow: { readonly y: number; readonly atUs: number } | undefined;
   for (const [index, { kind, cells, atUs }] of rows.entries()) {
-    const height = (lines[index] ?? 0) * lineHeight;
+    const height = (bannerLineCounts[index] ?? 0) * lineHeight;
     if (index === from?.row) {
       laneBottoms.fill(Math.max(from.y, ...laneBottoms));
-      before = undefined;
+      previousRow = undefined;
     }
     const maxBottom = Math.max(...laneBottoms);
     rowTop.push(maxBottom);
@@ -108,16 +109,19 @@ function placeRows(
       boxesY.push(cells.map(() => maxBottom));
       laneBottoms.fill(maxBottom + height + 20);
       rowEnd.push(maxBottom + height + 18);
-      before = undefined;
+      previousRow = undefined;
       continue;
     }
-    const labelHeight = Math.max(0, ...cells.map(({ arrivals }) => tallerSide(arrivals)));
+    const labelHeight = Math.max(0, ...cells.map(({ arrivals }) => maxLabelsHeight(arrivals)));
     const minY = maxBottom + (labelHeight > 0 ? labelHeight + 5 : 0) + (kind === 'start' ? 6 : 10);
     let y = minY + (scale === undefined && kind === 'moment' && index > 1 ? untimedRowGap - 10 : 0);
-    if (scale !== undefined && before !== undefined && atUs !== undefined) {
-      const scaledY = before.y + ((atUs - before.atUs) / 1000) * scale;
+    if (scale !== undefined && previousRow !== undefined && atUs !== undefined) {
+      const scaledY = previousRow.y + ((atUs - previousRow.atUs) / 1000) * scale;
       if (scaledY > minY + maxIdleHeight) {
-        pauses.push({ y: maxBottom + 8, words: `${formatDuration(atUs - before.atUs)} later` });
+        pauses.push({
+          y: maxBottom + 8,
+          words: `${formatDuration(atUs - previousRow.atUs)} later`,
+        });
         y = minY + pauseHeight + 8;
       } else y = kind === 'end' || atUs === 0 ? Math.max(scaledY, minY) : scaledY;
     }
@@ -132,7 +136,7 @@ function placeRows(
         const { arrivals, boxes } = cell;
         const laneBottom = laneBottoms[lane] as number;
         if (arrivals.length === 0 && boxes.length === 0) return y + 5;
-        const highest = arrivals.length === 0 ? y + 5 : y - 4 - tallerSide(arrivals);
+        const highest = arrivals.length === 0 ? y + 5 : y - 4 - maxLabelsHeight(arrivals);
         const shift = Math.max(0, laneBottom - highest);
         totalShift += shift;
         laneBottoms[lane] = y + 5 + shift + stackHeight(boxes);
@@ -145,7 +149,7 @@ function placeRows(
         ...cells.map((cell, lane) => (isEmpty(cell) ? 0 : (laneBottoms[lane] as number))),
       ),
     );
-    before = { y, atUs: atUs ?? 0 };
+    previousRow = { y, atUs: atUs ?? 0 };
   }
   const bottom = Math.max(...laneBottoms, ...rowY) + 6;
   return {
@@ -165,7 +169,7 @@ function placeRows(
 
 const isEmpty = ({ arrivals, boxes }: Cell): boolean => arrivals.length + boxes.length === 0;
 
-function tallerSide(arrivals: Cell['arrivals']): number {
+function maxLabelsHeight(arrivals: Cell['arrivals']): number {
   const left = labelsHeight(arrivals.filter(({ side }) => side === 'left'));
   return Math.max(left, labelsHeight(arrivals) - left);
 }

@@ -28,27 +28,27 @@ export const contradictsClaim = ({ isEqual, isInconclusive }: Cell): boolean =>
 
 /** Sets the basis of the cells, which is `derived` by default. */
 export function withBasis(basis: Basis, cells: readonly Cell[]): readonly Cell[] {
-  return cells.map((one) => ({ ...one, basis }));
+  return cells.map((entry) => ({ ...entry, basis }));
 }
 
 /** Marks a mismatching cell as inconclusive if its confidence interval still allows a match. */
-export function unlessUncertain(one: Cell, mayBeEqual: boolean): Cell {
-  return !one.isEqual && mayBeEqual ? { ...one, isInconclusive: true } : one;
+export function unlessUncertain(comparison: Cell, mayBeEqual: boolean): Cell {
+  return !comparison.isEqual && mayBeEqual ? { ...comparison, isInconclusive: true } : comparison;
 }
 
 /** One sentence for each basis that occurs, such as `12 of 14 published figures match`, with counts of the rest. */
 export function matchSummary(cells: readonly Cell[]): readonly string[] {
   return (['published', 'fitted', 'derived'] as const).flatMap((basis) => {
-    const basisCells = cells.filter((one) => one.basis === basis);
+    const basisCells = cells.filter((entry) => entry.basis === basis);
     if (basisCells.length === 0) return [];
     const equalCount = basisCells.filter(({ isEqual }) => isEqual).length;
     const differentCount = basisCells.filter(contradictsClaim).length;
     const uncertainCount = basisCells.length - equalCount - differentCount;
-    const rest = [
+    const mismatchNotes = [
       ...(differentCount > 0 ? [`${differentCount} different`] : []),
       ...(uncertainCount > 0 ? [`${uncertainCount} with too few runs to tell`] : []),
     ];
-    const suffix = rest.length === 0 ? '' : ` (${rest.join(', ')})`;
+    const suffix = mismatchNotes.length === 0 ? '' : ` (${mismatchNotes.join(', ')})`;
     return [
       `${formatCount(equalCount)} of ${formatCount(basisCells.length)} ${basis} figures match${suffix}`,
     ];
@@ -61,15 +61,15 @@ export function cell(
   description: string,
   claim: string | number,
   source: string,
-  found: string | number | undefined,
+  measured: string | number | undefined,
 ): Cell {
   return {
     figure,
     what: description,
     claim: String(claim),
     source,
-    found: found === undefined ? 'no data' : String(found),
-    isEqual: found !== undefined && String(found) === String(claim),
+    found: measured === undefined ? 'no data' : String(measured),
+    isEqual: measured !== undefined && String(measured) === String(claim),
     basis: 'derived',
   };
 }
@@ -82,10 +82,10 @@ export function toleratedCell(
   description: string,
   claim: string,
   source: string,
-  found: string,
+  measured: string,
   isEqual: boolean,
 ): Cell {
-  return { figure, what: description, claim, source, found, isEqual, basis: 'derived' };
+  return { figure, what: description, claim, source, found: measured, isEqual, basis: 'derived' };
 }
 
 /** Formats an integer with thousands separators: `45,523`. */

@@ -173,5 +173,7 @@ export function renderText(
   inline: (inline: Inline) => string,
 ): string {
   if (typeof text === 'string') return plain(text);
-  return 'kind' in text ? inline(text) : text.map((one) => renderText(one, plain, inline)).join('');
+  return 'kind' in text
+    ? inline(text)
+    : text.map((part) => renderText(part, plain, inline)).join('');
 }

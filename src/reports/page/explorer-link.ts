@@ -18,8 +18,10 @@ export function explorerAddress(file: RunFile): string {
   return `${explorerFile(file.header.system)}#run=${run}`;
 }
 
-/** A sentence that links to the run, if the explorer page of its system is written too. */
-export function openInExplorer(file: RunFile, explored: readonly string[]): Text {
-  if (!explored.includes(file.header.system)) return '';
+/**
+ * A sentence that links to the run. Empty unless its system is among `exploredSystems`, which have an explorer page.
+ */
+export function openInExplorer(file: RunFile, exploredSystems: readonly string[]): Text {
+  if (!exploredSystems.includes(file.header.system)) return '';
   return [' ', link(explorerAddress(file), 'Open this run in the explorer'), '.'];
 }

@@ -27,7 +27,7 @@ export function markdownFiles(name: string, document: Document): readonly Writte
 class MarkdownRenderer {
   readonly files = new Map<string, string>();
   readonly #folder: string;
-  #pictures = 0;
+  #pictureCount = 0;
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -100,7 +100,7 @@ class MarkdownRenderer {
   }
 
   #picture({ svg, label, specification }: Picture): string {
-    const path = `${this.#folder}/picture-${++this.#pictures}`;
+    const path = `${this.#folder}/picture-${++this.#pictureCount}`;
     this.files.set(`${path}.svg`, `${toStandaloneSvg(svg)}\n`);
     if (specification !== undefined) this.files.set(`${path}.vl.json`, `${specification}\n`);
     return `![${escapedText(label)}](${path}.svg)`;
@@ -110,7 +110,7 @@ class MarkdownRenderer {
 function escapedText(text: string): string {
   return text
     .replace(/[\r\n]+/g, ' ')
-    .replace(/[\\`*_[\]<>|&]/g, (sign) => `\\${sign}`)
+    .replace(/[\\`*_[\]<>|&]/g, (character) => `\\${character}`)
     .replace(/^(\s*)([#+-])(?=\s)/, '$1\\$2')
     .replace(/^(\s*\d+)\.(?=\s)/, '$1\\.');
 }

@@ -66,8 +66,8 @@ export function page(
   const hashes = scripts.map(
     (script) => `'sha256-${createHash('sha256').update(script).digest('base64')}'`,
   );
-  const allowed = hashes.length === 0 ? '' : `; script-src ${hashes.join(' ')}`;
-  const policy = `default-src 'none'; style-src 'unsafe-inline'; img-src data:${allowed}`;
+  const scriptSrc = hashes.length === 0 ? '' : `; script-src ${hashes.join(' ')}`;
+  const policy = `default-src 'none'; style-src 'unsafe-inline'; img-src data:${scriptSrc}`;
   return [
     '<!doctype html>',
     '<html lang="en">',

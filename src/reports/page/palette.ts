@@ -48,11 +48,11 @@ export function colour(name: Hue | 'ink' | 'faint' | 'line' | 'paper' | 'band'):
 
 /** CSS rules that set the colours for a selector, light and dark. */
 export function paletteCss(selector: string): string {
-  const set = (values: Readonly<Record<string, string>>): string =>
+  const declarationsOf = (values: Readonly<Record<string, string>>): string =>
     Object.entries(values)
       .map(([name, value]) => `--cp-${name}:${value}`)
       .join(';');
-  return `${selector}{${set(lightPalette)}}@media (prefers-color-scheme:dark){${selector}{${set(darkPalette)}}}@media print{${selector}{${set(lightPalette)}}}`;
+  return `${selector}{${declarationsOf(lightPalette)}}@media (prefers-color-scheme:dark){${selector}{${declarationsOf(darkPalette)}}}@media print{${selector}{${declarationsOf(lightPalette)}}}`;
 }
 
 /** Replaces colour variables with their light values, for tools that do not support CSS custom properties. */

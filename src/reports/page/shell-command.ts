@@ -1,6 +1,6 @@
 /** Quotes printed commands, so that they can be pasted into a POSIX shell, cmd or PowerShell. */
 
-/** The command line that a shell reads back as these words. */
+/** Joins the words into a command line, quoted so that the shell parses it into the same words. */
 export function shellCommand(words: readonly string[], isWindows = hasWindowsShell()): string {
   return words.map((word) => quote(word, isWindows)).join(' ');
 }

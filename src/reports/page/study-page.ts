@@ -41,7 +41,7 @@ export interface StudyPage {
   readonly title: string;
   /** The research question, the result, and the conclusion. */
   readonly summary: readonly [string, string, string];
-  /** The arguments of `compare` that make this page: `paxos --quick`. */
+  /** The arguments of `compare` that generate this page, such as `paxos --quick`. */
   readonly command: string;
   /** Content that precedes the first chart. */
   readonly overview?: readonly Block[];
@@ -58,7 +58,7 @@ export const commandLine = (args: string): Inline => code(`${calledAs} ${args}`)
 export function studyPage(page: StudyPage): Document {
   const { title, summary, sections, blocks = [], cells } = page;
   const command = commandLine(`compare ${page.command}`.trim());
-  const [first, ...others] = sections;
+  const [first, ...laterSections] = sections;
   return {
     title,
     blocks: [
@@ -69,7 +69,7 @@ export function studyPage(page: StudyPage): Document {
       heading(first.heading),
       paragraph(first.text),
       ...afterFigure(first),
-      ...others.flatMap((section) => [
+      ...laterSections.flatMap((section) => [
         heading(section.heading),
         paragraph(section.text),
         figureOf(section, command),
@@ -96,9 +96,14 @@ function afterFigure({ table: rows, note }: Section): readonly Block[] {
 function tallyBanner(cells: readonly Cell[]): readonly Block[] {
   if (cells.length === 0) return [];
   const hasMismatch = cells.some(contradictsClaim);
-  const rest = hasMismatch ? ' Those that differ from their claims are listed at the end.' : '';
+  const mismatchNote = hasMismatch
+    ? ' Those that differ from their claims are listed at the end.'
+    : '';
   return [
-    paragraph(`${matchSummary(cells).join('; ')}.${rest}`, hasMismatch ? 'unequal' : 'equal'),
+    paragraph(
+      `${matchSummary(cells).join('; ')}.${mismatchNote}`,
+      hasMismatch ? 'unequal' : 'equal',
+    ),
   ];
 }
 
@@ -106,9 +111,9 @@ export const basisLegend =
   'Published: printed in a paper, or produced by its authors’ tool. Fitted: published, but the model’s inputs were tuned to it, so a match is weak evidence. Derived: a formula, reference model or claim of this project. Too few runs to tell: the value is outside its tolerance, but its confidence interval is not.';
 
 /** The table text for whether a measurement matches its expected value. */
-export function matchText(one: Pick<Cell, 'isEqual' | 'isInconclusive'>): Text {
-  if (one.isEqual) return 'yes';
-  return one.isInconclusive
+export function matchText(cell: Pick<Cell, 'isEqual' | 'isInconclusive'>): Text {
+  if (cell.isEqual) return 'yes';
+  return cell.isInconclusive
     ? withTone('unknown', 'too few runs to tell')
     : withTone('violated', 'no');
 }
@@ -132,10 +137,10 @@ export function cellTable(cells: readonly Cell[]): Table {
 
 function cellSection(cells: readonly Cell[]): readonly Block[] {
   if (cells.length === 0) return [];
-  const different = cells.filter(contradictsClaim);
+  const mismatches = cells.filter(contradictsClaim);
   return [
     heading('Measured against expected'),
-    ...(different.length === 0 ? [] : [cellTable(different)]),
+    ...(mismatches.length === 0 ? [] : [cellTable(mismatches)]),
     details(`All ${cells.length} figures`, [cellTable(cells)]),
     paragraph([basisLegend, ' Data: ', dataFile('cells.json', cells), '.'], 'note'),
   ];

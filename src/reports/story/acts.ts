@@ -27,9 +27,9 @@ export function actsOf(
     if (!mergeSenders(acts, act) && !mergeActors(acts, act)) acts.push(act);
   }
   // Run a second pass, because merging senders may have made the acts of several processes equal.
-  const joined: Act[] = [];
-  for (const act of acts) if (!mergeActors(joined, act)) joined.push(act);
-  return joined;
+  const merged: Act[] = [];
+  for (const act of acts) if (!mergeActors(merged, act)) merged.push(act);
+  return merged;
 }
 
 function actOf(entry: TraceEntry, tracker: TimersAndDisks, format: DataFormat): Act {
@@ -113,9 +113,9 @@ function openingOf(
     }
     case 'restart': {
       const { node, tail } = decision;
-      const found = tracker.found(node, tail).map(format.record);
+      const recovered = tracker.found(node, tail).map(format.record);
       const lost = tracker.unforced(node) - tail;
-      return { kind: 'restart', found, lost, forgotten: tracker.forgotten(node, tail) };
+      return { kind: 'restart', found: recovered, lost, forgotten: tracker.forgotten(node, tail) };
     }
     case 'crash':
     case 'loseDisk':

@@ -34,12 +34,12 @@ export function elideFaultFreeMoments(
   const last = blocks.length - 1;
   const kept = new Set([0, last - 1, last].filter((index) => index >= 0));
   for (const [index, { isNeeded }] of blocks.entries()) if (isNeeded) kept.add(index);
-  // Fill with the nearest blocks first. Those that precede a fault or the end explain it, so they win a tie.
+  // Add the blocks nearest to a kept block first. Blocks that precede a fault or the end explain it, so they win a tie.
   const distances = distancesTo(kept, blocks.length);
   const distanceOf = (index: number): number => distances[index] as number;
   const candidates = [...blocks.keys()]
     .filter((index) => !kept.has(index))
-    .sort((one, other) => distanceOf(one) - distanceOf(other) || other - one);
+    .sort((a, b) => distanceOf(a) - distanceOf(b) || b - a);
   for (const index of candidates) {
     kept.add(index);
     if (countLines(keptBlocks(blocks, kept)) <= maxLines) continue;
@@ -52,13 +52,13 @@ export function elideFaultFreeMoments(
 /** Each block's distance to the nearest kept block. On a tie, a block that precedes the kept one counts as nearer. */
 function distancesTo(kept: ReadonlySet<number>, length: number): readonly number[] {
   const distances = new Array<number>(length).fill(Number.POSITIVE_INFINITY);
-  for (let index = 0, after = length; index < length; index++) {
-    after = kept.has(index) ? 0 : after + 1;
-    distances[index] = 2 * after + 1;
+  for (let index = 0, distanceAfterKept = length; index < length; index++) {
+    distanceAfterKept = kept.has(index) ? 0 : distanceAfterKept + 1;
+    distances[index] = 2 * distanceAfterKept + 1;
   }
-  for (let index = length - 1, before = length; index >= 0; index--) {
-    before = kept.has(index) ? 0 : before + 1;
-    distances[index] = Math.min(distances[index] as number, 2 * before);
+  for (let index = length - 1, distanceBeforeKept = length; index >= 0; index--) {
+    distanceBeforeKept = kept.has(index) ? 0 : distanceBeforeKept + 1;
+    distances[index] = Math.min(distances[index] as number, 2 * distanceBeforeKept);
   }
   return distances;
 }
@@ -69,11 +69,12 @@ function keptBlocks(blocks: readonly Block[], kept: ReadonlySet<number>): readon
     const block = blocks[index] as Block;
     let end = index;
     while (end < blocks.length && !kept.has(end)) end++;
-    const left = blocks.slice(index, end);
+    const omitted = blocks.slice(index, end);
     // Keep a single line, since the note about omitting it would take a line too.
-    if (left.length === 0 || (left.length === 1 && block.lines.length === 1)) result.push(block);
+    if (omitted.length === 0 || (omitted.length === 1 && block.lines.length === 1))
+      result.push(block);
     else {
-      result.push({ left: countMoments(left) });
+      result.push({ left: countMoments(omitted) });
       index = end - 1;
     }
   }
@@ -81,5 +82,5 @@ function keptBlocks(blocks: readonly Block[], kept: ReadonlySet<number>): readon
 }
 
 function countLines(result: readonly BlockOrGap[]): number {
-  return result.reduce((sum, one) => sum + ('left' in one ? 1 : one.lines.length), 0);
+  return result.reduce((sum, item) => sum + ('left' in item ? 1 : item.lines.length), 0);
 }

@@ -50,19 +50,22 @@ function changedFacts(
   after: View,
 ): readonly string[] {
   if (before === undefined) return [];
-  const [old, changed] = [factCollector(), factCollector()];
-  allows(watchedView(before, old.note), watchedView(after, changed.note));
-  const differing = (one: typeof old, other: typeof old): readonly Fact[] =>
-    [...one.facts].flatMap(([part, fact]) => {
-      const counterpart = other.facts.get(part);
+  const [readsBefore, readsAfter] = [factCollector(), factCollector()];
+  allows(watchedView(before, readsBefore.note), watchedView(after, readsAfter.note));
+  const differing = (side: typeof readsBefore, oppositeSide: typeof readsBefore): readonly Fact[] =>
+    [...side.facts].flatMap(([part, fact]) => {
+      const counterpart = oppositeSide.facts.get(part);
       const differs =
         counterpart !== undefined && JSON.stringify(fact) !== JSON.stringify(counterpart);
       return differs ? [fact] : [];
     });
-  const [first, newFacts] = [differing(old, changed), differing(changed, old)];
-  return first.length === 0
+  const [oldFacts, newFacts] = [
+    differing(readsBefore, readsAfter),
+    differing(readsAfter, readsBefore),
+  ];
+  return oldFacts.length === 0
     ? []
-    : [`Before the last step ${describeFacts(first)}; after it ${describeFacts(newFacts)}.`];
+    : [`Before the last step ${describeFacts(oldFacts)}; after it ${describeFacts(newFacts)}.`];
 }
 
 function factCollector(): { readonly facts: Map<string, Fact>; readonly note: RecordFact } {
@@ -82,14 +85,14 @@ function describeFacts(facts: readonly Fact[]): string {
     else if (fact.state !== 'up' || !processesWithState.has(fact.process))
       states.set(fact.state, (states.get(fact.state) ?? new Set()).add(fact.process));
   }
-  const all = [
+  const clauses = [
     ...[...states].map(
       ([state, names]) =>
         `${joinWithAnd(limitItems(maxNames, [...names]))} ${names.size > 1 ? 'are' : 'is'} ${state}`,
     ),
     ...sentences,
   ];
-  return joinClauses(limitItems(maxFacts, all));
+  return joinClauses(limitItems(maxFacts, clauses));
 }
 
 function limitItems(max: number, items: readonly string[]): readonly string[] {

@@ -23,9 +23,9 @@ export function faultClause(fault: Fault): string {
       return `${fault.node} handles nothing ${describeSpan(fault)}`;
     case 'slow': {
       const { node, factor = 1, handlingMs = 0 } = fault;
-      const times = factor === 1 ? [] : [`takes ${factor} times as long`];
+      const slowdown = factor === 1 ? [] : [`takes ${factor} times as long`];
       const perEvent = handlingMs === 0 ? [] : [`takes ${ms(handlingMs)} ms for each event`];
-      return `${node} ${[...times, ...perEvent].join(' and ')} ${describeSpan(fault)}`;
+      return `${node} ${[...slowdown, ...perEvent].join(' and ')} ${describeSpan(fault)}`;
     }
     case 'clock-offset':
       return `the clock of ${fault.node} is ${describeShift(fault.byMs, 'ahead', 'behind')} ${describeSpan(fault)}`;
@@ -58,8 +58,8 @@ export function faultClause(fault: Fault): string {
     case 'packet-loss':
       return `${Math.round(fault.probability * 1000) / 10} % of the packets${describeLinkList(fault.links)} are lost and sent again after ${ms(fault.resendAfterMs ?? 200)} ms ${describeSpan(fault)}`;
     case 'heal': {
-      const core = fault.nodes === undefined ? 'everything' : fault.nodes.join(', ');
-      return `${core} is healed at ${ms(fault.atMs ?? 0)} ms`;
+      const healed = fault.nodes === undefined ? 'everything' : fault.nodes.join(', ');
+      return `${healed} is healed at ${ms(fault.atMs ?? 0)} ms`;
     }
   }
 }
@@ -100,18 +100,18 @@ function describeTail(tail: CrashFault['tail']): string {
   }
 }
 
-function describeLinkChoice(choice: LinkChoice, links: string, nodes: string): string {
+function describeLinkChoice(choice: LinkChoice, linkVerb: string, nodeVerb: string): string {
   const { groups, direction, shape } = choice;
   if (groups !== undefined) {
     const sides = groups.map((group) => group.join(', ')).join(' | ');
-    if (direction === undefined) return `${sides} ${nodes} from the others`;
-    return `messages ${direction === 'out' ? 'from' : 'to'} ${groups[0]?.join(', ')} are ${links}`;
+    if (direction === undefined) return `${sides} ${nodeVerb} from the others`;
+    return `messages ${direction === 'out' ? 'from' : 'to'} ${groups[0]?.join(', ')} are ${linkVerb}`;
   }
   if (shape !== undefined) {
     const nodesNote = choice.nodes === undefined ? '' : ` of ${choice.nodes.join(', ')}`;
-    return `links${nodesNote} are ${links} in the shape ${shape}`;
+    return `links${nodesNote} are ${linkVerb} in the shape ${shape}`;
   }
-  return `messages${describeLinkList(choice.links)} are ${links}`;
+  return `messages${describeLinkList(choice.links)} are ${linkVerb}`;
 }
 
 function describeLinkList(links: LinkList | undefined): string {

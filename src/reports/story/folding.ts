@@ -17,7 +17,8 @@ export type Folded =
     };
 
 /**
- * Two retransmission timers with different periods produce blocks of up to a dozen moments. Longer ones are not folded.
+ * Two retransmission timers with different periods produce blocks of up to a dozen moments. Longer blocks are not
+ * folded.
  */
 const maxBlockLength = 12;
 /** The minimum number of repeats to fold. A single repeat is shown in full, since that is shorter than a note. */
@@ -41,7 +42,7 @@ export function foldRepetitions(descriptions: readonly string[]): readonly Folde
   return folded;
 }
 
-/** The shortest block that begins here and is repeated, with how many more times it happens. */
+/** The shortest repeated block that begins at index `from`, and its number of additional repeats. */
 function findRepetition(
   descriptions: readonly string[],
   from: number,

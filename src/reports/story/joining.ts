@@ -67,29 +67,29 @@ export function mergeSenders(acts: Act[], act: Act): boolean {
   if (last === undefined) return false;
   const { opening } = act;
   if (opening.kind === 'drop') {
-    const index = acts.findIndex(({ opening: other }) => isSameLoss(other, opening));
-    const other = acts[index]?.opening;
-    if (other?.kind !== 'drop') return false;
-    const from = [...new Set([...other.from, ...opening.from])];
-    const to = [...new Set([...other.to, ...opening.to])];
-    acts[index] = { ...act, opening: { ...other, from, to } };
+    const index = acts.findIndex(({ opening: candidate }) => isSameLoss(candidate, opening));
+    const earlierLoss = acts[index]?.opening;
+    if (earlierLoss?.kind !== 'drop') return false;
+    const from = [...new Set([...earlierLoss.from, ...opening.from])];
+    const to = [...new Set([...earlierLoss.to, ...opening.to])];
+    acts[index] = { ...act, opening: { ...earlierLoss, from, to } };
     return true;
   }
-  const before = last.opening;
-  if (opening.kind !== 'deliver' || before.kind !== 'deliver') return false;
+  const previousTrigger = last.opening;
+  if (opening.kind !== 'deliver' || previousTrigger.kind !== 'deliver') return false;
   const hasNoEffect =
     last.actions.length === 0 &&
     last.crashAfter === undefined &&
     last.change?.before === last.change?.after;
   const canMerge =
     last.actors.join() === act.actors.join() &&
-    !opening.from.some((sender) => before.from.includes(sender)) &&
-    before.message === opening.message &&
-    before.duplicate === opening.duplicate;
+    !opening.from.some((sender) => previousTrigger.from.includes(sender)) &&
+    previousTrigger.message === opening.message &&
+    previousTrigger.duplicate === opening.duplicate;
   if (!hasNoEffect || !canMerge) return false;
   acts[acts.length - 1] = {
     ...act,
-    opening: { ...opening, from: [...before.from, ...opening.from] },
+    opening: { ...opening, from: [...previousTrigger.from, ...opening.from] },
   };
   return true;
 }
@@ -106,13 +106,13 @@ function isSameLoss(a: ActTrigger, b: Extract<ActTrigger, { readonly kind: 'drop
 export function mergeActors(acts: Act[], act: Act): boolean {
   if (act.actors.length === 0 || act.opening.kind === 'drop') return false;
   const key = mergeKey(act);
-  const index = acts.findIndex((other) => mergeKey(other) === key);
-  const other = acts[index];
-  if (other === undefined) return false;
+  const index = acts.findIndex((candidate) => mergeKey(candidate) === key);
+  const earlierAct = acts[index];
+  if (earlierAct === undefined) return false;
   const nodes = act.actors.map(nodeOfAddress);
-  const between = acts.slice(index).flatMap(({ actors }) => actors.map(nodeOfAddress));
-  if (nodes.some((node) => between.includes(node))) return false;
-  acts[index] = { ...other, actors: [...other.actors, ...act.actors] };
+  const nodesActingSince = acts.slice(index).flatMap(({ actors }) => actors.map(nodeOfAddress));
+  if (nodes.some((node) => nodesActingSince.includes(node))) return false;
+  acts[index] = { ...earlierAct, actors: [...earlierAct.actors, ...act.actors] };
   return true;
 }
 

@@ -24,7 +24,11 @@ export function actSentence(act: Act): string {
   const crash = describeCrash(act);
   // If other processes of the node continue the step, the crash at its end is attributed to the node.
   const end =
-    crash === '' ? '' : isFollowed(actions) ? `; ${nodesOf(actors)} ${crash}` : `, and ${crash}`;
+    crash === ''
+      ? ''
+      : hasOtherProcessStep(actions)
+        ? `; ${nodesOf(actors)} ${crash}`
+        : `, and ${crash}`;
   const start = describeTrigger(opening, actors);
   if (hasOtherSubject(opening)) {
     const rest = joinVerbs([
@@ -42,9 +46,9 @@ export function actSentence(act: Act): string {
   const parenthesis = stateChange === '' ? '' : ` (${stateChange})`;
   if (verbs.length === 0 && stateChange === '' && end === '' && change !== undefined)
     return `${start}; ${isPlural ? 'they stay' : 'it stays'} ${describeState(change)}.`;
-  const [first, ...others] = verbs;
+  const [first, ...remainingVerbs] = verbs;
   if (first === undefined) return `${start}${parenthesis}${end}.`;
-  return `${joinVerbs([`${start}${parenthesis}`, first, ...others])}${end}.`;
+  return `${joinVerbs([`${start}${parenthesis}`, first, ...remainingVerbs])}${end}.`;
 }
 
 /**
@@ -66,7 +70,7 @@ function unchangedProcess(action: Action | undefined): Address | undefined {
     : undefined;
 }
 
-const isFollowed = (actions: readonly Action[]): boolean =>
+const hasOtherProcessStep = (actions: readonly Action[]): boolean =>
   actions.some(({ kind }) => kind === 'follow');
 
 const nodesOf = (actors: readonly Address[]): string =>
@@ -129,8 +133,8 @@ function describeTrigger(trigger: ActTrigger, actors: readonly string[]): string
       return `${subject} ${isPlural ? 'lose their disks' : 'loses its disk'}`;
     case 'restart': {
       const disk = isPlural ? 'on each disk' : 'on its disk';
-      const { found, lost: all, forgotten } = trigger;
-      const lost = all - forgotten;
+      const { found, lost: totalLost, forgotten } = trigger;
+      const lost = totalLost - forgotten;
       const records = found.length === 1 ? 'the record' : 'the records';
       const recovered =
         found.length === 0 ? `nothing ${disk}` : `${records} ${joinWithAnd(found)} ${disk}`;
@@ -201,11 +205,11 @@ function describeCrash({ crashAfter, actions, actors }: Act): string {
   const crashes = actors.length > 1 ? 'crash' : 'crashes';
   if (crashAfter === 0) return `${crashes} before it sends or writes anything more`;
   const sent = actions.findLast((action) => action.kind === 'send');
-  const out =
+  const lostEffects =
     sent === undefined
       ? 'its remaining sends and writes are lost'
       : `${sent.message} is sent only to ${joinWithAnd(sent.to)}, and the remaining effects are lost`;
-  return `${crashes} right there: ${out}`;
+  return `${crashes} right there: ${lostEffects}`;
 }
 
 /** Joins the verb phrases of one subject: `a`, `a, and b`, `a, b, and c`. */
@@ -236,8 +240,10 @@ export function faultSentence(fault: Fault): string {
     return `Messages arrive twice with probability ${fault.probability} ${describePeriod(fault)}.`;
   const clause = faultClause(fault);
   // Node names are not capitalized.
-  const isName = !/^(the clock|the disk|links|messages|forced writes|everything) /.test(clause);
-  return `${isName ? clause : `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`}.`;
+  const startsWithNodeName = !/^(the clock|the disk|links|messages|forced writes|everything) /.test(
+    clause,
+  );
+  return `${startsWithNodeName ? clause : `${clause.charAt(0).toUpperCase()}${clause.slice(1)}`}.`;
 }
 
 /** Reports a scheduled crash that was never reached. Otherwise the run would seem to have survived it. */
@@ -272,24 +278,26 @@ export function inFlightSentence(
 }
 
 /**
- * Describes in what sense the final state is `settled`. A settled system may still wait for nodes that are down or
- * unreachable: a coordinator may keep retrying a participant that never recovers. Operations that have not started are
- * not part of the state.
+ * Describes a final state that is `settled`, with its caveats. A settled system may still wait for nodes that are down
+ * or unreachable: a coordinator may keep retrying a participant that never recovers. Operations that have not started
+ * are not part of the state.
  */
 export function describeSettled(
   end: Pick<View, 'all' | 'isUp' | 'isConnected'>,
   { arrived, invoked } = { arrived: 0, invoked: 0 },
 ): string {
   const nodes = [...new Set(end.all.map(({ node }) => node))];
-  const downText = nodes.filter((node) => !end.isUp(node));
-  const up = nodes.filter((node) => end.isUp(node));
-  const isCut = up.some((from) => up.some((to) => from !== to && !end.isConnected(from, to)));
+  const downNodes = nodes.filter((node) => !end.isUp(node));
+  const upNodes = nodes.filter((node) => end.isUp(node));
+  const isCut = upNodes.some((from) =>
+    upNodes.some((to) => from !== to && !end.isConnected(from, to)),
+  );
   const unstarted = arrived - invoked;
   const state = unstarted > 0 ? 'all work in progress has finished' : 'nothing is left to wait for';
   const subject = isCut ? 'nodes that reach each other' : 'the nodes that are up';
-  const parts = [downText.length === 0 && !isCut ? state : `${state} between ${subject}`];
-  if (downText.length > 0)
-    parts.push(`${joinWithAnd(downText)} ${downText.length === 1 ? 'is' : 'are'} down`);
+  const parts = [downNodes.length === 0 && !isCut ? state : `${state} between ${subject}`];
+  if (downNodes.length > 0)
+    parts.push(`${joinWithAnd(downNodes)} ${downNodes.length === 1 ? 'is' : 'are'} down`);
   if (unstarted === 1) parts.push('1 operation has not started yet');
   if (unstarted > 1) parts.push(`${unstarted} operations have not started yet`);
   return parts.join('; ');
@@ -318,7 +326,7 @@ export function verdictsSentence(verdicts: readonly PropertyVerdict[]): string |
   if (verdicts.length === 0) return undefined;
   const namesWith = (verdict: PropertyVerdict['verdict']): readonly string[] =>
     verdicts
-      .filter((one) => one.verdict === verdict)
+      .filter((result) => result.verdict === verdict)
       .map(({ name, exercised }) => (exercised ? name : `${name} (its premise never occurred)`));
   const [violated, unknown, held] = [
     namesWith('violated'),
@@ -342,12 +350,12 @@ export function historySentence({ sentence, order, blocked }: HistoryExplanation
   const described = order
     .slice(-maxListedOperations)
     .map(({ process, operation }) => `${operation} of ${process}`);
-  const left = order.length - described.length;
-  const first = left > 0 ? [`${left} more`] : [];
+  const omittedCount = order.length - described.length;
+  const omittedNote = omittedCount > 0 ? [`${omittedCount} more`] : [];
   const longest =
     described.length === 0
       ? `No operation can be linearized before ${blocked.operation}.`
-      : `A longest valid order: ${[...first, ...described].join(', then ')}; here ${blocked.operation} of ` +
+      : `A longest valid order: ${[...omittedNote, ...described].join(', then ')}; here ${blocked.operation} of ` +
         `${blocked.process} cannot be linearized.`;
   return `${sentence}. ${longest}`;
 }
@@ -392,12 +400,12 @@ export function titleSentence(source: {
   readonly parameters?: Readonly<Record<string, string | number | boolean>>;
 }): string {
   const { system, scenario, seed, parameters = {} } = source;
-  const set = Object.entries(parameters).map(([name, value]) => `${name} = ${value}`);
+  const assignments = Object.entries(parameters).map(([name, value]) => `${name} = ${value}`);
   const parts = [
     system,
     ...(scenario === undefined ? [] : [`scenario ${scenario}`]),
     ...(seed === undefined ? [] : [`seed ${seed}`]),
-    ...(set.length === 0 ? [] : [`with ${joinWithAnd(set)}`]),
+    ...(assignments.length === 0 ? [] : [`with ${joinWithAnd(assignments)}`]),
   ];
   return `${parts.join(', ')}.`;
 }

@@ -32,7 +32,7 @@ export type TraceSource = Run | Replay;
 /** The earlier name of {@link TraceSource}. */
 export type Told = TraceSource;
 
-/** A story in parts, for callers that lay it out themselves. */
+/** The text of a trace in parts, for callers that lay it out themselves. */
 export interface StoryParts {
   readonly opening: readonly string[];
   readonly paragraphs: readonly Paragraph[];
@@ -45,7 +45,7 @@ interface Paragraph {
   readonly sentences: readonly string[];
   readonly moments: number;
   /**
-   * Whether a shortened story must keep this paragraph: it has a fault, a failure or a first timeout, or it starts the
+   * Whether a shortened trace must keep this paragraph: it has a fault, a failure or a first timeout, or it starts the
    * cycle of a liveness counterexample.
    */
   readonly isNeeded: boolean;
@@ -53,7 +53,7 @@ interface Paragraph {
   readonly repeats?: number;
 }
 
-/** A moment of a trace: the entries at one time, or one entry where there are no times. */
+/** A moment of a trace: all entries at one virtual time, or a single entry in an untimed trace. */
 export interface Moment {
   readonly when: string;
   readonly entries: readonly TraceEntry[];
@@ -65,12 +65,12 @@ export interface StoryOptions {
   readonly width?: number;
   /** The maximum number of lines. Fault-free moments are omitted from the middle to fit. Default: no limit. */
   readonly lines?: number;
-  /** Whether the data of a message or record is cut off after 72 characters in the steps. Default: true. */
+  /** Whether message and record payloads in the steps are truncated to 72 characters. Default: true. */
   readonly truncate?: boolean;
 }
 
 /**
- * The story of a run or replay as text.
+ * The trace of a run or replay, described in sentences.
  *
  *     story(run(system, { seed: 1, scenario: 'coordinator-crash', trace: true }))
  */
@@ -83,8 +83,8 @@ export function story(source: TraceSource, options: StoryOptions = {}): string {
   );
   const margin = Math.max(6, ...paragraphs.map(({ when }) => when.length)) + 2;
   const wrap = createWrapper(width);
-  const before = [...opening.flatMap((sentence) => wrap(sentence, '', 0)), ''];
-  const after = ['', ...ending.flatMap((sentence) => wrap(sentence, '', 0))];
+  const openingLines = [...opening.flatMap((sentence) => wrap(sentence, '', 0)), ''];
+  const endingLines = ['', ...ending.flatMap((sentence) => wrap(sentence, '', 0))];
   const blocks: Block[] = [];
   for (const { when, sentences, repeats = 0, ...paragraph } of paragraphs) {
     const lines = sentences.flatMap((sentence, index) =>
@@ -94,21 +94,22 @@ export function story(source: TraceSource, options: StoryOptions = {}): string {
     const repeated = blocks.splice(blocks.length - repeats, repeats);
     blocks.push(joinBlocks([...repeated, { ...paragraph, lines }]));
   }
-  const availableLines = (maxLines ?? Number.POSITIVE_INFINITY) - before.length - after.length;
+  const availableLines =
+    (maxLines ?? Number.POSITIVE_INFINITY) - openingLines.length - endingLines.length;
   const body = elideFaultFreeMoments(blocks, availableLines).flatMap((block) =>
     'left' in block ? `${' '.repeat(margin)}${omittedSentence(block.left)}` : block.lines,
   );
-  return `${[...before, ...body, ...after].join('\n')}\n`;
+  return `${[...openingLines, ...body, ...endingLines].join('\n')}\n`;
 }
 
-/** The story of a run or replay as its opening, paragraphs and ending, before layout. */
+/** The trace of a run or replay as opening, paragraphs and ending, before layout. */
 export function storyParts(source: TraceSource, format = truncatedFormat): StoryParts {
   const moments = momentsOf(source, format);
   const loopsFrom = 'about' in source ? source.about?.loopsFrom : undefined;
-  const repeated = loopsFrom === undefined ? undefined : source.trace[loopsFrom];
+  const cycleStart = loopsFrom === undefined ? undefined : source.trace[loopsFrom];
   const timeouts = firstTimeouts(source.trace);
   const isCause = (entry: TraceEntry): boolean =>
-    entry === repeated || isFault(entry) || reportsFailure(entry) || timeouts.has(entry);
+    entry === cycleStart || isFault(entry) || reportsFailure(entry) || timeouts.has(entry);
   const isNeeded = ({ entries }: Moment): boolean => entries.some(isCause);
   const paragraphs = foldRepetitions(moments.map(({ sentences }) => sentences.join('\n'))).map(
     (part): Paragraph => {
@@ -119,10 +120,10 @@ export function storyParts(source: TraceSource, format = truncatedFormat): Story
       }
       const { first, last, times, length } = part;
       const until = moments[last]?.when ?? '';
-      const at = until.endsWith('.') ? `step ${until.slice(0, -1)}` : until;
+      const untilText = until.endsWith('.') ? `step ${until.slice(0, -1)}` : until;
       return {
         when: '',
-        sentences: [repeatedSentence(times, at)],
+        sentences: [repeatedSentence(times, untilText)],
         moments: last + 1 - first,
         isNeeded: moments.slice(first, last + 1).some(isNeeded),
         repeats: length,
@@ -133,22 +134,23 @@ export function storyParts(source: TraceSource, format = truncatedFormat): Story
 }
 
 /**
- * The first firing of each timer. Later ones are retransmissions and heartbeats, which would crowd a shortened story.
+ * The first firing of each timer. Later firings are retransmissions and heartbeats, which would crowd a shortened
+ * trace.
  */
 function firstTimeouts(trace: readonly TraceEntry[]): ReadonlySet<TraceEntry> {
-  const first = new Map<string, TraceEntry>();
+  const firstFirings = new Map<string, TraceEntry>();
   for (const entry of trace) {
     const { decision } = entry;
     const name = decision.type === 'fire' ? `${decision.process} ${decision.timer}` : undefined;
-    if (name !== undefined && !first.has(name)) first.set(name, entry);
+    if (name !== undefined && !firstFirings.has(name)) firstFirings.set(name, entry);
   }
-  return new Set(first.values());
+  return new Set(firstFirings.values());
 }
 
-/** Whether the work of a service fails, or a failure is sent to a caller. */
+/** Whether a service's operation fails, or a failure is sent to a caller. */
 const reportsFailure = ({ decision, effects }: TraceEntry): boolean =>
   (decision.type === 'choose' && decision.event.type === 'FAIL') ||
-  effects.some((one) => one.type === 'send' && one.envelope.message.type === 'failed');
+  effects.some((effect) => effect.type === 'send' && effect.envelope.message.type === 'failed');
 
 /** Whether the environment injected a fault. */
 function isFault({ decision }: TraceEntry): boolean {
@@ -242,10 +244,10 @@ function endingOf(source: TraceSource): readonly string[] {
   ];
   if ('outcome' in source) {
     // The first violation ends a run, so a process that is still waiting might have made progress later.
-    const isCutShort = source.properties.some(({ verdict }) => verdict === 'violated');
+    const endsAtViolation = source.properties.some(({ verdict }) => verdict === 'violated');
     sentences.push(
       ...source.unreached.map(unreachedSentence),
-      isCutShort
+      endsAtViolation
         ? 'The run ends at its first violation.'
         : outcomeSentence(source.outcome, source.reason, end, hadFault, source.metrics.operations),
       verdictsSentence(source.properties),

@@ -1,6 +1,6 @@
 /**
- * Tracks the armed timers and the records on each disk through a trace. Decisions identify a timer only by its id and a
- * write not at all, but stories and diagrams need the name of the delay and the record.
+ * Tracks the armed timers and the records on each disk through a trace. Decisions identify a timer only by its id and
+ * do not identify a write, but trace text and diagrams need the delay's name and the record.
  */
 import { canonical } from '../../model/data/plain-data.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
@@ -56,8 +56,10 @@ export function timersAndDisks(start: readonly Executed[]): TimersAndDisks {
   const persistedRecords = new WeakMap<readonly unknown[], unknown>();
   const persisted: TimersAndDisks['persisted'] = ({ process, records }) => {
     const disk = diskOf(nodeOfAddress(process));
-    const before = new Set(recordsOf(disk, process).map((record) => canonical(record)));
-    return records.find((record) => !before.has(canonical(record))) ?? records[0] ?? 'none';
+    const existingRecords = new Set(recordsOf(disk, process).map((record) => canonical(record)));
+    return (
+      records.find((record) => !existingRecords.has(canonical(record))) ?? records[0] ?? 'none'
+    );
   };
 
   const afterWrite = (

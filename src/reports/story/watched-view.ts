@@ -6,34 +6,34 @@ export type Fact =
   | { readonly process: string; readonly state: string }
   | { readonly sentence: string };
 
-/** Records a fact under the name of its part, so a part that is read twice is one fact. */
+/** Records a fact, keyed by the part of the state that was read, so that repeated reads yield one fact. */
 export type RecordFact = (part: string, fact: Fact) => void;
 
-export function watchedView(view: View, note: RecordFact): View {
-  const all = view.all.map((process) => watchedProcess(process, note));
+export function watchedView(view: View, recordFact: RecordFact): View {
+  const all = view.all.map((process) => watchedProcess(process, recordFact));
   return {
     parameters: view.parameters,
     all,
     processes: Object.fromEntries(
       all.map((process) => [process.address, process]),
     ) as View['processes'],
-    observed: watchedFields(view.observed, 'observed', note),
-    faults: watchedFields(view.faults, 'faults', note),
+    observed: watchedFields(view.observed, 'observed', recordFact),
+    faults: watchedFields(view.faults, 'faults', recordFact),
     history: view.history,
     get inFlight() {
       const { length } = view.inFlight;
       const messages = length === 1 ? '1 message is' : `${length || 'no'} messages are`;
-      note('in flight', { sentence: `${messages} in flight` });
+      recordFact('in flight', { sentence: `${messages} in flight` });
       return view.inFlight;
     },
     isUp: (node) => {
       const isUp = view.isUp(node);
-      note(`up ${node}`, { process: node, state: isUp ? 'up' : 'down' });
+      recordFact(`up ${node}`, { process: node, state: isUp ? 'up' : 'down' });
       return isUp;
     },
     isConnected: (from, to) => {
       const isConnected = view.isConnected(from, to);
-      note(`link ${from} ${to}`, {
+      recordFact(`link ${from} ${to}`, {
         sentence: `${from} ${isConnected ? 'can' : 'cannot'} reach ${to}`,
       });
       return isConnected;
@@ -41,59 +41,60 @@ export function watchedView(view: View, note: RecordFact): View {
     records: (process) => {
       const records = view.records(process);
       const log = JSON.stringify([...records.durable, ...records.tail]);
-      note(`log ${process}`, { sentence: `the log of ${process} is ${log}` });
+      recordFact(`log ${process}`, { sentence: `the log of ${process} is ${log}` });
       return records;
     },
   };
 }
 
-function watchedProcess(process: ProcessView, note: RecordFact): ProcessView {
+function watchedProcess(process: ProcessView, recordFact: RecordFact): ProcessView {
   const { address, node } = process;
-  const noteState = (state: string): void => note(`state ${address}`, { process: address, state });
+  const recordState = (state: string): void =>
+    recordFact(`state ${address}`, { process: address, state });
   if (!process.up)
     return {
       get up() {
-        noteState('down');
+        recordState('down');
         return false as const;
       },
       address,
       node,
       in: () => {
-        noteState('down');
+        recordState('down');
         return false;
       },
       hasTag: () => {
-        noteState('down');
+        recordState('down');
         return false;
       },
     };
   const state = describeValue(process.value);
-  const noteValue = (): void => noteState(state === '' ? 'up' : `in ${state}`);
+  const recordValue = (): void => recordState(state === '' ? 'up' : `in ${state}`);
   return {
     get up() {
-      note(`up ${address}`, { process: address, state: 'up' });
+      recordFact(`up ${address}`, { process: address, state: 'up' });
       return true as const;
     },
     address,
     node,
     get value() {
-      noteValue();
+      recordValue();
       return process.value;
     },
-    context: watchedFields(process.context, address, note),
+    context: watchedFields(process.context, address, recordFact),
     in(path) {
-      noteValue();
+      recordValue();
       return process.in(path);
     },
     hasTag(tag) {
-      noteValue();
+      recordValue();
       return process.hasTag(tag);
     },
   };
 }
 
 /** Wraps plain data so that reads of its fields are recorded. Non-objects are returned unchanged. */
-function watchedFields<T>(data: T, name: string, note: RecordFact): T {
+function watchedFields<T>(data: T, name: string, recordFact: RecordFact): T {
   if (typeof data !== 'object' || data === null || Array.isArray(data)) return data;
   const watched = {};
   for (const [key, value] of Object.entries(data))
@@ -101,7 +102,7 @@ function watchedFields<T>(data: T, name: string, note: RecordFact): T {
       enumerable: true,
       get: () => {
         const part = `${name}.${key}`;
-        note(part, { sentence: `${part} = ${JSON.stringify(value)}` });
+        recordFact(part, { sentence: `${part} = ${JSON.stringify(value)}` });
         return value;
       },
     });

@@ -125,7 +125,10 @@ export class ActiveFaults {
     return this.#nodes[index] as NodeFaults;
   }
 
-  /** Recomputes the combined effect on the node of the changed fault, or else on all links. */
+  /**
+   * Recomputes the combined effect after a fault has changed: on its node for a node fault, and on all links for a link
+   * fault.
+   */
   #combine({ fault }: Occurrence): void {
     if ('node' in fault) this.#combineNodeFaults(fault.node);
     else this.#combineLinkFaults();

@@ -1,6 +1,6 @@
 /**
- * Crash points, such as "crashes immediately before its second COMMIT". Steps are pure, so a step is computed
- * first; its effects show whether the point lies in it, and where.
+ * Crash points, such as "crashes immediately before its second COMMIT". Steps are pure, so each step is dry-run first;
+ * its effects show whether and where the crash point lies in the step.
  */
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Executed } from '../../model/node/node.ts';
@@ -90,7 +90,7 @@ export function findCrashPoint(countdown: CrashCountdown, step: DryRun): Countdo
     if (effect.type === 'durable' || effect.type === 'failed') writesInProgress--;
     else if (isForced(effect)) writesInProgress++;
     if (pointName(effect) === undefined) continue;
-    if (isNamed(point, effect) && --remaining === 0) {
+    if (matchesEffect(point, effect) && --remaining === 0) {
       if (point.moment === 'before') return advance({ when: 'within', crashAfter: effectCount });
       if (isForced(effect)) {
         awaitsDurable = writesInProgress;
@@ -122,7 +122,7 @@ function countsHandledEvent(
   return any === 'receive' || received === message;
 }
 
-function isNamed({ message, any }: CrashPoint, effect: Executed): boolean {
+function matchesEffect({ message, any }: CrashPoint, effect: Executed): boolean {
   if (any === 'send') return effect.type === 'send';
   if (any === 'write') return effect.type === 'write' || effect.type === 'replace';
   return any === undefined && pointName(effect) === message;
@@ -158,23 +158,23 @@ export function firstCrashIn(
       due = { fault, position };
   }
   const advanceAll = (list: readonly PlannedCrash[], step: DryRun): readonly PlannedCrash[] => {
-    const left: PlannedCrash[] = [];
+    const remaining: PlannedCrash[] = [];
     for (const { fault, countdown } of list) {
       const { position, next } = findCrashPoint(countdown, step);
-      if (position === undefined) left.push({ fault, countdown: next });
+      if (position === undefined) remaining.push({ fault, countdown: next });
     }
-    return left;
+    return remaining;
   };
   if (due === undefined) return { due, left: advanceAll(crashes, fullStep) };
   const { position, fault } = due;
-  const others = crashes.filter((crash) => crash.fault !== fault);
+  const otherCrashes = crashes.filter((crash) => crash.fault !== fault);
   switch (position.when) {
     case 'beforeStep':
-      return { due, left: others };
+      return { due, left: otherCrashes };
     case 'within':
-      return { due, left: advanceAll(others, dryRun(position.crashAfter)) };
+      return { due, left: advanceAll(otherCrashes, dryRun(position.crashAfter)) };
     case 'afterStep':
-      return { due, left: advanceAll(others, fullStep) };
+      return { due, left: advanceAll(otherCrashes, fullStep) };
   }
 }
 
@@ -190,17 +190,17 @@ function positionRank(position: CrashPosition): number {
 export function crashPointsOf(trace: readonly TraceEntry[], node: NodeId): readonly NamedPoint[] {
   const counts = new Map<string, number>();
   const points: NamedPoint[] = [];
-  const count = (message: string): void => {
+  const addPoints = (message: string): void => {
     const nth = (counts.get(message) ?? 0) + 1;
     counts.set(message, nth);
     points.push({ moment: 'before', nth, message }, { moment: 'after', nth, message });
   };
   for (const { decision, effects } of trace) {
     if (decision.type === 'deliver' && nodeOfAddress(decision.to) === node)
-      count(decision.message.type);
+      addPoints(decision.message.type);
     for (const effect of effects) {
       const name = pointName(effect);
-      if (name !== undefined && nodeOfAddress(processOf(effect)) === node) count(name);
+      if (name !== undefined && nodeOfAddress(processOf(effect)) === node) addPoints(name);
     }
   }
   return points;

@@ -1,6 +1,6 @@
 /**
- * The fault model of a system: the faults that it declares it tolerates. Random schedules contain no others unless
- * the user names them.
+ * The fault model of a system: the faults that the system claims to tolerate. Random schedules contain other faults
+ * only if the user requests them by name.
  */
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';

@@ -33,7 +33,10 @@ export type FaultAction =
   | { readonly type: 'apply'; readonly decision: Decision }
   | { readonly type: 'crash'; readonly fault: CrashFault }
   | { readonly type: 'restart'; readonly node: NodeId }
-  /** The node's disk may work again. If the node is down because of its disk, it restarts. */
+  /**
+   * A disk fault of the node has ended. If the node is down because of its disk and no other disk fault is active, it
+   * restarts.
+   */
   | { readonly type: 'repair'; readonly node: NodeId }
   | { readonly type: 'resume'; readonly node: NodeId }
   /** Held messages are in flight again. */
@@ -64,7 +67,7 @@ export class Injector {
     this.#timeline = timeline;
   }
 
-  /** Schedules the faults that have a time. Returns the others: crashes at a point of their node. */
+  /** Schedules the faults that have a start time. Returns the crashes that are triggered by a crash point instead. */
   plan(schedule: Schedule): readonly CrashFault[] {
     const pointCrashes: CrashFault[] = [];
     for (const fault of schedule) {
@@ -78,9 +81,9 @@ export class Injector {
       }
       const { times = 1, everyMs = 0 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};
       const forMs = isLasting(fault) ? fault.forMs : undefined;
-      for (let time = 0; time < times; time++) {
+      for (let repetition = 0; repetition < times; repetition++) {
         const occurrence: Occurrence<Fault> = { fault };
-        const at = toMicroseconds((fault.atMs ?? 0) + time * everyMs);
+        const at = toMicroseconds((fault.atMs ?? 0) + repetition * everyMs);
         this.#timeline.schedule({ at, kind: 'fault', occurrence, moment: 'begin' });
         if (forMs === undefined) continue;
         const until = at + toMicroseconds(forMs);
@@ -219,29 +222,30 @@ export class Injector {
   *#toggleStrobe(occurrence: Occurrence, at: number): Actions {
     const { fault } = occurrence;
     if (fault.fault !== 'clock-strobe') return;
-    const isBack = this.#shiftedClocks.delete(occurrence);
-    if (!isBack) this.#shiftedClocks.add(occurrence);
-    yield clockJump(fault.node, isBack ? -fault.byMs : fault.byMs);
+    const jumpsBack = this.#shiftedClocks.delete(occurrence);
+    if (!jumpsBack) this.#shiftedClocks.add(occurrence);
+    yield clockJump(fault.node, jumpsBack ? -fault.byMs : fault.byMs);
     const next = at + toMicroseconds(fault.periodMs);
     this.#timeline.schedule({ at: next, kind: 'fault', occurrence, moment: 'turn' });
   }
 
   /** Ends all faults of these nodes for the rest of the run, and restarts those that are down. */
   *#heal({ nodes }: HealFault): Actions {
-    const isCore = (id: NodeId): boolean => nodes?.includes(id) ?? true;
+    const isHealed = (id: NodeId): boolean => nodes?.includes(id) ?? true;
     for (const occurrence of this.#active.all()) {
       const { fault } = occurrence;
       if ('node' in fault) {
-        if (isCore(fault.node)) yield* this.#end(occurrence);
+        if (isHealed(fault.node)) yield* this.#end(occurrence);
       } else if (nodes !== undefined && (fault.fault === 'partition' || fault.fault === 'hold')) {
-        const ended = this.#active.endOn(occurrence, (from, to) => isCore(from) && isCore(to));
+        const ended = this.#active.endOn(occurrence, (from, to) => isHealed(from) && isHealed(to));
         if (fault.fault === 'partition') yield* this.#healLinks(ended);
         else yield { type: 'release' };
       } else yield* this.#end(occurrence);
     }
     this.#isHealed = true;
     yield { type: 'forgetCrashes' };
-    for (const { id } of this.#instance.nodes) if (isCore(id)) yield { type: 'restart', node: id };
+    for (const { id } of this.#instance.nodes)
+      if (isHealed(id)) yield { type: 'restart', node: id };
   }
 }
 

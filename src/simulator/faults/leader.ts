@@ -23,6 +23,8 @@ export function validateLeaderCrash(instance: Instance, fault: Fault, name: stri
 export function currentLeader(instance: Instance, view: View): NodeId | undefined {
   const declared: readonly NodeId[] | undefined = instance.system.primaries?.(view);
   if (declared !== undefined) return declared.find((node) => view.isUp(node));
-  const leading = livenessOf(instance).find((one) => one.leads(view, one.address));
+  const leading = livenessOf(instance).find((declaration) =>
+    declaration.leads(view, declaration.address),
+  );
   return leading && nodeOfAddress(leading.address);
 }

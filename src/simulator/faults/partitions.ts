@@ -15,7 +15,7 @@ export interface SelectionContext {
 /** Validates a link selection, independently of any system. Returns the end of an error message, or undefined. */
 export function linkChoiceError(choice: LinkChoice): string | undefined {
   const { groups, links, shape, direction, nodes } = choice;
-  const selectorCount = [groups, links, shape].filter((one) => one !== undefined).length;
+  const selectorCount = [groups, links, shape].filter((selector) => selector !== undefined).length;
   if (selectorCount !== 1) return 'give exactly one of groups, links and shape';
   if (direction !== undefined && groups === undefined) return 'direction requires groups';
   if (nodes !== undefined && shape === undefined) return 'nodes requires shape';
@@ -57,11 +57,12 @@ function linksBetweenGroups(
   groups: readonly (readonly NodeId[])[],
   direction: LinkChoice['direction'],
 ): LinkList {
-  const side = (id: NodeId): number => groups.findIndex((group) => group.includes(id));
+  const groupIndexOf = (id: NodeId): number => groups.findIndex((group) => group.includes(id));
   return linksWhere(
     instance,
     (a, b) =>
-      side(a) !== side(b) && (direction === undefined || side(direction === 'out' ? a : b) === 0),
+      groupIndexOf(a) !== groupIndexOf(b) &&
+      (direction === undefined || groupIndexOf(direction === 'out' ? a : b) === 0),
   );
 }
 
@@ -91,8 +92,8 @@ function linksOfShape(
     case 'majorities-ring': {
       // Each node receives from a majority: itself and its neighbours on the ring.
       const majority = Math.floor(count / 2) + 1;
-      const before = Math.floor((majority - 1) / 2);
-      return linksByIndex((from, to) => (from - to + before + count) % count >= majority);
+      const neighboursBefore = Math.floor((majority - 1) / 2);
+      return linksByIndex((from, to) => (from - to + neighboursBefore + count) % count >= majority);
     }
     case 'primaries':
       throw new Error('invariant broken: primaries have no order');

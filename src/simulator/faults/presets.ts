@@ -241,29 +241,34 @@ export const presets: Readonly<Record<string, Preset>> = {
     description: 'random loss, duplication, crashes with restart and a partition',
     make: (instance, seed) => {
       const { draw, node } = presetRandom(instance, seed, 'chaos');
-      const fault = (chance: number, create: () => Fault): Fault[] =>
-        draw() < chance ? [create()] : [];
+      const maybeFault = (probability: number, create: () => Fault): Fault[] =>
+        draw() < probability ? [create()] : [];
       return [
-        ...fault(0.5, () => ({ fault: 'loss', probability: 0.3 * draw(), atMs: 0, forMs: 1000 })),
-        ...fault(0.5, () => ({
+        ...maybeFault(0.5, () => ({
+          fault: 'loss',
+          probability: 0.3 * draw(),
+          atMs: 0,
+          forMs: 1000,
+        })),
+        ...maybeFault(0.5, () => ({
           fault: 'duplication',
           probability: 0.5 * draw(),
           atMs: 0,
           forMs: 1000,
         })),
-        ...fault(0.7, () => ({
+        ...maybeFault(0.7, () => ({
           fault: 'crash',
           node: node(),
           atMs: roundMs(100 * draw()),
           forMs: roundMs(50 + 700 * draw()),
         })),
-        ...fault(0.3, () => ({
+        ...maybeFault(0.3, () => ({
           fault: 'crash',
           node: node(),
           atMs: roundMs(800 * draw()),
           forMs: roundMs(50 + 700 * draw()),
         })),
-        ...fault(0.5, () => ({
+        ...maybeFault(0.5, () => ({
           fault: 'partition',
           groups: [[node()]],
           atMs: roundMs(100 * draw()),
@@ -277,13 +282,13 @@ export const presets: Readonly<Record<string, Preset>> = {
 /** The preset's schedule for the system. Throws a {@link UserError} for an unknown name. */
 export function presetSchedule(instance: Instance, name: string, seed: Seed): Schedule {
   const schedule = presetOf(name).make(instance, seed);
-  const failing = failingNodes(instance);
-  if (failing.length === instance.nodes.length) return schedule;
+  const crashableNodes = failingNodes(instance);
+  if (crashableNodes.length === instance.nodes.length) return schedule;
   // A crash of a node that cannot fail is moved to another node, if there is one.
   return schedule.flatMap((fault): Schedule => {
-    if (fault.fault !== 'crash' || failing.includes(fault.node)) return [fault];
+    if (fault.fault !== 'crash' || crashableNodes.includes(fault.node)) return [fault];
     const index = instance.nodes.findIndex(({ id }) => id === fault.node);
-    const node = failing[index % failing.length];
+    const node = crashableNodes[index % crashableNodes.length];
     return node === undefined ? [] : [{ ...fault, node }];
   });
 }
@@ -313,7 +318,8 @@ function shapePreset(shape: PartitionShape, description: string): Preset {
 }
 
 /**
- * FoundationDB's "swizzle-clog", which is reported to find deep bugs: the first nodes to reconnect find others still
+ * FoundationDB's "swizzle-clog": holds the messages of half of the nodes, one node after another, and releases them in
+ * a different order. It is reported to find deep bugs, because the first nodes to reconnect find others still
  * disconnected.
  */
 function swizzle(instance: Instance, seed: Seed): Schedule {
@@ -343,7 +349,7 @@ function presetRandom(instance: Instance, seed: Seed, preset: string) {
   return { draw, node, soon: drawEarlySpan };
 }
 
-/** Rounds to a tenth of a millisecond, because people read schedules. */
+/** Rounds to a tenth of a millisecond, to keep schedules readable. */
 function roundMs(value: number): number {
   return Math.round(value * 10) / 10;
 }

@@ -1,7 +1,7 @@
 /**
- * Swarm testing (Groce and others 2012; TigerBeetle's VOPR, FoundationDB): each seed draws a profile in which most
- * kinds of faults are absent, so that single faults are tested as well as many together. A profile has a phase with
- * faults, then heals the system, then leaves time to recover.
+ * Swarm testing (Groce et al. 2012; TigerBeetle's VOPR, FoundationDB): each seed draws a profile in which most kinds of
+ * faults are absent, so that single faults are tested as well as many together. A profile has a phase with faults, then
+ * heals the system, then leaves time to recover.
  */
 
 import { Digest } from '../../model/data/digest.ts';
@@ -70,8 +70,8 @@ export function profileOf(instance: Instance, seed: Seed): Profile {
 
 export function profileFaults(instance: Instance, seed: Seed): Schedule {
   const random = profileRandom(validateSeed(seed));
-  const faultMs = faultPhaseMs(random);
-  return [...drawFaultPhase(instance, random, faultMs), drawHeal(instance, random, faultMs)];
+  const phaseMs = faultPhaseMs(random);
+  return [...drawFaultPhase(instance, random, phaseMs), drawHeal(instance, random, phaseMs)];
 }
 
 const faultPhaseMs = (random: ProfileRandom): number =>
@@ -94,7 +94,9 @@ export function profileSettings(instance: Instance, seed: Seed): Omit<Profile, '
 
 type ProfileRandom = ReturnType<typeof profileRandom>;
 
-/** One random stream for each kind of draw, so that a new kind of fault does not change the others. */
+/**
+ * One random stream for each kind of draw, so that adding a kind of fault does not change the draws for other kinds.
+ */
 function profileRandom(seed: Seed) {
   const streams = createStreams(seed, new Digest());
   const draw = (feature: string) => streams.stream('swarm', feature);
@@ -153,10 +155,10 @@ const allowedFaults = memoize((instance: Instance) => {
 });
 
 /** Draws the faults that the system tolerates. Each kind is enabled with its own probability. */
-function drawFaultPhase(instance: Instance, random: ProfileRandom, faultMs: number): Schedule {
+function drawFaultPhase(instance: Instance, random: ProfileRandom, phaseMs: number): Schedule {
   const { faultModel, allowed } = allowedFaults(instance);
   const { recovering } = faultModel;
-  const createFault = (feature: Feature, { atMs, forMs }: DrawnFields): Fault => {
+  const createFault = (feature: Feature, { atMs, forMs }: DrawnSpan): Fault => {
     const node = (): string => pick(recovering, random.draw(feature));
     if (feature === 'crash point') return drawCrashPoint(node(), random, feature, forMs);
     if (feature === 'disk loss')
@@ -169,7 +171,7 @@ function drawFaultPhase(instance: Instance, random: ProfileRandom, faultMs: numb
   return allowed
     .filter((feature) => random.happens(feature, 0.3))
     .flatMap((feature) =>
-      drawSpans(random, feature, faultMs).map((span) => createFault(feature, span)),
+      drawSpans(random, feature, phaseMs).map((span) => createFault(feature, span)),
     );
 }
 
@@ -183,36 +185,36 @@ function drawFields(
   const fields: Readonly<Record<string, Field>> = catalogue[kind].fields;
   if ('shape' in fields) return drawLinks(instance, random, kind);
   const drawn: Record<string, unknown> = {};
-  for (const [key, { kind: value, draws }] of Object.entries(fields)) {
-    if (value === 'node') drawn[key] = pick(nodesFor(kind), random.draw(kind));
+  for (const [key, { kind: fieldKind, draws }] of Object.entries(fields)) {
+    if (fieldKind === 'node') drawn[key] = pick(nodesFor(kind), random.draw(kind));
     if (draws === undefined) continue;
     const { mildest, step, steps, swarm: range } = draws;
     const min = range?.[0] ?? mildest + steps[0] * step;
     const max = range?.[1] ?? mildest + steps[1] * step;
-    const number = random.between(kind, min, max);
-    const rounded = step < 0.1 ? roundToHundredths(number) : roundToTenths(number);
-    drawn[key] = value === 'law' ? { kind: 'exponential', meanMs: rounded, minMs: 0 } : rounded;
+    const sampled = random.between(kind, min, max);
+    const rounded = step < 0.1 ? roundToHundredths(sampled) : roundToTenths(sampled);
+    drawn[key] = fieldKind === 'law' ? { kind: 'exponential', meanMs: rounded, minMs: 0 } : rounded;
   }
   return drawn;
 }
 
-type DrawnFields = Required<Pick<Span, 'atMs' | 'forMs'>>;
+type DrawnSpan = Required<Pick<Span, 'atMs' | 'forMs'>>;
 
 /** Draws one to three time periods for a kind of fault. They do not overlap, and each lasts at least 20 ms. */
-function drawSpans(random: ProfileRandom, kind: string, faultMs: number): readonly DrawnFields[] {
+function drawSpans(random: ProfileRandom, kind: string, phaseMs: number): readonly DrawnSpan[] {
   const feature = `${kind} times`;
   const spanCount = 1 + Math.floor(random.draw(feature)() * 3);
-  const found: DrawnFields[] = [];
+  const spans: DrawnSpan[] = [];
   let nextFreeMs = 0;
-  for (let i = 0; i < spanCount && nextFreeMs < faultMs; i++) {
+  for (let i = 0; i < spanCount && nextFreeMs < phaseMs; i++) {
     const atMs = roundToTenths(
-      random.between(feature, nextFreeMs, nextFreeMs + (faultMs - nextFreeMs) / 2),
+      random.between(feature, nextFreeMs, nextFreeMs + (phaseMs - nextFreeMs) / 2),
     );
-    const forMs = roundToTenths(random.between(feature, 20, Math.max(40, faultMs / 2)));
-    found.push({ atMs, forMs });
+    const forMs = roundToTenths(random.between(feature, 20, Math.max(40, phaseMs / 2)));
+    spans.push({ atMs, forMs });
     nextFreeMs = atMs + forMs + 20;
   }
-  return found;
+  return spans;
 }
 
 /** A random choice of links: groups, single links or a shape. */
@@ -266,8 +268,8 @@ function drawHeal(instance: Instance, random: ProfileRandom, atMs: number): Faul
   if (healsAll || ids.length < 2) return { fault: 'heal', atMs };
   const draw = random.draw('core');
   const size = 1 + Math.floor(draw() * (ids.length - 1));
-  const core = shuffled(ids, draw).slice(0, size);
-  return { fault: 'heal', atMs, nodes: ids.filter((id) => core.includes(id)) };
+  const healed = shuffled(ids, draw).slice(0, size);
+  return { fault: 'heal', atMs, nodes: ids.filter((id) => healed.includes(id)) };
 }
 
 function roundToTenths(value: number): number {

@@ -23,18 +23,18 @@ interface ClientAvailability {
 
 /** Tracks availability. All times are whole microseconds. */
 export class AvailabilityTracker {
-  readonly #limitUs: number;
+  readonly #deadlineUs: number;
   readonly #clients = new Map<Address, ClientAvailability>();
   /** Operations within the deadline, and overdue ones, each in order of arrival. */
   readonly #open = new Set<OpenOperation>();
   readonly #late = new Set<OpenOperation>();
   /** For each number of unserved clients, the total time during which exactly that many were unserved. */
-  readonly #timeByLate: number[] = [0];
-  #lateClients = 0;
+  readonly #timeByUnservedCount: number[] = [0];
+  #unservedCount = 0;
   #now = 0;
 
-  constructor(limitUs: number) {
-    this.#limitUs = limitUs;
+  constructor(deadlineUs: number) {
+    this.#deadlineUs = deadlineUs;
   }
 
   addOperation(client: Address, type: string, now: number): OpenOperation {
@@ -48,17 +48,20 @@ export class AvailabilityTracker {
   /** The operations in progress; `late` marks the overdue ones. */
   openOperations(now: number): readonly (OpenOperation & { readonly late: boolean })[] {
     this.#advance(now);
-    const late = Array.from(this.#late, (one) => mergeFields(one, { late: true }));
-    return [...late, ...Array.from(this.#open, (one) => mergeFields(one, { late: false }))];
+    const late = Array.from(this.#late, (operation) => mergeFields(operation, { late: true }));
+    return [
+      ...late,
+      ...Array.from(this.#open, (operation) => mergeFields(operation, { late: false })),
+    ];
   }
 
   /** The fractions of the time so far in which every client, and at least one, was served. */
   shares(now: number): { readonly everyClient: number; readonly someClient: number } | undefined {
     this.#advance(now);
     if (this.#clients.size === 0) return undefined;
-    const noneServedUs = this.#timeByLate[this.#clients.size] ?? 0;
+    const noneServedUs = this.#timeByUnservedCount[this.#clients.size] ?? 0;
     return {
-      everyClient: now === 0 ? 1 : (this.#timeByLate[0] ?? 0) / now,
+      everyClient: now === 0 ? 1 : (this.#timeByUnservedCount[0] ?? 0) / now,
       someClient: now === 0 ? 1 : 1 - noneServedUs / now,
     };
   }
@@ -78,7 +81,7 @@ export class AvailabilityTracker {
     const client = this.#client(operation.client);
     if (--client.late === 0) {
       client.lateUs += now - client.lateSince;
-      this.#lateClients--;
+      this.#unservedCount--;
     }
     return false;
   }
@@ -86,7 +89,7 @@ export class AvailabilityTracker {
   /** Advances time. Operations become overdue in order of arrival. */
   #advance(now: number): void {
     for (const operation of this.#open) {
-      const lateAt = operation.arrivedAt + this.#limitUs;
+      const lateAt = operation.arrivedAt + this.#deadlineUs;
       if (lateAt >= now) break;
       this.#accumulateUntil(lateAt);
       this.#open.delete(operation);
@@ -94,15 +97,15 @@ export class AvailabilityTracker {
       const client = this.#client(operation.client);
       if (client.late++ === 0) {
         client.lateSince = lateAt;
-        this.#lateClients++;
+        this.#unservedCount++;
       }
     }
     this.#accumulateUntil(now);
   }
 
   #accumulateUntil(until: number): void {
-    this.#timeByLate[this.#lateClients] =
-      (this.#timeByLate[this.#lateClients] ?? 0) + until - this.#now;
+    this.#timeByUnservedCount[this.#unservedCount] =
+      (this.#timeByUnservedCount[this.#unservedCount] ?? 0) + until - this.#now;
     this.#now = until;
   }
 

@@ -50,7 +50,8 @@ export interface OperationMetrics {
   /** Operations that returned a fallback response (`degraded` in the mark). */
   readonly degraded: number;
   /**
-   * One for each operation, plus one for each `retried` mark of a waiting client and for each retry by the workload.
+   * The number of attempts: one per operation, plus one for each `retried` mark of a waiting client and for each retry
+   * by the workload.
    */
   readonly attempts: number;
   /** Operations that ended with the mark `failed`. */
@@ -61,7 +62,10 @@ export interface OperationMetrics {
   readonly latency: Durations;
   /** Queueing time, from arrival to start. Null unless operations arrive independently of responses. */
   readonly wait: Durations | null;
-  /** The fraction of operations that returned in time. Those that the end of the run left undecided are excluded. */
+  /**
+   * The fraction of operations that returned in time. Operations that were still pending, and could still return in
+   * time, at the end of the run are excluded.
+   */
   readonly availability: number | null;
 }
 

@@ -58,8 +58,8 @@ export class OperationRecorder {
   starting: Address | undefined;
   readonly #histograms: Histograms | undefined;
   readonly #answerWithinMs: number;
-  readonly #waiting: AvailabilityTracker;
-  readonly #all: OperationGroup;
+  readonly #availability: AvailabilityTracker;
+  readonly #total: OperationGroup;
   readonly #byType = new Map<string, OperationGroup>();
   readonly #byClient = new Map<Address, OperationGroup>();
   /** The queued operations of each process. */
@@ -72,25 +72,25 @@ export class OperationRecorder {
   constructor(answerWithinMs: number, histograms: Histograms | undefined) {
     this.#histograms = histograms;
     this.#answerWithinMs = answerWithinMs;
-    this.#waiting = new AvailabilityTracker(Math.round(answerWithinMs * 1000));
-    this.#all = new OperationGroup(histograms, '');
+    this.#availability = new AvailabilityTracker(Math.round(answerWithinMs * 1000));
+    this.#total = new OperationGroup(histograms, '');
   }
 
   arrived(process: Address, data: unknown, atUs: number): void {
-    let line = this.#arrived.get(process);
-    if (line === undefined) {
-      line = new Fifo();
-      this.#arrived.set(process, line);
+    let queue = this.#arrived.get(process);
+    if (queue === undefined) {
+      queue = new Fifo();
+      this.#arrived.set(process, queue);
     }
-    line.add(this.#recordArrival(process, data, atUs));
+    queue.add(this.#recordArrival(process, data, atUs));
   }
 
   invoked(process: Address, data: unknown, atUs: number): void {
     const call = callOf(data);
-    const before = this.#started.get(call ?? process);
-    if (before !== undefined && call !== undefined) return this.retried(process, data);
-    // A process has at most one unnamed operation in progress: a new one abandons it.
-    if (before !== undefined) this.#lost(before, atUs);
+    const inProgress = this.#started.get(call ?? process);
+    if (inProgress !== undefined && call !== undefined) return this.retried(process, data);
+    // A process has at most one unnamed operation in progress: starting another abandons the previous operation.
+    if (inProgress !== undefined) this.#endWithoutResponse(inProgress, atUs);
     const arrived = this.starting === process ? this.#arrived.get(process)?.dequeue() : undefined;
     const operation = arrived ?? this.#recordArrival(process, data, atUs);
     this.#started.set(call ?? process, operation);
@@ -107,9 +107,9 @@ export class OperationRecorder {
   }
 
   returned(process: Address, data: unknown, atUs: number): void {
-    const operation = this.#ended(process, data);
+    const operation = this.#takeStarted(process, data);
     if (operation === undefined) return;
-    const inTime = this.#waiting.ended(operation, atUs);
+    const inTime = this.#availability.ended(operation, atUs);
     const degraded = isDegraded(data);
     for (const group of this.#groupsOf(operation)) {
       group.returned++;
@@ -122,9 +122,9 @@ export class OperationRecorder {
 
   failed(process: Address, data: unknown, atUs: number): void {
     if (this.#retrying.delete(callOf(data) ?? '')) return;
-    const operation = this.#ended(process, data);
+    const operation = this.#takeStarted(process, data);
     if (operation === undefined) return;
-    this.#lost(operation, atUs);
+    this.#endWithoutResponse(operation, atUs);
     for (const group of this.#groupsOf(operation)) group.errors++;
   }
 
@@ -133,18 +133,18 @@ export class OperationRecorder {
   }
 
   abandoned(call: string, atUs: number): void {
-    const operation = this.#ended(call, { call });
-    if (operation !== undefined) this.#lost(operation, atUs);
+    const operation = this.#takeStarted(call, { call });
+    if (operation !== undefined) this.#endWithoutResponse(operation, atUs);
   }
 
   /**
    * Returns the final operation metrics. `isOver`: no event is left, so pending operations will never get a response.
    */
   finish(atUs: number, isOver: boolean) {
-    for (const operation of this.#waiting.openOperations(atUs))
+    for (const operation of this.#availability.openOperations(atUs))
       if (operation.late || isOver) for (const group of this.#groupsOf(operation)) group.failed++;
-    const shares = this.#waiting.shares(atUs);
-    const operations = this.#all.metrics(atUs);
+    const shares = this.#availability.shares(atUs);
+    const operations = this.#total.metrics(atUs);
     const availability: Availability = {
       answerWithinMs: this.#answerWithinMs,
       inRequests: operations.availability,
@@ -155,7 +155,7 @@ export class OperationRecorder {
     for (const [client, group] of this.#byClient)
       clients[client] = {
         ...group.metrics(atUs),
-        availabilityInTime: this.#waiting.shareOf(client, atUs),
+        availabilityInTime: this.#availability.shareOf(client, atUs),
       };
     const operationsByType = Object.fromEntries(
       [...this.#byType].map(([type, group]) => [type, group.metrics(atUs)]),
@@ -164,7 +164,7 @@ export class OperationRecorder {
   }
 
   #recordArrival(process: Address, data: unknown, atUs: number): OpenOperation {
-    const operation = this.#waiting.addOperation(
+    const operation = this.#availability.addOperation(
       metricsAddress(process),
       operationType(data),
       atUs,
@@ -173,21 +173,21 @@ export class OperationRecorder {
     return operation;
   }
 
-  #ended(process: Address, data: unknown): OpenOperation | undefined {
+  #takeStarted(process: Address, data: unknown): OpenOperation | undefined {
     const name = callOf(data) ?? process;
     const operation = this.#started.get(name);
     this.#started.delete(name);
     return operation;
   }
 
-  #lost(operation: OpenOperation, atUs: number): void {
-    this.#waiting.ended(operation, atUs);
+  #endWithoutResponse(operation: OpenOperation, atUs: number): void {
+    this.#availability.ended(operation, atUs);
     for (const group of this.#groupsOf(operation)) group.failed++;
   }
 
   #groupsOf({ type, client }: OpenOperation): readonly OperationGroup[] {
     return [
-      this.#all,
+      this.#total,
       this.#group(this.#byType, type, ' of'),
       this.#group(this.#byClient, client, ' at'),
     ];
@@ -217,11 +217,11 @@ function operationType(data: unknown): string {
 }
 
 /**
- * The address under which metrics are kept. Instances of a family (`node/family/key`) share that of the family, so
+ * The address under which metrics are kept. Instances of a family (`node/family/key`) share the family's address, so
  * that memory does not grow with the run.
  */
 export function metricsAddress(process: Address): Address {
-  const first = process.indexOf('/');
-  const second = first < 0 ? -1 : process.indexOf('/', first + 1);
-  return second < 0 ? process : process.slice(0, second);
+  const firstSlash = process.indexOf('/');
+  const secondSlash = firstSlash < 0 ? -1 : process.indexOf('/', firstSlash + 1);
+  return secondSlash < 0 ? process : process.slice(0, secondSlash);
 }

@@ -3,7 +3,9 @@ import { suggestion, UserError } from '../../model/data/errors.ts';
 import type { Ratio } from '../../model/system/system.ts';
 import type { Metrics } from './metrics.ts';
 
-/** Throws a {@link UserError} for a path that leads to no number. */
+/**
+ * Adds the declared ratios to the metrics. Throws a {@link UserError} for a path that does not name a numeric metric.
+ */
 export function withRatios(
   metrics: Omit<Metrics, 'ratios'>,
   declared: Readonly<Record<string, Ratio>>,
@@ -26,15 +28,15 @@ function metricAt(metrics: Omit<Metrics, 'ratios'>, path: string, ratio: string)
   const [group = '', ...rest] = path.split('.');
   let value: unknown = metrics[group as keyof typeof metrics];
   let names = Object.keys(metrics);
-  let at = group;
+  let visitedPath = group;
   for (const name of rest) {
     if (typeof value !== 'object' || value === null) break;
     names = Object.keys(value);
-    if (!Object.hasOwn(value, name) && sparseGroups.includes(at)) return 0;
-    at = `${at}.${name}`;
+    if (!Object.hasOwn(value, name) && sparseGroups.includes(visitedPath)) return 0;
+    visitedPath = `${visitedPath}.${name}`;
     value = (value as Readonly<Record<string, unknown>>)[name];
   }
-  if ((typeof value === 'number' || value === null) && at === path) return value;
+  if ((typeof value === 'number' || value === null) && visitedPath === path) return value;
   throw new UserError(
     `ratio "${ratio}": ${JSON.stringify(path)} is not a metric of a run${suggestion(path.split('.').at(-1) ?? '', names)}`,
   );

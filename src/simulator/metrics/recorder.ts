@@ -51,7 +51,7 @@ export class MetricsRecorder {
   readonly #drops = { loss: 0, cut: 0, down: 0, overflow: 0 };
   readonly #marks = new Map<string, number>();
   readonly #isUp: boolean[];
-  /** Node status changes since the last decision. They are discarded if the run ends with that decision. */
+  /** Node status changes since the last decision. Changes that are later than the end of the run are discarded. */
   #statusChanges: StatusChange[] = [];
   readonly #operations: OperationRecorder;
   readonly #spans: SpanRecorder;
@@ -160,7 +160,7 @@ export class MetricsRecorder {
     this.#operations.abandoned(call, atUs);
   }
 
-  /** Records whether a node is up. Idempotent. */
+  /** Records a node's up or down status. Does nothing if the status is unchanged. */
   isUp(node: number, up: boolean, atUs: number): void {
     if (up === this.#isUp[node]) return;
     this.#isUp[node] = up;
@@ -242,6 +242,9 @@ export class MetricsRecorder {
 }
 
 function nodeMetrics({ upSince, upUs, ...counts }: NodeCounts, atUs: number): NodeMetrics {
-  const up = upUs + (upSince === undefined ? 0 : atUs - upSince);
-  return mergeFields(counts, { upMs: up / 1000, availability: atUs === 0 ? null : up / atUs });
+  const totalUpUs = upUs + (upSince === undefined ? 0 : atUs - upSince);
+  return mergeFields(counts, {
+    upMs: totalUpUs / 1000,
+    availability: atUs === 0 ? null : totalUpUs / atUs,
+  });
 }

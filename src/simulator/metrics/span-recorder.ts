@@ -16,7 +16,7 @@ export interface ObservedSpan {
 
 /** The spans of a trace, ordered by start time. */
 export function spansIn(trace: readonly TraceEntry[], span: Span): readonly ObservedSpan[] {
-  const seen: { process: Address; fromMs: number; toMs: number | null }[] = [];
+  const spans: { process: Address; fromMs: number; toMs: number | null }[] = [];
   const open = new Map<Address, number>();
   for (const { atUs = 0, effects } of trace)
     for (const effect of effects) {
@@ -24,12 +24,12 @@ export function spansIn(trace: readonly TraceEntry[], span: Span): readonly Obse
       const { process, name } = effect;
       const wasOpen = open.has(process);
       if (applyMark(span, open, process, name, atUs) !== undefined) {
-        const ended = seen.findLast((one) => one.process === process);
+        const ended = spans.findLast((candidate) => candidate.process === process);
         if (ended !== undefined) ended.toMs = atUs / 1000;
       } else if (!wasOpen && open.has(process))
-        seen.push({ process, fromMs: atUs / 1000, toMs: null });
+        spans.push({ process, fromMs: atUs / 1000, toMs: null });
     }
-  return seen;
+  return spans;
 }
 
 /**

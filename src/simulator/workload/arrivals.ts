@@ -1,5 +1,5 @@
 /**
- * Arrival times of operations in an open loop. They are drawn from random streams of their own, so they do not
+ * Arrival times of operations in an open-loop workload. They are drawn from dedicated random streams, so they do not
  * depend on what the system does.
  */
 import { type Distribution, exponential } from '../../model/data/distribution.ts';
@@ -51,15 +51,16 @@ export function arrivalTimes(
       return burstArrivals(arrivals, owner, { from, until }, streams);
     case 'diurnal': {
       const { perSecond, amplitude = 0.5, periodMs = dayMs, peakAtMs = periodMs / 2 } = arrivals;
-      // Lewis and Shedler 1979: draw at the highest rate, then keep each arrival with the probability rate / highest.
+      // Thinning (Lewis and Shedler 1979): draw at the peak rate, then keep each arrival with probability rate / peak
+      // rate.
       const distribution = gapDistribution(perSecond * (1 + amplitude));
       return () => {
         for (;;) {
           at += gap(distribution);
           if (at > until) return undefined;
           const angle = (2 * Math.PI * (at / 1000 - peakAtMs)) / periodMs;
-          const share = (1 + amplitude * Math.cos(angle)) / (1 + amplitude);
-          if (streams.draw('thinning', owner) < share) return at;
+          const keepProbability = (1 + amplitude * Math.cos(angle)) / (1 + amplitude);
+          if (streams.draw('thinning', owner) < keepProbability) return at;
         }
       };
     }

@@ -43,7 +43,8 @@ export interface ClientQueue {
   /** The number of operations that have arrived so far, not counting retries. */
   arrived: number;
   /**
-   * Users whose operations have no call id, so that only the state of the client's machine shows when one has ended.
+   * Users whose operations have no call id, so that the end of an operation can be detected only from the state of the
+   * client's machine.
    */
   readonly watchers: User[];
 }

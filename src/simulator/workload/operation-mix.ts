@@ -8,9 +8,12 @@ import type { FieldDistribution } from '../../model/situation/loops.ts';
 import type { Streams } from '../random.ts';
 
 /** A drawn operation, as a function of its serial number at the client. */
-export type DrawnOperation = (number: number) => EventObject;
+export type DrawnOperation = (serial: number) => EventObject;
 
-/** Draws once for the kind if there are several, and once for each field except `serial` ones. */
+/**
+ * Draws an operation. Consumes one random number for its kind (if the mix has several), and one for each field that is
+ * not `serial`.
+ */
 export function drawOperation(
   mix: readonly ResolvedOperation[],
   process: string,
@@ -25,9 +28,9 @@ export function drawOperation(
     if (distribution.kind === 'serial') serials.push(name);
     else template[name] = drawValue(distribution, () => streams.draw(`field ${name}`, owner));
   }
-  return (number) => {
+  return (serial) => {
     const numbered: Record<string, unknown> = mergeFields(template, {});
-    for (const name of serials) numbered[name] = serialOf(process, number);
+    for (const name of serials) numbered[name] = serialOf(process, serial);
     return numbered as unknown as EventObject;
   };
 }
@@ -42,10 +45,10 @@ function drawByWeight(
   if (mix.length === 1) return first;
   let total = 0;
   for (const { weight } of mix) total += weight;
-  let left = streams.draw('mix', owner) * total;
-  for (const one of mix) {
-    left -= one.weight;
-    if (left < 0) return one;
+  let remainingWeight = streams.draw('mix', owner) * total;
+  for (const entry of mix) {
+    remainingWeight -= entry.weight;
+    if (remainingWeight < 0) return entry;
   }
   return mix.at(-1) as ResolvedOperation;
 }
@@ -66,10 +69,10 @@ export function drawValue(
     case 'values': {
       const { values, weights } = distribution;
       if (weights === undefined) return values[Math.floor(draw() * values.length)];
-      let left = draw() * weights.reduce((sum, weight) => sum + weight, 0);
+      let remainingWeight = draw() * weights.reduce((sum, weight) => sum + weight, 0);
       for (const [index, weight] of weights.entries()) {
-        left -= weight;
-        if (left < 0) return values[index];
+        remainingWeight -= weight;
+        if (remainingWeight < 0) return values[index];
       }
       return values[weights.findLastIndex((weight) => weight > 0)];
     }
@@ -80,9 +83,8 @@ const zipfTables = new Map<string, Float64Array>();
 const maxTables = 16;
 
 /**
- * The distribution function of Zipf's law over ranks: `P(rank <= i) = H(i, s) / H(n, s)` with the
- * generalised harmonic numbers `H(i, s) = 1/1^s + .. + 1/i^s`. The small terms are summed
- * first, for precision.
+ * The cumulative distribution function of Zipf's law over ranks: `P(rank <= i) = H(i, s) / H(n, s)` with the
+ * generalised harmonic numbers `H(i, s) = 1/1^s + .. + 1/i^s`. The small terms are summed first, for precision.
  */
 function zipfTable(keys: number, exponent: number): Float64Array {
   const name = `${keys} ${exponent}`;

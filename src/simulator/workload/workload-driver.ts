@@ -48,7 +48,7 @@ export class WorkloadDriver {
   readonly #timeline: Timeline;
   readonly #recorder: MetricsRecorder;
   readonly #untilUs: number;
-  readonly #lines = new Map<Address, ClientQueue>();
+  readonly #queues = new Map<Address, ClientQueue>();
   readonly #calls = new Map<string, OpenCall>();
 
   constructor(
@@ -63,15 +63,15 @@ export class WorkloadDriver {
     this.#recorder = recorder;
     this.#untilUs = toMicroseconds(settings.horizonMs);
     for (const loop of clientLoops(instance, settings.workload ?? [])) {
-      const line = this.#queueOf(instance, loop.process);
-      if (loop.loop.loop === 'open') this.#startStream(loop, loop.loop, line);
-      else this.#startUsers(loop, loop.loop, line, settings.think);
+      const queue = this.#queueOf(instance, loop.process);
+      if (loop.loop.loop === 'open') this.#startStream(loop, loop.loop, queue);
+      else this.#startUsers(loop, loop.loop, queue, settings.think);
     }
     const timed = (settings.operations ?? []).filter(({ atMs }) => atMs !== undefined);
-    for (const process of new Set(timed.map((one) => one.process))) {
-      const operations = timed.filter((one) => one.process === process);
-      const line = this.#queueOf(instance, process);
-      this.#plan({ kind: 'listed', line, operations, next: 0 });
+    for (const process of new Set(timed.map((planned) => planned.process))) {
+      const operations = timed.filter((planned) => planned.process === process);
+      const queue = this.#queueOf(instance, process);
+      this.#scheduleNextArrival({ kind: 'listed', line: queue, operations, next: 0 });
     }
   }
 
@@ -81,7 +81,7 @@ export class WorkloadDriver {
       case 'stream': {
         const template = this.#draw(cause);
         this.#arrive(cause, template);
-        this.#plan(cause);
+        this.#scheduleNextArrival(cause);
         return cause.line;
       }
       case 'user': {
@@ -94,7 +94,7 @@ export class WorkloadDriver {
         const { operation } = cause.operations[cause.next++] as PlannedOperation;
         this.#recorder.arrived(cause.line.process, operation, this.#timeline.now);
         cause.line.waiting.add({ operation, call: undefined, watcher: undefined, isRetry: false });
-        this.#plan(cause);
+        this.#scheduleNextArrival(cause);
         return cause.line;
       }
       case 'timeout':
@@ -121,12 +121,12 @@ export class WorkloadDriver {
 
   /** Whether this driver generates the operations of the process. */
   drives(process: Address): boolean {
-    return this.#lines.has(process);
+    return this.#queues.has(process);
   }
 
   /** The operation that the client starts next. */
   first(process: Address): EventObject | undefined {
-    const waiting = this.#lines.get(process)?.waiting;
+    const waiting = this.#queues.get(process)?.waiting;
     // A response may arrive while its retry is still queued.
     while (waiting?.first?.call?.stage === 'over') waiting.dequeue();
     return waiting?.first?.operation;
@@ -134,7 +134,7 @@ export class WorkloadDriver {
 
   /** Takes the first waiting operation of the process, which the caller starts now. */
   begin(process: Address): StartedOperation | undefined {
-    const queued = this.#lines.get(process)?.waiting.dequeue();
+    const queued = this.#queues.get(process)?.waiting.dequeue();
     if (queued === undefined) return undefined;
     const { call, watcher } = queued;
     if (call !== undefined) call.stage = 'asked';
@@ -146,16 +146,12 @@ export class WorkloadDriver {
    * Completes {@link begin} and starts the operation's timeout. If `isStarted` is false, the client crashed first and
    * the operation is queued again.
    */
-  finishStart(
-    process: Address,
-    { queued: asking, attempt }: StartedOperation,
-    isStarted: boolean,
-  ): void {
-    const { call, watcher } = asking;
+  finishStart(process: Address, { queued, attempt }: StartedOperation, isStarted: boolean): void {
+    const { call, watcher } = queued;
     if (!isStarted) {
       if (call !== undefined) call.stage = 'waiting';
       if (watcher !== undefined) watcher.isIdle = false;
-      this.#lines.get(process)?.waiting.pushFront(asking);
+      this.#queues.get(process)?.waiting.pushFront(queued);
       return;
     }
     const timeoutMs = call?.retries?.timeoutMs;
@@ -169,22 +165,22 @@ export class WorkloadDriver {
    * operation.
    */
   wakeIdleUsers(process: Address, handles: (operation: EventObject) => boolean): void {
-    const line = this.#lines.get(process);
-    for (const user of line?.watchers ?? []) {
+    const queue = this.#queues.get(process);
+    for (const user of queue?.watchers ?? []) {
       if (!user.isIdle || user.left === 0) continue;
       user.next ??= this.#draw(user);
       if (handles(user.next(user.line.arrived + 1))) this.#startThinkTime(user);
     }
   }
 
-  /** Handles a mark of a process: an operation has ended, or is retried. */
+  /** Handles a `returned` or `failed` mark: ends the call, or schedules its retry. */
   onMark(name: string, data: unknown): void {
     if (name !== 'returned' && name !== 'failed') return;
     const call = this.#calls.get(callOf(data) ?? '');
     if (call === undefined) return;
     // Ignore the failure of an attempt that has already timed out.
-    const isKnown = name === 'failed' && call.stage !== 'asked';
-    if (isKnown || (name === 'failed' && this.#scheduleRetry(call)))
+    const isStaleFailure = name === 'failed' && call.stage !== 'asked';
+    if (isStaleFailure || (name === 'failed' && this.#scheduleRetry(call)))
       this.#recorder.willRetry(call.name);
     else this.#end(call);
   }
@@ -201,34 +197,34 @@ export class WorkloadDriver {
   }
 
   #queueOf(instance: Instance, process: Address): ClientQueue {
-    let line = this.#lines.get(process);
-    if (line === undefined) {
+    let queue = this.#queues.get(process);
+    if (queue === undefined) {
       const { node } = instance.placeOf(process);
       const hosted = instance.nodes[node]?.processes ?? [];
       const position = hosted.findIndex(({ address }) => address === process);
-      line = { process, node, position, waiting: new Fifo(), arrived: 0, watchers: [] };
-      this.#lines.set(process, line);
+      queue = { process, node, position, waiting: new Fifo(), arrived: 0, watchers: [] };
+      this.#queues.set(process, queue);
     }
-    return line;
+    return queue;
   }
 
   #startStream(
     loop: ClientLoop,
     { arrivals, operations, ...span }: OpenLoop,
-    line: ClientQueue,
+    queue: ClientQueue,
   ): void {
     const owner = `${loop.name} ${loop.process}`;
     const from = toMicroseconds(span.fromMs ?? 0);
     const until = Math.min(this.#untilUs, toMicroseconds(span.untilMs ?? Number.POSITIVE_INFINITY));
     const times = arrivalTimes(arrivals, owner, { from, until }, this.#streams);
-    const left = operations ?? Number.POSITIVE_INFINITY;
-    this.#plan({ kind: 'stream', loop, owner, line, times, left });
+    const remaining = operations ?? Number.POSITIVE_INFINITY;
+    this.#scheduleNextArrival({ kind: 'stream', loop, owner, line: queue, times, left: remaining });
   }
 
   #startUsers(
     loop: ClientLoop,
     closedLoop: ClosedLoop,
-    line: ClientQueue,
+    queue: ClientQueue,
     thinkTime: Distribution,
   ): void {
     const { users = 1, operations = Number.POSITIVE_INFINITY } = closedLoop;
@@ -238,7 +234,7 @@ export class WorkloadDriver {
         kind: 'user',
         loop,
         owner: `${loop.name} ${loop.process}${users === 1 ? '' : ` user ${index}`}`,
-        line,
+        line: queue,
         // Divides the operations of a client evenly among its users.
         left:
           operations === Number.POSITIVE_INFINITY
@@ -249,11 +245,11 @@ export class WorkloadDriver {
         isIdle: true,
       };
       if (hasCalls) this.#startThinkTime(user);
-      else line.watchers.push(user);
+      else queue.watchers.push(user);
     }
   }
 
-  #plan(source: ArrivalStream | ListedOperations): void {
+  #scheduleNextArrival(source: ArrivalStream | ListedOperations): void {
     if (source.kind === 'listed') {
       const { atMs } = source.operations[source.next] ?? {};
       if (atMs !== undefined)
@@ -296,7 +292,7 @@ export class WorkloadDriver {
     line.waiting.add({ operation, call, watcher, isRetry: false });
   }
 
-  /** Schedules a retry, if one is left. */
+  /** Schedules a retry. Returns false if the call has no attempts left. */
   #scheduleRetry(call: OpenCall): boolean {
     const { retries } = call;
     if (retries === undefined || call.attempts >= retries.attempts) return false;

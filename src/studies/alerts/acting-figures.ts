@@ -19,7 +19,7 @@ export interface ActingOptions {
   readonly stays: boolean;
 }
 
-/** A metric over all runs, with and without the actions. */
+/** A metric over all runs, with and without remediation. */
 export interface MetricChange {
   readonly of: 'failed' | 'meanMs' | 'badMs';
   readonly without: Estimate | undefined;
@@ -56,7 +56,7 @@ export function actingFigures(
     parameters: setup.parameters,
   };
   const pairs: (readonly [without: RequestMeasures, acting: RequestMeasures])[] = [];
-  const times: number[] = [];
+  const actionCounts: number[] = [];
   let first: ActingFigures['first'] | undefined;
   for (let index = 1; index <= runs; index++) {
     const [without, requests] = [new RequestCounter(), new RequestCounter()];
@@ -65,7 +65,7 @@ export function actingFigures(
     const unmonitored = run(system, { ...options, listener: without });
     const watched = watchRun(monitored, { ...options, listener: requests }, [], { everyMs });
     pairs.push([without.measures(unmonitored), requests.measures(watched.run)]);
-    times.push(requests.acted.filter(({ isBack }) => !isBack).length);
+    actionCounts.push(requests.acted.filter(({ isBack }) => !isBack).length);
     first ??= { run: watched, acted: requests.acted };
     progress?.(index, runs);
   }
@@ -73,24 +73,25 @@ export function actingFigures(
     const validPairs = pairs.flatMap(([a, b]) =>
       a[metric] === null || b[metric] === null ? [] : [[a, b]],
     );
-    const valuesOf = (value: (pair: readonly RequestMeasures[]) => number) =>
+    const estimateOver = (value: (pair: readonly RequestMeasures[]) => number) =>
       estimate(validPairs.map(value));
-    const at = (pair: readonly RequestMeasures[], side: 0 | 1): number => pair[side]?.[metric] ?? 0;
+    const metricOf = (pair: readonly RequestMeasures[], side: 0 | 1): number =>
+      pair[side]?.[metric] ?? 0;
     return {
       of: metric,
-      without: valuesOf((pair) => at(pair, 0)),
-      acting: valuesOf((pair) => at(pair, 1)),
-      difference: valuesOf((pair) => at(pair, 1) - at(pair, 0)),
+      without: estimateOver((pair) => metricOf(pair, 0)),
+      acting: estimateOver((pair) => metricOf(pair, 1)),
+      difference: estimateOver((pair) => metricOf(pair, 1) - metricOf(pair, 0)),
     };
   });
-  return { acts, stays, changes, times, first: first as ActingFigures['first'] };
+  return { acts, stays, changes, times: actionCounts, first: first as ActingFigures['first'] };
 }
 
 /** The faults that restart each replica when the monitor requests it. Empty unless an action is `restart`. */
 function restartFaults(actions: readonly Remediation[], { scenario, parameters }: Setup) {
   if (!actions.includes('restart')) return [];
-  const merged = { ...scenario.parameters, ...parameters };
-  const { replicas = 1 } = merged as { readonly replicas?: number | string };
+  const resolvedParameters = { ...scenario.parameters, ...parameters };
+  const { replicas = 1 } = resolvedParameters as { readonly replicas?: number | string };
   return Array.from({ length: Number(replicas) }, (_, index): Fault => {
     const node = `payments${index + 1}`;
     return { fault: 'restart', node, mark: restartMark, takesMs: restartMs };

@@ -1,4 +1,4 @@
-/** Formats the effect of acting on alerts, for the terminal and the page. */
+/** Formats the effect of automatic remediation, for the terminal and the page. */
 import { describeDuration } from '../../monitoring/promql/duration.ts';
 import type { Estimate } from '../../statistics/estimate.ts';
 import type { ActingFigures, MetricChange } from './acting-figures.ts';

@@ -31,7 +31,7 @@ export interface AlertAnalysis extends Monitor {
   readonly runs: number;
   /** An expression for the anomaly detectors. */
   readonly detect?: string | undefined;
-  /** Other values of `for` to compare, in ms. Default: only each rule's own. */
+  /** Other values of `for` to compare, in ms. Default: only the value that each rule declares. */
   readonly forMs?: readonly number[] | undefined;
   readonly overrides?: MappingOverrides;
   readonly alertmanager?: AlertmanagerConfig | undefined;
@@ -47,12 +47,15 @@ export interface AlertFigure {
   readonly rule: AlertRule | undefined;
   /** The overall result. `fired` means that the incident triggered the alert in at least one run. */
   readonly status: 'fired' | 'did-not-fire' | 'fires-when-healthy' | 'not-simulated' | 'error';
-  /** Why the alert stayed silent, from the first run in which it did; otherwise its errors and missing inputs. */
+  /**
+   * Why the alert stayed silent, taken from the first run in which it did. If it fired in every run: its evaluation
+   * errors and missing inputs.
+   */
   readonly reasons: readonly Reason[];
   readonly runs: number;
-  /** From the start of the incident to the first alert that fires, for each run in which one does. */
+  /** The delay from the start of the incident to the first firing, for each run in which the alert fires. */
   readonly delaysMs: readonly number[];
-  /** From the end of the incident to the end of the last alert, for each run in which all have resolved. */
+  /** The delay from the end of the incident until the last alert resolves, for each run in which all alerts resolve. */
   readonly stayMs: readonly number[];
   /** The number of runs that end with an alert still firing. */
   readonly stillFiring: number;
@@ -120,24 +123,24 @@ export function alertFigures(analysis: AlertAnalysis, groups: readonly RuleGroup
   const variants = forMs === undefined ? [groups] : forMs.map((ms) => withFor(groups, ms));
   const tallies: Tally[] = [];
   const results: RunResult[] = [];
-  let common: Omit<AlertFigures, 'alerts' | 'results'> | undefined;
+  let sharedFigures: Omit<AlertFigures, 'alerts' | 'results'> | undefined;
   const figures = (): AlertFigures => ({
-    ...(common as AlertFigures),
+    ...(sharedFigures as AlertFigures),
     alerts: tallies.map((tally) => tally.figure(horizonMs)),
     results: [...results],
   });
-  for (let number = 1; number <= runs; number++) {
-    const seed = `${analysis.seed}/${number}`;
+  for (let runNumber = 1; runNumber <= runs; runNumber++) {
+    const seed = `${analysis.seed}/${runNumber}`;
     const traffic = incident.run(seed);
-    const mapping = common?.mapping ?? mappingFor(analysis, traffic, [...groups, ...inputs]);
+    const mapping = sharedFigures?.mapping ?? mappingFor(analysis, traffic, [...groups, ...inputs]);
     // After the first run, skip the recording rules that no alert reads. Only the first run's series and errors are
     // reported.
-    const neededGroups = (all: readonly RuleGroup[]) =>
-      number === 1 ? all : rulesUsedByAlerts(all, inputs);
+    const neededGroups = (allGroups: readonly RuleGroup[]) =>
+      runNumber === 1 ? allGroups : rulesUsedByAlerts(allGroups, inputs);
     const run = new MonitoredRun(
       incident,
       traffic,
-      { seed, number },
+      { seed, number: runNumber },
       analysis,
       [...neededGroups(groups), ...inputs],
       mapping,
@@ -147,7 +150,9 @@ export function alertFigures(analysis: AlertAnalysis, groups: readonly RuleGroup
       .map((variant) => ({ variant, alerts: run.alerts(variant) }));
     const { alerts } = evaluated[0] as (typeof evaluated)[number];
     const observations = [
-      ...evaluated.flatMap((one) => observeRules(run, one.variant, one.alerts, mapping)),
+      ...evaluated.flatMap((evaluation) =>
+        observeRules(run, evaluation.variant, evaluation.alerts, mapping),
+      ),
       ...(detect === undefined ? [] : observeDetectors(run, detect, groups, alerts)),
     ];
     for (const [index, observation] of observations.entries()) {
@@ -162,7 +167,7 @@ export function alertFigures(analysis: AlertAnalysis, groups: readonly RuleGroup
       falseAlarms: firingPeriods(alerts.healthyPeriods),
       healthyNotifications: notificationsOf(alerts.healthyPeriods, alertmanager, horizonMs, true),
     });
-    common ??= {
+    sharedFigures ??= {
       startMs: traffic.startMs,
       endMs: traffic.endMs,
       horizonMs,
@@ -178,8 +183,8 @@ export function alertFigures(analysis: AlertAnalysis, groups: readonly RuleGroup
         periods: observations.map(({ periods }) => periods),
       },
     };
-    if (number < runs) soFar?.(figures());
-    progress?.(number, runs);
+    if (runNumber < runs) soFar?.(figures());
+    progress?.(runNumber, runs);
   }
   return figures();
 }
@@ -193,7 +198,7 @@ function mappingFor(
   // Only names and labels matter here, so one scrape of all the counters of both runs is enough.
   const store = new SeriesStore();
   const scraper = new TrafficScraper(nodes, store, { everyMs: scrapeMs });
-  for (const all of [healthy, events]) scraper.preload(all, horizonMs + 1, 1);
+  for (const traffic of [healthy, events]) scraper.preload(traffic, horizonMs + 1, 1);
   scraper.scrapeUntil(1);
   return mapMetrics({
     rules: groups.flatMap(({ rules }) => rules),
@@ -234,9 +239,11 @@ class Tally {
     this.#falseAlarms += falseAlarms;
     if (caused.length === 0) return;
     this.#delaysMs.push(Math.min(...caused.map(({ firingMs }) => firingMs)) - startMs);
-    if (caused.some((one) => one.endMs === undefined)) this.#stillFiring++;
+    if (caused.some((period) => period.endMs === undefined)) this.#stillFiring++;
     else if (endMs < horizonMs)
-      this.#resolveDelaysMs.push(Math.max(...caused.map((one) => one.endMs as number)) - endMs);
+      this.#resolveDelaysMs.push(
+        Math.max(...caused.map((period) => period.endMs as number)) - endMs,
+      );
   }
 
   figure(horizonMs: number): AlertFigure {
@@ -271,9 +278,12 @@ function rulesUsedByAlerts(
   inputs: readonly RuleGroup[],
 ): readonly RuleGroup[] {
   const rules = [...groups, ...inputs].flatMap((group) => group.rules);
-  const read = new Set<Rule>();
-  for (const rule of rules) if (rule.kind === 'alert') withDependencies(rule, rules, read);
-  return groups.map((group) => ({ ...group, rules: group.rules.filter((rule) => read.has(rule)) }));
+  const usedRules = new Set<Rule>();
+  for (const rule of rules) if (rule.kind === 'alert') withDependencies(rule, rules, usedRules);
+  return groups.map((group) => ({
+    ...group,
+    rules: group.rules.filter((rule) => usedRules.has(rule)),
+  }));
 }
 
 function withFor(groups: readonly RuleGroup[], forMs: number): readonly RuleGroup[] {

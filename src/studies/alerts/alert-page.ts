@@ -44,10 +44,10 @@ export function alertPage(
 ): string {
   const title = 'When would your alerts fire?';
   const { alerts, first } = figures;
-  const line = timelineOf(figures, acted);
+  const timeline = timelineOf(figures, acted);
   const pages = notificationTable(figures);
   const data = {
-    line,
+    line: timeline,
     alerts: alerts.map(({ rule, ...figure }) => ({ ...figure, forMs: rule?.forMs ?? null })),
     acting: acted?.changes,
   };
@@ -62,7 +62,7 @@ export function alertPage(
         ),
       ),
       figure(
-        renderTimeline(line),
+        renderTimeline(timeline),
         `The first run. Grey: the incident. A pale bar: the alert is pending. A full bar: the alert fires.${acted === undefined ? '' : ' Green: the same run with automatic remediation, and when it is active.'}`,
       ),
       '<h2>Over all runs</h2>',
@@ -137,11 +137,11 @@ function leadSentence({ alerts, startMs, endMs, horizonMs }: AlertFigures): stri
       : skipped === rules.length
         ? 'None of the alerts can be simulated; the reasons are below.'
         : 'No simulated alert fires because of it; the reasons are below.';
-  const rest =
+  const skippedNote =
     skipped === 0 || skipped === rules.length
       ? ''
       : ` Not simulated: ${skipped} of ${rules.length} alerts.`;
-  return `An incident of ${formatTime(Math.min(endMs, horizonMs) - startMs)}. ${result}${rest}`;
+  return `An incident of ${formatTime(Math.min(endMs, horizonMs) - startMs)}. ${result}${skippedNote}`;
 }
 
 function tableOf({ head, rows }: Table, label: string): readonly string[] {
@@ -206,7 +206,7 @@ function remediationSection(remediation: ActingFigures): readonly string[] {
 /** A bar for each period during which an action was in effect. */
 function actionRows({ acts, first: { acted } }: ActingFigures): Timeline['rows'] {
   return Object.entries(acts).map(([alert, act]) => {
-    const actions = acted.filter((one) => one.alert === alert);
+    const actions = acted.filter((action) => action.alert === alert);
     const periods = actions.flatMap(({ atMs, isBack }, index) =>
       isBack ? [] : [{ fromMs: atMs, firingMs: atMs, endMs: actions[index + 1]?.atMs }],
     );

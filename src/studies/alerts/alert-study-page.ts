@@ -43,14 +43,14 @@ const minuteMs = 60_000;
 
 export async function alertStudyPage(data: AlertPageData): Promise<Document> {
   const { runs, seed, quick, cells, incidents } = data;
-  const all = incidents.flatMap(({ alerts }) => alerts);
-  const neverFired = all.filter(({ fired }) => fired === 0).length;
+  const rows = incidents.flatMap(({ alerts }) => alerts);
+  const neverFired = rows.filter(({ fired }) => fired === 0).length;
   return studyPage({
     title: 'Which alert detects which incident?',
     summary: [
       `Three common Prometheus rules watch a shop and its payment service during incidents of ${incidentMinutes} minutes.`,
       'Each bar is the time from the start of the incident until the alert fires.',
-      `In ${neverFired} of the ${all.length} combinations, the alert never fired.`,
+      `In ${neverFired} of the ${rows.length} combinations, the alert never fired.`,
     ],
     command: commandOf('alerts', quick),
     sections: [

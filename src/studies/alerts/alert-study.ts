@@ -14,7 +14,7 @@ import { alertStudyPage } from './alert-study-page.ts';
 import { defaultRules } from './default-rules.ts';
 import { shopIncident } from './shop-incident.ts';
 
-/** The incidents in this study: those that need no large number of customers. The front page uses the first few. */
+/** The incidents in this study: those that can be simulated at low load. The front page uses the first few. */
 const studiedIncidents = [
   'dependency-down',
   'dependency-flapping',

@@ -31,17 +31,17 @@ export function formatRange(
 
 /** The title of each alert. Rules with the same name are distinguished by a label, or else by their position. */
 export function titlesOf(alerts: readonly AlertFigure[]): readonly string[] {
-  return alerts.map((one) => {
+  return alerts.map((alert) => {
     const sameName = alerts.filter(
-      ({ name, rule }) => name === one.name && rule?.text !== undefined,
+      ({ name, rule }) => name === alert.name && rule?.text !== undefined,
     );
     const rules = [...new Map(sameName.map(({ rule }) => [ruleIdentity(rule), rule])).values()];
-    if (rules.length <= 1) return one.name;
-    const label = ['severity', ...Object.keys(one.rule?.labels ?? {})].find(
+    if (rules.length <= 1) return alert.name;
+    const label = ['severity', ...Object.keys(alert.rule?.labels ?? {})].find(
       (name) => new Set(rules.map((rule) => rule?.labels[name] ?? '')).size === rules.length,
     );
-    const value = label === undefined ? undefined : one.rule?.labels[label];
-    return `${one.name} (${value ?? rules.findIndex((rule) => ruleIdentity(rule) === ruleIdentity(one.rule)) + 1})`;
+    const value = label === undefined ? undefined : alert.rule?.labels[label];
+    return `${alert.name} (${value ?? rules.findIndex((rule) => ruleIdentity(rule) === ruleIdentity(alert.rule)) + 1})`;
   });
 }
 
@@ -53,20 +53,20 @@ export function alertTable({ alerts }: AlertFigures): Table {
   const titles = titlesOf(alerts);
   return {
     head: ['alert', 'for', 'fires in', 'after the start', 'stays after the end', 'false alarms'],
-    rows: alerts.flatMap((one, index) => {
-      if (one.status === 'not-simulated') return [];
+    rows: alerts.flatMap((alert, index) => {
+      if (alert.status === 'not-simulated') return [];
       const resolveTexts = [
-        formatRange(one.stayMs),
-        one.stillFiring === 0 ? '' : 'still fires at the end',
+        formatRange(alert.stayMs),
+        alert.stillFiring === 0 ? '' : 'still fires at the end',
       ];
       return [
         [
           titles[index] as string,
-          one.rule === undefined ? '' : describeDuration(one.rule.forMs),
-          one.status === 'error' ? 'error' : `${one.delaysMs.length} of ${one.runs}`,
-          formatRange(one.delaysMs),
+          alert.rule === undefined ? '' : describeDuration(alert.rule.forMs),
+          alert.status === 'error' ? 'error' : `${alert.delaysMs.length} of ${alert.runs}`,
+          formatRange(alert.delaysMs),
           resolveTexts.filter((text) => text !== '').join(', or '),
-          one.falseAlarms === 0 ? 'none' : String(one.falseAlarms),
+          alert.falseAlarms === 0 ? 'none' : String(alert.falseAlarms),
         ],
       ];
     }),
@@ -82,10 +82,10 @@ export interface Section {
 export function explanations(figures: AlertFigures): readonly Section[] {
   const { alerts, mistakes, startMs, endMs } = figures;
   const titles = titlesOf(alerts);
-  const section = (title: string, textOf: (one: AlertFigure) => string | false): Section => {
+  const section = (title: string, textOf: (alert: AlertFigure) => string | false): Section => {
     const byText = new Map<string, Set<string>>();
-    for (const [index, one] of alerts.entries()) {
-      const text = textOf(one);
+    for (const [index, alert] of alerts.entries()) {
+      const text = textOf(alert);
       if (text) byText.set(text, (byText.get(text) ?? new Set()).add(titles[index] as string));
     }
     return {
@@ -96,26 +96,27 @@ export function explanations(figures: AlertFigures): readonly Section[] {
   const describeReasons = ({ reasons }: AlertFigure): string =>
     [
       ...reasons.map(({ text }) => text),
-      ...new Set(reasons.flatMap((one) => hintsFor(one, figures))),
+      ...new Set(reasons.flatMap((reason) => hintsFor(reason, figures))),
     ].join('; ');
-  const withStatus = (status: AlertFigure['status']) => (one: AlertFigure) =>
-    one.status === status && describeReasons(one);
+  const withStatus = (status: AlertFigure['status']) => (alert: AlertFigure) =>
+    alert.status === status && describeReasons(alert);
   const errors = section('Evaluation errors', withStatus('error'));
   const explained = alerts.flatMap(({ reasons }) =>
-    reasons.flatMap((one) => (one.kind === 'error' ? one.rule : [])),
+    reasons.flatMap((reason) => (reason.kind === 'error' ? reason.rule : [])),
   );
-  const others = mistakes
+  const unexplainedErrors = mistakes
     .filter(({ name }) => !explained.includes(name))
-    .map((one) => `${one.name} cannot be evaluated: ${one.why}.`);
+    .map((error) => `${error.name} cannot be evaluated: ${error.why}.`);
   return [
     section(
       'Fired',
-      (one) =>
-        one.status === 'fired' && notesOn(one, describeReasons(one), endMs - startMs).join('; '),
+      (alert) =>
+        alert.status === 'fired' &&
+        notesOn(alert, describeReasons(alert), endMs - startMs).join('; '),
     ),
     section('Did not fire', withStatus('did-not-fire')),
     section('Fired without the incident', withStatus('fires-when-healthy')),
-    { title: errors.title, items: [...errors.items, ...others] },
+    { title: errors.title, items: [...errors.items, ...unexplainedErrors] },
     section('Not simulated, so their behaviour is unknown', withStatus('not-simulated')),
   ].filter(({ items }) => items.length > 0);
 }
@@ -159,7 +160,7 @@ export function mappingSection({ mapping }: AlertFigures): Section {
         ? ` in ${{ 1: 's', 1000: 'ms' }[unitsPerSecond] ?? 'µs'}`
         : '';
       const status = (outcome: 'ok' | 'failed'): string =>
-        statuses.map((one) => `${one.label}="${one[outcome]}"`).join(', ');
+        statuses.map((statusLabel) => `${statusLabel.label}="${statusLabel[outcome]}"`).join(', ');
       const visible =
         bounds.length > 20 ? [...bounds.slice(0, 2), '...', ...bounds.slice(-2)] : bounds;
       const parts = [
@@ -187,7 +188,8 @@ export function describeSetup({
   const length = Number.isFinite(endMs) ? formatTime(endMs - startMs) : 'until the end of the run';
   const runs = results.length === 1 ? 'The run' : `Each of the ${results.length} runs`;
   const requests = first.events.reduce(
-    (sum, one) => sum + (one.type === 'begin' || one.type === 'unreachable' ? one.count : 0),
+    (sum, event) =>
+      sum + (event.type === 'begin' || event.type === 'unreachable' ? event.count : 0),
     0,
   );
   const history = `${describeDuration(Math.ceil(historyMs / 60_000) * 60_000)} of ${incident.steady ? 'healthy' : 'idle'} history`;

@@ -40,19 +40,19 @@ export function parseExpectations(
   alerts: readonly AlertRule[],
   { receivers }: AlertmanagerConfig,
 ): readonly Expectation[] {
-  let before = { subject: '', verb: 'pages' };
+  let previous = { subject: '', verb: 'pages' };
   return text
     .trim()
     .split(/,? and (?=[^"]*(?:"[^"]*"[^"]*)*$)/)
     .map((part) => {
-      const found = clausePattern.exec(part.trim())?.groups;
-      if (found === undefined)
+      const clause = clausePattern.exec(part.trim())?.groups;
+      if (clause === undefined)
         throw new UserError(
           `--expect "${part}" is not understood; write "[ALERT] pages within 5m", "... fires at most 2 times", "... never pages" or "... never pages when healthy"`,
         );
-      const { subject = before.subject, neverVerb, within, times = '1', never, healthy } = found;
-      const verb = (found.verb ?? neverVerb ?? before.verb) as Expectation['verb'];
-      before = { subject, verb };
+      const { subject = previous.subject, neverVerb, within, times = '1', never, healthy } = clause;
+      const verb = (clause.verb ?? neverVerb ?? previous.verb) as Expectation['verb'];
+      previous = { subject, verb };
       const names = alerts.map(({ name }) => name);
       const isReceiver = verb === 'pages' && !names.includes(subject) && receivers.has(subject);
       if (subject !== '' && !subject.startsWith('{') && !names.includes(subject) && !isReceiver)
@@ -129,7 +129,7 @@ export function checkExpectation(
         `no ${noun} ${inRuns(silent)}, but a run ends ${formatTime(observedMs)} after the start`,
       );
     if (silent > 0) return result('violated', `no ${noun} ${inRuns(silent)}${scope}`);
-    // Round to 10 ms: the first run evaluates 1 ms late, a difference that the displayed times would not show.
+    // Round to 10 ms, to ignore the 1 ms evaluation lag of the first run, which the displayed times would not show.
     if (Math.round(latestMs / 10) * 10 > claim.ms)
       return result(
         'violated',
@@ -166,12 +166,19 @@ export function checkExpectation(
 function eventsOf({ matchers, receiver, verb, claim }: Expectation, run: RunResult) {
   const isMatch = ({ alert }: AlertPeriod): boolean => matchesAll(matchers, alert.labels);
   const caused: readonly AlertPeriod[] = run.caused.filter(isMatch);
-  const pages = (all: readonly Notification[], counts: (period: AlertPeriod) => boolean) =>
-    all.filter((one) => (receiver ?? one.receiver) === one.receiver && one.firing.some(counts));
+  const pages = (
+    notifications: readonly Notification[],
+    isRelevant: (period: AlertPeriod) => boolean,
+  ) =>
+    notifications.filter(
+      (notification) =>
+        (receiver ?? notification.receiver) === notification.receiver &&
+        notification.firing.some(isRelevant),
+    );
   // A page from an alert that also fires without the incident is not a detection, but it counts towards a page limit.
   const paged = pages(
     run.notifications,
-    claim.kind === 'within' ? (one) => caused.includes(one) : isMatch,
+    claim.kind === 'within' ? (period) => caused.includes(period) : isMatch,
   );
   const fired = claim.kind === 'within' ? run.caused : run.firings;
   const timesMs =

@@ -38,9 +38,11 @@ function bucketLimitHints(
 ) {
   const histogram = mapping.find(({ name, role }) => role === 'bucket' && metrics.includes(name));
   const largest = Number(histogram?.bounds.at(-2));
-  const isBeyond =
+  const exceedsLargestBucket =
     operator === '>' ? threshold >= largest : operator === '>=' && threshold > largest;
-  return isBeyond && expression.startsWith('histogram_quantile') && !expression.includes(') * ')
+  return exceedsLargestBucket &&
+    expression.startsWith('histogram_quantile') &&
+    !expression.includes(') * ')
     ? [`the quantile cannot exceed the largest bucket, ${largest}: set yours with --buckets`]
     : [];
 }

@@ -13,7 +13,10 @@ export interface Setup {
 }
 
 export interface Incident {
-  /** The system and scenario to simulate. Undefined if there is none, so that a monitor's actions cannot be run. */
+  /**
+   * The system and scenario to simulate. Undefined if the incident has no scenario, in which case remediation cannot be
+   * simulated.
+   */
   readonly setup: Setup | undefined;
   readonly nodes: readonly string[];
   readonly horizonMs: number;

@@ -1,4 +1,4 @@
-/** The shop's incidents, stretched to a time scale of minutes, at which monitoring works. */
+/** The shop's incidents, stretched to minutes, the time scale of Prometheus monitoring. */
 import type { Fault } from '../../model/situation/faults.ts';
 import type { Loop } from '../../model/situation/loops.ts';
 import type { Scenario } from '../../model/situation/scenario.ts';
@@ -17,7 +17,7 @@ export interface LongIncident {
 
 export const scenarioNames = Object.keys(scenarios).filter((name) => name !== 'quiet');
 
-/** In the short scenarios every incident begins at this time, with this load before it. */
+/** In the short scenarios every incident begins at `shortStartMs`, and the load before it is `defaultPerSecond`. */
 const shortStartMs = 1500;
 const defaultPerSecond = 40;
 

@@ -59,7 +59,7 @@ export class MonitoredRun {
   readonly scraped: SeriesStore;
   readonly healthyScraped: SeriesStore;
 
-  /** `number` is the run's index, from 1. `rules` determine how much metric history is generated. */
+  /** `runNumber` counts from 1. `rules` determine how much metric history is generated. */
   constructor(
     { nodes, horizonMs, steady }: Incident,
     traffic: IncidentRun,
@@ -116,10 +116,12 @@ export class MonitoredRun {
     const isEarly = ({ pendingMs }: AlertPeriod): boolean =>
       pendingMs < Math.min(settledMs, horizonMs / 2);
     const permanent = new Set(
-      healthy.alerts.filter((one) => isEarly(one) && one.endMs === undefined).map(keyOf),
+      healthy.alerts.filter((period) => isEarly(period) && period.endMs === undefined).map(keyOf),
     );
-    const backdate = (one: AlertPeriod): AlertPeriod =>
-      isEarly(one) && permanent.has(keyOf(one)) ? { ...one, firingMs: one.pendingMs } : one;
+    const backdate = (period: AlertPeriod): AlertPeriod =>
+      isEarly(period) && permanent.has(keyOf(period))
+        ? { ...period, firingMs: period.pendingMs }
+        : period;
     const falseAlarms = firingPeriods(healthy.alerts.map(backdate));
     const spuriousRules = new Set<Rule>(
       [...new Set(falseAlarms.map(({ alert }) => alert.rule))].filter(
@@ -132,21 +134,23 @@ export class MonitoredRun {
     const { startMs } = this.traffic;
     const firesAnyway = (period: FiringPeriod): boolean =>
       falseAlarms.some(
-        (one) =>
-          one.pendingMs <= period.pendingMs &&
-          (one.endMs ?? horizonMs) >= period.firingMs &&
-          keyOf(one) === keyOf(period),
+        (falseAlarm) =>
+          falseAlarm.pendingMs <= period.pendingMs &&
+          (falseAlarm.endMs ?? horizonMs) >= period.firingMs &&
+          keyOf(falseAlarm) === keyOf(period),
       );
     return {
       series,
       healthySeries,
       periods,
       healthyPeriods: withoutSpurious(healthy.alerts),
-      caused: firingPeriods(periods).filter((one) => one.firingMs >= startMs && !firesAnyway(one)),
+      caused: firingPeriods(periods).filter(
+        (period) => period.firingMs >= startMs && !firesAnyway(period),
+      ),
       errors: [
         ...withIncident.mistakes,
         ...healthy.mistakes.filter(
-          ({ rule }) => !withIncident.mistakes.some((one) => one.rule === rule),
+          ({ rule }) => !withIncident.mistakes.some((error) => error.rule === rule),
         ),
       ],
       unfounded: spuriousRules,
@@ -163,10 +167,10 @@ function phaseOf(
   startMs: number,
   intervalMs: number,
   seed: string,
-  number: number,
+  runNumber: number,
 ) {
-  if (phases !== 'random' && number === 1) return { offsetMs: 0, lagMs: 1 };
-  if (phases !== 'random' && number === 2)
+  if (phases !== 'random' && runNumber === 1) return { offsetMs: 0, lagMs: 1 };
+  if (phases !== 'random' && runNumber === 2)
     return { offsetMs: (Math.ceil(startMs) - 1 + scrapeMs) % scrapeMs, lagMs: -1 };
   const draw = seedrandom.alea(`${seed}/phases`);
   // With an odd lag, no evaluation coincides with a scrape, so no sample lies exactly on the edge of a window.

@@ -136,18 +136,19 @@ export function observeDetectors(
   { series, healthySeries }: Alerts,
 ): readonly Observation[] {
   const { watch, horizonMs, traffic } = run;
-  const live = evaluationTimes(watch.evaluateEveryMs, horizonMs, watch);
-  const past = Array.from(
+  const liveTimesMs = evaluationTimes(watch.evaluateEveryMs, horizonMs, watch);
+  const pastTimesMs = Array.from(
     { length: baselineValues },
-    (_, index) => (live[0] ?? 0) - (baselineValues - index) * watch.evaluateEveryMs,
+    (_, index) => (liveTimesMs[0] ?? 0) - (baselineValues - index) * watch.evaluateEveryMs,
   );
-  const valuesIn = (store: SeriesStore) => valuesOf(store, expression, [...past, ...live], watch);
+  const valuesIn = (store: SeriesStore) =>
+    valuesOf(store, expression, [...pastTimesMs, ...liveTimesMs], watch);
   const values = valuesIn(series);
-  const before = values.filter(([atMs]) => atMs < traffic.startMs).length;
+  const valuesBeforeIncident = values.filter(([atMs]) => atMs < traffic.startMs).length;
   // Without a baseline a detector would learn the incident as normal, and report the recovery.
-  const hasBaseline = before >= baselineValues;
-  const found = hasBaseline ? anomalyPeriods(values) : [];
-  const healthy = hasBaseline ? anomalyPeriods(valuesIn(healthySeries)) : [];
+  const hasBaseline = valuesBeforeIncident >= baselineValues;
+  const anomalies = hasBaseline ? anomalyPeriods(values) : [];
+  const healthyAnomalies = hasBaseline ? anomalyPeriods(valuesIn(healthySeries)) : [];
   const explain = (): readonly Reason[] => {
     if (hasBaseline)
       return [{ kind: 'normal', text: 'no value of the incident was unusual enough' }];
@@ -157,16 +158,18 @@ export function observeDetectors(
       series,
     );
     const count =
-      before === 0 ? 'no value' : `only ${before} of the ${baselineValues} values needed`;
+      valuesBeforeIncident === 0
+        ? 'no value'
+        : `only ${valuesBeforeIncident} of the ${baselineValues} values needed`;
     const text = `the expression had ${count} before the incident, so there is no baseline to learn; if no value means 0, append \`or vector(0)\``;
     return missing.length > 0 ? missing : [{ kind: 'no-baseline', text }];
   };
   return Object.keys(detectors).map((name) => {
-    const periods = found
+    const periods = anomalies
       .filter(({ detector }) => detector === name)
       .map(({ fromMs, endMs }) => ({ fromMs, firingMs: fromMs, endMs }));
     const caused = periods.filter(({ fromMs }) => fromMs >= traffic.startMs);
-    const falseAlarms = healthy.filter(({ detector }) => detector === name).length;
+    const falseAlarms = healthyAnomalies.filter(({ detector }) => detector === name).length;
     const isAlarmed = periods.some(({ endMs = horizonMs }) => endMs > traffic.startMs);
     return {
       name,

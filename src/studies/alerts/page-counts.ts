@@ -5,19 +5,22 @@ import { formatRange, type Table } from './alert-text.ts';
 
 /** For each receiver: the delay until the incident's first page, and the number of notifications with firing alerts. */
 export function notificationRows({ results }: AlertFigures) {
-  const all = results.flatMap((run) => [...run.notifications, ...run.healthyNotifications]);
-  return [...new Set(all.map(({ receiver }) => receiver))].map((receiver) => {
+  const allNotifications = results.flatMap((run) => [
+    ...run.notifications,
+    ...run.healthyNotifications,
+  ]);
+  return [...new Set(allNotifications.map(({ receiver }) => receiver))].map((receiver) => {
     const runs = results.map(({ startMs, caused, notifications, healthyNotifications }) => {
       const received = notifications.filter(
-        (one) => one.receiver === receiver && one.atMs >= startMs,
+        (notification) => notification.receiver === receiver && notification.atMs >= startMs,
       );
-      const first = received.find(({ firing }) => caused.some((one) => firing.includes(one)));
+      const first = received.find(({ firing }) => caused.some((period) => firing.includes(period)));
       return {
         delayMs: first === undefined ? [] : [first.atMs - startMs],
         pages: received.filter(({ firing }) => firing.length > 0).length,
         resolved: received.filter(({ firing }) => firing.length === 0).length,
         whenHealthy: healthyNotifications.filter(
-          (one) => one.receiver === receiver && one.firing.length > 0,
+          (notification) => notification.receiver === receiver && notification.firing.length > 0,
         ).length,
       };
     });
@@ -28,7 +31,11 @@ export function notificationRows({ results }: AlertFigures) {
       resolved: runs.map(({ resolved }) => resolved),
       pagesWhenHealthy: runs.reduce((sum, { whenHealthy }) => sum + whenHealthy, 0),
       timeIntervals: [
-        ...new Set(all.flatMap((one) => (one.receiver === receiver ? one.timeIntervals : []))),
+        ...new Set(
+          allNotifications.flatMap((notification) =>
+            notification.receiver === receiver ? notification.timeIntervals : [],
+          ),
+        ),
       ],
     };
   });

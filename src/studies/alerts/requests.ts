@@ -1,4 +1,4 @@
-/** Client outcomes and monitor actions of a run: the metrics for the effect of acting on alerts. */
+/** Records the client outcomes and monitor actions of a run, to measure the effect of automatic remediation. */
 import { callOf } from '../../model/situation/loops.ts';
 import type { Remediation } from '../../patterns/incidents/control.ts';
 import type { Run, RunListener } from '../../simulator/options.ts';
@@ -29,7 +29,7 @@ export class RequestCounter implements RunListener {
   readonly #requests: number[] = [];
   readonly #responses: number[] = [];
   readonly #startTimesUs = new Map<string, number>();
-  #ended = 0;
+  #endedCount = 0;
   #waitedUs = 0;
 
   readonly effect: NonNullable<RunListener['effect']> = (effect, _, atUs) => {
@@ -46,7 +46,7 @@ export class RequestCounter implements RunListener {
       countInMinute(this.#requests, atUs);
     } else if (name === 'returned' || name === 'failed') {
       const startUs = this.#startTimesUs.get(call) ?? atUs;
-      this.#ended++;
+      this.#endedCount++;
       this.#waitedUs += atUs - startUs;
       if (name === 'returned') countInMinute(this.#responses, startUs);
     }
@@ -58,7 +58,7 @@ export class RequestCounter implements RunListener {
     );
     return {
       failed: operations.arrived - operations.returned,
-      meanMs: this.#ended === 0 ? null : this.#waitedUs / this.#ended / 1000,
+      meanMs: this.#endedCount === 0 ? null : this.#waitedUs / this.#endedCount / 1000,
       badMs: (badMinutes.length * minuteUs) / 1000,
     };
   }

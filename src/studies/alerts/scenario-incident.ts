@@ -66,8 +66,8 @@ export function scenarioIncident(name: string, setup: Setup): Incident {
 }
 
 /**
- * Load that is added on top of earlier load. In a scenario with faults it must also end before that load does: clients
- * that merely start one after the other are not an incident.
+ * The loops that add load on top of earlier load. In a scenario with faults, such a loop must also end before the
+ * earlier load does: clients that merely start one after the other are not an incident.
  */
 function extraLoad({ faults = [], workload = [], horizonMs = never }: Scenario): readonly Loop[] {
   const firstMs = Math.min(...workload.map(({ fromMs = 0 }) => fromMs));
@@ -79,29 +79,39 @@ function extraLoad({ faults = [], workload = [], horizonMs = never }: Scenario):
 }
 
 /** When each fault started and ended in this run. The time of a crash point is known only from the events. */
-function spansOf(causes: readonly Fault[], all: readonly Fault[], events: readonly TrafficEvent[]) {
+function spansOf(
+  causes: readonly Fault[],
+  allFaults: readonly Fault[],
+  events: readonly TrafficEvent[],
+) {
   const isPlanned = ({ node, atUs }: TrafficEvent): boolean =>
-    causes.some((one) => one.fault === 'crash' && one.node === node && one.atMs === atUs / 1000);
+    causes.some(
+      (cause) => cause.fault === 'crash' && cause.node === node && cause.atMs === atUs / 1000,
+    );
   const crashes = events.filter((event) => event.type === 'crash' && !isPlanned(event));
   return causes.map((fault) => {
     const node = 'node' in fault ? fault.node : undefined;
     const index = 'point' in fault ? crashes.findIndex((event) => event.node === node) : -1;
     const [crash] = index < 0 ? [] : crashes.splice(index, 1);
     const fromMs = crash === undefined ? (fault.atMs ?? 0) : crash.atUs / 1000;
-    const healed = all.flatMap((one) => {
+    const healTimesMs = allFaults.flatMap((candidate) => {
       const isHeal =
-        one.fault === 'heal' && (one.nodes === undefined || one.nodes.includes(node ?? ''));
-      return isHeal && (one.atMs ?? 0) >= fromMs ? [one.atMs ?? 0] : [];
+        candidate.fault === 'heal' &&
+        (candidate.nodes === undefined || candidate.nodes.includes(node ?? ''));
+      return isHeal && (candidate.atMs ?? 0) >= fromMs ? [candidate.atMs ?? 0] : [];
     });
     const restart = events.find(
-      (one) =>
+      (event) =>
         fault.fault === 'crash' &&
-        one.type === 'up' &&
-        one.isUp &&
-        one.node === node &&
-        one.atUs > fromMs * 1000,
+        event.type === 'up' &&
+        event.isUp &&
+        event.node === node &&
+        event.atUs > fromMs * 1000,
     );
     const plannedMs = endOf({ ...fault, atMs: fromMs });
-    return { fromMs, untilMs: Math.min(plannedMs, ...healed, (restart?.atUs ?? never) / 1000) };
+    return {
+      fromMs,
+      untilMs: Math.min(plannedMs, ...healTimesMs, (restart?.atUs ?? never) / 1000),
+    };
   });
 }

@@ -72,7 +72,7 @@ export function shopIncident(name: string, options: ShopOptions): Incident {
     throw new UserError(
       `--minutes is ${minutes}; for the incident ${name} it must be at most ${maxMinutes}`,
     );
-  const copies = Math.max(1, load / simulatedPerSecond);
+  const loadFactor = Math.max(1, load / simulatedPerSecond);
   let sample: TrafficSample | undefined;
   return {
     setup: name === serviceDown ? undefined : setup,
@@ -84,7 +84,7 @@ export function shopIncident(name: string, options: ShopOptions): Incident {
       sample ??= healthySample(setup, steady, `${options.seed}/healthy`);
       const draw = seedrandom.alea(`${seed}/healthy`);
       const stream = { maxDrawnPerSecond: rateOf(steady), lengthMs: horizonMs, draw };
-      const perSecond = rateOf(steady) * copies;
+      const perSecond = rateOf(steady) * loadFactor;
       const baseTraffic = drawTraffic(sample, {
         ...stream,
         perSecond: perSecond * (1 - baselineErrors),
@@ -99,11 +99,11 @@ export function shopIncident(name: string, options: ShopOptions): Incident {
         return { events: withShopDown(healthy, endMs), healthy, startMs, endMs };
       const { events, untilMs } = simulateIncident(setup, seed, endMs, sample);
       // The share `severity` of the usual requests is replaced by the simulated ones. Baseline errors continue.
-      const simulated = scaleTraffic(events, () => copies * severity * (1 - baselineErrors));
-      const rest = scaleTraffic(baseTraffic, (atMs) =>
+      const simulated = scaleTraffic(events, () => loadFactor * severity * (1 - baselineErrors));
+      const unaffected = scaleTraffic(baseTraffic, (atMs) =>
         atMs >= startMs - warmUpMs && atMs < untilMs ? 1 - severity : 1,
       );
-      return { events: mergeTraffic(rest, errors, simulated), healthy, startMs, endMs };
+      return { events: mergeTraffic(unaffected, errors, simulated), healthy, startMs, endMs };
     },
   };
 }
@@ -151,7 +151,10 @@ function healthySample(setup: Setup, steady: Loop, seed: string): TrafficSample 
   return failedShare(sample.responses) > 0.002 ? takeSample(15_000) : sample;
 }
 
-/** Simulates the incident and a minute more. If the shop has not recovered by then, it is simulated to the end. */
+/**
+ * Simulates the incident and one more minute. If the shop has not recovered by then, simulates up to the horizon
+ * instead.
+ */
 function simulateIncident(setup: Setup, seed: string, endMs: number, sample: TrafficSample) {
   const { workload = [], horizonMs = 0 } = setup.scenario;
   const simulateUntil = (untilMs: number) => {
@@ -163,12 +166,14 @@ function simulateIncident(setup: Setup, seed: string, endMs: number, sample: Tra
   };
   const short = simulateUntil(Math.min(horizonMs, endMs + recoveryMs));
   const isLate = (atUs: number): boolean => atUs >= (short.untilMs - recoveryMs / 2) * 1000;
-  const started = short.events.filter(({ type, atUs }) => type === 'begin' && isLate(atUs));
-  const last = responseEvents(short.events).filter(({ request }) => isLate(request.beganUs));
+  const lateStarts = short.events.filter(({ type, atUs }) => type === 'begin' && isLate(atUs));
+  const lateResponses = responseEvents(short.events).filter(({ request }) =>
+    isLate(request.beganUs),
+  );
   const hasRecovered =
-    last.length >= Math.max(20, started.length) &&
-    failedShare(last) <= 2 * failedShare(sample.responses) &&
-    meanUs(last) <= 1.5 * meanUs(sample.responses);
+    lateResponses.length >= Math.max(20, lateStarts.length) &&
+    failedShare(lateResponses) <= 2 * failedShare(sample.responses) &&
+    meanUs(lateResponses) <= 1.5 * meanUs(sample.responses);
   return hasRecovered || short.untilMs === horizonMs ? short : simulateUntil(horizonMs);
 }
 
@@ -180,14 +185,14 @@ const meanUs = (responses: readonly Response[]): number =>
 
 function withShopDown(healthy: readonly TrafficEvent[], endMs: number): readonly TrafficEvent[] {
   const [node, fromUs, untilUs] = ['shop', startMs * 1000, endMs * 1000];
-  const left = healthy.flatMap((event): readonly TrafficEvent[] => {
+  const remaining = healthy.flatMap((event): readonly TrafficEvent[] => {
     const beganUs = 'request' in event ? event.request.beganUs : event.atUs;
     if (event.atUs < fromUs || beganUs >= untilUs) return [event];
     return event.type === 'begin'
       ? [{ type: 'unreachable', node, atUs: event.atUs, count: event.count }]
       : [];
   });
-  return mergeTraffic(left, [
+  return mergeTraffic(remaining, [
     { type: 'crash', node, atUs: fromUs },
     { type: 'up', node, atUs: fromUs, isUp: false },
     { type: 'up', node, atUs: untilUs, isUp: true },

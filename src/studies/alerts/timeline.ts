@@ -134,7 +134,7 @@ function abbreviate(name: string): string {
 /** About six ticks at round times; the last shows the unit. */
 function ticksUntil(horizonMs: number): readonly (readonly [atMs: number, words: string])[] {
   const steps = [1, 2, 5, 10, 30, 60, 120, 300, 600, 1800, 3600].map((seconds) => seconds * 1000);
-  const step = steps.find((one) => horizonMs / one <= 7) ?? horizonMs / 6;
+  const step = steps.find((candidate) => horizonMs / candidate <= 7) ?? horizonMs / 6;
   const count = Math.floor(horizonMs / step);
   const [unitMs, unit] = step % 60_000 === 0 ? ([60_000, 'min'] as const) : ([1000, 's'] as const);
   return Array.from({ length: count + 1 }, (_, index) => {

@@ -67,19 +67,20 @@ function checkClaim(
   { maxStates: budget, triesMoreCopies, progress }: ClaimOptions,
 ): ClaimWithReplay {
   const { says, violated: claimed, maxStates = budget, ...settings } = claim;
-  const checked = withNonBlocking(system);
+  const checkedSystem = withNonBlocking(system);
   const message = `${title}: ${says}`;
   progress(message, true);
-  let reported = 0;
-  const result = check(checked, {
+  let reportedStates = 0;
+  const result = check(checkedSystem, {
     ...settings,
     parameters: { ...parameters, ...settings.parameters },
     scope: { ...(!triesMoreCopies && { copies: 1 }), ...settings.scope },
     stopAtViolation: false,
     ...(maxStates === undefined ? {} : { maxStates: Math.min(maxStates, budget ?? maxStates) }),
     pulse({ distinct }) {
-      if (distinct !== reported) progress(`${message}: ${formatCount(distinct)} states`, false);
-      reported = distinct;
+      if (distinct !== reportedStates)
+        progress(`${message}: ${formatCount(distinct)} states`, false);
+      reportedStates = distinct;
       return true;
     },
   });
@@ -89,7 +90,7 @@ function checkClaim(
     ({ counterexample }) => counterexample !== undefined,
   )?.counterexample;
   const isRun = file !== undefined && 'decisions' in file;
-  const isKnown = result.complete || claim.maxStates !== undefined;
+  const isConclusive = result.complete || claim.maxStates !== undefined;
   return {
     protocol: title,
     says,
@@ -101,8 +102,8 @@ function checkClaim(
     verdict: result.verdict,
     claimed,
     violated,
-    isEqual: isKnown && sameNames(claimed, violated),
-    ...(isRun ? { counterexample: file, replayed: replay(checked, file) } : {}),
+    isEqual: isConclusive && sameNames(claimed, violated),
+    ...(isRun ? { counterexample: file, replayed: replay(checkedSystem, file) } : {}),
   };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Time in doubt against the time of the coordinator's crash. With a constant delay d of messages and w of forced
- * writes, the expected value follows from the protocol's schedule.
+ * Sweeps the time of the coordinator's crash and measures how long participants stay in doubt. With a constant message
+ * delay d and forced write time w, the expected value can be derived from the protocol.
  */
 import type { TopLevelSpec } from 'vega-lite';
 import { constant } from '../../model/data/distribution.ts';

@@ -83,7 +83,7 @@ function measureCell(protocol: CommitProtocol, fault: MatrixFault, seeds: number
   };
 }
 
-/** Runs each scenario with the seeds from 1 on, and keeps the trace of the first. */
+/** Runs each scenario with seeds 1 to `seeds`, and keeps the trace of its first run. */
 export function measureScenarios(
   system: AnySystem,
   parameters: Readonly<Record<string, unknown>>,
@@ -97,12 +97,12 @@ export function measureScenarios(
     ),
   );
   const outcomes = runs.map((result) => ({ scenario: result.scenario, outcome: classify(result) }));
-  const found: Record<string, number> = {};
-  for (const { outcome } of outcomes) found[outcome] = (found[outcome] ?? 0) + 1;
+  const outcomeCounts: Record<string, number> = {};
+  for (const { outcome } of outcomes) outcomeCounts[outcome] = (outcomeCounts[outcome] ?? 0) + 1;
   const spans = runs.flatMap(({ metrics }) => metrics.spans.inDoubt ?? []);
   return {
     outcomes,
-    found,
+    found: outcomeCounts,
     longestDoubtMs: Math.max(0, ...spans.map(({ maxMs }) => maxMs ?? 0)),
     endsInDoubt: spans.some(({ open }) => open > 0),
     scenarios,
@@ -119,9 +119,12 @@ export function withoutRuns<TFault extends string>({
 
 const severity: readonly FaultOutcome[] = ['ok', 'abort', 'blocks', 'violates'];
 
-/** The worst outcome in the runs of a cell. Anything unknown counts as a violation. */
+/**
+ * The worst outcome in the runs of a cell. An outcome that is not in `severity`, such as `stuck`, counts as a
+ * violation.
+ */
 export function worstOutcome({ found }: Pick<MatrixCell, 'found'>): FaultOutcome | undefined {
-  const ranks = Object.keys(found).map((one) => severity.indexOf(one as FaultOutcome));
+  const ranks = Object.keys(found).map((outcome) => severity.indexOf(outcome as FaultOutcome));
   if (ranks.length === 0) return undefined;
   return ranks.includes(-1) ? 'violates' : severity[Math.max(...ranks)];
 }
@@ -164,13 +167,13 @@ export function matrixCells<TFault extends string>(
 ): readonly Cell[] {
   return cells
     .filter(({ claimed }) => claimed.length > 0)
-    .map((one) => ({
+    .map((cell) => ({
       figure: 'fault matrix',
-      what: `${one.protocol}: ${faults[one.fault].says}`,
-      claim: expectedText(one),
+      what: `${cell.protocol}: ${faults[cell.fault].says}`,
+      claim: expectedText(cell),
       source: `inferred from ${literature}`,
-      found: observedText(one),
-      isEqual: one.isEqual,
+      found: observedText(cell),
+      isEqual: cell.isEqual,
       basis: 'derived',
     }));
 }

@@ -57,7 +57,7 @@ interface MatrixPageData {
 
 export async function matrixPage(data: MatrixPageData): Promise<Document> {
   const { commit, consensus, seeds, hasExplorer } = data;
-  const all = [...commit, ...consensus];
+  const allCells = [...commit, ...consensus];
   return studyPage({
     title: 'Which protocol survives which fault?',
     summary: [
@@ -70,10 +70,10 @@ export async function matrixPage(data: MatrixPageData): Promise<Document> {
       {
         heading: 'Atomic commit',
         text: 'ok: all live nodes decide, and agree. abort: the same, and the decision is abort. blocks: some live node, if only one on the minority side of a partition, cannot decide until the fault is repaired. violates: two nodes decide differently, or a decision is lost. Each cell links to its runs.',
-        charts: [await chart(outcomeChart(all), 'Faults by outcome, for each protocol')],
+        charts: [await chart(outcomeChart(allCells), 'Faults by outcome, for each protocol')],
         caption: `Commit and consensus protocols face different faults, listed below. n = ${seeds} runs of each scenario, seeds 1 to ${seeds}.`,
         file: 'fault-matrix.json',
-        data: all.map(withoutRuns),
+        data: allCells.map(withoutRuns),
       },
     ],
     blocks: [
@@ -106,7 +106,7 @@ export async function matrixPage(data: MatrixPageData): Promise<Document> {
 function protocolsOf(cells: readonly AnyCell[]): readonly string[] {
   const isVariant = ({ system }: AnyCell): number => Number(system.includes('/'));
   return [
-    ...new Set(cells.toSorted((a, b) => isVariant(a) - isVariant(b)).map((one) => one.protocol)),
+    ...new Set(cells.toSorted((a, b) => isVariant(a) - isVariant(b)).map((cell) => cell.protocol)),
   ];
 }
 
@@ -168,10 +168,12 @@ const shortFaultNames: Readonly<Record<string, string>> = {
 
 function matrixTable(label: string, cells: readonly AnyCell[], faults: Faults): Block {
   const cellText = (fault: string, protocol: string): Text => {
-    const one = cells.find((cell) => cell.fault === fault && cell.protocol === protocol);
-    if (one === undefined || one.claimed.length === 0) return '–';
-    const found = link(`#${anchorOf(one)}`, colourOutcomes(observedText(one)));
-    return one.isEqual ? found : [found, withTone('violated', ` (expected: ${expectedText(one)})`)];
+    const entry = cells.find((cell) => cell.fault === fault && cell.protocol === protocol);
+    if (entry === undefined || entry.claimed.length === 0) return '–';
+    const outcomeLink = link(`#${anchorOf(entry)}`, colourOutcomes(observedText(entry)));
+    return entry.isEqual
+      ? outcomeLink
+      : [outcomeLink, withTone('violated', ` (expected: ${expectedText(entry)})`)];
   };
   const columns = Object.entries(faults).map(([fault, { says }]) => ({
     head: shortFaultNames[fault] ?? says,

@@ -84,7 +84,7 @@ export async function compareTwoPhase(options: TwoPhaseOptions): Promise<Study<T
     explored: options.explored,
   });
   const stories = Object.fromEntries(
-    [blocked, cooperative].map((one) => [one.scenario ?? '', story(one)]),
+    [blocked, cooperative].map((example) => [example.scenario ?? '', story(example)]),
   );
   return { document, data: { cost, doubt, verdicts, stories }, cells };
 }
@@ -114,11 +114,23 @@ function doubtCells(rows: readonly DoubtRow[], seed: Seed): readonly Cell[] {
   });
   const { inDoubt } = twoPhaseCommit.spans ?? {};
   const spans = inDoubt === undefined ? [] : spansIn(faultFree.trace, inDoubt);
-  const window = (key: 'fromMs' | 'toMs'): number | string | undefined =>
+  const spanBound = (key: 'fromMs' | 'toMs'): number | string | undefined =>
     [...new Set(spans.map((span) => span[key] ?? 'never'))].join(' and ') || undefined;
   return [
-    cell('time in doubt', 'it begins at d + w (ms)', doubtFromMs, scheduleSource, window('fromMs')),
-    cell('time in doubt', 'it ends at 3d + 2w (ms)', doubtUntilMs, scheduleSource, window('toMs')),
+    cell(
+      'time in doubt',
+      'it begins at d + w (ms)',
+      doubtFromMs,
+      scheduleSource,
+      spanBound('fromMs'),
+    ),
+    cell(
+      'time in doubt',
+      'it ends at 3d + 2w (ms)',
+      doubtUntilMs,
+      scheduleSource,
+      spanBound('toMs'),
+    ),
     ...rows.flatMap((row) => [
       cell(
         'time in doubt',
@@ -140,14 +152,14 @@ function doubtCells(rows: readonly DoubtRow[], seed: Seed): readonly Cell[] {
 
 function runCells(blocked: Run, cooperative: Run): readonly Cell[] {
   const source = 'Bernstein, Hadzilacos and Goodman 1987, 7.4';
-  return [blocked, cooperative].flatMap((one) => [
+  return [blocked, cooperative].flatMap((example) => [
     cell(
       'runs',
-      `${one.scenario}: outcome`,
-      one === blocked ? 'blocked' : 'recovered',
+      `${example.scenario}: outcome`,
+      example === blocked ? 'blocked' : 'recovered',
       source,
-      one.outcome,
+      example.outcome,
     ),
-    cell('runs', `${one.scenario}: properties`, 'holds', source, one.verdict),
+    cell('runs', `${example.scenario}: properties`, 'holds', source, example.verdict),
   ]);
 }

@@ -7,7 +7,7 @@ import type { ComparisonData } from '../comparison.ts';
 
 export function evidenceBlocks({ verdicts = [], claims, cells }: ComparisonData): readonly Block[] {
   const checks = [...new Map(verdicts.map((row) => [row.command, row])).values(), ...claims];
-  const complete = checks.filter((one) => one.complete);
+  const complete = checks.filter((check) => check.complete);
   const states = complete.reduce((sum, { distinct }) => sum + distinct, 0);
   const checked = joinWithAnd([
     'two-phase commit',

@@ -13,11 +13,13 @@ import { commitDiagram } from '../commit/run-diagram.ts';
 /** Describes the participants' decisions at the end of a run, such as `p1 committed; p2 and p3 aborted`. */
 export function decisionsText({ end }: Run): string {
   const { decided } = end.observed as { readonly decided: Readonly<Record<string, string>> };
-  const participants = end.all.map(({ address }) => address).filter((one) => /^p\d+$/.test(one));
+  const participants = end.all
+    .map(({ address }) => address)
+    .filter((address) => /^p\d+$/.test(address));
   const outcomes = { commit: 'committed', abort: 'aborted', none: 'still in doubt' };
   return Object.entries(outcomes)
     .flatMap(([decision, text]) => {
-      const group = participants.filter((one) => (decided[one] ?? 'none') === decision);
+      const group = participants.filter((address) => (decided[address] ?? 'none') === decision);
       return group.length === 0 ? [] : `${joinWithAnd(group)} ${text}`;
     })
     .join('; ');

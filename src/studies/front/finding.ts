@@ -40,8 +40,8 @@ export interface Arm {
 
 /**
  * Compares two configurations. Returns undefined unless the difference is significant: the interval of the paired
- * difference excludes zero or, without `paired`, the two intervals do not overlap. Throws if the configurations differ
- * in anything but `factor`.
+ * difference excludes zero or, without `paired`, the two intervals do not overlap. Throws unless `factor` is the only
+ * setting in which the configurations differ.
  */
 export function contrast(
   factor: string,

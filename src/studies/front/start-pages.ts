@@ -50,7 +50,7 @@ function studiesOf(quick: boolean, full: boolean): readonly ReportStudy[] {
   ];
 }
 
-/** The CPU time in seconds of the incidents that have many more messages than the others. */
+/** The CPU time in seconds of the incidents that take much longer to simulate, because they send many more messages. */
 const longIncidents: Readonly<Record<string, number>> = { 'retry-storm': 6, overload: 4 };
 
 /** A comparison that one thread can run independently. */
@@ -68,10 +68,10 @@ function jobsOf(studies: readonly ReportStudy[], shared: PlainOptions): readonly
   const jobs = studies.flatMap((study): readonly Job[] => {
     const options: PlainOptions = { ...shared, systems: [study.name] };
     if (study.name !== 'incidents') return [{ study, options, weight: study.weight }];
-    return incidentNames.map((one) => ({
+    return incidentNames.map((incident) => ({
       study,
-      options: { ...options, incidents: [one] },
-      weight: longIncidents[one] ?? study.weight,
+      options: { ...options, incidents: [incident] },
+      weight: longIncidents[incident] ?? study.weight,
     }));
   });
   const totalOf = ({ study }: Job): number =>
@@ -146,7 +146,7 @@ export async function withFrontPage(
     results.push(await (work.started?.[index] ?? compare(job.options)));
     work.finished.add(index);
   }
-  const others = await Promise.all(
+  const studyResults = await Promise.all(
     studies.map((study) =>
       mergeJobs(
         results.filter((_, index) => jobs[index]?.study === study),
@@ -155,18 +155,21 @@ export async function withFrontPage(
     ),
   );
 
-  const cells = [commit, ...others].flatMap((one) => one.cells);
+  const cells = [commit, ...studyResults].flatMap((result) => result.cells);
   const measured: ComparisonData = {
     ...commit.data,
-    ...Object.fromEntries(studies.map(({ key }, index) => [key, others[index]?.data[key]])),
+    ...Object.fromEntries(studies.map(({ key }, index) => [key, studyResults[index]?.data[key]])),
     protocols,
     cells,
   };
   const findings = findingsOf(measured);
   const data = { ...measured, findings };
-  const pages = [commit, ...others].flatMap((one) => one.pages);
+  const pages = [commit, ...studyResults].flatMap((result) => result.pages);
   const explored = [
-    ...new Set([...tableSystems, ...[commit, ...others].flatMap((one) => one.explored)]),
+    ...new Set([
+      ...tableSystems,
+      ...[commit, ...studyResults].flatMap((result) => result.explored),
+    ]),
   ];
   const files = pages.map(({ file }) => file);
   const index = renderPages(
@@ -179,7 +182,7 @@ export async function withFrontPage(
       ...index.pages,
       ...pages.map(({ file, html }) => ({ file, html: withLink(html, frontFile, 'All findings') })),
     ],
-    files: [index, commit, ...others].flatMap((one) => one.files),
+    files: [index, commit, ...studyResults].flatMap((result) => result.files),
     explored,
     data,
     cells,

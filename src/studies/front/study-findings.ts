@@ -15,8 +15,13 @@ export function orderFinding({ orders, seed }: ComparisonData): Finding | undefi
     configuration: { ...orders.assumptions, coordination },
     interval: perOrder.rowLockMs,
   });
-  const found = contrast('coordination', armOf(saga), armOf(locking), locking.difference.rowLockMs);
-  if (found?.sign !== 'more') return undefined;
+  const difference = contrast(
+    'coordination',
+    armOf(saga),
+    armOf(locking),
+    locking.difference.rowLockMs,
+  );
+  if (difference?.sign !== 'more') return undefined;
   const values = [locking.perOrder.rowLockMs, saga.perOrder.rowLockMs, saga.perOrder.inDoubtMs];
   const [lockingLockMs, sagaLockMs, exposed] = values.map(
     ({ mean }) => `${mean.toFixed(mean < 10 ? 1 : 0)} ms`,
@@ -27,7 +32,7 @@ export function orderFinding({ orders, seed }: ComparisonData): Finding | undefi
     says: `An order locked each row for ${lockingLockMs} on average with two-phase commit, and for ${sagaLockMs} with a saga. In exchange, other orders could read the saga’s steps for ${exposed} while they might still be compensated, and every such step needs a compensation.`,
     basis: `${sampleText(orders.runs, seed)}. ${intervalsText(values, 'ms')}`,
     command: 'compare orders --quick',
-    contrasts: [found],
+    contrasts: [difference],
   };
 }
 
@@ -39,31 +44,36 @@ export function orchestratorFinding({ orchestrators, seed }: ComparisonData): Fi
     if (!crash?.silenceMs) return undefined;
     return { configuration: { replication, fault: crash.happening }, interval: crash.silenceMs };
   });
-  const found = single && replicated && contrast('replication', single, replicated);
-  if (!single || !replicated || found?.sign !== 'less') return undefined;
+  const difference = single && replicated && contrast('replication', single, replicated);
+  if (!single || !replicated || difference?.sign !== 'less') return undefined;
   return {
     id: 'orchestrators',
     title: 'Replicated orchestrators wait for an election, a single one for its restart',
     says: `The active orchestrator was down for half a second. With a single one, clients got no response for ${single.interval.mean.toFixed(0)} ms; with three replicated by Raft, for ${replicated.interval.mean.toFixed(0)} ms. Replication helps only if a restart takes longer than the election timeout.`,
     basis: `${sampleText(single.interval.n, seed)}. ${intervalsText([single.interval, replicated.interval], 'ms')}`,
     command: 'compare orchestrators --quick',
-    contrasts: [found],
+    contrasts: [difference],
   };
 }
 
 /** The effect of adding `policy` to the row's baseline configuration; undefined unless it is significant. */
 function policyEffect(rows: readonly IncidentRow[], row: IncidentRow | undefined, policy: string) {
   const baseline = rows.find(
-    (one) => one.scenario === row?.scenario && one.policy === row.baseline,
+    (candidate) => candidate.scenario === row?.scenario && candidate.policy === row.baseline,
   );
   if (!row?.full || !row.effect || !baseline?.full) return undefined;
   const armOf = ({ scenario, policy: list }: IncidentRow, interval: typeof row.full) => ({
     configuration: { scenario, ...Object.fromEntries(list.split(',').map((name) => [name, true])) },
     interval,
   });
-  const found = contrast(policy, armOf(baseline, baseline.full), armOf(row, row.full), row.effect);
+  const difference = contrast(
+    policy,
+    armOf(baseline, baseline.full),
+    armOf(row, row.full),
+    row.effect,
+  );
   const change = `from ${percent(baseline.full.mean)} to ${percent(row.full.mean)}`;
-  return found && { found, change, effect: row.effect, scenario: row.scenario };
+  return difference && { found: difference, change, effect: row.effect, scenario: row.scenario };
 }
 
 const percent = (share: number): string => `${(100 * share).toFixed(0)} %`;
@@ -76,7 +86,7 @@ export function retryFinding({ incidents = [], seed }: ComparisonData): Finding 
     .sort((a, b) => b.effect.mean - a.effect.mean);
   const best = effects.find(({ found }) => found.sign === 'more');
   const worst = effects.findLast(({ found }) => found.sign === 'less');
-  const extremes = [best, worst].filter((one) => one !== undefined);
+  const extremes = [best, worst].filter((extreme) => extreme !== undefined);
   if (extremes[0] === undefined) return undefined;
   const sentences = extremes.map(
     ({ found, change, scenario }) =>
@@ -126,15 +136,15 @@ export function alertFinding({ alerts, seed }: ComparisonData): Finding | undefi
   const rowOf = (name: string, alert: string) =>
     alerts?.incidents
       .find(({ incident }) => incident === name)
-      ?.alerts.find((one) => one.alert === alert);
+      ?.alerts.find((candidate) => candidate.alert === alert);
   const [down, flapping] = ['dependency-down', 'dependency-flapping'].map((incident) => {
     const interval = rowOf(incident, 'RequestsFail')?.afterMs;
     const fired = rowOf(incident, 'InstanceDown')?.fired;
     if (!interval || fired === undefined) return undefined;
     return { configuration: { incident, alert: 'RequestsFail' }, interval, fired };
   });
-  const found = down && flapping && contrast('incident', down, flapping);
-  if (alerts === undefined || !down || !flapping || found?.sign !== 'more') return undefined;
+  const difference = down && flapping && contrast('incident', down, flapping);
+  if (alerts === undefined || !down || !flapping || difference?.sign !== 'more') return undefined;
   const minutes = ({ interval }: typeof down): string => (interval.mean / 60_000).toFixed(1);
   return {
     id: 'alerts',
@@ -142,6 +152,6 @@ export function alertFinding({ alerts, seed }: ComparisonData): Finding | undefi
     says: `The error-rate alert fired ${minutes(down)} minutes into an outage of the payment service, and ${minutes(flapping)} minutes after its link began to flap. The instance-down alert fired in ${down.fired} of ${alerts.runs} runs of the outage, and in ${flapping.fired} with the flapping link.`,
     basis: `${sampleText(alerts.runs, seed)}. ${intervalsText([down.interval, flapping.interval], 'minutes', 1 / 60_000)}`,
     command: 'compare alerts --quick',
-    contrasts: [found],
+    contrasts: [difference],
   };
 }

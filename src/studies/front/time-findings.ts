@@ -15,7 +15,10 @@ const ms = (value: number): string => `${value.toFixed(0)} ms`;
 export function quorumFinding({ latency, seed }: ComparisonData): Finding | undefined {
   const armOf = (protocol: string) => {
     const row = latency?.places.find(
-      (one) => one.protocol === protocol && one.place === 'two continents' && one.nodes === 5,
+      (candidate) =>
+        candidate.protocol === protocol &&
+        candidate.place === 'two continents' &&
+        candidate.nodes === 5,
     );
     const shape = latencyProtocols.find(({ name }) => name === protocol);
     if (row === undefined || shape === undefined) return undefined;
@@ -23,16 +26,16 @@ export function quorumFinding({ latency, seed }: ComparisonData): Finding | unde
     const regions = row.regions.join();
     return { configuration: { regions, rounds, fsyncs, quorum: waitsFor }, interval: row.foundMs };
   };
-  const [majority, all] = [armOf('Paxos'), armOf('Three-phase commit')];
-  const found = majority && all && contrast('quorum', majority, all);
-  if (!majority || !all || found?.sign !== 'more') return undefined;
+  const [majority, unanimous] = [armOf('Paxos'), armOf('Three-phase commit')];
+  const difference = majority && unanimous && contrast('quorum', majority, unanimous);
+  if (!majority || !unanimous || difference?.sign !== 'more') return undefined;
   return {
     id: 'quorum',
     title: 'Across regions, waiting for every node costs more than waiting for a majority',
-    says: `Three-phase commit and Paxos both need two round trips and two fsyncs. On five nodes on two continents, waiting for all took ${ms(all.interval.mean)} and waiting for a majority ${ms(majority.interval.mean)}. Atomic commit has no choice: it needs every vote.`,
-    basis: `${sampleText(all.interval.n, seed)}, with measured AWS latencies. ${intervalsText([all.interval, majority.interval], 'ms')}`,
+    says: `Three-phase commit and Paxos both need two round trips and two fsyncs. On five nodes on two continents, waiting for all took ${ms(unanimous.interval.mean)} and waiting for a majority ${ms(majority.interval.mean)}. Atomic commit has no choice: it needs every vote.`,
+    basis: `${sampleText(unanimous.interval.n, seed)}, with measured AWS latencies. ${intervalsText([unanimous.interval, majority.interval], 'ms')}`,
     command: 'compare latency --quick',
-    contrasts: [found],
+    contrasts: [difference],
   };
 }
 
@@ -45,55 +48,57 @@ export function outageFinding({ latency, seed }: ComparisonData): Finding | unde
     configuration: { protocol, outage },
     interval: returnsMs,
   });
-  const found = contrast('protocol', armOf(commit), armOf(raft));
-  if (found?.sign !== 'less') return undefined;
+  const difference = contrast('protocol', armOf(commit), armOf(raft));
+  if (difference?.sign !== 'less') return undefined;
   return {
     id: 'outage',
     title: 'Raft replaces a crashed leader; two-phase commit waits for its coordinator',
     says: `The leader was down for ${ms(failureDurationMs)}. Raft had a new one after ${ms(raft.electedMs.mean)}; clients were served again after ${ms(raft.returnsMs.mean)}, when their own retry timer fired. Rows locked by two-phase commit were unavailable for ${ms(commit.returnsMs.mean)}. This is why databases replicate the coordinator with consensus.`,
     basis: `${sampleText(raft.returnsMs.n, seed)}; election timeouts of 150 to 300 ms, client retries after 300 ms. ${intervalsText([raft.electedMs, raft.returnsMs, commit.returnsMs], 'ms')}`,
     command: 'compare latency --quick',
-    contrasts: [found],
+    contrasts: [difference],
   };
 }
 
 export function electionFinding({ elections, seed }: ComparisonData): Finding | undefined {
   const armOf = (id: string) => {
-    const one = elections?.figure16.find((row) => row.id === id);
-    const median = one?.rows.find(({ name }) => name === 'p50');
-    if (one === undefined || median === undefined) return undefined;
+    const series = elections?.figure16.find((row) => row.id === id);
+    const median = series?.rows.find(({ name }) => name === 'p50');
+    if (series === undefined || median === undefined) return undefined;
     const [minTimeoutMs = 0, maxTimeoutMs = 0] = id.split('-').map(Number);
     return {
       configuration: { minTimeoutMs, maxTimeoutMs },
       interval: { low: median.lowMs, high: median.highMs },
       text: `${ms(median.foundMs)} with timeouts of ${minTimeoutMs} to ${maxTimeoutMs} ms`,
-      runs: one.runs,
+      runs: series.runs,
     };
   };
   const [narrow, wide] = [armOf('150-155'), armOf('150-200')];
-  const found = narrow && wide && contrast('maxTimeoutMs', narrow, wide);
-  if (!narrow || !wide || found?.sign !== 'less') return undefined;
+  const difference = narrow && wide && contrast('maxTimeoutMs', narrow, wide);
+  if (!narrow || !wide || difference?.sign !== 'less') return undefined;
   return {
     id: 'elections',
     title: 'Raft needs randomized timeouts to avoid split votes',
     says: `The leader of five servers crashed. The median time without a leader was ${narrow.text}, and ${wide.text}. Servers that time out together each vote for themselves.`,
     basis: `${sampleText(narrow.runs, seed)}; message and disk delays are fitted to the Raft paper. ${intervalsText([narrow.interval, wide.interval], 'ms')}`,
     command: 'compare raft --quick',
-    contrasts: [found],
+    contrasts: [difference],
   };
 }
 
 export function duelFinding({ duels, seed }: ComparisonData): Finding | undefined {
   const armOf = (backOff: string) => {
-    const row = duels?.duels.find((one) => one.backOff === backOff && one.proposers === 2);
+    const row = duels?.duels.find(
+      (candidate) => candidate.backOff === backOff && candidate.proposers === 2,
+    );
     const last = row?.undecided.at(-1);
     if (row === undefined || last === undefined) return undefined;
     const configuration = { proposers: row.proposers, backOff, afterMs: last.afterMs };
     return { configuration, interval: last.found };
   };
   const [none, random] = [armOf('none'), armOf('random')];
-  const found = none && random && contrast('backOff', none, random);
-  if (!none || !random || found?.sign !== 'less') return undefined;
+  const difference = none && random && contrast('backOff', none, random);
+  if (!none || !random || difference?.sign !== 'less') return undefined;
   const count = ({ interval }: typeof none): string => `${interval.count} of ${interval.of} runs`;
   return {
     id: 'livelock',
@@ -101,7 +106,7 @@ export function duelFinding({ duels, seed }: ComparisonData): Finding | undefine
     says: `Two proposers competed in a network that is made to provoke this: Accept messages take ${ms(proposalMs)} and all others ${ms(messageMs)}. After ${ms(none.configuration.afterMs)}, nothing was chosen in ${count(none)} with immediate retries, and in ${count(random)} with randomized backoff.`,
     basis: `${sampleText(none.interval.of, seed)}. ${intervalsText([none.interval, random.interval], '%', 100)}`,
     command: 'compare paxos --quick',
-    contrasts: [found],
+    contrasts: [difference],
   };
 }
 

@@ -37,7 +37,7 @@ export async function mergeIncidents(
   const positionOf = ({ data }: IncidentResults): number =>
     incidentNames.indexOf(data[0]?.scenario ?? '');
   const sorted = parts.toSorted((a, b) => positionOf(a) - positionOf(b));
-  const [rows, cells] = [sorted.flatMap(({ data }) => data), sorted.flatMap((one) => one.cells)];
+  const [rows, cells] = [sorted.flatMap(({ data }) => data), sorted.flatMap((part) => part.cells)];
   return {
     document: await incidentPage({ rows, cells, seed, quick }),
     data: rows,
@@ -56,9 +56,9 @@ export function incidentFigures(options: IncidentOptions) {
 }
 
 /**
- * The number of runs for an incident and policy. With `quick`, the cells behind findings and claims get five paired
- * runs, which resolve a difference of 1.25 standard deviations. Other cells get two, the minimum for a confidence
- * interval.
+ * The number of runs for an incident and policy. With `quick`, the cells that support findings and claims get five
+ * paired runs, enough to detect a difference of 1.25 standard deviations. Other cells get two, the minimum for a
+ * confidence interval.
  */
 function runsOf(scenario: string, policy: string, { quick, runs }: IncidentOptions): number {
   if (runs !== undefined || !quick) return runs ?? 10;
@@ -100,7 +100,7 @@ function rowOf(
   const baseline = baselineOf(policy);
   const [policySlice, noPolicySlice] = [slices.get(policy), slices.get('none')];
   const full = fullShares(policySlice);
-  const before = fullShares(slices.get(baseline ?? ''));
+  const baselineShares = fullShares(slices.get(baseline ?? ''));
   const [degraded, arrived] = [figures['operations.degraded'], figures['operations.arrived']];
   return {
     scenario,
@@ -119,7 +119,9 @@ function rowOf(
         ? differencesOf([noPolicySlice], [policySlice])['availability.inRequests']
         : undefined,
     baseline,
-    effect: estimate(full.slice(0, before.length).map((share, run) => share - (before[run] ?? 0))),
+    effect: estimate(
+      full.slice(0, baselineShares.length).map((share, run) => share - (baselineShares[run] ?? 0)),
+    ),
     violated: violations.reduce((total, { runs }) => total + runs.count, 0),
     file: fileOf(scenario, policy),
   };
@@ -143,9 +145,10 @@ function fileOf(scenario: string, policy: string): string {
 /** Evaluates the claims about this incident for which both policy lists were measured. */
 function cellsOf(scenario: string, slices: ReadonlyMap<string, Slice>): readonly Cell[] {
   return incidentClaims.flatMap((claim) => {
-    const [one, other] = [slices.get(claim.beside), slices.get(claim.policy)];
-    if (claim.scenario !== scenario || one === undefined || other === undefined) return [];
-    return [cellOf(claim, differencesOf([one], [other])[claim.figure])];
+    const [baselineSlice, policySlice] = [slices.get(claim.beside), slices.get(claim.policy)];
+    if (claim.scenario !== scenario || baselineSlice === undefined || policySlice === undefined)
+      return [];
+    return [cellOf(claim, differencesOf([baselineSlice], [policySlice])[claim.figure])];
   });
 }
 
@@ -165,12 +168,12 @@ function cellOf(claim: IncidentClaim, difference: Estimate | undefined): Cell {
   const { mean, low, high } = difference;
   const format = (value: number): string => (scale * value).toFixed(digits);
   const interval = low === null || high === null ? '' : ` (${format(low)} to ${format(high)})`;
-  const found = `${mean > 0 ? '+' : ''}${format(mean)}${interval}${unit}`;
+  const measuredText = `${mean > 0 ? '+' : ''}${format(mean)}${interval}${unit}`;
   const sign = signOf(difference);
   const isEqual = is === 'not less' ? sign !== 'less' : sign === is;
   const hasClaimedSign = is === 'less' ? mean < 0 : mean > 0;
   return unlessUncertain(
-    toleratedCell('incidents', label, is, source, found, isEqual),
+    toleratedCell('incidents', label, is, source, measuredText, isEqual),
     sign === undefined && hasClaimedSign,
   );
 }

@@ -91,7 +91,7 @@ function retrySentence(rows: readonly IncidentRow[]): string {
 function incidentDetails(scenario: string, { rows, seed }: IncidentPageData): Block {
   const scenarioRows = rows.filter((row) => row.scenario === scenario);
   const { description } = scenarios[scenario as keyof typeof scenarios];
-  const number = (head: string, cell: (row: IncidentRow) => Text) => ({
+  const numberColumn = (head: string, cell: (row: IncidentRow) => Text) => ({
     head,
     isNumber: true,
     cell,
@@ -106,13 +106,13 @@ function incidentDetails(scenario: string, { rows, seed }: IncidentPageData): Bl
       [
         { head: 'policies', cell: (row) => code(row.policy) },
         { head: 'runs', cell: ({ full }) => full?.n ?? 0 },
-        number('availability (%)', ({ full }) => formatEstimate(full, 1, 100)),
-        number('effect', ({ effect }) => effectText(effect)),
-        number('degraded (%)', ({ degraded }) => formatRounded(degraded && 100 * degraded)),
-        number('p50 (ms)', ({ p50Ms }) => formatRounded(p50Ms)),
-        number('p99 (ms)', ({ p99Ms }) => formatRounded(p99Ms)),
-        number('attempts per request', ({ attempts }) => formatEstimate(attempts, 2)),
-        number('calls per request', ({ amplification }) => formatEstimate(amplification, 2)),
+        numberColumn('availability (%)', ({ full }) => formatEstimate(full, 1, 100)),
+        numberColumn('effect', ({ effect }) => effectText(effect)),
+        numberColumn('degraded (%)', ({ degraded }) => formatRounded(degraded && 100 * degraded)),
+        numberColumn('p50 (ms)', ({ p50Ms }) => formatRounded(p50Ms)),
+        numberColumn('p99 (ms)', ({ p99Ms }) => formatRounded(p99Ms)),
+        numberColumn('attempts per request', ({ attempts }) => formatEstimate(attempts, 2)),
+        numberColumn('calls per request', ({ amplification }) => formatEstimate(amplification, 2)),
       ],
       { isWide: true },
     ),

@@ -136,7 +136,7 @@ export function placementChart(
  */
 export function lossChart(rows: readonly LossRow[]): TopLevelSpec {
   const { color, shape } = series(rows);
-  // Multi-Paxos and Raft have the same formula, so the marks are moved apart a little.
+  // Multi-Paxos and Raft have the same formula, so their marks are offset horizontally to avoid overlap.
   const shift = { 'Multi-Paxos': -0.25, Raft: 0.25 } as Readonly<Record<string, number>>;
   const values = rows.map(({ protocol, loss, expected, inTime }) => ({
     protocol,

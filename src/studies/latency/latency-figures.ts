@@ -77,28 +77,28 @@ export async function latencyFigures(options: StudyOptions): Promise<Study<Laten
     outages: sampleOf(quick ? 0.8 : 0.5),
   };
   progress('time by delay', true);
-  const delays = latencyProtocols.flatMap((one) =>
-    delaysMs.map((delayMs) => measureDelay(one, delayMs, seed)),
+  const delays = latencyProtocols.flatMap((protocol) =>
+    delaysMs.map((delayMs) => measureDelay(protocol, delayMs, seed)),
   );
   progress('time by distance', true);
-  const byPlacement = latencyProtocols.flatMap((one) =>
+  const byPlacement = latencyProtocols.flatMap((protocol) =>
     placements.flatMap((placement) =>
-      sizes.map((nodes) => measurePlacement(one, placement, nodes, samples.places)),
+      sizes.map((nodes) => measurePlacement(protocol, placement, nodes, samples.places)),
     ),
   );
   progress('time with losses', true);
-  const byLoss = latencyProtocols.flatMap((one) =>
-    losses.map((loss) => measureLoss(one, loss, samples.losses)),
+  const byLoss = latencyProtocols.flatMap((protocol) =>
+    losses.map((loss) => measureLoss(protocol, loss, samples.losses)),
   );
   progress('throughput', true);
   const conditions = [
     ...clientCounts.map((clients) => ({ clients, loss: 0 })),
     ...losses.map((loss) => ({ clients: 4, loss })),
   ];
-  const throughput = throughputCases.flatMap((one) =>
+  const throughput = throughputCases.flatMap((protocol) =>
     conditions.map((condition) =>
       measureThroughput(
-        one,
+        protocol,
         condition,
         condition.loss === 0 ? samples.throughput : samples.lossyThroughput,
       ),

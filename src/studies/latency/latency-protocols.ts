@@ -109,20 +109,23 @@ const appendFirstWaiting = serverSetup.assign(({ context }) => ({
   waiting: context.waiting.slice(1),
 }));
 
-/** Raft without group commit (batching the commands that arrive during an fsync), which the Multi-Paxos model lacks. */
+/**
+ * Raft without group commit (batching the commands that arrive during an fsync). The Multi-Paxos model has no group
+ * commit, so this variant is the fair comparison.
+ */
 const raftWithoutGroupCommit = withProcesses(raft, (process) => ({
   ...process,
   machine: process.machine.provide({ actions: { appendWaiting: appendFirstWaiting } }),
 }));
 
 /** The protocols compared for throughput. Adjacent entries differ in one factor: the protocol, then group commit. */
-export const throughputCases: readonly LatencyProtocol[] = replicatedLogs.flatMap((one) =>
-  one.system === raft
+export const throughputCases: readonly LatencyProtocol[] = replicatedLogs.flatMap((protocol) =>
+  protocol.system === raft
     ? [
-        { ...one, system: raftWithoutGroupCommit },
-        { ...one, name: 'Raft, group commit' },
+        { ...protocol, system: raftWithoutGroupCommit },
+        { ...protocol, name: 'Raft, group commit' },
       ]
-    : [one],
+    : [protocol],
 );
 
 /** How many of the other nodes must respond. */
@@ -133,7 +136,7 @@ export function responsesNeeded(
   return waitsFor === 'all' ? nodes - 1 : Math.floor(nodes / 2);
 }
 
-/** The time until the leader knows the result, if each of the other nodes responds after its round trip. */
+/** The expected time until the leader knows the result, given the round-trip time to each of the other nodes. */
 export function expectedMs(
   protocol: LatencyProtocol,
   roundTripsMs: readonly number[],
@@ -144,17 +147,17 @@ export function expectedMs(
   return protocol.rounds * slowest + protocol.fsyncs * fsyncMs;
 }
 
-/** The probability that no timeout is needed, if each message is lost with this probability. */
+/** The probability that an operation finishes without a timeout, if each message is lost with probability `loss`. */
 export function probabilityInTime(protocol: LatencyProtocol, nodes: number, loss: number): number {
-  const others = nodes - 1;
+  const peerCount = nodes - 1;
   const responseProbability = (1 - loss) ** 2;
-  let quorum = 0;
-  for (let count = responsesNeeded(protocol, nodes); count <= others; count++)
-    quorum +=
-      choose(others, count) *
+  let quorumProbability = 0;
+  for (let count = responsesNeeded(protocol, nodes); count <= peerCount; count++)
+    quorumProbability +=
+      choose(peerCount, count) *
       responseProbability ** count *
-      (1 - responseProbability) ** (others - count);
-  return quorum ** protocol.rounds;
+      (1 - responseProbability) ** (peerCount - count);
+  return quorumProbability ** protocol.rounds;
 }
 
 function choose(total: number, count: number): number {

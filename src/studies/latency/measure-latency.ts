@@ -37,7 +37,7 @@ function measure(protocol: LatencyProtocol, conditions: Conditions): OperationMe
   const names = Array.from({ length: clients ?? 1 }, (_, index) => `c${index + 1}`);
   const { leader, others } = roles(nodes);
   const atMs = client?.fromMs ?? 0;
-  const links = others.flatMap((other) => [[leader, other] as const, [other, leader] as const]);
+  const links = others.flatMap((peer) => [[leader, peer] as const, [peer, leader] as const]);
   const { metrics, properties } = run(loss === 0 ? system : withoutProperties(system), {
     seed,
     scenario: 'fault-free',
@@ -135,30 +135,30 @@ export function measurePlacement(
   { runs, seed }: { readonly runs: number; readonly seed: Seed },
 ): PlacementRow {
   const { leader, others } = protocol.roles(nodes);
-  const chosen = regionsOf[place](nodes);
+  const regionNames = regionsOf[place](nodes);
   const nodeRegions = [leader, ...others].map(
-    (id, index) => [id, chosen[index] as string] as const,
+    (id, index) => [id, regionNames[index] as string] as const,
   );
-  const defaultRegion = chosen[0] as string;
+  const defaultRegion = regionNames[0] as string;
   const latency = regions(Object.fromEntries(nodeRegions), { otherwise: defaultRegion });
   const expected = expectedMs(protocol, roundTripsMs(latency, leader, others), fsyncMs);
-  const found = seedsOf(seed, runs).flatMap((one) => {
+  const latenciesMs = seedsOf(seed, runs).flatMap((runSeed) => {
     const { meanMs } = measure(protocol, {
       nodes,
       latency,
-      seed: one,
+      seed: runSeed,
       forMs: 2 * expected + 50,
     }).latency;
     return meanMs === null ? [] : [meanMs];
   });
-  const measuredMs = estimate(found);
+  const measuredMs = estimate(latenciesMs);
   if (measuredMs?.n !== runs)
     throw new Error(`invariant broken: ${protocol.name} did not respond without a fault`);
   return {
     protocol: protocol.name,
     place,
     nodes,
-    regions: chosen,
+    regions: regionNames,
     expectedMs: expected,
     foundMs: measuredMs,
   };
@@ -174,7 +174,7 @@ function roundTripsMs(
     const delay = regionalDistribution(fixed, from, to);
     return delay.kind === 'constant' ? delay.ms : Number.NaN;
   };
-  return others.map((other) => oneWayMs(leader, other) + oneWayMs(other, leader));
+  return others.map((peer) => oneWayMs(leader, peer) + oneWayMs(peer, leader));
 }
 
 /** How many operations finish without a timeout despite message loss. */
@@ -197,11 +197,11 @@ export function measureLoss(
 ): LossRow {
   const delayMs = 1;
   const expectedTime = expectedMs(protocol, Array(lossNodes - 1).fill(2 * delayMs), fsyncMs);
-  const inTime = seedsOf(seed, runs).filter((one) => {
+  const inTime = seedsOf(seed, runs).filter((runSeed) => {
     const { returned } = measure(protocol, {
       nodes: lossNodes,
       latency: constant(delayMs),
-      seed: one,
+      seed: runSeed,
       loss,
       forMs: expectedTime + delayMs / 2,
     });
@@ -236,8 +236,8 @@ export function measureThroughput(
   const nodes = 3;
   const latency = regions({}, { otherwise: 'us-east-1' });
   const perSecond = estimate(
-    seedsOf(seed, runs).map((one) => {
-      const conditions = { nodes, latency, seed: one, forMs: windowMs, loss, clients };
+    seedsOf(seed, runs).map((runSeed) => {
+      const conditions = { nodes, latency, seed: runSeed, forMs: windowMs, loss, clients };
       return (1000 * measure(protocol, conditions).returned) / windowMs;
     }),
   );

@@ -55,7 +55,10 @@ const replicatedLog = {
       {
         fault: 'partition',
         ...period,
-        links: ['s2', 's3'].flatMap((other) => [['s1', other] as const, [other, 's1'] as const]),
+        links: ['s2', 's3'].flatMap((follower) => [
+          ['s1', follower] as const,
+          [follower, 's1'] as const,
+        ]),
       },
     ],
   },
@@ -134,8 +137,8 @@ export function measureOutage(
   outage: Outage,
   { runs, seed }: { readonly runs: number; readonly seed: Seed },
 ): OutageRow {
-  const measured = seedsOf(seed, runs).map((one) => measureRun(service, outage, one));
-  const all = measured.map(({ requests }) => requests);
+  const measured = seedsOf(seed, runs).map((runSeed) => measureRun(service, outage, runSeed));
+  const requestsByRun = measured.map(({ requests }) => requests);
   const bins = Array.from(
     { length: (lastMs - firstMs) / binMs },
     (_, bin) => firstMs + bin * binMs,
@@ -144,7 +147,7 @@ export function measureOutage(
     const binRequests = requests.filter(({ atMs }) => atMs >= fromMs && atMs < fromMs + binMs);
     return binRequests.filter(isInTime).length / binRequests.length;
   };
-  const recoveriesMs = all.map((requests) => {
+  const recoveriesMs = requestsByRun.map((requests) => {
     const responsesMs = requests.flatMap(({ atMs, respondedMs }) =>
       atMs >= failureAtMs && respondedMs !== undefined ? [respondedMs] : [],
     );
@@ -155,7 +158,7 @@ export function measureOutage(
     outage,
     answered: bins.map((fromMs) => ({
       fromMs: fromMs - failureAtMs,
-      share: estimate(all.map((requests) => shareIn(requests, fromMs))) as Estimate,
+      share: estimate(requestsByRun.map((requests) => shareIn(requests, fromMs))) as Estimate,
     })),
     returnsMs: estimate(recoveriesMs) as Estimate,
     electedMs: estimate(measured.flatMap(({ electedMs }) => electedMs ?? [])) ?? null,
@@ -177,7 +180,9 @@ function measureRun(service: Service, outage: Outage, seed: string) {
       atMs: firstMs + index * requestIntervalMs + (position * requestIntervalMs) / clients.length,
     })),
   );
-  const ends = new Map<string, (number | undefined)[]>(clients.map((client) => [client, []]));
+  const responseTimesMs = new Map<string, (number | undefined)[]>(
+    clients.map((client) => [client, []]),
+  );
   let electedMs: number | undefined;
   run(withoutProperties(system), {
     seed,
@@ -195,7 +200,7 @@ function measureRun(service: Service, outage: Outage, seed: string) {
         if (effect.type !== 'mark') return;
         const isSuccess = effect.name === 'returned' && !isAbort(effect.data);
         if (isSuccess || effect.name === 'returned' || effect.name === 'failed')
-          ends.get(effect.process)?.push(isSuccess ? atUs / 1000 : undefined);
+          responseTimesMs.get(effect.process)?.push(isSuccess ? atUs / 1000 : undefined);
       },
     },
   });
@@ -203,7 +208,7 @@ function measureRun(service: Service, outage: Outage, seed: string) {
   const requests: readonly Request[] = clients.flatMap((client) =>
     planned
       .filter(({ process }) => process === client)
-      .map(({ atMs }, index) => ({ atMs, respondedMs: ends.get(client)?.[index] })),
+      .map(({ atMs }, index) => ({ atMs, respondedMs: responseTimesMs.get(client)?.[index] })),
   );
   return { requests, electedMs };
 }

@@ -175,23 +175,24 @@ export function measureDetector(
       },
     },
   });
-  // A suspicion can predate the crash, and a late heartbeat can interrupt it, so the last suspicion counts.
+  // A suspicion can begin before the crash, and a late heartbeat can cancel it, so detection is measured at the last
+  // suspicion before the restart.
   const delays = crashFaults.flatMap(({ atMs = 0 }) => {
-    const last = changes.findLast((one) => one.atMs < atMs + downMs);
+    const last = changes.findLast((change) => change.atMs < atMs + downMs);
     return last?.isSuspicion === true ? [Math.max(0, last.atMs - atMs)] : [];
   });
   return {
     wrongPerHour: (faultFree.metrics.marks.suspected ?? 0) / hours,
     expectedPerHour: expectedRate(detector, loss, latency, deviationMs),
     noticed: delays.length,
-    noticedAfterMs: delays.reduce((sum, one) => sum + one, 0) / delays.length,
+    noticedAfterMs: delays.reduce((sum, delayMs) => sum + delayMs, 0) / delays.length,
   };
 }
 
 /**
- * The expected rate of false suspicions. A timeout is wrong when all the heartbeats that fit into it are lost in a row.
- * φ is wrong once in 10^φ heartbeats if their intervals are normally distributed, and slightly more often because it
- * estimates their mean and deviation from samples.
+ * The expected rate of false suspicions. A fixed timeout suspects falsely when all consecutive heartbeats within the
+ * timeout are lost. The φ detector suspects falsely once in 10^φ heartbeats if their intervals are normally
+ * distributed, and slightly more often because it estimates their mean and deviation from samples.
  */
 function expectedRate(
   detector: Detector,

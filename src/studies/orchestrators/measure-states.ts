@@ -41,7 +41,9 @@ export function countStates(design: Design): number {
     },
   });
   const hasResponse = ({ all: processes }: View): boolean =>
-    (processes as readonly ProcessView[]).some((one) => one.address === 'client' && one.in('done'));
+    (processes as readonly ProcessView[]).some(
+      (process) => process.address === 'client' && process.in('done'),
+    );
   const system = defineSystem({
     name: 'one order',
     nodes: () => ({ client: defineProcess({ machine: client }), ...orchestrators.nodes }),

@@ -13,7 +13,7 @@ export interface FaultCaseRow {
   readonly silenceMs: Estimate | null;
   /** Runs in which responses never resumed. */
   readonly stopped: number;
-  /** Runs that violated a property, and which. */
+  /** The number of runs that violated a property; `property` names the first one violated. */
   readonly violated: number;
   readonly property: string | null;
   /** Responses per 50 ms bin, averaged over the runs. */

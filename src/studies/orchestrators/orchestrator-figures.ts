@@ -71,10 +71,13 @@ function summarize(faultCase: FaultCase, samples: readonly OrchestratorRun[]): F
   const gapsMs = samples.flatMap(({ silenceMs }) => (silenceMs === null ? [] : [silenceMs]));
   const histogram = Array.from({ length: arrivalWindowMs / binMs }, (_, bin) => {
     const isInBin = (atMs: number) => Math.floor(atMs / binMs) === bin;
-    const total = samples.reduce((sum, one) => sum + one.responsesMs.filter(isInBin).length, 0);
+    const total = samples.reduce(
+      (sum, sample) => sum + sample.responsesMs.filter(isInBin).length,
+      0,
+    );
     return total / samples.length;
   });
-  const violated = samples.flatMap((one) => (one.violated === null ? [] : [one.violated]));
+  const violated = samples.flatMap((sample) => (sample.violated === null ? [] : [sample.violated]));
   return {
     happening: faultCase,
     runs: samples.length,
@@ -98,9 +101,12 @@ function detectorCells(
   hours: number,
   crashes: number,
 ): readonly Cell[] {
-  const all = rows.flatMap(({ found }) => found);
-  const predicted = all.filter(({ expectedPerHour }) => expectedPerHour !== null);
-  const isWithinTolerance = ({ wrongPerHour, expectedPerHour }: (typeof all)[number]): boolean => {
+  const accuracies = rows.flatMap(({ found }) => found);
+  const predicted = accuracies.filter(({ expectedPerHour }) => expectedPerHour !== null);
+  const isWithinTolerance = ({
+    wrongPerHour,
+    expectedPerHour,
+  }: (typeof accuracies)[number]): boolean => {
     const expected = (expectedPerHour ?? 0) * hours;
     // Allow four Poisson standard deviations, plus one because the expected count can be far below one.
     return Math.abs(wrongPerHour * hours - expected) <= 4 * Math.sqrt(expected) + 1;
@@ -112,7 +118,7 @@ function detectorCells(
       'every crash',
       'detected',
       'Chandra and Toueg 1996, section 2.4',
-      all.every(({ noticed }) => noticed === crashes),
+      accuracies.every(({ noticed }) => noticed === crashes),
     ),
     cell(
       'false suspicions',
@@ -138,7 +144,7 @@ function protocolCells(rows: readonly DesignRow[]): readonly Cell[] {
     );
   const isSafeAndAvailable = ({ stopped, violated }: FaultCaseRow): boolean =>
     stopped === 0 && violated === 0;
-  const majorities = rows.filter(({ way }) => way === 'raft' || way === 'paxos');
+  const quorumDesigns = rows.filter(({ way }) => way === 'raft' || way === 'paxos');
   const permanentCrash = findCase('2pc', 'loss');
   const partition = findCase('3pc', 'cut');
   return [
@@ -146,8 +152,8 @@ function protocolCells(rows: readonly DesignRow[]): readonly Cell[] {
       'raft and paxos, any fault of one replica',
       'safe and available',
       graySource,
-      majorities.length === 2 &&
-        majorities.every((row) => row.happenings.every(isSafeAndAvailable)),
+      quorumDesigns.length === 2 &&
+        quorumDesigns.every((row) => row.happenings.every(isSafeAndAvailable)),
     ),
     cell(
       '2pc, one replica stays down',

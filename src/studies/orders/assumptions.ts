@@ -43,11 +43,11 @@ export function assumptionsFrom(settings: Readonly<Record<string, unknown>>): As
   return values;
 }
 
-const samples = 500;
+const sampleCount = 500;
 
 /**
- * A latency distribution with these percentiles. Between and beyond them the logarithm of the latency is linear in
- * -log(1 - p), as for a Pareto tail. Below the median it mirrors the part above it.
+ * A latency distribution with these percentiles. Above the median, the logarithm of the latency is piecewise linear in
+ * -log(1 - p), as for a Pareto tail. The lower half mirrors the upper half on a logarithmic scale.
  */
 export function latencyDistribution({
   p50Ms,
@@ -62,8 +62,8 @@ export function latencyDistribution({
       : p95Ms * (p99Ms / p95Ms) ** ((depth - toP95) / toP99);
   };
   return empirical(
-    Array.from({ length: samples }, (_, index) => {
-      const p = (index + 0.5) / samples;
+    Array.from({ length: sampleCount }, (_, index) => {
+      const p = (index + 0.5) / sampleCount;
       const ms = p >= 0.5 ? upperQuantile(p) : p50Ms ** 2 / upperQuantile(1 - p);
       return Math.round(ms * 1000) / 1000;
     }),

@@ -34,9 +34,9 @@ export interface OrderRun {
   readonly verdict: string;
 }
 
-/** How long orders arrive before the crash, and also after the restart. */
+/** How long orders arrive before the crash, and again after the restart. */
 const marginMs = 1500;
-/** Time for the last orders to end. */
+/** The time allowed for the last orders to finish. */
 const drainMs = 60_000;
 
 export function measureOrders(
@@ -107,7 +107,7 @@ class OrderRecorder {
   /** When each open row lock was acquired, keyed by service and order. */
   readonly #locks = new Map<string, number>();
   #lockedMs = 0;
-  #released = 0;
+  #releasedLocks = 0;
   #longestLockMs = 0;
   #dirtyReads = 0;
   #refunds = 0;
@@ -123,20 +123,20 @@ class OrderRecorder {
     if (order === undefined) return;
     if (name === 'invoked')
       this.#orders.set(order, { isRejected: refusedBy !== undefined, requestedAt: atMs });
-    const times = this.#orders.get(order);
-    if (times === undefined) return;
+    const timeline = this.#orders.get(order);
+    if (timeline === undefined) return;
     if (name === 'returned' || name === 'failed') {
-      times.respondedAt ??= atMs;
-      times.hasFailed = name === 'failed';
+      timeline.respondedAt ??= atMs;
+      timeline.hasFailed = name === 'failed';
     }
-    if (name === 'ended') times.endedAt ??= atMs;
+    if (name === 'ended') timeline.endedAt ??= atMs;
     if (name === 'locked') this.#lock(`${process} ${order}`, atMs);
     if (['taken', 'held', 'confirmed', 'undone', 'refused', 'sold-out'].includes(name)) {
       if (name !== 'held' || !this.#locksRows) this.#unlock(`${process} ${order}`, atMs);
-      if (name === 'taken' || name === 'held') times.firstStepAt ??= atMs;
-      if (name === 'confirmed' || name === 'undone') times.settledAt = atMs;
-      if (process === 'payment' && name === 'undone' && times.isCharged) this.#refunds++;
-      if (process === 'payment') times.isCharged = name === 'taken' || name === 'confirmed';
+      if (name === 'taken' || name === 'held') timeline.firstStepAt ??= atMs;
+      if (name === 'confirmed' || name === 'undone') timeline.settledAt = atMs;
+      if (process === 'payment' && name === 'undone' && timeline.isCharged) this.#refunds++;
+      if (process === 'payment') timeline.isCharged = name === 'taken' || name === 'confirmed';
     }
   }
 
@@ -155,17 +155,17 @@ class OrderRecorder {
 
   #unlock(key: string, atMs: number): void {
     const lockedMs = atMs - (this.#locks.get(key) ?? atMs);
-    if (this.#locks.delete(key)) this.#released++;
+    if (this.#locks.delete(key)) this.#releasedLocks++;
     this.#lockedMs += lockedMs;
     this.#longestLockMs = Math.max(this.#longestLockMs, lockedMs);
   }
 
   measured(alertMs: number): Omit<OrderRun, 'verdict'> {
-    const all = [...this.#orders.values()];
-    const latenciesMs = all.flatMap(({ requestedAt, respondedAt }) =>
+    const timelines = [...this.#orders.values()];
+    const latenciesMs = timelines.flatMap(({ requestedAt, respondedAt }) =>
       respondedAt === undefined ? [] : [respondedAt - requestedAt],
     );
-    const inDoubt = all.map(({ firstStepAt, settledAt, endedAt }) =>
+    const inDoubt = timelines.map(({ firstStepAt, settledAt, endedAt }) =>
       firstStepAt === undefined ? 0 : Math.max(0, (settledAt ?? endedAt ?? 0) - firstStepAt),
     );
     const isLate = ({ requestedAt, endedAt }: OrderTimeline): boolean =>
@@ -174,14 +174,14 @@ class OrderRecorder {
       latenciesMs,
       longestLockMs: this.#longestLockMs,
       totals: {
-        orders: all.length,
-        failed: all.filter(({ isRejected, hasFailed }) => !isRejected && hasFailed !== false)
+        orders: timelines.length,
+        failed: timelines.filter(({ isRejected, hasFailed }) => !isRejected && hasFailed !== false)
           .length,
         lockedMs: this.#lockedMs,
-        locks: this.#released,
+        locks: this.#releasedLocks,
         inDoubtMs: inDoubt.reduce((sum, ms) => sum + ms, 0),
         dirtyReads: this.#dirtyReads,
-        late: all.filter(isLate).length,
+        late: timelines.filter(isLate).length,
         refunds: this.#refunds,
       },
     };

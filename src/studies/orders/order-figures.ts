@@ -48,9 +48,9 @@ export async function orderFigures(options: StudyOptions): Promise<Study<OrderDa
 }
 
 function sampleOf(coordination: Coordination, assumptions: Assumptions, seed: string): Sample {
-  const measured = (node?: CrashedNode) => measureOrders(coordination, assumptions, seed, node);
-  const crashed = Object.fromEntries(crashedNodes.map((node) => [node, measured(node)]));
-  return { faultFree: measured(), crashed: crashed as Sample['crashed'] };
+  const measure = (node?: CrashedNode) => measureOrders(coordination, assumptions, seed, node);
+  const crashed = Object.fromEntries(crashedNodes.map((node) => [node, measure(node)]));
+  return { faultFree: measure(), crashed: crashed as Sample['crashed'] };
 }
 
 function rowOf(
@@ -60,15 +60,15 @@ function rowOf(
   assumptions: Assumptions,
 ): OrderRow {
   const latencies = samples.flatMap(({ faultFree }) => faultFree.latenciesMs).sort((a, b) => a - b);
-  const designSamples = samples.map((sample) => perOrderOf(sample, assumptions));
-  const others = baseline.map((sample) => perOrderOf(sample, assumptions));
-  const keys = Object.keys(designSamples[0] ?? {}) as PerOrderKey[];
-  const perOrder = (value: (key: PerOrderKey, index: number) => number) =>
+  const designFigures = samples.map((sample) => perOrderOf(sample, assumptions));
+  const baselineFigures = baseline.map((sample) => perOrderOf(sample, assumptions));
+  const keys = Object.keys(designFigures[0] ?? {}) as PerOrderKey[];
+  const estimatesOf = (value: (key: PerOrderKey, index: number) => number) =>
     Object.fromEntries(
-      keys.map((key) => [key, estimate(designSamples.map((_, index) => value(key, index)))]),
+      keys.map((key) => [key, estimate(designFigures.map((_, index) => value(key, index)))]),
     ) as Record<PerOrderKey, Estimate>;
-  const figureOf = (samples: readonly PerOrder[], key: PerOrderKey, index: number): number =>
-    samples[index]?.[key] ?? Number.NaN;
+  const figureOf = (figures: readonly PerOrder[], key: PerOrderKey, index: number): number =>
+    figures[index]?.[key] ?? Number.NaN;
   return {
     coordination,
     latencyMs: {
@@ -76,9 +76,9 @@ function rowOf(
       p95: quantileEstimate(latencies, 0.95, 0.95),
       p99: quantileEstimate(latencies, 0.99, 0.95),
     },
-    perOrder: perOrder((key, index) => figureOf(designSamples, key, index)),
-    difference: perOrder(
-      (key, index) => figureOf(designSamples, key, index) - figureOf(others, key, index),
+    perOrder: estimatesOf((key, index) => figureOf(designFigures, key, index)),
+    difference: estimatesOf(
+      (key, index) => figureOf(designFigures, key, index) - figureOf(baselineFigures, key, index),
     ),
     crashes: crashedNodes.map((node) => crashEffect(node, samples)),
     violated: samples
@@ -90,9 +90,9 @@ function rowOf(
 const secondsPerMonth = 30 * 24 * 3600;
 
 /**
- * A crash a month is too rare to simulate. A run with one crash, minus the same run without it, gives the effect of a
- * crash. The crash rate divided by the order rate gives the crashes for each order. This holds while crashes are so
- * rare that they do not overlap.
+ * Estimates the per-order figures at the assumed crash rate, which is too low to simulate directly. The effect of a
+ * crash is the difference between a run with one crash and the same run without it. It is weighted by the crashes per
+ * order: the crash rate divided by the order rate. This assumes that crashes do not overlap.
  */
 export function perOrderOf(
   { faultFree, crashed }: Sample,
@@ -138,8 +138,8 @@ const garciaSource = 'Garcia-Molina and Salem 1987 (sagas)';
 /** Claims that hold by the design of each protocol, whatever the assumptions. */
 function cellsOf(rows: readonly OrderRow[]): readonly Cell[] {
   const rowNamed = (name: Coordination) => rows.find((row) => row.coordination === name);
-  const reads = rowNamed('2pc')?.perOrder.dirtyReads.mean;
-  const locked = rowNamed('2pc')?.difference.lockedMs;
+  const dirtyReads = rowNamed('2pc')?.perOrder.dirtyReads.mean;
+  const extraLockMs = rowNamed('2pc')?.difference.lockedMs;
   const violated = rows.reduce((sum, row) => sum + row.violated, 0);
   return [
     toleratedCell(
@@ -147,16 +147,18 @@ function cellsOf(rows: readonly OrderRow[]): readonly Cell[] {
       '2pc: dirty reads',
       'none',
       bernsteinSource,
-      String(reads),
-      reads === 0,
+      String(dirtyReads),
+      dirtyReads === 0,
     ),
     toleratedCell(
       'orders',
       '2pc against saga: time under locks',
       'longer',
       garciaSource,
-      locked === undefined ? 'no data' : `${locked.mean.toFixed(0)} ms more for each order`,
-      locked !== undefined && (locked.low ?? locked.mean) > 0,
+      extraLockMs === undefined
+        ? 'no data'
+        : `${extraLockMs.mean.toFixed(0)} ms more for each order`,
+      extraLockMs !== undefined && (extraLockMs.low ?? extraLockMs.mean) > 0,
     ),
     toleratedCell(
       'orders',

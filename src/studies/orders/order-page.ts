@@ -93,13 +93,13 @@ export async function orderPage(data: OrderPageData): Promise<Document> {
 }
 
 function lockSentence(rows: readonly OrderRow[]): string {
-  const [saga, locking] = ['saga', '2pc'].map((name) =>
+  const [saga, twoPhase] = ['saga', '2pc'].map((name) =>
     rows.find(({ coordination }) => coordination === name),
   );
-  if (!saga || !locking || signOf(locking.difference.rowLockMs) === undefined)
+  if (!saga || !twoPhase || signOf(twoPhase.difference.rowLockMs) === undefined)
     return 'These runs show no significant difference in how long rows are locked.';
-  const ms = ({ perOrder }: OrderRow): string => perOrder.rowLockMs.mean.toFixed(1);
-  return `Two-phase commit held each row lock for ${ms(locking)} ms on average, a saga for ${ms(saga)} ms.`;
+  const meanLockMs = ({ perOrder }: OrderRow): string => perOrder.rowLockMs.mean.toFixed(1);
+  return `Two-phase commit held each row lock for ${meanLockMs(twoPhase)} ms on average, a saga for ${meanLockMs(saga)} ms.`;
 }
 
 const nameColumn: Column<OrderRow> = {
@@ -153,11 +153,11 @@ function measureText({ perOrder, difference }: OrderRow, { key, scale, digits }:
 
 function crashes({ rows, assumptions: values }: OrderPageData): readonly Block[] {
   const nodes = rows[0]?.crashes.map(({ node }) => node) ?? [];
-  const count = ({ mean, min, max }: CrashEffect['late']): string =>
+  const formatEstimate = ({ mean, min, max }: CrashEffect['late']): string =>
     min === max ? mean.toFixed(0) : `${mean.toFixed(0)} (${min} to ${max})`;
   const effectText = ({ failed, late, longestLockMs }: CrashEffect): Text =>
     withNote(
-      [`${count(late)} late`, lineBreak, `${count(failed)} failed`],
+      [`${formatEstimate(late)} late`, lineBreak, `${formatEstimate(failed)} failed`],
       `longest lock ${formatCount(Math.round(longestLockMs))}\u00a0ms`,
     );
   return [

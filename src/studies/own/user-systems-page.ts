@@ -50,11 +50,11 @@ export function userSystemsPage({
   const anchorOf = ({ system, preset }: FaultCellWithRun): string =>
     `${preset}-${systems.indexOf(system) + 1}`;
   const cellText = (preset: string, system: string): Text => {
-    const one = cells.find((cell) => cell.preset === preset && cell.system === system);
-    if (one === undefined) return '–';
+    const faultCell = cells.find((cell) => cell.preset === preset && cell.system === system);
+    if (faultCell === undefined) return '–';
     return link(
-      `#${anchorOf(one)}`,
-      withTone(one.violated > 0 ? 'violated' : 'holds', cellSummary(one)),
+      `#${anchorOf(faultCell)}`,
+      withTone(faultCell.violated > 0 ? 'violated' : 'holds', cellSummary(faultCell)),
     );
   };
   return htmlOf({
@@ -80,7 +80,7 @@ export function userSystemsPage({
       paragraph(
         'A run shows what can happen. Only the checker shows that something cannot happen.',
       ),
-      ...checks.flatMap((one) => checkBlocks(one, explored)),
+      ...checks.flatMap((check) => checkBlocks(check, explored)),
       heading('Runs'),
       ...cells.map((cell) => ({
         ...details(

@@ -49,7 +49,7 @@ export interface CheckedSystem {
 }
 
 export interface CheckWithCounterexample extends CheckedSystem {
-  /** The first counterexample, and its replay for pictures. */
+  /** The first counterexample, and its replay for the sequence diagram. */
   readonly counterexample?: {
     readonly file: RunFile;
     readonly replayed: Replay;
@@ -83,10 +83,10 @@ export function measureFaults(
   });
   const violated = results.filter(({ verdict }) => verdict === 'violated');
   const unfinished = results.filter(
-    (one) => one.verdict !== 'violated' && one.outcome !== 'recovered',
+    (result) => result.verdict !== 'violated' && result.outcome !== 'recovered',
   );
-  const chosen = violated[0] ?? unfinished[0] ?? (results[0] as Run);
-  const seed = String(chosen.seed);
+  const exampleRun = violated[0] ?? unfinished[0] ?? (results[0] as Run);
+  const seed = String(exampleRun.seed);
   const names = violated.flatMap(({ properties }) =>
     properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name),
   );
@@ -122,14 +122,16 @@ export function checkUserSystem(
         return true;
       },
     });
-  const first = checkWith({ maxStates });
+  const firstCheck = checkWith({ maxStates });
   const hasUndecidedProperties =
-    first.verdict === 'violated' && !first.complete && first.distinct < statesAfterViolation;
+    firstCheck.verdict === 'violated' &&
+    !firstCheck.complete &&
+    firstCheck.distinct < statesAfterViolation;
   const { verdict, complete, distinct, scope, properties } = hasUndecidedProperties
     ? checkWith({ maxStates: statesAfterViolation, counterexamples: 2 })
-    : first;
+    : firstCheck;
   const violation = properties.find(
-    (one) => one.verdict === 'violated' && one.counterexample !== undefined,
+    (property) => property.verdict === 'violated' && property.counterexample !== undefined,
   );
   const file = violation?.counterexample;
   return {
@@ -138,7 +140,7 @@ export function checkUserSystem(
     complete,
     distinct,
     scope: scope === undefined ? '' : describeScope(scope),
-    properties: properties.map(({ name, verdict: userSystem }) => ({ name, verdict: userSystem })),
+    properties: properties.map(({ name, verdict }) => ({ name, verdict })),
     ...(violation !== undefined && file !== undefined && 'decisions' in file
       ? { counterexample: { file, replayed: replay(system, file), of: violation.name } }
       : {}),

@@ -14,7 +14,7 @@ const hues = [
 ] as const;
 const shapes = ['diamond', 'square', 'cross', 'circle', 'triangle-up'] as const;
 
-/** A colour and a shape for each name, in their order. */
+/** Assigns a colour and a shape to each value of `domain`, in order. */
 function seriesEncoding(field: string, domain: readonly (string | number)[]) {
   const shared = { field, type: 'nominal', sort: null } as const;
   const names = domain.map(String);
@@ -24,7 +24,7 @@ function seriesEncoding(field: string, domain: readonly (string | number)[]) {
   } as const;
 }
 
-const nameOf = (proposers: number): string =>
+const proposersLabel = (proposers: number): string =>
   proposers === 1 ? '1 proposer' : `${proposers} proposers`;
 
 /** The chart for one back-off strategy: marks with intervals are simulated, lines are the reference model. */
@@ -33,7 +33,7 @@ export function undecidedChart(rows: readonly DuelRow[], backOff: BackOff): TopL
     .filter((row) => row.backOff === backOff)
     .flatMap(({ proposers, undecided }) =>
       undecided.map(({ afterMs, found, expected }) => ({
-        proposers: nameOf(proposers),
+        proposers: proposersLabel(proposers),
         afterMs,
         expected: 100 * expected.share,
         found: 100 * found.share,
@@ -41,7 +41,7 @@ export function undecidedChart(rows: readonly DuelRow[], backOff: BackOff): TopL
         high: 100 * found.high,
       })),
     );
-  const { color, shape } = seriesEncoding('proposers', [1, 2, 3, 5, 8].map(nameOf));
+  const { color, shape } = seriesEncoding('proposers', [1, 2, 3, 5, 8].map(proposersLabel));
   const x = {
     field: 'afterMs',
     type: 'quantitative',
@@ -122,7 +122,7 @@ export function scriptChart(rows: readonly ScriptRow[]): TopLevelSpec {
     return { acceptors: `${n} acceptors`, rounds, expected, found: prepareMessages };
   });
   const { color, shape } = seriesEncoding('acceptors', [
-    ...new Set(values.map((one) => one.acceptors)),
+    ...new Set(values.map((point) => point.acceptors)),
   ]);
   const x = {
     field: 'rounds',

@@ -82,7 +82,9 @@ async function sectionsOf(
       heading: 'How many runs are undecided',
       text: pageText.duels,
       charts: await Promise.all(
-        backOffs.map((one) => chart(undecidedChart(duels, one), `Undecided runs, back-off ${one}`)),
+        backOffs.map((backOff) =>
+          chart(undecidedChart(duels, backOff), `Undecided runs, back-off ${backOff}`),
+        ),
       ),
       caption: `Filled marks: simulated, ${ours}. Lines: ${model}.`,
       file: 'duels.json',

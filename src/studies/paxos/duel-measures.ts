@@ -60,7 +60,7 @@ export function measureDuel(
   seed: Seed,
 ): DuelRow {
   const duel = { ...point, acceptors: 3 };
-  const found = collectResults(runs, (i) => simulateDuel(duel, `${seed}/${i}`));
+  const simulated = collectResults(runs, (i) => simulateDuel(duel, `${seed}/${i}`));
   const reference = collectResults(referenceRuns, (i) =>
     referenceDuel(duel, `reference/${seed}/${i}`),
   );
@@ -72,7 +72,7 @@ export function measureDuel(
     };
     return {
       afterMs,
-      found: proportionEstimate(undecidedAt(found, afterMs), runs),
+      found: proportionEstimate(undecidedAt(simulated, afterMs), runs),
       expected,
       allowed,
     };
@@ -86,8 +86,8 @@ export function measureDuel(
       endless: { probability, allowed: binomialRange(runs, probability, 0.999) },
     }),
     ...(point.backOff === 'random' && {
-      decidedMs: compareStatistic(found, reference, ({ decidedMs }) => decidedMs ?? Number.NaN),
-      ballots: compareStatistic(found, reference, ({ ballots }) => ballots),
+      decidedMs: compareStatistic(simulated, reference, ({ decidedMs }) => decidedMs ?? Number.NaN),
+      ballots: compareStatistic(simulated, reference, ({ ballots }) => ballots),
     }),
   };
 }
@@ -121,9 +121,9 @@ function compareStatistic(
 }
 
 /** The half-width of the confidence interval for the difference of two independent means; 0 for single runs. */
-function toleranceOf(one: Estimate, other: Estimate): number {
+function toleranceOf(first: Estimate, second: Estimate): number {
   const halfWidth = ({ mean, high }: Estimate): number => (high ?? mean) - mean;
-  return Math.hypot(halfWidth(one), halfWidth(other));
+  return Math.hypot(halfWidth(first), halfWidth(second));
 }
 
 export function isAllowed({ found: { count }, allowed }: UndecidedRuns): boolean {
@@ -135,14 +135,14 @@ const referenceSource = 'derived: a race of arrivals at one acceptor, without ma
 export function duelCells(rows: readonly DuelRow[]): readonly Cell[] {
   return rows.flatMap((row) => {
     const label = `${row.proposers} ${row.proposers === 1 ? 'proposer' : 'proposers'}, back-off ${row.backOff}`;
-    const cells = row.undecided.map((one) =>
+    const cells = row.undecided.map((sample) =>
       toleratedCell(
         'duels',
-        `${label}: undecided after ${one.afterMs} ms`,
-        `${one.allowed.low} to ${one.allowed.high} of ${row.runs}`,
+        `${label}: undecided after ${sample.afterMs} ms`,
+        `${sample.allowed.low} to ${sample.allowed.high} of ${row.runs}`,
         `${referenceSource}, with its 99.9 % interval`,
-        String(one.found.count),
-        isAllowed(one),
+        String(sample.found.count),
+        isAllowed(sample),
       ),
     );
     return [...cells, ...livelockCells(row, label), ...meanCells(row, label)];
@@ -150,7 +150,7 @@ export function duelCells(rows: readonly DuelRow[]): readonly Cell[] {
 }
 
 function livelockCells({ endless, undecided, runs }: DuelRow, label: string): readonly Cell[] {
-  const found = undecided.at(-1)?.found.count ?? Number.NaN;
+  const undecidedCount = undecided.at(-1)?.found.count ?? Number.NaN;
   if (endless === undefined) return [];
   const { probability, allowed } = endless;
   return [
@@ -159,8 +159,8 @@ function livelockCells({ endless, undecided, runs }: DuelRow, label: string): re
       `${label}: never decided`,
       `${probability.toFixed(3)}: ${allowed.low} to ${allowed.high} of ${runs}`,
       'derived: closed form, with its 99.9 % interval',
-      String(found),
-      found >= allowed.low && found <= allowed.high,
+      String(undecidedCount),
+      undecidedCount >= allowed.low && undecidedCount <= allowed.high,
     ),
   ];
 }

@@ -1,6 +1,7 @@
 /**
- * The expected result of a duel, without machines. With fixed latencies all acceptors act as one, and a duel is
- * a race of messages to it. For two proposers with a constant back-off there is a closed form.
+ * A reference model of a duel that uses no state machines. With fixed latencies all acceptors behave identically, so a
+ * duel reduces to a race of messages to a single acceptor. For two proposers with a constant back-off there is a closed
+ * form.
  */
 import { Digest } from '../../model/data/digest.ts';
 import { uniform } from '../../model/data/distribution.ts';
@@ -16,22 +17,24 @@ import {
 } from './duels.ts';
 
 /**
- * The probability that two proposers with back-off `b` pre-empt each other without end. Let `a` be the latency
- * of a message and `v` that of a 2a. A proposer that is pre-empted by a rival that began `g` later returns in
- * time to pre-empt the rival if `2a + b < g`; and `g < a + v`, or it would not have been pre-empted. Its own
- * lead is then `3a + v + b - g`, for which the same holds, and so on without end. If the second proposer to
- * begin has the higher ballot, `g` is the difference of their starts; if it has the lower one, it is rejected at
- * once, and `g` is greater by `2a + b`.
+ * The probability that two proposers with back-off `b` pre-empt each other forever. Let `a` be the latency of an
+ * ordinary message and `v` that of a 2a.
+ *
+ * A proposer is pre-empted by a rival that starts `g` later if `g < a + v`. It retries in time to pre-empt the rival if
+ * `2a + b < g`. The next gap is then `3a + v + b - g`, which satisfies the same two bounds, so the duel never ends.
+ *
+ * If the later proposer has the higher ballot, `g` is the difference of the start times. Otherwise that proposer is
+ * rejected at once and retries, which adds `2a + b` to `g`.
  */
 export function livelockProbability(backOffMs: number): number {
   const minMs = 2 * messageMs + backOffMs;
   const maxMs = messageMs + proposalMs;
-  const higher = probabilityWithin(maxMs) - probabilityWithin(minMs);
-  const lower = probabilityWithin(maxMs - minMs);
-  return maxMs <= minMs ? 0 : (higher + lower) / 2;
+  const withHigherBallot = probabilityWithin(maxMs) - probabilityWithin(minMs);
+  const withLowerBallot = probabilityWithin(maxMs - minMs);
+  return maxMs <= minMs ? 0 : (withHigherBallot + withLowerBallot) / 2;
 }
 
-/** The probability that two random start times are this close. */
+/** The probability that two uniformly random start times differ by at most `ms`. */
 function probabilityWithin(ms: number): number {
   return 1 - (1 - Math.min(1, ms / startsWithinMs)) ** 2;
 }
@@ -48,13 +51,13 @@ export function referenceDuel({ proposers, backOff }: Duel, seed: Seed): DuelRes
   const streams = createStreams(seed, new Digest());
   const drawUniform = (minMs: number, maxMs: number): number =>
     streams.duration('duel', 'reference', uniform(minMs, maxMs)) / 1000;
-  const arrivals: Arrival[] = Array.from({ length: proposers }, (_, by) => {
+  const arrivals: Arrival[] = Array.from({ length: proposers }, (_, proposer) => {
     const atMs = drawUniform(0, startsWithinMs) + messageMs;
-    return { atMs, by, what: '1a', ballot: by + 1 };
+    return { atMs, by: proposer, what: '1a', ballot: proposer + 1 };
   });
   let promised = 0;
   for (let ballots = 0; ; ) {
-    arrivals.sort((one, other) => one.atMs - other.atMs);
+    arrivals.sort((a, b) => a.atMs - b.atMs);
     const { atMs, by, what, ballot } = arrivals.shift() as Arrival;
     // The first learner receives the votes one message delay later.
     if (atMs + messageMs > duelHorizonMs) return { ballots };
@@ -62,7 +65,7 @@ export function referenceDuel({ proposers, backOff }: Duel, seed: Seed): DuelRes
     if (what === '2a' && ballot === promised) {
       const decidedMs = atMs + messageMs;
       const started = arrivals.filter(
-        (one) => one.what === '1a' && one.atMs - messageMs < decidedMs,
+        (arrival) => arrival.what === '1a' && arrival.atMs - messageMs < decidedMs,
       );
       return { decidedMs, ballots: ballots + started.length };
     }
@@ -79,8 +82,8 @@ export function referenceDuel({ proposers, backOff }: Duel, seed: Seed): DuelRes
         : backOff === 'fixed'
           ? fixedBackOffMs
           : 0;
-    let next = ballot + proposers;
-    while (next <= promised) next += proposers;
-    arrivals.push({ atMs: atMs + 2 * messageMs + waitMs, by, what: '1a', ballot: next });
+    let nextBallot = ballot + proposers;
+    while (nextBallot <= promised) nextBallot += proposers;
+    arrivals.push({ atMs: atMs + 2 * messageMs + waitMs, by, what: '1a', ballot: nextBallot });
   }
 }

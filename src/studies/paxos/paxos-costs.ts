@@ -92,7 +92,10 @@ function singleDecreeMetrics(overrides: PaxosParameters): Metrics {
   return run(paxos, { seed: 1, scenario: 'fault-free', parameters }).metrics;
 }
 
-/** The metrics of a Multi-Paxos leader change followed by one command. All servers, the leader too, force promises. */
+/**
+ * The metrics of a Multi-Paxos leader change followed by one command. Every server, including the leader, fsyncs its
+ * promise.
+ */
 function slotMetrics(n: number): Metrics {
   return run(multiPaxos, {
     seed: 1,
@@ -139,13 +142,13 @@ export function measureScript({ n, rounds }: (typeof scriptPoints)[number]): Scr
   const { metrics, trace } = run(paxos, { seed: 1, scenario: 'duel', parameters, trace: true });
   const effects = trace.flatMap((entry) => entry.effects);
   // Find the response to the last 1a. After it, the remaining ballot has no competitor.
-  const last = effects.findLastIndex((effect) => {
+  const lastResponseIndex = effects.findLastIndex((effect) => {
     if (effect.type !== 'send') return false;
     const message = effect.envelope.message as { readonly type: string; readonly ballot?: number };
     return message.type === '1b' && message.ballot === 2 * rounds;
   });
   const chosen = effects
-    .slice(0, last + 1)
+    .slice(0, lastResponseIndex + 1)
     .filter((effect) => effect.type === 'mark' && effect.name === 'voted').length;
   const prepareMessages = sentCount(metrics, '1a');
   return { n, rounds, expected: 2 * n * rounds, prepareMessages, chosen };

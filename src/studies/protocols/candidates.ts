@@ -69,7 +69,9 @@ function commitProtocol(name: string, system: AnySystem, leader: NodeId, default
     parameters: (nodes) => ({ participants: nodes, votes: 'yes' }),
     leader,
     sites: (nodes) =>
-      participantNames(nodes).map((one, index) => (index === 0 ? [leader, one] : [one])),
+      participantNames(nodes).map((participant, index) =>
+        index === 0 ? [leader, participant] : [participant],
+      ),
     ownTimeoutMs: defaultTimeoutMs,
     isStart: (effect) => sentType(effect) === 'PREPARE',
     isEnd: (effect) => isMark(effect, 'decided') && effect.process === leader,
@@ -114,7 +116,7 @@ function replicatedLog(name: string, system: AnySystem, leaderMessages: readonly
 }
 
 /** F, the number of failures that 2F + 1 of these nodes tolerate. */
-const minority = (nodes: number): number => Math.floor((nodes - 1) / 2);
+const toleratedFailures = (nodes: number): number => Math.floor((nodes - 1) / 2);
 
 export const candidates: readonly Candidate[] = [
   { ...commitProtocol('Two-phase commit', twoPhaseCommit, 'coordinator', 150), uncounted: ['ACK'] },
@@ -124,13 +126,13 @@ export const candidates: readonly Candidate[] = [
     parameters: (nodes) => ({
       participants: nodes,
       votes: 'yes',
-      acceptorFailures: minority(nodes),
-      leaders: minority(nodes) + 1,
+      acceptorFailures: toleratedFailures(nodes),
+      leaders: toleratedFailures(nodes) + 1,
     }),
     sites: (nodes) =>
       participantNames(nodes).map((participant, index) => [
-        ...(index <= minority(nodes) ? [`leader${index + 1}`] : []),
-        ...(index <= 2 * minority(nodes) ? [`a${index + 1}`] : []),
+        ...(index <= toleratedFailures(nodes) ? [`leader${index + 1}`] : []),
+        ...(index <= 2 * toleratedFailures(nodes) ? [`a${index + 1}`] : []),
         participant,
       ]),
   },

@@ -53,17 +53,18 @@ export function deploymentFrom(input: Readonly<Record<string, unknown>>): Deploy
       throw new UserError(
         `a deployment has no setting "${name}"${suggestion(name, names) || `; it has ${names.join(', ')}`}`,
       );
-  const number = (name: NumberName): number | undefined =>
+  const numberSetting = (name: NumberName): number | undefined =>
     input[name] === undefined ? undefined : numberFrom(name, input[name]);
   const regionNames = regionsFrom(input.regions);
-  const [p50Ms, p99Ms] = [number('p50Ms'), number('p99Ms')];
+  const [p50Ms, p99Ms] = [numberSetting('p50Ms'), numberSetting('p99Ms')];
   if (regionNames.length > 0 && (p50Ms ?? p99Ms) !== undefined)
     throw new UserError('regions have measured latencies; give either regions or p50Ms and p99Ms');
   if ((p50Ms === undefined) !== (p99Ms === undefined))
     throw new UserError('give both p50Ms and p99Ms; equal values mean a constant latency');
   if (p50Ms !== undefined && p99Ms !== undefined && p99Ms < p50Ms)
     throw new UserError(`p99Ms is ${p99Ms}; it cannot be lower than p50Ms, which is ${p50Ms}`);
-  const nodes = number('nodes') ?? Math.min(Math.max(3, regionNames.length), ranges.nodes[1]);
+  const nodes =
+    numberSetting('nodes') ?? Math.min(Math.max(3, regionNames.length), ranges.nodes[1]);
   if (regionNames.length > nodes)
     throw new UserError(`there are ${regionNames.length} regions for ${nodes} nodes; list fewer`);
   const settings = {
@@ -71,12 +72,12 @@ export function deploymentFrom(input: Readonly<Record<string, unknown>>): Deploy
     regions: regionNames,
     p50Ms: p50Ms ?? 0.5,
     p99Ms: p99Ms ?? 2,
-    lossPercent: number('lossPercent') ?? 0,
-    fsyncMs: number('fsyncMs') ?? 2,
-    perSecond: number('perSecond') ?? 0,
+    lossPercent: numberSetting('lossPercent') ?? 0,
+    fsyncMs: numberSetting('fsyncMs') ?? 2,
+    perSecond: numberSetting('perSecond') ?? 0,
   };
   const roundMs = slowRoundMs(settings);
-  const timeoutMs = number('timeoutMs') ?? Math.max(1000, 100 * Math.ceil(roundMs / 10));
+  const timeoutMs = numberSetting('timeoutMs') ?? Math.max(1000, 100 * Math.ceil(roundMs / 10));
   if (timeoutMs < 5 * roundMs)
     throw new UserError(
       `timeoutMs is ${timeoutMs}, so healthy nodes would be suspected; use at least ${Math.ceil(5 * roundMs)}, five round trips with their fsync`,
@@ -129,22 +130,23 @@ function slowestLinkMs({ regions: names, p99Ms }: Pick<Deployment, 'regions' | '
 /** The latency between the nodes of these sites. Other nodes are in the region of the first site. */
 export function latencyOf(deployment: Deployment, sites: readonly (readonly NodeId[])[]): Latency {
   const { regions: names, p50Ms, p99Ms } = deployment;
-  const [first] = names;
-  if (first === undefined)
+  const [firstRegion] = names;
+  if (firstRegion === undefined)
     return p50Ms === p99Ms ? constant(p50Ms) : logNormal(p50Ms, Math.log(p99Ms / p50Ms) / z99);
-  const regionNames = sites.flatMap((site, index) =>
-    site.map((node) => [node, names[index % names.length] ?? first] as const),
+  const regionsByNode = sites.flatMap((site, index) =>
+    site.map((node) => [node, names[index % names.length] ?? firstRegion] as const),
   );
-  return regions(Object.fromEntries(regionNames), { otherwise: first });
+  return regions(Object.fromEntries(regionsByNode), { otherwise: firstRegion });
 }
 
 /** A warning if losing one region would leave no majority, which the table's single-node faults do not show. */
 export function regionWarning({ nodes, regions: names }: Deployment): string | undefined {
   const nodeRegions = Array.from({ length: nodes }, (_, index) => names[index % names.length]);
-  const countIn = (region: string): number => nodeRegions.filter((one) => one === region).length;
-  const critical = names.find((region) => 2 * countIn(region) >= nodes);
-  if (critical === undefined || countIn(critical) === nodes) return undefined;
-  return `${critical} has ${countIn(critical)} of the ${nodes} nodes. If that region fails, the others have no majority, and Paxos Commit, Multi-Paxos and Raft stop too. The faults in the table hit single nodes.`;
+  const countIn = (region: string): number =>
+    nodeRegions.filter((nodeRegion) => nodeRegion === region).length;
+  const criticalRegion = names.find((region) => 2 * countIn(region) >= nodes);
+  if (criticalRegion === undefined || countIn(criticalRegion) === nodes) return undefined;
+  return `${criticalRegion} has ${countIn(criticalRegion)} of the ${nodes} nodes. If that region fails, the others have no majority, and Paxos Commit, Multi-Paxos and Raft stop too. The faults in the table hit single nodes.`;
 }
 
 /** Describes a deployment, such as `3 nodes, one-way latency 0.5 ms (p99 2 ms), fsync 2 ms, ...`. */

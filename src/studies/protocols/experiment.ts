@@ -34,7 +34,7 @@ export interface WithRun<T> {
 export function experimentOf(candidate: Candidate, deployment: Deployment): Experiment {
   const { timeoutMs, nodes } = deployment;
   const factor = timeoutMs / candidate.ownTimeoutMs;
-  // Failover and recovery from loss depend on timers more than on the protocol, so all protocols get the same ones.
+  // Failover and recovery from loss depend more on timers than on the protocol, so all protocols get the same timers.
   const system = withProcesses(candidate.system, (process) => ({
     ...process,
     delays: mapValues((process.delays ?? {}) as Record<string, Distribution>, (delay, name) =>

@@ -42,20 +42,21 @@ export function measureLatency(
   const { candidate, deployment } = experiment;
   const isLoaded = candidate.requests !== undefined && deployment.perSecond > 0;
   // Queues need a long run to build up; otherwise short runs are easier to read in the explorer.
-  const perRun = candidate.requests === undefined ? 1 : Math.min(requests, isLoaded ? 250 : 20);
-  const runs = seedsOf(seed, Math.ceil(requests / perRun)).map((runSeed) => {
-    const arrivalsMs = arrivalsOf(experiment, perRun, runSeed);
+  const requestsPerRun =
+    candidate.requests === undefined ? 1 : Math.min(requests, isLoaded ? 250 : 20);
+  const runs = seedsOf(seed, Math.ceil(requests / requestsPerRun)).map((runSeed) => {
+    const arrivalsMs = arrivalsOf(experiment, requestsPerRun, runSeed);
     const options = optionsOf(experiment, runSeed, arrivalsMs, isLoaded ? loadClients : 1);
     // An overloaded system needs time to drain its queue.
-    const horizonMs = (options.horizonMs ?? 0) + perRun * deployment.timeoutMs;
+    const horizonMs = (options.horizonMs ?? 0) + requestsPerRun * deployment.timeoutMs;
     const samples = samplesOf(
       experiment,
       { ...options, horizonMs, faults: lossOf(experiment) },
-      perRun,
+      requestsPerRun,
     );
     return { samples, arrivalsMs };
   });
-  const samples = runs.flatMap((one) => one.samples).sort((a, b) => a.ms - b.ms);
+  const samples = runs.flatMap((loadRun) => loadRun.samples).sort((a, b) => a.ms - b.ms);
   const sortedMs = samples.map(({ ms }) => ms);
   const percentile = (share: number): WithRun<QuantileEstimate> | undefined => {
     if (samples.length === 0) return undefined;
@@ -65,18 +66,19 @@ export function measureLatency(
   };
   const sum = (select: (run: (typeof runs)[number]) => number): number =>
     runs.reduce((total, run) => total + select(run), 0);
-  // Detect overload: if a queue builds up, response times have a wider interquartile range than arrival times.
-  const busyMs = sum(({ samples: runSamples }) =>
+  // Detect overload: if a queue builds up, the completion times have a wider interquartile range than the arrival
+  // times.
+  const completionSpreadMs = sum(({ samples: runSamples }) =>
     interquartileRange(runSamples.map(({ endMs }) => endMs)),
   );
-  const offeredMs = sum(({ arrivalsMs }) => interquartileRange(arrivalsMs));
-  const isOverloaded = isLoaded && busyMs > 1.25 * offeredMs;
+  const arrivalSpreadMs = sum(({ arrivalsMs }) => interquartileRange(arrivalsMs));
+  const isOverloaded = isLoaded && completionSpreadMs > 1.25 * arrivalSpreadMs;
   return {
     p50: percentile(0.5),
     p99: percentile(0.99),
-    requests: runs.length * perRun,
-    failed: runs.length * perRun - samples.length,
-    sustainedPerSecond: isOverloaded ? (1000 * samples.length) / 2 / busyMs : null,
+    requests: runs.length * requestsPerRun,
+    failed: runs.length * requestsPerRun - samples.length,
+    sustainedPerSecond: isOverloaded ? (1000 * samples.length) / 2 / completionSpreadMs : null,
   };
 }
 

@@ -54,18 +54,18 @@ function countedRun(candidate: Candidate, nodes: number, fsyncMs: number, seed: 
     const effects = run.trace.flatMap(({ atUs = 0, effects: stepEffects }) =>
       atUs < 1000 * experiment.readyMs ? [] : stepEffects.map((effect) => ({ effect, atUs })),
     );
-    const types = effects.flatMap(({ effect }) =>
+    const sentTypes = effects.flatMap(({ effect }) =>
       effect.type === 'send' && !isLocal(effect.envelope) ? [sentType(effect) ?? ''] : [],
     );
     return {
       run,
       effects,
-      messages: types.filter((type) => !candidate.uncounted.includes(type)).length,
+      messages: sentTypes.filter((type) => !candidate.uncounted.includes(type)).length,
     };
   };
   const { run, effects, messages } = effectsOf([experiment.readyMs]);
-  // Raft's heartbeats have the same message type as its entries, so count them in a run without the request.
-  const idle = candidate.requests && effectsOf([experiment.readyMs + 2 * windowMs]);
+  // Raft's heartbeats have the same message type as its entries, so subtract the counts of an idle run.
+  const idleRun = candidate.requests && effectsOf([experiment.readyMs + 2 * windowMs]);
   const start = effects.find(({ effect }) => candidate.isStart(effect));
   const end = effects.find(({ effect }) => candidate.isEnd(effect));
   if (start === undefined || end === undefined)
@@ -74,8 +74,8 @@ function countedRun(candidate: Candidate, nodes: number, fsyncMs: number, seed: 
   return {
     run,
     durationMs: (end.atUs - start.atUs) / 1000,
-    messages: messages - (idle?.messages ?? 0),
-    fsyncs: untilOutcome.metrics.writes.forced - (idle?.run.metrics.writes.forced ?? 0),
+    messages: messages - (idleRun?.messages ?? 0),
+    fsyncs: untilOutcome.metrics.writes.forced - (idleRun?.run.metrics.writes.forced ?? 0),
   };
 }
 

@@ -1,5 +1,6 @@
 /**
- * Measures a protocol's behaviour when its leader crashes or is partitioned, its fault tolerance and its failover time.
+ * Measures a protocol's fault tolerance, its failover time, and its behaviour when its leader crashes or is
+ * partitioned.
  */
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
@@ -26,7 +27,7 @@ export interface Failures {
 }
 
 const maxFaultTimes = 12;
-const microsecond = 0.001;
+const microsecondInMs = 0.001;
 
 export function measureFailures(experiment: Experiment, failovers: number, seed: Seed): Failures {
   const { candidate, sites } = experiment;
@@ -78,27 +79,30 @@ function faultTimesOf(experiment: Experiment, seed: Seed): readonly number[] {
   });
   if (endMs === undefined)
     throw new Error(`invariant broken: ${candidate.name} does not finish without faults`);
-  const all = [...sendsMs].filter((atMs) => atMs < endMs).map((atMs) => atMs + microsecond);
+  const candidatesMs = [...sendsMs]
+    .filter((atMs) => atMs < endMs)
+    .map((atMs) => atMs + microsecondInMs);
   // Keep the times that precede the longest gaps. They include the leader's broadcasts, which start each round.
-  const gapAfter = (index: number): number => (all[index + 1] ?? endMs) - (all[index] as number);
-  const selected = all
+  const gapAfter = (index: number): number =>
+    (candidatesMs[index + 1] ?? endMs) - (candidatesMs[index] as number);
+  const selected = candidatesMs
     .map((atMs, index) => ({ atMs, gapMs: gapAfter(index) }))
     .sort((a, b) => b.gapMs - a.gapMs)
     .slice(0, maxFaultTimes)
     .map(({ atMs }) => atMs)
     .sort((a, b) => a - b);
-  return [...selected, endMs - microsecond];
+  return [...selected, endMs - microsecondInMs];
 }
 
 function behaviourOf(
   experiment: Experiment,
   seed: Seed,
-  lost: readonly NodeId[],
+  lostNodes: readonly NodeId[],
   faults: readonly Fault[],
 ): WithRun<Behaviour> {
   const { candidate, system, sites, deployment } = experiment;
   const options = { ...optionsOf(experiment, seed), faults };
-  const survivors = sites.flat().filter((node) => !lost.includes(node));
+  const survivors = sites.flat().filter((node) => !lostNodes.includes(node));
   const finishedMs = runUntil(system, options, candidate.finished(survivors));
   // Run for one more timeout, during which the other side of a partition may still decide differently.
   const run = runTraced(experiment, options, finishedMs && finishedMs + deployment.timeoutMs);
@@ -109,10 +113,12 @@ function behaviourOf(
   return { value: finishedMs === undefined ? 'blocks' : 'continues', run };
 }
 
-/** The worst behaviour; the last one among equals. */
-function worst(all: readonly WithRun<Behaviour>[]): WithRun<Behaviour> {
+/** The result with the worst behaviour. Ties go to the last result. */
+function worst(results: readonly WithRun<Behaviour>[]): WithRun<Behaviour> {
   const rank = ({ value }: WithRun<Behaviour>): number => behaviours.indexOf(value);
-  return all.reduce((worstSoFar, one) => (rank(one) >= rank(worstSoFar) ? one : worstSoFar));
+  return results.reduce((worstSoFar, result) =>
+    rank(result) >= rank(worstSoFar) ? result : worstSoFar,
+  );
 }
 
 function medianFailover(

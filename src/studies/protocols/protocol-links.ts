@@ -27,14 +27,16 @@ export function runLinks({ runs }: MeasuredProtocols): readonly RowLinks[] {
 export function checkLinks(protocol: string): RowLinks {
   const { claims = [] } = commitProtocols.find(({ title }) => title === protocol) ?? {};
   const bound = (claim: Claim, fault: string): number => Number(claim.scope?.[fault] ?? 0);
-  const crashes = claims.filter((one) => bound(one, 'crashes') > 0 && !bound(one, 'diskLosses'));
-  const chosen = {
-    leaderCrash: crashes[0],
-    tolerated: crashes.toSorted((a, b) => bound(b, 'crashes') - bound(a, 'crashes'))[0],
-    partition: claims.find((one) => bound(one, 'partitions') > 0),
+  const crashClaims = claims.filter(
+    (claim) => bound(claim, 'crashes') > 0 && !bound(claim, 'diskLosses'),
+  );
+  const claimsByCell = {
+    leaderCrash: crashClaims[0],
+    tolerated: crashClaims.toSorted((a, b) => bound(b, 'crashes') - bound(a, 'crashes'))[0],
+    partition: claims.find((claim) => bound(claim, 'partitions') > 0),
   };
   return Object.fromEntries(
-    Object.entries(chosen).flatMap(([name, claim]) =>
+    Object.entries(claimsByCell).flatMap(([name, claim]) =>
       claim === undefined
         ? []
         : [[name, `fault-matrix.html#${checkAnchor(protocol, claims.indexOf(claim))}`]],

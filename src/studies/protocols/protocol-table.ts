@@ -160,8 +160,8 @@ export function protocolTable(data: ProtocolData, { runs, hasChecks }: TableLink
       ...protocolColumns.map(({ head, isNumber = false, run, cell }) => ({
         head,
         isNumber,
-        cell: (one: (typeof rows)[number]) =>
-          cellText(cell(one.row, data.deployment), one.runs?.[run], one.checks[run]),
+        cell: (entry: (typeof rows)[number]) =>
+          cellText(cell(entry.row, data.deployment), entry.runs?.[run], entry.checks[run]),
       })),
     ],
     { isWide: true },
@@ -171,7 +171,7 @@ export function protocolTable(data: ProtocolData, { runs, hasChecks }: TableLink
 function cellText({ value, note, tone }: TableCell, run?: string, check?: string): Text {
   const nonBreaking = value.replaceAll(' ', '\u00a0');
   const coloured = tone === undefined ? nonBreaking : withTone(tone, nonBreaking);
-  const notes = [note, check && link(check, 'model check')].filter((one) => one !== undefined);
+  const notes = [note, check && link(check, 'model check')].filter((part) => part !== undefined);
   return notes.reduce<Text>(withNote, run === undefined ? coloured : link(run, coloured));
 }
 

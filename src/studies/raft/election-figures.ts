@@ -32,36 +32,36 @@ export async function electionFigures(options: StudyOptions): Promise<Study<Elec
   const { quick, seed, progress } = options;
   const runs = options.runs ?? (quick ? 300 : fullRuns);
   const splitRuns = options.runs ?? (quick ? 200 : 4000);
-  const measured = <T, R>(
+  const measureEach = <T, R>(
     points: readonly T[],
     describe: (point: T) => string,
-    select: (point: T) => R,
+    measure: (point: T) => R,
   ) =>
     points.map((point) => {
       progress(describe(point), true);
-      return select(point);
+      return measure(point);
     });
   const data: ElectionData = {
-    splits: measured(
+    splits: measureEach(
       splitPoints,
       ({ servers, live, latencyFraction }) =>
         `split votes, ${live} of ${servers} servers, latency ${latencyFraction}`,
       (point) => measureSplits(point, splitRuns, seed),
     ),
-    wideArea: measured(
+    wideArea: measureEach(
       wideArea,
       ({ says }) => `elections over a wide area, ${says}`,
-      (one) => measureWideArea(one, runs, seed),
+      (setting) => measureWideArea(setting, runs, seed),
     ),
-    figure16: measured(
+    figure16: measureEach(
       figure16,
       ({ minTimeoutMs, maxTimeoutMs }) => `figure 16, ${minTimeoutMs} to ${maxTimeoutMs} ms`,
-      (one) => measureCrash(one, runs, seed),
+      (setting) => measureCrash(setting, runs, seed),
     ),
-    commits: measured(
+    commits: measureEach(
       placements,
       ({ says }) => `commits between regions, ${says}`,
-      (one) => measureCommits(one, commitsPerPlacement, seed),
+      (placement) => measureCommits(placement, commitsPerPlacement, seed),
     ),
   };
   progress('pictures and page', true);

@@ -104,7 +104,7 @@ async function wideArea({ wideArea: cases, seed }: ElectionPageData): Promise<Se
 }
 
 async function commitsSection({ commits: rows, seed }: ElectionPageData): Promise<Section> {
-  const ms = (value: number): number => Number(value.toFixed(3));
+  const roundMs = (value: number): number => Number(value.toFixed(3));
   return {
     heading: 'Commit latency between regions',
     text: 'The first server leads. With latencies fixed at the measured means, a commit takes two round trips: from the client to the leader, and from the leader to the follower that completes the majority. Farther servers cost nothing; the placement of the leader matters most.',
@@ -126,10 +126,10 @@ async function commitsSection({ commits: rows, seed }: ElectionPageData): Promis
         row.says,
         row.servers[0] ?? '',
         row.client,
-        ms(row.clientRoundTripMs),
-        ms(row.quorumRoundTripMs),
-        ms(expectedMs(row)),
-        ms(row.maxMs),
+        roundMs(row.clientRoundTripMs),
+        roundMs(row.quorumRoundTripMs),
+        roundMs(expectedMs(row)),
+        roundMs(row.maxMs),
       ]),
     ),
   };

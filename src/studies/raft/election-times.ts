@@ -25,8 +25,8 @@ import {
 } from './published-elections.ts';
 
 /**
- * The number of runs for which the stated tolerances are meant. With fewer runs, a time outside its tolerance
- * is inconclusive if its 99.9 % confidence interval reaches into it.
+ * The number of runs that the stated tolerances assume. With fewer runs, a time outside the tolerance is inconclusive
+ * if its 99.9 % confidence interval overlaps the tolerated range.
  */
 export const fullRuns = 10_000;
 
@@ -57,7 +57,10 @@ export interface ElectionTimes {
   readonly curveMs: readonly number[];
 }
 
-/** The largest allowed difference to a published time: a share of it, or this number of ms if that is more. */
+/**
+ * The largest allowed difference from a published time: the larger of a relative bound (`share`) and an absolute bound
+ * (`ms`).
+ */
 interface Tolerance {
   readonly share: number;
   readonly ms: number;
@@ -67,31 +70,31 @@ interface Tolerance {
 const differentLogs = '1 1.1 1.1.1 1.1.1.1 1.1.1.1.1';
 
 /** The wide-area setting of the dissertation's simulator: no disk, and all timers start at 0. */
-export function wideAreaElection(one: (typeof wideArea)[number]): Election {
+export function wideAreaElection(setting: (typeof wideArea)[number]): Election {
   return {
     servers: 5,
-    failed: one.failed,
+    failed: setting.failed,
     minTimeoutMs: 300,
     maxTimeoutMs: 600,
     heartbeatMs: 150,
     latency: uniform(30, 40),
     force: constant(0),
     // Servers are otherwise equal, so it does not matter which server has which log.
-    ...(one.logsDiffer && { logs: differentLogs }),
+    ...(setting.logsDiffer && { logs: differentLogs }),
   };
 }
 
 /** Measures wide-area elections: the time from 0 until the final leader is elected. */
 export function measureWideArea(
-  one: (typeof wideArea)[number],
+  setting: (typeof wideArea)[number],
   runs: number,
   seed: Seed,
 ): ElectionTimes {
-  const election = wideAreaElection(one);
+  const election = wideAreaElection(setting);
   const times = seedsOf(seed, runs).map((runSeed) =>
     runUntilResult(election, runSeed, stableSinceMs),
   );
-  return timesOf(one.id, one.says, times, one.published, (name) => ({
+  return timesOf(setting.id, setting.says, times, setting.published, (name) => ({
     share: name === 'p99' ? 0.1 : 0.03,
     ms: 0,
   }));
@@ -103,13 +106,13 @@ export function measureWideArea(
  * A run begins with the last heartbeat, which restarts all timers at almost the same time. The leader, which has
  * the longest log, is down from then on. So of the other four servers the two with the shorter logs cannot win.
  */
-export function crashElection(one: (typeof figure16)[number]): Election {
+export function crashElection(setting: (typeof figure16)[number]): Election {
   return {
     servers: 5,
     failed: 1,
-    minTimeoutMs: one.minTimeoutMs,
-    maxTimeoutMs: one.maxTimeoutMs,
-    heartbeatMs: one.minTimeoutMs / 2,
+    minTimeoutMs: setting.minTimeoutMs,
+    maxTimeoutMs: setting.maxTimeoutMs,
+    heartbeatMs: setting.minTimeoutMs / 2,
     latency: uniform(1, 4.5),
     force: uniform(1, 8),
     logs: differentLogs,
@@ -122,20 +125,20 @@ export function crashElection(one: (typeof figure16)[number]): Election {
  * relevant after its last heartbeat, so the crash time, uniform in the heartbeat interval, is drawn separately.
  */
 export function measureCrash(
-  one: (typeof figure16)[number],
+  setting: (typeof figure16)[number],
   runs: number,
   seed: Seed,
-  election: Election = crashElection(one),
+  election: Election = crashElection(setting),
 ): ElectionTimes {
   const times = seedsOf(seed, runs).map((runSeed) => {
     const phase = uniform(0, election.heartbeatMs);
     const crashUs = createStreams(runSeed, new Digest()).duration('crash', 'leader', phase);
     return firstHeartbeatMs(election, runSeed) - crashUs / 1000;
   });
-  const label = `timeouts ${one.minTimeoutMs} to ${one.maxTimeoutMs} ms`;
-  const id = `${one.minTimeoutMs}-${one.maxTimeoutMs}`;
+  const label = `timeouts ${setting.minTimeoutMs} to ${setting.maxTimeoutMs} ms`;
+  const id = `${setting.minTimeoutMs}-${setting.maxTimeoutMs}`;
   // The tolerance is at least 5 ms, a third of the broadcast time, whose distribution is not published.
-  return timesOf(id, label, times, one.published, () => ({ share: 0.15, ms: 5 }));
+  return timesOf(id, label, times, setting.published, () => ({ share: 0.15, ms: 5 }));
 }
 
 function timesOf(
@@ -216,8 +219,8 @@ export function timeCells(
 }
 
 /**
- * The approximate broadcast time of the experiment. Its distribution is not published, so smaller differences
- * than this have no meaning.
+ * The approximate broadcast time of the experiment. Its distribution is not published, so smaller differences are not
+ * significant.
  */
 const broadcastMs = 15;
 
@@ -229,7 +232,7 @@ export function orderCells(source: string, series: readonly ElectionTimes[]): re
   const names = series[0]?.rows.map(({ name }) => name) ?? [];
   const orders = names.map((name) => {
     const times = series.map(({ id, rows }) => ({ id, ...rowOf(rows, name) }));
-    const pairs = times.flatMap((one) => times.map((other) => ({ one, other })));
+    const pairs = times.flatMap((first) => times.map((second) => ({ one: first, other: second })));
     const separated = pairs.filter(
       ({ one, other }) => one.publishedMs < other.publishedMs - broadcastMs,
     );
@@ -262,7 +265,7 @@ export function orderCells(source: string, series: readonly ElectionTimes[]): re
 }
 
 function rowOf(rows: readonly TimeRow[], name: TimeRow['name']): TimeRow {
-  const row = rows.find((one) => one.name === name);
+  const row = rows.find((row) => row.name === name);
   if (row === undefined) throw new Error(`invariant broken: no ${name} was published`);
   return row;
 }

@@ -90,8 +90,8 @@ export function runUntilResult<T>(
   extract: (run: Run) => T | undefined,
 ): T {
   for (let horizonMs = 1.25 * election.maxTimeoutMs; horizonMs < 1e7; horizonMs *= 2) {
-    const found = extract(electionRun(election, seed, horizonMs));
-    if (found !== undefined) return found;
+    const result = extract(electionRun(election, seed, horizonMs));
+    if (result !== undefined) return result;
   }
   throw new Error(`invariant broken: the election of seed ${seed} does not end`);
 }
@@ -121,11 +121,11 @@ function termOf(data: unknown): number {
  * term can be in flight, since no server has been in such a term.
  */
 export function stableSinceMs({ end, trace }: Run): number | undefined {
-  const up = end.all.filter((process) => process.up);
-  const leader = up.find((process) => process.in('leader'));
+  const liveServers = end.all.filter((process) => process.up);
+  const leader = liveServers.find((process) => process.in('leader'));
   if (leader === undefined) return undefined;
   const { address, context } = leader;
-  const isFollowed = up.every(
+  const isFollowed = liveServers.every(
     ({ context: serverContext }) =>
       serverContext.term === context.term && serverContext.leader === address,
   );
@@ -135,15 +135,12 @@ export function stableSinceMs({ end, trace }: Run): number | undefined {
 
 /** When a server first received a message from a new leader. */
 export function firstHeartbeatMs(election: Election, seed: Seed): number {
-  const firstHeartbeatMs = runUntil(
-    electionSystem,
-    optionsOf(election, seed, 1e7),
-    (effect, atMs) =>
-      effect.type === 'step' && effect.event.type === 'AppendEntries' ? atMs : undefined,
+  const receivedAtMs = runUntil(electionSystem, optionsOf(election, seed, 1e7), (effect, atMs) =>
+    effect.type === 'step' && effect.event.type === 'AppendEntries' ? atMs : undefined,
   );
-  if (firstHeartbeatMs === undefined)
+  if (receivedAtMs === undefined)
     throw new Error(`invariant broken: the election of seed ${seed} does not end`);
-  return firstHeartbeatMs;
+  return receivedAtMs;
 }
 
 /** Whether the first term has a leader before the horizon. */

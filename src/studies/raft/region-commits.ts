@@ -116,15 +116,15 @@ export function measureCommits(placement: Placement, commits: number, seed: Seed
       (sum, delay) => sum + (delay.kind === 'constant' ? delay.ms : Number.NaN),
       0,
     );
-  const followers = nodes.slice(1).map(([name]) => roundTripMs('s1', name));
-  followers.sort((a, b) => a - b);
+  const followerRoundTripsMs = nodes.slice(1).map(([name]) => roundTripMs('s1', name));
+  followerRoundTripsMs.sort((a, b) => a - b);
   return {
     ...placement,
     commits,
     minMs: commitLatency.minMs,
     maxMs: commitLatency.maxMs,
     clientRoundTripMs: roundTripMs('c1', 's1'),
-    quorumRoundTripMs: followers[Math.floor(servers.length / 2) - 1] as number,
+    quorumRoundTripMs: followerRoundTripsMs[Math.floor(servers.length / 2) - 1] as number,
   };
 }
 

@@ -72,7 +72,7 @@ export function measureSplits(point: SplitPoint, runs: number, seed: Seed): Spli
   // Long enough for the latest timeout, plus a round trip for its vote requests and the votes.
   const horizonMs = electionTimeouts.maxTimeoutMs + 2 * latencyMs + 1;
   const count = seedsOf(seed, runs).filter(
-    (one) => !electsInFirstTerm(election, one, horizonMs),
+    (runSeed) => !electsInFirstTerm(election, runSeed, horizonMs),
   ).length;
   const expected = splitProbability(point);
   return {
@@ -83,7 +83,7 @@ export function measureSplits(point: SplitPoint, runs: number, seed: Seed): Spli
   };
 }
 
-/** Whether the closed form allows this number of split votes. */
+/** Whether the number of split votes is within the closed form's prediction interval. */
 export function isAsExpected({ split: { count }, allowed: { low, high } }: SplitRow): boolean {
   return count >= low && count <= high;
 }
@@ -110,7 +110,7 @@ const nameOf = ({ servers, live }: SplitPoint): string => `${live} of ${servers}
 
 /** The chart of split vote rates. Lines are the closed form, with the published points; filled marks are simulated. */
 export function splitChart(rows: readonly SplitRow[]): TopLevelSpec {
-  const clusters = splitVotes.clusters.map((one) => nameOf({ ...one, latencyFraction: 0 }));
+  const clusters = splitVotes.clusters.map((cluster) => nameOf({ ...cluster, latencyFraction: 0 }));
   const curve = splitVotes.clusters.flatMap((cluster) =>
     Array.from({ length: 41 }, (_, index) => {
       const point = { ...cluster, latencyFraction: index / 200 };

@@ -35,8 +35,8 @@ export function measureBackoff(
     algorithm,
     clients,
     trials,
-    completionMs: estimate(results.map((one) => one.completionMs)) as Estimate,
-    writeCalls: estimate(results.map((one) => one.writeCalls)) as Estimate,
+    completionMs: estimate(results.map((trial) => trial.completionMs)) as Estimate,
+    writeCalls: estimate(results.map((trial) => trial.writeCalls)) as Estimate,
     ...(published && { published }),
   };
 }

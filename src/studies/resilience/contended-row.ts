@@ -30,7 +30,7 @@ import { run } from '../../simulator/run.ts';
 import { normalQuantiles } from '../../statistics/normal.ts';
 
 /**
- * The article's back-off algorithms. It counts failures from 1 in the exponent, so the first wait is twice its base.
+ * The article's back-off algorithms. The article's exponent starts at 1, so the first delay is twice its base delay.
  */
 export const algorithms = {
   none: { kind: 'constant', ms: 0 },
@@ -43,9 +43,7 @@ export const algorithms = {
 export type Algorithm = keyof typeof algorithms;
 export const algorithmNames = Object.keys(algorithms) as readonly Algorithm[];
 
-/**
- * Each message takes |Normal(10, 2)| ms: the distribution as a thousand equally likely values, all above zero.
- */
+/** The message latency, |Normal(10, 2)| ms, approximated by 1,000 equally likely positive values. */
 const latency = empirical(normalQuantiles(10, 2, 1000));
 
 /** The result of one trial. */

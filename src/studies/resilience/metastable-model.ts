@@ -34,8 +34,9 @@ export const publishedSettings: Omit<Overload, 'arrivalRate' | 'resends'> = {
 };
 
 /**
- * The times of the responses that beat their timeout, in µs, for calls made at these times. A call in service when the
- * server freezes either continues afterwards or is `done` at that moment, as on a paused node whose timer has expired.
+ * The times of the responses that arrive before their timeout, in µs, for calls made at `arrivalsUs`. A call that is in
+ * service when the server freezes either resumes its remaining work afterwards (`continued`), or completes as soon as
+ * the freeze ends (`done`), as on a paused node whose timer has expired.
  */
 export function timelyResponsesUs(
   overload: Overload,
@@ -45,27 +46,29 @@ export function timelyResponsesUs(
   const { resends, frozenAt, freezeSeconds } = overload;
   const serviceUs = Math.round(1e6 / overload.serviceRate);
   const timeoutUs = 1e6 * overload.timeoutSeconds;
-  const [fromUs, untilUs] = [1e6 * frozenAt, 1e6 * (frozenAt + freezeSeconds)];
-  const completionUs = (sentUs: number, freeUs: number): number => {
-    const startUs = Math.max(sentUs, freeUs);
-    if (startUs >= fromUs && startUs < untilUs) return untilUs + serviceUs;
+  const [freezeStartUs, freezeEndUs] = [1e6 * frozenAt, 1e6 * (frozenAt + freezeSeconds)];
+  const completionUs = (sentUs: number, serverFreeUs: number): number => {
+    const startUs = Math.max(sentUs, serverFreeUs);
+    if (startUs >= freezeStartUs && startUs < freezeEndUs) return freezeEndUs + serviceUs;
     const endUs = startUs + serviceUs;
-    if (startUs >= untilUs || endUs <= fromUs) return endUs;
-    return frozenWork === 'continued' ? endUs + untilUs - fromUs : Math.max(endUs, untilUs);
+    if (startUs >= freezeEndUs || endUs <= freezeStartUs) return endUs;
+    return frozenWork === 'continued'
+      ? endUs + freezeEndUs - freezeStartUs
+      : Math.max(endUs, freezeEndUs);
   };
   const responseTimes: number[] = [];
   const retries: { readonly sentUs: number; readonly resent: number }[] = [];
-  let freeUs = 0;
-  for (let next = 0, nextRetry = 0; ; ) {
-    const [arrival, retry] = [arrivalsUs[next], retries[nextRetry]];
+  let serverFreeUs = 0;
+  for (let nextArrival = 0, nextRetry = 0; ; ) {
+    const [arrival, retry] = [arrivalsUs[nextArrival], retries[nextRetry]];
     if (arrival === undefined && retry === undefined) return responseTimes;
     const isNew = retry === undefined || (arrival !== undefined && arrival <= retry.sentUs);
     const { sentUs, resent } = isNew ? { sentUs: arrival as number, resent: 0 } : retry;
-    if (isNew) next++;
+    if (isNew) nextArrival++;
     else nextRetry++;
-    freeUs = completionUs(sentUs, freeUs);
-    if (freeUs > 1e6 * overload.horizonSeconds) return responseTimes;
-    if (freeUs <= sentUs + timeoutUs) responseTimes.push(freeUs);
+    serverFreeUs = completionUs(sentUs, serverFreeUs);
+    if (serverFreeUs > 1e6 * overload.horizonSeconds) return responseTimes;
+    if (serverFreeUs <= sentUs + timeoutUs) responseTimes.push(serverFreeUs);
     else if (resent < resends) retries.push({ sentUs: sentUs + timeoutUs, resent: resent + 1 });
   }
 }

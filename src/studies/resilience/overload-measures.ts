@@ -42,8 +42,10 @@ export function measureMetastable(
     timelyResponsesUs(overload, arrivalsUs(overload, `${seed}/${index + 1}`)),
   );
   const windows = row.windows.map(([from, to, figure]) => {
-    const found = estimate(responsesUs.map((one) => goodput(one, from, to))) as Estimate;
-    return { from, to, found, published: figure };
+    const measured = estimate(
+      responsesUs.map((runResponsesUs) => goodput(runResponsesUs, from, to)),
+    ) as Estimate;
+    return { from, to, found: measured, published: figure };
   });
   return { arrivalRate, resends, runs, windows };
 }
@@ -88,7 +90,7 @@ export interface MitigationRow {
 export const windowSeconds = 10;
 
 /**
- * The published rates divided by `scale`, with the same timeout; apart from random variation the system is the
+ * Divides the published rates by `scale` and keeps the timeout. Apart from random variation, the system behaves the
  * same.
  */
 function scaleSettings(
@@ -141,7 +143,7 @@ export function measureMitigation(
 ): MitigationRow {
   const overload = scaleSettings(scale, resends, rate, horizonSeconds);
   const simulated = runOverload(overload, seed, cure);
-  const model = timelyResponsesUs(overload, simulated.arrivalsUs, 'done');
+  const modelResponsesUs = timelyResponsesUs(overload, simulated.arrivalsUs, 'done');
   const lastQuarter = Math.floor((3 * horizonSeconds) / 4);
   const finalGoodput = goodput(simulated.answeredUs, lastQuarter, horizonSeconds);
   const windows = Array.from({ length: horizonSeconds / windowSeconds }, (_, index) =>
@@ -154,8 +156,8 @@ export function measureMitigation(
     expected,
     ...(cure === undefined && {
       equalsModel:
-        model.length === simulated.answeredUs.length &&
-        model.every((atUs, index) => atUs === simulated.answeredUs[index]),
+        modelResponsesUs.length === simulated.answeredUs.length &&
+        modelResponsesUs.every((atUs, index) => atUs === simulated.answeredUs[index]),
     }),
     // Recovered if goodput in the last quarter exceeds 90 % of the arrival rate, far above that of an overloaded
     // system.

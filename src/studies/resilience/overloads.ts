@@ -1,4 +1,4 @@
-/** The same overload with the real machines in the simulator: a service behind `retry` and `timeout`. */
+/** Simulates the overload of `metastable-model.ts` with the real machines: a service behind `retry` and `timeout`. */
 import { constant } from '../../model/data/distribution.ts';
 import { defineSystem } from '../../model/system/system.ts';
 import { circuitBreaker } from '../../patterns/resilience/breaker.ts';
@@ -28,7 +28,7 @@ function policiesOf(
   { resends, timeoutSeconds }: Overload,
   mitigation: Mitigation,
 ): readonly Policy[] {
-  const limit = timeout({ after: constant(1000 * timeoutSeconds), tells: false });
+  const timeoutPolicy = timeout({ after: constant(1000 * timeoutSeconds), tells: false });
   const retryPolicy = retry({
     attempts: resends + 1,
     on: ['timeout'],
@@ -37,8 +37,8 @@ function policiesOf(
   });
   // The circuit breaker is inside the retry policy, so that it sees each attempt.
   return mitigation.hasBreaker === true
-    ? [retryPolicy, circuitBreaker(), limit]
-    : [retryPolicy, limit];
+    ? [retryPolicy, circuitBreaker(), timeoutPolicy]
+    : [retryPolicy, timeoutPolicy];
 }
 
 /** Simulates one run. Responses have no latency, so a call completes when its service ends. */

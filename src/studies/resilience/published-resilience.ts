@@ -1,10 +1,9 @@
 /**
- * Published figures on retries, overload and tail latency, or figures computed from the published models, as
- * data.
+ * Published figures on retries, overload and tail latency, and figures computed from published models.
  *
- * The trials of aws-samples/aws-arch-backoff-simulator (2015): 100 of them give each mean and the standard
- * deviation of one trial. The model of N. Bronson and others, *Metastable Failures in Distributed Systems*,
- * HotOS 2021, over 300 runs. J. Dean, L. Barroso, *The Tail at Scale*, CACM 2013.
+ * Back-off: aws-samples/aws-arch-backoff-simulator (2015); each mean and per-trial standard deviation comes from 100
+ * trials. Overload: 300 runs of the model in N. Bronson and others, *Metastable Failures in Distributed Systems*, HotOS
+ * 2021. Tail latency: J. Dean, L. Barroso, *The Tail at Scale*, CACM 2013.
  */
 import type { Algorithm } from './contended-row.ts';
 
@@ -83,10 +82,7 @@ export const metastableRows: readonly {
   },
 ];
 
-/**
- * The probability that at least one of `n` leaves is slower than the value that each exceeds with probability
- * `q`.
- */
+/** The published probability that at least one of `n` leaves is slow, if each is slow with probability `q`. */
 export const fanOutRows = [
   { q: 0.01, n: 100, probability: 0.634 },
   { q: 0.0001, n: 2000, probability: 0.181 },

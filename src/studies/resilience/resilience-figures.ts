@@ -123,15 +123,15 @@ export function measureResilience(
   return {
     backoff: numericEntries(size.trials).flatMap(([clients, trials]) => {
       report(`${clients} clients contend for a row`);
-      return algorithmNames.map((one) => measureBackoff(one, clients, trials, seed));
+      return algorithmNames.map((algorithm) => measureBackoff(algorithm, clients, trials, seed));
     }),
     metastable: metastableRows.map((row) => {
       report(`overload: ${row.arrivalRate} calls a second, ${row.resends} resends`);
       return measureMetastable(row, size.modelRuns, seed);
     }),
-    overload: mitigationCases.map((one) => {
-      report(`overload: ${one.name}`);
-      return measureMitigation(one, size.overload.scale, size.overload.seconds, seed);
+    overload: mitigationCases.map((mitigation) => {
+      report(`overload: ${mitigation.name}`);
+      return measureMitigation(mitigation, size.overload.scale, size.overload.seconds, seed);
     }),
     fanOut: numericEntries(size.fanOuts).flatMap(([n, runs]) => {
       report(`requests to ${n} leaves`);

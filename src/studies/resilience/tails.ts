@@ -45,13 +45,12 @@ export interface FanOutRow extends TailShare {
 const tailProbabilities = [0.01, 0.001, 0.0001] as const;
 const leafMs = 10;
 
-/**
- * The probability that at least one of `n` leaves is slower than the value that each exceeds with probability
- * `q`.
- */
+/** The probability that at least one of `n` leaves is slow, if each is slow with probability `q`. */
 export const fanOutProbability = (q: number, n: number): number => 1 - (1 - q) ** n;
 
-/** The completion time of `n` concurrent calls, over this number of runs; run `i` has the seed `seed/n/i`. */
+/**
+ * Measures how often the slowest of `n` concurrent calls exceeds each latency limit. Run `i` has the seed `seed/n/i`.
+ */
 export function measureFanOut(n: number, runs: number, seed: Seed): readonly FanOutRow[] {
   const services = defineServices({ leaf: { time: exponential(leafMs), concurrency: n } });
   const operations = Array.from({ length: n }, (_, index): Request => {
@@ -113,7 +112,7 @@ export function measureHedge(
   const withHedging = measureCalls(true, calls, seed);
   const tails = [unhedged, withHedging].flatMap(({ takenMs, hedged }) =>
     overMs.map((ms): HedgeRow => {
-      const count = takenMs.filter((one) => one > ms).length;
+      const count = takenMs.filter((latencyMs) => latencyMs > ms).length;
       const expected = hedged ? hedgedTail(replicaTail, hedgeAfterMs, ms) : replicaTail(ms);
       return { hedged, overMs: ms, ...tailShare(count, calls, expected) };
     }),
@@ -187,7 +186,7 @@ export function hedgeCells(rows: readonly HedgeRow[], load: HedgeLoad): readonly
 export function fanOutChart(rows: readonly FanOutRow[]): TopLevelSpec {
   const labelOf = (q: number): string => `each slow with ${q}`;
   const values = rows.map(({ n, q, found }) => {
-    const [y, low, high] = [found.share, found.low, found.high].map((one) => 100 * one);
+    const [y, low, high] = [found.share, found.low, found.high].map((share) => 100 * share);
     return { n, q: labelOf(q), y, low, high };
   });
   const curve = tailProbabilities.flatMap((q) =>
@@ -249,7 +248,7 @@ export function fanOutChart(rows: readonly FanOutRow[]): TopLevelSpec {
 export function hedgeChart(rows: readonly HedgeRow[]): TopLevelSpec {
   const labelOf = (hedged: boolean): string => (hedged ? 'with a second request' : 'without');
   const values = rows.map(({ hedged, overMs: ms, found }) => {
-    const [y, low, high] = [found.share, found.low, found.high].map((one) => 100 * one);
+    const [y, low, high] = [found.share, found.low, found.high].map((share) => 100 * share);
     return { hedged: labelOf(hedged), ms, y, low: Math.max(low ?? 0, 0.001), high };
   });
   const curve = [false, true].flatMap((hedged) =>
@@ -288,12 +287,12 @@ export function hedgeChart(rows: readonly HedgeRow[]): TopLevelSpec {
         encoding: { x, y: y('y'), color },
       },
       {
-        data: { values: values.filter((one) => one.high !== undefined && one.high > 0) },
+        data: { values: values.filter((point) => point.high !== undefined && point.high > 0) },
         mark: { type: 'rule', strokeWidth: 1.6 },
         encoding: { x, y: y('low'), y2: { field: 'high' }, color },
       },
       {
-        data: { values: values.filter((one) => one.y !== undefined && one.y > 0) },
+        data: { values: values.filter((point) => point.y !== undefined && point.y > 0) },
         mark: { type: 'point', filled: true, size: 46, opacity: 1 },
         encoding: { x, y: y('y'), color, shape },
       },

@@ -61,7 +61,7 @@ export class EtcdCluster {
 
   startMember(index: number): void {
     const { members, electionMs, heartbeatMs } = this.#setting;
-    const url = (at: number): string => `http://127.0.0.1:${this.#ports[at]}`;
+    const url = (portIndex: number): string => `http://127.0.0.1:${this.#ports[portIndex]}`;
     const flags = {
       name: `s${index}`,
       'data-dir': join(this.#folder, `s${index}`),
@@ -69,7 +69,10 @@ export class EtcdCluster {
       'initial-advertise-peer-urls': url(index),
       'listen-client-urls': url(members + index),
       'advertise-client-urls': url(members + index),
-      'initial-cluster': Array.from({ length: members }, (_, at) => `s${at}=${url(at)}`).join(),
+      'initial-cluster': Array.from(
+        { length: members },
+        (_, peer) => `s${peer}=${url(peer)}`,
+      ).join(),
       'election-timeout': electionMs,
       'heartbeat-interval': heartbeatMs,
       'pre-vote': false,

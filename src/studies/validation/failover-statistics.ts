@@ -34,8 +34,8 @@ export function summarize(sample: readonly Failover[]): FailoverSummary {
   };
 }
 
-export function ksTest(one: readonly Failover[], other: readonly Failover[]): KsTest {
-  const [a, b] = [sortedMs(one), sortedMs(other)];
+export function ksTest(first: readonly Failover[], second: readonly Failover[]): KsTest {
+  const [a, b] = [sortedMs(first), sortedMs(second)];
   let [i, j, distance] = [0, 0, 0];
   for (const ms of [...a, ...b].sort((x, y) => x - y)) {
     while ((a[i] ?? Number.POSITIVE_INFINITY) <= ms) i++;

@@ -11,7 +11,7 @@ export const validationParts = recording.measurements.length;
 
 export async function validationStudy(options: StudyOptions): Promise<Study<ValidationData>> {
   const { quick, seed, progress } = options;
-  // With twice as many simulated runs as real failovers, the real sample is what limits the precision.
+  // With at least twice as many simulated runs as real failovers, the precision is limited by the real sample.
   const runs = options.runs ?? (quick ? 400 : 1000);
   const data = validate(recording, runs, seed, (setting) => progress(`failover, ${setting}`, true));
   return { document: await validationPage(data, { quick, seed }), data, cells: [] };
@@ -19,7 +19,7 @@ export async function validationStudy(options: StudyOptions): Promise<Study<Vali
 
 /** Compares the measured failovers of each setting with the model's predictions, for exact and tick-based timers. */
 export function validate(
-  { measurements, ...method }: Recording,
+  { measurements, ...environment }: Recording,
   runs: number,
   seed: Seed,
   progress: (setting: string) => void = () => {},
@@ -39,5 +39,5 @@ export function validate(
       ticks: predict(true),
     };
   });
-  return { ...method, rows };
+  return { ...environment, rows };
 }

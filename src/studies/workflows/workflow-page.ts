@@ -36,35 +36,38 @@ export function workflowPage({
 }: WorkflowPageData): string {
   const count = `${reports.length} workflow${reports.length === 1 ? '' : 's'}`;
   const title = `${count}, and what can go wrong in ${reports.length === 1 ? 'it' : 'them'}`;
-  const visible = findingKinds.filter(({ kind }) => reports.some((one) => countOf(one, kind) > 0));
-  const anchorOf = (one: WorkflowReport): string => `workflow-${reports.indexOf(one) + 1}`;
+  const visibleKinds = findingKinds.filter(({ kind }) =>
+    reports.some((report) => countOf(report, kind) > 0),
+  );
+  const anchorOf = (report: WorkflowReport): string => `workflow-${reports.indexOf(report) + 1}`;
   const nameOf = shortNames(reports);
   const withFindings = reports.filter(({ findings }) => findings.length > 0);
-  const unfinished = describeIncomplete(reports);
+  const incompleteNote = describeIncomplete(reports);
   return page(
     `${title}: Counterpoint`,
     [
       `<h1>${escapeHtml(title)}</h1>`,
       paragraph(
-        unfinished === undefined
+        incompleteNote === undefined
           ? 'Checked with tasks that succeed, fail, time out or never respond.'
           : 'What can happen when tasks succeed, fail, time out or never respond?',
         'lead',
       ),
-      unfinished === undefined ? '' : paragraph(`${escapeHtml(unfinished)}.`, 'note'),
+      incompleteNote === undefined ? '' : paragraph(`${escapeHtml(incompleteNote)}.`, 'note'),
       `<ul>${summaryOf(reports)
-        .map((one) => `<li>${escapeHtml(one)}.</li>`)
+        .map((sentence) => `<li>${escapeHtml(sentence)}.</li>`)
         .join('')}</ul>`,
       scrolling(
         table(withFindings, [
           {
             head: 'workflow',
-            cell: (one) => element('a', { href: `#${anchorOf(one)}` }, escapeHtml(nameOf(one))),
+            cell: (report) =>
+              element('a', { href: `#${anchorOf(report)}` }, escapeHtml(nameOf(report))),
           },
-          ...visible.map(({ kind }) => ({
+          ...visibleKinds.map(({ kind }) => ({
             head: kind,
             isNumber: true,
-            cell: (one: WorkflowReport) => String(countOf(one, kind) || '–'),
+            cell: (report: WorkflowReport) => String(countOf(report, kind) || '–'),
           })),
         ]),
         'Findings by workflow',
@@ -75,12 +78,12 @@ export function workflowPage({
             'note',
           )
         : '',
-      ...withFindings.map((one) =>
-        workflowSection(one, nameOf(one), anchorOf(one), pictures.get(one.file)),
+      ...withFindings.map((report) =>
+        workflowSection(report, nameOf(report), anchorOf(report), pictures.get(report.file)),
       ),
       refused.length === 0
         ? ''
-        : `<h2>Not read</h2><ul>${refused.map((one) => `<li>${escapeHtml(one)}</li>`).join('')}</ul>`,
+        : `<h2>Not read</h2><ul>${refused.map((message) => `<li>${escapeHtml(message)}</li>`).join('')}</ul>`,
       skipped.length === 0
         ? ''
         : `<h2>Skipped</h2><ul>${skipped.map(({ file, reason }) => `<li>${escapeHtml(`${file}: ${reason}`)}</li>`).join('')}</ul>`,

@@ -1,4 +1,4 @@
-/** The workflows of a file in any format, and the report on each. */
+/** Reads the workflows of a file in any supported format, and builds a report for each. */
 import { applyPolicy, type Policy, type Suppressed } from '../../findings/policy.ts';
 import { bpmnChart } from '../../workflows/bpmn/chart.ts';
 import { bpmnPicture } from '../../workflows/bpmn/picture.ts';
@@ -45,8 +45,8 @@ const drawWorkflow = async (chart: ReturnType<typeof workflowChart>): Promise<st
   (await import('../../reports/diagrams/statechart.ts')).statechart(chart);
 
 /**
- * Reads all workflows of a file, or the one that `file#Name` selects. Throws a UserError if there is none, or if one
- * is invalid.
+ * Reads all workflows of a file, or only the one that `file#Name` selects. Throws a UserError if there is no workflow,
+ * or if any is invalid.
  */
 export async function readWorkflowsOf(text: string, file: string): Promise<readonly Workflow[]> {
   if (isBpmn(text, file)) {
@@ -105,7 +105,9 @@ export function reportOf(
 
 /** The reports on all workflows of a file, with the default options. */
 export async function reportsOf(text: string, file: string): Promise<readonly WorkflowReport[]> {
-  return (await readWorkflowsOf(text, file)).map((one) => reportOf(one, one.analyse({})));
+  return (await readWorkflowsOf(text, file)).map((workflow) =>
+    reportOf(workflow, workflow.analyse({})),
+  );
 }
 
 /** The finding that the picture of a workflow shows: the most severe one that can be marked. */

@@ -29,11 +29,13 @@ export const countOf = ({ findings }: WorkflowReport, targetKind: FindingKind): 
   findings.filter(({ kind }) => kind === targetKind).length;
 
 /** Returns a function that gives a report's file path without the folder prefix that all reports share. */
-export function shortNames(reports: readonly WorkflowReport[]): (one: WorkflowReport) => string {
+export function shortNames(reports: readonly WorkflowReport[]): (report: WorkflowReport) => string {
   const folders = reports.map(({ file }) => file.split('/').slice(0, -1));
   const [first = []] = folders;
-  const other = first.findIndex((part, index) => folders.some((one) => one[index] !== part));
-  const common = first.slice(0, other < 0 ? first.length : other);
+  const firstDifference = first.findIndex((part, index) =>
+    folders.some((folder) => folder[index] !== part),
+  );
+  const common = first.slice(0, firstDifference < 0 ? first.length : firstDifference);
   return ({ file }) => file.split('/').slice(common.length).join('/');
 }
 
@@ -43,7 +45,7 @@ export function sortWorstFirst(reports: readonly WorkflowReport[]): readonly Wor
     const ranks = findings.map(
       ({ severity, kind }) =>
         severities.indexOf(severity) * findingKinds.length +
-        findingKinds.findIndex((one) => one.kind === kind),
+        findingKinds.findIndex((entry) => entry.kind === kind),
     );
     return ranks.reduce(
       (min, rank) => Math.min(min, rank),
@@ -55,11 +57,11 @@ export function sortWorstFirst(reports: readonly WorkflowReport[]): readonly Wor
 
 /** One sentence for each kind that occurs, such as `12 of 87 workflows can wait forever`. */
 export function summaryOf(reports: readonly WorkflowReport[]): readonly string[] {
-  const all = `${reports.length} workflow${reports.length === 1 ? '' : 's'}`;
+  const totalText = `${reports.length} workflow${reports.length === 1 ? '' : 's'}`;
   return findingKinds.flatMap(({ kind, words }) => {
-    const count = reports.filter((one) => countOf(one, kind) > 0).length;
+    const count = reports.filter((report) => countOf(report, kind) > 0).length;
     if (count === 0) return [];
-    return [`${count} of ${all} ${count === 1 ? words.replace(/^have /, 'has ') : words}`];
+    return [`${count} of ${totalText} ${count === 1 ? words.replace(/^have /, 'has ') : words}`];
   });
 }
 
@@ -67,8 +69,8 @@ export function summaryOf(reports: readonly WorkflowReport[]): readonly string[]
 export function describeIncomplete(reports: readonly WorkflowReport[]): string | undefined {
   const unfinished = reports.filter(({ isComplete }) => !isComplete).map(shortNames(reports));
   if (unfinished.length === 0) return undefined;
-  const rest = unfinished.length - maxNames;
-  const names = `${unfinished.slice(0, maxNames).join(', ')}${rest > 0 ? ` and ${rest} more` : ''}`;
+  const omittedCount = unfinished.length - maxNames;
+  const names = `${unfinished.slice(0, maxNames).join(', ')}${omittedCount > 0 ? ` and ${omittedCount} more` : ''}`;
   return `The analysis is incomplete, so there can be more findings in ${names}`;
 }
 

@@ -58,14 +58,14 @@ export class AbstractMachine {
   readonly graph: Graph;
   readonly flow: DataFlow;
   readonly branches: Branches;
-  readonly #items: number;
+  readonly #itemCount: number;
 
-  /** `items` is the assumed number of items of every Map state. */
-  constructor(graph: Graph, items = 1) {
+  /** `itemCount` is the assumed number of items of every Map state. */
+  constructor(graph: Graph, itemCount = 1) {
     this.graph = graph;
     this.flow = new DataFlow(graph);
     this.branches = new Branches(graph);
-    this.#items = items;
+    this.#itemCount = itemCount;
   }
 
   start(state = this.graph.start, input = unknownShape): Outcome {
@@ -83,7 +83,7 @@ export class AbstractMachine {
       const event = { type: 'failed', failure: dataFailure(node) } as const;
       return [{ label: (name) => `${name} cannot read ${missing.path}`, event, missing }];
     }
-    if (node.type === 'Map') return mapMoves(node, this.#items);
+    if (node.type === 'Map') return mapMoves(node, this.#itemCount);
     if (node.type !== 'Fail')
       return [{ label: (name) => `${name} is done`, event: evaluatedEvent }];
     const errors = errorsOf(node);
@@ -109,7 +109,9 @@ export class AbstractMachine {
     });
   }
 
-  /** Takes a step, and evaluates the outputs that it requests, since each has a single result. */
+  /**
+   * Applies a move, and at once evaluates any outputs that `step` requests, since each has only one possible result.
+   */
   apply(from: AbstractState, move: Pick<Move, 'event' | 'data'>, thread: ThreadId = []): Outcome {
     const data = { ...from.data, ...(move.data && { [threadKey(thread)]: move.data }) };
     const commands: Command[] = [];
@@ -148,8 +150,8 @@ export class AbstractMachine {
         data[key] = this.flow.caught(node, input, node.catchers[command.catcher] as Catcher);
         return true;
       case 'thread started': {
-        const outer = data[threadKey(command.thread.slice(0, -1))] ?? unknownShape;
-        data[key] = truncateShape(this.flow.payload(node.parent as Node, outer));
+        const parentInput = data[threadKey(command.thread.slice(0, -1))] ?? unknownShape;
+        data[key] = truncateShape(this.flow.payload(node.parent as Node, parentInput));
         return false;
       }
       case 'thread ended':
@@ -184,8 +186,8 @@ export function callMoves(node: Node): readonly Move[] {
 }
 
 /**
- * The ways in which a Map can start. Its real item count is unknown, so a tolerated failure threshold between 0 and 100
- * % may or may not be exceeded.
+ * The moves that start a Map. The real item count is unknown, so a failure threshold between 0% and 100% may or may not
+ * be exceeded.
  */
 function mapMoves({ definition: state, isDistributed }: Node, count: number): readonly Move[] {
   const concurrency = typeof state.MaxConcurrency === 'number' ? state.MaxConcurrency : 0;

@@ -35,7 +35,7 @@ export class Branches {
   readonly #graph: Graph;
   /** The sample values of each field, keyed by the last path segment, since a field keeps its name when it is moved. */
   readonly #samples = new Map<string, readonly Sample[]>();
-  /** Fields that can be tested again, so the result of a test is worth remembering. */
+  /** Fields that can be tested more than once. Only their shapes are narrowed by the result of a test. */
   readonly #retested = new Set<string>();
 
   constructor(graph: Graph) {
@@ -59,40 +59,42 @@ export class Branches {
    * The branches that a Choice can take. Throws {@link MissingField} if there is none because a rule reads a field that
    * is certainly missing.
    */
-  of(node: Node, raw: Shape, flow: DataFlow): readonly Branch[] {
+  of(node: Node, rawInput: Shape, flow: DataFlow): readonly Branch[] {
     const rules = rulesOf(node);
     const allBranches = () =>
       distinctRules(node, [...rules.keys(), undefined]).map((rule) => ({
         rule,
-        data: raw,
+        data: rawInput,
         example: [],
       }));
     if (!this.#graph.hasData) return allBranches();
-    const input = flow.effectiveInput(node, raw);
+    const input = flow.effectiveInput(node, rawInput);
     // On an array, a JSONata path selects from every item. That is not modelled, so every branch is possible.
     if (node.isQuery && JSON.stringify(input).includes('"array"')) return allBranches();
     const variables = new Map<string, Variable>();
     for (const atom of rules.flatMap(atomsOf))
       variables.set(keyOf(atom), this.#variable(atom, input));
     const keys = [...variables.keys()];
-    const all = [...variables.values()];
-    if (all.reduce((product, { samples }) => product * samples.length, 1) > maxCombinations)
+    const variableList = [...variables.values()];
+    if (
+      variableList.reduce((product, { samples }) => product * samples.length, 1) > maxCombinations
+    )
       return allBranches();
 
     const samplesByRule = new Map<number | undefined, (readonly Sample[])[]>();
     let missing: MissingField | undefined;
-    for (const values of combinations(all.map(({ samples }) => samples))) {
+    for (const values of combinations(variableList.map(({ samples }) => samples))) {
       const { rule, absent } = firstMatch(rules, (key) => values[keys.indexOf(key)] as Sample);
       if (absent !== undefined) missing ??= variables.get(absent)?.missing;
       // Skip unrealistic samples: those that lack a field that is read, and nulls that match no rule of a Choice
       // without a Default.
       const isNull = values.some(
-        ([value], index) => value === null && all[index]?.samples.length !== 1,
+        ([value], index) => value === null && variableList[index]?.samples.length !== 1,
       );
       if (absent !== undefined || (rule === undefined && node.next === undefined && isNull))
         continue;
-      const [equivalentRule = rule] = [...samplesByRule.keys()].filter((one) =>
-        isSameBranch(node, one, rule),
+      const [equivalentRule = rule] = [...samplesByRule.keys()].filter((seenRule) =>
+        isSameBranch(node, seenRule, rule),
       );
       if (!samplesByRule.has(equivalentRule)) samplesByRule.set(equivalentRule, []);
       samplesByRule.get(equivalentRule)?.push(values);
@@ -101,11 +103,14 @@ export class Branches {
     if (samplesByRule.size === 0) return allBranches();
     return [...samplesByRule]
       .sort(([a = rules.length], [b = rules.length]) => a - b)
-      .map(([rule, found]) => ({
+      .map(([rule, matchingSamples]) => ({
         rule,
-        data: node.definition.InputPath === undefined ? this.#narrow(raw, all, found) : raw,
-        example: all.flatMap(({ origin }, index) =>
-          origin === undefined ? [] : [[origin, found[0]?.[index] as Sample] as const],
+        data:
+          node.definition.InputPath === undefined
+            ? this.#narrow(rawInput, variableList, matchingSamples)
+            : rawInput,
+        example: variableList.flatMap(({ origin }, index) =>
+          origin === undefined ? [] : [[origin, matchingSamples[0]?.[index] as Sample] as const],
         ),
       }));
   }
@@ -117,28 +122,34 @@ export class Branches {
     const samples = this.#samples.get(name) as readonly Sample[];
     const steps = definiteSteps(atom.Variable);
     if (steps === undefined) return { samples };
-    const found = lookup(input, steps);
-    if ('missingIn' in found)
-      return { samples: [[]], missing: new MissingField(String(atom.Variable), found.missingIn) };
-    const { shape, isCertain } = found;
+    const field = lookup(input, steps);
+    if ('missingIn' in field)
+      return { samples: [[]], missing: new MissingField(String(atom.Variable), field.missingIn) };
+    const { shape, isCertain } = field;
     if (shape.is === 'scalar') return { samples: [[shape.value]] };
     if (shape.is !== 'unknown') return { samples: [[{}]] };
     const isPresent = isCertain && shape.among === undefined;
-    const left = shape.among?.name === name ? shape.among.samples : samples;
+    const remainingSamples = shape.among?.name === name ? shape.among.samples : samples;
     return {
-      samples: isPresent ? left.filter((sample) => sample.length > 0) : left,
+      samples: isPresent
+        ? remainingSamples.filter((sample) => sample.length > 0)
+        : remainingSamples,
       steps,
       ...(shape.origin && { origin: shape.origin }),
     };
   }
 
-  #narrow(raw: Shape, variables: readonly Variable[], found: readonly (readonly Sample[])[]) {
-    let data = raw;
+  #narrow(
+    rawInput: Shape,
+    variables: readonly Variable[],
+    matchingSamples: readonly (readonly Sample[])[],
+  ) {
+    let data = rawInput;
     for (const [index, { steps, samples: before, origin }] of variables.entries()) {
       const name = String(steps?.at(-1));
       if (steps === undefined || !this.#retested.has(name)) continue;
       if (steps.some((step) => typeof step === 'number')) continue;
-      const seen = new Set(found.map((values) => values[index]));
+      const seen = new Set(matchingSamples.map((values) => values[index]));
       const samples = before.filter((sample) => seen.has(sample));
       // A missing field implies nothing about the objects that contain it.
       const mayBeMissing = steps.length > 1 && samples.some(({ length }) => length === 0);
@@ -185,13 +196,15 @@ const keyOf = (atom: JsonObject): string =>
 function samplesFor(atoms: readonly JsonObject[]): readonly Sample[] {
   const operands = atoms.map((atom) => atom[operatorOf(atom)] as Json);
   const uses = (pattern: RegExp): boolean => atoms.some((atom) => pattern.test(operatorOf(atom)));
-  const strings = operands.filter((one) => typeof one === 'string');
-  const numbers = operands.filter((one) => typeof one === 'number').sort((a, b) => a - b);
-  const midpoints = numbers.map((one, index) => (one + (numbers[index + 1] ?? one + 2)) / 2);
+  const strings = operands.filter((operand) => typeof operand === 'string');
+  const numbers = operands.filter((operand) => typeof operand === 'number').sort((a, b) => a - b);
+  const midpoints = numbers.map(
+    (number, index) => (number + (numbers[index + 1] ?? number + 2)) / 2,
+  );
   const values = new Set<Json>([
     ...strings,
     ...(strings.length > 0 ? [`not ${strings.join(' or ')}`.slice(0, 60)] : []),
-    ...numbers.flatMap((one) => [one, one - 1]),
+    ...numbers.flatMap((number) => [number, number - 1]),
     ...midpoints,
     ...(uses(/^Boolean/) ? [true, false] : []),
     ...(uses(/^Is(?!Present|Null)/) ? ['example', 1, true, '2026-01-01T00:00:00Z', {}] : []),
@@ -204,7 +217,9 @@ function samplesFor(atoms: readonly JsonObject[]): readonly Sample[] {
 function* combinations(lists: readonly (readonly Sample[])[]): Generator<readonly Sample[]> {
   const [first, ...rest] = lists;
   if (first === undefined) yield [];
-  else for (const one of first) for (const others of combinations(rest)) yield [one, ...others];
+  else
+    for (const sample of first)
+      for (const restSamples of combinations(rest)) yield [sample, ...restSamples];
 }
 
 /** Finds the first rule that holds. `absent` is a missing field that an earlier rule reads. */
@@ -229,12 +244,14 @@ function firstMatch(rules: readonly JsonObject[], sampleOf: (key: string) => Sam
 
 /** Whether two Choice rules have the same target and the same output, and so count as one branch. */
 function isSameBranch(node: Node, a: number | undefined, b: number | undefined): boolean {
-  const [one, other] = [a, b].map((rule) => ({
+  const [first, second] = [a, b].map((rule) => ({
     next: rule === undefined ? node.next : node.choices[rule],
     output: (rule === undefined ? node.definition : rulesOf(node)[rule])?.Output,
   }));
-  return one?.next === other?.next && one?.output === other?.output;
+  return first?.next === second?.next && first?.output === second?.output;
 }
 
 const distinctRules = (node: Node, rules: readonly (number | undefined)[]) =>
-  rules.filter((rule, index) => rules.findIndex((one) => isSameBranch(node, one, rule)) === index);
+  rules.filter(
+    (rule, index) => rules.findIndex((candidate) => isSameBranch(node, candidate, rule)) === index,
+  );

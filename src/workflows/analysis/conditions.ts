@@ -1,4 +1,4 @@
-/** JSONata conditions that a JSONPath rule can express, so that the analysis reasons about both in the same way. */
+/** Converts simple JSONata conditions to JSONPath Choice rules, so that the analysis treats both in the same way. */
 import { isExpression, sourceOf } from '../data/expressions.ts';
 import type { Json, JsonObject } from '../data/json.ts';
 
@@ -20,10 +20,10 @@ export function parseComparison(condition: Json | undefined): JsonObject | undef
   const value = /^['"]/.test(literal) ? literal.slice(1, -1) : (JSON.parse(literal) as Json);
   const type =
     typeof value === 'string' ? 'String' : typeof value === 'number' ? 'Numeric' : 'Boolean';
-  const order = numericOperators[operator];
-  if (order !== undefined && type !== 'Numeric') return undefined;
+  const orderOperator = numericOperators[operator];
+  if (orderOperator !== undefined && type !== 'Numeric') return undefined;
   const Variable = `$${path}`;
-  const test = { Variable, [order ?? `${type}Equals`]: value };
+  const test = { Variable, [orderOperator ?? `${type}Equals`]: value };
   // In JSONata, a comparison with a missing field is not an error.
   return { And: [{ Variable, IsPresent: true }, operator === '!=' ? { Not: test } : test] };
 }

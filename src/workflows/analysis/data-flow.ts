@@ -1,4 +1,4 @@
-/** The input and output processing of a state, on shapes. Whatever is not understood here is unknown. */
+/** The input and output processing of a state, applied to shapes. Unsupported constructs yield the unknown shape. */
 import { isExpression, sourceOf } from '../data/expressions.ts';
 import { isObject, type Json, type JsonObject } from '../data/json.ts';
 import { type Step, stepsOf } from '../data/paths.ts';
@@ -28,7 +28,7 @@ export class MissingField extends Error {
   }
 }
 
-/** Records what the input and the responses must contain for a path to be taken. */
+/** Records what the input and the task responses must contain for an execution to follow a given path. */
 export interface Probe {
   /** Requires a value at `origin`. `example` is used unless a more specific value is required. */
   require(origin: Origin, example: Json): void;
@@ -60,8 +60,8 @@ function referencedWords(graph: Graph): ReadonlySet<string> {
     if (typeof value === 'string' && value.includes('$'))
       for (const [word] of value.matchAll(/[\p{L}\p{N}_]+/gu)) words.add(word);
     if (typeof value !== 'object' || value === null) return;
-    for (const [name, one] of Object.entries(value))
-      if (name !== 'ResultPath') collect(one as Json);
+    for (const [name, child] of Object.entries(value))
+      if (name !== 'ResultPath') collect(child as Json);
   };
   for (const { definition } of graph.all.values()) {
     const { Branches, ItemProcessor, Iterator: _, ...stateFields } = definition;
@@ -74,30 +74,30 @@ function referencedWords(graph: Graph): ReadonlySet<string> {
 export class DataFlow {
   readonly probe: Probe | undefined;
   readonly #hasData: boolean;
-  readonly #read: ReadonlySet<string>;
+  readonly #referencedWords: ReadonlySet<string>;
 
   constructor(graph: Graph, probe?: Probe) {
     this.probe = probe;
     this.#hasData = graph.hasData;
-    this.#read = referencedWords(graph);
+    this.#referencedWords = referencedWords(graph);
   }
 
-  effectiveInput({ definition, isQuery }: Node, raw: Shape): Shape {
+  effectiveInput({ definition, isQuery }: Node, rawInput: Shape): Shape {
     if (!this.#hasData) return unknownShape;
-    return isQuery ? raw : this.#select(definition.InputPath, raw);
+    return isQuery ? rawInput : this.#select(definition.InputPath, rawInput);
   }
 
   /** What a task, a branch or an iteration receives, or what a Pass produces. Throws {@link MissingField}. */
-  payload(node: Node, raw: Shape): Shape {
+  payload(node: Node, rawInput: Shape): Shape {
     const { definition: state, isQuery, type } = node;
     if (!this.#hasData) return unknownShape;
-    const input = this.effectiveInput(node, raw);
+    const input = this.effectiveInput(node, rawInput);
     const fill = (template: Json): Shape =>
       isQuery ? this.#query(template, { input }) : this.#template(template, input);
     for (const field of ['Seconds', 'TimeoutSeconds', 'HeartbeatSeconds', 'MaxConcurrency'])
-      this.#at(state[`${field}Path`], input, field === 'Seconds' ? 1 : 60);
-    this.#at(state.TimestampPath, input, '2026-01-01T00:00:00Z');
-    for (const field of ['ErrorPath', 'CausePath']) this.#at(state[field], input);
+      this.#shapeAt(state[`${field}Path`], input, field === 'Seconds' ? 1 : 60);
+    this.#shapeAt(state.TimestampPath, input, '2026-01-01T00:00:00Z');
+    for (const field of ['ErrorPath', 'CausePath']) this.#shapeAt(state[field], input);
     if (type === 'Pass' && state.Result !== undefined) return shapeOfLiteral(state.Result);
     const template = state.ItemSelector ?? state.Parameters ?? state.Arguments;
     if (type !== 'Map') return template === undefined ? input : fill(template);
@@ -107,14 +107,14 @@ export class DataFlow {
   }
 
   /** The shape of a state's output. `response` is the result of a task. Throws {@link MissingField}. */
-  output(node: Node, raw: Shape, rule: number | undefined, response = unknownShape): Shape {
+  output(node: Node, rawInput: Shape, rule: number | undefined, response = unknownShape): Shape {
     const { definition: state, isQuery, type } = node;
     if (!this.#hasData) return unknownShape;
-    const input = this.effectiveInput(node, raw);
+    const input = this.effectiveInput(node, rawInput);
     const ruleOrState = rule === undefined ? state : (state.Choices as readonly JsonObject[])[rule];
     const hasResult = type === 'Task' || node.machines.length > 0;
     const workResult = type === 'Task' || state.ResultWriter !== undefined ? response : anyArray;
-    const result = hasResult ? workResult : type === 'Pass' ? this.payload(node, raw) : input;
+    const result = hasResult ? workResult : type === 'Pass' ? this.payload(node, rawInput) : input;
     if (isQuery) {
       const bindings = hasResult ? { input, result } : { input };
       this.#query(ruleOrState?.Assign ?? null, bindings);
@@ -123,98 +123,104 @@ export class DataFlow {
         : truncateShape(this.#query(ruleOrState.Output, bindings));
     }
     const { ResultSelector: selector } = state;
-    const chosen = selector === undefined ? result : this.#template(selector, result);
-    this.#template(ruleOrState?.Assign ?? null, chosen);
+    const selectedResult = selector === undefined ? result : this.#template(selector, result);
+    this.#template(ruleOrState?.Assign ?? null, selectedResult);
     const hasResultPath = hasResult || type === 'Pass';
-    const merged = hasResultPath ? this.#applyResultPath(raw, state.ResultPath, chosen) : input;
+    const merged = hasResultPath
+      ? this.#applyResultPath(rawInput, state.ResultPath, selectedResult)
+      : input;
     return truncateShape(this.#select(state.OutputPath, merged));
   }
 
   /** The output of a state whose error was caught. Throws {@link MissingField}. */
-  caught({ isQuery }: Node, raw: Shape, { definition }: Catcher): Shape {
+  caught({ isQuery }: Node, rawInput: Shape, { definition }: Catcher): Shape {
     if (!this.#hasData) return unknownShape;
     if (!isQuery)
-      return truncateShape(this.#applyResultPath(raw, definition.ResultPath, errorOutput));
+      return truncateShape(this.#applyResultPath(rawInput, definition.ResultPath, errorOutput));
     const { Output: output } = definition;
     if (output === undefined) return errorOutput;
-    return truncateShape(this.#query(output, { input: raw, errorOutput }));
+    return truncateShape(this.#query(output, { input: rawInput, errorOutput }));
   }
 
   #item({ definition: state, isQuery }: Node, input: Shape): Shape {
     if (state.ItemReader !== undefined) return unknownShape;
     const items = isQuery
       ? this.#query(state.Items ?? '{% $states.input %}', { input })
-      : this.#at(state.ItemsPath ?? '$', input);
+      : this.#shapeAt(state.ItemsPath ?? '$', input);
     if (items.is !== 'unknown' || items.origin === undefined) return unknownShape;
     this.probe?.require([...items.origin, 0], {});
     return unknownFrom([...items.origin, 0]);
   }
 
-  #applyResultPath(raw: Shape, path: Json | undefined, result: Shape): Shape {
-    if (path === null) return raw;
+  #applyResultPath(rawInput: Shape, path: Json | undefined, result: Shape): Shape {
+    if (path === null) return rawInput;
     const steps = definiteSteps(path ?? '$');
     if (steps === undefined) return unknownShape;
     const first = String(steps[0] ?? '');
-    const isRead = !/^\w+$/.test(first) || this.#read.has(first);
-    return insert(raw, steps, isRead ? result : undefined);
+    const isRead = !/^\w+$/.test(first) || this.#referencedWords.has(first);
+    return insert(rawInput, steps, isRead ? result : undefined);
   }
 
   #select(path: Json | undefined, data: Shape): Shape {
     if (path === undefined) return data;
-    return path === null ? closedObject({}) : this.#at(path, data);
+    return path === null ? closedObject({}) : this.#shapeAt(path, data);
   }
 
-  #at(path: Json | undefined, data: Shape, example: Json = 'example'): Shape {
+  #shapeAt(path: Json | undefined, data: Shape, example: Json = 'example'): Shape {
     const steps = definiteSteps(path);
     if (steps === undefined) {
       // The input of the execution is also in the context object.
       const inputPath = /^\$\$\.Execution\.Input(.*)$/.exec(String(path))?.[1];
       if (this.probe === undefined || inputPath === undefined) return unknownShape;
-      return this.#at(`$${inputPath}`, unknownFrom(['input']), example);
+      return this.#shapeAt(`$${inputPath}`, unknownFrom(['input']), example);
     }
-    const found = lookup(data, steps);
-    if ('missingIn' in found) throw new MissingField(String(path), found.missingIn);
-    const { shape } = found;
+    const field = lookup(data, steps);
+    if ('missingIn' in field) throw new MissingField(String(path), field.missingIn);
+    const { shape } = field;
     if (shape.is === 'unknown' && shape.origin !== undefined && steps.length > 0)
       this.probe?.require(shape.origin, example);
     return shape;
   }
 
   #template(template: Json, data: Shape): Shape {
-    if (Array.isArray(template)) for (const one of template) this.#template(one as Json, data);
+    if (Array.isArray(template)) for (const item of template) this.#template(item as Json, data);
     if (!isObject(template)) return shapeOfLiteral(template);
     const fields = Object.entries(template).map(([name, value]): [string, Shape] => {
       if (!name.endsWith('.$')) return [name, this.#template(value, data)];
-      const call = /^\s*States\.(\w+)/.exec(String(value))?.[1];
-      if (call === undefined) return [name.slice(0, -2), this.#at(value, data)];
+      const intrinsic = /^\s*States\.(\w+)/.exec(String(value))?.[1];
+      if (intrinsic === undefined) return [name.slice(0, -2), this.#shapeAt(value, data)];
       const args = String(value).replace(/'(?:[^'\\]|\\.)*'/g, "''");
       for (const [, path] of args.matchAll(/[(,]\s*(\$\$?(?:\.[\w-]+|\[\d+\])+)\s*(?=[,)])/g))
-        this.#at(path, data, argumentFor(call));
+        this.#shapeAt(path, data, argumentFor(intrinsic));
       return [name.slice(0, -2), unknownShape];
     });
     return objectOf(fields);
   }
 
   #query(template: Json, bindings: Bindings): Shape {
-    if (Array.isArray(template)) for (const one of template) this.#query(one as Json, bindings);
+    if (Array.isArray(template)) for (const item of template) this.#query(item as Json, bindings);
     if (isObject(template))
       return objectOf(
-        Object.entries(template).map(([name, one]) => [name, this.#query(one, bindings)]),
+        Object.entries(template).map(([name, child]) => [name, this.#query(child, bindings)]),
       );
     if (!isExpression(template)) return shapeOfLiteral(template);
     const source = sourceOf(template);
     const [, root = '', path = ''] = plainQuery.exec(source) ?? [];
-    const found = lookup(bindings[root] ?? unknownShape, path.split('.').slice(1));
+    const field = lookup(bindings[root] ?? unknownShape, path.split('.').slice(1));
     // On an array, a JSONata path selects from every item, so the field is not known to be missing.
-    if ('missingIn' in found && found.missingIn.is !== 'array')
-      throw new MissingField(source, found.missingIn);
+    if ('missingIn' in field && field.missingIn.is !== 'array')
+      throw new MissingField(source, field.missingIn);
     if (this.probe !== undefined)
       for (const [, name = '', steps = ''] of source.matchAll(queryReference)) {
-        const one = lookup(bindings[name] ?? unknownShape, steps.split('.').slice(1));
-        if ('shape' in one && one.shape.is === 'unknown' && one.shape.origin !== undefined)
-          this.probe.require(one.shape.origin, 'example');
+        const reference = lookup(bindings[name] ?? unknownShape, steps.split('.').slice(1));
+        if (
+          'shape' in reference &&
+          reference.shape.is === 'unknown' &&
+          reference.shape.origin !== undefined
+        )
+          this.probe.require(reference.shape.origin, 'example');
       }
-    return 'shape' in found ? found.shape : unknownShape;
+    return 'shape' in field ? field.shape : unknownShape;
   }
 }
 
@@ -228,7 +234,7 @@ const objectOf = (fields: readonly (readonly [string, Shape])[]): Shape =>
 function shapeOfLiteral(value: Json): Shape {
   if (Array.isArray(value)) return anyArray;
   if (isObject(value))
-    return objectOf(Object.entries(value).map(([name, one]) => [name, shapeOfLiteral(one)]));
+    return objectOf(Object.entries(value).map(([name, child]) => [name, shapeOfLiteral(child)]));
   return typeof value === 'string' && hasPlaceholder(value)
     ? unknownShape
     : { is: 'scalar', value };

@@ -44,7 +44,7 @@ class Exploration {
   readonly #vertices: Vertex[] = [];
   readonly #vertexByKey = new Map<string, Vertex>();
   readonly #states = new Map<Vertex, AbstractState>();
-  readonly #shapes = new Map<Node, number>();
+  readonly #shapeCounts = new Map<Node, number>();
   readonly #widened = new Set<Node>();
   /** The vertices of each nested machine, keyed by the id of its parent vertex and its branch index. */
   readonly #members = new Map<string, Vertex[]>();
@@ -53,7 +53,7 @@ class Exploration {
   constructor(machine: AbstractMachine, mayContinue: (vertices: number) => boolean) {
     this.#machine = machine;
     this.#mayContinue = mayContinue;
-    const [initial] = this.#follow({ parent: undefined, branch: 0 }, machine.start());
+    const [initial] = this.#exploreMachine({ parent: undefined, branch: 0 }, machine.start());
     this.result = {
       vertices: this.#vertices,
       initial: initial as Vertex,
@@ -64,7 +64,7 @@ class Exploration {
   }
 
   /** Explores one machine and returns all its vertices, the start vertex first. */
-  #follow(scope: Scope, first: Outcome): readonly Vertex[] {
+  #exploreMachine(scope: Scope, first: Outcome): readonly Vertex[] {
     const members: Vertex[] = [];
     this.#members.set(scopeKey(scope), members);
     this.#vertexOf(scope, first);
@@ -129,11 +129,11 @@ class Exploration {
   #fork(at: Vertex, node: Node, state: AbstractState): void {
     const branches = node.machines.map(({ start }, branch) => {
       const first = this.#machine.start(start, state.data[branch]);
-      const members = this.#follow({ parent: at, branch }, first);
+      const members = this.#exploreMachine({ parent: at, branch }, first);
       connect({ from: at, to: members[0] as Vertex, kind: 'fork', node });
       return members.filter(({ phase }) => phase === 'ended');
     });
-    const ended = (slot: number, failure?: Failure): { event: WorkflowEvent } => ({
+    const childEnded = (slot: number, failure?: Failure): { event: WorkflowEvent } => ({
       event: { type: 'child ended', slot, ...(failure && { failure }) },
     });
     const isTolerant = (state.control?.fork?.items.tolerated ?? 0) > 0;
@@ -142,16 +142,17 @@ class Exploration {
     // The order in which branches succeed makes no difference.
     let beforeLast = state;
     for (let slot = 1; slot < branches.length; slot++)
-      beforeLast = this.#machine.apply(beforeLast, ended(slot)).state;
+      beforeLast = this.#machine.apply(beforeLast, childEnded(slot)).state;
     const failures = new Map<string, Vertex[]>();
     for (const end of branches.flat()) {
       const edge = { from: end, kind: 'join', node } as const;
       if (isFatal(end)) {
-        this.#applyMove(at, state, ended(end.branch, end.failure), edge);
-        // Keep at most two failing ends per error: then every branch finds one among them in another branch.
+        this.#applyMove(at, state, childEnded(end.branch, end.failure), edge);
+        // Keep at most two failing end vertices per error, so that each branch can pick one of them from another
+        // branch.
         const key = JSON.stringify(end.failure);
         failures.set(key, [...(failures.get(key) ?? []), end].slice(0, 2));
-      } else if (canJoin) this.#applyMove(at, beforeLast, ended(0, end.failure), edge);
+      } else if (canJoin) this.#applyMove(at, beforeLast, childEnded(0, end.failure), edge);
     }
     for (const branch of branches.keys())
       for (const ends of failures.values()) {
@@ -160,13 +161,13 @@ class Exploration {
         const from = this.#abortedVertex({ parent: at, branch }, node);
         const edge = { from, kind: 'abort', node, fault: 'abort', sibling } as const;
         if (from.in.length > 0)
-          this.#applyMove(at, state, ended(sibling.branch, sibling.failure), edge);
+          this.#applyMove(at, state, childEnded(sibling.branch, sibling.failure), edge);
       }
   }
 
   /**
-   * The vertex for a cancelled branch. A branch can be cancelled right after any of its tasks, but an iteration of a
-   * sequential Map only after it has ended.
+   * The vertex for a cancelled branch. A branch can be cancelled right after any of its tasks; a sequential Map can
+   * only be cancelled between iterations.
    */
   #abortedVertex(scope: Scope, node: Node): Vertex {
     const existing = this.#vertexByKey.get(`${scopeKey(scope)} aborted`);
@@ -206,8 +207,8 @@ class Exploration {
       control.phase === 'input' &&
       !this.#vertexByKey.has(`${scopeKey(scope)} ${keyOf(normalized)}`)
     ) {
-      const count = (this.#shapes.get(node) ?? 0) + 1;
-      this.#shapes.set(node, count);
+      const count = (this.#shapeCounts.get(node) ?? 0) + 1;
+      this.#shapeCounts.set(node, count);
       if (count > maxShapes) {
         this.#widened.add(node);
         normalized = { control, data: { '': unknownShape } };

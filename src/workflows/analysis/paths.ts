@@ -87,23 +87,23 @@ export function shortestPath(
   }
   const seen = new Set([2 * from.id]);
   const queue: Reached[] = [{ vertex: from, flag: false }];
-  for (const at of queue) {
-    if (isGoal(at.vertex, at.flag)) {
+  for (const current of queue) {
+    if (isGoal(current.vertex, current.flag)) {
       const edges: Edge[] = [];
-      for (let by = at.by; by !== undefined; by = by[1].by) edges.push(by[0]);
+      for (let link = current.by; link !== undefined; link = link[1].by) edges.push(link[0]);
       return edges.reverse();
     }
-    for (const edge of at.vertex.out) {
-      const flag = follow(edge, at.flag);
+    for (const edge of current.vertex.out) {
+      const flag = follow(edge, current.flag);
       if (flag === undefined || seen.has(2 * edge.to.id + Number(flag))) continue;
       seen.add(2 * edge.to.id + Number(flag));
-      queue.push({ vertex: edge.to, flag, by: [edge, at] });
+      queue.push({ vertex: edge.to, flag, by: [edge, current] });
     }
   }
   return undefined;
 }
 
-/** Like {@link shortestPath}, but prefers a path with fewer kinds of faults to a shorter one. */
+/** Like {@link shortestPath}, but prefers a path with fewer kinds of faults, even if it is longer. */
 export function simplestPath(
   from: Vertex,
   isGoal: (vertex: Vertex, flag: boolean) => boolean,

@@ -43,9 +43,9 @@ const maxDepth = 4;
 export function truncateShape(shape: Shape, depth = maxDepth): Shape {
   if (shape.is !== 'object') return shape;
   if (depth === 0) return unknownShape;
-  const fields = Object.entries(shape.fields).map(([name, one]) => [
+  const fields = Object.entries(shape.fields).map(([name, field]) => [
     name,
-    truncateShape(one, depth - 1),
+    truncateShape(field, depth - 1),
   ]);
   return { ...shape, fields: Object.fromEntries(fields) };
 }
@@ -85,8 +85,8 @@ export function insert(target: Shape, steps: readonly Step[], value: Shape | und
       ? target
       : { is: 'object', fields: {}, isOpen: true, ...(target.origin && { origin: target.origin }) };
   if (value === undefined && object.isOpen && !Object.hasOwn(object.fields, step)) return object;
-  const found = lookup(object, [step]);
-  const inner = insert('shape' in found ? found.shape : closedObject({}), rest, value);
+  const existing = lookup(object, [step]);
+  const inner = insert('shape' in existing ? existing.shape : closedObject({}), rest, value);
   const fields = Object.entries({ ...object.fields, [step]: inner });
   return { ...object, fields: Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1))) };
 }

@@ -21,16 +21,16 @@ function lineages(path: readonly Move[]): ReadonlyMap<Place, readonly Lineage[]>
 }
 
 /**
- * The node at which the two tokens diverged. Undefined if both have since passed the same node: then they were merged
- * earlier, or they come from different iterations of a loop, and the place where they meet is not the cause. Also
- * undefined if two non-interrupting events share a path, which is meant to run for each of them.
+ * The node at which the two tokens diverged. Undefined if both have since passed through the same node: then they were
+ * merged earlier or come from different loop iterations, so their meeting point is not the cause. Also undefined if
+ * both come from non-interrupting events, whose shared path is meant to run once per event.
  */
 export function forkOf(path: readonly Move[], pair: readonly [Place, Place]): BpmnNode | undefined {
   const tokens = lineages(path);
   const [first, second] = pair.map((place) => {
     const moves: Move[] = [];
-    for (let one = tokens.get(place)?.at(-1); one !== undefined; one = one.before)
-      moves.push(one.move);
+    for (let lineage = tokens.get(place)?.at(-1); lineage !== undefined; lineage = lineage.before)
+      moves.push(lineage.move);
     return moves;
   }) as [Move[], Move[]];
   const shared = new Set(second);
@@ -42,7 +42,7 @@ export function forkOf(path: readonly Move[], pair: readonly [Place, Place]): Bp
   // A non-interrupting event creates a token in addition to that of its activity.
   const spawns = branches.map((moves) =>
     moves.find(({ token, passes }) =>
-      token.node.handlers.some((one) => !one.interrupts && passes.includes(one)),
+      token.node.handlers.some((handler) => !handler.interrupts && passes.includes(handler)),
     ),
   );
   if (!spawns.includes(undefined)) return undefined;
@@ -73,7 +73,7 @@ export function divertingChoice(
     return isChoice && node.parent === join.parent && passes.includes(node);
   });
   const diverting = candidates.slice(-50).findLast(({ token, passes }) => {
-    const takenFlows = passes.filter((one): one is Flow => 'condition' in one);
+    const takenFlows = passes.filter((element): element is Flow => 'condition' in element);
     return (
       reachesJoin([token.node], []) &&
       !reachesJoin(
@@ -82,7 +82,9 @@ export function divertingChoice(
       )
     );
   });
-  const handler = diverting?.token.node.handlers.find((one) => diverting.passes.includes(one));
+  const handler = diverting?.token.node.handlers.find((candidate) =>
+    diverting.passes.includes(candidate),
+  );
   return handler ?? diverting?.token.node;
 }
 
@@ -107,19 +109,20 @@ export function pairedChoices(
     const enclosing = [wait, ...ancestorsOf(wait)];
     const waitChoice = choices.findLast((choice) => {
       const reachesWait = choice.outgoing.map(({ target }) =>
-        enclosing.some((one) => downstreamOf([target], choice).has(one)),
+        enclosing.some((node) => downstreamOf([target], choice).has(node)),
       );
       return reachesWait.includes(true) && reachesWait.includes(false);
     });
-    const other = choices.findLast((choice) => processOf(choice) !== processOf(wait));
-    if (waitChoice !== undefined && other !== undefined) return [waitChoice, other];
+    const otherPoolChoice = choices.findLast((choice) => processOf(choice) !== processOf(wait));
+    if (waitChoice !== undefined && otherPoolChoice !== undefined)
+      return [waitChoice, otherPoolChoice];
   }
   return [];
 }
 
 /**
- * Whether a sender follows a start event that the path has not taken. The search has at most one instance of each
- * process, while an engine starts another one whenever that event occurs.
+ * Whether a sender is downstream of a start event that the path has not taken. The search models at most one instance
+ * of each process, whereas an engine starts a new instance whenever that event occurs.
  */
 export function needsOtherInstance(path: readonly Move[], senders: readonly BpmnNode[]): boolean {
   const passed = new Set(path.flatMap(({ passes }) => passes));

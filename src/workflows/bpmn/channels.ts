@@ -22,12 +22,12 @@ export function connectChannels(
   const named = [...nodes.values()].filter(
     ({ trigger, code }) => code !== undefined && (trigger === 'message' || trigger === 'signal'),
   );
-  for (const node of named.filter((one) => !isReceiver(one)))
+  for (const node of named.filter((candidate) => !isReceiver(candidate)))
     senders.set(keyOf(node), [...(senders.get(keyOf(node)) ?? []), node]);
   for (const target of named) {
     if (!isReceiver(target) || target.receives.length > 0 || target.hasOutsideSender) continue;
     for (const source of senders.get(keyOf(target)) ?? []) {
-      // A message, or any event that starts a process, is received by another process instance than the sender's.
+      // A message, or any event that starts a process, is never received by the process instance that sent it.
       const expectsOutsideSender =
         target.trigger === 'message' || (target.kind === 'start' && !target.host);
       if (expectsOutsideSender && processOf(source) === processOf(target))
@@ -44,9 +44,11 @@ export function connectChannels(
   const unconnected = [...nodes.values()].filter(
     (node) => node.trigger === 'message' && node.code === undefined && !connected.has(node),
   );
-  const anonymous = unconnected.filter((node) => !isReceiver(node));
-  for (const node of anonymous.length > 0 ? unconnected.filter(isReceiver) : [])
-    node.possibleSenders = anonymous.filter((one) => processOf(one) !== processOf(node));
+  const anonymousSenders = unconnected.filter((node) => !isReceiver(node));
+  for (const node of anonymousSenders.length > 0 ? unconnected.filter(isReceiver) : [])
+    node.possibleSenders = anonymousSenders.filter(
+      (sender) => processOf(sender) !== processOf(node),
+    );
 }
 
 function connect(channel: Channel): void {
@@ -65,15 +67,15 @@ export function collaborationsOf(
       partners.get(processOf(source))?.add(processOf(target));
       partners.get(processOf(target))?.add(processOf(source));
     }
-  const left = new Set(processes);
+  const ungrouped = new Set(processes);
   const groups: (readonly BpmnNode[])[] = [];
-  for (const first of left) {
+  for (const first of ungrouped) {
     const group = new Set([first]);
     for (const member of group) {
-      left.delete(member);
+      ungrouped.delete(member);
       for (const partner of partners.get(member) ?? []) group.add(partner);
     }
-    groups.push(processes.filter((one) => group.has(one)));
+    groups.push(processes.filter((process) => group.has(process)));
   }
   return groups;
 }

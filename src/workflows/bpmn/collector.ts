@@ -36,16 +36,16 @@ export class Collector {
   net: Net;
   /** The nodes, flows and channels that some move has passed. */
   readonly reached = new Set<unknown>();
-  readonly #structural: readonly Finding[];
-  readonly #found = new Map<string, Finding>();
+  readonly #structuralFindings: readonly Finding[];
+  readonly #findingsByKey = new Map<string, Finding>();
   readonly #leaks = new Map<BpmnNode, Leak>();
   /** Activities that were complete when a compensation was thrown. */
   readonly #exposed = new Set<BpmnNode>();
-  readonly #examined = new Map<BpmnNode, number>();
+  readonly #examinedCounts = new Map<BpmnNode, number>();
 
   constructor(net: Net) {
     this.net = net;
-    this.#structural = [...structureFindings(net), ...errorHandlingFindings(net.nodes)];
+    this.#structuralFindings = [...structureFindings(net), ...errorHandlingFindings(net.nodes)];
   }
 
   visit(...[state, view, { isQuiet, isStuck }]: Parameters<Visitor['state']>): void {
@@ -74,11 +74,13 @@ export class Collector {
     }
     for (const end of failures(view)) {
       this.#record('error', end, () => reports.uncaughtError(end, this.#counterexample(state)));
-      const left = uncompensated(view).filter((one) => processOf(one) === processOf(end));
-      if (left.length === 0) continue;
+      const leaked = uncompensated(view).filter(
+        (activity) => processOf(activity) === processOf(end),
+      );
+      if (leaked.length === 0) continue;
       const leak = this.#leaks.get(end) ?? { activities: new Set(), count: 0, path };
-      if (left.length > leak.count) [leak.count, leak.path] = [left.length, path];
-      for (const activity of left) leak.activities.add(activity);
+      if (leaked.length > leak.count) [leak.count, leak.path] = [leaked.length, path];
+      for (const activity of leaked) leak.activities.add(activity);
       this.#leaks.set(end, leak);
     }
   }
@@ -89,7 +91,7 @@ export class Collector {
     const [first] = trap as [State];
     if (this.#recordLostWait(first, viewOf(net, first.marking))) return;
     const nodes = nodesInCycle(net, trap);
-    if (nodes.some(({ id }) => this.#found.has(`loop ${id}`))) return;
+    if (nodes.some(({ id }) => this.#findingsByKey.has(`loop ${id}`))) return;
     this.#record('loop', nodes[0] as BpmnNode, () =>
       reports.infiniteLoop(nodes, pathTo(net, first)),
     );
@@ -104,9 +106,9 @@ export class Collector {
       ),
     );
     return [
-      ...withoutConsequences([...this.#found.values()], this.net),
+      ...withoutConsequences([...this.#findingsByKey.values()], this.net),
       ...leaks,
-      ...this.#structural,
+      ...this.#structuralFindings,
     ];
   }
 
@@ -130,8 +132,8 @@ export class Collector {
 
   #record(defect: string, node: BpmnNode, createFinding: () => Finding | undefined): void {
     const key = `${defect} ${node.id}`;
-    const finding = this.#found.has(key) ? undefined : createFinding();
-    if (finding !== undefined) this.#found.set(key, finding);
+    const finding = this.#findingsByKey.has(key) ? undefined : createFinding();
+    if (finding !== undefined) this.#findingsByKey.set(key, finding);
   }
 
   #recordLostWait(state: State, view: View): boolean {
@@ -142,25 +144,29 @@ export class Collector {
   }
 
   #recordMessageDeadlock(view: View, path: () => readonly Move[]): void {
-    const waiting = firstWaiting(waitingNodes(view));
+    const waiting = rootWaiters(waitingNodes(view));
     const [first] = waiting;
-    if (first === undefined || this.#found.has(`message ${first.id}`) || !this.#mayExamine(first))
+    if (
+      first === undefined ||
+      this.#findingsByKey.has(`message ${first.id}`) ||
+      !this.#mayExamine(first)
+    )
       return;
     const moves = path();
     const choices = pairedChoices(moves, waiting);
-    if (choices.length === 0) this.#found.delete(`choices ${first.id}`);
+    if (choices.length === 0) this.#findingsByKey.delete(`choices ${first.id}`);
     this.#record(choices.length > 0 ? 'choices' : 'message', first, () =>
       reports.messageDeadlock(waiting, choices, moves),
     );
   }
 
   #counterexample(state: State): readonly Move[] {
-    return this.#found.size < maxCounterexamples ? pathTo(this.net, state) : [];
+    return this.#findingsByKey.size < maxCounterexamples ? pathTo(this.net, state) : [];
   }
 
   #mayExamine(node: BpmnNode): boolean {
-    const count = (this.#examined.get(node) ?? 0) + 1;
-    this.#examined.set(node, count);
+    const count = (this.#examinedCounts.get(node) ?? 0) + 1;
+    this.#examinedCounts.set(node, count);
     return count <= maxExamined;
   }
 }
@@ -169,21 +175,27 @@ export class Collector {
 function earliestJoins(joins: readonly BpmnNode[]): readonly BpmnNode[] {
   if (joins.length < 2) return joins;
   const downstream = new Map(joins.map((join) => [join, downstreamOf([join])]));
-  const precedes = (one: BpmnNode, other: BpmnNode) => downstream.get(one)?.has(other) === true;
-  return joins.filter((join) => !joins.some((one) => precedes(one, join) && !precedes(join, one)));
+  const precedes = (earlier: BpmnNode, later: BpmnNode) =>
+    downstream.get(earlier)?.has(later) === true;
+  return joins.filter(
+    (join) => !joins.some((otherJoin) => precedes(otherJoin, join) && !precedes(join, otherJoin)),
+  );
 }
 
-/** The root cause of a wait: a node whose senders have ended, or all waiting nodes if they wait for each other. */
-function firstWaiting(waiting: readonly BpmnNode[]): readonly BpmnNode[] {
+/**
+ * The root cause of a message deadlock: a node whose senders have ended, or all waiting nodes if they wait for each
+ * other.
+ */
+function rootWaiters(waiting: readonly BpmnNode[]): readonly BpmnNode[] {
   const blocked = new Set(waiting.map(processOf));
-  const first = waiting.find((node) =>
+  const rootCause = waiting.find((node) =>
     awaitedBy(node).every(({ receives }) =>
       receives.every(
         ({ source }) => processOf(source) === processOf(node) || !blocked.has(processOf(source)),
       ),
     ),
   );
-  return first === undefined ? waiting : [first];
+  return rootCause === undefined ? waiting : [rootCause];
 }
 
 /** The nodes that move in a cycle of states, in the order of the flow. */
@@ -191,11 +203,12 @@ function nodesInCycle(net: Net, trap: readonly State[]): readonly BpmnNode[] {
   const moving = new Set<BpmnNode>();
   for (const state of trap.slice(0, 500))
     for (const next of state.next) moving.add(moveBetween(net, state, next).token.node);
-  const all = net.nodes.filter((node) => moving.has(node));
-  const looping = all.filter(
-    (node) => all.length > 200 || downstreamOf(node.outgoing.map(({ target }) => target)).has(node),
+  const movingNodes = net.nodes.filter((node) => moving.has(node));
+  const looping = movingNodes.filter(
+    (node) =>
+      movingNodes.length > 200 || downstreamOf(node.outgoing.map(({ target }) => target)).has(node),
   );
-  return looping.length > 0 ? looping : all;
+  return looping.length > 0 ? looping : movingNodes;
 }
 
 /**
@@ -211,7 +224,9 @@ function withoutConsequences(findings: readonly Finding[], net: Net): readonly F
   return findings.filter((finding) => {
     if (finding.rule === 'deadlock') return !downstream.has(nodeOf(finding));
     if (finding.rule !== 'missing-join') return true;
-    const sameForkMerges = merges.filter((one) => forkOfFinding(one) === forkOfFinding(finding));
+    const sameForkMerges = merges.filter(
+      (merge) => forkOfFinding(merge) === forkOfFinding(finding),
+    );
     return earliestJoins(sameForkMerges.map(nodeOf)).includes(nodeOf(finding));
   });
 }

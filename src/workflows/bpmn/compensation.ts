@@ -19,8 +19,8 @@ export function compensationMoves(view: View, token: Place): readonly Move[] | u
   );
   if (isRunning) return [];
   /**
-   * Whether the event compensates this activity. One inside a subprocess counts only if the subprocess has completed
-   * and has no compensation handler of its own.
+   * Whether the event compensates this activity. An activity inside a subprocess counts only if the subprocess has
+   * completed and has no compensation handler of its own.
    */
   const isTarget = (activity: BpmnNode): boolean => {
     const parentScope = activity.parent as BpmnNode;

@@ -4,18 +4,21 @@ interface Vertex<V> {
   readonly next: readonly V[];
 }
 
-/** The components that contain a cycle and that no edge leaves. Each begins with the vertex that was found first. */
+/**
+ * The bottom components: those that contain a cycle and have no outgoing edge. Each starts with its first-visited
+ * vertex.
+ */
 export function bottomComponents<V extends Vertex<V>>(
   vertices: readonly V[],
 ): readonly (readonly V[])[] {
   const order = new Map<V, number>();
   const finished = new Set<V>();
-  const open: V[] = [];
-  const found: (readonly V[])[] = [];
+  const stack: V[] = [];
+  const components: (readonly V[])[] = [];
   const enter = (vertex: V) => {
     const index = order.size;
     order.set(vertex, index);
-    return { vertex, edge: 0, index, low: index, depth: open.push(vertex) - 1 };
+    return { vertex, edge: 0, index, low: index, depth: stack.push(vertex) - 1 };
   };
   for (const root of vertices) {
     if (order.has(root)) continue;
@@ -31,13 +34,13 @@ export function bottomComponents<V extends Vertex<V>>(
       const caller = frames.at(-1);
       if (caller !== undefined) caller.low = Math.min(caller.low, frame.low);
       if (frame.low < frame.index) continue;
-      const members = open.splice(frame.depth);
+      const members = stack.splice(frame.depth);
       const isClosed = members.every(
-        (one) => one.next.length > 0 && one.next.every((to) => !finished.has(to)),
+        (member) => member.next.length > 0 && member.next.every((to) => !finished.has(to)),
       );
-      if (isClosed) found.push(members);
+      if (isClosed) components.push(members);
       for (const member of members) finished.add(member);
     }
   }
-  return found;
+  return components;
 }

@@ -21,19 +21,19 @@ export function branchingOf(node: BpmnNode): Branching {
   const plain = { choices: [outgoing], canMatchNothing: false, isPartial: false };
   if (kind === 'parallel' || kind === 'event gateway' || outgoing.length === 0) return plain;
   const defaults = outgoing.filter(({ isDefault }) => isDefault);
-  const others = outgoing.filter(({ isDefault }) => !isDefault);
+  const nonDefaults = outgoing.filter(({ isDefault }) => !isDefault);
   // A non-executable diagram often has labels instead of conditions on a gateway's flows. An engine, in contrast, takes
   // every flow that has no condition.
   const isLabelled =
     kind === 'inclusive' &&
-    others.every(({ condition }) => !condition) &&
+    nonDefaults.every(({ condition }) => !condition) &&
     (!processOf(node).isExecutable ||
       outgoing.some(({ label, isDefault }) => label !== '' || isDefault));
-  const conditional = others.filter(
+  const conditional = nonDefaults.filter(
     ({ condition }) =>
       isLabelled || (condition !== undefined && !isAlwaysTrue(parseFormula(condition))),
   );
-  const unconditional = others.filter((flow) => !conditional.includes(flow));
+  const unconditional = nonDefaults.filter((flow) => !conditional.includes(flow));
   const tests = conditional.map(({ condition, id }) => parseFormula(condition || `flow ${id}`));
   const isSatisfiable = satisfiability(tests);
   const canMatchNothing =
@@ -61,10 +61,17 @@ export function branchingOf(node: BpmnNode): Branching {
 
 /** All subsets of `size` indices. Above `maxConditions`, only those with 0, 1, `size - 1` or `size` members. */
 function subsetsOf(size: number): readonly (readonly number[])[] {
-  const all = Array.from({ length: size }, (_, index) => index);
+  const indices = Array.from({ length: size }, (_, index) => index);
   if (size > maxConditions)
-    return [[], ...all.map((one) => [one]), ...all.map((one) => all.toSpliced(one, 1)), all];
-  return Array.from({ length: 2 ** size }, (_, bits) => all.filter((one) => (bits >> one) & 1));
+    return [
+      [],
+      ...indices.map((index) => [index]),
+      ...indices.map((index) => indices.toSpliced(index, 1)),
+      indices,
+    ];
+  return Array.from({ length: 2 ** size }, (_, bits) =>
+    indices.filter((index) => (bits >> index) & 1),
+  );
 }
 
 const isAlwaysTrue = (formula: Formula): boolean =>
@@ -75,8 +82,8 @@ const variablesOf = (formulas: readonly Formula[]): readonly string[] => [
 ];
 
 /**
- * Whether an activity takes several flows only if conditions on different variables hold together. The data may rule that
- * out: authors often use such flows as alternatives.
+ * Whether an activity takes several flows only when conditions on different variables hold together. Real data may rule
+ * that out, since authors often mean such flows as alternatives.
  */
 export function splitsOnUnrelatedConditions(node: BpmnNode): boolean {
   if (node.kind === 'parallel' || node.kind === 'inclusive') return false;
@@ -118,8 +125,8 @@ function relatedGroups(formulas: readonly Formula[]): readonly (readonly number[
     return parent === variable ? variable : rootOf(parent);
   };
   const representatives = formulas.map((formula) => {
-    const [first = '', ...others] = variablesOf([formula]);
-    for (const other of others) parents.set(rootOf(other), rootOf(first));
+    const [first = '', ...otherVariables] = variablesOf([formula]);
+    for (const variable of otherVariables) parents.set(rootOf(variable), rootOf(first));
     return first;
   });
   return [

@@ -17,8 +17,8 @@ export function deadlockedJoins(view: View): readonly BpmnNode[] {
   const isDead = (scope: BpmnNode | undefined): boolean =>
     view.tokensIn(scope).every(({ kind, node }) => kind === 'flow' && joins.has(node)) &&
     [...joins].every((join) => join.parent !== scope || missingFlows(view, join).length > 0);
-  const dead = new Set([...new Set([...joins].map(({ parent }) => parent))].filter(isDead));
-  return [...joins].filter(({ parent }) => dead.has(parent));
+  const deadScopes = new Set([...new Set([...joins].map(({ parent }) => parent))].filter(isDead));
+  return [...joins].filter(({ parent }) => deadScopes.has(parent));
 }
 
 /** Pairs of tokens on different flows into a node that does not join them. */

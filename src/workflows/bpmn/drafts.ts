@@ -1,28 +1,29 @@
-/** Recognises a process that documents work, and that no engine would run as it is. */
+/** Recognises draft processes, which only document work and which no engine would run unchanged. */
 import { definitionOf } from './nodes.ts';
 import { type Element, typeOf } from './xml.ts';
 
 const engines = /camunda|zeebe|flowable|activiti/i;
 
 /**
- * Whether a process is marked as not executable, or lacks what the engine that it was drawn for requires. Modellers mark
- * every new process as executable, so that the mark alone says little.
+ * Whether a process is marked as not executable, or lacks details that its target engine requires. Modelling tools mark
+ * every new process as executable, so that flag alone is unreliable.
  */
 export function isDraft(process: Element, definitions: Element): boolean {
   if (process.isExecutable === false) return true;
   if (!engines.test(`${definitions.exporter} ${Object.keys(definitions.$attrs ?? {})}`))
     return false;
   const elements = elementsOf(process);
-  const tasks = elements.filter((one) => /Task$|^CallActivity$/.test(typeOf(one)));
+  const tasks = elements.filter((element) => /Task$|^CallActivity$/.test(typeOf(element)));
   const hasOnlyManualTasks =
-    tasks.length > 0 && tasks.every((one) => /^(Manual)?Task$/.test(typeOf(one)));
+    tasks.length > 0 && tasks.every((task) => /^(Manual)?Task$/.test(typeOf(task)));
   return (
-    hasOnlyManualTasks || elements.some((one) => lacksImplementation(one) || lacksMessage(one))
+    hasOnlyManualTasks ||
+    elements.some((element) => lacksImplementation(element) || lacksMessage(element))
   );
 }
 
 const elementsOf = ({ flowElements = [] }: Element): readonly Element[] =>
-  flowElements.flatMap((one) => [one, ...elementsOf(one)]);
+  flowElements.flatMap((child) => [child, ...elementsOf(child)]);
 
 const lacksImplementation = (element: Element): boolean =>
   /^(Service|Send)Task$/.test(typeOf(element)) &&

@@ -14,7 +14,10 @@ export const errorHandlingFindings = (nodes: readonly BpmnNode[]): readonly Find
 const isCaught = (task: BpmnNode, code: string | undefined): boolean =>
   enclosingHandlers(task, 'error')
     .flat()
-    .some((one) => one.code === undefined || one.code === code || /^[=$#]/.test(one.code));
+    .some(
+      (handler) =>
+        handler.code === undefined || handler.code === code || /^[=$#]/.test(handler.code),
+    );
 
 function uncaughtRaises(task: BpmnNode): readonly Finding[] {
   const codes = (task.raises ?? []).filter((code) => !/^[=$#]/.test(code) && !isCaught(task, code));
@@ -36,9 +39,9 @@ const throwsCompensation = ({ kind, trigger }: BpmnNode): boolean =>
 
 /** These nodes and all that are reachable from them by sequence flows, ignoring boundary events. */
 function normalFlowFrom(nodes: readonly BpmnNode[]): ReadonlySet<BpmnNode> {
-  const found = new Set(nodes);
-  for (const { outgoing } of found) for (const { target } of outgoing) found.add(target);
-  return found;
+  const reached = new Set(nodes);
+  for (const { outgoing } of reached) for (const { target } of outgoing) reached.add(target);
+  return reached;
 }
 
 const normalFlowOf = ({ children }: BpmnNode): ReadonlySet<BpmnNode> =>
@@ -56,22 +59,28 @@ const afterCompensable = ({ children }: BpmnNode): ReadonlySet<BpmnNode> =>
 function missingBoundaries(scope: BpmnNode): readonly Finding[] {
   const tasks = [...normalFlowOf(scope)].filter(({ kind }) => kind === 'task');
   return [...new Set(tasks.map(({ type }) => type))].flatMap((type) => {
-    const peers = tasks.filter((one) => one.type === type);
+    const peers = tasks.filter((candidate) => candidate.type === type);
     const exposed = afterCompensable(scope);
-    const handledPeers = peers.filter((one) => errorBoundaries(one).length > 0);
-    const [model] = handledPeers.slice(0, 1).flatMap(errorBoundaries);
-    const handler = model?.outgoing[0]?.target;
-    if (model === undefined || handler === undefined || handledPeers.length < 2) return [];
+    const handledPeers = peers.filter((peer) => errorBoundaries(peer).length > 0);
+    const [referenceBoundary] = handledPeers.slice(0, 1).flatMap(errorBoundaries);
+    const handler = referenceBoundary?.outgoing[0]?.target;
+    if (referenceBoundary === undefined || handler === undefined || handledPeers.length < 2)
+      return [];
     const isShared = handledPeers.every((peer) =>
       errorBoundaries(peer).some(
-        ({ code, outgoing }) => code === model.code && outgoing[0]?.target === handler,
+        ({ code, outgoing }) => code === referenceBoundary.code && outgoing[0]?.target === handler,
       ),
     );
     const compensates = [...downstreamOf([handler])].some(throwsCompensation);
-    const [task, other] = peers.filter(
-      (one) => errorBoundaries(one).length === 0 && (!compensates || exposed.has(one)),
+    const [task, secondTask] = peers.filter(
+      (peer) => errorBoundaries(peer).length === 0 && (!compensates || exposed.has(peer)),
     );
-    if (!isShared || task === undefined || other !== undefined || isCaught(task, model.code))
+    if (
+      !isShared ||
+      task === undefined ||
+      secondTask !== undefined ||
+      isCaught(task, referenceBoundary.code)
+    )
       return [];
     return [
       report('missing-catch', [task], {
@@ -79,7 +88,7 @@ function missingBoundaries(scope: BpmnNode): readonly Finding[] {
         fix: `attach an error boundary event to ${task.name} that leads to ${handler.name}`,
         // An error with a code can be specific to the tasks that catch it.
         severity:
-          compensates || (model.code === undefined && handledPeers.length > 2)
+          compensates || (referenceBoundary.code === undefined && handledPeers.length > 2)
             ? 'error'
             : 'warning',
       }),
@@ -91,13 +100,13 @@ function missingBoundaries(scope: BpmnNode): readonly Finding[] {
 function skippedCompensations(scope: BpmnNode): readonly Finding[] {
   const throwing = scope.children.filter(throwsCompensation);
   if (throwing.length === 0) return [];
-  const normal = normalFlowOf(scope);
+  const normalFlow = normalFlowOf(scope);
   // Paths that compensate, resume the work, or pass the error on.
   const handled = new Set(
     scope.children.filter(
-      (one) =>
-        throwsCompensation(one) ||
-        (one.kind === 'end' ? one.trigger !== 'none' : normal.has(one) || isScope(one)),
+      (node) =>
+        throwsCompensation(node) ||
+        (node.kind === 'end' ? node.trigger !== 'none' : normalFlow.has(node) || isScope(node)),
     ),
   );
   for (const { incoming } of handled) for (const { source } of incoming) handled.add(source);
@@ -106,7 +115,7 @@ function skippedCompensations(scope: BpmnNode): readonly Finding[] {
     const host = event.host as BpmnNode;
     const earlier = new Set([host]);
     for (const { incoming } of earlier) for (const { source } of incoming) earlier.add(source);
-    const completed = [...earlier].filter((one) => one !== host && one.compensation).reverse();
+    const completed = [...earlier].filter((node) => node !== host && node.compensation).reverse();
     const isFallback = [...downstreamOf([event])].some(
       ({ kind, type, name }) =>
         kind === 'task' && type !== 'SendTask' && !/notif|inform|mail|log|fail|error/i.test(name),

@@ -23,16 +23,18 @@ export function triggersOf(
   fromOutside: Move['nature'],
 ): readonly EventTrigger[] {
   if (event.trigger === 'timer') return [{ nature: 'certain', effect: {} }];
-  const found: EventTrigger[] = event.receives
+  const channelTriggers: EventTrigger[] = event.receives
     .filter((channel) => view.has(view.net.on(channel)))
     .map((channel) => {
-      // A looping or multi-instance sender sends an unknown number of messages, so receiving one does not consume it.
+      // A looping or multi-instance sender sends an unknown number of messages, so receiving leaves the channel marked.
       const isRepeated =
         event.kind === 'catch' &&
-        [channel.source, ...ancestorsOf(channel.source)].some((one) => one.isRepeated);
+        [channel.source, ...ancestorsOf(channel.source)].some((node) => node.isRepeated);
       return { nature: 'certain', effect: { takes: isRepeated ? [] : [view.net.on(channel)] } };
     });
-  return isExternal(event) ? [...found, { nature: fromOutside, effect: {} }] : found;
+  return isExternal(event)
+    ? [...channelTriggers, { nature: fromOutside, effect: {} }]
+    : channelTriggers;
 }
 
 /** The possible effects of a handler that interrupts its activity or scope. */
@@ -61,7 +63,7 @@ function canFire({ net, has }: View, handler: BpmnNode): boolean {
   if (handler.kind === 'boundary') return true;
   if (has(net.at('active', handler.parent as BpmnNode))) return false;
   return !(handler.host as BpmnNode).handlers.some(
-    (one) => one.kind === 'start' && one.interrupts && has(net.at('fired', one)),
+    (sibling) => sibling.kind === 'start' && sibling.interrupts && has(net.at('fired', sibling)),
   );
 }
 
@@ -98,7 +100,10 @@ export function throwMoves(view: View, token: Place): readonly Move[] {
   const move = (label: string, ...effects: readonly Effect[]): Move =>
     moveOf(token, `${name} ${label}`, 'certain', ...effects);
   const endEffect: Effect = { puts: event.sends.map(net.on), passes: [event, ...event.sends] };
-  const departures = departureEffects(view, event).map((one) => [{ takes: [token] }, one]);
+  const departures = departureEffects(view, event).map((departure) => [
+    { takes: [token] },
+    departure,
+  ]);
   const handler = catcherOf(event);
   switch (trigger) {
     case 'terminate':
@@ -109,7 +114,8 @@ export function throwMoves(view: View, token: Place): readonly Move[] {
       ];
     case 'compensate':
       return (
-        compensationMoves(view, token) ?? departures.map((all) => move('has compensated', ...all))
+        compensationMoves(view, token) ??
+        departures.map((effects) => move('has compensated', ...effects))
       );
     case 'escalation':
       if (handler === undefined || !canFire(view, handler)) break;

@@ -18,7 +18,11 @@ export interface Visitor {
   /**
    * Called once for each state. `isQuiet`: only external events can occur. `isStuck`: no such event is awaited either.
    */
-  readonly state: (state: State, view: View, rest: { isQuiet: boolean; isStuck: boolean }) => void;
+  readonly state: (
+    state: State,
+    view: View,
+    status: { isQuiet: boolean; isStuck: boolean },
+  ) => void;
   readonly move: (move: Move) => void;
   /** Called every few thousand states; false ends the search. */
   readonly shouldContinue: (states: number) => boolean;
@@ -55,8 +59,8 @@ export function explore(
   let isBounded = false;
   const stateOf = (marking: Marking, parent: State | undefined): State => {
     const key = keyOf(marking);
-    const found = stateByKey.get(key);
-    if (found !== undefined) return found;
+    const existing = stateByKey.get(key);
+    if (existing !== undefined) return existing;
     const state = { marking, parent, next: [], isFull: false };
     stateByKey.set(key, state);
     states.push(state);
@@ -65,25 +69,25 @@ export function explore(
   };
   const expand = (state: State, mayReduce: boolean, isNew: boolean): void => {
     const view = viewOf(net, state.marking);
-    const after = new Map<Move, Marking | undefined>();
+    const successorMarkings = new Map<Move, Marking | undefined>();
     const fits = (move: Move): boolean => {
-      if (!after.has(move)) after.set(move, markingAfter(view, move));
-      return after.get(move) !== undefined;
+      if (!successorMarkings.has(move)) successorMarkings.set(move, markingAfter(view, move));
+      return successorMarkings.get(move) !== undefined;
     };
-    const reduced = mayReduce ? independentMoves(view, fits) : undefined;
-    const moves = reduced ?? allMoves(view);
-    const isQuiet = !moves.some(({ nature }) => nature === 'certain') && reduced === undefined;
+    const reducedMoves = mayReduce ? independentMoves(view, fits) : undefined;
+    const moves = reducedMoves ?? allMoves(view);
+    const isQuiet = !moves.some(({ nature }) => nature === 'certain') && reducedMoves === undefined;
     const isStuck = isQuiet && !moves.some(({ nature }) => nature === 'awaited');
     if (isNew) visitor.state(state, view, { isQuiet, isStuck });
     work += moves.length * state.marking.length;
-    state.isFull = reduced === undefined;
+    state.isFull = reducedMoves === undefined;
     // Do not explore beyond a lost message: every later state is also reachable without the loss.
     if (isQuiet && view.places.some(({ kind }) => kind === 'lost')) return;
     state.next = moves.flatMap((move) => {
       isBounded ||= !fits(move);
       if (!fits(move)) return [];
       visitor.move(move);
-      const next = stateOf(after.get(move) as Marking, state);
+      const next = stateOf(successorMarkings.get(move) as Marking, state);
       return move.nature === 'loss' || move.nature === 'failure' ? [] : [next];
     });
   };
@@ -99,15 +103,15 @@ export function explore(
     }
     // Cycle proviso: the reduction must not let one looping token keep the other tokens from moving.
     const traps = bottomComponents(states);
-    const reduced = traps.filter((trap) => !trap.some(({ isFull }) => isFull));
-    if (reduced.length === 0)
+    const reducedTraps = traps.filter((trap) => !trap.some(({ isFull }) => isFull));
+    if (reducedTraps.length === 0)
       return {
         distinct: states.length,
         isComplete: true,
         isBounded,
         traps: isBounded ? traps.filter((trap) => !isDueToCapacity(net, trap)) : traps,
       };
-    for (const [first] of reduced) expand(first as State, false, false);
+    for (const [first] of reducedTraps) expand(first as State, false, false);
   }
 }
 

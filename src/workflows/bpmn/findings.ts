@@ -11,8 +11,8 @@ import { listNodes } from './reports.ts';
 import { searchSliced } from './slices.ts';
 
 /**
- * Checks every execution, whatever the data are. The second argument is the options, or `maxStates` alone. The file
- * itself states its compensations, so those of the options are not used.
+ * Checks every execution, for all possible data. The second argument is an options object, or just `maxStates`.
+ * Compensations in the options are ignored, because a BPMN file declares its own.
  *
  *     bpmnFindings(await readBpmn(text, 'order.bpmn')).findings
  */
@@ -30,11 +30,11 @@ export function bpmnFindings(
     signal: true,
   });
   const { maxStates = 200_000, onProgress, signal } = settings;
-  const all = [...nodes.values()];
+  const allNodes = [...nodes.values()];
   const findings: Finding[] = [];
-  const partial: BpmnNode[] = [];
+  const partiallyExplored: BpmnNode[] = [];
   let [distinct, isComplete, isBounded] = [0, true, false];
-  for (const group of collaborationsOf(processes, all)) {
+  for (const group of collaborationsOf(processes, allNodes)) {
     const net = netOf(group);
     const result = searchSliced(net, {
       maxStates: signal?.aborted === true ? 0 : maxStates - distinct,
@@ -44,13 +44,13 @@ export function bpmnFindings(
       },
     });
     findings.push(...result.findings);
-    partial.push(...net.nodes.filter((node) => net.branching(node).isPartial));
+    partiallyExplored.push(...net.nodes.filter((node) => net.branching(node).isPartial));
     distinct += result.distinct;
     isComplete &&= result.isComplete;
     isBounded ||= result.isBounded;
   }
   const compensations = new Map(
-    all.flatMap(({ name, compensation }) =>
+    allNodes.flatMap(({ name, compensation }) =>
       compensation ? [[name, compensation.name] as const] : [],
     ),
   );
@@ -62,7 +62,7 @@ export function bpmnFindings(
     findings,
     undoing: compensations,
     distinct,
-    isComplete: isComplete && partial.length === 0,
+    isComplete: isComplete && partiallyExplored.length === 0,
     checked: [
       'deadlocks',
       'branches that merge without a join',
@@ -77,22 +77,22 @@ export function bpmnFindings(
       'errors of tasks that the file does not mention',
       ...describeOmitted(
         'the inside of',
-        all.filter(
+        allNodes.filter(
           ({ type, kind }) =>
             kind === 'task' && /^(CallActivity|SubProcess|Transaction)$/.test(type),
         ),
       ),
       ...describeOmitted(
         'more than one instance of',
-        [...processes, ...all].filter((one) => one.isRepeated && isScope(one)),
+        [...processes, ...allNodes].filter((node) => node.isRepeated && isScope(node)),
       ),
       ...describeOmitted(
         'repeated occurrences of',
-        all.filter(({ host, interrupts }) => host !== undefined && !interrupts),
+        allNodes.filter(({ host, interrupts }) => host !== undefined && !interrupts),
       ),
       ...describeOmitted(
         `every combination of the more than ${maxConditions} conditions of`,
-        partial,
+        partiallyExplored,
       ),
       ...(isBounded ? [`more than ${capacity} tokens or messages on one flow`] : []),
     ],

@@ -72,7 +72,7 @@ function parse(source: string): Formula {
   if (container !== undefined)
     return {
       operator: 'or',
-      operands: ['null', '""'].map((none) => compare(container, '==', none)),
+      operands: ['null', '""'].map((emptyLiteral) => compare(container, '==', emptyLiteral)),
     };
   const call = /\.equals(IgnoreCase)?\(_*\)$/.exec(topLevelOf(text));
   if (call !== null) {
@@ -100,9 +100,10 @@ const relations: readonly (readonly [RegExp, Comparison['operator'], isNegated: 
 
 const mirrored = { '==': '==', '<': '>', '>': '<' } as const;
 
-function compare(leftSource: string, sign: string, rightSource: string): Formula {
+function compare(leftSource: string, relation: string, rightSource: string): Formula {
   const [left, right] = [withoutParentheses(leftSource), withoutParentheses(rightSource)];
-  const [, operator = '==', isNegated] = relations.find(([pattern]) => pattern.test(sign)) ?? [];
+  const [, operator = '==', isNegated] =
+    relations.find(([pattern]) => pattern.test(relation)) ?? [];
   const [leftValue, rightValue] = [literalOf(left), literalOf(right)];
   const isMirrored = rightValue === undefined && (leftValue !== undefined || right < left);
   const [first, second, value] = isMirrored ? [right, left, leftValue] : [left, right, rightValue];

@@ -108,9 +108,9 @@ export interface BpmnGraph {
 
 /** The scopes around a node, the innermost first. */
 export function ancestorsOf(node: BpmnNode): readonly BpmnNode[] {
-  const found: BpmnNode[] = [];
-  for (let scope = node.parent; scope !== undefined; scope = scope.parent) found.push(scope);
-  return found;
+  const ancestors: BpmnNode[] = [];
+  for (let scope = node.parent; scope !== undefined; scope = scope.parent) ancestors.push(scope);
+  return ancestors;
 }
 
 export const processOf = (node: BpmnNode): BpmnNode => ancestorsOf(node).at(-1) ?? node;
@@ -150,10 +150,10 @@ export function downstreamOf(
   nodes: readonly BpmnNode[],
   barrier?: BpmnNode,
 ): ReadonlySet<BpmnNode> {
-  const found = new Set(nodes);
-  for (const node of found)
-    if (node !== barrier) for (const { target } of exitsOf(node)) found.add(target);
-  return found;
+  const reached = new Set(nodes);
+  for (const node of reached)
+    if (node !== barrier) for (const { target } of exitsOf(node)) reached.add(target);
+  return reached;
 }
 
 /** Whether a node needs an incoming sequence flow and has none. */
@@ -187,11 +187,11 @@ export function enclosingHandlers(
   const chain = [node, ...ancestorsOf(node)];
   return chain.flatMap((scope, index) => {
     if (index > 0 && chain[index - 1] === scope.compensation) return [];
-    const all = scope.handlers.filter((one) => one.trigger === trigger);
+    const handlers = scope.handlers.filter((handler) => handler.trigger === trigger);
     const skipsInner = index === 0 || chain[index - 1]?.isEventSubprocess === true;
     return [
-      skipsInner ? [] : all.filter(({ kind }) => kind === 'start'),
-      all.filter(({ kind }) => kind === 'boundary'),
+      skipsInner ? [] : handlers.filter(({ kind }) => kind === 'start'),
+      handlers.filter(({ kind }) => kind === 'boundary'),
     ];
   });
 }
@@ -200,11 +200,11 @@ export function enclosingHandlers(
 export function catcherOf(event: BpmnNode): BpmnNode | undefined {
   for (const handlers of enclosingHandlers(event, event.trigger)) {
     const sameCode = handlers.filter(({ code }) => code === event.code);
-    const found =
+    const catcher =
       sameCode.find(({ reference }) => reference === event.reference) ??
       sameCode[0] ??
       handlers.find(({ code }) => code === undefined);
-    if (found !== undefined) return found;
+    if (catcher !== undefined) return catcher;
   }
   return undefined;
 }

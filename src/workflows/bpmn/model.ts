@@ -93,7 +93,7 @@ export function bpmnModel({ graph }: BpmnProcess, name = 'process') {
         .map(({ name: step, incoming }) => {
           const places = incoming.map((flow) => net.on(flow).index);
           return reachable(`reached ${step}`, (marking: Marking) =>
-            places.some((one) => marking.includes(one)),
+            places.some((place) => marking.includes(place)),
           );
         }),
     ],

@@ -47,9 +47,9 @@ export function viewOf(net: Net, marking: Marking): View {
   const byScope = new Map<BpmnNode | undefined, Place[]>();
   for (const place of places) {
     if (!isToken(place)) continue;
-    const others = byScope.get(place.node.parent);
-    if (others === undefined) byScope.set(place.node.parent, [place]);
-    else others.push(place);
+    const scopeTokens = byScope.get(place.node.parent);
+    if (scopeTokens === undefined) byScope.set(place.node.parent, [place]);
+    else scopeTokens.push(place);
   }
   return {
     net,
@@ -78,7 +78,7 @@ export function moveOf(
   nature: Move['nature'],
   ...effects: readonly Effect[]
 ): Move {
-  const clears = effects.find((one) => one.clears !== undefined)?.clears;
+  const clears = effects.find((effect) => effect.clears !== undefined)?.clears;
   return {
     label: label + effects.map(({ detail = '' }) => detail).join(''),
     nature,
@@ -135,15 +135,15 @@ export function targetsOf(flows: readonly Flow[]): string {
 
 /** The effect of leaving an activity: it removes the token, and resets the handlers so that they can fire again. */
 export const deactivation = ({ net, has }: View, token: Place): Effect => ({
-  takes: [token, ...token.node.handlers.map((one) => net.at('fired', one)).filter(has)],
+  takes: [token, ...token.node.handlers.map((handler) => net.at('fired', handler)).filter(has)],
 });
 
 /** The start events of a scope. A receive task or the events of a gateway can take their place. */
 export const startsOf = (scope: BpmnNode): readonly BpmnNode[] =>
-  scope.children.flatMap((one) => {
-    if (one.kind === 'start') return [one];
-    if (!one.isInstantiating || one.incoming.length > 0) return [];
-    return one.kind === 'event gateway' ? one.outgoing.map(({ target }) => target) : [one];
+  scope.children.flatMap((child) => {
+    if (child.kind === 'start') return [child];
+    if (!child.isInstantiating || child.incoming.length > 0) return [];
+    return child.kind === 'event gateway' ? child.outgoing.map(({ target }) => target) : [child];
   });
 
 /** The effects of starting a scope without a start event: each node without an incoming flow gets a token (13.3.4). */
@@ -163,5 +163,5 @@ export function implicitStart(view: View, scope: BpmnNode): readonly Effect[] {
 export function entryEffects(view: View, scope: BpmnNode): readonly (readonly Effect[])[] {
   const starts = startsOf(scope);
   if (starts.length === 0) return [implicitStart(view, scope)];
-  return starts.flatMap((start) => departureEffects(view, start).map((one) => [one]));
+  return starts.flatMap((start) => departureEffects(view, start).map((departure) => [departure]));
 }

@@ -38,8 +38,8 @@ export function movesOf(view: View, token: Place): readonly Move[] {
 function nodeMoves(view: View, token: Place): readonly Move[] {
   const { node } = token;
   const leave = (label: string): readonly Move[] =>
-    departureEffects(view, node).map((one) =>
-      moveOf(token, label, 'certain', deactivation(view, token), one),
+    departureEffects(view, node).map((departure) =>
+      moveOf(token, label, 'certain', deactivation(view, token), departure),
     );
   switch (node.kind) {
     case 'process':
@@ -100,18 +100,19 @@ function startMoves(view: View, token: Place): readonly Move[] {
     return [
       moveOf(token, `${process.name} starts`, 'certain', begin, ...implicitStart(view, process)),
     ];
-  const startsAlone = (one: BpmnNode): boolean => one.trigger === 'timer' || isExternal(one);
+  const isSelfStarting = (start: BpmnNode): boolean =>
+    start.trigger === 'timer' || isExternal(start);
   // If the processes can only start each other, one of them must have been started externally.
-  const isClosed = net.processes.every((one) => {
-    const processStarts = startsOf(one);
-    return processStarts.length > 0 && !processStarts.some(startsAlone);
+  const isClosed = net.processes.every((candidate) => {
+    const processStarts = startsOf(candidate);
+    return processStarts.length > 0 && !processStarts.some(isSelfStarting);
   });
   const enabledStarts = starts.filter(
-    (one) => startsAlone(one) || (isClosed && process === net.processes[0]),
+    (start) => isSelfStarting(start) || (isClosed && process === net.processes[0]),
   );
   const moves = enabledStarts.flatMap((start) =>
-    departureEffects(view, start).map((one) =>
-      moveOf(token, startLabel(start), 'certain', begin, one),
+    departureEffects(view, start).map((departure) =>
+      moveOf(token, startLabel(start), 'certain', begin, departure),
     ),
   );
   if (starts.some(({ receives }) => receives.length > 0) && !(isClosed && enabledStarts.length > 0))
@@ -130,8 +131,8 @@ function startByMessage(view: View, message: Place): readonly Move[] {
   if (has(net.at('active', process)) || has(net.at('ready', process))) return [];
   const flags = flagsOfScope(view, process);
   const begin = { takes: [message, ...flags], puts: [net.at('active', process)] };
-  return departureEffects(view, start).map((one) =>
-    moveOf(message, startLabel(start), 'certain', begin, one),
+  return departureEffects(view, start).map((departure) =>
+    moveOf(message, startLabel(start), 'certain', begin, departure),
   );
 }
 

@@ -1,4 +1,4 @@
-/** Names for elements without a name, as most gateways are, and for those that share one. */
+/** Generates names for unnamed elements, such as most gateways, and for elements with duplicate names. */
 import { type BpmnNode, exitsOf } from './graph.ts';
 
 /** Default names for unnamed elements. A process often has one start and one end, but several of the other elements. */
@@ -15,7 +15,7 @@ const nounOf = ({ type, trigger }: BpmnNode): string =>
     ? 'the compensation'
     : (defaultNames.find(([pattern]) => pattern.test(type))?.[1] ?? 'the task');
 
-/** Gives every node a name by which a reader finds it in the diagram. */
+/** Gives every node a name that lets a reader find it in the diagram. */
 export function nameNodes(nodes: readonly BpmnNode[]): void {
   const inFlow = nodes.filter(({ host }) => host === undefined);
   for (const node of inFlow) node.name ||= nounOf(node);
@@ -29,27 +29,32 @@ export function nameNodes(nodes: readonly BpmnNode[]): void {
  * Makes generic and duplicate names unique by position: `the gateway` becomes `the gateway after Check order`, and the
  * next one `the second gateway after Check order`.
  */
-function makeUnique(all: readonly BpmnNode[]): void {
-  const neighbours = neighbourMaps(all);
-  const times = new Map<string, number>();
-  for (const { name } of all) times.set(name, (times.get(name) ?? 0) + 1);
-  const isKnown = ({ name }: BpmnNode): boolean =>
-    !/^the (gateway|event|subprocess|task)$/.test(name) && times.get(name) === 1;
-  const known = new Set<BpmnNode>(all.filter(isKnown));
-  const names = new Map([...known].map(({ id, name }) => [id, name]));
+function makeUnique(nodes: readonly BpmnNode[]): void {
+  const neighbours = neighbourMaps(nodes);
+  const nameCounts = new Map<string, number>();
+  for (const { name } of nodes) nameCounts.set(name, (nameCounts.get(name) ?? 0) + 1);
+  const hasUniqueName = ({ name }: BpmnNode): boolean =>
+    !/^the (gateway|event|subprocess|task)$/.test(name) && nameCounts.get(name) === 1;
+  const uniquelyNamed = new Set<BpmnNode>(nodes.filter(hasUniqueName));
+  const names = new Map([...uniquelyNamed].map(({ id, name }) => [id, name]));
   const usedNames = new Set(names.values());
   const numbers = new Map<string, number>();
-  const others = all
-    .filter((node) => !known.has(node))
-    .map((node) => ({ node, after: namedNeighbours(node, neighbours.before, known) }))
+  const ambiguous = nodes
+    .filter((node) => !uniquelyNamed.has(node))
+    .map((node) => ({ node, after: namedNeighbours(node, neighbours.before, uniquelyNamed) }))
     // Name the elements that are closest to a named predecessor first.
-    .toSorted((one, other) => one.after.size - other.after.size);
-  for (const { node, after } of others) {
-    const knownNames = (found: ReadonlySet<BpmnNode>): readonly string[] =>
-      [...found].filter((one) => known.has(one)).map((one) => one.name);
+    .toSorted((a, b) => a.after.size - b.after.size);
+  for (const { node, after } of ambiguous) {
+    const uniqueNamesIn = (candidates: ReadonlySet<BpmnNode>): readonly string[] =>
+      [...candidates]
+        .filter((neighbour) => uniquelyNamed.has(neighbour))
+        .map((neighbour) => neighbour.name);
     const qualifiers = [
-      ...describePosition('after', knownNames(after)),
-      ...describePosition('before', knownNames(namedNeighbours(node, neighbours.behind, known))),
+      ...describePosition('after', uniqueNamesIn(after)),
+      ...describePosition(
+        'before',
+        uniqueNamesIn(namedNeighbours(node, neighbours.behind, uniquelyNamed)),
+      ),
     ];
     for (const name of possibleNames(node.name, qualifiers, numbers)) {
       if (usedNames.has(name)) continue;
@@ -58,7 +63,7 @@ function makeUnique(all: readonly BpmnNode[]): void {
       break;
     }
   }
-  for (const node of all) node.name = names.get(node.id) ?? node.name;
+  for (const node of nodes) node.name = names.get(node.id) ?? node.name;
 }
 
 function describePosition(side: string, names: readonly string[]): readonly string[] {
@@ -92,16 +97,16 @@ type Neighbours = ReadonlyMap<BpmnNode, readonly BpmnNode[]>;
 
 /** The predecessors and successors of each element, including through the flows of boundary events. */
 function neighbourMaps(
-  all: readonly BpmnNode[],
+  nodes: readonly BpmnNode[],
 ): Readonly<Record<'before' | 'behind', Neighbours>> {
-  const before = new Map<BpmnNode, BpmnNode[]>(all.map((one) => [one, []]));
-  const successors = new Map<BpmnNode, BpmnNode[]>(all.map((one) => [one, []]));
-  for (const from of all)
+  const predecessors = new Map<BpmnNode, BpmnNode[]>(nodes.map((node) => [node, []]));
+  const successors = new Map<BpmnNode, BpmnNode[]>(nodes.map((node) => [node, []]));
+  for (const from of nodes)
     for (const { target } of exitsOf(from)) {
-      before.get(target)?.push(from);
+      predecessors.get(target)?.push(from);
       successors.get(from)?.push(target);
     }
-  return { before, behind: successors };
+  return { before: predecessors, behind: successors };
 }
 
 /** The maximum number of elements to search for a named neighbour. Farther ones do not help to identify a position. */
@@ -111,11 +116,11 @@ const maxDistance = 100;
 function namedNeighbours(
   node: BpmnNode,
   neighbours: Neighbours,
-  known: ReadonlySet<BpmnNode>,
+  uniquelyNamed: ReadonlySet<BpmnNode>,
 ): ReadonlySet<BpmnNode> {
   const seen = new Set([node]);
   for (const from of seen) {
-    if (known.has(from)) continue;
+    if (uniquelyNamed.has(from)) continue;
     if (seen.size > maxDistance) break;
     for (const to of neighbours.get(from) ?? []) seen.add(to);
   }

@@ -77,7 +77,10 @@ export const sendsOnEntry = (node: BpmnNode): boolean =>
 export const hasPlainCompensation = ({ kind, compensation }: BpmnNode): boolean =>
   kind === 'task' && compensation?.kind === 'task' && compensation.sends.length === 0;
 
-/** Builds the Petri net. With `trackedActivity`, completion is not tracked for other tasks that have a plain compensation. */
+/**
+ * Builds the Petri net. If `trackedActivity` is given, the completion of other tasks with a plain compensation is not
+ * tracked.
+ */
 export function netOf(processes: readonly BpmnNode[], trackedActivity?: BpmnNode): Net {
   const nodes = processes.flatMap(inFlowOrder);
   const places: Place[] = [];
@@ -100,7 +103,7 @@ export function netOf(processes: readonly BpmnNode[], trackedActivity?: BpmnNode
     nodePlaces[kind] ??= add(kind, node);
     return nodePlaces[kind];
   };
-  const thrown = new Set(
+  const handlersOfThrows = new Set(
     nodes.filter(({ kind }) => kind === 'throw' || kind === 'end').map(catcherOf),
   );
   const isCompensable: Net['isCompensable'] = memoized((node) =>
@@ -117,8 +120,8 @@ export function netOf(processes: readonly BpmnNode[], trackedActivity?: BpmnNode
     at,
     on: (edge) => placeByEdge.get(edge) as Place,
     branching: memoized(branchingOf),
-    failures: memoized((task) => failuresOf(task, thrown)),
-    isThrown: (handler) => thrown.has(handler),
+    failures: memoized((task) => failuresOf(task, handlersOfThrows)),
+    isThrown: (handler) => handlersOfThrows.has(handler),
     upstream: upstreamOf(nodes),
     isCompensable,
   };
@@ -130,25 +133,26 @@ export function netOf(processes: readonly BpmnNode[], trackedActivity?: BpmnNode
  */
 function failuresOf(
   task: BpmnNode,
-  thrown: ReadonlySet<BpmnNode | undefined>,
+  handlersOfThrows: ReadonlySet<BpmnNode | undefined>,
 ): readonly BpmnNode[] {
-  const found: BpmnNode[] = [];
-  const caught = new Set<string | undefined>();
+  const handlersReached: BpmnNode[] = [];
+  const caughtCodes = new Set<string | undefined>();
   for (const handlers of enclosingHandlers(task, 'error')) {
     for (const handler of handlers)
-      if (handler.host !== task && !caught.has(handler.code))
-        if (handler.code === undefined || !thrown.has(handler)) found.push(handler);
-    for (const { code } of handlers) caught.add(code);
-    if (caught.has(undefined)) break;
+      if (handler.host !== task && !caughtCodes.has(handler.code))
+        if (handler.code === undefined || !handlersOfThrows.has(handler))
+          handlersReached.push(handler);
+    for (const { code } of handlers) caughtCodes.add(code);
+    if (caughtCodes.has(undefined)) break;
   }
-  return found;
+  return handlersReached;
 }
 
 /** A scope and its descendants in reverse postorder of the flows, so that the nodes of a branch stay together. */
 function inFlowOrder(scope: BpmnNode): readonly BpmnNode[] {
   const finished: BpmnNode[] = [];
   const seen = new Set<BpmnNode>();
-  const roots = scope.children.filter((one) => one.kind === 'start' || lacksIncoming(one));
+  const roots = scope.children.filter((child) => child.kind === 'start' || lacksIncoming(child));
   for (const root of [...roots, ...scope.children]) {
     const stack = [{ node: root, isFinished: false }];
     for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
@@ -159,7 +163,10 @@ function inFlowOrder(scope: BpmnNode): readonly BpmnNode[] {
       for (const { target } of exitsOf(top.node)) stack.push({ node: target, isFinished: false });
     }
   }
-  return [...finished.reverse().flatMap((one) => (isScope(one) ? inFlowOrder(one) : [one])), scope];
+  return [
+    ...finished.reverse().flatMap((node) => (isScope(node) ? inFlowOrder(node) : [node])),
+    scope,
+  ];
 }
 
 /** Whether an interrupting timer ends a wait in this node, whatever else happens. */

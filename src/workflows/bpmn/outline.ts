@@ -45,11 +45,11 @@ interface OutlineNode {
 }
 
 export function withOutline(graph: BpmnGraph): BpmnProcess {
-  const all = [...graph.nodes.values()];
-  const listed = all.filter(
+  const allNodes = [...graph.nodes.values()];
+  const listed = allNodes.filter(
     ({ kind, isEventSubprocess }) => kind !== 'boundary' && !isEventSubprocess,
   );
-  const errorStarts = all.filter(
+  const errorStarts = allNodes.filter(
     ({ kind, trigger, host }) => kind === 'start' && trigger === 'error' && host,
   );
   // The start event of an event subprocess may share its name with another node, so its id is appended if needed.

@@ -1,4 +1,4 @@
-/** Draws a BPMN file on its own coordinates, with a counterexample marked. */
+/** Draws a BPMN file at its saved diagram coordinates, with a counterexample highlighted. */
 import { sentenceOf } from '../../findings/finding.ts';
 import { breakIntoLines, element, escapeHtml, textWidth } from '../../reports/page/markup.ts';
 import { colour, paletteCss } from '../../reports/page/palette.ts';
@@ -33,7 +33,7 @@ export function bpmnPicture(
   )
     return undefined;
   const extents = visibleDiagrams.map(extentOf);
-  const width = Math.ceil(Math.max(480, ...extents.map((one) => one.width + 2 * margin)));
+  const width = Math.ceil(Math.max(480, ...extents.map((extent) => extent.width + 2 * margin)));
   const caption =
     finding === undefined
       ? []
@@ -110,7 +110,7 @@ function extentOf(shapes: Diagram): Box {
     ...(text === ''
       ? []
       : [labelBounds ?? (bounds && bounds.width < 60 ? boxBelow(bounds) : undefined)].filter(
-          (one) => one !== undefined,
+          (box) => box !== undefined,
         )),
   ]);
   const minOf = (select: (box: Box) => number): number =>

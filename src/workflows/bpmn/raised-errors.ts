@@ -9,24 +9,24 @@ interface Extension {
   readonly [attribute: string]: unknown;
 }
 
-const flattenExtensions = (all: readonly Extension[] = []): readonly Extension[] =>
-  all.flatMap((one) => [one, ...flattenExtensions(one.$children)]);
+const flattenExtensions = (extensions: readonly Extension[] = []): readonly Extension[] =>
+  extensions.flatMap((extension) => [extension, ...flattenExtensions(extension.$children)]);
 
 /** Matches `bpmnError("CODE")` in a Camunda 8 error expression, and `new BpmnError("CODE")` in a script. */
 const literalError = /\bbpmnError\s*\(\s*["']([^"']+)["']\s*[,)]/gi;
 
-/** Sets `raises` of the tasks. `roots` are the root elements of the file; `processes` those that were read. */
+/** Sets `raises` on each task. `roots` are the file's root elements, and `processes` the processes that were read. */
 export function connectRaisedErrors(
   nodes: ReadonlyMap<Element, BpmnNode>,
   processes: readonly BpmnNode[],
   roots: readonly Element[],
 ): void {
   const codes = new Map(roots.map(({ id, errorCode }) => [id, errorCode]));
-  const escaping = new Map(
+  const uncaughtCodesByProcess = new Map(
     processes.map((process) => [
       process.id,
       descendantsOf(process)
-        .filter((one) => one.kind === 'end' && one.trigger === 'error' && !catcherOf(one))
+        .filter((node) => node.kind === 'end' && node.trigger === 'error' && !catcherOf(node))
         .map(({ code }) => code),
     ]),
   );
@@ -34,14 +34,18 @@ export function connectRaisedErrors(
     if (node.kind !== 'task') continue;
     const extensions = flattenExtensions(element.extensionElements?.values as readonly Extension[]);
     const attribute = (type: string, name: string): readonly string[] =>
-      extensions.filter(({ $type }) => $type?.endsWith(`:${type}`)).map((one) => `${one[name]}`);
-    const code = [element.script ?? '', ...attribute('header', 'value')].join('\n');
+      extensions
+        .filter(({ $type }) => $type?.endsWith(`:${type}`))
+        .map((extension) => `${extension[name]}`);
+    const scriptText = [element.script ?? '', ...attribute('header', 'value')].join('\n');
     const called = [element.calledElement ?? '', ...attribute('calledElement', 'processId')];
     const raised = [
-      ...[...code.matchAll(literalError)].map(([, literal]) => literal),
+      ...[...scriptText.matchAll(literalError)].map(([, literal]) => literal),
       ...attribute('errorEventDefinition', 'errorRef').map((id) => codes.get(id)),
-      ...called.flatMap((id) => escaping.get(id) ?? []),
+      ...called.flatMap((id) => uncaughtCodesByProcess.get(id) ?? []),
     ];
-    node.raises = [...new Set(raised)].filter((one): one is string => Boolean(one));
+    node.raises = [...new Set(raised)].filter((errorCode): errorCode is string =>
+      Boolean(errorCode),
+    );
   }
 }

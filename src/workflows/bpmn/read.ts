@@ -18,33 +18,35 @@ export const isBpmn = (text: string, file = ''): boolean =>
 const maxDepth = 50;
 
 /**
- * All processes of the file, with the message flows between them. `trip.bpmn#booking` is the process with the id
- * `booking` alone. Throws a {@link UserError} that names the element and its line.
+ * Reads all processes of the file, with the message flows between them. `trip.bpmn#booking` selects only the process
+ * with the id `booking`. Invalid input throws a {@link UserError} that names the element and its line.
  */
 export async function readBpmn(text: string, file: string): Promise<BpmnProcess> {
   const [, path = file, selectedName] = /^(.*\.\w+)#([^#/\\]*)$/.exec(file) ?? [];
   const xml = await parseBpmn(text, path);
   const roots = xml.root.rootElements ?? [];
-  const choreography = roots.find((one) => typeOf(one) === 'Choreography');
+  const choreography = roots.find((root) => typeOf(root) === 'Choreography');
   if (choreography !== undefined)
     xml.reject(choreography, 'is a Choreography, which is not supported');
-  const all = roots.filter(
-    (one) => typeOf(one) === 'Process' && one.flowElements?.some(isFlowNode),
+  const processElements = roots.filter(
+    (root) => typeOf(root) === 'Process' && root.flowElements?.some(isFlowNode),
   );
-  if (all.length === 0) throw new UserError(`${path} has no process with elements`);
-  const chosen = all.filter(({ id }) => selectedName === undefined || id === selectedName);
-  if (chosen.length === 0) {
-    const ids = all.map(({ id }) => id);
+  if (processElements.length === 0) throw new UserError(`${path} has no process with elements`);
+  const selected = processElements.filter(
+    ({ id }) => selectedName === undefined || id === selectedName,
+  );
+  if (selected.length === 0) {
+    const ids = processElements.map(({ id }) => id);
     throw new UserError(
       `${path} has no process "${selectedName}"${suggestion(selectedName ?? '', ids)}`,
     );
   }
   const nodes = new Map<Element, BpmnNode>();
-  const artifacts = roots.flatMap((one) => one.artifacts ?? []);
+  const artifacts = roots.flatMap((root) => root.artifacts ?? []);
   const readScope = (element: Element, scope: BpmnNode, depth: number): void => {
     if (depth > maxDepth) xml.reject(element, `is nested more than ${maxDepth} levels deep`);
     const elements = element.flowElements ?? [];
-    const starts = elements.filter((one) => typeOf(one) === 'StartEvent');
+    const starts = elements.filter((child) => typeOf(child) === 'StartEvent');
     if (depth > 0 && !scope.isEventSubprocess && starts.length > 1)
       xml.reject(element, 'is a subprocess with several start events; BPMN allows one');
     for (const child of elements.filter(isFlowNode)) {
@@ -55,8 +57,8 @@ export async function readBpmn(text: string, file: string): Promise<BpmnProcess>
       if (isScope(node)) readScope(child, node, depth + 1);
     }
   };
-  const pools = roots.flatMap((one) => one.participants ?? []);
-  const processes = chosen.map((element) => {
+  const pools = roots.flatMap((root) => root.participants ?? []);
+  const processes = selected.map((element) => {
     const process = nodeOf(element, undefined, xml);
     const pool = pools.find(({ processRef }) => processRef === element);
     process.name = labelOf(pool ?? element) || labelOf(element) || 'the process';
@@ -65,14 +67,14 @@ export async function readBpmn(text: string, file: string): Promise<BpmnProcess>
     readScope(element, process, 0);
     return process;
   });
-  for (const scope of [...chosen, ...nodes.keys()])
+  for (const scope of [...selected, ...nodes.keys()])
     for (const flow of scope.flowElements ?? [])
       if (typeOf(flow) === 'SequenceFlow') connectFlow(flow, nodes, xml);
   connectLinks(nodes);
   for (const [element, node] of nodes) connectEvent(element, node, nodes, xml);
   connectCompensations(artifacts, nodes);
   connectChannels(
-    roots.flatMap((one) => one.messageFlows ?? []),
+    roots.flatMap((root) => root.messageFlows ?? []),
     nodes,
   );
   for (const process of processes) inferStart(process);
@@ -126,13 +128,14 @@ function connectLinks(nodes: Nodes): void {
     if (source.kind !== 'throw') continue;
     const linkTarget = definitionOf(element as Element)?.target;
     const candidates = links.filter(
-      ([, one]) => one.kind === 'catch' && one.parent === source.parent,
+      ([, candidate]) => candidate.kind === 'catch' && candidate.parent === source.parent,
     );
     const [, target] =
       candidates.find(
-        ([other]) => linkTarget !== undefined && definitionOf(other as Element) === linkTarget,
+        ([candidateElement]) =>
+          linkTarget !== undefined && definitionOf(candidateElement as Element) === linkTarget,
       ) ??
-      candidates.find(([, one]) => one.code === source.code) ??
+      candidates.find(([, candidate]) => candidate.code === source.code) ??
       [];
     if (target !== undefined)
       connect({
@@ -165,12 +168,12 @@ function connectEvent(element: Element, node: BpmnNode, nodes: Nodes, { reject }
 }
 
 /**
- * A pool without a start event that begins by receiving a message from another pool is started by that message. It does
- * not wait for it, so a sender that takes another path causes no deadlock.
+ * Infers the start of a pool that has no start event and begins by receiving a message from another pool. The message
+ * starts the pool, so nothing waits for it, and a sender that takes another path causes no deadlock.
  */
 function inferStart({ children }: BpmnNode): void {
-  const [first, other] = children.filter(lacksIncoming);
-  if (first === undefined || other !== undefined || children.some(({ kind }) => kind === 'start'))
+  const [first, second] = children.filter(lacksIncoming);
+  if (first === undefined || second !== undefined || children.some(({ kind }) => kind === 'start'))
     return;
   const events = awaitedBy(first);
   if (events.length > 0 && events.every(({ receives }) => receives.length > 0))
@@ -180,8 +183,8 @@ function inferStart({ children }: BpmnNode): void {
 function connectCompensations(artifacts: readonly Element[], nodes: Nodes): void {
   for (const { sourceRef, targetRef } of artifacts) {
     const ends = [nodes.get(sourceRef), nodes.get(targetRef)];
-    const event = ends.find((one) => one?.kind === 'boundary' && one.trigger === 'compensate');
-    const handler = ends.find((one) => one?.kind === 'task' || one?.kind === 'subprocess');
+    const event = ends.find((end) => end?.kind === 'boundary' && end.trigger === 'compensate');
+    const handler = ends.find((end) => end?.kind === 'task' || end?.kind === 'subprocess');
     if (event?.host === undefined || handler === undefined) continue;
     event.host.compensation = handler;
     handler.isForCompensation = true;

@@ -1,10 +1,9 @@
 /**
- * Partial-order reduction (Valmari's stubborn sets). Where the moves of one token commute with everything that the
- * other tokens can do, only that token is moved, so independent branches cost the sum of their states and not the
- * product.
+ * Partial-order reduction (Valmari's stubborn sets). If the moves of one token commute with everything that the other
+ * tokens can do, only that token is moved, so independent branches cost the sum of their states instead of the product.
  *
- * An interruption does not commute with the moves that it disables. But a move whose effect stays inside the scope,
- * followed by the interruption, leaves the same marking as the interruption alone; so such a move is still safe.
+ * An interruption does not commute with the moves that it disables. A move whose effect stays inside the scope is still
+ * safe: that move followed by the interruption gives the same marking as the interruption alone.
  */
 import {
   ancestorsOf,
@@ -26,7 +25,7 @@ export function createReducer(net: Net) {
   /** Whether messages or events from within a scope can outlast an interruption of it. */
   const hasLastingEffects = memoized(
     (scope) =>
-      scope.handlers.some((one) => !one.interrupts && one.kind === 'boundary') ||
+      scope.handlers.some((handler) => !handler.interrupts && handler.kind === 'boundary') ||
       descendantsOf(scope).some(
         (node) => node.sends.length + node.receives.length > 0 || node.trigger === 'escalation',
       ),
@@ -37,7 +36,7 @@ export function createReducer(net: Net) {
       node.children.some(containsThrow),
   );
 
-  /** Whether another token can change what is left to compensate, before this one interrupts the scope. */
+  /** Whether another token can change what remains to be compensated before `token` interrupts the scope. */
   function losesCompletions(view: View, token: Place, scope: BpmnNode): boolean {
     if (!net.isCompensable(scope)) return false;
     const scopes = ancestorsOf(token.node);
@@ -64,16 +63,16 @@ export function createReducer(net: Net) {
    */
   const isAvoidable = memoized((end) => {
     if (end.kind !== 'end' || inclusiveJoins(end.parent as BpmnNode).length > 0) return false;
-    const before = new Set([end]);
+    const predecessors = new Set([end]);
     const choices: BpmnNode[] = [];
-    for (const { incoming } of before)
+    for (const { incoming } of predecessors)
       for (const { source } of incoming) {
         const isPlain = source.outgoing.length === 1 && source.handlers.length === 0;
         if (source.kind === 'boundary' && source.interrupts && source.host?.kind === 'task')
           choices.push(source.host);
         else if (source.kind === 'exclusive' && source.outgoing.length > 1) choices.push(source);
         else if (isPlain && (source.kind === 'task' || source.kind === 'exclusive'))
-          before.add(source);
+          predecessors.add(source);
         else return false;
       }
     return choices.length > 0 && choices.every(hasMainPath);
@@ -84,7 +83,7 @@ export function createReducer(net: Net) {
     if (kind === 'ready') return true;
     if (kind === 'message')
       return (
-        node.parent?.children.every((one) => one === node || one.kind !== 'start') === true &&
+        node.parent?.children.every((child) => child === node || child.kind !== 'start') === true &&
         node.receives.length === 1
       );
     if (kind !== 'flow') {
@@ -97,22 +96,22 @@ export function createReducer(net: Net) {
         return false;
       // The token is not independent if a message that has not arrived yet could enable another of its moves.
       const events = [...awaitedBy(node), ...node.handlers];
-      if (events.some(({ receives }) => receives.some((one) => !view.has(net.on(one)))))
+      if (events.some(({ receives }) => receives.some((channel) => !view.has(net.on(channel)))))
         return false;
     }
     for (const move of moves) {
       const scope = move.clears as BpmnNode;
-      if (!cutsOffOthers(view, move)) continue;
+      if (!preemptsOthers(view, move)) continue;
       if (hasLastingEffects(scope) || losesCompletions(view, token, scope)) return false;
     }
-    const lasting = moves
+    const lastingPlaces = moves
       .flatMap(({ takes, puts }) => [...takes, ...puts])
       .filter((place) => place.kind === 'done' || place.kind === 'message');
-    if (lasting.length > 0 && canBeOvertaken(view, token)) {
+    if (lastingPlaces.length > 0 && canBePreempted(view, token)) {
       // Completing this task first is safe: an interruption afterwards reveals every defect that an earlier one would.
       const isPlain =
         hasPlainCompensation(node) &&
-        lasting.every((one) => one.kind === 'done' && one.node === node);
+        lastingPlaces.every((place) => place.kind === 'done' && place.node === node);
       const canBeCompensated = (): boolean =>
         ancestorsOf(node).some(({ handlers }) => handlers.some(({ interrupts }) => !interrupts)) ||
         othersReach(view, token, containsThrow);
@@ -133,10 +132,10 @@ export function createReducer(net: Net) {
     );
     if (token.kind === 'flow' && isMerge(node)) joinPoints.push(node);
     if (joinPoints.length === 0) return false;
-    const others = isJoin(node)
-      ? tokens.filter((one) => one.node !== node)
+    const otherTokens = isJoin(node)
+      ? tokens.filter((place) => place.node !== node)
       : tokens.toSpliced(tokens.indexOf(token), 1);
-    const reached = flowsReachedBy(net, others, node);
+    const reached = flowsReachedBy(net, otherTokens, node);
     return joinPoints.some(({ incoming }) => incoming.some((flow) => reached.has(flow)));
   }
 
@@ -144,7 +143,7 @@ export function createReducer(net: Net) {
     // After a lost message, the search looks for a state in which only external events can occur.
     const isAfterLoss = view.places.some(({ kind }) => kind === 'lost');
     const advances = (move: Move): boolean =>
-      (!cutsOffOthers(view, move) || isAvoidable(move.token.node)) &&
+      (!preemptsOthers(view, move) || isAvoidable(move.token.node)) &&
       (move.nature === 'certain' || (move.nature === 'awaited' && !isAfterLoss));
     for (const token of view.places) {
       const moves = movesOf(view, token);
@@ -155,7 +154,7 @@ export function createReducer(net: Net) {
 }
 
 /** Whether a move removes other tokens, or ends a scope whose handlers could fire first. */
-function cutsOffOthers(view: View, { token, clears }: Move): boolean {
+function preemptsOthers(view: View, { token, clears }: Move): boolean {
   if (clears === undefined || clears === token.node) return false;
   const scopes = ancestorsOf(token.node);
   return scopes
@@ -179,30 +178,32 @@ function hasMainPath(choice: BpmnNode): boolean {
 }
 
 /** Whether a handler or another token can interrupt this token, or throw a compensation, before it moves. */
-function canBeOvertaken(view: View, token: Place): boolean {
+function canBePreempted(view: View, token: Place): boolean {
   const { node } = token;
   const scopes = ancestorsOf(node);
   if (scopes.some(({ handlers }) => handlers.length > 0)) return true;
   if (scopes.slice(1).some((scope) => view.tokensIn(scope).length > 1)) return true;
   const tokens = view.tokensIn(node.parent);
-  const others = isJoin(node)
-    ? tokens.filter((one) => one.node !== node)
+  const otherTokens = isJoin(node)
+    ? tokens.filter((place) => place.node !== node)
     : tokens.toSpliced(tokens.indexOf(token), 1);
-  const ahead = [...flowsReachedBy(view.net, others, node)].map(({ target }) => target);
-  return [...others.map((one) => one.node), ...ahead].some(
-    (one) => isScope(one) || ['terminate', 'error', 'cancel', 'compensate'].includes(one.trigger),
+  const ahead = [...flowsReachedBy(view.net, otherTokens, node)].map(({ target }) => target);
+  return [...otherTokens.map((place) => place.node), ...ahead].some(
+    (reachedNode) =>
+      isScope(reachedNode) ||
+      ['terminate', 'error', 'cancel', 'compensate'].includes(reachedNode.trigger),
   );
 }
 
 /** Whether any other token is at a matching node or can reach one. The tokens of enclosing scopes are ignored. */
 function othersReach(view: View, token: Place, matches: (node: BpmnNode) => boolean): boolean {
   const scopes = ancestorsOf(token.node);
-  const others = view.places
+  const otherTokens = view.places
     .toSpliced(view.places.indexOf(token), 1)
-    .filter((one) => isToken(one) && !(one.kind === 'active' && scopes.includes(one.node)));
+    .filter((place) => isToken(place) && !(place.kind === 'active' && scopes.includes(place.node)));
   return (
-    others.some(({ node }) => matches(node)) ||
-    [...flowsReachedBy(view.net, others, token.node)].some(({ target }) => matches(target))
+    otherTokens.some(({ node }) => matches(node)) ||
+    [...flowsReachedBy(view.net, otherTokens, token.node)].some(({ target }) => matches(target))
   );
 }
 
@@ -228,8 +229,8 @@ function flowsReachedBy(
     const needed = target.kind === 'parallel' ? target.incoming : (blockedFlows ?? []);
     const isOpen =
       target.kind === 'parallel'
-        ? needed.every((one) => flows.has(one))
-        : needed.length === 0 || needed.some((one) => flows.has(one));
+        ? needed.every((flow) => flows.has(flow))
+        : needed.length === 0 || needed.some((flow) => flows.has(flow));
     if (isOpen) pass(target);
   }
   return flows;

@@ -24,7 +24,7 @@ export function report(
   text: FindingText,
   path: readonly Move[] = [],
 ): Finding {
-  const nodes = [...new Set(involved.filter((one) => one !== undefined))];
+  const nodes = [...new Set(involved.filter((node) => node !== undefined))];
   return findingOf(rule, {
     ...text,
     states: nodes.map(({ name }) => name),
@@ -79,7 +79,7 @@ export function messageDeadlock(
   const [first] = waiting as [BpmnNode];
   const channels = awaitedBy(first).flatMap(({ receives }) => receives);
   const senders = listNodes(channels.map(({ source }) => source));
-  const isDrawn = channels.some((one) => one.isDrawn);
+  const isDrawn = channels.some((channel) => channel.isDrawn);
   if (choices.length > 0)
     return report(
       'deadlock',
@@ -172,10 +172,12 @@ function mayBeIntended(node: BpmnNode): boolean {
 }
 
 export function missingJoin(merge: BpmnNode, fork: BpmnNode, path: readonly Move[]): Finding {
-  const after = [...downstreamOf([merge])];
+  const downstream = [...downstreamOf([merge])];
   const repeated =
-    after.find(({ kind, sends }) => kind === 'task' || kind === 'subprocess' || sends.length > 0) ??
-    after.at(-1) ??
+    downstream.find(
+      ({ kind, sends }) => kind === 'task' || kind === 'subprocess' || sends.length > 0,
+    ) ??
+    downstream.at(-1) ??
     merge;
   const mergeName = repeated === merge ? 'it' : merge.name;
   const hasNonInterrupting = fork.handlers.some(({ interrupts }) => !interrupts);

@@ -24,7 +24,7 @@ export function search(slices: Iterable<Net>, options: SearchOptions) {
     const result = explore(
       net,
       {
-        state: (state, view, rest) => defects.visit(state, view, rest),
+        state: (state, view, status) => defects.visit(state, view, status),
         move: ({ passes }) => {
           for (const element of passes) defects.reached.add(element);
         },

@@ -11,7 +11,8 @@ import { type SearchOptions, search } from './search.ts';
 const maxBranches = 8;
 
 /**
- * The budget for trying the whole net, in states per node. It is enough whenever partial-order reduction is effective.
+ * The budget for first trying the unsliced net, in states per node. It is enough whenever partial-order reduction is
+ * effective.
  */
 const statesPerNode = 5;
 

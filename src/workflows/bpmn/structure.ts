@@ -92,7 +92,7 @@ function looksLikeDecision(flows: readonly Flow[]): boolean {
   );
 }
 
-/** The first element of each part that a complete search did not reach, unless another finding explains it. */
+/** Reports the first element of each part that a complete search did not reach, unless another finding explains it. */
 export function unreachedFindings(
   net: Net,
   reached: ReadonlySet<unknown>,
@@ -120,14 +120,16 @@ export function unreachedFindings(
     if (reached.has(node) || node.trigger === 'compensate' || explained.has(node.id)) return [];
     const isFirst =
       host !== undefined
-        ? reached.has(host) || host.children.some((one) => reached.has(one))
+        ? reached.has(host) || host.children.some((child) => reached.has(child))
         : node.kind === 'start'
           ? parent?.kind === 'process' && !isBlocked
           : node.incoming.some(({ source }) => reached.has(source));
     const isInClosedLoop =
       !isFirst && node.incoming.length > 0 && isFirstOfClosedLoop(node, reached);
     if (!(isFirst && !isBlocked) && !isInClosedLoop && !(isFirst && host !== undefined)) return [];
-    const downstream = [...downstreamOf([node])].filter((one) => one !== node && !reached.has(one));
+    const downstream = [...downstreamOf([node])].filter(
+      (successor) => successor !== node && !reached.has(successor),
+    );
     const problem = isJoin(node)
       ? 'never gets all its tokens'
       : isInClosedLoop
@@ -150,19 +152,21 @@ export function unreachedFindings(
   });
 }
 
-/** Whether it is the first node, in the order of the file, of a cycle that has no entry. */
+/** Whether the node is the first, in file order, of a cycle that has no entry. */
 function isFirstOfClosedLoop(node: BpmnNode, reached: ReadonlySet<unknown>): boolean {
-  const before = new Set([node]);
-  for (const one of before) {
-    if (reached.has(one) || one.incoming.length === 0 || before.size > 200) return false;
-    for (const { source } of one.incoming)
-      before.add(source.kind === 'boundary' ? (source.host as BpmnNode) : source);
+  const predecessors = new Set([node]);
+  for (const predecessor of predecessors) {
+    if (reached.has(predecessor) || predecessor.incoming.length === 0 || predecessors.size > 200)
+      return false;
+    for (const { source } of predecessor.incoming)
+      predecessors.add(source.kind === 'boundary' ? (source.host as BpmnNode) : source);
   }
   return (
     (node.parent as BpmnNode).children.find(
-      (one) =>
-        before.has(one) &&
-        [...downstreamOf([one])].filter((other) => before.has(other)).length === before.size,
+      (child) =>
+        predecessors.has(child) &&
+        [...downstreamOf([child])].filter((successor) => predecessors.has(successor)).length ===
+          predecessors.size,
     ) === node
   );
 }

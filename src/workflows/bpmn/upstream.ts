@@ -9,9 +9,9 @@ export type Upstream = (node: BpmnNode) => (join: BpmnNode) => readonly Flow[];
  * (join, node) pairs.
  */
 export function upstreamOf(nodes: readonly BpmnNode[]): Upstream {
-  const numbers = new Map(nodes.map((node, number) => [node, number]));
+  const indexByNode = new Map(nodes.map((node, index) => [node, index]));
   const sourceOf = ({ source }: Flow): number =>
-    numbers.get(source.kind === 'boundary' ? (source.host as BpmnNode) : source) as number;
+    indexByNode.get(source.kind === 'boundary' ? (source.host as BpmnNode) : source) as number;
   const predecessors = nodes.map(({ incoming }) => incoming.map(sourceOf));
   const tables = new Map<
     BpmnNode,
@@ -20,28 +20,28 @@ export function upstreamOf(nodes: readonly BpmnNode[]): Upstream {
   const tableOf = (join: BpmnNode) => {
     const setOf = new Uint32Array(nodes.length);
     const sets: (readonly Flow[])[] = [[]];
-    const joinIndex = numbers.get(join);
+    const joinIndex = indexByNode.get(join);
     for (const flow of join.incoming) {
       // Every set from this index on contains the current flow, so a node with such a set was already visited.
       const firstNew = sets.length;
       const extended: number[] = [];
       const pending = [sourceOf(flow)];
       for (let node = pending.pop(); node !== undefined; node = pending.pop()) {
-        const old = setOf[node] as number;
-        if (node === joinIndex || old >= firstNew) continue;
-        extended[old] ??= sets.push([...(sets[old] ?? []), flow]) - 1;
-        setOf[node] = extended[old];
-        for (const before of predecessors[node] ?? []) pending.push(before);
+        const oldSet = setOf[node] as number;
+        if (node === joinIndex || oldSet >= firstNew) continue;
+        extended[oldSet] ??= sets.push([...(sets[oldSet] ?? []), flow]) - 1;
+        setOf[node] = extended[oldSet];
+        for (const predecessor of predecessors[node] ?? []) pending.push(predecessor);
       }
     }
     tables.set(join, { setOf, sets });
     return { setOf, sets };
   };
   return (node) => {
-    const number = numbers.get(node) as number;
+    const nodeIndex = indexByNode.get(node) as number;
     return (join) => {
       const { setOf, sets } = tables.get(join) ?? tableOf(join);
-      return sets[setOf[number] as number] as readonly Flow[];
+      return sets[setOf[nodeIndex] as number] as readonly Flow[];
     };
   };
 }

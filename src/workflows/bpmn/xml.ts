@@ -96,13 +96,14 @@ export async function parseBpmn(original: string, file: string): Promise<BpmnXml
     throw new UserError(`${file} is not BPMN: ${reason}`);
   });
   // The parser drops an element that it cannot read, and only warns.
-  const lost = warnings.find(({ message }) => lostElement.test(message));
-  if (lost !== undefined) throw new UserError(`${file}: ${parserMessage(lost.message)}`);
+  const dropWarning = warnings.find(({ message }) => droppedElementPattern.test(message));
+  if (dropWarning !== undefined)
+    throw new UserError(`${file}: ${parserMessage(dropWarning.message)}`);
   const offsets = new Map<string, number>();
   for (const match of original.matchAll(/<[\w:.-]+\s(?:[^<]*?\s)??id\s*=\s*["']([^"']*)/g))
     offsets.set(asciiId(match[1] ?? ''), match.index);
-  const at = createLocator(original, file);
-  const locate = ({ id }: Element): SourceLocation => at(offsets.get(id) ?? 0);
+  const locationAt = createLocator(original, file);
+  const locate = ({ id }: Element): SourceLocation => locationAt(offsets.get(id) ?? 0);
   return {
     root: rootElement as Element,
     locate,
@@ -116,7 +117,7 @@ export async function parseBpmn(original: string, file: string): Promise<BpmnXml
 const namespaceHint =
   '<definitions> has no namespace; add xmlns="http://www.omg.org/spec/BPMN/20100524/MODEL"';
 
-const lostElement =
+const droppedElementPattern =
   /^unparsable content <(\w+:)?(\w*(task|event|gateway|process|flow|eventDefinition)|callActivity|transaction|participant|collaboration|association|conditionExpression)>/i;
 
 function parserMessage(message: string): string {
@@ -129,7 +130,7 @@ function parserMessage(message: string): string {
 
 /** Escapes non-ASCII letters and a leading digit in an id. Both occur in real files, but the parser rejects them. */
 const asciiId = (id: string): string =>
-  id.replace(/^\d|[^\w.:\s-]/gu, (sign) => `_${sign.codePointAt(0)?.toString(16)}_`);
+  id.replace(/^\d|[^\w.:\s-]/gu, (character) => `_${character.codePointAt(0)?.toString(16)}_`);
 
 const withAsciiIds = (text: string): string =>
   text.replace(

@@ -32,8 +32,8 @@ export function skippedCleanups(context: RuleContext): readonly Candidate[] {
       nodes.flatMap((node) => successors(node).map((next) => ({ node, next }))),
       ({ next }) => next,
     );
-    const before = reachableFrom([cleanup], (one) =>
-      (predecessors.get(one) ?? []).map(({ node }) => node),
+    const before = reachableFrom([cleanup], (current) =>
+      (predecessors.get(current) ?? []).map(({ node }) => node),
     );
     const steps = [...normal].filter((node) => before.has(node) && doesWork(node));
     // Until a task has written something, there is nothing to clean up.
@@ -45,7 +45,10 @@ export function skippedCleanups(context: RuleContext): readonly Candidate[] {
       return handler === undefined ? !isCaught(node, failure) : !cleansUp(handler);
     });
     const edge = edges.find(
-      (one) => one.node === skipping[0] && one.failure?.error === otherError && !one.isRetry,
+      (candidate) =>
+        candidate.node === skipping[0] &&
+        candidate.failure?.error === otherError &&
+        !candidate.isRetry,
     );
     if (edge === undefined) return [];
     const names = namesOf(skipping);

@@ -5,7 +5,7 @@ import { callOf, isCleanup, isNotification, isReadOnly, isReport, movesMoney } f
 import { namedCompensations, phraseOf, reverses, wordsOf } from './pairs.ts';
 import { leadsTo, normalStates, reachableStates, statesFrom } from './reachability.ts';
 
-/** For each task that has one, its compensation. */
+/** Maps a task's name to the name of its compensation. */
 export type CompensationMap = ReadonlyMap<string, string>;
 
 export interface Compensations {
@@ -85,34 +85,39 @@ export function compensationsOf(
       if (reversesCall(compensation, task, !normal.has(compensation))) infer(task, compensation);
   const byAction = new Set(used);
   for (const [name, alternatives] of namedCompensations(tasks.map((task) => task.name)))
-    for (const compensation of alternatives.map((one) => nodeOf(graph, one)))
+    for (const compensation of alternatives.map((alternative) => nodeOf(graph, alternative)))
       if (!byAction.has(compensation)) infer(nodeOf(graph, name), compensation);
 
   const guessed = new Set<Node>();
-  const unpaired = tasks.filter((one) => isCleanup(one) && !isNotification(one) && !used.has(one));
-  const forward = [...normal].filter(
-    (one) => one.type === 'Task' && !isCleanup(one) && !isReadOnly(one) && !isNotification(one),
+  const unpaired = tasks.filter(
+    (node) => isCleanup(node) && !isNotification(node) && !used.has(node),
   );
-  for (const compensation of unpaired.filter((one) => !normal.has(one) && !userPaired.has(one))) {
-    const unpairedTasks = forward.filter((task) => !pairs.has(task) && !userPaired.has(task));
+  const forwardTasks = [...normal].filter(
+    (node) =>
+      node.type === 'Task' && !isCleanup(node) && !isReadOnly(node) && !isNotification(node),
+  );
+  for (const compensation of unpaired.filter(
+    (node) => !normal.has(node) && !userPaired.has(node),
+  )) {
+    const unpairedTasks = forwardTasks.filter((task) => !pairs.has(task) && !userPaired.has(task));
     const related = mostRelated(
       compensation,
-      forward.filter((task) => !userPaired.has(task)),
+      forwardTasks.filter((task) => !userPaired.has(task)),
       graph,
     );
     const task =
       related ??
-      unpairedTasks.find((one) => !isReport(one) && catchesInto(graph, one, compensation));
+      unpairedTasks.find((node) => !isReport(node) && catchesInto(graph, node, compensation));
     if (task === undefined) continue;
     if (related === undefined) guessed.add(task);
     add(task, compensation);
   }
   // A general cleanup may reverse anything that comes before it.
-  for (const compensation of unpaired.filter((one) => isGeneral(one) || !used.has(one)))
+  for (const compensation of unpaired.filter((node) => isGeneralCleanup(node) || !used.has(node)))
     for (const task of pairs.keys())
       if (
         !userPaired.has(task) &&
-        (isGeneral(compensation) || guessed.has(task)) &&
+        (isGeneralCleanup(compensation) || guessed.has(task)) &&
         leadsTo(graph, task, [compensation])
       )
         add(task, compensation);
@@ -128,7 +133,7 @@ const targetsOtherResource = ({ name }: Node): boolean =>
     /^(old|older|oldest|previous|expired|stale|existing|original|source)$/.test(word),
   );
 
-/** Whether a task closes a ticket or the like, which must stay open if the work fails. */
+/** Whether a task closes a ticket or a similar case, which must stay open if the work fails. */
 function completesCase({ name }: Node): boolean {
   const { verb, object } = phraseOf(name);
   const isResource = (word: string): boolean =>
@@ -136,7 +141,7 @@ function completesCase({ name }: Node): boolean {
   return verb === 'close' && !object.some(isResource);
 }
 
-const isGeneral = ({ name }: Node): boolean =>
+const isGeneralCleanup = ({ name }: Node): boolean =>
   wordsOf(name).every((word) =>
     /^(clean\w*|rollback|undo|revert|compensat\w*|teardown|on|after|and|error|fail\w*|success|all|everything|resources?|changes|transaction|\d+)$/.test(
       word,
@@ -148,9 +153,13 @@ const isGeneral = ({ name }: Node): boolean =>
  * counts only in an error handler.
  */
 function reversesCall(compensation: Node, task: Node, isHandler: boolean): boolean {
-  const [one, other] = [callOf(compensation), callOf(task)];
-  if (one === undefined || one.service !== other?.service) return false;
-  const [[verb = '', ...object], [forwardVerb = '', ...forwardObject]] = [one.words, other.words];
+  const [compensationCall, taskCall] = [callOf(compensation), callOf(task)];
+  if (compensationCall === undefined || compensationCall.service !== taskCall?.service)
+    return false;
+  const [[verb = '', ...object], [forwardVerb = '', ...forwardObject]] = [
+    compensationCall.words,
+    taskCall.words,
+  ];
   if (object.join() !== forwardObject.join()) return false;
   if (forwardVerb === 'put')
     return verb === 'delete' && isHandler && targetOf(compensation) === targetOf(task);

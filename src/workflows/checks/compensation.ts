@@ -44,7 +44,7 @@ export class CompensationRule {
   readonly #required: ReadonlyMap<Node, readonly Requirement[]>;
   /** The tasks whose compensation some Catcher leads to. */
   readonly #compensatedOnError: bigint;
-  /** The tasks whose effect can be a result of the workflow. */
+  /** The tasks whose effect remains after some fault-free, successful execution. */
   readonly #keptOnSuccess: bigint;
   readonly #pendingWithoutFaults: readonly bigint[];
   readonly #pending: readonly bigint[];
@@ -55,14 +55,15 @@ export class CompensationRule {
     this.#context = context;
     this.#required = requiredCompensations(context);
     const tasks = taskNodes(graph).filter(
-      (one) => compensations.of.has(one) || this.#required.has(one),
+      (task) => compensations.of.has(task) || this.#required.has(task),
     );
     const effects = new PendingEffects(context, tasks);
     this.#effects = effects;
     this.#withoutCompensation = effects.tasks.where((task) => !compensations.of.has(task));
     const afterCatch = statesAfterCatch(graph);
     this.#compensatedOnError = effects.tasks.where(
-      (task) => compensations.of.get(task)?.some((one) => afterCatch.has(one)) === true,
+      (task) =>
+        compensations.of.get(task)?.some((compensation) => afterCatch.has(compensation)) === true,
     );
     this.#pendingWithoutFaults = effects.pending(isFaultFree);
     this.#keptOnSuccess = context.paths.vertices
@@ -102,7 +103,7 @@ export class CompensationRule {
       ...this.#skippedOwnCompensation(),
       ...[...this.#required].flatMap(([task, requirements]) =>
         requirements
-          .flatMap((one) => this.#missingCompensation(task, one, leaks) ?? [])
+          .flatMap((requirement) => this.#missingCompensation(task, requirement, leaks) ?? [])
           .slice(0, 1),
       ),
     ];
@@ -206,8 +207,8 @@ export class CompensationRule {
     const { compensations } = this.#context;
     const effects = this.#effects;
     const direct = leaks.filter(({ edge }) => edge.fault !== 'abort');
-    const isError = (one: Leak): boolean =>
-      this.#severity(one, effects.tasks.members(one.tasks)) === 'error';
+    const isError = (candidate: Leak): boolean =>
+      this.#severity(candidate, effects.tasks.members(candidate.tasks)) === 'error';
     const isMerged = leaks.some(({ site }) => site !== leaks[0]?.site);
     const leak = (isMerged ? direct.find(isError) : undefined) ?? direct[0] ?? (leaks[0] as Leak);
     const { edge, outcome, site } = leak;
@@ -216,10 +217,12 @@ export class CompensationRule {
       ...new Set(tasks.slice(-maxNamed).map((task) => compensations.of.get(task)?.[0] as Node)),
     ];
     const [task, compensation] = [tasks.at(-1) as Node, compensators.at(-1) as Node];
-    const others = [...new Set(leaks.map((one) => one.site))].filter((one) => one !== site);
+    const otherSites = [...new Set(leaks.map((entry) => entry.site))].filter(
+      (entry) => entry !== site,
+    );
     const causes = new Set([
       site,
-      ...[...new Set(leaks.map((one) => one.edge.node))].slice(0, maxNamed),
+      ...[...new Set(leaks.map((entry) => entry.edge.node))].slice(0, maxNamed),
       ...tasks.slice(-maxNamed),
     ]);
     const isCompensation =
@@ -235,12 +238,12 @@ export class CompensationRule {
             ...details,
             ...this.#failingCompensation(
               site,
-              leaks.reduce((bits, one) => bits | one.tasks, 0n),
+              leaks.reduce((bits, entry) => bits | entry.tasks, 0n),
             ),
           })
         : findingOf('missing-compensation', {
             ...details,
-            fix: `${fixFor(leak, compensation)}${others.length > 0 ? `; ${formatList(others)} ${others.length > 1 ? 'need' : 'needs'} one too` : ''}`,
+            fix: `${fixFor(leak, compensation)}${otherSites.length > 0 ? `; ${formatList(otherSites)} ${otherSites.length > 1 ? 'need' : 'needs'} one too` : ''}`,
             severity: this.#severity(leak, tasks),
           }),
       witness: () => effects.witness(task, edge, outcome),
@@ -275,7 +278,8 @@ export class CompensationRule {
       choice?.type === 'Choice' &&
       normal.has(choice) &&
       leadsTo(graph, choice, compensations.of.get(task) ?? [], successorsOf);
-    // Any other effect may stay, unless the workflow compensates it after some error or after every success.
+    // Other effects are allowed to remain, unless the workflow compensates them after some error or after every
+    // success.
     const isRequired = (task: Node): boolean =>
       needsCompensation(task) ||
       changesBusinessData(task) ||
@@ -293,9 +297,9 @@ export class CompensationRule {
    * The severity and fix for a compensation that can fail. Any compensation can, so this is an error only if the
    * workflow handles the failure of other compensations.
    */
-  #failingCompensation(compensation: Node, left: bigint) {
+  #failingCompensation(compensation: Node, leakedTasks: bigint) {
     const { compensations, normal } = this.#context;
-    const skipsOthers = (left & ~this.#effects.compensatedBy(compensation)) !== 0n;
+    const skipsOthers = (leakedTasks & ~this.#effects.compensatedBy(compensation)) !== 0n;
     if (skipsOthers && compensation.catchers.length === 0) {
       this.#anyCompensationHasCatch ??= [...compensations.of.values()]
         .flat()
@@ -317,12 +321,12 @@ export class CompensationRule {
 
   #anyCompensationHasCatch: boolean | undefined;
 
-  /** Reports the only saga step whose failure does not run its own compensation, if that of every other step does. */
+  /** Reports a saga step whose failure does not run its own compensation, if it is the only such step. */
   #skippedOwnCompensation(): readonly Candidate[] {
     const context = this.#context;
     const steps = [...context.compensations.of.keys()];
-    const [task, other] = steps.filter((one) => !compensatesItself(context, one));
-    if (task === undefined || other !== undefined || steps.length < 2) return [];
+    const [task, secondTask] = steps.filter((step) => !compensatesItself(context, step));
+    if (task === undefined || secondTask !== undefined || steps.length < 2) return [];
     if (lineage(task).some(({ catchers }) => catchers.length > 0)) return [];
     const [compensation] = context.compensations.of.get(task) as [Node];
     const finding = findingOf('missing-catch', {
@@ -372,7 +376,7 @@ export class CompensationRule {
       taskLeaks.find(({ edge }) =>
         lineage(edge.node).some(({ catchers }) => catchers.length > 0),
       ) ??
-      taskLeaks.find((one) => !isSiblingItemFailure(one)) ??
+      taskLeaks.find((candidate) => !isSiblingItemFailure(candidate)) ??
       taskLeaks[0];
     if (leak === undefined) return undefined;
     return {

@@ -26,9 +26,9 @@ export interface Candidate {
 }
 
 /** "A, B and C", with a count in place of the rest of a long list. */
-export function formatList(all: readonly (string | Node)[], limit = 5): string {
-  const listed = all.slice(0, limit).map((one) => (typeof one === 'string' ? one : one.name));
-  if (all.length > limit) listed[limit - 1] = `${all.length - limit + 1} more`;
+export function formatList(items: readonly (string | Node)[], limit = 5): string {
+  const listed = items.slice(0, limit).map((item) => (typeof item === 'string' ? item : item.name));
+  if (items.length > limit) listed[limit - 1] = `${items.length - limit + 1} more`;
   return listed.length < 2
     ? listed.join()
     : `${listed.slice(0, -1).join(', ')} and ${listed.at(-1)}`;
@@ -53,8 +53,12 @@ export class TaskSet {
     this.#bits = new Map(tasks.map((task, index) => [task, 1n << BigInt(index)]));
     this.all = (1n << BigInt(tasks.length)) - 1n;
     for (const [task, bit] of this.#bits)
-      for (let at: Node | undefined = task; at !== undefined; at = at.parent)
-        this.#within.set(at, this.within(at) | bit);
+      for (
+        let ancestor: Node | undefined = task;
+        ancestor !== undefined;
+        ancestor = ancestor.parent
+      )
+        this.#within.set(ancestor, this.within(ancestor) | bit);
   }
 
   bit(task: Node): bigint {
@@ -75,13 +79,13 @@ export class TaskSet {
 
   members(bits: bigint): readonly Node[] {
     const digits = bits.toString(16);
-    const found: Node[] = [];
+    const tasks: Node[] = [];
     for (let position = 0; position < digits.length; position++) {
       const code = digits.charCodeAt(digits.length - 1 - position);
       let index = 4 * position;
       for (let nibble = code < 97 ? code - 48 : code - 87; nibble > 0; nibble >>= 1, index++)
-        if (nibble & 1) found.push(this.#tasks[index] as Node);
+        if (nibble & 1) tasks.push(this.#tasks[index] as Node);
     }
-    return found;
+    return tasks;
   }
 }

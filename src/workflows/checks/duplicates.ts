@@ -38,13 +38,13 @@ export function duplicateEffects(context: RuleContext): readonly Candidate[] {
   const retries = edges.filter((edge) => edge.isRetry === true && repeatedBy(edge) !== 0n);
 
   const groups = groupBy(retries, ({ node }) => node);
-  const found = [...groups].map(([node, group]): Candidate => {
-    const all = tasks.members(group.reduce((bits, edge) => bits | repeatedBy(edge), 0n));
-    const harmful = all.filter(harmsIfRepeated);
-    const repeated = harmful.length > 0 ? harmful : all;
+  const retryFindings = [...groups].map(([node, group]): Candidate => {
+    const affectedTasks = tasks.members(group.reduce((bits, edge) => bits | repeatedBy(edge), 0n));
+    const harmful = affectedTasks.filter(harmsIfRepeated);
+    const repeated = harmful.length > 0 ? harmful : affectedTasks;
     const task = repeated[0] as Node;
     const bit = tasks.bit(task);
-    const edge = group.find((one) => (repeatedBy(one) & bit) !== 0n) as Edge;
+    const edge = group.find((candidate) => (repeatedBy(candidate) & bit) !== 0n) as Edge;
     const isTaskRetry = node === task;
     const names = formatList(namesOf(repeated));
     const finding = findingOf('duplicate-effect', {
@@ -56,7 +56,7 @@ export function duplicateEffects(context: RuleContext): readonly Candidate[] {
       severity:
         harmful.length > 0
           ? 'error'
-          : all.every((one) => isNotification(one) && !one.waitsForWorker)
+          : affectedTasks.every((affected) => isNotification(affected) && !affected.waitsForWorker)
             ? 'note'
             : 'warning',
     });
@@ -64,12 +64,12 @@ export function duplicateEffects(context: RuleContext): readonly Candidate[] {
       const before = simplestPath(
         paths.initial,
         (vertex, isDone) => vertex === edge.from && (isTaskRetry || isDone),
-        (one, isDone) => (after(one, isDone ? bit : 0n) & bit) !== 0n,
+        (step, isDone) => (after(step, isDone ? bit : 0n) & bit) !== 0n,
       );
       const retryPath = simplestPath(
         edge.to,
         (_, isDone) => isDone,
-        (one) => one.node === task && takesEffect(one),
+        (step) => step.node === task && takesEffect(step),
       );
       return before && retryPath && [...before, edge, ...retryPath];
     };
@@ -79,12 +79,12 @@ export function duplicateEffects(context: RuleContext): readonly Candidate[] {
       isReproducedBy: (execution) => countOf(execution, task, 'Scheduled') > 1,
     };
   });
-  const others = tasks
+  const functionTimeoutTasks = tasks
     .members(tasks.all)
     .filter((task) => !groups.has(task) && retriesFunctionTimeout(task));
   return [
-    ...found,
-    ...others.map(({ name }) => ({
+    ...retryFindings,
+    ...functionTimeoutTasks.map(({ name }) => ({
       finding: findingOf('duplicate-effect', {
         states: [name],
         what: `${name} can take effect twice: its Retry also matches a timeout of the function (Sandbox.Timedout)`,

@@ -37,7 +37,7 @@ const longestOf = (times: readonly MaxDuration[]): MaxDuration =>
 
 function machineTime(graph: Graph, { start }: Machine): MaxDuration {
   const times = new Map<string, MaxDuration>();
-  for (const name of postorder([start], (one) => targetsOf(nodeOf(graph, one)))) {
+  for (const name of postorder([start], (stateName) => targetsOf(nodeOf(graph, stateName)))) {
     const node = nodeOf(graph, name);
     const stateDuration = stateTime(graph, node);
     const after = longestOf(

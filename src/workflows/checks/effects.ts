@@ -126,8 +126,8 @@ export const startsCompute = (node: Node): boolean =>
 export const expires = (node: Node): boolean => actionOf(node) === 'start application';
 
 /**
- * Whether the task acquires a lock or an EMR cluster, which must be released on every path. The name of a function is no
- * evidence for a cluster: its code may set it to terminate by itself.
+ * Whether the task acquires a lock or an EMR cluster, which must be released on every path. A cluster is recognised
+ * only by its API action: a function that creates one may configure it to terminate automatically.
  */
 export const holdsResource = (node: Node): boolean =>
   /^(ac?quire|lock)\b|^(get|obtain|take) (\w+ )?lock$/.test(textOf(node)) ||

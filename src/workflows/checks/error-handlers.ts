@@ -1,4 +1,4 @@
-/** How the steps of a workflow handle their errors: the convention that a step without a Catch departs from. */
+/** Infers a workflow's error-handling convention, against which steps without a Catch are compared. */
 
 import { groupBy } from '../../model/data/group-by.ts';
 import { type Failure, handlerFor, otherError } from '../semantics/errors.ts';
@@ -12,7 +12,10 @@ export const anyError: Failure = { kind: 'task', error: otherError };
 export interface Convention {
   /** The steps that run a task when they fail, and do not resume the work. */
   readonly handled: readonly Node[];
-  /** The task that the most of them run, if they are at least half. Otherwise each step has its own handler. */
+  /**
+   * The most common handler task, if at least half of the handled steps share it. Otherwise undefined: each step has
+   * its own handler.
+   */
   readonly handler: Node | undefined;
   /** The steps whose errors lead to `handler`, or all handled steps if there is none. */
   readonly users: readonly Node[];
@@ -27,7 +30,7 @@ export interface Convention {
 /** How far an error path is followed. This keeps the rule linear in a long saga. */
 const maxPathLength = 20;
 
-/** The error handling of these steps for this failure, if it says something about other steps. */
+/** Infers how these steps handle this failure. Undefined if their handling implies nothing about other steps. */
 export function conventionOf(
   context: RuleContext,
   steps: readonly Node[],
@@ -39,9 +42,9 @@ export function conventionOf(
       .filter((_, index) => failure === anyError || index === handlerFor(step.catchers, failure))
       .flatMap(({ next }) => {
         const path = pathFrom(context.graph, next);
-        const found = handlerTasks(context, path);
-        if (found.length > 0) for (const node of path) states.add(node);
-        return found;
+        const pathTasks = handlerTasks(context, path);
+        if (pathTasks.length > 0) for (const node of path) states.add(node);
+        return pathTasks;
       });
     return [...new Set(tasks)].map((task) => ({ step, task }));
   });
@@ -58,7 +61,7 @@ export function conventionOf(
     users: isShared ? common[1].map(({ step }) => step) : handled,
     states,
     hasWildcard: handled.some(({ catchers }) => handlerFor(catchers, failure) >= 0),
-    reports: uses.some(({ task: one }) => !isCleanup(one)),
+    reports: uses.some(({ task: usedTask }) => !isCleanup(usedTask)),
   };
 }
 
@@ -89,18 +92,18 @@ function handlerTasks(context: RuleContext, path: readonly Node[]): readonly Nod
 }
 
 /**
- * A Choice that both the normal path and an error path reach tests the outcome. If some of its branches report a failure,
- * the states that only the others reach are for success, and handle no error.
+ * The success-only states after a Choice. A Choice that both the normal path and an error path reach tests the outcome.
+ * If some of its branches report a failure, the states that only its other branches reach handle success, not errors.
  */
 function successBranchesOf({ graph, normal }: RuleContext, node: Node): readonly Node[] {
   if (node.type !== 'Choice' || !normal.has(node)) return [];
   const branches = successorsOf(node).map((name) =>
-    pathFrom(graph, name).flatMap((one) => [one, ...one.machines.flatMap(nodesWithin)]),
+    pathFrom(graph, name).flatMap((state) => [state, ...state.machines.flatMap(nodesWithin)]),
   );
-  const isFailure = (one: Node): boolean =>
-    one.type === 'Fail' || (one.type === 'Task' && mentionsFailure(one));
+  const isFailure = (state: Node): boolean =>
+    state.type === 'Fail' || (state.type === 'Task' && mentionsFailure(state));
   const onFailure = new Set(branches.filter((branch) => branch.some(isFailure)).flat());
-  return onFailure.size === 0 ? [] : branches.flat().filter((one) => !onFailure.has(one));
+  return onFailure.size === 0 ? [] : branches.flat().filter((state) => !onFailure.has(state));
 }
 
 /** Whether every step inside a Parallel or Map already runs a task when it fails. */
@@ -124,9 +127,9 @@ const catchSameNamedErrors = (steps: readonly Node[], failure: Failure): boolean
   new Set(steps.map(({ catchers }) => catchers.flatMap(({ errors }) => errors).join())).size === 1;
 
 /**
- * Whether a handler is meant for any step: several steps use it, or it reports a failure under a name that does not
- * refer to its only user, as `NotifyPaymentFailure` does to `ProcessPayment`. A Parallel with one branch is a `try`
- * block, which states what its handler is for.
+ * Whether a handler is meant for any step: either several steps use it, or it reports a failure and its name does not
+ * refer to its only user (unlike `NotifyPaymentFailure` for `ProcessPayment`). The second case excludes a Parallel with
+ * one branch, which is a `try` block that delimits the handler's scope.
  */
 export function isGeneral({ handler, users }: Convention): boolean {
   if (handler === undefined) return false;

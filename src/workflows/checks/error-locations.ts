@@ -45,14 +45,15 @@ export function afterState(state: StateDefinition, raw: Locations, isHandler: bo
   return selectLocations(after, OutputPath);
 }
 
-const writes = /^(publish|send|put|post|delete|remove|update|create|add|tag|stop|cancel|terminate)/;
+const writeActionPattern =
+  /^(publish|send|put|post|delete|remove|update|create|add|tag|stop|cancel|terminate)/;
 
 /** Whether the result is a mere acknowledgement, as from a service that sends, writes or deletes something. */
 function isAcknowledgement(state: StateDefinition): boolean {
   if (state.Type !== 'Task')
     return partsOf(state).every((part) => Object.values(part.States).every(isAcknowledgement));
   const { service, action = '' } = resourceOf(String(state.Resource));
-  return service !== undefined && writes.test(action) && !isCallback(state);
+  return service !== undefined && writeActionPattern.test(action) && !isCallback(state);
 }
 
 function selectLocations(locations: Locations, path: Json | undefined): Locations {
@@ -75,28 +76,28 @@ function locationsWithin(locations: Locations, path: string): Locations {
 }
 
 /** Compares two path steps. An array index may be a number or a string. */
-const isSame = (one: Step, other: Step | undefined): boolean => String(one) === String(other);
+const isSame = (a: Step, b: Step | undefined): boolean => String(a) === String(b);
 
 function withResultAt(raw: Locations, path: Json, result: Locations): Locations {
   const steps = definiteSteps(path) ?? [];
-  const others = raw.filter(
+  const untouched = raw.filter(
     (location) => !steps.every((step, index) => isSame(step, location[index])),
   );
-  return [...others, ...result.map((location) => [...steps, ...location])];
+  return [...untouched, ...result.map((location) => [...steps, ...location])];
 }
 
 /** The error locations in the result of a JSONPath template. Literals and intrinsic calls contribute `written`. */
 function inTemplate(value: Json, locations: Locations, written: Locations): Locations {
   if (value === null) return [];
   if (typeof value !== 'object') return written;
-  return Object.entries(value).flatMap(([name, one]) => {
-    const isCall = name.endsWith('.$') && typeof one === 'string';
-    const found = !isCall
-      ? inTemplate(one as Json, locations, written)
-      : isPath(one)
-        ? locationsWithin(locations, one)
+  return Object.entries(value).flatMap(([name, child]) => {
+    const isCall = name.endsWith('.$') && typeof child === 'string';
+    const childLocations = !isCall
+      ? inTemplate(child as Json, locations, written)
+      : isPath(child)
+        ? locationsWithin(locations, child)
         : written;
-    return found.map((location) => [isCall ? name.slice(0, -2) : name, ...location]);
+    return childLocations.map((location) => [isCall ? name.slice(0, -2) : name, ...location]);
   });
 }
 
@@ -106,8 +107,8 @@ const plainQuery = /^\{%\s*\$states\.(input|result)((?:\.\w+)*)\s*%\}$/;
 function inOutput(value: Json, input: Locations, result: Locations, written: Locations): Locations {
   if (value === null) return [];
   if (typeof value === 'object')
-    return Object.entries(value).flatMap(([name, one]) =>
-      inOutput(one as Json, input, result, written).map((location) => [name, ...location]),
+    return Object.entries(value).flatMap(([name, child]) =>
+      inOutput(child as Json, input, result, written).map((location) => [name, ...location]),
     );
   const [, from, path = ''] = plainQuery.exec(String(value)) ?? [];
   if (from !== undefined) return locationsWithin(from === 'input' ? input : result, `$${path}`);

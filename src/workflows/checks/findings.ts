@@ -50,10 +50,10 @@ export function workflowFindings(
   const graph = graphOf(definition);
   const machine = new AbstractMachine(graph);
   const translated = definition.Findings ?? [];
-  let reported = 0;
+  let reportedStates = 0;
   const paths = explore(machine, (states) => {
-    if (states - reported < progressInterval) return states <= maxStates;
-    reported = states;
+    if (states - reportedStates < progressInterval) return states <= maxStates;
+    reportedStates = states;
     onProgress?.({ states, findings: translated });
     return states <= maxStates && signal?.aborted !== true;
   });
@@ -142,9 +142,9 @@ function withWitness(
     input,
     services: mockedServices(mocks, 'mocks'),
   });
-  const isCutOff = execution.events.length >= limit;
+  const isTruncated = execution.events.length >= limit;
   const isReproduced =
-    (!isCutOff || finding.rule === 'infinite-loop') && isReproducedBy?.(execution) === true;
+    (!isTruncated || finding.rule === 'infinite-loop') && isReproducedBy?.(execution) === true;
   if (isReproduced) return { ...finding, story, path, reproduction };
   const isUnconfirmed =
     finding.severity === 'error' && finding.kind === 'half done' && dependsOnVariables(edges);

@@ -30,11 +30,11 @@ export const isCaught = (node: Node, failure: Failure): boolean =>
 /** Whether a distributed Map around the state continues, or handles the error, when an item fails. */
 export const isContained = (node: Node): boolean =>
   lineage(node).some(
-    (one) =>
-      one !== node &&
-      one.isDistributed &&
-      (one.catchers.length > 0 ||
-        Object.keys(one.definition).some((field) => field.startsWith('Tolerated'))),
+    (ancestor) =>
+      ancestor !== node &&
+      ancestor.isDistributed &&
+      (ancestor.catchers.length > 0 ||
+        Object.keys(ancestor.definition).some((field) => field.startsWith('Tolerated'))),
   );
 
 const hasNoTimeout = ({ timeout, heartbeat }: Node): boolean =>
@@ -111,9 +111,9 @@ export function uncaughtTimeouts(context: RuleContext): readonly Candidate[] {
     !isContained(node);
   return firstEdges(context, isUncaught).map((edge) => {
     const { name, catchers, retriers, waitsForWorker } = edge.node;
-    // A Retrier that names the timeout shows that its author has considered it.
+    // A Retrier that names the timeout shows that the workflow's author has considered timeouts.
     const isRetried = retriers.some(({ errors }) =>
-      errors.some((one) => timeoutNames.includes(one)),
+      errors.some((error) => timeoutNames.includes(error)),
     );
     const isWildcard = catchers.some(({ errors }) => errors.includes('States.TaskFailed'));
     const finding = findingOf('uncaught-timeout', {
@@ -138,12 +138,12 @@ export function missingDefaults(
   return firstEdges(context, ({ fault, node }) => fault === 'no rule' && !isContained(node)).map(
     (edge) => {
       const { name } = edge.node;
-      const left = namesOf(uncompensatedAfter(edge));
+      const uncompensated = namesOf(uncompensatedAfter(edge));
       const finding = findingOf('missing-default', {
         states: [name],
-        what: `${name} has no Default: if none of its rules holds, the workflow fails with States.Runtime, which no Catch matches${left.length > 0 ? `, without compensating ${formatList(left)}` : ''}`,
+        what: `${name} has no Default: if none of its rules holds, the workflow fails with States.Runtime, which no Catch matches${uncompensated.length > 0 ? `, without compensating ${formatList(uncompensated)}` : ''}`,
         fix: `add a Default to ${name}`,
-        ...(left.length > 0 && { severity: 'warning' }),
+        ...(uncompensated.length > 0 && { severity: 'warning' }),
       });
       return {
         finding,
@@ -164,12 +164,14 @@ export function unreachableStates({ graph }: RuleContext): readonly Candidate[] 
   const entered = new Set(unreached.flatMap(targets));
   return [...unreached.filter((node) => !entered.has(node)), ...unreached].flatMap((root) => {
     if (reached.has(root)) return [];
-    const group = reachableFrom([root], (node) => targets(node).filter((one) => !reached.has(one)));
+    const group = reachableFrom([root], (node) =>
+      targets(node).filter((target) => !reached.has(target)),
+    );
     for (const node of group) reached.add(node);
-    const [, ...others] = namesOf(group);
+    const [, ...successors] = namesOf(group);
     const finding = findingOf('unreachable', {
       states: namesOf(group),
-      what: `no state leads to ${root.name}${others.length > 0 ? `, and so none to ${formatList(others)}` : ''}`,
+      what: `no state leads to ${root.name}${successors.length > 0 ? `, and so none to ${formatList(successors)}` : ''}`,
       // Step Functions rejects such a definition.
       ...(graph.hasData && {
         severity: 'error',

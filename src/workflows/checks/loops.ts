@@ -17,7 +17,7 @@ export function loopFindings(context: RuleContext): readonly Candidate[] {
   if (graph.deadline !== undefined) return infinite;
   const reported = new Set(infinite.flatMap(({ finding }) => finding.states));
   const unbounded = loopsOf(graph)
-    .filter((loop) => !loop.some(({ name }) => reported.has(name)) && !loop.some(countsRounds))
+    .filter((loop) => !loop.some(({ name }) => reported.has(name)) && !loop.some(testsLoopCounter))
     .map((loop) => {
       const states = namesOf(loop);
       const what = `${formatList(states)} can repeat without a limit, and the workflow has no timeout`;
@@ -27,7 +27,7 @@ export function loopFindings(context: RuleContext): readonly Candidate[] {
 }
 
 /** Whether a Choice looks like the test of a loop counter, because it compares numbers. */
-const countsRounds = ({ definition: { Choices: rules } }: Node): boolean =>
+const testsLoopCounter = ({ definition: { Choices: rules } }: Node): boolean =>
   /"Numeric(Less|Greater)|"NumericEqualsPath|"Condition":"[^"]*[<>]/.test(
     JSON.stringify(rules ?? null),
   );
@@ -39,7 +39,7 @@ function infiniteLoops({ graph, paths }: RuleContext): readonly Candidate[] {
   const hasEnd = graph.nodes.some(
     (node) => node.type !== 'Fail' && successorsOf(node).length === 0,
   );
-  const found = new Map<string, Candidate>();
+  const candidates = new Map<string, Candidate>();
   for (const cycle of cyclesOf(paths.vertices, (vertex) =>
     faultFreeEdges(vertex).map(({ to }) => to),
   )) {
@@ -71,19 +71,19 @@ function infiniteLoops({ graph, paths }: RuleContext): readonly Candidate[] {
     const witness = (): readonly Edge[] | undefined => {
       const stem = simplestPath(paths.initial, (vertex) => members.has(vertex));
       const entry = stem?.at(-1)?.to ?? paths.initial;
-      const round = shortestPath(
+      const iteration = shortestPath(
         entry,
         (vertex, hasLeft) => hasLeft && vertex === entry,
         (edge) => isFaultFree(edge) || undefined,
       );
-      return stem && round && [...stem, ...round];
+      return stem && iteration && [...stem, ...iteration];
     };
-    if (!found.has(first.name))
-      found.set(first.name, {
+    if (!candidates.has(first.name))
+      candidates.set(first.name, {
         finding,
         witness,
         isReproducedBy: (execution) => countOf(execution, first, 'Entered') > 5,
       });
   }
-  return [...found.values()];
+  return [...candidates.values()];
 }

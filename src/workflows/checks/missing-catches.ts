@@ -25,7 +25,10 @@ import {
 import { firstEdges, isCaught, isContained, pathThrough } from './handlers.ts';
 import { statesBefore } from './reachability.ts';
 
-/** With more steps without a Catch than this for each step with one, the handler is not meant for all steps. */
+/**
+ * The maximum ratio of steps without a Catch to steps with one. Above it, the handler is assumed not to be meant for
+ * all steps.
+ */
 const maxUnhandledRatio = 3;
 
 /** Reports missing Catchers. Each state gets at most one finding: the most severe. */
@@ -34,8 +37,10 @@ export function missingCatches(context: RuleContext): readonly Candidate[] {
   const isFinal = ({ failure, isRetry, fault, node }: Edge): boolean =>
     failure !== undefined && isRetry !== true && fault !== 'data' && node.type !== 'Choice';
   const byNode = (edges: readonly Edge[]) => new Map(edges.map((edge) => [edge.node, edge]));
-  const failing = byNode(firstEdges(context, (one) => isFinal(one) && one.node.type !== 'Fail'));
-  const timingOut = byNode(firstEdges(context, (one) => isFinal(one) && one.fault === 'timeout'));
+  const failing = byNode(firstEdges(context, (edge) => isFinal(edge) && edge.node.type !== 'Fail'));
+  const timingOut = byNode(
+    firstEdges(context, (edge) => isFinal(edge) && edge.fault === 'timeout'),
+  );
   const work = [...normal].filter((node) => doesWork(node) && !recordsSuccess(node));
   const beforeWork = statesBefore(graph, work, successorsOf);
   // A fallback does regular work, although only an error leads to it.
@@ -80,7 +85,7 @@ function unhandledSteps(
       // An enclosing Catch does not run this handler, but may be meant for the steps that have no Catch.
       (users.length > 1 || !isCovered(node)),
   );
-  const severityOf = severities(
+  const severityOf = severityRater(
     convention,
     unhandled.map(({ node }) => node),
     isCovered,
@@ -114,7 +119,7 @@ function unhandledSteps(
  * The severity for each step without a Catch. The more steps follow the convention, the likelier it is that the others
  * were forgotten rather than left out on purpose.
  */
-function severities(
+function severityRater(
   convention: Convention,
   unhandled: readonly Node[],
   isCovered: (node: Node) => boolean,

@@ -20,20 +20,22 @@ export function missingFields(
   return [...groupBy(failing, ({ node }) => node)].map(([node, edges]) => {
     const origins = edges.map((edge) => ({ edge, ...originOf(edge) }));
     const { edge, catches, isCertain } =
-      origins.find((one) => one.isCertain) ?? (origins[0] as (typeof origins)[number]);
+      origins.find((origin) => origin.isCertain) ?? (origins[0] as (typeof origins)[number]);
     const { path, holder } = edge.missing as NonNullable<Edge['missing']>;
-    const catchingNodes = [...new Set(catches.map((one) => one.node))];
-    const [first] = catches;
-    const replaces = first !== undefined && replacesInput(first);
+    const catchingNodes = [...new Set(catches.map((catchEdge) => catchEdge.node))];
+    const [firstCatch] = catches;
+    const replaces = firstCatch !== undefined && replacesInput(firstCatch);
     const catchText =
-      first === undefined ? '' : `after the Catch of ${formatList(namesOf(catchingNodes), 3)}, `;
-    const left = namesOf(uncompensatedAfter(edge));
+      firstCatch === undefined
+        ? ''
+        : `after the Catch of ${formatList(namesOf(catchingNodes), 3)}, `;
+    const uncompensated = namesOf(uncompensatedAfter(edge));
     const error = node.isQuery ? 'States.QueryEvaluationError' : 'States.Runtime';
     const finding = findingOf('missing-field', {
       states: namesOf(new Set([...(replaces ? catchingNodes : []), node])),
-      what: `${catchText}${node.name} reads ${path} from ${describeShape(holder)}, and fails with ${error}${left.length > 0 ? ` without compensating ${formatList(left)}` : ''}`,
+      what: `${catchText}${node.name} reads ${path} from ${describeShape(holder)}, and fails with ${error}${uncompensated.length > 0 ? ` without compensating ${formatList(uncompensated)}` : ''}`,
       fix: replaces
-        ? `keep the input in the Catch of ${first.node.name}: ${first.node.isQuery ? `set Output to {% $merge([$states.input, {'error': $states.errorOutput}]) %}` : 'set "ResultPath": "$.error"'}`
+        ? `keep the input in the Catch of ${firstCatch.node.name}: ${firstCatch.node.isQuery ? `set Output to {% $merge([$states.input, {'error': $states.errorOutput}]) %}` : 'set "ResultPath": "$.error"'}`
         : `give ${node.name} data that contain ${path} on this path, or read another field`,
       ...(!isCertain && { severity: 'warning' }),
     });
@@ -66,14 +68,14 @@ function originOf({ from }: Edge): {
     catcher === undefined && isRetry !== true;
   const isForced = (edge: Edge): boolean =>
     isRegular(edge) && (edge.node.type !== 'Choice' || edge.from.out.length === 1);
-  const before = (isTaken: (edge: Edge) => boolean) => [
+  const verticesBefore = (isTaken: (edge: Edge) => boolean) => [
     ...reachableFrom([from], (vertex) => vertex.in.filter(isTaken).map((edge) => edge.from)),
   ];
   const isSource = ({ id, in: edges }: Edge['from']) =>
     id === 0 || edges.some(({ catcher }) => catcher !== undefined);
-  const region = before(isRegular);
+  const region = verticesBefore(isRegular);
   const catches = region.some(({ id }) => id === 0)
     ? []
     : region.flatMap((vertex) => vertex.in.filter(({ catcher }) => catcher !== undefined));
-  return { catches, isCertain: before(isForced).some(isSource) };
+  return { catches, isCertain: verticesBefore(isForced).some(isSource) };
 }

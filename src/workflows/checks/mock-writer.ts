@@ -57,11 +57,11 @@ export class MockWriter implements Probe {
     const scripts = [...groupBy(this.#responses, ({ task }) => task)].map(([task, calls]) => {
       // The path does not constrain the last result, so reuse an earlier result of the task, which later states can
       // read.
-      const last = this.#responses.at(-1)?.id;
+      const lastId = this.#responses.at(-1)?.id;
       const lastDefinedId = calls.findLast(({ id }) => this.#values[id] !== undefined)?.id;
       const outcomes = calls.map(({ response, id }): JsonObject => {
         if (response === 'return')
-          return { Return: this.#valueOf(id === last ? (lastDefinedId ?? id) : id) };
+          return { Return: this.#valueOf(id === lastId ? (lastDefinedId ?? id) : id) };
         return response === 'never'
           ? { NoResponse: true }
           : { Throw: { Error: response.error, Cause: 'injected' } };
@@ -69,7 +69,10 @@ export class MockWriter implements Probe {
       // Later calls succeed.
       return [
         task,
-        ranges([...outcomes, outcomes.findLast((one) => 'Return' in one) ?? { Return: {} }]),
+        ranges([
+          ...outcomes,
+          outcomes.findLast((outcome) => 'Return' in outcome) ?? { Return: {} },
+        ]),
       ] as const;
     });
     const testCase = Object.fromEntries(scripts.map(([task]) => [task, task]));

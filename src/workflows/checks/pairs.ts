@@ -70,8 +70,8 @@ export function wordsOf(name: string): readonly string[] {
 
 export const isReadingVerb = (word: string | undefined): boolean => readingVerbs.has(word ?? '');
 
-export const reverses = (verb: string, other: string): boolean =>
-  opposites.get(other)?.includes(verb) === true;
+export const reverses = (verb: string, forwardVerb: string): boolean =>
+  opposites.get(forwardVerb)?.includes(verb) === true;
 
 export interface Phrase {
   readonly name: string;
@@ -94,8 +94,8 @@ export function phraseOf(name: string): Phrase {
 
 const singular = (word: string): string => word.replace(/(?<=\w\w[^su])s$/, '');
 
-const includesAll = (all: readonly string[], subset: readonly string[]): boolean =>
-  subset.length > 0 && subset.every((word) => all.includes(word));
+const includesAll = (words: readonly string[], subset: readonly string[]): boolean =>
+  subset.length > 0 && subset.every((word) => words.includes(word));
 
 /** Drops the words that say when a task runs: the object of `ReleaseLockBeforeRetry` is the lock. */
 function withoutQualifier(object: readonly string[]): readonly string[] {
@@ -103,19 +103,19 @@ function withoutQualifier(object: readonly string[]): readonly string[] {
   return index < 0 ? object : object.slice(0, index);
 }
 
-/** For each task, the tasks that compensate it by their names. */
+/** Maps each task to the tasks whose names suggest that they compensate it. */
 export function namedCompensations(names: readonly string[]): Map<string, string[]> {
   const phrases = names.map(phraseOf);
   const forward = phrases.filter(
     ({ verb, isReversing }) => !isReversing && !readingVerbs.has(verb) && !passiveVerbs.has(verb),
   );
   const byObject = new Map<string, Phrase[]>();
-  for (const one of forward)
-    for (const key of [one.object.join(), [singular(one.verb), ...one.object].join()])
-      byObject.set(key, [...(byObject.get(key) ?? []), one]);
+  for (const phrase of forward)
+    for (const key of [phrase.object.join(), [singular(phrase.verb), ...phrase.object].join()])
+      byObject.set(key, [...(byObject.get(key) ?? []), phrase]);
   const pairs = new Map<string, string[]>();
   for (const { name, verb, object } of phrases.filter(({ isReversing }) => isReversing)) {
-    const isOpposite = (one: Phrase): boolean => reverses(verb, one.verb);
+    const isOpposite = (phrase: Phrase): boolean => reverses(verb, phrase.verb);
     const sameObject = byObject.get(object.join()) ?? [];
     let tasks = sameObject.filter(isOpposite);
     // A generic reversing verb pairs with the only task that has the same object, as `RefundPayment` with `TakePayment`.
@@ -125,8 +125,9 @@ export function namedCompensations(names: readonly string[]): Map<string, string
     for (const words of [object, withoutQualifier(object)])
       if (tasks.length === 0)
         tasks = forward.filter(
-          (one) =>
-            isOpposite(one) && (includesAll(words, one.object) || includesAll(one.object, words)),
+          (phrase) =>
+            isOpposite(phrase) &&
+            (includesAll(words, phrase.object) || includesAll(phrase.object, words)),
         );
     for (const task of tasks) pairs.set(task.name, [...(pairs.get(task.name) ?? []), name]);
   }

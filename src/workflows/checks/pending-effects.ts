@@ -1,4 +1,7 @@
-/** Data-flow analysis of side effects: which can be uncompensated at each vertex, and which until the workflow ends. */
+/**
+ * Data-flow analysis of side effects: which can be uncompensated at each vertex, and which can stay so until the
+ * workflow ends.
+ */
 import {
   type Edge,
   isFaultFree,
@@ -63,8 +66,8 @@ export class PendingEffects {
   }
 
   after(edge: Edge, pending: bigint): bigint {
-    const left = this.remaining(edge, pending);
-    return takesEffect(edge) ? left | this.tasks.bit(edge.node) : left;
+    const stillPending = this.remaining(edge, pending);
+    return takesEffect(edge) ? stillPending | this.tasks.bit(edge.node) : stillPending;
   }
 
   /** For each vertex, the effects that can be uncompensated there, following only edges that satisfy `isAllowed`. */
@@ -84,7 +87,8 @@ export class PendingEffects {
   }
 
   /**
-   * For each vertex, the effects that can stay uncompensated during error handling from there to this kind of ending.
+   * For each vertex, the effects that can stay uncompensated on an error-handling path from that vertex to an end with
+   * this `outcome`.
    */
   escaping(outcome: Outcome): readonly bigint[] {
     return solve(
@@ -101,12 +105,12 @@ export class PendingEffects {
     const before = simplestPath(
       this.#context.paths.initial,
       (vertex, isHeld) => isHeld && vertex === edge.from,
-      (one, isHeld) => (this.after(one, isHeld ? bit : 0n) & bit) !== 0n,
+      (step, isHeld) => (this.after(step, isHeld ? bit : 0n) & bit) !== 0n,
     );
     const after = simplestPath(
       edge.to,
       (vertex) => outcomeOf(vertex) === outcome,
-      (one) => (isFaultFree(one) && this.remaining(one, bit) !== 0n ? false : undefined),
+      (step) => (isFaultFree(step) && this.remaining(step, bit) !== 0n ? false : undefined),
     );
     return before && after && [...before, edge, ...after];
   }
@@ -115,10 +119,13 @@ export class PendingEffects {
     let branches = this.#byBranch.get(node);
     if (branches === undefined) {
       branches = node.machines.map((machine) =>
-        nodesWithin(machine).reduce((bits, one) => bits | this.compensatedBy(one), 0n),
+        nodesWithin(machine).reduce((bits, inner) => bits | this.compensatedBy(inner), 0n),
       );
       this.#byBranch.set(node, branches);
     }
-    return branches.reduce((bits, one, index) => (index === branch ? bits : bits | one), 0n);
+    return branches.reduce(
+      (bits, branchBits, index) => (index === branch ? bits : bits | branchBits),
+      0n,
+    );
   }
 }

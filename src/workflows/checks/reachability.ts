@@ -71,10 +71,14 @@ export function statesBefore(
     nodes.flatMap((node) => nextStates(graph, node, targets).map((next) => ({ node, next }))),
     ({ next }) => next,
   );
-  const reaching = reachableFrom(goals, (one) => (incoming.get(one) ?? []).map(({ node }) => node));
+  const reaching = reachableFrom(goals, (current) =>
+    (incoming.get(current) ?? []).map(({ node }) => node),
+  );
   return new Set(
     nodes.filter((node) =>
-      lineage(node).some((one) => targets(one).some((name) => reaching.has(nodeOf(graph, name)))),
+      lineage(node).some((ancestor) =>
+        targets(ancestor).some((name) => reaching.has(nodeOf(graph, name))),
+      ),
     ),
   );
 }

@@ -15,7 +15,7 @@ import { statesBefore } from './reachability.ts';
 export interface Requirement {
   /** When the compensation must run: after the failure of a later step, after the task's own, or on every path. */
   readonly after: 'later failure' | 'own failure' | 'every path';
-  /** What the other tasks do, if that is the evidence. */
+  /** The behaviour of the other tasks, if that is the evidence. It completes "although ..." in the message. */
   readonly although?: string;
 }
 
@@ -38,11 +38,16 @@ type Test = (task: Node) => Requirement | undefined;
 const sagaStepsOf = ({ compensations, normal }: RuleContext): readonly Node[] =>
   [...compensations.of]
     .filter(
-      ([task, all]) => !compensations.guessed.has(task) && !all.some((one) => normal.has(one)),
+      ([task, alternatives]) =>
+        !compensations.guessed.has(task) &&
+        !alternatives.some((compensation) => normal.has(compensation)),
     )
     .map(([task]) => task);
 
-/** A payment, reservation or lock; or a write that precedes other steps of a saga, and that no error handler mentions. */
+/**
+ * Detects a saga step: a payment, reservation or lock, or a write that precedes other saga steps and that no error
+ * handler mentions.
+ */
 function sagaStep(context: RuleContext): Test {
   const { graph, normal } = context;
   const steps = sagaStepsOf(context);
@@ -71,13 +76,13 @@ function sagaStep(context: RuleContext): Test {
 function partialEffect(context: RuleContext): Test {
   const { graph, normal } = context;
   const steps = sagaStepsOf(context);
-  const others = new Set([...context.compensations.of.values()].flat());
+  const allCompensations = new Set([...context.compensations.of.values()].flat());
   const isConvention = steps.length > 0 && steps.every((step) => compensatesItself(context, step));
   return (task) =>
     isConvention &&
     normal.has(task) &&
-    // A handler of its own may be its compensation under another name.
-    task.catchers.every(({ next }) => others.has(nodeOf(graph, next))) &&
+    // A task's own handler may be its compensation under an unrecognised name.
+    task.catchers.every(({ next }) => allCompensations.has(nodeOf(graph, next))) &&
     (needsCompensation(task) || (steps.length > 1 && changesBusinessData(task)))
       ? { after: 'own failure', although: 'every other step runs its own compensation' }
       : undefined;
@@ -87,18 +92,18 @@ export const compensatesItself = ({ graph, compensations }: RuleContext, task: N
   task.catchers.some(({ next }) => compensations.of.get(task)?.includes(nodeOf(graph, next)));
 
 /**
- * The only resource that the workflow keeps, while it deletes the others when it succeeds. The resource that it creates
- * last is probably its result, unless it deletes many.
+ * Detects a leaked resource: the only one that the workflow keeps, although it deletes the others on success. The
+ * resource created last is probably the workflow's result, so it is reported only if at least three others are deleted.
  */
 function temporaryResource({ graph, normal, compensations }: RuleContext): Test {
   const acquiring = taskNodes(graph).filter((task) => normal.has(task) && acquiresResource(task));
   const deleted = acquiring.filter((task) =>
-    compensations.of.get(task)?.some((one) => normal.has(one)),
+    compensations.of.get(task)?.some((compensation) => normal.has(compensation)),
   );
-  const [kept, other] = acquiring.filter((task) => !compensations.of.has(task));
+  const [kept, secondKept] = acquiring.filter((task) => !compensations.of.has(task));
   const isTemporary =
     kept !== undefined &&
-    other === undefined &&
+    secondKept === undefined &&
     deleted.length >= (statesBefore(graph, deleted, successorsOf).has(kept) ? 2 : 3);
   return (task) =>
     isTemporary && task === kept

@@ -29,19 +29,19 @@ export function swallowedErrors(context: RuleContext): readonly Candidate[] {
     const queue: { node: Node; locations: Locations; reporter?: Node | undefined }[] = [
       { node: nodeOf(graph, catcher.next), locations: afterCatcher(catcher.definition) },
     ];
-    for (const { node, locations: before, reporter: earlier } of queue) {
+    for (const { node, locations: inputLocations, reporter: earlierReporter } of queue) {
       const key = JSON.stringify([
         node.name,
-        before.map((location) => location.slice(0, 4)),
-        earlier?.name,
+        inputLocations.map((location) => location.slice(0, 4)),
+        earlierReporter?.name,
       ]);
-      if (!beforeSilentEnd.has(node) || seen.has(key) || before.length > 50) continue;
+      if (!beforeSilentEnd.has(node) || seen.has(key) || inputLocations.length > 50) continue;
       seen.add(key);
-      const locations = afterState(node.definition, before, !normal.has(node));
+      const locations = afterState(node.definition, inputLocations, !normal.has(node));
       const reporter =
         [node, ...node.machines.flatMap(nodesWithin)].find(
-          (one) => one.type === 'Task' && isReport(one) && !isCleanup(one),
-        ) ?? earlier;
+          (inner) => inner.type === 'Task' && isReport(inner) && !isCleanup(inner),
+        ) ?? earlierReporter;
       const isReported = node.parent !== undefined && reporter !== undefined;
       if (isLast(node) && locations.length === 0 && !isReported) return { end: node, reporter };
       for (const next of successorsOf(node))
@@ -63,7 +63,7 @@ export function swallowedErrors(context: RuleContext): readonly Candidate[] {
     const after = simplestPath(
       edge.to,
       ({ phase }, hasPassedCatch) => hasPassedCatch && phase === 'ended',
-      (one) => (isFaultFree(one) ? one.node === end : undefined),
+      (step) => (isFaultFree(step) ? step.node === end : undefined),
     );
     if (after === undefined) return [];
     const finding = findingOf('swallowed-error', {

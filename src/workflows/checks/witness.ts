@@ -48,10 +48,10 @@ export function witnessOf(machine: AbstractMachine, edges: readonly Edge[]): Wit
     isEnd: (end: Vertex) => boolean,
   ) => {
     const first = vertex.out.find(({ kind, to }) => kind === 'fork' && to.branch === branch)?.to;
-    const found =
+    const siblingPath =
       first && simplestPath(first, isEnd, ({ to }) => (isInside(to, vertex) ? false : undefined));
     return follow(
-      found ?? [],
+      siblingPath ?? [],
       orUnknown(() => flow.payload(vertex.node as Node, input)),
     );
   };
@@ -83,10 +83,17 @@ export function witnessOf(machine: AbstractMachine, edges: readonly Edge[]): Wit
         const frame = stack.pop() as ForkFrame;
         ({ input: data, firstResponse } = frame);
         if (edge.sibling !== undefined) {
-          const others = followSibling(frame, edge.sibling.branch, (end) => end === edge.sibling);
+          const siblingSteps = followSibling(
+            frame,
+            edge.sibling.branch,
+            (end) => end === edge.sibling,
+          );
           if (node.type === 'Map') mocks.needsTwoItems = true;
           const branchSteps = steps.splice(frame.firstStep);
-          steps.push(...labelItemSteps(node, branchSteps, 1), ...labelItemSteps(node, others, 2));
+          steps.push(
+            ...labelItemSteps(node, branchSteps, 1),
+            ...labelItemSteps(node, siblingSteps, 2),
+          );
         }
         for (const branch of node.machines.keys())
           if (branch !== from.branch && branch !== edge.sibling?.branch)
@@ -133,7 +140,9 @@ export function witnessOf(machine: AbstractMachine, edges: readonly Edge[]): Wit
     flow.payload(node, data);
     if (node.type !== 'Choice' || move?.event.type !== 'evaluated') return data;
     const { rule } = move.event;
-    const branch = machine.branches.of(node, data, flow).find((one) => one.rule === rule);
+    const branch = machine.branches
+      .of(node, data, flow)
+      .find((candidate) => candidate.rule === rule);
     for (const [origin, [value]] of branch?.example ?? []) mocks.assign(origin, value);
     return branch?.data ?? data;
   };

@@ -1,6 +1,6 @@
 /**
- * A composition whose data are unknown: every guard may be true or false, and a list has no item, one or two. A step of
- * such a flow has an outcome for each combination of choices.
+ * Abstracts a composition's data: every guard may be true or false, and every list may have zero, one or two items.
+ * Each step then has one outcome per combination of these nondeterministic choices.
  */
 import {
   builtInErrors,
@@ -9,7 +9,9 @@ import {
   type Task,
 } from '../../patterns/composition/plan.ts';
 
-/** Picks one of the choices; the chosen one appears in the counterexample, unless it is empty. */
+/**
+ * Picks one of the choices and returns its index. The chosen label appears in the counterexample, unless it is empty.
+ */
 export type Choose = (choices: readonly string[]) => number;
 
 /** A task or a wait of the composition, by the name that counterexamples give it. */
@@ -42,14 +44,21 @@ export const otherError = 'another error';
 export function withAnyData(root: Composition, choose: Choose): WithAnyData {
   const steps = new Map<string, NamedStep>();
   const baseNames = describeParts(root);
-  const nameOf = (baseName: string, at: string): string => {
-    const isUnique = baseNames.filter((one) => one === baseName).length === 1;
-    return isUnique ? baseName : `${baseName} (${at === '' ? '1' : at})`;
+  const nameOf = (baseName: string, position: string): string => {
+    const isUnique = baseNames.filter((candidate) => candidate === baseName).length === 1;
+    return isUnique ? baseName : `${baseName} (${position === '' ? '1' : position})`;
   };
-  const change = (part: Composition, at: string, errors: readonly string[]): Composition => {
-    const name = nameOf(describePart(part), at);
-    const inner = (one: Composition, segment: number | '*', caught: readonly string[] = errors) =>
-      change(one, at === '' ? `${segment}` : `${at}.${segment}`, caught);
+  const abstractPart = (
+    part: Composition,
+    position: string,
+    errors: readonly string[],
+  ): Composition => {
+    const name = nameOf(describePart(part), position);
+    const abstractChild = (
+      child: Composition,
+      segment: number | '*',
+      caught: readonly string[] = errors,
+    ) => abstractPart(child, position === '' ? `${segment}` : `${position}.${segment}`, caught);
     switch (part.kind) {
       case 'task':
       case 'wait': {
@@ -62,21 +71,24 @@ export function withAnyData(root: Composition, choose: Choose): WithAnyData {
       case 'fail': {
         const { error } = part;
         if (typeof error !== 'function') return part;
-        const all = [...errors, otherError];
-        const choices = all.map((one) => `the error is ${one}`);
-        return { kind: 'fail', error: () => all[choose(choices)] as string };
+        const possibleErrors = [...errors, otherError];
+        const choices = possibleErrors.map((errorName) => `the error is ${errorName}`);
+        return { kind: 'fail', error: () => possibleErrors[choose(choices)] as string };
       }
       case 'sequence':
         if (part.spans !== undefined) {
           for (const { service } of effectTasks(part))
-            steps.set(nameOf(service, at), { kind: 'task', service, errors, within: name });
+            steps.set(nameOf(service, position), { kind: 'task', service, errors, within: name });
           steps.set(name, { kind: 'atomic', service: name, errors });
           return { kind: 'task', service: name };
         }
-        return { ...part, steps: part.steps.map((one, index) => inner(one, index + 1)) };
+        return { ...part, steps: part.steps.map((step, index) => abstractChild(step, index + 1)) };
       case 'parallel':
       case 'race':
-        return { ...part, branches: part.branches.map((one, index) => inner(one, index + 1)) };
+        return {
+          ...part,
+          branches: part.branches.map((branch, index) => abstractChild(branch, index + 1)),
+        };
       case 'choice': {
         const { rules, otherwise } = part;
         const elseLabel = (index: number): string =>
@@ -85,9 +97,9 @@ export function withAnyData(root: Composition, choose: Choose): WithAnyData {
           kind: 'choice',
           rules: rules.map((rule, index) => ({
             when: () => choose([`rule ${index + 1} of ${name} is true`, elseLabel(index)]) === 0,
-            part: inner(rule.part, index + 1),
+            part: abstractChild(rule.part, index + 1),
           })),
-          ...(otherwise && { otherwise: inner(otherwise, rules.length + 1) }),
+          ...(otherwise && { otherwise: abstractChild(otherwise, rules.length + 1) }),
         };
       }
       case 'loop': {
@@ -99,7 +111,7 @@ export function withAnyData(root: Composition, choose: Choose): WithAnyData {
         return {
           kind: 'loop',
           while: (_, rounds) => choose([`${name} ends`, continues(rounds)]) === 1,
-          body: inner(part.body, '*'),
+          body: abstractChild(part.body, '*'),
           atMost: roundLimit,
         };
       }
@@ -111,24 +123,24 @@ export function withAnyData(root: Composition, choose: Choose): WithAnyData {
               { length: choose(sizeLabels.map((size) => `${name} has ${size}`)) },
               () => null,
             ),
-          body: inner(part.body, 1),
+          body: abstractChild(part.body, 1),
         };
       case 'attempt': {
         const caught = part.catchers
-          .flatMap((one) => one.errors ?? [])
-          .filter((one) => !internalErrors.includes(one));
+          .flatMap((catcher) => catcher.errors ?? [])
+          .filter((error) => !internalErrors.includes(error));
         return {
           kind: 'attempt',
-          body: inner(part.body, 1, [...new Set([...errors, ...caught])]),
-          catchers: part.catchers.map((one, index) => ({
-            ...one,
-            handler: inner(one.handler, index + 2),
+          body: abstractChild(part.body, 1, [...new Set([...errors, ...caught])]),
+          catchers: part.catchers.map((catcher, index) => ({
+            ...catcher,
+            handler: abstractChild(catcher.handler, index + 2),
           })),
         };
       }
     }
   };
-  return { composition: change(root, '', []), steps };
+  return { composition: abstractPart(root, '', []), steps };
 }
 
 /** The tasks and waits of a composition, by the names that counterexamples give them. */
@@ -172,10 +184,10 @@ export function* everyChoice<T>(
       const index = counts.length;
       counts.push(choices.length);
       picks[index] ??= 0;
-      const one = picks[index] as number;
-      const label = choices[one] as string;
+      const pick = picks[index] as number;
+      const label = choices[pick] as string;
       if (label !== '') labels.push(label);
-      return one;
+      return pick;
     });
     yield { outcome, said: labels };
     picks.length = counts.length;

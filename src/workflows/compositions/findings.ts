@@ -46,9 +46,9 @@ export function compositionFindings(
   });
   const findings = violations(steps, compensations).flatMap(
     ([propertyName, finding]): readonly Finding[] => {
-      const found = result.properties.find(({ name }) => name === propertyName);
-      if (found?.verdict !== 'violated') return [];
-      const path = found.counterexample as Path | undefined;
+      const property = result.properties.find(({ name }) => name === propertyName);
+      if (property?.verdict !== 'violated') return [];
+      const path = property.counterexample as Path | undefined;
       const story = (path?.steps ?? []).map(({ label }) => label).filter((label) => label !== '');
       return [{ ...finding, story }];
     },

@@ -81,8 +81,10 @@ export function compositionModel(
   let choose: Choose = () => 0;
   const { composition: plan, steps } = withAnyData(composition, (choices) => choose(choices));
   const node = nodeOf(plan, id);
-  const compensatedBy = (undo: string): readonly string[] =>
-    [...compensations].flatMap(([step, one]) => (one === undo ? [step] : []));
+  const compensatedBy = (compensator: string): readonly string[] =>
+    [...compensations].flatMap(([step, compensation]) =>
+      compensation === compensator ? [step] : [],
+    );
 
   /** The effects of a successful step. For an atomic step, those of all its parts. */
   const effectsOf = (step: string): readonly string[] => {
@@ -91,7 +93,7 @@ export function compositionModel(
   };
 
   /** The state after the node handles a trigger, including the calls that it made and cancelled. */
-  const after = (before: FlowState, trigger: Trigger): FlowState => {
+  const stateAfter = (before: FlowState, trigger: Trigger): FlowState => {
     const { node: next, effects } = runNode(
       node,
       reviveNode(node, before.live),
@@ -103,7 +105,7 @@ export function compositionModel(
       if (effect.type !== 'send') continue;
       const { from, message } = effect.envelope;
       const { type, service: step, key } = message as Extract<ServiceMessage, { type: 'call' }>;
-      const isOther = (one: OpenCall): boolean => one.key !== key;
+      const isOther = (call: OpenCall): boolean => call.key !== key;
       if ((type as string) === 'call') calls = [...calls, { step, key, by: from }].sort(byKey);
       else if (!calls.every(isOther)) {
         calls = calls.filter(isOther);
@@ -139,10 +141,10 @@ export function compositionModel(
   ): Generator<Successor<FlowState>> {
     const outcomes = everyChoice((chooser) => {
       choose = chooser;
-      return after(before, trigger);
+      return stateAfter(before, trigger);
     });
     for (const { outcome, said } of outcomes)
-      yield { label: [action, ...said].filter((one) => one !== '').join('; '), state: outcome };
+      yield { label: [action, ...said].filter((part) => part !== '').join('; '), state: outcome };
   };
 
   const emptyState: FlowState = { live: [], calls: [], end: 'running', done: [], left: [] };
@@ -157,24 +159,24 @@ export function compositionModel(
       }
       for (const call of state.calls) {
         const { step, key, by } = call;
-        const calls = state.calls.filter((one) => one !== call);
+        const calls = state.calls.filter((openCall) => openCall !== call);
         for (const { words, error } of callOutcomes(steps.get(step) as NamedStep)) {
           const response =
             error === undefined ? { type: 'reply', output: null } : { type: 'failed', error };
           const stepEffects = effectsOf(step);
           const isAtomic = steps.get(step)?.kind === 'atomic';
           const mayBeDone = error === undefined || (error === timeoutError && !isAtomic);
-          const others = error === undefined ? stepEffects.flatMap(compensatedBy) : [];
-          const isKept = (one: string): boolean => !others.includes(one);
+          const compensatedSteps = error === undefined ? stepEffects.flatMap(compensatedBy) : [];
+          const isKept = (name: string): boolean => !compensatedSteps.includes(name);
           const kept = state.done.filter(isKept);
           const done = mayBeDone
-            ? stepEffects.filter((one) => compensations.has(one)).reduce(withName, kept)
+            ? stepEffects.filter((name) => compensations.has(name)).reduce(withName, kept)
             : kept;
-          const left = state.left.filter(isKept);
+          const cancelled = state.left.filter(isKept);
           const event = { ...response, key, from: step };
           yield* successors(
             `${step} ${words}`,
-            { ...state, calls, done, left },
+            { ...state, calls, done, left: cancelled },
             { kind: 'event', process: by, event },
           );
         }
@@ -224,7 +226,7 @@ function callOutcomes({ kind, errors }: NamedStep): readonly CallOutcome[] {
     { words: 'fails', error: otherError },
     ...(kind === 'atomic' ? [] : [{ words: 'times out', error: timeoutError }]),
     ...errors
-      .filter((one) => one !== timeoutError || kind === 'atomic')
+      .filter((error) => error !== timeoutError || kind === 'atomic')
       .map((error) => ({ words: `fails with ${error}`, error })),
   ];
 }
@@ -286,10 +288,11 @@ function reviveNode(
   { processes, families }: NodeDefinition,
   live: readonly RunningMachine[],
 ): NodeState {
-  const all = [...processes, ...families.values()];
+  const definitions = [...processes, ...families.values()];
   const running = live.map(({ address, parent, value, context }) => {
-    const { stepper } = all.find(
-      (one) => address === one.address || address.startsWith(`${one.address}/`),
+    const { stepper } = definitions.find(
+      (definition) =>
+        address === definition.address || address.startsWith(`${definition.address}/`),
     ) as ProcessDefinition;
     const snapshot = stepper.machine.resolveState({ value, context } as never);
     return { address, state: { snapshot, timers: [] }, ...(parent !== undefined && { parent }) };

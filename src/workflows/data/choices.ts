@@ -70,31 +70,33 @@ function matchesPattern(text: string, pattern: string): boolean {
       (match, escaped?: string) => escaped ?? (match === '*' ? '\0' : match),
     )
     .split('\0');
-  const [first = '', ...others] = parts;
-  const last = others.pop();
+  const [first = '', ...middleParts] = parts;
+  const last = middleParts.pop();
   if (last === undefined) return text === first;
   if (!text.startsWith(first)) return false;
-  let at = first.length;
-  for (const part of others) {
-    const found = text.indexOf(part, at);
-    if (found < 0) return false;
-    at = found + part.length;
+  let offset = first.length;
+  for (const part of middleParts) {
+    const partIndex = text.indexOf(part, offset);
+    if (partIndex < 0) return false;
+    offset = partIndex + part.length;
   }
-  return text.length - last.length >= at && text.endsWith(last);
+  return text.length - last.length >= offset && text.endsWith(last);
 }
 
 /** Whether a rule holds. */
 export function ruleHolds(rule: JsonObject, from: PathData): boolean {
-  if (Array.isArray(rule.And)) return rule.And.every((one) => ruleHolds(one as JsonObject, from));
-  if (Array.isArray(rule.Or)) return rule.Or.some((one) => ruleHolds(one as JsonObject, from));
+  if (Array.isArray(rule.And))
+    return rule.And.every((subrule) => ruleHolds(subrule as JsonObject, from));
+  if (Array.isArray(rule.Or))
+    return rule.Or.some((subrule) => ruleHolds(subrule as JsonObject, from));
   if (isObject(rule.Not)) return !ruleHolds(rule.Not, from);
   const path = String(rule.Variable);
   if ('IsPresent' in rule) return (findValueAt(path, from) !== undefined) === rule.IsPresent;
   for (const [name, operand] of Object.entries(rule)) {
     const test = choiceTests[name] ?? choiceTests[name.replace(/Path$/, '')];
     if (test === undefined) continue;
-    const other = choiceTests[name] === undefined ? valueAt(String(operand), from) : operand;
-    return test(valueAt(path, from), other);
+    const comparand = choiceTests[name] === undefined ? valueAt(String(operand), from) : operand;
+    return test(valueAt(path, from), comparand);
   }
   throw runtimeError(`the rule ${JSON.stringify(rule)} has no comparison`);
 }

@@ -1,5 +1,6 @@
 /**
- * The functions that Step Functions adds to JSONata, and those that take the time or random numbers from the execution.
+ * The functions that Step Functions adds to JSONata, and overrides of the built-ins that must use the execution's clock
+ * or random numbers.
  */
 import jsonata from 'jsonata';
 import { hashOf, partitionArray, type RandomSource, rangeOf } from './intrinsics.ts';
@@ -8,9 +9,10 @@ import type { Json } from './json.ts';
 const timeText = jsonata('$fromMillis($at, $picture, $zone)');
 
 /**
- * Wraps a function so that, like JSONata's built-ins, it returns undefined if one of its first arguments is missing.
+ * Wraps a function with checks of its argument count and types. Undefined arguments pass the type check, so that the
+ * implementation can handle missing values as JSONata's built-ins do.
  */
-function undefinedIfMissing(
+function withArgumentChecks(
   name: string,
   types: readonly string[],
   implementation: (...args: never[]) => unknown,
@@ -20,10 +22,10 @@ function undefinedIfMissing(
       throw new Error(`Argument ${types.length + 1} of function "${name}" is one too many`);
     for (const [index, type] of types.entries()) {
       const value = args[index];
-      const found = Array.isArray(value) ? 'array' : value === null ? 'null' : typeof value;
-      if (value !== undefined && found !== type)
+      const actualType = Array.isArray(value) ? 'array' : value === null ? 'null' : typeof value;
+      if (value !== undefined && actualType !== type)
         throw new Error(
-          `Argument ${index + 1} of function "${name}" must be a ${type}, not ${found}`,
+          `Argument ${index + 1} of function "${name}" must be a ${type}, not ${actualType}`,
         );
     }
     return implementation(...(args as never[]));
@@ -35,7 +37,7 @@ const toInteger = (value: number): number => Math.trunc(value);
 
 export function queryFunctions(randomSource: RandomSource): Readonly<Record<string, unknown>> {
   return {
-    partition: undefinedIfMissing(
+    partition: withArgumentChecks(
       'partition',
       ['array', 'number'],
       (values?: Json[], size?: number) => {
@@ -44,7 +46,7 @@ export function queryFunctions(randomSource: RandomSource): Readonly<Record<stri
         return toInteger(size) === 0 ? undefined : partitionArray(values, toInteger(size));
       },
     ),
-    range: undefinedIfMissing(
+    range: withArgumentChecks(
       'range',
       ['number', 'number', 'number'],
       (first?: number, last?: number, step?: number) => {
@@ -60,12 +62,12 @@ export function queryFunctions(randomSource: RandomSource): Readonly<Record<stri
         return values.length > 1 ? values : values[0];
       },
     ),
-    hash: undefinedIfMissing('hash', ['string', 'string'], (text?: string, algorithm?: string) =>
+    hash: withArgumentChecks('hash', ['string', 'string'], (text?: string, algorithm?: string) =>
       text === undefined || algorithm === undefined ? undefined : hashOf(text, algorithm),
     ),
-    random: undefinedIfMissing('random', ['number'], (seed?: number) => randomSource.random(seed)),
-    uuid: undefinedIfMissing('uuid', [], () => randomSource.uuid()),
-    parse: undefinedIfMissing('parse', ['string'], (text?: string) =>
+    random: withArgumentChecks('random', ['number'], (seed?: number) => randomSource.random(seed)),
+    uuid: withArgumentChecks('uuid', [], () => randomSource.uuid()),
+    parse: withArgumentChecks('parse', ['string'], (text?: string) =>
       text === undefined ? undefined : (JSON.parse(text) as Json),
     ),
     shuffle: (values: readonly Json[]) => shuffle(values, randomSource),
@@ -77,6 +79,6 @@ export function queryFunctions(randomSource: RandomSource): Readonly<Record<stri
 }
 
 function shuffle(values: readonly Json[], { random }: RandomSource): readonly Json[] {
-  const left = [...values];
-  return values.map(() => left.splice(Math.floor(random() * left.length), 1)[0] as Json);
+  const remaining = [...values];
+  return values.map(() => remaining.splice(Math.floor(random() * remaining.length), 1)[0] as Json);
 }

@@ -7,7 +7,10 @@ import { type PathData, valueAt } from './paths.ts';
  * The random numbers and the clock that intrinsic functions use. Random numbers come from the seed of the execution.
  */
 export interface RandomSource {
-  /** A random number: the same for the same seed, or the execution's next one if no seed is given. */
+  /**
+   * Returns a random number: a deterministic function of `seed`, or without a seed the next number of the execution's
+   * stream.
+   */
   readonly random: (seed?: Json) => number;
   /** Virtual time since 1970. */
   readonly nowMs: () => number;
@@ -33,7 +36,7 @@ class CallReader {
   readonly #text: string;
   readonly #from: PathData;
   readonly #randomSource: RandomSource;
-  #at = 0;
+  #position = 0;
 
   constructor(text: string, from: PathData, randomSource: RandomSource) {
     this.#text = text;
@@ -42,16 +45,16 @@ class CallReader {
   }
 
   argument(): Json {
-    this.#skip(/\s*/y);
+    this.#consume(/\s*/y);
     const quoted = this.#readQuoted();
     if (quoted !== undefined) return unescapeLiteral(quoted);
-    const name = this.#skip(/States\.(\w+)\s*\(/y)?.[1];
+    const name = this.#consume(/States\.(\w+)\s*\(/y)?.[1];
     if (name !== undefined) return this.#call(name);
-    const path = this.#skip(
+    const path = this.#consume(
       /\$(?:\[(?:'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|[^\]'"])*\]|[^\s,()[\]])*/y,
     )?.[0];
     if (path !== undefined) return valueAt(path, this.#from);
-    const word = this.#skip(/[^\s,()]+/y)?.[0] ?? '';
+    const word = this.#consume(/[^\s,()]+/y)?.[0] ?? '';
     try {
       return JSON.parse(word) as Json;
     } catch {
@@ -62,20 +65,20 @@ class CallReader {
   }
 
   end(): void {
-    this.#skip(/\s*/y);
-    if (this.#at < this.#text.length) reject(`${this.#text} has trailing characters`);
+    this.#consume(/\s*/y);
+    if (this.#position < this.#text.length) reject(`${this.#text} has trailing characters`);
   }
 
   #readQuoted(): string | undefined {
-    return this.#skip(/'((?:[^'\\]|\\[\s\S])*)'/y)?.[1];
+    return this.#consume(/'((?:[^'\\]|\\[\s\S])*)'/y)?.[1];
   }
 
   /** The first argument of Format, split at each `{}`. In a literal, braces can be escaped. */
   #format(): readonly string[] {
-    this.#skip(/\s*/y);
+    this.#consume(/\s*/y);
     const literal = this.#readQuoted();
     if (literal === undefined) return requireString(this.argument()).split('{}');
-    const parts = literal.replace(/\\[\s\S]|\{\}/g, (one) => (one === '{}' ? '\0' : one));
+    const parts = literal.replace(/\\[\s\S]|\{\}/g, (token) => (token === '{}' ? '\0' : token));
     return parts.split('\0').map(unescapeLiteral);
   }
 
@@ -90,19 +93,19 @@ class CallReader {
   #arguments(hasFirstArgument: boolean): readonly Json[] {
     const args: Json[] = [];
     for (;;) {
-      this.#skip(/\s*/y);
-      if (this.#skip(/\)/y) !== undefined) return args;
-      if ((hasFirstArgument || args.length > 0) && this.#skip(/,/y) === undefined)
+      this.#consume(/\s*/y);
+      if (this.#consume(/\)/y) !== undefined) return args;
+      if ((hasFirstArgument || args.length > 0) && this.#consume(/,/y) === undefined)
         reject(`a bracket of ${this.#text} is not closed`);
       args.push(this.argument());
     }
   }
 
-  #skip(pattern: RegExp): RegExpExecArray | undefined {
-    pattern.lastIndex = this.#at;
+  #consume(pattern: RegExp): RegExpExecArray | undefined {
+    pattern.lastIndex = this.#position;
     const match = pattern.exec(this.#text);
     if (match === null) return undefined;
-    this.#at = pattern.lastIndex;
+    this.#position = pattern.lastIndex;
     return match;
   }
 }
@@ -181,7 +184,7 @@ const intrinsicFunctions: Readonly<
   Array: (values) => values,
   ArrayPartition: ([values, size]) => partitionArray(requireArray(values), roundHalfUp(size)),
   ArrayContains: ([values, needle]) =>
-    requireArray(values).some((one) => isEqual(one, needle as Json)),
+    requireArray(values).some((item) => isEqual(item, needle as Json)),
   ArrayRange: ([first, last, step]) =>
     rangeOf(roundHalfUp(first), roundHalfUp(last), roundHalfUp(step)),
   // An index past the end gives null.
@@ -192,7 +195,7 @@ const intrinsicFunctions: Readonly<
   ArrayLength: ([values]) => requireArray(values).length,
   ArrayUnique: ([values]) =>
     requireArray(values).filter(
-      (one, index, all) => all.findIndex((other) => isEqual(one, other)) === index,
+      (item, index, items) => items.findIndex((candidate) => isEqual(item, candidate)) === index,
     ),
   Base64Encode: ([value]) => Buffer.from(requireString(value), 'utf8').toString('base64'),
   Base64Decode: ([value]) => Buffer.from(requireString(value), 'base64').toString('utf8'),
@@ -223,10 +226,10 @@ const intrinsicFunctions: Readonly<
 /** Formats a value as Step Functions does inside a string. */
 function printValue(value: Json): string {
   if (typeof value === 'string') return value;
-  if (Array.isArray(value)) return `[${value.map((one) => printValue(one as Json)).join(', ')}]`;
+  if (Array.isArray(value)) return `[${value.map((item) => printValue(item as Json)).join(', ')}]`;
   if (isObject(value))
     return `{${Object.entries(value)
-      .map(([name, one]) => `${name}=${printValue(one)}`)
+      .map(([name, fieldValue]) => `${name}=${printValue(fieldValue)}`)
       .join(', ')}}`;
   return JSON.stringify(value);
 }

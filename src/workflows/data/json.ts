@@ -15,7 +15,7 @@ export function isEqual(a: Json, b: Json): boolean {
       Array.isArray(a) &&
       Array.isArray(b) &&
       a.length === b.length &&
-      a.every((one, index) => isEqual(one as Json, b[index] as Json))
+      a.every((item, index) => isEqual(item as Json, b[index] as Json))
     );
   if (!isObject(a) || !isObject(b)) return false;
   const names = Object.keys(a);

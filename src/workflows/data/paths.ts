@@ -25,12 +25,12 @@ const stepPattern =
 
 /** The value at the path; an array of all matches where the path can match several. */
 export function valueAt(path: string, from: PathData): Json {
-  const found = findValueAt(path, from);
-  if (found === undefined)
+  const value = findValueAt(path, from);
+  if (value === undefined)
     throw runtimeError(
       `The JSONPath '${path}' could not be found in the input '${abbreviate(from.data)}'`,
     );
-  return found;
+  return value;
 }
 
 /** The value at the path, or undefined if nothing matches. */
@@ -46,10 +46,10 @@ export function findValueAt(path: string, { data, context, variable }: PathData)
     }
   }
   let value: Json | undefined = start;
-  for (const one of steps) {
-    if (typeof one === 'number')
-      value = Array.isArray(value) ? (value.at(one) as Json | undefined) : undefined;
-    else value = isObject(value) && Object.hasOwn(value, one) ? value[one] : undefined;
+  for (const step of steps) {
+    if (typeof step === 'number')
+      value = Array.isArray(value) ? (value.at(step) as Json | undefined) : undefined;
+    else value = isObject(value) && Object.hasOwn(value, step) ? value[step] : undefined;
     if (value === undefined) return undefined;
   }
   return value;
@@ -65,13 +65,13 @@ export function stepsOf(path: string): readonly Step[] | undefined {
 export const isPath = (text: string): boolean => text.startsWith('$');
 
 function parseCached(path: string): ParsedPath {
-  let found = pathCache.get(path);
-  if (found === undefined) {
-    found = parse(path);
+  let parsed = pathCache.get(path);
+  if (parsed === undefined) {
+    parsed = parse(path);
     if (pathCache.size > 10_000) pathCache.clear();
-    pathCache.set(path, found);
+    pathCache.set(path, parsed);
   }
-  return found;
+  return parsed;
 }
 
 function parse(path: string): ParsedPath {
@@ -82,9 +82,9 @@ function parse(path: string): ParsedPath {
   // A name directly after `$$` is invalid: `$$.Execution` needs the dot.
   if (start === '$$' && name !== '') throw runtimeError(`'${path}' is not a path of the context`);
   const steps: Step[] = [];
-  let left = rest;
-  while (left !== '') {
-    const match = stepPattern.exec(left);
+  let unparsed = rest;
+  while (unparsed !== '') {
+    const match = stepPattern.exec(unparsed);
     if (match === null) return { root, steps: undefined, rest: `$${toRfc9535(rest)}` };
     const [matched, bare, single, double, index] = match;
     // In a single-quoted name, Step Functions keeps the backslash of an escaped double quote.
@@ -92,7 +92,7 @@ function parse(path: string): ParsedPath {
       single !== undefined && letter === '"' ? escaped : letter,
     );
     steps.push(name ?? Number(index));
-    left = left.slice(matched.length);
+    unparsed = unparsed.slice(matched.length);
   }
   return { root, steps, rest: '' };
 }
@@ -109,15 +109,17 @@ export function insertAt(target: Json, path: string, value: Json): Json {
   const { root, steps } = parseCached(path);
   if (root !== 'data' || steps === undefined)
     throw runtimeError(`'${path}' is not a reference path: it must name one place`);
-  const put = (at: Json | undefined, left: readonly Step[]): Json => {
-    const [first, ...others] = left;
+  const put = (current: Json | undefined, remainingSteps: readonly Step[]): Json => {
+    const [first, ...restSteps] = remainingSteps;
     if (first === undefined) return value;
     if (typeof first === 'number') {
-      if (!Array.isArray(at) || first >= at.length) throw resultPathError(path);
-      return at.map((one, index) => (index === first ? put(one as Json, others) : (one as Json)));
+      if (!Array.isArray(current) || first >= current.length) throw resultPathError(path);
+      return current.map((item, index) =>
+        index === first ? put(item as Json, restSteps) : (item as Json),
+      );
     }
-    if (at !== undefined && !isObject(at)) throw resultPathError(path);
-    return { ...at, [first]: put(at?.[first], others) };
+    if (current !== undefined && !isObject(current)) throw resultPathError(path);
+    return { ...current, [first]: put(current?.[first], restSteps) };
   };
   return put(target, steps);
 }

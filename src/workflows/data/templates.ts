@@ -16,7 +16,7 @@ export function pathValue(text: string, from: PathData, randomSource: RandomSour
 /** A JSONPath template: the value of a key that ends in `.$` is a path or an intrinsic call. */
 export function pathTemplate(template: Json, from: PathData, randomSource: RandomSource): Json {
   if (Array.isArray(template))
-    return template.map((one) => pathTemplate(one as Json, from, randomSource));
+    return template.map((item) => pathTemplate(item as Json, from, randomSource));
   if (!isObject(template)) return template;
   const result: Record<string, Json> = {};
   for (const [name, value] of Object.entries(template))
@@ -40,8 +40,8 @@ export function queryTemplate(
   location: string,
 ): Json {
   if (Array.isArray(template))
-    return template.map((one, index) =>
-      queryTemplate(one as Json, from, randomSource, `${location}[${index}]`),
+    return template.map((item, index) =>
+      queryTemplate(item as Json, from, randomSource, `${location}[${index}]`),
     );
   if (isObject(template))
     return Object.fromEntries(

@@ -28,22 +28,23 @@ export function enclosedDefinitions(value: JsonObject): readonly EnclosedDefinit
 }
 
 function templateDefinitions(resources: JsonObject): readonly EnclosedDefinition[] {
-  return Object.entries(resources).flatMap(([name, one]): readonly EnclosedDefinition[] => {
-    if (!isObject(one) || !isObject(one.Properties) || !isStateMachine(one.Type)) return [];
+  return Object.entries(resources).flatMap(([name, resource]): readonly EnclosedDefinition[] => {
+    if (!isObject(resource) || !isObject(resource.Properties) || !isStateMachine(resource.Type))
+      return [];
     const {
       Definition: object,
       DefinitionString: text,
       DefinitionUri: file,
       DefinitionS3Location: bucket,
-    } = one.Properties;
+    } = resource.Properties;
     const definition = withPlaceholders(object ?? text ?? null);
     if (definition !== null) {
-      const variables = [object ?? text].flatMap((one) =>
-        isObject(one) && Array.isArray(one['Fn::Sub']) ? [one['Fn::Sub'][1] as Json] : [],
+      const variables = [object ?? text].flatMap((source) =>
+        isObject(source) && Array.isArray(source['Fn::Sub']) ? [source['Fn::Sub'][1] as Json] : [],
       );
       const references = collectReferences(
         resources,
-        withPlaceholders(one.Properties.DefinitionSubstitutions ?? variables[0] ?? null),
+        withPlaceholders(resource.Properties.DefinitionSubstitutions ?? variables[0] ?? null),
       );
       return [{ name, definition, references }];
     }
@@ -59,34 +60,39 @@ function templateDefinitions(resources: JsonObject): readonly EnclosedDefinition
  */
 function serverlessDefinitions(value: JsonObject): readonly EnclosedDefinition[] | undefined {
   const { stepFunctions, resources } = value;
-  const isMachine = (one: Json): boolean =>
-    isObject(one) && isObject(one.definition) && one.definition.States !== undefined;
+  const isMachine = (candidate: Json): boolean =>
+    isObject(candidate) &&
+    isObject(candidate.definition) &&
+    candidate.definition.States !== undefined;
   const machines =
     (isObject(stepFunctions) ? stepFunctions.stateMachines : stepFunctions) ??
     value.stateMachines ??
     (isMachine(value)
       ? { [typeof value.name === 'string' ? value.name : 'definition']: value }
-      : Object.fromEntries(Object.entries(value).filter(([, one]) => isMachine(one))));
-  const found = Object.entries(isObject(machines) ? machines : { stateMachines: machines }).flatMap(
-    ([name, one]): readonly EnclosedDefinition[] => {
-      const definition = isObject(one) ? one.definition : one;
-      const [, file] =
-        (typeof definition === 'string' && /^\$\{file\((.+?)\)/.exec(definition)) || [];
-      if (file !== undefined) return [{ name, elsewhere: file }];
-      return isObject(one) && definition !== undefined
-        ? [{ name, definition: withPlaceholders(definition) }]
-        : [];
-    },
-  );
+      : Object.fromEntries(Object.entries(value).filter(([, entry]) => isMachine(entry))));
+  const definitions = Object.entries(
+    isObject(machines) ? machines : { stateMachines: machines },
+  ).flatMap(([name, entry]): readonly EnclosedDefinition[] => {
+    const definition = isObject(entry) ? entry.definition : entry;
+    const [, file] =
+      (typeof definition === 'string' && /^\$\{file\((.+?)\)/.exec(definition)) || [];
+    if (file !== undefined) return [{ name, elsewhere: file }];
+    return isObject(entry) && definition !== undefined
+      ? [{ name, definition: withPlaceholders(definition) }]
+      : [];
+  });
   if (isObject(resources) && isObject(resources.Resources))
-    found.push(...templateDefinitions(resources.Resources));
-  return found.length > 0 || stepFunctions !== undefined ? found : undefined;
+    definitions.push(...templateDefinitions(resources.Resources));
+  return definitions.length > 0 || stepFunctions !== undefined ? definitions : undefined;
 }
 
 const isStateMachine = (type: Json | undefined): boolean =>
   type === 'AWS::Serverless::StateMachine' || type === 'AWS::StepFunctions::StateMachine';
 
-/** A plain definition with placeholders, if it was written to be included in a template: a Resource is then a function. */
+/**
+ * Replaces CloudFormation intrinsics with placeholders if a plain definition was written for inclusion in a template,
+ * as shown by a Resource that is a `Ref` or `Fn::` call.
+ */
 export function resolveIncluded(value: JsonObject): Json {
   const isIncluded = /"Resource":\{"(Ref|Fn::\w+)":/.test(JSON.stringify(value));
   return isIncluded ? withPlaceholders(value) : value;
@@ -94,22 +100,22 @@ export function resolveIncluded(value: JsonObject): Json {
 
 /** Replaces CloudFormation's intrinsic functions with `${...}` placeholders. */
 function withPlaceholders(value: Json): Json {
-  if (Array.isArray(value)) return value.map((one) => withPlaceholders(one as Json));
+  if (Array.isArray(value)) return value.map((item) => withPlaceholders(item as Json));
   if (!isObject(value)) return value;
-  const [[name = '', argument = null] = [], ...others] = Object.entries(value);
-  if (others.length === 0) {
+  const [[name = '', argument = null] = [], ...otherEntries] = Object.entries(value);
+  if (otherEntries.length === 0) {
     if (name === 'Ref') return `\${${String(argument)}}`;
     if (name === 'Fn::GetAtt')
       return `\${${Array.isArray(argument) ? argument.map(String).join('.') : String(argument)}}`;
     if (name === 'Fn::Sub') return String(Array.isArray(argument) ? argument[0] : argument);
     if (name === 'Fn::Join' && Array.isArray(argument) && Array.isArray(argument[1]))
       return argument[1]
-        .map((one) => String(withPlaceholders(one as Json)))
+        .map((item) => String(withPlaceholders(item as Json)))
         .join(String(argument[0]));
     if (name.startsWith('Fn::')) return `\${${name}}`;
   }
   return Object.fromEntries(
-    Object.entries(value).map(([key, one]) => [key, withPlaceholders(one)]),
+    Object.entries(value).map(([key, child]) => [key, withPlaceholders(child)]),
   );
 }
 

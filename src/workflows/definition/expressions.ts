@@ -35,20 +35,22 @@ export function checkExpressions(
   isQuery: boolean,
   reject: Reject,
 ): void {
-  const visit = (value: Json, at: string, isTemplate: boolean): void => {
+  const visit = (value: Json, valueLocation: string, isTemplate: boolean): void => {
     if (Array.isArray(value)) {
-      for (const [index, one] of value.entries()) visit(one as Json, `${at}[${index}]`, isTemplate);
+      for (const [index, item] of value.entries())
+        visit(item as Json, `${valueLocation}[${index}]`, isTemplate);
       return;
     }
-    if (isQuery && isExpression(value)) return checkQuery(value, at, reject);
+    if (isQuery && isExpression(value)) return checkQuery(value, valueLocation, reject);
     if (!isObject(value)) return;
-    for (const [name, one] of Object.entries(value)) {
-      const fieldLocation = `${at}.${name}`;
+    for (const [name, child] of Object.entries(value)) {
+      const fieldLocation = `${valueLocation}.${name}`;
       if (!isTemplate && (skippedFields.includes(name) || machineFields.includes(name))) continue;
-      if (!isQuery && isTemplate && name.endsWith('.$')) checkTemplate(one, fieldLocation, reject);
+      if (!isQuery && isTemplate && name.endsWith('.$'))
+        checkTemplate(child, fieldLocation, reject);
       else if (!isQuery && !isTemplate && pathFields.includes(name))
-        checkPath(one, fieldLocation, reject);
-      else visit(one, fieldLocation, isTemplate || templateFields.includes(name));
+        checkPath(child, fieldLocation, reject);
+      else visit(child, fieldLocation, isTemplate || templateFields.includes(name));
     }
   };
   visit(state, location, false);

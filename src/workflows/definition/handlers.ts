@@ -32,7 +32,7 @@ export function objectList(
       `it is the placeholder ${value}; give the rendered definition, such as the output of \`terraform show -json\``,
     );
   if (!Array.isArray(value)) return reject(`${location}.${field}`, 'it must be a list, in [ ]');
-  const invalidIndex = value.findIndex((one: Json) => !isObject(one));
+  const invalidIndex = value.findIndex((item: Json) => !isObject(item));
   if (invalidIndex >= 0)
     return reject(`${location}.${field}[${invalidIndex}]`, 'it is not an object');
   return value as readonly JsonObject[];
@@ -41,22 +41,31 @@ export function objectList(
 export function checkHandlers(state: JsonObject, location: string, reject: Reject): void {
   for (const field of ['Retry', 'Catch'] as const) {
     const handlers = objectList(state, field, location, reject);
-    for (const [index, one] of handlers.entries()) {
-      const at = `${location}.${field}[${index}]`;
+    for (const [index, handler] of handlers.entries()) {
+      const handlerLocation = `${location}.${field}[${index}]`;
       const fields: readonly string[] = handlerFields[field];
-      for (const name of Object.keys(one))
+      for (const name of Object.keys(handler))
         if (!fields.includes(name))
-          reject(at, `there is no field "${name}" in ${field}${suggestion(name, fields)}`);
-      const { ErrorEquals: errors } = one;
-      if (errors === undefined) reject(at, 'ErrorEquals is missing');
+          reject(
+            handlerLocation,
+            `there is no field "${name}" in ${field}${suggestion(name, fields)}`,
+          );
+      const { ErrorEquals: errors } = handler;
+      if (errors === undefined) reject(handlerLocation, 'ErrorEquals is missing');
       const isList = Array.isArray(errors) && errors.length > 0;
       if (!isList || !errors.every((name: Json) => typeof name === 'string'))
-        return reject(`${at}.ErrorEquals`, 'it must be a list of names, such as ["States.ALL"]');
+        return reject(
+          `${handlerLocation}.ErrorEquals`,
+          'it must be a list of names, such as ["States.ALL"]',
+        );
       if (!errors.includes('States.ALL')) continue;
       if (errors.length > 1)
-        reject(`${at}.ErrorEquals`, 'States.ALL matches every error, so it must be the only name');
+        reject(
+          `${handlerLocation}.ErrorEquals`,
+          'States.ALL matches every error, so it must be the only name',
+        );
       if (index < handlers.length - 1)
-        reject(at, 'States.ALL matches every error, so it must come last');
+        reject(handlerLocation, 'States.ALL matches every error, so it must come last');
     }
   }
 }

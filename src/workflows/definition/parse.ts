@@ -62,24 +62,26 @@ function dataOf(document: Document, file: string): Json {
   }
 }
 
-/** The maximum nesting of objects and lists. It also stops at cyclic data. */
+/** The maximum nesting depth of objects and lists. The limit also catches cyclic data. */
 const maxLevels = 500;
 
 function validateDepth(value: Json, file: string): void {
-  const visit = (one: Json, level: number): void => {
-    if (typeof one !== 'object' || one === null) return;
+  const visit = (node: Json, level: number): void => {
+    if (typeof node !== 'object' || node === null) return;
     if (level > maxLevels)
       throw new UserError(`${file}: the definition is nested more than ${maxLevels} levels deep`);
-    for (const inner of Object.values(one)) visit(inner as Json, level + 1);
+    for (const inner of Object.values(node)) visit(inner as Json, level + 1);
   };
   visit(value, 1);
 }
 
 function rejectComments(text: string, file: string): void {
-  const withoutStrings = text.replace(/"(?:[^"\\\n]|\\.)*"/g, (one) => ' '.repeat(one.length));
-  const at = withoutStrings.search(/\/\/|\/\*/);
-  if (at < 0) return;
-  const line = text.slice(0, at).split('\n').length;
+  const withoutStrings = text.replace(/"(?:[^"\\\n]|\\.)*"/g, (literal) =>
+    ' '.repeat(literal.length),
+  );
+  const commentOffset = withoutStrings.search(/\/\/|\/\*/);
+  if (commentOffset < 0) return;
+  const line = text.slice(0, commentOffset).split('\n').length;
   throw new UserError(
     `${file}, line ${line}: JSON does not allow comments; remove the comment, or use a "Comment" field`,
   );

@@ -18,25 +18,28 @@ export function readWorkflow(text: string, file: string): MachineDefinition {
       `the definition is ${formatValue(text)}; give the text of the file, or JSON.stringify of an object`,
     );
   const [, path = file, selectedName] = /^(.*)#([^#/\\]*)$/.exec(file) ?? [];
-  const { inside: found, elsewhere } = readDefinitions(text, path);
-  const [only] = found;
-  const names = found.flatMap(({ name }) => (name === undefined ? [] : [name]));
+  const { inside: workflows, elsewhere } = readDefinitions(text, path);
+  const [firstWorkflow] = workflows;
+  const names = workflows.flatMap(({ name }) => (name === undefined ? [] : [name]));
   if (selectedName !== undefined) {
-    const one = found.find(({ name }) => name === selectedName);
-    if (one !== undefined) return one.machine;
-    const other = elsewhere.find(({ name }) => name === selectedName);
-    if (other !== undefined)
+    const selected = workflows.find(({ name }) => name === selectedName);
+    if (selected !== undefined) return selected.machine;
+    const external = elsewhere.find(({ name }) => name === selectedName);
+    if (external !== undefined)
       throw new UserError(
-        `the definition of ${selectedName} is in ${other.elsewhere}; give that file`,
+        `the definition of ${selectedName} is in ${external.elsewhere}; give that file`,
       );
     throw new UserError(
       `${path} has no state machine "${selectedName}"${names.length === 0 ? ' in it: the file is a single state machine' : suggestion(selectedName, names)}`,
     );
   }
-  if (only !== undefined && found.length === 1 && elsewhere.length === 0) return only.machine;
-  const others = elsewhere.map((one) => `, or ${one.elsewhere} for ${one.name}`).join('');
+  if (firstWorkflow !== undefined && workflows.length === 1 && elsewhere.length === 0)
+    return firstWorkflow.machine;
+  const externalHints = elsewhere
+    .map((entry) => `, or ${entry.elsewhere} for ${entry.name}`)
+    .join('');
   throw new UserError(
-    `${file} has several state machines; name one of them: ${names.map((name) => `${path}#${name}`).join(', ')}${others}`,
+    `${file} has several state machines; name one of them: ${names.map((name) => `${path}#${name}`).join(', ')}${externalHints}`,
   );
 }
 
@@ -70,20 +73,24 @@ function readDefinitions(text: string, file: string): Definitions {
   const embedded = enclosed.flatMap(({ name, definition, references }) => {
     if (definition === undefined) return [];
     const location = `${file}#${name}`;
-    const one = typeof definition === 'string' ? parseJsonOrYaml(definition, location) : definition;
+    const parsed =
+      typeof definition === 'string' ? parseJsonOrYaml(definition, location) : definition;
     return [
       {
         name,
-        machine: validateDefinition(references ? withReferences(one, references) : one, location),
+        machine: validateDefinition(
+          references ? withReferences(parsed, references) : parsed,
+          location,
+        ),
       },
     ];
   });
   const elsewhere = enclosed.filter(({ definition }) => definition === undefined);
   if (embedded.length > 0) return { inside: embedded, elsewhere };
-  const [other] = enclosed;
+  const [firstExternal] = enclosed;
   throw new UserError(
-    other === undefined
+    firstExternal === undefined
       ? `${file} is a template without a state machine`
-      : `${file} is a template, and the definition of ${other.name} is in ${other.elsewhere}; give that file`,
+      : `${file} is a template, and the definition of ${firstExternal.name} is in ${firstExternal.elsewhere}; give that file`,
   );
 }

@@ -13,8 +13,8 @@ export function collectReferences(
   substitutions: Json | undefined,
 ): References {
   const declared = new Map<string, string>();
-  for (const [name, one] of Object.entries(resources)) {
-    const type = isObject(one) ? String(one.Type) : '';
+  for (const [name, resource] of Object.entries(resources)) {
+    const type = isObject(resource) ? String(resource.Type) : '';
     if (type === 'AWS::StepFunctions::Activity')
       for (const id of [name, `${name}.Arn`])
         declared.set(id, arnOf('states', `activity:\${${name}.Name}`));
@@ -32,11 +32,11 @@ const resolveReference = (text: string, references: References): string =>
 
 /** The definition with the known placeholders replaced in the Resource of its tasks. */
 export function withReferences(value: Json, references: References): Json {
-  if (Array.isArray(value)) return value.map((one) => withReferences(one as Json, references));
+  if (Array.isArray(value)) return value.map((item) => withReferences(item as Json, references));
   if (!isObject(value)) return value;
   if (value.Type === 'Task' && typeof value.Resource === 'string')
     return { ...value, Resource: resolveReference(value.Resource, references) };
   return Object.fromEntries(
-    Object.entries(value).map(([name, one]) => [name, withReferences(one, references)]),
+    Object.entries(value).map(([name, child]) => [name, withReferences(child, references)]),
   );
 }

@@ -50,42 +50,42 @@ function checkMachine(
 ): void {
   if (enclosing.depth > maxNesting)
     reject(location, `states nest at most ${maxNesting} levels deep`);
-  const at = (name: string): string => (location === '' ? name : `${location}.${name}`);
+  const locationOf = (name: string): string => (location === '' ? name : `${location}.${name}`);
   for (const name of Object.keys(machine))
     if (!machineFields.includes(name))
       reject(location, `a state machine has no field "${name}"${suggestion(name, machineFields)}`);
   checkNumbers(machine, location, reject);
   const { States: states, StartAt: start, QueryLanguage: language } = machine;
   if (language !== undefined && !queryLanguages.includes(language))
-    reject(at('QueryLanguage'), languageError(language));
+    reject(locationOf('QueryLanguage'), languageError(language));
   if (!isObject(states) || Object.keys(states).length === 0)
-    return reject(at('States'), 'there are no states');
+    return reject(locationOf('States'), 'there are no states');
   const names = Object.keys(states);
-  if (typeof start !== 'string') return reject(at('StartAt'), 'the first state is missing');
-  const target = (name: Json | undefined, referrer: string): void => {
+  if (typeof start !== 'string') return reject(locationOf('StartAt'), 'the first state is missing');
+  const checkTarget = (name: Json | undefined, referrer: string): void => {
     if (typeof name !== 'string' || !Object.hasOwn(states, name))
       reject(
         referrer,
         `there is no state ${JSON.stringify(name)}${suggestion(String(name), names)}`,
       );
   };
-  target(start, at('StartAt'));
+  checkTarget(start, locationOf('StartAt'));
   for (const [name, state] of Object.entries(states)) {
-    const before = enclosing.names.get(name);
-    if (before !== undefined)
+    const firstLocation = enclosing.names.get(name);
+    if (firstLocation !== undefined)
       reject(
-        at(`States.${name}`),
-        `${before} has the same name; names must be unique in the whole definition`,
+        locationOf(`States.${name}`),
+        `${firstLocation} has the same name; names must be unique in the whole definition`,
       );
-    enclosing.names.set(name, at(`States.${name}`));
-    checkState(state, at(`States.${name}`), target, reject, enclosing);
+    enclosing.names.set(name, locationOf(`States.${name}`));
+    checkState(state, locationOf(`States.${name}`), checkTarget, reject, enclosing);
   }
 }
 
 function checkState(
   state: Json,
   location: string,
-  target: (name: Json | undefined, referrer: string) => void,
+  checkTarget: (name: Json | undefined, referrer: string) => void,
   reject: Reject,
   enclosing: EnclosingContext,
 ): void {
@@ -109,13 +109,13 @@ function checkState(
   const needsNext = !['Choice', 'Succeed', 'Fail'].includes(type);
   if (needsNext && (state.Next === undefined) === (state.End !== true))
     reject(location, 'it needs either Next or "End": true');
-  if (state.Next !== undefined) target(state.Next, `${location}.Next`);
+  if (state.Next !== undefined) checkTarget(state.Next, `${location}.Next`);
   checkHandlers(state, location, reject);
-  for (const [index, one] of listOf(state.Catch).entries())
-    target(one.Next, `${location}.Catch[${index}].Next`);
-  for (const [index, one] of listOf(state.Retry).entries())
-    checkNumbers(one, `${location}.Retry[${index}]`, reject);
-  if (type === 'Choice') checkChoice(state as StateDefinition, location, target, reject);
+  for (const [index, catcher] of listOf(state.Catch).entries())
+    checkTarget(catcher.Next, `${location}.Catch[${index}].Next`);
+  for (const [index, retrier] of listOf(state.Retry).entries())
+    checkNumbers(retrier, `${location}.Retry[${index}]`, reject);
+  if (type === 'Choice') checkChoice(state as StateDefinition, location, checkTarget, reject);
   if (type === 'Task' && typeof state.Resource !== 'string') reject(location, 'it has no Resource');
   if (type === 'Parallel') {
     if (!Array.isArray(state.Branches) || state.Branches.length === 0)
@@ -160,20 +160,20 @@ function checkLanguage(
 }
 
 /** Validates numeric fields. The only strings allowed are JSONata (`{% ... %}`) and placeholders (`${...}`). */
-function checkNumbers(one: JsonObject, location: string, reject: Reject): void {
+function checkNumbers(holder: JsonObject, location: string, reject: Reject): void {
   for (const name of numberFields) {
-    const value = one[name];
+    const value = holder[name];
     if (value === undefined) continue;
-    const at = location === '' ? name : `${location}.${name}`;
+    const fieldLocation = location === '' ? name : `${location}.${name}`;
     if (typeof value === 'number') {
       const reason = numberError(name, value);
-      if (reason !== undefined) reject(at, reason);
+      if (reason !== undefined) reject(fieldLocation, reason);
       continue;
     }
     if (typeof value === 'string' && /^\s*\{%|\$\{/.test(value)) continue;
     const isQuoted = typeof value === 'string' && /^\s*\d+(?:\.\d+)?\s*$/.test(value);
     reject(
-      at,
+      fieldLocation,
       `it is ${JSON.stringify(value)}; ${isQuoted ? 'write it without quotes' : 'it must be a number'}`,
     );
   }
@@ -182,19 +182,23 @@ function checkNumbers(one: JsonObject, location: string, reject: Reject): void {
 function checkChoice(
   state: StateDefinition,
   location: string,
-  target: (name: Json | undefined, referrer: string) => void,
+  checkTarget: (name: Json | undefined, referrer: string) => void,
   reject: Reject,
 ): void {
   if (!Array.isArray(state.Choices) || state.Choices.length === 0)
     reject(location, 'it has no Choices');
-  if (state.Default !== undefined) target(state.Default, `${location}.Default`);
-  const rule = (one: JsonObject, referrer: string): void => {
-    const parts = [...listOf(one.And), ...listOf(one.Or), ...(isObject(one.Not) ? [one.Not] : [])];
-    for (const [index, part] of parts.entries()) rule(part, `${referrer}[${index}]`);
-    if (parts.length > 0 || one.Condition !== undefined) return;
-    const operators = Object.keys(one).map((name) => name.replace(/Path$/, ''));
+  if (state.Default !== undefined) checkTarget(state.Default, `${location}.Default`);
+  const checkRule = (choiceRule: JsonObject, referrer: string): void => {
+    const parts = [
+      ...listOf(choiceRule.And),
+      ...listOf(choiceRule.Or),
+      ...(isObject(choiceRule.Not) ? [choiceRule.Not] : []),
+    ];
+    for (const [index, part] of parts.entries()) checkRule(part, `${referrer}[${index}]`);
+    if (parts.length > 0 || choiceRule.Condition !== undefined) return;
+    const operators = Object.keys(choiceRule).map((name) => name.replace(/Path$/, ''));
     if (!operators.some((name) => choiceOperators.includes(name))) {
-      const actual = Object.keys(one).filter(
+      const actual = Object.keys(choiceRule).filter(
         (name) => !['Variable', 'Next', 'Comment', 'Assign'].includes(name),
       );
       reject(
@@ -203,12 +207,14 @@ function checkChoice(
       );
     }
   };
-  for (const [index, one] of objectList(state, 'Choices', location, reject).entries()) {
-    target(one.Next, `${location}.Choices[${index}].Next`);
-    rule(one, `${location}.Choices[${index}]`);
+  for (const [index, choiceRule] of objectList(state, 'Choices', location, reject).entries()) {
+    checkTarget(choiceRule.Next, `${location}.Choices[${index}].Next`);
+    checkRule(choiceRule, `${location}.Choices[${index}]`);
   }
 }
 
 function listOf(value: Json | undefined): readonly JsonObject[] {
-  return Array.isArray(value) ? (value.filter((one) => isObject(one as Json)) as JsonObject[]) : [];
+  return Array.isArray(value)
+    ? (value.filter((item) => isObject(item as Json)) as JsonObject[])
+    : [];
 }

@@ -49,9 +49,11 @@ export function flowOf(driver: Driver, directory: Directory): Family {
     const pending = { ...before.pending };
     const rounds = { ...before.rounds };
     let { outcome } = before;
-    const cancel = (isCancelled: (one: Pending) => boolean): void => {
-      for (const [key, one] of Object.entries(pending).filter(([, one]) => isCancelled(one))) {
-        emit(directory.cancel(one.service, key));
+    const cancel = (isCancelled: (awaited: Pending) => boolean): void => {
+      for (const [key, awaited] of Object.entries(pending).filter(([, awaited]) =>
+        isCancelled(awaited),
+      )) {
+        emit(directory.cancel(awaited.service, key));
         delete pending[key];
       }
     };
@@ -68,7 +70,7 @@ export function flowOf(driver: Driver, directory: Directory): Family {
         pending[key] = { thread, indices, state, awaits, service };
         emit(effectOf(key));
       };
-      for (const one of driver.marksOf(command)) emit(one);
+      for (const mark of driver.marksOf(command)) emit(mark);
       switch (command.type) {
         case 'evaluate input':
           rounds[branch] = (rounds[branch] ?? 0) + 1;
@@ -100,7 +102,10 @@ export function flowOf(driver: Driver, directory: Directory): Family {
           break;
         case 'call ended':
         case 'cancel':
-          cancel((one) => one.awaits !== 'deadline' && threadKey(one.thread) === threadKey(thread));
+          cancel(
+            (awaited) =>
+              awaited.awaits !== 'deadline' && threadKey(awaited.thread) === threadKey(thread),
+          );
           break;
         case 'end': {
           cancel(() => true);
@@ -120,17 +125,17 @@ export function flowOf(driver: Driver, directory: Directory): Family {
 
   const moveOf = (
     execution: AbstractState,
-    at: Pending,
+    awaited: Pending,
     event: Exclude<FlowEvent, { type: 'CANCEL' }>,
   ): Pick<Move, 'event' | 'data'> => {
-    if (at.awaits === 'decision')
-      return driver.decisions(execution, at).get(String(event.output)) as Move;
-    if (at.awaits !== 'call') return { event: { type: 'timer', timer: at.awaits } };
+    if (awaited.awaits === 'decision')
+      return driver.decisions(execution, awaited).get(String(event.output)) as Move;
+    if (awaited.awaits !== 'call') return { event: { type: 'timer', timer: awaited.awaits } };
     if (event.type === 'reply') return { event: { type: 'succeeded' } };
     return { event: { type: 'failed', failure: { kind: 'task', error: event.error } } };
   };
 
-  const first = driver.start();
+  const initialProgress = driver.start();
   const response = { guard: 'isAwaited', actions: 'receive' } as const;
   const machine = setup({
     types: {} as {
@@ -147,15 +152,15 @@ export function flowOf(driver: Driver, directory: Directory): Family {
     },
     actions: {
       begin: enqueueActions(({ context, enqueue }) =>
-        enqueue.assign(executeCommands(context, first, enqueue.emit)),
+        enqueue.assign(executeCommands(context, initialProgress, enqueue.emit)),
       ),
       receive: enqueueActions(({ context, event, enqueue }) => {
         if (event.type === 'CANCEL') return;
-        const { [event.key]: at, ...pending } = context.pending;
+        const { [event.key]: awaited, ...pending } = context.pending;
         const progress = driver.apply(
           context.execution,
-          moveOf(context.execution, at as Pending, event),
-          at?.thread ?? [],
+          moveOf(context.execution, awaited as Pending, event),
+          awaited?.thread ?? [],
         );
         enqueue.assign(executeCommands({ ...context, pending }, progress, enqueue.emit));
       }),
@@ -169,7 +174,7 @@ export function flowOf(driver: Driver, directory: Directory): Family {
     id: 'execution',
     context: ({ input: { key } }) => ({
       key,
-      execution: first.state,
+      execution: initialProgress.state,
       pending: {},
       rounds: {},
       outcome: null,

@@ -30,8 +30,11 @@ export function orchestratorNodes(
   const flows = { [workflowName]: (directory: Directory) => flowOf(driver, directory) };
   // Tasks may be slow, so a model check retries a call only if the node that received it has crashed.
   const suspects = (service: string) => [service];
-  const all = withOrchestrator(registryOf(processes), flows, { again: constant(60_000), suspects });
-  return { workflow: starterMachine(all), ...all.nodes };
+  const services = withOrchestrator(registryOf(processes), flows, {
+    again: constant(60_000),
+    suspects,
+  });
+  return { workflow: starterMachine(services), ...services.nodes };
 }
 
 function registryOf(processes: readonly (readonly [string, Process])[]): Services<string> {
@@ -76,7 +79,7 @@ function starterMachine(services: Services<string>): Process {
   }) as unknown as Process;
 }
 
-/** How often a checked execution may enter each state, on average. */
+/** The maximum number of times that a model-checked execution may enter each state, on average. */
 const maxVisits = 2;
 
 /**
@@ -86,9 +89,11 @@ const maxVisits = 2;
 export function boundaryOf(graph: Graph): (processes: readonly ProcessView[]) => boolean {
   const limit = loopsOf(graph).length === 0 ? Number.POSITIVE_INFINITY : maxVisits * graph.all.size;
   return (processes) =>
-    processes.every((one) => {
-      if (!/^orchestrator(\/|$)/.test(one.address)) return one.up;
-      if (!one.up || !one.address.startsWith(`orchestrator/${workflowName}`)) return true;
-      return Object.values((one.context as FlowContext).rounds).every((count) => count <= limit);
+    processes.every((process) => {
+      if (!/^orchestrator(\/|$)/.test(process.address)) return process.up;
+      if (!process.up || !process.address.startsWith(`orchestrator/${workflowName}`)) return true;
+      return Object.values((process.context as FlowContext).rounds).every(
+        (count) => count <= limit,
+      );
     });
 }

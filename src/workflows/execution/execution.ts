@@ -24,7 +24,7 @@ export interface ExecutionOptions {
 }
 
 export interface ExecutionResult {
-  /** `WAITING`: the execution waits for something that will never come. */
+  /** `WAITING`: the execution is blocked forever, because no response or timer is pending. */
   readonly status: 'SUCCEEDED' | 'FAILED' | 'TIMED_OUT' | 'WAITING';
   readonly output?: Json;
   readonly error?: string;

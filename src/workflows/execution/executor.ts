@@ -24,7 +24,7 @@ export class Executor {
   readonly #environment: ExecutionEnvironment;
   readonly #jobs: JobQueue;
   #state: WorkflowState = null;
-  /** Failed expressions that are in the history already. */
+  /** The JSONata failures that are already recorded in the history. */
   readonly #reported = new WeakSet<Failure>();
 
   constructor(graph: Graph, environment: ExecutionEnvironment, jobs: JobQueue, input: Json) {
@@ -58,7 +58,7 @@ export class Executor {
     switch (command.type) {
       case 'evaluate input':
         // Schedule the evaluation, so that concurrent threads interleave one state at a time.
-        return this.#after(frame, 0, () => {
+        return this.#schedule(frame, 0, () => {
           if (this.#beginIteration(frame, node))
             this.#evaluate(frame, () =>
               evaluateInput(this.#environment, frame, node, command.retries),
@@ -112,13 +112,13 @@ export class Executor {
     }
   }
 
-  #after(frame: Frame, ms: number, run: () => void): void {
+  #schedule(frame: Frame, ms: number, run: () => void): void {
     const { epoch } = frame;
     this.#jobs.schedule(ms, () => frame.epoch !== epoch, run);
   }
 
   #startTimer(frame: Frame, timer: Timer, ms: number): void {
-    this.#after(frame, ms, () => this.send({ type: 'timer', timer }, frame.id));
+    this.#schedule(frame, ms, () => this.send({ type: 'timer', timer }, frame.id));
   }
 
   #evaluate(frame: Frame, work: () => WorkflowEvent | undefined): void {
@@ -135,7 +135,7 @@ export class Executor {
   #call(frame: Frame): void {
     const { afterMs = 0, result } = call(frame.visit, frame.request as Request);
     if (result.kind === 'never') return;
-    this.#after(frame, afterMs, () => {
+    this.#schedule(frame, afterMs, () => {
       const response = recordResponse(frame.visit, result);
       if ('failure' in response) return this.send({ type: 'failed', ...response }, frame.id);
       frame.result = response.value;

@@ -19,12 +19,12 @@ export function startMap(visit: Visit): {
   readonly items: Items;
 } {
   const { name, state } = visit;
-  const all = state.ItemReader === undefined ? inlineItems(visit) : readItems(visit);
+  const mapItems = state.ItemReader === undefined ? inlineItems(visit) : readItems(visit);
   const limit = concurrency(visit);
-  const inputs = inputsOf(visit, all);
-  record(visit, 'MapStateStarted', { stateName: name, length: all.length });
+  const inputs = inputsOf(visit, mapItems);
+  record(visit, 'MapStateStarted', { stateName: name, length: mapItems.length });
   if (isDistributed(state)) record(visit, 'MapRunStarted', { stateName: name });
-  const tolerated = isDistributed(state) ? toleranceOf(visit, all.length) : 0;
+  const tolerated = isDistributed(state) ? toleranceOf(visit, mapItems.length) : 0;
   const sizes = inputs.map(({ size }) => size);
   return { inputs, items: { count: inputs.length, concurrency: limit, tolerated, sizes } };
 }
@@ -48,8 +48,8 @@ function inlineItems(visit: Visit): readonly JsonObject[] {
     : state.ItemsPath === undefined
       ? effective
       : valueAt(String(state.ItemsPath), pathData(visit));
-  const found = itemsOf(items, isDistributed(state));
-  if (found !== undefined) return found;
+  const itemList = itemsOf(items, isDistributed(state));
+  if (itemList !== undefined) return itemList;
   const why = `an array is needed for the items of ${name}, not ${JSON.stringify(items)}`;
   const location = state.Items === undefined ? undefined : 'Items';
   throw isQuery
@@ -85,10 +85,12 @@ function inputsOf(visit: Visit, items: readonly JsonObject[]): readonly Input[] 
   const { state, isQuery } = visit;
   const selector = state.ItemSelector ?? state.Parameters;
   const itemInputs = items.map((item): Input => {
-    const at = { ...visit, context: { ...visit.context, Map: { Item: item } } };
+    const itemVisit = { ...visit, context: { ...visit.context, Map: { Item: item } } };
     const value = (): Json => {
       if (selector !== undefined)
-        return isQuery ? query(at, selector, 'ItemSelector') : evaluateTemplate(at, selector);
+        return isQuery
+          ? query(itemVisit, selector, 'ItemSelector')
+          : evaluateTemplate(itemVisit, selector);
       const { Key: key, Value: itemValue = null } = item;
       return key === undefined ? itemValue : { Key: key, Value: itemValue };
     };

@@ -20,7 +20,7 @@ export const answering: Services = (call) => ({
   result: { kind: 'return', value: defaultResponse(call) },
 });
 
-/** The services of a test case. Throws a {@link UserError} that names the place in the file. */
+/** The mock services of a test case. Invalid input throws a {@link UserError} that names the location in the file. */
 export function mockedServices(value: Json, file: string, testCaseName?: string): Services {
   const reject = (reason: string): never => {
     throw new UserError(`${file}: ${reason}`);
@@ -30,15 +30,15 @@ export function mockedServices(value: Json, file: string, testCaseName?: string)
   const cases = new Map<string, JsonObject>();
   for (const machine of Object.values(value.StateMachines))
     if (isObject(machine) && isObject(machine.TestCases))
-      for (const [name, one] of Object.entries(machine.TestCases))
-        if (isObject(one)) cases.set(name, one);
+      for (const [name, testCase] of Object.entries(machine.TestCases))
+        if (isObject(testCase)) cases.set(name, testCase);
   const name = testCaseName ?? [...cases.keys()][0] ?? '';
-  const chosen = cases.get(name);
-  if (chosen === undefined)
+  const selectedCase = cases.get(name);
+  if (selectedCase === undefined)
     return reject(`there is no test case "${name}"${suggestion(name, [...cases.keys()])}`);
   const responses = value.MockedResponses;
   const scripts = new Map(
-    Object.entries(chosen).map(([state, response]) => {
+    Object.entries(selectedCase).map(([state, response]) => {
       const script = Object.hasOwn(responses, String(response))
         ? responses[String(response)]
         : undefined;

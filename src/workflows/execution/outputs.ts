@@ -15,17 +15,17 @@ export function finishState(visit: Visit, result: Json, rule: JsonObject = visit
     const output = rule.Output === undefined ? result : query(visit, rule.Output, 'Output', extra);
     return recordExit(visit, output, assignedVariables(visit, rule.Assign, result, extra));
   }
-  const chosen =
+  const selectedResult =
     hasResult && state.ResultSelector !== undefined
       ? evaluateTemplate({ ...visit, effective: result }, state.ResultSelector)
       : result;
-  const variables = assignedVariables(visit, rule.Assign, chosen);
+  const variables = assignedVariables(visit, rule.Assign, selectedResult);
   const hasResultPath = hasResult || state.Type === 'Pass';
   const merged = !hasResultPath
     ? effective
     : state.ResultPath === null
       ? raw
-      : insertAt(raw, String(state.ResultPath ?? '$'), chosen);
+      : insertAt(raw, String(state.ResultPath ?? '$'), selectedResult);
   return recordExit(visit, selectPath(state.OutputPath, merged, visit), variables);
 }
 

@@ -1,4 +1,4 @@
-/** What the tasks of a workflow call, as modelled services. */
+/** The interface of the modelled services that a workflow's tasks call. */
 import type { Json } from '../data/json.ts';
 
 /** One attempt of a task. */
@@ -8,11 +8,11 @@ export interface TaskCall {
   readonly input: Json;
   /** The attempt number within one visit of the state, starting at 1. */
   readonly attempt: number;
-  /** How often the state was entered, from 1, in the same iteration. */
+  /** The number of this visit to the state within the current iteration, starting at 1. */
   readonly visit: number;
   /** The indices of the enclosing iterations, outermost first. */
   readonly iterations: readonly number[];
-  /** How often the state was attempted in the whole execution, from 0. */
+  /** The number of earlier attempts of the state in the whole execution. */
   readonly total: number;
 }
 

@@ -92,7 +92,7 @@ export function textOf(visit: Visit, field: 'Error' | 'Cause'): string | undefin
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
 
-/** The variables that `Assign` sets. In JSONPath, `data` is what `$` means there. */
+/** The variables that `Assign` sets. In JSONPath mode, `$` refers to `data`. */
 export function assignedVariables(
   visit: Visit,
   value: Json | undefined,
@@ -100,10 +100,10 @@ export function assignedVariables(
   extra: JsonObject = {},
 ): JsonObject {
   if (value === undefined) return {};
-  const found = visit.isQuery
+  const assigned = visit.isQuery
     ? query(visit, value, 'Assign', extra)
     : evaluateTemplate({ ...visit, effective: data }, value);
-  return isObject(found) ? found : {};
+  return isObject(assigned) ? assigned : {};
 }
 
 export function fieldError({ isQuery }: Visit, field: string, why: string): StateError {

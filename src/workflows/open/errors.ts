@@ -13,7 +13,7 @@ export const raisedName = ({ error }: JsonObject): string =>
 
 /** All errors that are raised in a document. */
 export function raisedIn(value: Json): readonly JsonObject[] {
-  if (Array.isArray(value)) return value.flatMap((one: Json) => raisedIn(one));
+  if (Array.isArray(value)) return value.flatMap((item: Json) => raisedIn(item));
   if (!isObject(value)) return [];
   const raisedHere =
     isObject(value.raise) && isObject(value.raise.error) ? [value.raise.error] : [];

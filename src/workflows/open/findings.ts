@@ -32,7 +32,7 @@ export const unlimitedRetry = (name: string): Finding =>
 
 /** The types of the events that start the workflow. */
 function eventTypes(value: Json): readonly string[] {
-  if (Array.isArray(value)) return value.flatMap((one: Json) => eventTypes(one));
+  if (Array.isArray(value)) return value.flatMap((item: Json) => eventTypes(item));
   if (!isObject(value)) return [];
   const types =
     isObject(value.with) && typeof value.with.type === 'string' ? [value.with.type] : [];
@@ -71,7 +71,7 @@ function fallThroughs(
 ): readonly Finding[] {
   const targets = [...new Set(cases.map(({ then }) => String(then)))];
   return targets.flatMap((from): readonly Finding[] => {
-    const start = tasks.findIndex(([one]) => one === from);
+    const start = tasks.findIndex(([taskName]) => taskName === from);
     if (start < 0) return [];
     const story = [`${idOf(name)} chooses ${idOf(from)}`];
     for (const [index, [step, task]] of tasks.slice(start).entries()) {

@@ -134,7 +134,7 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
         const first = addNested(value, part, { after: null, isInner: true, states: nested });
         return { StartAt: first as string, States: nested };
       };
-      const kind = kinds.find((one) => task[one] !== undefined);
+      const kind = kinds.find((candidate) => task[candidate] !== undefined);
       if (task.if !== undefined) {
         // The task is guarded by its own Choice. A task that is skipped does not follow its `then`.
         const inner = uniqueName(`${id} itself`, location);
@@ -213,23 +213,25 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
           break;
         case 'switch': {
           const cases = tasksOf(task.switch, `${taskLocation}.switch`, reject);
-          const rules = cases.flatMap(([, one]) =>
-            one.when === undefined
+          const rules = cases.flatMap(([, switchCase]) =>
+            switchCase.when === undefined
               ? []
               : [
                   {
                     Variable: '$',
-                    StringEquals: String(one.when),
-                    Next: stateOrEnd(target(one.then)),
+                    StringEquals: String(switchCase.when),
+                    Next: stateOrEnd(target(switchCase.then)),
                   },
                 ],
           );
-          const defaultCase = cases.find(([, one]) => one.when === undefined)?.[1];
-          const last = stateOrEnd(defaultCase === undefined ? next : target(defaultCase.then));
+          const defaultCase = cases.find(([, switchCase]) => switchCase.when === undefined)?.[1];
+          const defaultTarget = stateOrEnd(
+            defaultCase === undefined ? next : target(defaultCase.then),
+          );
           states[stateName] =
             rules.length === 0
-              ? { Type: 'Pass', Next: last }
-              : { Type: 'Choice', Choices: rules, Default: last };
+              ? { Type: 'Pass', Next: defaultTarget }
+              : { Type: 'Choice', Choices: rules, Default: defaultTarget };
           break;
         }
         case 'for':
@@ -253,7 +255,9 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
           states[stateName] = {
             Type: 'Parallel',
             ...transition,
-            Branches: branches.map(([branch, one]) => nestedMachine([{ [branch]: one }], 'fork')),
+            Branches: branches.map(([branch, branchTask]) =>
+              nestedMachine([{ [branch]: branchTask }], 'fork'),
+            ),
           };
           break;
         }

@@ -12,9 +12,9 @@ export function tasksOf(
   if (!Array.isArray(value) || value.length === 0)
     return reject(location, 'expected a list of tasks');
   const counts = new Map<string, number>();
-  return value.map((one: Json, index) => {
-    const [entry, ...others] = isObject(one) ? Object.entries(one) : [];
-    if (entry === undefined || others.length > 0 || !isObject(entry[1]))
+  return value.map((item: Json, index) => {
+    const [entry, ...extraEntries] = isObject(item) ? Object.entries(item) : [];
+    if (entry === undefined || extraEntries.length > 0 || !isObject(entry[1]))
       return reject(
         `${location}[${index}]`,
         'expected an object with one key, the name of the task',

@@ -24,7 +24,7 @@ export function findingOf(rule: RuleId, details: Details): Finding {
 
 /** The options of an analysis. A name that is not a task of the workflow is ignored. */
 export interface WorkflowQuestion extends AnalysisControl<Finding> {
-  /** For a task, its compensation, in addition to the pairs that are recognised. */
+  /** Maps tasks to their compensations, in addition to the inferred pairs. */
   readonly undoing?: ReadonlyMap<string, string>;
   /** Like `undoing`, but with several alternatives for a task, any one of which is enough. */
   readonly compensations?: ReadonlyMap<string, readonly string[]>;

@@ -6,28 +6,28 @@ export function cyclesOf<T>(roots: Iterable<T>, next: (vertex: T) => readonly T[
   const finished = new Set<T>();
   const stack: T[] = [];
   const cycles: T[][] = [];
-  const open = (vertex: T) => {
+  const enter = (vertex: T) => {
     order.set(vertex, order.size);
     stack.push(vertex);
     return { vertex, targets: next(vertex), done: 0, low: order.size - 1, depth: stack.length - 1 };
   };
   for (const root of roots) {
-    const calls = order.has(root) ? [] : [open(root)];
-    for (let call = calls.at(-1); call !== undefined; call = calls.at(-1)) {
-      if (call.done < call.targets.length) {
-        const target = call.targets[call.done++] as T;
-        const seen = order.get(target);
-        if (seen === undefined) calls.push(open(target));
-        else if (!finished.has(target)) call.low = Math.min(call.low, seen);
+    const frames = order.has(root) ? [] : [enter(root)];
+    for (let frame = frames.at(-1); frame !== undefined; frame = frames.at(-1)) {
+      if (frame.done < frame.targets.length) {
+        const target = frame.targets[frame.done++] as T;
+        const targetIndex = order.get(target);
+        if (targetIndex === undefined) frames.push(enter(target));
+        else if (!finished.has(target)) frame.low = Math.min(frame.low, targetIndex);
         continue;
       }
-      calls.pop();
-      const caller = calls.at(-1);
-      if (caller !== undefined) caller.low = Math.min(caller.low, call.low);
-      if (call.low !== order.get(call.vertex)) continue;
-      const members = stack.splice(call.depth);
+      frames.pop();
+      const caller = frames.at(-1);
+      if (caller !== undefined) caller.low = Math.min(caller.low, frame.low);
+      if (frame.low !== order.get(frame.vertex)) continue;
+      const members = stack.splice(frame.depth);
       for (const member of members) finished.add(member);
-      if (members.length > 1 || call.targets.includes(call.vertex)) cycles.push(members);
+      if (members.length > 1 || frame.targets.includes(frame.vertex)) cycles.push(members);
     }
   }
   return cycles;
@@ -44,16 +44,16 @@ export function reachableFrom<T>(roots: Iterable<T>, next: (vertex: T) => Iterab
 export function postorder<T>(roots: Iterable<T>, next: (vertex: T) => readonly T[]): T[] {
   const order: T[] = [];
   const seen = new Set<T>();
-  const open = (vertex: T) => {
+  const enter = (vertex: T) => {
     seen.add(vertex);
     return { vertex, targets: next(vertex), done: 0 };
   };
   for (const root of roots) {
-    const calls = seen.has(root) ? [] : [open(root)];
-    for (let call = calls.at(-1); call !== undefined; call = calls.at(-1)) {
-      const target = call.targets[call.done++];
-      if (target === undefined) order.push((calls.pop() as typeof call).vertex);
-      else if (!seen.has(target)) calls.push(open(target));
+    const frames = seen.has(root) ? [] : [enter(root)];
+    for (let frame = frames.at(-1); frame !== undefined; frame = frames.at(-1)) {
+      const target = frame.targets[frame.done++];
+      if (target === undefined) order.push((frames.pop() as typeof frame).vertex);
+      else if (!seen.has(target)) frames.push(enter(target));
     }
   }
   return order;

@@ -21,7 +21,10 @@ export function outlastingStates(graph: Graph, countsLoops = true): ReadonlySet<
   const limit = graph.deadline.seconds ?? Number.POSITIVE_INFINITY;
   const targets = (node: Node) => targetsOf(node).map((name) => nodeOf(graph, name));
   const inLoop = new Set(countsLoops ? loopsOf(graph).flat() : []);
-  /** Returns the longest total of the Waits of a machine, with each loop taken once. */
+  /**
+   * Marks the outlasting states of a machine, and returns its latest end time. Only Waits add time, and each loop is
+   * taken once.
+   */
   const visit = (machine: Machine, startSeconds: number, isRepeated: boolean): number => {
     const arrivals = new Map([[nodeOf(graph, machine.start), startSeconds]]);
     const visited = new Set<Node>();
@@ -45,8 +48,8 @@ export function outlastingStates(graph: Graph, countsLoops = true): ReadonlySet<
       );
       latest = Math.max(latest, end);
       for (const next of targets(node)) {
-        const at = successorsOf(node).includes(next.name) ? end : arrival;
-        if (!visited.has(next)) arrivals.set(next, Math.max(at, arrivals.get(next) ?? 0));
+        const nextArrival = successorsOf(node).includes(next.name) ? end : arrival;
+        if (!visited.has(next)) arrivals.set(next, Math.max(nextArrival, arrivals.get(next) ?? 0));
       }
     }
     return latest;

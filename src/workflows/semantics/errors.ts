@@ -2,7 +2,8 @@
 import type { JsonObject } from '../data/json.ts';
 
 /**
- * A state's failure. `task`: its work failed. `query`: a JSONata expression failed. `runtime`: it cannot be handled.
+ * A state's failure. `task`: its work failed. `query`: a JSONata expression failed. `runtime`: a fatal error that no
+ * Retrier or Catcher can handle.
  */
 export interface Failure {
   readonly kind: 'task' | 'runtime' | 'query';

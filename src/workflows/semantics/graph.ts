@@ -65,7 +65,7 @@ export function graphOf(
   definition: MachineDefinition,
   maxRetries = Number.POSITIVE_INFINITY,
 ): Graph {
-  const all = new Map<string, Node>();
+  const nodesByName = new Map<string, Node>();
   const machineOf = (
     { StartAt: start, States: states }: MachineDefinition,
     language: Json | undefined,
@@ -76,7 +76,7 @@ export function graphOf(
     nodes: Object.entries(states).map(([name, state]) => {
       const machines: Machine[] = [];
       const node = Object.assign(fieldsOf(state, language), { name, parent, branch, machines });
-      all.set(name, node);
+      nodesByName.set(name, node);
       for (const [index, part] of partsOf(state).entries())
         machines.push(machineOf(part, state.QueryLanguage ?? language, node, index));
       return node;
@@ -84,7 +84,7 @@ export function graphOf(
   });
   return {
     ...machineOf(definition, definition.QueryLanguage, undefined, 0),
-    all,
+    all: nodesByName,
     deadline: limitOf(definition as unknown as JsonObject, 'TimeoutSeconds'),
     hasData: definition.Findings === undefined,
     maxRetries,
@@ -125,16 +125,16 @@ function limitOf(holder: JsonObject, field: string): Limit | undefined {
 
 /** Parses a Retrier. A field that is missing or holds a placeholder gets its default value. */
 function retrierOf(retrier: JsonObject): Retrier {
-  const number = (field: string, fallback: number): number => {
+  const numberField = (field: string, fallback: number): number => {
     const value = retrier[field];
     return typeof value === 'number' ? value : fallback;
   };
   return {
     errors: retrier.ErrorEquals as readonly string[],
-    maxAttempts: number('MaxAttempts', 3),
-    intervalSeconds: number('IntervalSeconds', 1),
-    backoffRate: number('BackoffRate', 2),
-    maxDelaySeconds: number('MaxDelaySeconds', Number.POSITIVE_INFINITY),
+    maxAttempts: numberField('MaxAttempts', 3),
+    intervalSeconds: numberField('IntervalSeconds', 1),
+    backoffRate: numberField('BackoffRate', 2),
+    maxDelaySeconds: numberField('MaxDelaySeconds', Number.POSITIVE_INFINITY),
     hasJitter: retrier.JitterStrategy === 'FULL',
   };
 }
@@ -153,7 +153,8 @@ export const machinesOf = (graph: Graph): readonly Machine[] => [
 /** The node and its enclosing nodes, innermost first. */
 export function lineage(node: Node): readonly Node[] {
   const nodes = [node];
-  for (let at = node.parent; at !== undefined; at = at.parent) nodes.push(at);
+  for (let ancestor = node.parent; ancestor !== undefined; ancestor = ancestor.parent)
+    nodes.push(ancestor);
   return nodes;
 }
 
@@ -185,7 +186,7 @@ export const targetsOf = (node: Node): readonly string[] => [
  */
 export function handlerLevels(node: Node): readonly Node[] {
   const nodes = lineage(node);
-  const boundary = nodes.findIndex((one) => one !== node && one.isDistributed);
+  const boundary = nodes.findIndex((level) => level !== node && level.isDistributed);
   return boundary < 0 ? nodes : nodes.slice(0, boundary);
 }
 

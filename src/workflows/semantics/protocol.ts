@@ -34,7 +34,7 @@ export interface Items {
   readonly concurrency: number;
   /** How many items of a distributed Map may fail. */
   readonly tolerated: number;
-  /** The items in each iteration, where they are batched. */
+  /** The number of items in each iteration, if items are batched. */
   readonly sizes?: readonly number[];
 }
 

@@ -47,7 +47,8 @@ export function apiOf({ service, action }: Resource): readonly [string, string] 
 }
 
 /**
- * Whether the task waits for a task token callback. If a placeholder hides the Resource, using the token implies it.
+ * Whether the task waits for a task token callback. If a placeholder hides the Resource, a task that uses the token is
+ * assumed to be a callback.
  */
 export function isCallback(state: StateDefinition): boolean {
   const resource = String(state.Resource);

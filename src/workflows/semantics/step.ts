@@ -63,130 +63,139 @@ export function step(
 
 function route(
   context: Context,
-  at: Thread,
+  current: Thread,
   path: ThreadId,
   event: WorkflowEvent,
 ): Thread | EndedThread {
   const [slot, ...rest] = path;
-  if (slot === undefined) return advance(context, at, event);
-  const child = at.fork?.slots[slot];
-  if (at.fork === undefined || child === undefined || child === null) return at;
+  if (slot === undefined) return advance(context, current, event);
+  const child = current.fork?.slots[slot];
+  if (current.fork === undefined || child === undefined || child === null) return current;
   const result = route(childContext(context, slot, child.index), child, rest, event);
-  if (!isRunning(result)) return advance(context, at, { type: 'child ended', slot, ...result });
-  return { ...at, fork: { ...at.fork, slots: at.fork.slots.with(slot, result) } };
+  if (!isRunning(result))
+    return advance(context, current, { type: 'child ended', slot, ...result });
+  return { ...current, fork: { ...current.fork, slots: current.fork.slots.with(slot, result) } };
 }
 
-function advance(context: Context, at: Thread, event: WorkflowEvent): Thread | EndedThread {
-  const node = nodeOf(context.graph, at.state);
-  const { phase } = at;
+function advance(context: Context, current: Thread, event: WorkflowEvent): Thread | EndedThread {
+  const node = nodeOf(context.graph, current.state);
+  const { phase } = current;
   switch (event.type) {
     case 'evaluated': {
-      if (phase === 'input') return begin(context, at, node, event);
-      if (phase !== 'output' && phase !== 'catch') return at;
-      const next = at.next ?? node.next;
-      return next === undefined ? {} : enter(context, next, at.index);
+      if (phase === 'input') return begin(context, current, node, event);
+      if (phase !== 'output' && phase !== 'catch') return current;
+      const next = current.next ?? node.next;
+      return next === undefined ? {} : enter(context, next, current.index);
     }
     case 'succeeded':
-      if (phase !== 'call') return at;
-      emit(context, at.state, { type: 'call ended' });
-      return finish(context, at);
+      if (phase !== 'call') return current;
+      emit(context, current.state, { type: 'call ended' });
+      return finish(context, current);
     case 'failed':
-      if (phase === 'wait' || phase === 'backoff' || phase === 'children') return at;
-      if (phase === 'call') emit(context, at.state, { type: 'call ended' });
-      return fail(context, at, node, event.failure);
+      if (phase === 'wait' || phase === 'backoff' || phase === 'children') return current;
+      if (phase === 'call') emit(context, current.state, { type: 'call ended' });
+      return fail(context, current, node, event.failure);
     case 'timer': {
       const { timer } = event;
-      if (timer === 'wait' && phase === 'wait') return finish(context, at);
-      if (timer === 'backoff' && phase === 'backoff') return attempt(context, at);
-      if (phase !== 'call' || (timer !== 'timeout' && timer !== 'heartbeat')) return at;
-      if (node[timer] === undefined) return at;
-      emit(context, at.state, { type: 'call ended', timer });
-      return fail(context, at, node, timer === 'timeout' ? timedOut : missedHeartbeat);
+      if (timer === 'wait' && phase === 'wait') return finish(context, current);
+      if (timer === 'backoff' && phase === 'backoff') return attempt(context, current);
+      if (phase !== 'call' || (timer !== 'timeout' && timer !== 'heartbeat')) return current;
+      if (node[timer] === undefined) return current;
+      emit(context, current.state, { type: 'call ended', timer });
+      return fail(context, current, node, timer === 'timeout' ? timedOut : missedHeartbeat);
     }
     case 'child ended':
-      return childEnded(context, at, node, event.slot, event.failure);
+      return childEnded(context, current, node, event.slot, event.failure);
   }
 }
 
 const enter = (context: Context, state: string, index: number): Thread =>
   attempt(context, { state, phase: 'input', index, retries: [] });
 
-function attempt(context: Context, at: Thread): Thread {
-  const retries = at.retries.reduce((sum, count) => sum + count, 0);
-  emit(context, at.state, { type: 'evaluate input', retries });
-  return inPhase(at, 'input');
+function attempt(context: Context, current: Thread): Thread {
+  const retries = current.retries.reduce((sum, count) => sum + count, 0);
+  emit(context, current.state, { type: 'evaluate input', retries });
+  return inPhase(current, 'input');
 }
 
 /** Starts the work of a state whose input has been evaluated. */
 function begin(
   context: Context,
-  at: Thread,
+  current: Thread,
   node: Node,
   { rule, items }: { readonly rule?: number; readonly items?: Items },
 ): Thread | EndedThread {
   switch (node.type) {
     case 'Task':
       for (const timer of ['heartbeat', 'timeout'] as const)
-        if (node[timer] !== undefined) emit(context, at.state, { type: 'start timer', timer });
-      emit(context, at.state, { type: 'call' });
-      return inPhase(at, 'call');
+        if (node[timer] !== undefined) emit(context, current.state, { type: 'start timer', timer });
+      emit(context, current.state, { type: 'call' });
+      return inPhase(current, 'call');
     case 'Wait':
-      emit(context, at.state, { type: 'start timer', timer: 'wait' });
-      return inPhase(at, 'wait');
+      emit(context, current.state, { type: 'start timer', timer: 'wait' });
+      return inPhase(current, 'wait');
     case 'Choice': {
       if (rule !== undefined) {
-        emit(context, at.state, { type: 'evaluate output', rule });
-        return { ...inPhase(at, 'output'), next: node.choices[rule] as string };
+        emit(context, current.state, { type: 'evaluate output', rule });
+        return { ...inPhase(current, 'output'), next: node.choices[rule] as string };
       }
-      if (node.next !== undefined) return finish(context, at);
+      if (node.next !== undefined) return finish(context, current);
       const why = `No rule of ${node.name} holds. The state does not point to a next state.`;
-      return fail(context, at, node, { kind: 'runtime', error: 'States.Runtime', why });
+      return fail(context, current, node, { kind: 'runtime', error: 'States.Runtime', why });
     }
     case 'Parallel':
     case 'Map':
-      return fork(context, at, node, items);
+      return fork(context, current, node, items);
     default:
-      return finish(context, at);
+      return finish(context, current);
   }
 }
 
-function finish(context: Context, at: Thread): Thread {
-  emit(context, at.state, { type: 'evaluate output' });
-  return inPhase(at, 'output');
+function finish(context: Context, current: Thread): Thread {
+  emit(context, current.state, { type: 'evaluate output' });
+  return inPhase(current, 'output');
 }
 
 /**
  * Handles a state's failure. The first matching Retrier applies, and each Retrier counts its own attempts. A failure
  * while evaluating a Catcher is not handled.
  */
-function fail(context: Context, at: Thread, node: Node, failure: Failure): Thread | EndedThread {
-  const isInCatcher = at.phase === 'catch';
+function fail(
+  context: Context,
+  current: Thread,
+  node: Node,
+  failure: Failure,
+): Thread | EndedThread {
+  const isInCatcher = current.phase === 'catch';
   const retrier = isInCatcher ? -1 : handlerFor(node.retriers, failure);
-  const count = at.retries[retrier] ?? 0;
+  const count = current.retries[retrier] ?? 0;
   if (count < Math.min(node.retriers[retrier]?.maxAttempts ?? 0, context.graph.maxRetries)) {
-    emit(context, at.state, { type: 'retry', retrier, count, failure });
-    const retries = node.retriers.map((_, index) => at.retries[index] ?? 0);
-    return { ...inPhase(at, 'backoff'), retries: retries.with(retrier, count + 1) };
+    emit(context, current.state, { type: 'retry', retrier, count, failure });
+    const retries = node.retriers.map((_, index) => current.retries[index] ?? 0);
+    return { ...inPhase(current, 'backoff'), retries: retries.with(retrier, count + 1) };
   }
-  emit(context, at.state, { type: 'state failed', failure, isInCatcher });
+  emit(context, current.state, { type: 'state failed', failure, isInCatcher });
   const catcher = isInCatcher ? -1 : handlerFor(node.catchers, failure);
   const next = node.catchers[catcher]?.next;
   if (next === undefined) return { failure };
-  emit(context, at.state, { type: 'evaluate catch', catcher, failure });
-  return { ...inPhase(at, 'catch'), next };
+  emit(context, current.state, { type: 'evaluate catch', catcher, failure });
+  return { ...inPhase(current, 'catch'), next };
 }
 
 /** The limits of Step Functions on concurrent Map iterations. */
 const maxConcurrency = { inline: 40, distributed: 10_000 };
 
-function fork(context: Context, at: Thread, node: Node, mapItems: Items | undefined): Thread {
+function fork(context: Context, current: Thread, node: Node, mapItems: Items | undefined): Thread {
   const items = mapItems ?? { count: node.machines.length, concurrency: 0, tolerated: 0 };
-  if (items.count === 0) return finish(context, at);
+  if (items.count === 0) return finish(context, current);
   const limit = maxConcurrency[node.isDistributed ? 'distributed' : 'inline'];
   const started =
     node.type === 'Map' ? Math.min(items.count, items.concurrency || limit, limit) : items.count;
   const slots = Array.from({ length: started }, (_, slot) => spawn(context, node, slot, slot));
-  return { ...inPhase(at, 'children'), fork: { slots, items, started, ended: 0, failedItems: 0 } };
+  return {
+    ...inPhase(current, 'children'),
+    fork: { slots, items, started, ended: 0, failedItems: 0 },
+  };
 }
 
 function spawn(context: Context, node: Node, slot: number, index: number): Thread {
@@ -204,27 +213,28 @@ const exceededThreshold: Failure = {
 
 function childEnded(
   context: Context,
-  at: Thread,
+  current: Thread,
   node: Node,
   slot: number,
   failure: Failure | undefined,
 ): Thread | EndedThread {
-  const child = at.fork?.slots[slot];
-  if (child === undefined || child === null) return at;
-  const { items, started, ended, slots, failedItems: before } = at.fork as Fork;
+  const child = current.fork?.slots[slot];
+  if (child === undefined || child === null) return current;
+  const { items, started, ended, slots, failedItems: failedBefore } = current.fork as Fork;
   emit(childContext(context, slot, child.index), child.state, {
     type: 'thread ended',
     ...(failure && { failure }),
   });
-  const failedItems = before + (failure === undefined ? 0 : (items.sizes?.[child.index] ?? 1));
+  const failedItems =
+    failedBefore + (failure === undefined ? 0 : (items.sizes?.[child.index] ?? 1));
   if (failure !== undefined && failedItems > items.tolerated) {
     cancelSlots(context, slots.with(slot, null));
-    return fail(context, at, node, node.isDistributed ? exceededThreshold : failure);
+    return fail(context, current, node, node.isDistributed ? exceededThreshold : failure);
   }
-  if (ended + 1 === items.count) return finish(context, at);
+  if (ended + 1 === items.count) return finish(context, current);
   const next = started < items.count ? spawn(context, node, slot, started) : null;
   return {
-    ...at,
+    ...current,
     fork: {
       slots: slots.with(slot, next),
       items,
@@ -235,9 +245,9 @@ function childEnded(
   };
 }
 
-function cancel(context: Context, at: Thread): void {
-  cancelSlots(context, at.fork?.slots ?? []);
-  emit(context, at.state, { type: 'cancel', phase: at.phase });
+function cancel(context: Context, current: Thread): void {
+  cancelSlots(context, current.fork?.slots ?? []);
+  emit(context, current.state, { type: 'cancel', phase: current.phase });
 }
 
 function cancelSlots(context: Context, slots: Fork['slots']): void {

@@ -1,4 +1,7 @@
-/** Decides by name and content which files of a folder are read as workflows, like files that are named explicitly. */
+/**
+ * Decides by name and content which files of a folder are workflows. These are then read as if they had been named
+ * explicitly.
+ */
 import { isBpmn } from '../bpmn/read.ts';
 import { isObject, type Json } from '../data/json.ts';
 import { type EnclosedDefinition, enclosedDefinitions } from '../definition/enclosing.ts';
@@ -48,10 +51,10 @@ export function detect(text: string, path: string): Detection {
       ? { is: 'skipped', reason: 'code or documentation that contains a definition' }
       : { is: 'other' };
   if (isBpmn(text)) return { is: 'workflow' };
-  const isOpen =
+  const isOpenWorkflowFormat =
     ['document', 'dsl'].every((key) => keyPattern(key).test(text)) ||
     ['specVersion', 'states'].every((key) => keyPattern(key).test(text));
-  if (!hasStates && !isOpen && !startAt.test(text) && !machineResource.test(text))
+  if (!hasStates && !isOpenWorkflowFormat && !startAt.test(text) && !machineResource.test(text))
     return { is: 'other' };
   const value = dataOf(text);
   const mention = {
@@ -60,7 +63,7 @@ export function detect(text: string, path: string): Detection {
   } as const;
   // An unparsable file goes to the reader, which reports the error.
   if (value === undefined)
-    return hasStates || isOpen
+    return hasStates || isOpenWorkflowFormat
       ? { is: 'workflow' }
       : { is: 'skipped', reason: 'it contains no definition, and is not valid JSON or YAML' };
   if (!isObject(value)) return mention;

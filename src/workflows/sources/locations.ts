@@ -22,7 +22,7 @@ export function stateLocator(source: string, file: string) {
     ? undefined
     : parseYaml(source, { uniqueKeys: false, logLevel: 'silent' });
   const text = yaml?.text ?? source;
-  const at = createLocator(text, file);
+  const locationAt = createLocator(text, file);
   const keys = new Map<string, Key[]>();
   for (const key of yaml === undefined ? jsonKeys(text) : yamlKeys(yaml.document))
     keys.set(key.name, [...(keys.get(key.name) ?? []), key]);
@@ -30,11 +30,13 @@ export function stateLocator(source: string, file: string) {
     const keysNamed = (name: string): readonly Key[] => {
       // `wait #2` is the second task named `wait` in its list.
       const [, repeated, number] = keys.has(name) ? [] : (/^(.*) #(\d+)$/.exec(name) ?? []);
-      const found = (keys.get(repeated ?? name) ?? []).filter(
+      const matchingKeys = (keys.get(repeated ?? name) ?? []).filter(
         ({ path }) => machine === undefined || path.includes(machine),
       );
-      if (repeated === undefined) return found;
-      const lists = groupBy(found, ({ path }) => path.filter((part) => !/^\d+$/.test(part)).join());
+      if (repeated === undefined) return matchingKeys;
+      const lists = groupBy(matchingKeys, ({ path }) =>
+        path.filter((part) => !/^\d+$/.test(part)).join(),
+      );
       return [...lists.values()].flatMap((list) => list[Number(number) - 1] ?? []);
     };
     // A task with a duplicate name is qualified by its enclosing tasks, such as `order.charge`.
@@ -47,7 +49,7 @@ export function stateLocator(source: string, file: string) {
         parts.slice(0, -1).every((part) => path.includes(part)),
       ),
     ];
-    return at(key?.offset ?? offsetInString(text, state, machine));
+    return locationAt(key?.offset ?? offsetInString(text, state, machine));
   };
 }
 
@@ -57,8 +59,8 @@ function offsetInString(
   state: string | undefined,
   machine: string | undefined,
 ): number {
-  const literal = (name: string): string => name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
-  const after = (from: number, pattern: string): number => {
+  const escapeRegExp = (name: string): string => name.replace(/[.*+?^${}()|[\]\\]/g, '\\$&');
+  const searchFrom = (from: number, pattern: string): number => {
     const search = new RegExp(pattern, 'g');
     search.lastIndex = from;
     return search.exec(text)?.index ?? from;
@@ -66,45 +68,49 @@ function offsetInString(
   const start =
     machine === undefined
       ? 0
-      : after(0, `(?<![\\w.])${literal(machine)}["']?\\s*(:\\s*(\\{|\\r?\\n)|,\\s*"mode")`);
+      : searchFrom(
+          0,
+          `(?<![\\w.])${escapeRegExp(machine)}["']?\\s*(:\\s*(\\{|\\r?\\n)|,\\s*"mode")`,
+        );
   if (state === undefined) return start;
-  return after(
-    after(start, 'States'),
-    `(?<=["'\\s])${literal(state)}\\\\*["']?\\s*:\\s*(\\{|\\r?\\n)`,
+  return searchFrom(
+    searchFrom(start, 'States'),
+    `(?<=["'\\s])${escapeRegExp(state)}\\\\*["']?\\s*:\\s*(\\{|\\r?\\n)`,
   );
 }
 
 function jsonKeys(text: string): readonly Key[] {
-  const found: Key[] = [];
+  const keys: Key[] = [];
   // A bare placeholder is not valid JSON; a number of the same length keeps the positions.
   visitJson(
-    text.replace(/\$\{[^{}"]*\}/g, (all, offset: number) =>
-      /[:,[]\s*$/.test(text.slice(Math.max(0, offset - 20), offset)) ? '1'.repeat(all.length) : all,
+    text.replace(/\$\{[^{}"]*\}/g, (placeholder, offset: number) =>
+      /[:,[]\s*$/.test(text.slice(Math.max(0, offset - 20), offset))
+        ? '1'.repeat(placeholder.length)
+        : placeholder,
     ),
     {
       onObjectProperty(name, offset, _length, _line, _column, pathOf) {
         const path = pathOf();
         const isTask = typeof path.at(-1) === 'number' && taskLists.includes(String(path.at(-2)));
-        if (path.at(-1) === 'States' || isTask)
-          found.push({ name, offset, path: path.map(String) });
+        if (path.at(-1) === 'States' || isTask) keys.push({ name, offset, path: path.map(String) });
       },
     },
   );
-  return found;
+  return keys;
 }
 
 function yamlKeys(document: Document): readonly Key[] {
-  const found: Key[] = [];
+  const keys: Key[] = [];
   visit(document, {
     Pair(_, { key }, ancestors) {
       if (!isScalar(key)) return;
-      const path = ancestors.flatMap((one) =>
-        isPair(one) && isScalar(one.key) ? [String(one.key.value)] : [],
+      const path = ancestors.flatMap((ancestor) =>
+        isPair(ancestor) && isScalar(ancestor.key) ? [String(ancestor.key.value)] : [],
       );
       const isTask = isSeq(ancestors.at(-2)) && taskLists.includes(path.at(-1) ?? '');
       if ((path.at(-1) === 'States' && isMap(ancestors.at(-1))) || isTask)
-        found.push({ name: String(key.value), offset: key.range?.[0] ?? 0, path });
+        keys.push({ name: String(key.value), offset: key.range?.[0] ?? 0, path });
     },
   });
-  return found;
+  return keys;
 }

@@ -22,7 +22,8 @@ export function parseYaml(
     return { document, text };
   const indented = indentContinuationLines(text);
   const repaired = parseDocument(indented, options);
-  // A forgotten quote pairs with the next one in the file. Only the strict parser finds its line.
+  // A missing quote pairs with the next quote in the file, so only the parse of the unmodified text reports the right
+  // line.
   const lacksQuote = repaired.errors.length > 0 && document.errors[0]?.code === 'MISSING_CHAR';
   return lacksQuote ? { document, text } : { document: repaired, text: indented };
 }
@@ -31,7 +32,7 @@ export function parseYaml(
 const beforeValue =
   /^((?: |- )*)((?:[^\s#'"[{!|>](?:[^:#]|:\S)*|"[^"]*"|'[^']*'):(?: +|$))?(?:![\w:]+ *)?/;
 
-/** Indents the further lines of each bracketed or quoted value beyond the line on which it starts. */
+/** Indents the continuation lines of each bracketed or quoted value further than the line on which the value starts. */
 function indentContinuationLines(text: string): string {
   let open: Nesting = { depth: 0, quote: undefined };
   let column = 0;

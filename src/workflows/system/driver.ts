@@ -56,14 +56,14 @@ export class Driver {
   }
 
   isAwaitingInput({ control }: AbstractState, { thread, state }: Position): boolean {
-    const at = threadAt(control, thread);
-    return at?.phase === 'input' && at.state === state;
+    const current = threadAt(control, thread);
+    return current?.phase === 'input' && current.state === state;
   }
 
   /** The possible results of the input that a thread waits for, by their labels. */
-  decisions({ data }: AbstractState, at: Position): ReadonlyMap<string, Move> {
-    const { node, name } = this.instances.at(at);
-    const moves = this.#machine.inputMoves(node, data[threadKey(at.thread)] ?? unknownShape);
+  decisions({ data }: AbstractState, position: Position): ReadonlyMap<string, Move> {
+    const { node, name } = this.instances.at(position);
+    const moves = this.#machine.inputMoves(node, data[threadKey(position.thread)] ?? unknownShape);
     return new Map(moves.map((move) => [move.label(name), move]));
   }
 
@@ -113,8 +113,8 @@ export class Driver {
   }
 
   /**
-   * Applies all moves that have no alternative. A thread that revisits a state this way loops forever, and is left
-   * there.
+   * Applies every move that has no alternative. A thread that revisits a state this way is in an infinite loop, and is
+   * not advanced further.
    */
   #settle(first: Outcome): Progress {
     let { state } = first;
@@ -125,13 +125,13 @@ export class Driver {
       if (command.type !== 'evaluate input') continue;
       if (!this.isAwaitingInput(state, command)) continue;
       const { thread, indices, state: name } = command;
-      const [only, other] = this.decisions(state, command).values();
-      if (other !== undefined) commands.push({ type: 'decide', thread, indices, state: name });
+      const [firstMove, secondMove] = this.decisions(state, command).values();
+      if (secondMove !== undefined) commands.push({ type: 'decide', thread, indices, state: name });
       const key = JSON.stringify([name, state.data[threadKey(thread)]]);
       const visited = seen.get(threadKey(thread)) ?? new Set();
-      if (only === undefined || other !== undefined || visited.has(key)) continue;
+      if (firstMove === undefined || secondMove !== undefined || visited.has(key)) continue;
       seen.set(threadKey(thread), visited.add(key));
-      const next = this.#machine.apply(state, only, thread);
+      const next = this.#machine.apply(state, firstMove, thread);
       state = next.state;
       commands.push(...next.commands);
     }
@@ -145,7 +145,7 @@ export function backoff(retrier: Retrier, count: number): Distribution {
 }
 
 const threadAt = (control: WorkflowState, thread: ThreadId): Thread | null | undefined =>
-  thread.reduce<Thread | null | undefined>((at, slot) => at?.fork?.slots[slot], control);
+  thread.reduce<Thread | null | undefined>((current, slot) => current?.fork?.slots[slot], control);
 
 /** All threads that have not ended. */
 export function threadsOf(

@@ -6,8 +6,8 @@ import type { Driver } from './driver.ts';
 import type { ServiceOptions } from './service.ts';
 
 /**
- * The nodes of a workflow under an engine. The node `workflow` ends in the state `succeeded` or `failed`. Services
- * leave the mark `done` for each effect.
+ * Builds the nodes that execute a workflow. The node `workflow` ends in the state `succeeded` or `failed`. Services
+ * emit the mark `done` for each effect.
  */
 export interface Engine {
   nodes(driver: Driver, options: ServiceOptions): Readonly<Record<string, Process | Node>>;

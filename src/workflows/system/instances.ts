@@ -1,4 +1,4 @@
-/** The states of a definition, once for each item of the Maps around them, with names for nodes and timers. */
+/** Instances of a definition's states, one per item of the enclosing Maps, with unique names for nodes and timers. */
 import { type Graph, lineage, type Machine, type Node, nodeOf } from '../semantics/graph.ts';
 import type { Position } from '../semantics/protocol.ts';
 
@@ -38,9 +38,9 @@ export class Instances {
     const add = ({ nodes }: Machine, suffix: string): void => {
       for (const node of nodes) {
         const name = `${node.name}${suffix}`;
-        const word = name.replace(/[^\p{L}\p{M}\p{N}_-]+/gu, '-').replace(/^(?=[\d-]|$)/, 's');
-        let key = word;
-        for (let number = 2; usedNames.has(key); number++) key = `${word}-${number}`;
+        const baseKey = name.replace(/[^\p{L}\p{M}\p{N}_-]+/gu, '-').replace(/^(?=[\d-]|$)/, 's');
+        let key = baseKey;
+        for (let number = 2; usedNames.has(key); number++) key = `${baseKey}-${number}`;
         usedNames.add(key);
         this.all.push({ node, name, key });
         this.#byName.set(name, { node, name, key });

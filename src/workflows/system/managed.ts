@@ -71,9 +71,9 @@ export function managedProcess(driver: Driver): Process {
   const inLoop = new Set(loopsOf(graph).flat());
   const canReenter = (node: Node): boolean =>
     (node.parent !== undefined && isRetried(node.parent)) ||
-    lineage(node).some((one) => inLoop.has(one));
+    lineage(node).some((ancestor) => inLoop.has(ancestor));
   const threadOf = ({ execution }: Context, key: string | undefined) =>
-    threadsOf(execution.control).find((one) => instances.at(one).key === key);
+    threadsOf(execution.control).find((thread) => instances.at(thread).key === key);
   const numberOf = (
     calls: Context['calls'],
     key: string,
@@ -97,7 +97,7 @@ export function managedProcess(driver: Driver): Process {
         );
       const mirror = mirrorOf(driver, command);
       if (mirror !== undefined) enqueue.raise({ type: mirror });
-      for (const one of driver.marksOf(command)) enqueue.emit(one);
+      for (const mark of driver.marksOf(command)) enqueue.emit(mark);
       switch (command.type) {
         case 'evaluate input':
           attempts.set(key, command.retries);
@@ -140,7 +140,7 @@ export function managedProcess(driver: Driver): Process {
     enqueue.assign({ calls });
   };
 
-  /** A transition for the events that `progressOf` accepts. */
+  /** Builds an XState transition for the events for which `moveOf` returns a move. */
   const transition = (
     moveOf: (args: Args) => readonly [Parameters<Driver['apply']>[1], ThreadId] | undefined,
   ) => ({
@@ -157,12 +157,15 @@ export function managedProcess(driver: Driver): Process {
     failure: { kind: 'task', error },
   });
   const response = transition(({ context, event }) => {
-    const at = threadOf(context, event.from);
-    if (at?.phase !== 'call' || event.number !== numberOf(context.calls, event.from as string, at))
+    const thread = threadOf(context, event.from);
+    if (
+      thread?.phase !== 'call' ||
+      event.number !== numberOf(context.calls, event.from as string, thread)
+    )
       return undefined;
     return [
       { event: event.type === 'failed' ? failed(event.error) : { type: 'succeeded' } },
-      at.thread,
+      thread.thread,
     ];
   });
   const timer = transition(
@@ -174,12 +177,12 @@ export function managedProcess(driver: Driver): Process {
   );
   const decisions = [...driver.allDecisions()].map(([label, name]) => {
     const decide = transition(({ context: { execution } }) => {
-      const at = threadsOf(execution.control).find(
-        (one) => one.phase === 'input' && instances.at(one).name === name,
+      const deciding = threadsOf(execution.control).find(
+        (thread) => thread.phase === 'input' && instances.at(thread).name === name,
       );
-      const moves = at && driver.decisions(execution, at);
+      const moves = deciding && driver.decisions(execution, deciding);
       const move = moves !== undefined && moves.size > 1 ? moves.get(label) : undefined;
-      return at && move && [move, at.thread];
+      return deciding && move && [move, deciding.thread];
     });
     return [label, decide] as const;
   });
@@ -187,10 +190,11 @@ export function managedProcess(driver: Driver): Process {
   const delays: Record<string, Distribution | ((args: Pick<Args, 'context'>) => Distribution)> = {};
   const suspects: Record<string, readonly string[]> = {};
   for (const { node, key } of instances.all) {
-    for (const one of timersOf(node)) {
-      const name = `${key} ${timerSuffixes[one]}`;
-      delays[name] = one === 'lost' ? constant(lostCallSeconds * 1000) : driver.duration(node, one);
-      if (one !== 'lost' && driver.isLate(node, one)) suspects[name] = ['workflow'];
+    for (const timerKind of timersOf(node)) {
+      const name = `${key} ${timerSuffixes[timerKind]}`;
+      delays[name] =
+        timerKind === 'lost' ? constant(lostCallSeconds * 1000) : driver.duration(node, timerKind);
+      if (timerKind !== 'lost' && driver.isLate(node, timerKind)) suspects[name] = ['workflow'];
     }
     for (const [index, retrier] of node.retriers.entries())
       delays[backoffName(key, index)] = ({ context }) =>
@@ -202,7 +206,7 @@ export function managedProcess(driver: Driver): Process {
   }
 
   const region = regionOf(driver, graph);
-  const first = driver.start();
+  const initialProgress = driver.start();
   const endsAs = (status: string) => ({
     guard: ({ context }: Args) => context.status === status,
     target: status,
@@ -210,13 +214,13 @@ export function managedProcess(driver: Driver): Process {
   const machine = createMachine(
     {
       id: 'workflow',
-      context: { execution: first.state, calls: {}, status: 'running', error: '' },
+      context: { execution: initialProgress.state, calls: {}, status: 'running', error: '' },
       initial: 'running',
       states: {
         running: {
           ...region,
           entry: enqueueActions(({ context, enqueue }) =>
-            executeCommands(enqueue as Enqueue, context as Context, first),
+            executeCommands(enqueue as Enqueue, context as Context, initialProgress),
           ),
           on: {
             ...(region.on as object),

@@ -45,12 +45,13 @@ export function observerOf(graph: Graph, compensations: Compensations) {
     isCertain: boolean,
   ): Observed => {
     const [node] = parseInstance(graph, task);
-    const stays = (one: string): boolean => !isCertain || !reverses(task, one);
+    const stays = (effectId: string): boolean => !isCertain || !reverses(task, effectId);
     const ids = isReadOnly(node)
       ? []
       : [...(isRetried(node) ? [task] : []), ...(key === undefined ? [] : [`${task} ${key}`])];
     const isRepeated = ids.some(
-      (id) => observed.tried.includes(id) || observed.carried.some(([, one]) => one === id),
+      (id) =>
+        observed.tried.includes(id) || observed.carried.some(([, effectId]) => effectId === id),
     );
     return {
       done: addNames(
@@ -58,7 +59,7 @@ export function observerOf(graph: Graph, compensations: Compensations) {
         ...(isCertain && compensations.of.has(node) ? [task] : []),
       ),
       tried: addNames(observed.tried.filter(stays), ...ids),
-      carried: observed.carried.filter(([, one]) => stays(one)),
+      carried: observed.carried.filter(([, effectId]) => stays(effectId)),
       twice: isRepeated ? addNames(observed.twice, task) : observed.twice,
     };
   };
@@ -75,18 +76,18 @@ export function observerOf(graph: Graph, compensations: Compensations) {
       if (name === 'begins')
         return {
           ...observed,
-          tried: observed.tried.filter((one) => !isWithin(one, task)),
+          tried: observed.tried.filter((effectId) => !isWithin(effectId, task)),
           carried: observed.carried.filter(([scope]) => scope !== task),
         };
       if (name !== 'restarts') return observed;
-      const inside = observed.tried.filter((one) => isWithin(one, task));
-      const isNew = (one: string): boolean =>
-        !observed.carried.some(([scope, other]) => scope === task && other === one);
+      const inside = observed.tried.filter((effectId) => isWithin(effectId, task));
+      const isNew = (effectId: string): boolean =>
+        !observed.carried.some(([scope, carriedId]) => scope === task && carriedId === effectId);
       return {
         ...observed,
         carried: [
           ...observed.carried,
-          ...inside.filter(isNew).map((one) => [task, one] as const),
+          ...inside.filter(isNew).map((effectId) => [task, effectId] as const),
         ].sort(),
       };
     },

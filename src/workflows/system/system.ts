@@ -22,7 +22,7 @@ const isIn = (all: Processes['all'], state: string): boolean =>
   all.find(({ address }) => address === 'workflow')?.in(state) === true;
 
 /** The horizon is 400 days, since an execution may wait days for a person while an orchestrator keeps retrying. */
-const end = { horizonMs: 400 * 24 * 3600 * 1000, endsAtRest: true };
+const endOptions = { horizonMs: 400 * 24 * 3600 * 1000, endsAtRest: true };
 
 /**
  * One execution of the workflow. Every task is a node of its own, whose service succeeds, fails or never responds. The
@@ -130,17 +130,17 @@ export function workflowSystem(
       usual: {
         description: 'Five calls of a hundred fail, and one gets no response.',
         parameters: { retries: 100 },
-        ...end,
+        ...endOptions,
       },
       reliable: {
         description: 'Every task succeeds.',
         parameters: { errors: 0, silence: 0 },
-        ...end,
+        ...endOptions,
       },
       troubled: {
         description: 'A quarter of the calls fail, and a tenth get no response.',
         parameters: { errors: 25, silence: 10, retries: 100 },
-        ...end,
+        ...endOptions,
       },
       ...(engines.central !== undefined && {
         'engine-crash': {
@@ -148,7 +148,7 @@ export function workflowSystem(
             'Every task succeeds, and the orchestrator is down from 150 ms on for half a second.',
           parameters: { errors: 0, silence: 0, engine: 'central' },
           faults: [{ fault: 'crash', node: 'orchestrator', atMs: 150, forMs: 500 }],
-          ...end,
+          ...endOptions,
         },
       }),
     },

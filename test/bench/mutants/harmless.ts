@@ -1,4 +1,4 @@
-/** The mutants that cannot violate what the protocol promises, each with the reason. */
+/** The mutants that cannot violate any guarantee of the protocol, each with the reason. */
 import { readFileSync } from 'node:fs';
 
 /** Lines of harmless.txt: a reason, then indented `SYSTEM MACHINE OPERATOR RULE...`. */

@@ -19,17 +19,17 @@ type Row = Trial & Outcome & { readonly seconds: number };
 const frozenFile = new URL('frozen.txt', import.meta.url);
 const linesOf = (file: string | URL) => readFileSync(file, 'utf8').split('\n').filter(Boolean);
 
-const text = { type: 'string' } as const;
+const stringOption = { type: 'string' } as const;
 const flags = {
-  set: { ...text, default: 'mutants' },
-  match: { ...text, default: '' },
-  sample: text,
-  from: { ...text, default: '0' },
-  tools: { ...text, default: 'fuzz,check' },
-  seeds: { ...text, default: '1,2,3' },
-  budget: { ...text, default: '60' },
-  strategies: text,
-  results: { ...text, default: 'mutants.jsonl' },
+  set: { ...stringOption, default: 'mutants' },
+  match: { ...stringOption, default: '' },
+  sample: stringOption,
+  from: { ...stringOption, default: '0' },
+  tools: { ...stringOption, default: 'fuzz,check' },
+  seeds: { ...stringOption, default: '1,2,3' },
+  budget: { ...stringOption, default: '60' },
+  strategies: stringOption,
+  results: { ...stringOption, default: 'mutants.jsonl' },
   report: { type: 'boolean' },
   freeze: { type: 'boolean' },
 } as const;
@@ -50,7 +50,8 @@ export async function mutants(args: readonly string[]): Promise<void> {
   for (const id of ids)
     for (const tool of values.tools.split(',') as Trial['tool'][]) {
       const trialRows: Row[] = [];
-      // `check` takes no seed. A correct system must pass every seed, a mutant only a majority of them.
+      // `check` takes no seed. A correct system must pass with every seed; a mutant counts as killed if a majority of
+      // seeds kill it.
       for (const seed of tool === 'check' ? [1] : seeds) {
         const kills = trialRows.filter(isKill).length;
         if (
@@ -76,21 +77,24 @@ export async function mutants(args: readonly string[]): Promise<void> {
   report(ids, rows, values.set === 'correct');
 }
 
-/** In a fixed random order, so that every prefix is a sample. The `isolation` variants exist to show a violation. */
+/**
+ * The IDs in a fixed shuffled order, so that every prefix is a random sample. The `isolation` variants are not counted
+ * as correct systems, since they exist to show a violation.
+ */
 function selectMutants(set: string, match: string): readonly string[] {
   const frozen = linesOf(frozenFile);
   const correct = builtInSystems()
     .filter(({ kind, name }) => kind === 'system' && !name.endsWith('/isolation'))
     .map(({ name }) => name);
-  const all = {
+  const ids = {
     mutants: frozen,
     harmless: frozen,
     zoo: [...zoo.keys()],
     correct,
   }[set];
-  if (all === undefined)
+  if (ids === undefined)
     throw new Error(`unknown set "${set}"; expected one of mutants, harmless, zoo, correct`);
-  return shuffled(all, seedrandom.alea('mutants')).filter((id) => new RegExp(match).test(id));
+  return shuffled(ids, seedrandom.alea('mutants')).filter((id) => new RegExp(match).test(id));
 }
 
 const isKill = ({ result }: Row): boolean => result === 'killed';
@@ -148,7 +152,7 @@ class Trials {
     return row;
   }
 
-  /** Loading the sources does not count towards the first mutant. */
+  /** Starts the worker and loads the sources in advance, so that loading is not charged to the first mutant. */
   async #warmPool(): Promise<Tinypool> {
     if (this.#pool !== undefined) return this.#pool;
     const [tsx, entry] = [
@@ -171,12 +175,14 @@ class Trials {
 function report(
   ids: readonly string[],
   rows: ReadonlyMap<string, readonly Row[]>,
-  isCorrect: boolean,
+  isCorrectSet: boolean,
 ): void {
-  const all = [...rows.values()].flat();
-  if (isCorrect)
-    return console.log(`false alarms: ${all.filter(isKill).length} in ${all.length} trials`);
-  const stale = new Set(all.filter(({ result }) => result === 'stale').map(({ id }) => id));
+  const allRows = [...rows.values()].flat();
+  if (isCorrectSet)
+    return console.log(
+      `false alarms: ${allRows.filter(isKill).length} in ${allRows.length} trials`,
+    );
+  const stale = new Set(allRows.filter(({ result }) => result === 'stale').map(({ id }) => id));
   for (const id of stale) console.log(`stale, the system no longer has this rule: ${id}`);
   const isKilled = (tool: string, id: string): boolean => {
     const trialRows = rows.get(`${tool} ${id}`) ?? [];
@@ -188,7 +194,7 @@ function report(
     );
     if (tried.length === 0) continue;
     const missed = tried.filter((id) => !tools.some((tool) => isKilled(tool, id)));
-    const kills = all.filter((row) => isKill(row) && tools.includes(row.tool));
+    const kills = allRows.filter((row) => isKill(row) && tools.includes(row.tool));
     const seconds = kills.map((row) => row.seconds).sort((a, b) => a - b);
     const quantile = (share: number) => seconds[Math.ceil(share * seconds.length) - 1] ?? 'no data';
     const killed = tried.length - missed.length;

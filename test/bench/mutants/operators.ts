@@ -41,7 +41,7 @@ export function mutantSystem(id: string): AnySystem {
   return mutant;
 }
 
-/** A forced write becomes unforced, and its completion event comes at once. */
+/** Turns a forced write into an unforced one, and raises its completion event immediately. */
 function emitUnforced(effect: Effect, enqueue: Enqueue): void {
   if (effect.type !== 'write') {
     enqueue.emit(effect);
@@ -51,7 +51,10 @@ function emitUnforced(effect: Effect, enqueue: Enqueue): void {
   if (effect.completion !== undefined) enqueue.raise({ type: effect.completion });
 }
 
-/** The action, with `handle` in place of emitting each effect. Undefined for an action that cannot emit. */
+/**
+ * Wraps an action so that its effects go to `handle` instead of being emitted. Returns undefined for an action that
+ * cannot emit.
+ */
 export function interceptEffects(
   action: unknown,
   handle: (effect: Effect, enqueue: Enqueue) => void,
@@ -65,7 +68,8 @@ export function interceptEffects(
         args.enqueue,
       );
     if (collect === undefined) return emit(event);
-    const enqueue = (other: never): void => args.enqueue(interceptEffects(other, handle) ?? other);
+    const enqueue = (nestedAction: never): void =>
+      args.enqueue(interceptEffects(nestedAction, handle) ?? nestedAction);
     collect({ ...args, enqueue: Object.assign(enqueue, args.enqueue, { emit }) }, params);
   });
 }

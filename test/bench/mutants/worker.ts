@@ -1,4 +1,7 @@
-/** The thread that runs one tool on one mutant after another. It is terminated when a mutant exceeds its budget. */
+/**
+ * The worker thread that runs trials (one tool on one mutant) in sequence. It is terminated when a trial exceeds its
+ * budget.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -24,7 +27,7 @@ export interface Outcome {
   readonly detail: string;
 }
 
-/** A bare system name is the correct system, for which a kill is a false alarm. */
+/** Resolves a mutant ID. A bare system name gives the unmutated system, for which a kill is a false alarm. */
 export function systemOf(id: string): AnySystem {
   return (
     zoo.get(id)?.() ?? (id.includes(' ') ? mutantSystem(id) : (builtInSystem(id) as AnySystem))
@@ -44,7 +47,7 @@ export async function runTrial(trial: Trial): Promise<Outcome> {
     return { result: 'stale', detail: String(error) };
   }
   try {
-    return trial.tool === 'fuzz' ? runFuzz(system, trial) : await checked(trial);
+    return trial.tool === 'fuzz' ? runFuzz(system, trial) : await runCheck(trial);
   } catch (error) {
     // The mutant throws even without faults, which `fuzz` reports before its first generated run.
     if (trial.tool === 'fuzz') return { result: 'killed', detail: String(error).slice(0, 100) };
@@ -71,8 +74,8 @@ function runFuzz(system: AnySystem, { seed, budgetSeconds, strategies }: Trial):
   return { result: 'survived', detail: `${runs} runs` };
 }
 
-/** The command `check` without options. */
-async function checked({ id }: Trial): Promise<Outcome> {
+/** Runs the `check` command with default options. */
+async function runCheck({ id }: Trial): Promise<Outcome> {
   const { counterpoint } = await import('../../cli/terminal.ts');
   const cwd = mkdtempSync(join(tmpdir(), 'mutant-'));
   try {

@@ -33,7 +33,7 @@ describeFoundByFuzzer('multi-paxos', [
 test(noCatchUp.mutation, () => {
   const { name, variation, parameters, breaks } = noCatchUp;
   const broken = variant(system, name, variation) as AnySystem;
-  const [found] = fuzz(broken, { runs: 10, parameters }).violations;
-  expect(breaks).toContain(found?.property);
-  expect(replay(broken, (found as NonNullable<typeof found>).runFile).same).toBe(true);
+  const [violation] = fuzz(broken, { runs: 10, parameters }).violations;
+  expect(breaks).toContain(violation?.property);
+  expect(replay(broken, (violation as NonNullable<typeof violation>).runFile).same).toBe(true);
 });

@@ -11,10 +11,10 @@ const checked = raftOverSet as AnySystem;
 /** Removes the bounds that only the checker needs. */
 const unbounded = { terms: 1_000_000, standing: '', logs: '' };
 
-/** The named bugs, in Raft with only that scenario. */
+/** The fuzzing setup for the named bugs, in a Raft variant that has only the given scenario. */
 function bugsInScenario(
   name: string,
-  cases: readonly string[],
+  bugNames: readonly string[],
   runs: number,
   { parameters = {}, ...scenario }: Omit<Scenario, 'description'>,
   breaks: 'safety' | 'liveness' = 'safety',
@@ -28,7 +28,7 @@ function bugsInScenario(
     // Elections hardly ever end in these settings, so do not require runs to settle.
     system: breaks === 'liveness' ? system : withoutSettled,
     checked,
-    bugs: bugs.filter((bug) => cases.includes(bug.name)),
+    bugs: bugs.filter((bug) => bugNames.includes(bug.name)),
     options: { runs, parameters: input },
     longer: 9,
     real: input,
@@ -98,10 +98,10 @@ const scenarioCases: readonly FuzzedProtocol[] = [
   ),
 ];
 /**
- * Covered by other tests. With never-backs-up, rejections and retransmissions alternate in every round trip until the
- * horizon: a run that is long enough for the sound protocol to settle has tens of thousands of decisions, and shrinking
- * one takes minutes. The checker finds it by `progress` (raft-bugs.ts), and a single run of the contract of replicated
- * logs ends stuck (test/contract/replicated-log.integration.test.ts, catching up).
+ * Bugs that other tests cover. With never-backs-up, rejections and retransmissions alternate in every round trip until
+ * the horizon. A run long enough for the correct protocol to settle then has tens of thousands of decisions, and
+ * shrinking it takes minutes. Instead, the checker finds the bug through `progress` (raft-bugs.ts), and a single run in
+ * the replicated-log contract tests ends stuck (test/contract/replicated-log.integration.test.ts, catching up).
  */
 const coveredByOtherTests = ['never-backs-up'];
 const excluded = [

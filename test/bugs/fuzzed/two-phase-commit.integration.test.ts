@@ -1,4 +1,4 @@
-/** Planted bugs of the family of two-phase commit, found by the fuzzer. */
+/** Planted bugs of two-phase commit and its variants, found by the fuzzer. */
 import type { AnySystem } from 'counterpoint';
 import { linearCommit, treeCommit, twoPhaseCommit } from 'counterpoint/protocols';
 import { describeFoundByFuzzer } from '../found-by-fuzzer.ts';

@@ -5,9 +5,9 @@ import type { WorkflowSamples } from '../../../src/code/index.ts';
 import { analyseWorkflow, deploymentOf, moduleWith, verdictOf } from '../durable.ts';
 
 const orders = functionHost(fileURLToPath(new URL('orders.ts', import.meta.url)));
-const analyseBody = (body: string, samples?: WorkflowSamples, top = '') =>
+const analyseBody = (body: string, samples?: WorkflowSamples, prelude = '') =>
   analyseWorkflow(
-    functionHost(moduleWith(`${top}\nexport async function w(s) {\n${body}\n}`)),
+    functionHost(moduleWith(`${prelude}\nexport async function w(s) {\n${body}\n}`)),
     'w',
     samples,
   );
@@ -55,13 +55,13 @@ test('a promise that nothing resolves is a deadlock', async () =>
   ));
 
 test('a timer cannot overtake a shorter one, but a later one can be late', async () => {
-  const first = (other: string) =>
-    analyseBody(`return Promise.race([s.sleep(100).then(() => 'slow'), ${other}]);`, {
+  const raceAgainst = (rival: string) =>
+    analyseBody(`return Promise.race([s.sleep(100).then(() => 'slow'), ${rival}]);`, {
       maxFailures: 0,
       invariants: { fast: ({ result }) => result !== 'slow' },
     });
-  expect(verdictOf(await first('s.sleep(99)'))).toBe('holds');
-  expect(verdictOf(await first('s.a().then(() => s.sleep(1))'))).toBe('invariant:fast');
+  expect(verdictOf(await raceAgainst('s.sleep(99)'))).toBe('holds');
+  expect(verdictOf(await raceAgainst('s.a().then(() => s.sleep(1))'))).toBe('invariant:fast');
 });
 
 describe('nondeterminism is reported although the workflow catches the error', () => {
@@ -77,8 +77,8 @@ describe('nondeterminism is reported although the workflow catches the error', (
     ['fs.promises.readFile("a")', 'calls fs.promises.readFile()'],
     ['(await import("node:os")).hostname()', 'calls os.hostname()'],
   ])('%s', async (code, subject) => {
-    const top = 'import fs, { readFileSync } from "node:fs";';
-    const { answer } = await analyseBody(`try { s.log(${code}); } catch {}`, {}, top);
+    const prelude = 'import fs, { readFileSync } from "node:fs";';
+    const { answer } = await analyseBody(`try { s.log(${code}); } catch {}`, {}, prelude);
     expect(answer.findings).toMatchObject([
       { rule: 'nondeterminism', what: `the workflow ${subject} (workflow.ts:3)` },
     ]);

@@ -1,4 +1,7 @@
-/** Generated workflows in the model and on native promises, in both directions. The oracle uses process.on(...). */
+/**
+ * Compares generated workflows in the model and on native promises, in both directions. The native oracle listens to
+ * the process's `unhandledRejection` event.
+ */
 import seedrandom from 'seedrandom';
 import { expect, test } from 'vitest';
 import { analyse } from '../../../src/code/analysis.ts';
@@ -33,7 +36,10 @@ const responseOf = ({ type, sample }: StepEvent): Response =>
     ? { code: type === 'fail' ? 'error' : type }
     : { value: sample };
 
-/** What both sides show: how the workflow has ended, or its pending requests with their inputs. */
+/**
+ * The part of a state that is compared with the native execution: how the workflow ended, or its pending requests with
+ * their inputs.
+ */
 function observed(state: ProgramState): unknown {
   if (state.defects.some(({ rule }) => rule === 'unhandled-rejection'))
     return 'unhandled rejection';
@@ -42,9 +48,9 @@ function observed(state: ProgramState): unknown {
   const { outcome } = executions.workflow ?? {};
   if (outcome !== undefined)
     return outcome.status === 'completed' ? `completed ${outcome.result}` : outcome.status;
-  return pending.map(({ operation: one }) => [
-    one.id,
-    one.type === 'timer' ? one.ms : 'args' in one && one.args[0],
+  return pending.map(({ operation }) => [
+    operation.id,
+    operation.type === 'timer' ? operation.ms : 'args' in operation && operation.args[0],
   ]);
 }
 
@@ -67,11 +73,11 @@ test('every native execution, with real deadlines for its timers, is a path of t
       let state = started(program.starts()[0]?.state);
       while (native.end === undefined) {
         expect(observed(state), source).toEqual(nativeOutcome(native));
-        const all = [...native.pending.values()];
-        const [timer] = all
+        const pending = [...native.pending.values()];
+        const [timer] = pending
           .filter(({ dueMs }) => dueMs !== undefined)
           .sort((a, b) => Number(a.dueMs) - Number(b.dueMs));
-        const calls = all.filter(({ dueMs }) => dueMs === undefined);
+        const calls = pending.filter(({ dueMs }) => dueMs === undefined);
         const call = calls[Math.floor(random() * calls.length)];
         const atMs = native.nowMs + random() * 30;
         const isTimer = timer !== undefined && (call === undefined || Number(timer.dueMs) <= atMs);

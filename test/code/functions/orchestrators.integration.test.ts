@@ -92,9 +92,9 @@ function systemOf({
 }
 
 /** The second request gets the response even if a crash has interrupted the first. */
-function runOf(input: Case, seed = 1, crashAtMs?: number) {
-  const node = (input.engine ?? 'central') === 'central' ? 'orchestrator' : 'orchestrator1';
-  const { verdict, metrics } = run(systemOf(input), {
+function runOf(testCase: Case, seed = 1, crashAtMs?: number) {
+  const node = (testCase.engine ?? 'central') === 'central' ? 'orchestrator' : 'orchestrator1';
+  const { verdict, metrics } = run(systemOf(testCase), {
     seed,
     latency: constant(1),
     operations: [300, 2500].map((afterMs) => ({ process: 'client', operation: request, afterMs })),
@@ -113,7 +113,7 @@ const isShipped: Case['claim'] = (response, effects) =>
 
 describe.each(engines)('on the orchestrator %s', (engine) => {
   test('a race has the same winner after a crash, and each step takes effect once', () => {
-    const input = {
+    const testCase = {
       engine,
       services: carriers,
       workflows: { order: parcels },
@@ -122,7 +122,7 @@ describe.each(engines)('on the orchestrator %s', (engine) => {
     };
     const starts = Array.from(
       { length: 12 },
-      (_, seed) => runOf(input, seed, 360 + 7 * seed)['flow-started'],
+      (_, seed) => runOf(testCase, seed, 360 + 7 * seed)['flow-started'],
     );
     expect(starts).toContain(2);
   });

@@ -4,7 +4,10 @@ import fc from 'fast-check';
 
 const service = fc.constantFrom('a', 'b', 'c');
 
-/** `log` is the result and goes into every input, so that any difference in the order of promise jobs shows. */
+/**
+ * A generated workflow returns its `log` and passes it to its calls, so that any difference in the order of promise
+ * jobs is observable.
+ */
 const { block } = fc.letrec<{ promise: string; statement: string; block: string }>((tie) => ({
   promise: fc.oneof(
     { maxDepth: 3, depthIdentifier: 'code' },
@@ -12,7 +15,7 @@ const { block } = fc.letrec<{ promise: string; statement: string; block: string 
     fc.constantFrom(10, 20, 30).map((ms) => `s.sleep(${ms})`),
     fc
       .tuple(fc.constantFrom('all', 'race', 'any', 'allSettled'), tie('promise'), tie('promise'))
-      .map(([combinator, one, other]) => `Promise.${combinator}([${one}, ${other}])`),
+      .map(([combinator, first, second]) => `Promise.${combinator}([${first}, ${second}])`),
     tie('block').map((body) => `(async () => { ${body} })()`),
     tie('promise').map((inner) => `(async () => ${inner})()`),
     tie('promise').map((inner) => `${inner}.then(() => { log.push('t'); })`),
@@ -26,20 +29,24 @@ const { block } = fc.letrec<{ promise: string; statement: string; block: string 
     fc.nat(9).map((digit) => `await null; log.push(${digit});`),
     fc
       .tuple(tie('block'), tie('block'))
-      .map(([one, other]) => `try { ${one} } catch (e) { log.push(e.code ?? e.name); ${other} }`),
+      .map(
+        ([body, handler]) => `try { ${body} } catch (e) { log.push(e.code ?? e.name); ${handler} }`,
+      ),
     fc
       .tuple(tie('block'), tie('block'))
-      .map(([one, other]) => `try { ${one} } finally { ${other} }`),
+      .map(([body, finalizer]) => `try { ${body} } finally { ${finalizer} }`),
     tie('statement').map((body) => `for (let i = 0; i < 2; i++) { ${body} }`),
     fc
       .tuple(tie('promise'), tie('statement'))
-      .map(([one, other]) => `{ const p = ${one}; ${other} await p; }`),
+      .map(([promise, statement]) => `{ const p = ${promise}; ${statement} await p; }`),
     fc
       .tuple(service, tie('statement'))
       .map(([name, body]) => `if ((await s.${name}()) === 1) { ${body} }`),
     fc.constant(`if (log.length % 2 === 1) throw new Error('odd');`),
   ),
-  block: fc.array(tie('statement'), { minLength: 1, maxLength: 2 }).map((all) => all.join(' ')),
+  block: fc
+    .array(tie('statement'), { minLength: 1, maxLength: 2 })
+    .map((statements) => statements.join(' ')),
 }));
 
 export const randomWorkflows = (numRuns: number, seed: number): readonly string[] =>

@@ -40,7 +40,7 @@ export function deadlineFirst(): Promise<string> {
   return Promise.race([timed.work().then(() => 'activity'), sleep('1h').then(() => 'timer')]);
 }
 
-/** Only a signal that was buffered before the handler is set can be seen. */
+/** Sees only a signal that was buffered before the handler is set. */
 export async function lateHandler(): Promise<string> {
   await work();
   let seen = 'none';
@@ -67,7 +67,7 @@ export async function failing(): Promise<string> {
 export const failingChild = (): Promise<string> =>
   executeChild(failing).catch(({ name, cause }) => `${name} ${cause.type} ${cause.details}`);
 
-export const twoArguments = async (one: number, other: number): Promise<number> => one + other;
+export const twoArguments = async (left: number, right: number): Promise<number> => left + right;
 
 async function parent(parentClosePolicy: ParentClosePolicy): Promise<void> {
   const child = await startChild(gated, { parentClosePolicy });
@@ -75,7 +75,7 @@ async function parent(parentClosePolicy: ParentClosePolicy): Promise<void> {
 }
 
 export const variadic = async (...numbers: number[]): Promise<number> => numbers.length;
-export const optional = async (one: number, other = 1): Promise<number> => one + other;
+export const optional = async (left: number, right = 1): Promise<number> => left + right;
 
 export async function gated(): Promise<void> {
   await new Promise<void>((resolve) => setHandler(tick, () => resolve()));
@@ -123,7 +123,7 @@ export async function nexus(): Promise<void> {
 
 export const retriedChild = () => executeChild(failing, { retry: { maximumAttempts: 2 } });
 
-/** Frameworks register handlers like this. Its `length` is 0. */
+/** Registers a handler with rest parameters, as frameworks do, so the handler's `length` is 0. */
 export async function restHandler(): Promise<void> {
   let amount: unknown;
   setHandler(defineSignal<[number]>('pay'), (...args) => {

@@ -21,7 +21,7 @@ const decode = (payloads: Untyped): unknown[] =>
     data?.length ? JSON.parse(Buffer.from(data).toString()) : undefined,
   );
 
-/** `ActivityTaskScheduled`, and its attributes. */
+/** The event's type, such as `ActivityTaskScheduled`, and its attributes. */
 export function typeOf(event: Untyped): [string, Untyped] {
   const key =
     Object.keys(event).find((name) => name.endsWith('EventAttributes') && event[name]) ?? '';
@@ -31,28 +31,31 @@ export function typeOf(event: Untyped): [string, Untyped] {
   ];
 }
 
-/** Adds a run, its later runs and its children. The root has the id `workflow` in the model. */
+/**
+ * Adds a run, its continue-as-new successors and its children to the recording. The root has the id `workflow` in the
+ * model.
+ */
 export async function record(
   client: Untyped,
   root: string,
   id: string,
   runId: string,
-  into: Recording = new Map(),
+  recording: Recording = new Map(),
 ) {
   const { events } = await client.workflow.getHandle(id, runId).fetchHistory();
   const [, started] = typeOf(events[0]);
-  into.set(
+  recording.set(
     `${id.replace(root, 'workflow')} ${JSON.stringify(decode(started.input))}`,
     recordedTasks(events),
   );
   for (const [type, body] of events.map(typeOf)) {
     const { workflowId, runId: childRun } = body.workflowExecution ?? {};
     if (type === 'ChildWorkflowExecutionStarted')
-      await record(client, root, workflowId, childRun, into);
+      await record(client, root, workflowId, childRun, recording);
     if (type === 'WorkflowExecutionContinuedAsNew')
-      await record(client, root, id, body.newExecutionRunId, into);
+      await record(client, root, id, body.newExecutionRunId, recording);
   }
-  return into;
+  return recording;
 }
 
 function recordedTasks(events: readonly Untyped[]): readonly RecordedTask[] {
@@ -62,7 +65,7 @@ function recordedTasks(events: readonly Untyped[]): readonly RecordedTask[] {
   const counts = { child: 0, signal: 0 };
   /** The worker hides the results of activities that the workflow has cancelled without waiting. */
   const hidden = new Set<string>();
-  const waiting = new Set<string>();
+  const awaitsCancellation = new Set<string>();
   let jobs: string[] = [];
   for (const event of events) {
     const [type, body] = typeOf(event);
@@ -89,10 +92,10 @@ function recordedTasks(events: readonly Untyped[]): readonly RecordedTask[] {
     } else if (type === 'ActivityTaskScheduled') {
       const { name } = body.activityType;
       addCommand(`activity ${body.activityId}`, ` ${name} ${JSON.stringify(decode(body.input))}`);
-      if (name === 'upload') waiting.add(`activity ${body.activityId}`);
+      if (name === 'upload') awaitsCancellation.add(`activity ${body.activityId}`);
     } else if (type === 'ActivityTaskCancelRequested') {
       task.commands.push(`cancel ${id}`);
-      if (!waiting.has(id)) hidden.add(id);
+      if (!awaitsCancellation.has(id)) hidden.add(id);
     } else if (type === 'StartChildWorkflowExecutionInitiated')
       addCommand(
         `child ${++counts.child}`,
@@ -142,7 +145,8 @@ function commandText(command: Command): string {
 }
 
 /**
- * Whether, for each kind of job, `jobs` is a prefix of the recorded ones. The model predicts the order between kinds.
+ * Whether, for each kind of job, `jobs` is a prefix of the recorded jobs. The order between kinds is not compared,
+ * since the model determines it.
  */
 function isPrefix(jobs: readonly Job[], recorded: readonly string[]): boolean {
   const kindOf = (text: string): string => /^(signal|update):/.exec(text)?.[1] ?? 'other';
@@ -173,16 +177,16 @@ function matchesRecording({ executions }: State, recording: Recording): boolean 
 
 /** Whether the steps of the model lead through all recorded tasks. */
 export function isPath(model: Model, name: string, recording: Recording): boolean {
-  const observed = new Set<string>();
-  /** Compared in advance, because continue-as-new replaces the history. */
+  const visited = new Set<string>();
+  /** Compares the next task before it is taken, because continue-as-new replaces the history. */
   const isRecordedTask = (state: State, id: string): boolean => {
     const execution = state.executions[id] as Execution;
     const history = model.extend(execution.history, nextTask(execution, state));
     return matchesRecording({ ...state, executions: { [id]: { history, buffer: [] } } }, recording);
   };
   const follow = (state: State, tasksLeft: number): boolean => {
-    if (observed.has(keyOf(state)) || !matchesRecording(state, recording)) return false;
-    observed.add(keyOf(state));
+    if (visited.has(keyOf(state)) || !matchesRecording(state, recording)) return false;
+    visited.add(keyOf(state));
     const { moves } = nextSteps(model, state);
     // Immediate delivery is equivalent to a buffered event followed by a task, so it need not be tried.
     const candidates = moves.filter(({ event, notifies }) =>
@@ -190,9 +194,9 @@ export function isPath(model: Model, name: string, recording: Recording): boolea
         ? isRecordedTask(state, String(event.id))
         : event.type !== 'effect' && (event.buffered || notifies === undefined),
     );
-    const after = (move: Move): boolean =>
+    const followMove = (move: Move): boolean =>
       follow(stateAfter(model, state, move), tasksLeft - Number(move.event.type === 'task'));
-    return tasksLeft === 0 || candidates.some(after);
+    return tasksLeft === 0 || candidates.some(followMove);
   };
   return follow(initialState(name, []), [...recording.values()].flat().length);
 }

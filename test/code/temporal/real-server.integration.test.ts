@@ -62,9 +62,10 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
       else if (action === 'add') await handle.executeUpdate('add', { args: [amount] });
       else await handle.signal(action);
     };
-    // The execution may have ended before.
+    // An action fails if the execution has already ended.
     await Promise.allSettled(actions[name]?.map(maybePerform) ?? []);
-    // On a busy machine an execution can stall. Its history so far must be a path, too.
+    // On a busy machine an execution can stall, so polling is bounded. The partial history must still be a path of the
+    // model.
     let polls = 0;
     await pollUntil(`the end of ${id}`, async () => {
       if (name === 'fickleTrip' || name === 'impatient')
@@ -123,7 +124,7 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
     }
   });
 
-  /** Makes the events of a counterexample happen, and returns the history and the effects. */
+  /** Drives a real execution through the events of a counterexample, and returns its history and effects. */
   async function reproduce(
     id: string,
     name: string,
@@ -149,7 +150,7 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
         await stop?.();
         stop = undefined;
       }
-      const before = await countCompletedTasks();
+      const tasksBefore = await countCompletedTasks();
       const isActivity = String(event.id).startsWith('activity');
       const attempt = isActivity
         ? await pollUntil(`${event.id}`, () =>
@@ -170,14 +171,14 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
       if (event.buffered || event.type === 'effect' || event.type === 'retry') continue;
       stop ??= await server.startWorker(
         id,
-        (one) =>
+        (attempt) =>
           new Promise((resolve, reject) =>
-            isOver ? resolve(undefined) : attempts.push({ ...one, resolve, reject }),
+            isOver ? resolve(undefined) : attempts.push({ ...attempt, resolve, reject }),
           ),
       );
       await pollUntil(
         `the task after ${event.type}`,
-        async () => (await countCompletedTasks()) > before,
+        async () => (await countCompletedTasks()) > tasksBefore,
       );
     }
     const result = { history: await history(), description: await handle.describe() };
@@ -204,8 +205,8 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
       events,
       samples.outputs,
     );
-    const attributesOf = (requested: string) =>
-      history.filter(([type]) => type === requested).map(([, body]) => body);
+    const attributesOf = (eventType: string) =>
+      history.filter(([type]) => type === eventType).map(([, body]) => body);
     const [completed] = attributesOf('WorkflowExecutionCompleted');
     expect({
       status: description.status.name,
@@ -237,16 +238,16 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
     );
     const errors = await server.replay(cases.map(({ events }) => ({ events })));
     const rejected = new Set(cases.filter((_, index) => errors[index]).map(({ pair }) => pair));
-    const found: string[] = [];
+    const incompatible: string[] = [];
     for (const old of oldVersions)
       for (const next of versionNames)
         if (
           (await deploymentOf(pathOf('versions.ts'), old, next, { maxFailures: 0 })).answer.findings
             .length > 0
         )
-          found.push(`${old} -> ${next}`);
-    expect(found).toEqual([...rejected]);
-    expect(found.length).toBeGreaterThan(20);
+          incompatible.push(`${old} -> ${next}`);
+    expect(incompatible).toEqual([...rejected]);
+    expect(incompatible.length).toBeGreaterThan(20);
   });
 });
 

@@ -19,7 +19,7 @@ export interface Attempt {
 
 export interface Server {
   readonly client: Untyped;
-  /** `failure(false)` is retried. */
+  /** The error for an activity to throw. Temporal retries the activity unless `isFinal`. */
   failure(isFinal: boolean): Error;
   /** Returns the function that stops the worker. */
   startWorker(
@@ -111,10 +111,13 @@ export async function startServer(workflowsPath: string): Promise<Server> {
       },
       async replay(histories) {
         const errors: (Error | undefined)[] = [];
-        const all = histories.map((history, index) => ({ workflowId: String(index), history }));
+        const workflows = histories.map((history, index) => ({
+          workflowId: String(index),
+          history,
+        }));
         for await (const { workflowId, error } of sdk.Worker.runReplayHistories(
           { workflowBundle },
-          all,
+          workflows,
         ))
           errors[Number(workflowId)] = error;
         return errors;

@@ -43,7 +43,7 @@ const join = defineSignal('join');
 const leave = defineSignal('leave');
 const add = defineUpdate<number, [number]>('add');
 
-/** Correct: each compensation is registered before its step, and a cancellation does not reach it. */
+/** Correct: each compensation is registered before its step, and runs in a non-cancellable scope. */
 export async function carefulTrip(): Promise<void> {
   const compensations: (() => Promise<unknown>)[] = [];
   const steps = [
@@ -74,7 +74,7 @@ export async function carelessTrip(): Promise<void> {
   }
 }
 
-/** If the hotel fails first, nothing awaits it yet. */
+/** Bug: if the hotel booking fails first, nothing awaits it yet, so its rejection is unhandled. */
 export async function hastyTrip(): Promise<void> {
   const flight = bookFlight();
   const hotel = bookHotel();
@@ -123,7 +123,7 @@ export async function impatient(): Promise<void> {
   await condition(() => hasJoined);
 }
 
-/** The flag is not set if the activity fails. */
+/** Bug: if the activity fails, `isDone` is never set and the workflow waits forever. */
 export async function forgetful(): Promise<void> {
   let isDone = false;
   notify().then(
@@ -135,7 +135,7 @@ export async function forgetful(): Promise<void> {
   await condition(() => isDone);
 }
 
-/** Records the order of everything that it sees. */
+/** Returns the order in which its signals, activity results and timer arrive. */
 export async function busy(): Promise<string[]> {
   const log: string[] = [];
   setHandler(join, () => void log.push('join'));
@@ -212,7 +212,7 @@ export async function rounds(round = 0, joined = 0): Promise<number> {
   return round < 2 ? await continueAsNew<typeof rounds>(round + 1, count) : count;
 }
 
-/** I/O belongs in an activity. */
+/** Bug: does I/O in the workflow instead of in an activity. */
 export async function readsFile(): Promise<string> {
   return readFileSync('settings.json', 'utf8');
 }

@@ -28,10 +28,10 @@ async function searchSpec(spec: MachineSpec) {
   return { spec, program, ...analyse(program, resolved, { maxStates: 3000 }) };
 }
 
-let all: Awaited<ReturnType<typeof searchSpec>>[];
+let searches: Awaited<ReturnType<typeof searchSpec>>[];
 beforeAll(async () => {
   const specs = fc.sample(machineSpec, { seed: 43, numRuns: deepSized(2000, sized(200, 8)) });
-  all = await Promise.all(specs.map(searchSpec));
+  searches = await Promise.all(specs.map(searchSpec));
 }, 3_600_000);
 
 /** Takes a step of the search in the plain actor. */
@@ -53,7 +53,7 @@ async function perform(
   await Promise.resolve();
 }
 
-/** What the plain actor can do. Of the timers, only the earliest can fire. */
+/** The steps that are enabled in the plain actor. Only the earliest timer can fire. */
 function enabledSteps(run: PlainRun, mayCrash: boolean): readonly StepEvent[] {
   const steps = run.leaves.flatMap(({ name: call, self }): StepEvent[] => {
     const nth = run.leaves
@@ -82,7 +82,7 @@ const persistedSnapshot = (state: ProgramState): unknown =>
 
 test('every execution of a plain actor is a path of the search, and its defects are found', async () => {
   let steps = 0;
-  for (const [seed, { spec, program, answer }] of all.entries())
+  for (const [seed, { spec, program, answer }] of searches.entries())
     for (const picks of fc.sample(fc.array(fc.nat(999), { minLength: 20, maxLength: 20 }), {
       seed,
       numRuns: 10,
@@ -117,8 +117,10 @@ test('every execution of a plain actor is a path of the search, and its defects 
         if (snapshot.status !== 'active') break;
       }
     }
-  expect(steps).toBeGreaterThan(all.length * 50);
-  expect(all.filter(({ answer }) => answer.isComplete).length).toBeGreaterThan(all.length * 0.8);
+  expect(steps).toBeGreaterThan(searches.length * 50);
+  expect(searches.filter(({ answer }) => answer.isComplete).length).toBeGreaterThan(
+    searches.length * 0.8,
+  );
 });
 
 async function reproduce(
@@ -176,13 +178,13 @@ async function reproduce(
 }
 
 test('every counterexample reproduces in a plain actor', async () => {
-  for (const { spec, counterexamples } of all)
-    for (const one of counterexamples)
-      await reproduce(spec, one).catch((cause: unknown) => {
-        throw new Error(JSON.stringify([spec, one]), { cause });
+  for (const { spec, counterexamples } of searches)
+    for (const counterexample of counterexamples)
+      await reproduce(spec, counterexample).catch((cause: unknown) => {
+        throw new Error(JSON.stringify([spec, counterexample]), { cause });
       });
   const rules = new Set(
-    all.flatMap(({ counterexamples }) => counterexamples.map(({ defect }) => defect.rule)),
+    searches.flatMap(({ counterexamples }) => counterexamples.map(({ defect }) => defect.rule)),
   );
   expect(rules.size, [...rules].join()).toBeGreaterThanOrEqual(sized(9, 4));
 });

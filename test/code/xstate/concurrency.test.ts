@@ -74,12 +74,12 @@ describe('a region beside one that keeps running', () => {
       seed: 43,
       numRuns: sized(300, 25),
     })) {
-      const regionOf = (regionName: 'p' | 'q', other: string) => ({
+      const regionOf = (regionName: 'p' | 'q', otherRegion: string) => ({
         initial: 'x',
         states: mapValues(spec[regionName], (events) => ({
           on: mapValues(events, ({ target, needs }) => ({
             target,
-            guard: stateIn({ [other]: needs }),
+            guard: stateIn({ [otherRegion]: needs }),
           })),
         })),
       });
@@ -88,20 +88,21 @@ describe('a region beside one that keeps running', () => {
         states: { p: regionOf('p', 'q'), q: regionOf('q', 'p'), toggle },
       });
       const reachable = (from: AnyMachineSnapshot): readonly AnyMachineSnapshot[] => {
-        const found = new Map([[JSON.stringify(from.value), from]]);
-        for (const one of found.values())
+        const visited = new Map([[JSON.stringify(from.value), from]]);
+        for (const snapshot of visited.values())
           for (const type of ['A', 'B']) {
-            const [next] = transition(machine, one as never, { type });
-            found.set(JSON.stringify(next.value), next);
+            const [next] = transition(machine, snapshot as never, { type });
+            visited.set(JSON.stringify(next.value), next);
           }
-        return [...found.values()];
+        return [...visited.values()];
       };
-      const isStuck = (at: AnyMachineSnapshot, regionName: 'p' | 'q'): boolean =>
-        Object.values(spec[regionName][at.value[regionName] as 'x']).some(
-          (item) => item.target !== at.value[regionName],
-        ) && reachable(at).every(({ value }) => value[regionName] === at.value[regionName]);
+      const isStuck = (snapshot: AnyMachineSnapshot, regionName: 'p' | 'q'): boolean =>
+        Object.values(spec[regionName][snapshot.value[regionName] as 'x']).some(
+          (item) => item.target !== snapshot.value[regionName],
+        ) &&
+        reachable(snapshot).every(({ value }) => value[regionName] === snapshot.value[regionName]);
       const expected = reachable(initialTransition(machine)[0]).some(
-        (at) => isStuck(at, 'p') || isStuck(at, 'q'),
+        (snapshot) => isStuck(snapshot, 'p') || isStuck(snapshot, 'q'),
       );
       const { found } = await analyseSamples(machine, baseSamples);
       expect(found.length > 0, JSON.stringify(spec)).toBe(expected);

@@ -230,8 +230,8 @@ describe('findings', () => {
 
 describe('the verdict is unknown, and says why', () => {
   let externalCount = 0;
-  const machineOnGo = (action: unknown, rest = {}) =>
-    machineWith({ a: { on: { GO: { actions: action as never } } } }, rest);
+  const machineOnGo = (action: unknown, overrides = {}) =>
+    machineWith({ a: { on: { GO: { actions: action as never } } } }, overrides);
   const child = createMachine({ invoke: { id: 'socket', src: fromCallback(() => {}) } });
   test.each([
     [
@@ -414,10 +414,10 @@ describe('a deployment', () => {
       /after the deployment.*exception/,
       2,
     ],
-  ])('%s', async (_, states, rest, subject, steps) => {
+  ])('%s', async (_, states, overrides, message, steps) => {
     const [before, after] = [
       await analyseSamples(machineWith(old)),
-      await analyseSamples(machineWith(states as never, rest)),
+      await analyseSamples(machineWith(states as never, overrides)),
     ];
     const { findings, isComplete } = analyseDeployment(
       before.program,
@@ -426,9 +426,9 @@ describe('a deployment', () => {
     ).answer;
     expect(isComplete).toBe(true);
     expect(findings.map((finding) => [finding.rule, finding.what, finding.story.length])).toEqual(
-      subject === undefined
+      message === undefined
         ? []
-        : [['incompatible-deployment', expect.stringMatching(subject), steps]],
+        : [['incompatible-deployment', expect.stringMatching(message), steps]],
     );
   });
 });

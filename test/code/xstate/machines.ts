@@ -17,10 +17,10 @@ type Config = Parameters<typeof createMachine>[0];
 /** The first state is the initial one. The actors `reserve`, `release` and `charge` are promises. */
 export const machineWith = (
   states: NonNullable<Config['states']>,
-  rest: object = {},
+  overrides: object = {},
 ): AnyStateMachine =>
   createMachine(
-    { id: 'm', context: {}, initial: Object.keys(states)[0], states, ...rest } as never,
+    { id: 'm', context: {}, initial: Object.keys(states)[0], states, ...overrides } as never,
     {
       actors: { reserve: call, release: call, charge: call },
     },

@@ -21,8 +21,8 @@ const machine = machineWith({
   failed: end,
 });
 
-function shop(effects: 'once' | 'every', time = 10) {
-  const services = defineServices({ payments: { effects, time: constant(time) } });
+function shop(effects: 'once' | 'every', serviceMs = 10) {
+  const services = defineServices({ payments: { effects, time: constant(serviceMs) } });
   const calls = { charge: 'payments', reserve: 'payments', release: 'payments' };
   return defineSystem({
     name: 'shop',
@@ -44,8 +44,8 @@ function shop(effects: 'once' | 'every', time = 10) {
   });
 }
 
-const violatedIn = (time: number) =>
-  run(shop('once', time), { seed: 1 }).properties.flatMap(({ name, verdict }) =>
+const violatedIn = (serviceMs: number) =>
+  run(shop('once', serviceMs), { seed: 1 }).properties.flatMap(({ name, verdict }) =>
     verdict === 'violated' ? [name] : [],
   );
 

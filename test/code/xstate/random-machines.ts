@@ -17,7 +17,8 @@ import {
   stopChild,
 } from 'xstate';
 
-const option = <T>(one: fc.Arbitrary<T>, freq = 2) => fc.option(one, { nil: undefined, freq });
+const option = <T>(arbitrary: fc.Arbitrary<T>, freq = 2) =>
+  fc.option(arbitrary, { nil: undefined, freq });
 const actions = ['count', 'mutate', 'arm', 'cancel', 'poke', 'spawn', 'stop', 'risky'] as const;
 const transition = fc.record({
   target: option(fc.constantFrom('a', 'b', 'c', 'a', 'b', 'c', 'done', 'failed'), 6),
@@ -55,7 +56,7 @@ interface Leaf {
   hasEffect?: boolean;
 }
 
-/** `onStart` gets each leaf whose body runs. */
+/** `onStart` is called with each leaf actor when its body starts. */
 export function machineOf(spec: MachineSpec, onStart: (leaf: Leaf) => void): AnyStateMachine {
   const promise = (name: string) =>
     fromPromise(({ self }) => new Promise((next, error) => onStart({ name, self, next, error })));
@@ -76,11 +77,14 @@ export function machineOf(spec: MachineSpec, onStart: (leaf: Leaf) => void): Any
     },
     { actors: { ship: promise('ship') } },
   );
-  const toTransition = (one: MachineSpec['a']['onDone'], extraActions: readonly string[] = []) =>
-    one && {
-      ...one,
-      target: one.target && `#${one.target}`,
-      actions: [...one.actions, ...extraActions],
+  const toTransition = (
+    transitionSpec: MachineSpec['a']['onDone'],
+    extraActions: readonly string[] = [],
+  ) =>
+    transitionSpec && {
+      ...transitionSpec,
+      target: transitionSpec.target && `#${transitionSpec.target}`,
+      actions: [...transitionSpec.actions, ...extraActions],
     };
   const stateOf = (id: 'a' | 'b' | 'c') => {
     const { src, onDone, onError, after, on } = spec[id];
@@ -88,7 +92,7 @@ export function machineOf(spec: MachineSpec, onStart: (leaf: Leaf) => void): Any
       onDone: toTransition(onDone, src === 'charge' ? ['store'] : []),
       onError: toTransition(onError),
     };
-    const defined = Object.entries(handlers).filter(([, one]) => one !== undefined);
+    const defined = Object.entries(handlers).filter(([, handler]) => handler !== undefined);
     return {
       id,
       ...(src && {
@@ -100,7 +104,9 @@ export function machineOf(spec: MachineSpec, onStart: (leaf: Leaf) => void): Any
         },
       }),
       ...(after && { after: { [after[0]]: toTransition(after[1]) } }),
-      on: Object.fromEntries(Object.entries(on).map(([type, one]) => [type, toTransition(one)])),
+      on: Object.fromEntries(
+        Object.entries(on).map(([type, transitionSpec]) => [type, toTransition(transitionSpec)]),
+      ),
     };
   };
   const config = {

@@ -7,13 +7,16 @@ import { sized } from '../../sizes.ts';
 import { analyseSamples, end, machineWith } from './machines.ts';
 import { machineOf, machineSpec, samples } from './random-machines.ts';
 
-/** The results of the tests that are exported for `created`, when they import `testedMachine`. */
+/**
+ * Exports the regression tests for `faultyMachine`, runs them against `testedMachine`, and returns their outcomes by
+ * name.
+ */
 async function results(
-  created: xstate.AnyStateMachine,
+  faultyMachine: xstate.AnyStateMachine,
   testedMachine: xstate.AnyStateMachine,
   config: object,
 ) {
-  const { program, counterexamples } = await analyseSamples(created, config);
+  const { program, counterexamples } = await analyseSamples(faultyMachine, config);
   const source = program.regressionTest?.(counterexamples, {
     module: 'machine',
     name: 'it',
@@ -22,20 +25,20 @@ async function results(
   const tests: [string, () => Promise<void>][] = [];
   const modules = {
     xstate,
-    vitest: { expect, test: (...one: (typeof tests)[number]) => tests.push(one) },
+    vitest: { expect, test: (...args: (typeof tests)[number]) => tests.push(args) },
     machine: { it: testedMachine },
     samples: { it: config },
   };
   new Function('require', transformSync(source ?? '', { format: 'cjs' }).code)(
     (name: 'xstate') => modules[name],
   );
-  const all: Record<string, string> = {};
+  const outcomesByName: Record<string, string> = {};
   for (const [name, run] of tests)
-    all[name] = await run().then(
+    outcomesByName[name] = await run().then(
       () => 'passes',
       ({ name }: Error) => name,
     );
-  return all;
+  return outcomesByName;
 }
 
 test('each test fails an assertion on a random machine', async () => {
@@ -44,12 +47,12 @@ test('each test fails an assertion on a random machine', async () => {
   const outcomes: string[] = [];
   for (const spec of fc.sample(machineSpec, { seed: 6, numRuns: sized(40, 3) })) {
     const machine = machineOf(spec, () => expect.unreachable('the body of an actor ran'));
-    const all = await results(machine, machine, config);
+    const outcomesByName = await results(machine, machine, config);
     expect(
-      Object.entries(all).filter(([, one]) => one !== 'AssertionError'),
+      Object.entries(outcomesByName).filter(([, outcome]) => outcome !== 'AssertionError'),
       JSON.stringify(spec),
     ).toEqual([]);
-    outcomes.push(...Object.values(all));
+    outcomes.push(...Object.values(outcomesByName));
   }
   expect(outcomes.length).toBeGreaterThan(5);
 });
@@ -87,7 +90,7 @@ test('and passes after the fix', async () => {
     'missing-compensation: reserve',
     'deadlock: b',
   ];
-  const all = (outcome: string) => Object.fromEntries(names.map((name) => [name, outcome]));
-  expect(await results(faulty, faulty, config)).toEqual(all('AssertionError'));
-  expect(await results(faulty, fixed, config)).toEqual(all('passes'));
+  const everyTest = (outcome: string) => Object.fromEntries(names.map((name) => [name, outcome]));
+  expect(await results(faulty, faulty, config)).toEqual(everyTest('AssertionError'));
+  expect(await results(faulty, fixed, config)).toEqual(everyTest('passes'));
 });

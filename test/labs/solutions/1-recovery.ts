@@ -1,7 +1,7 @@
 /** The reference solution of lab 1. */
 import type { CoordinatorRecord, ParticipantRecord } from '../../../labs/1-recovery/rules.ts';
 
-/** The last record gives the state. A participant without records has not voted yes, and may abort. */
+/** The last record determines the state. A participant without records has not voted yes, and may abort. */
 export function restartParticipant(records: readonly ParticipantRecord[]) {
   const last = records.at(-1);
   if (last === 'commit') return 'committed';

@@ -8,13 +8,13 @@ import { describeLessons, type OpenPage } from '../lesson-pages.ts';
 const suite = (open: OpenPage): void => {
   test('participants, crash points, partitions and slowness determine the outcome of a run', async () => {
     const { page, read, text, close } = await open('03-three-phase-commit');
-    const move = (label: string, value: string) => page.getByLabel(label).first().fill(value);
+    const setControl = (label: string, value: string) => page.getByLabel(label).first().fill(value);
     expect(await text()).toContain('It took 15 messages');
-    await move('participants', '5');
+    await setControl('participants', '5');
     expect(await text()).toContain('It took 25 messages');
 
     expect(await text()).toContain('The others decide abort');
-    await move('crash point', '20');
+    await setControl('crash point', '20');
     expect(await text()).toContain('The others decide commit');
 
     const decided = (nth: number) =>
@@ -22,15 +22,15 @@ const suite = (open: OpenPage): void => {
         .getByText(/^Decided: /)
         .nth(nth)
         .innerText();
-    await move('it heals after (ms)', '600');
+    await setControl('it heals after (ms)', '600');
     expect(await read(() => decided(0))).toBe('Decided: abort and commit.');
     await page.getByLabel('the two sides').selectOption('p3 alone | the rest');
     expect(await read(() => decided(0))).toBe('Decided: commit.');
-    await move('it starts after (ms)', '10');
+    await setControl('it starts after (ms)', '10');
     expect(await read(() => decided(0))).toBe('Decided: abort.');
 
     expect(await decided(1)).toMatch(/^Decided: abort and commit/);
-    await move('ms for each message', '50');
+    await setControl('ms for each message', '50');
     expect(await read(() => decided(1))).toMatch(/^Decided: commit/);
     await close();
   });

@@ -17,10 +17,10 @@ describeLessons(['04-paxos'], (open) => {
     });
     expect(await text()).toContain(`${distinct.toLocaleString('en')} distinct states`);
 
-    const move = (label: string, value: string) => page.getByLabel(label).first().fill(value);
-    await move('acceptors', '5');
+    const setControl = (label: string, value: string) => page.getByLabel(label).first().fill(value);
+    await setControl('acceptors', '5');
     expect(await text()).toContain('20 messages, four for each acceptor');
-    await move('p2 begins after (ms)', '10');
+    await setControl('p2 begins after (ms)', '10');
     expect(await text()).toContain('Both proposers learn v2');
     expect(await text()).toContain('sent Accept in 20 ballots');
     await page.getByLabel('a random time that doubles').check();
@@ -31,7 +31,7 @@ describeLessons(['04-paxos'], (open) => {
     expect(await page.locator('td .violated').count()).toBe(1);
     const rules = page.getByLabel('the rule to remove');
     await rules.selectOption('wait for a majority of promises');
-    const { distinct: early } = check(
+    const { distinct: firstPromiseStates } = check(
       variant(paxosOverSet, 'first-promise', {
         provide: {
           proposer: {
@@ -45,7 +45,7 @@ describeLessons(['04-paxos'], (open) => {
       }),
       { parameters: { proposers: 2, acceptors: 3 }, scope: { crashes: 0 } },
     );
-    expect(await text()).toContain(`${early.toLocaleString('en')} distinct states`);
+    expect(await text()).toContain(`${firstPromiseStates.toLocaleString('en')} distinct states`);
     expect(await page.locator('td .violated').count()).toBe(1);
 
     await page.getByLabel('acceptors', { exact: true }).nth(1).fill('3');

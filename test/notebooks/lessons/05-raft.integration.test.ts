@@ -1,4 +1,6 @@
-/** Raft: seeds elect leaders, logs differ and are repaired, and figure 8 needs its rule. */
+/**
+ * Raft: the seed determines the leader, divergent logs are repaired, and figure 8 of the paper needs the commit rule.
+ */
 import type { Locator } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { run } from '../../../src/index.ts';
@@ -8,7 +10,7 @@ import { describeLessons } from '../lesson-pages.ts';
 describeLessons(['05-raft'], (open) => {
   test('every control changes what it should', async () => {
     const { page, read, text, close } = await open('05-raft');
-    const move = (label: string, value: string, nth = 0) =>
+    const setControl = (label: string, value: string, nth = 0) =>
       page.getByLabel(label, { exact: true }).nth(nth).fill(value);
 
     const { end } = run(raft, {
@@ -18,8 +20,8 @@ describeLessons(['05-raft'], (open) => {
       parameters: { servers: 5, clients: 0, commands: 0 },
     });
     const [winner] = Object.values((end.observed as { leaders: Record<string, string> }).leaders);
-    await move('servers', '5');
-    await move('seed', '4');
+    await setControl('servers', '5');
+    await setControl('seed', '4');
     expect(await text()).toContain(`Here ${winner} wins`);
 
     const [cutOff, figure8] = [0, 1].map((nth) => page.locator('.cluster-view').nth(nth)) as [

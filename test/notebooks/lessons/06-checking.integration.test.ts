@@ -1,4 +1,7 @@
-/** Checking: the bug is found by hand at one moment, by few tests, and by the checker always. */
+/**
+ * Checking: a manual run hits the bug only with specific timing, random tests hit it rarely, and the checker always
+ * finds it.
+ */
 import { expect, test } from 'vitest';
 import { describeLessons } from '../lesson-pages.ts';
 
@@ -13,12 +16,12 @@ describeLessons(['06-checking'], (open) => {
     await page.getByLabel('tests', { exact: true }).first().fill('20');
     expect(await text()).toMatch(/within 10 ms, [1-9]\d* of 20 tests fail/);
 
-    const rows = () => page.locator('td:has(+ td .violated)').allInnerTexts();
-    expect(await rows()).toEqual(['nobody is missing']);
+    const violatedProperties = () => page.locator('td:has(+ td .violated)').allInnerTexts();
+    expect(await violatedProperties()).toEqual(['nobody is missing']);
     await page.getByLabel('write only if nobody else has written').check();
-    expect(await read(rows)).toEqual([]);
+    expect(await read(violatedProperties)).toEqual([]);
     await page.getByLabel('messages may be lost').check();
-    expect(await read(rows)).toEqual(['everybody can be counted']);
+    expect(await read(violatedProperties)).toEqual(['everybody can be counted']);
     await page.getByLabel('messages may be lost').uncheck();
     await page.getByLabel('doors', { exact: true }).first().fill('3');
     expect(await text()).toContain('474 distinct states');

@@ -1,4 +1,7 @@
-/** Workflows: the marked states are those of the run, and the checker finds what is unsound or half done. */
+/**
+ * Workflows: the highlighted states follow the run, and the checker finds workflows that are unsound or leave partial
+ * effects.
+ */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { describeLessons, waitUntilIdle } from '../lesson-pages.ts';
@@ -10,19 +13,19 @@ describeLessons([lesson], (open) => {
     const { page, read, text, close } = await open(lesson);
     const workflow = page.locator('select').first();
     /** The names of the highlighted states, which have a thick border. */
-    const marked = (): Promise<string[]> =>
+    const highlighted = (): Promise<string[]> =>
       page
         .locator('.statechart rect[stroke-width="3"] + text')
         .evaluateAll((names) => names.map(({ textContent }) => String(textContent)));
-    expect(await read(marked)).toEqual(['stock']);
+    expect(await read(highlighted)).toEqual(['stock']);
     await page.getByLabel('moment of the order').first().fill('4');
-    expect(await read(marked)).toEqual(['completed']);
+    expect(await read(highlighted)).toEqual(['completed']);
     expect(await text()).toMatch(
       /The order succeeds, and the customer gets the response after 120 ms/,
     );
 
     await workflow.selectOption({ label: 'in parallel' });
-    expect(await read(marked)).toEqual(['stock', 'payments']);
+    expect(await read(highlighted)).toEqual(['stock', 'payments']);
     await page.getByLabel('declines every call').check();
     expect(await text()).toMatch(/The order fails.*Cancelled calls: 1/);
     await workflow.selectOption({ label: 'up to three attempts' });
@@ -31,9 +34,9 @@ describeLessons([lesson], (open) => {
     expect(await text()).toContain('The order succeeds');
 
     await workflow.selectOption({ label: 'a conditional: valuables go by courier' });
-    expect(await read(marked)).toEqual(['post']);
+    expect(await read(highlighted)).toEqual(['post']);
     await page.getByLabel('watch').check();
-    expect(await read(marked)).toEqual(['courier']);
+    expect(await read(highlighted)).toEqual(['courier']);
 
     await workflow.selectOption({ label: 'a race: the faster carrier' });
     expect(await text()).toContain('gets the response after 50 ms');
@@ -45,11 +48,11 @@ describeLessons([lesson], (open) => {
 
   test('unsound workflows are found, and those that leave something half done', async () => {
     const { page, text, close } = await open(lesson);
-    /** What the first or the second check of the page finds. */
-    const violated = (check: number): Promise<string[]> =>
+    /** The violated properties in the page's verdict table with this index. */
+    const violated = (tableIndex: number): Promise<string[]> =>
       page
         .locator('table:has-text("verdict")')
-        .nth(check)
+        .nth(tableIndex)
         .locator('tr:has(.violated) td:first-child')
         .allInnerTexts();
     await chooseEach(
@@ -65,25 +68,25 @@ describeLessons([lesson], (open) => {
       ],
       () => violated(0),
     );
-    const half = 'an order that failed leaves the stock as it was';
-    await chooseEach(page, 2, [[half], [], [half]], () => violated(1));
+    const stockProperty = 'an order that failed leaves the stock as it was';
+    await chooseEach(page, 2, [[stockProperty], [], [stockProperty]], () => violated(1));
     expect(await text()).toContain('An order fails and changes the stock');
     await close();
   });
 });
 
-/** Chooses each option of a list, and expects what is found with it. */
+/** Selects each option of a dropdown in turn, and compares the violated properties with `expected`. */
 async function chooseEach(
   page: Page,
-  list: number,
+  selectIndex: number,
   expected: readonly (readonly string[])[],
-  found: () => Promise<string[]>,
+  readViolated: () => Promise<string[]>,
 ): Promise<void> {
-  const select = page.locator('select').nth(list);
+  const select = page.locator('select').nth(selectIndex);
   expect(await select.locator('option').count()).toBe(expected.length);
   for (const [index, names] of expected.entries()) {
     await select.selectOption({ index });
     await waitUntilIdle(page);
-    expect(await found()).toEqual(names);
+    expect(await readViolated()).toEqual(names);
   }
 }

@@ -69,15 +69,15 @@ describeLessons([lesson], (open) => {
       return Number(/([\d,]+) ms/.exec(row)?.[1]?.replace(',', ''));
     };
     expect(await outageMs('one orchestrator')).toBeGreaterThan(1000);
-    const elected = await outageMs('three orchestrators');
-    expect(elected).toBeLessThan(500);
+    const electionOutageMs = await outageMs('three orchestrators');
+    expect(electionOutageMs).toBeLessThan(500);
     await page.getByLabel('the fault lasts (ms)').first().fill('2000');
     expect(await read(() => outageMs('one orchestrator'))).toBeGreaterThan(2000);
-    expect(await outageMs('three orchestrators')).toBe(elected);
-    const messages = await page.getByRole('row', { name: /^three/ }).innerText();
+    expect(await outageMs('three orchestrators')).toBe(electionOutageMs);
+    const previousRow = await page.getByRole('row', { name: /^three/ }).innerText();
     await page.getByLabel('paxos').check();
     expect(await read(() => page.getByRole('row', { name: /^three/ }).innerText())).not.toBe(
-      messages,
+      previousRow,
     );
     await page.getByLabel('2pc').check();
     expect(await read(() => outageMs('three orchestrators'))).toBeGreaterThan(2000);

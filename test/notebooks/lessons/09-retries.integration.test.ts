@@ -10,14 +10,14 @@ describeLessons([lesson], (open) => {
     expect(await text()).toContain('the overload has outlived its cause');
     const rows = page.getByRole('row').filter({ hasText: /\d+ of \d+/ });
     expect(await read(() => rows.count())).toBe(5);
-    const shares = (await rows.allInnerTexts()).map((row) => {
+    const servedFractions = (await rows.allInnerTexts()).map((row) => {
       const [, served, requested] = /(\d+) of (\d+)/.exec(row) ?? [];
       return Number(served) / Number(requested);
     });
     // The previous setting, then longer backoffs, a budget, a breaker, and cancellation.
-    expect(shares).toEqual([0, 0, 1, 1, 1]);
+    expect(servedFractions).toEqual([0, 0, 1, 1, 1]);
 
-    // One attempt: 6 calls a second come to a service that can do 10.
+    // With one attempt, 6 calls per second reach a service that can handle 10.
     await page.getByLabel('attempts at most').nth(1).fill('1');
     expect(await text()).toContain('the overload is over');
     await page.getByLabel('attempts at most').nth(1).fill('3');
@@ -36,16 +36,16 @@ describeLessons([lesson], (open) => {
     expect(await text()).toMatch(/calls for each request\s+1\.00\s+1\.00/);
     await page.getByLabel('attempts at most').first().fill('1');
 
-    const last = async (jitter: string): Promise<number> =>
+    const lastColumnMs = async (jitter: string): Promise<number> =>
       Number(
         (await page.getByRole('row', { name: new RegExp(`^${jitter} \\d`) }).innerText()).replace(
           /,|.*\t| ms/g,
           '',
         ),
       );
-    expect(await last('none')).toBeGreaterThan(3 * (await last('full')));
+    expect(await lastColumnMs('none')).toBeGreaterThan(3 * (await lastColumnMs('full')));
     await page.getByLabel('customers at once').first().fill('10');
-    expect(await read(() => last('none'))).toBeLessThan(1000);
+    expect(await read(() => lastColumnMs('none'))).toBeLessThan(1000);
     await close();
   });
 

@@ -7,8 +7,8 @@ const lesson = '11-histories';
 describeLessons([lesson], (open) => {
   test('whether a result is linearizable depends on its timing and on what other clients have read', async () => {
     const { page, read, close } = await open(lesson);
-    const text = page.getByText('The checker says').first();
-    const verdictText = (): Promise<string> => text.innerText();
+    const verdictLine = page.getByText('The checker says').first();
+    const verdictText = (): Promise<string> => verdictLine.innerText();
     expect(await read(verdictText)).toContain('holds. Each dot');
     await page.getByRole('radio', { name: 'nothing', exact: true }).check();
     expect(await read(verdictText)).toContain('violated. read() -> null of process Cid');
@@ -26,34 +26,34 @@ describeLessons([lesson], (open) => {
   test('each rule of the store matters in one scenario', async () => {
     const { page, read, close } = await open(lesson);
     const [scenario, rule] = [page.locator('select').nth(0), page.locator('select').nth(1)];
-    const text = page.getByText('The checker says').nth(1);
-    const edited = page.getByText('The checker says').nth(2);
-    const args: string[][] = [];
+    const verdictLine = page.getByText('The checker says').nth(1);
+    const editedVerdictLine = page.getByText('The checker says').nth(2);
+    const verdicts: string[][] = [];
     for (const disabledRule of [0, 1, 2]) {
       await rule.selectOption({ index: disabledRule });
       const row: string[] = [];
-      for (const subject of [0, 1]) {
-        await scenario.selectOption({ index: subject });
+      for (const scenarioIndex of [0, 1]) {
+        await scenario.selectOption({ index: scenarioIndex });
         // The editor shows the history of this scenario only.
         const editor = page.getByLabel('the history');
         expect(await read(async () => (await editor.inputValue()).includes(':client "c2"'))).toBe(
-          subject === 1,
+          scenarioIndex === 1,
         );
-        row.push(/says: (\w+)/.exec(await text.innerText())?.[1] ?? '');
+        row.push(/says: (\w+)/.exec(await verdictLine.innerText())?.[1] ?? '');
       }
-      args.push(row);
+      verdicts.push(row);
     }
-    expect(args).toEqual([
+    expect(verdicts).toEqual([
       ['holds', 'holds'],
       ['violated', 'holds'],
       ['holds', 'violated'],
     ]);
 
     await rule.selectOption({ index: 0 });
-    expect(await read(() => edited.innerText())).toContain('holds');
+    expect(await read(() => editedVerdictLine.innerText())).toContain('holds');
     const editor = page.getByLabel('the history');
     await editor.fill((await editor.inputValue()).replace(/"c1.1 "(?=.*\n?$)/, '"something else"'));
-    expect(await read(() => edited.innerText())).toContain('violated');
+    expect(await read(() => editedVerdictLine.innerText())).toContain('violated');
     await editor.fill('nonsense');
     expect(await read(() => page.locator('main').innerText())).toContain('Invalid history');
     await close();

@@ -21,19 +21,21 @@ import { describeLessons } from '../lesson-pages.ts';
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const lesson = readFileSync(join(root, 'notebooks/12-your-own-system.md'), 'utf8');
 
-/** What the reader does, one after the other: copies a part into seat.ts, or types commands. */
+/** The reader's steps, in order: each copies a part into seat.ts or types commands. */
 const steps = [
   ...lesson.matchAll(
     /^\*seat\.ts, (?<part>[^*]+)\*\n\n```ts(?: static)?\n(?<code>[\s\S]*?)\n```|^```sh\n(?<lines>[\s\S]*?)\n```/gm,
   ),
 ].map(({ groups = {} }) => groups);
 
-/** Where `npm run check:package` has installed the packed file; otherwise the test uses the sources. */
-const packed = process.env.COUNTERPOINT_INSTALLED;
+/**
+ * The folder in which `npm run check:package` has installed the packed package. If unset, the test uses the sources.
+ */
+const packedFolder = process.env.COUNTERPOINT_INSTALLED;
 
 /** A folder in which the package is installed. */
 function installFolder(): string {
-  if (packed !== undefined) return packed;
+  if (packedFolder !== undefined) return packedFolder;
   const folder = mkdtempSync(join(tmpdir(), 'seat-'));
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(root, join(folder, 'node_modules/counterpoint'));
@@ -43,7 +45,7 @@ function installFolder(): string {
 
 function counterpoint(folder: string, line: string) {
   const command =
-    packed === undefined
+    packedFolder === undefined
       ? [join(root, 'bin/counterpoint.mjs')]
       : ['node_modules/counterpoint/bin/counterpoint.mjs'];
   const { status, stdout, stderr } = spawnSync(process.execPath, [...command, ...line.split(' ')], {
@@ -61,12 +63,12 @@ test('the file and the commands of the lesson end with a proof and with a counte
   try {
     for (const { part, code = '', lines = '' } of steps) {
       if (part !== undefined) {
-        // The later parts replace the last line.
+        // A trailing `export { ... }` part is replaced by the next part.
         if (parts.at(-1)?.startsWith('export {')) parts.pop();
         parts.push(code);
         writeFileSync(file, `${parts.join('\n\n')}\n`);
       }
-      for (const line of lines.split('\n').filter((item) => item !== '')) {
+      for (const line of lines.split('\n').filter((text) => text !== '')) {
         if (line === 'cp seat.ts broken.ts') copyFileSync(file, join(folder, 'broken.ts'));
         else {
           expect(line).toMatch(/^npx counterpoint /);
@@ -95,7 +97,7 @@ test('the file and the commands of the lesson end with a proof and with a counte
     writeFileSync(file, buggySource);
     expect(counterpoint(folder, 'check seat.ts --scope crashes=1').status).toBe(1);
   } finally {
-    if (packed === undefined) rmSync(folder, { recursive: true, force: true });
+    if (packedFolder === undefined) rmSync(folder, { recursive: true, force: true });
   }
 });
 

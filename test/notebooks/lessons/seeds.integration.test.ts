@@ -1,4 +1,4 @@
-/** Each seed gives another run: its slider changes the page, and moving it back restores the same page. */
+/** Each seed gives a different run: moving its slider changes the page, and moving it back restores the page. */
 import { expect, test } from 'vitest';
 import { describeLessons } from '../lesson-pages.ts';
 

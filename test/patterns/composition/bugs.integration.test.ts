@@ -36,10 +36,10 @@ const bugs: Readonly<Record<string, Rules>> = {
         };
       }),
       join: assignAction((context, { at, thread }) => {
-        const endedBranches = context.ended.filter((item) => item.startsWith(`${at}.`));
-        const outputs = endedBranches.map((item) => context.data[item]);
+        const endedBranches = context.ended.filter((branch) => branch.startsWith(`${at}.`));
+        const outputs = endedBranches.map((branch) => context.data[branch]);
         const turns = [thread, ...context.turns.filter((turn) => turn !== thread)];
-        const ended = context.ended.filter((item) => !endedBranches.includes(item));
+        const ended = context.ended.filter((branch) => !endedBranches.includes(branch));
         return { data: { ...context.data, [thread]: outputs }, turns, ended };
       }),
     },
@@ -100,7 +100,7 @@ const nested = compositions.map((body) =>
   ),
 );
 
-function found(rules: Rules | undefined, runs: number, plans = compositions): boolean {
+function findsMismatch(rules: Rules | undefined, runs: number, plans = compositions): boolean {
   return fc.check(
     fc.property(plans, behaviours, fc.nat(5), (plan, { seed, failPercent }, data) => {
       const services = behaviour(seed, failPercent);
@@ -108,22 +108,22 @@ function found(rules: Rules | undefined, runs: number, plans = compositions): bo
       const provide = rules && { provide: { plan: rules } };
       const system =
         provide === undefined ? correctSystem : variant(correctSystem, 'broken', provide);
-      const text = simulate(plan, data, services, system as never);
-      expect(text).toEqual(interpret(plan, data, services));
+      const actual = simulate(plan, data, services, system as never);
+      expect(actual).toEqual(interpret(plan, data, services));
     }),
     { seed: 5, numRuns: runs, endOnFailure: true },
   ).failed;
 }
 
 test.each(Object.entries(bugs))('%s', (_, rules) => {
-  expect(found(rules, 600)).toBe(true);
+  expect(findsMismatch(rules, 600)).toBe(true);
 });
 
 test('a loop keeps its iteration count after it exits', () => {
-  expect(found({ actions: { leaveLoop: noop } }, 50, nested)).toBe(true);
+  expect(findsMismatch({ actions: { leaveLoop: noop } }, 50, nested)).toBe(true);
 });
 
 test('and without an injected bug no violation is found', () => {
-  expect(found(undefined, 50)).toBe(false);
-  expect(found(undefined, 20, nested)).toBe(false);
+  expect(findsMismatch(undefined, 50)).toBe(false);
+  expect(findsMismatch(undefined, 20, nested)).toBe(false);
 });

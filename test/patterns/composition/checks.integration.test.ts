@@ -1,4 +1,7 @@
-/** The order flow checked exhaustively, with rules broken; soundness; its scenarios. */
+/**
+ * Exhaustive checks of the order workflow, with and without injected bugs; soundness checks; and the workflow's
+ * scenarios.
+ */
 import { describe, expect, test } from 'vitest';
 import { assign } from 'xstate';
 import { type AnySystem, check, defineSystem, run, variant } from '../../../src/index.ts';
@@ -32,8 +35,8 @@ describe('in every execution an order flow', () => {
     [{ items: 2 }, faultFree],
     [{}, { duplication: false }],
   ])('is sound: %o in the scope %o', (parameters, scope) => {
-    const response = runCheck(parameters, scope);
-    expect([response.verdict, response.complete, violated(response)]).toEqual(['holds', true, []]);
+    const result = runCheck(parameters, scope);
+    expect([result.verdict, result.complete, violated(result)]).toEqual(['holds', true, []]);
   });
 
   test.each([
@@ -72,10 +75,12 @@ describe('in every execution an order flow', () => {
   });
 });
 
-/** A system that calls a composition once, with soundness as its only property. */
-function soundnessSystem(plan: Composition, errorRate = 0, provide?: object) {
-  const one = { errorRate, concurrency: 9 };
-  const services = withCompositions(defineServices({ a: one, b: one }), { plan });
+/** Checks a system that calls a composition once, with soundness as its only property. */
+function checkSoundness(plan: Composition, errorRate = 0, provide?: object) {
+  const serviceOptions = { errorRate, concurrency: 9 };
+  const services = withCompositions(defineServices({ a: serviceOptions, b: serviceOptions }), {
+    plan,
+  });
   const system = defineSystem({
     name: 'sound',
     nodes: () => ({
@@ -86,8 +91,9 @@ function soundnessSystem(plan: Composition, errorRate = 0, provide?: object) {
     properties: () => soundness('plan', plan) as never,
   });
   const rules = provide && { provide: { plan: provide } };
-  const requested = rules === undefined ? system : variant(system as AnySystem, 'broken', rules);
-  return check(requested as AnySystem, { scope: { crashes: 0 }, maxStates: 50_000 });
+  const checkedSystem =
+    rules === undefined ? system : variant(system as AnySystem, 'broken', rules);
+  return check(checkedSystem as AnySystem, { scope: { crashes: 0 }, maxStates: 50_000 });
 }
 
 describe('soundness', () => {
@@ -97,19 +103,19 @@ describe('soundness', () => {
       forEach(() => [1, 2], sequence(task('a'), task('b')), { concurrency: 1 }),
       loop((_, rounds) => rounds < 2, task('a'), { atMost: 2 }),
     ];
-    for (const plan of plans) expect(soundnessSystem(plan).verdict).toBe('holds');
-    expect(soundnessSystem(attempt(task('a')).catch(task('b')), 0.5).verdict).toBe('holds');
+    for (const plan of plans) expect(checkSoundness(plan).verdict).toBe('holds');
+    expect(checkSoundness(attempt(task('a')).catch(task('b')), 0.5).verdict).toBe('holds');
   });
 
   test('is violated if a part is unreachable', () => {
-    expect(violated(soundnessSystem(choice([() => true, task('a')], task('b'))))).toEqual([
+    expect(violated(checkSoundness(choice([() => true, task('a')], task('b'))))).toEqual([
       'plan waits in b',
     ]);
-    expect(violated(soundnessSystem(attempt(task('a')).catch(task('b'))))).toEqual([
+    expect(violated(checkSoundness(attempt(task('a')).catch(task('b'))))).toEqual([
       'plan waits in b',
     ]);
-    expect(violated(soundnessSystem(sequence(fail('x'), task('a'))))).toEqual(['plan waits in a']);
-    expect(violated(soundnessSystem(forEach(() => [], task('a'))))).toEqual([
+    expect(violated(checkSoundness(sequence(fail('x'), task('a'))))).toEqual(['plan waits in a']);
+    expect(violated(checkSoundness(forEach(() => [], task('a'))))).toEqual([
       'plan waits in each',
       'plan waits in each-1 a',
     ]);
@@ -118,8 +124,8 @@ describe('soundness', () => {
 
 test('items that keep running after their flow has ended are caught', () => {
   const plan = forEach(() => [1, 2], task('a'));
-  expect(soundnessSystem(plan, 0.5).verdict).toBe('holds');
-  const broken = soundnessSystem(plan, 0.5, { actions: { cancelItems: assign({}) } });
+  expect(checkSoundness(plan, 0.5).verdict).toBe('holds');
+  const broken = checkSoundness(plan, 0.5, { actions: { cancelItems: assign({}) } });
   expect(violated(broken)).toEqual(['nothing goes on after its plan']);
 });
 

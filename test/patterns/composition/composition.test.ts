@@ -181,54 +181,57 @@ describe('a composition', () => {
   });
 
   test('gives a one-line error if it is invalid', () => {
-    const rejected = (create: () => unknown) => expect(create);
-    rejected(() => race()).toThrow('a race has no branches');
-    rejected(() => task('')).toThrow('a task calls ""');
-    rejected(() => sequence('a' as never)).toThrow(
+    const expectCall = (create: () => unknown) => expect(create);
+    expectCall(() => race()).toThrow('a race has no branches');
+    expectCall(() => task('')).toThrow('a task calls ""');
+    expectCall(() => sequence('a' as never)).toThrow(
       'of a sequence, step 1 is "a"; it must be a composition',
     );
-    rejected(() => loop(() => true, task('a'), { atMost: 1.5 })).toThrow('a loop has atMost 1.5');
-    rejected(() => forEach(() => [], task('a'), { concurrency: -1 })).toThrow(
+    expectCall(() => loop(() => true, task('a'), { atMost: 1.5 })).toThrow('a loop has atMost 1.5');
+    expectCall(() => forEach(() => [], task('a'), { concurrency: -1 })).toThrow(
       'a forEach has concurrency -1',
     );
-    rejected(() => wait(5 as never)).toThrow('a wait takes 5; it must be a distribution');
-    rejected(() => choice(task('a') as never, task('b'))).toThrow(
+    expectCall(() => wait(5 as never)).toThrow('a wait takes 5; it must be a distribution');
+    expectCall(() => choice(task('a') as never, task('b'))).toThrow(
       'of a choice, rule 1 is not a [when, then] pair',
     );
-    rejected(() => runComposition(forEach(() => 5 as never, task('a')))).toThrow(
+    expectCall(() => runComposition(forEach(() => 5 as never, task('a')))).toThrow(
       'the items of the forEach at 1 are 5; they must be a list',
     );
-    const own = defineServices({ stock: {} });
-    rejected(() => withCompositions(own, { order: task('stok') })).toThrow(
+    const baseServices = defineServices({ stock: {} });
+    expectCall(() => withCompositions(baseServices, { order: task('stok') })).toThrow(
       'the composition order calls "stok", which is not a known service; did you mean "stock"?',
     );
-    rejected(() => withCompositions(own, { stock: task('stock') })).toThrow(
+    expectCall(() => withCompositions(baseServices, { stock: task('stock') })).toThrow(
       'the composition stock has the same id as a service',
     );
   });
 });
 
 describe('a composition is a service', () => {
-  const own = { time: constant(10), concurrency: 9 };
-  const registry = withCompositions(defineServices({ a: { ...own, effects: 'once' }, b: own }), {
-    inner: sequence(task('a'), task('b')),
-    outer: parallel(
-      task('inner'),
-      task('b'),
-      attempt(task('failing')).catch(
-        'all-failed',
-        compute(({ error }: Caught) => error),
+  const serviceOptions = { time: constant(10), concurrency: 9 };
+  const registry = withCompositions(
+    defineServices({ a: { ...serviceOptions, effects: 'once' }, b: serviceOptions }),
+    {
+      inner: sequence(task('a'), task('b')),
+      outer: parallel(
+        task('inner'),
+        task('b'),
+        attempt(task('failing')).catch(
+          'all-failed',
+          compute(({ error }: Caught) => error),
+        ),
       ),
-    ),
-    failing: race(fail('x'), fail('y')),
-    hasty: race(
-      task('inner'),
-      sequence(
-        wait(constant(5)),
-        compute(() => 'hasty'),
+      failing: race(fail('x'), fail('y')),
+      hasty: race(
+        task('inner'),
+        sequence(
+          wait(constant(5)),
+          compute(() => 'hasty'),
+        ),
       ),
-    ),
-  });
+    },
+  );
   const system = defineSystem({
     name: 'nested',
     nodes: () => ({
@@ -238,11 +241,11 @@ describe('a composition is a service', () => {
     }),
     spans: { flow: { from: 'flow-started', to: 'flow-ended' } },
   });
-  const requested = (
-    list: readonly (readonly [string, string, number, string?])[],
+  const runRequests = (
+    requests: readonly (readonly [string, string, number, string?])[],
     overrides: object = {},
   ) => {
-    const operations = list.map(
+    const operations = requests.map(
       ([service, call, atMs, process = 'client']): PlannedOperation => ({
         process,
         operation: { type: 'REQUEST', service, call, input: call } as never,
@@ -258,7 +261,7 @@ describe('a composition is a service', () => {
       ...overrides,
     });
   };
-  const responses = ({ trace }: ReturnType<typeof requested>) =>
+  const responses = ({ trace }: ReturnType<typeof runRequests>) =>
     trace.flatMap(({ atUs = 0, decision }) =>
       decision.type === 'deliver' && ['client', 'other'].includes(decision.to)
         ? [[(decision.message as unknown as { key: string; output: unknown }).output, atUs / 1000]]
@@ -266,7 +269,7 @@ describe('a composition is a service', () => {
     );
 
   test('that can be called over the network, with its errors intact', () => {
-    const result = requested([['outer', 'k', 0]]);
+    const result = runRequests([['outer', 'k', 0]]);
     expect(responses(result)).toEqual([[['k', 'k', ['x', 'y']], 20]]);
     expect(result.metrics.spans.flow).toMatchObject({ count: 3, open: 0 });
     expect(result.metrics.spans.flow?.byProcess['inner/flow']).toMatchObject({
@@ -276,7 +279,7 @@ describe('a composition is a service', () => {
   });
 
   test('that can run several calls concurrently', () => {
-    const result = requested([
+    const result = runRequests([
       ['inner', 'k/1', 0],
       ['inner', 'k2', 5],
       ['inner', '', 6],
@@ -289,7 +292,7 @@ describe('a composition is a service', () => {
   });
 
   test('that deduplicates a repeated key', () => {
-    const result = requested([
+    const result = runRequests([
       ['inner', 'k', 0],
       ['inner', 'k', 5],
       ['inner', 'k', 50, 'other'],
@@ -302,7 +305,7 @@ describe('a composition is a service', () => {
   });
 
   test('that can be cancelled over the network, and then cancels its own calls', () => {
-    const result = requested([['hasty', 'k', 0]]);
+    const result = runRequests([['hasty', 'k', 0]]);
     expect(responses(result)).toEqual([['hasty', 5]]);
     // One cancellation goes to the inner workflow, and one from there to `a`.
     expect(result.metrics.messagesByType.cancel?.sent).toBe(2);
@@ -312,7 +315,7 @@ describe('a composition is a service', () => {
 
   test('that reuses its keys after a crash, so that nothing takes effect twice', () => {
     const faults = [{ fault: 'crash', node: 'inner', atMs: 15, forMs: 1 }];
-    const result = requested(
+    const result = runRequests(
       [
         ['inner', 'k', 0],
         ['inner', 'k', 30],

@@ -3,13 +3,13 @@ import { describe, expect, test } from 'vitest';
 import { counterexample, falseLaws, laws } from './laws.ts';
 
 describe('compositions', () => {
-  test.each(Object.entries(laws))('%s', (_, distribution) => {
-    const { failed, counterexample: example, errorInstance } = counterexample(distribution, 6);
+  test.each(Object.entries(laws))('%s', (_, law) => {
+    const { failed, counterexample: example, errorInstance } = counterexample(law, 6);
     const error = String(errorInstance ?? '');
     expect({ failed, example, error }).toMatchObject({ failed: false });
   });
 
-  test.each(falseLaws)('%s (negative control: a false identity is refuted)', (_, distribution) => {
-    expect(counterexample(distribution, 100).failed).toBe(true);
+  test.each(falseLaws)('%s (negative control: a false identity is refuted)', (_, law) => {
+    expect(counterexample(law, 100).failed).toBe(true);
   });
 });

@@ -26,7 +26,7 @@ import { simulate } from './simulated.ts';
 /** The externally observable behaviour of a composition. */
 function observed(plan: Composition, data: unknown, services: Behaviour) {
   const { calls, cancelled, ...end } = simulate(plan, data, services);
-  const named = (key: string) => {
+  const describeCall = (key: string) => {
     const call = calls.find((call) => call.key === key);
     return JSON.stringify([call?.service, call?.input, call?.atMs]);
   };
@@ -34,7 +34,7 @@ function observed(plan: Composition, data: unknown, services: Behaviour) {
   return {
     ...end,
     calls: calls.map(({ service, input, atMs }) => ({ service, input, atMs })),
-    cancelled: cancelled.map(named).sort(),
+    cancelled: cancelled.map(describeCall).sort(),
   };
 }
 
@@ -145,7 +145,7 @@ export const laws: Readonly<Record<string, Law>> = {
 };
 
 /** The first example on which the two sides of the law differ, if any. */
-export function counterexample(distribution: Law, runs: number) {
+export function counterexample(law: Law, runs: number) {
   return fc.check(
     fc.property(
       compositions,
@@ -156,10 +156,10 @@ export function counterexample(distribution: Law, runs: number) {
       fc.nat(3),
       (a, b, c, context, { seed, failPercent }, data) => {
         const services = behaviour(seed, failPercent);
-        const [first, ...others] = distribution(a, b, c).map((item) =>
-          observed(context(item), data, services),
+        const [first, ...rest] = law(a, b, c).map((plan) =>
+          observed(context(plan), data, services),
         );
-        for (const other of others) expect(other).toEqual(first);
+        for (const observation of rest) expect(observation).toEqual(first);
       },
     ),
     { seed: 11, numRuns: runs },

@@ -23,7 +23,7 @@ import {
 import { spansIn } from '../../../src/simulator/metrics/span-recorder.ts';
 import oracle from '../../calibration/composition-times.json' with { type: 'json' };
 import { isFull } from '../../sizes.ts';
-import { estimateOf, holds, rate, unitMs } from '../services/queue.ts';
+import { estimateOf, isInInterval, rate, unitMs } from '../services/queue.ts';
 
 const workedExample = (id: string) =>
   oracle.models.find((model) => model.id === id)?.worked as unknown as {
@@ -77,23 +77,23 @@ function measured(plan: Composition, service: ServiceOptions = {}, fields: Loop[
   };
 }
 
-const three = [task('one'), task('one'), task('one')] as const;
+const threeTasks = [task('one'), task('one'), task('one')] as const;
 
 describe('the duration of a composition of exponential steps', () => {
   test('in sequence has an Erlang distribution', () => {
-    const { mean, variance } = measured(sequence(...three));
-    expect(holds(mean, workedExample('sequence').result.mean ?? 0)).toBe(true);
-    expect(holds(variance, workedExample('sequence').result.variance ?? 0)).toBe(true);
+    const { mean, variance } = measured(sequence(...threeTasks));
+    expect(isInInterval(mean, workedExample('sequence').result.mean ?? 0)).toBe(true);
+    expect(isInInterval(variance, workedExample('sequence').result.variance ?? 0)).toBe(true);
   });
 
   test('in parallel is the harmonic sum', () => {
-    const { mean } = measured(parallel(...three));
-    expect(holds(mean, workedExample('parallel').result.mean ?? 0)).toBe(true);
+    const { mean } = measured(parallel(...threeTasks));
+    expect(isInInterval(mean, workedExample('parallel').result.mean ?? 0)).toBe(true);
   });
 
   test("in a race is a fraction of one step's", () => {
-    const { mean } = measured(race(...three));
-    expect(holds(mean, workedExample('race').result.mean ?? 0)).toBe(true);
+    const { mean } = measured(race(...threeTasks));
+    expect(isInInterval(mean, workedExample('race').result.mean ?? 0)).toBe(true);
   });
 
   test('in a loop with a fixed exit probability is geometric', () => {
@@ -101,8 +101,8 @@ describe('the duration of a composition of exponential steps', () => {
     const plan = loop((data) => data !== 'done', retried, { atMost: 1000 });
     const { given, result } = workedExample('loop');
     const { calls, mean } = measured(plan, { errorRate: given.q as number });
-    expect(holds(calls, result.meanRuns ?? 0)).toBe(true);
-    expect(holds(mean, result.meanRuns ?? 0)).toBe(true);
+    expect(isInInterval(calls, result.meanRuns ?? 0)).toBe(true);
+    expect(isInInterval(mean, result.meanRuns ?? 0)).toBe(true);
   });
 
   test('by a choice is a mixture', () => {
@@ -111,21 +111,28 @@ describe('the duration of a composition of exponential steps', () => {
     const weights = given.probabilities as readonly number[];
     const input = { kind: 'values', values: ['one', 'two'], weights } as const;
     expect(given.means).toEqual([1, 2]);
-    expect(holds(measured(plan, {}, { input }).mean, result.mean ?? 0)).toBe(true);
+    expect(isInInterval(measured(plan, {}, { input }).mean, result.mean ?? 0)).toBe(true);
   });
 
   test.skipIf(!isFull)(
     'differs for another distribution or another composition (negative controls)',
     () => {
-      const fixed = measured(parallel(...three), { time: constant(unitMs) });
-      expect(holds(fixed.mean, workedExample('parallel').result.mean ?? 0)).toBe(false);
-      const two = measured(parallel(task('one'), task('one')));
-      expect(holds(two.mean, workedExample('parallel').result.mean ?? 0)).toBe(false);
-      expect(holds(measured(race(...three)).mean, workedExample('sequence').result.mean ?? 0)).toBe(
+      const fixed = measured(parallel(...threeTasks), { time: constant(unitMs) });
+      expect(isInInterval(fixed.mean, workedExample('parallel').result.mean ?? 0)).toBe(false);
+      const twoBranches = measured(parallel(task('one'), task('one')));
+      expect(isInInterval(twoBranches.mean, workedExample('parallel').result.mean ?? 0)).toBe(
         false,
       );
-      const steady = measured(sequence(...three), { time: constant(unitMs) });
-      expect(holds(steady.variance, workedExample('sequence').result.variance ?? 0)).toBe(false);
+      expect(
+        isInInterval(
+          measured(race(...threeTasks)).mean,
+          workedExample('sequence').result.mean ?? 0,
+        ),
+      ).toBe(false);
+      const steady = measured(sequence(...threeTasks), { time: constant(unitMs) });
+      expect(isInInterval(steady.variance, workedExample('sequence').result.variance ?? 0)).toBe(
+        false,
+      );
     },
   );
 });

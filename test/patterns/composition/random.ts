@@ -42,24 +42,24 @@ export const behaviours = fc
   .tuple(fc.nat(1_000_000), fc.constantFrom(0, 20, 60))
   .map(([seed, failPercent]) => ({ seed, failPercent }));
 
-const id = 'composition';
+const depthId = 'composition';
 const salts = fc.nat(7);
 const errors = fc.constantFrom('e1', 'e2', 'no-choice', 'all-failed', 'too-many-rounds');
 
-/** Compositions of a few parts; `depth` bounds how deeply they nest. */
+/** Random compositions with at most three children per construct and a nesting depth of at most 5. */
 export const compositions: fc.Arbitrary<Composition> = fc.letrec<{ plan: Composition }>((tie) => {
   const plan = tie('plan');
   const planList = (min: number) =>
-    fc.array(plan, { minLength: min, maxLength: 3, depthIdentifier: id });
+    fc.array(plan, { minLength: min, maxLength: 3, depthIdentifier: depthId });
   return {
     plan: fc.oneof(
-      { depthIdentifier: id, maxDepth: 5, depthSize: 'large' },
-      { weight: 4, arbitrary: fc.constantFrom(...serviceIds).map((item) => task(item)) },
+      { depthIdentifier: depthId, maxDepth: 5, depthSize: 'large' },
+      { weight: 4, arbitrary: fc.constantFrom(...serviceIds).map((service) => task(service)) },
       {
         weight: 2,
-        arbitrary: fc.tuple(fc.constantFrom(...serviceIds), salts).map(([one, salt]) =>
+        arbitrary: fc.tuple(fc.constantFrom(...serviceIds), salts).map(([service, salt]) =>
           task(
-            one,
+            service,
             (x) => saltedHash(salt, x) % 3,
             (response, x) => [response, saltedHash(salt, x) % 5],
           ),
@@ -78,11 +78,13 @@ export const compositions: fc.Arbitrary<Composition> = fc.letrec<{ plan: Composi
       { weight: 3, arbitrary: planList(1).map((branches) => race(...branches)) },
       {
         weight: 2,
-        arbitrary: fc.tuple(plan, plan, salts, fc.boolean()).map(([one, other, salt, full]) => {
-          const first = [(x: unknown) => saltedHash(salt, x) % 3 === 0, one] as const;
-          const second = [(x: unknown) => saltedHash(salt, x) % 3 === 1, other] as const;
-          return full ? choice(first, other) : choice(first, second);
-        }),
+        arbitrary: fc
+          .tuple(plan, plan, salts, fc.boolean())
+          .map(([firstPlan, secondPlan, salt, hasOtherwise]) => {
+            const first = [(x: unknown) => saltedHash(salt, x) % 3 === 0, firstPlan] as const;
+            const second = [(x: unknown) => saltedHash(salt, x) % 3 === 1, secondPlan] as const;
+            return hasOtherwise ? choice(first, secondPlan) : choice(first, second);
+          }),
       },
       {
         weight: 2,

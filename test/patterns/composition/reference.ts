@@ -25,16 +25,16 @@ export interface Observed {
 }
 
 type Continuation<T> = (value: T) => void;
-/** The work in progress in a part, with the cancellation handler of each piece. */
+/** The cancellation handlers of the operations in progress in one part of a composition. */
 type Scope = Set<() => void>;
 
 export function interpret(plan: Composition, data: unknown, behaviour: Behaviour): Observed {
   let now = 0;
   let serial = 0;
-  let agenda: { readonly at: number; readonly serial: number; readonly run: () => void }[] = [];
+  let eventQueue: { readonly at: number; readonly serial: number; readonly run: () => void }[] = [];
   // The items of a forEach start after the current step, and their completions are separate, later events.
   const pendingStarts: (() => void)[] = [];
-  const local: (() => void)[] = [];
+  const localEvents: (() => void)[] = [];
   const calls: Observed['calls'][number][] = [];
   const cancelled: string[] = [];
   let result: Observed['result'] = 'none';
@@ -43,7 +43,7 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
   const schedule = (
     ms: number,
     scope: Scope,
-    input: (() => void) | undefined,
+    onCancel: (() => void) | undefined,
     callback: () => void,
   ) => {
     const entry = {
@@ -55,11 +55,11 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
       },
     };
     const cancel = () => {
-      agenda = agenda.filter((item) => item !== entry);
-      input?.();
+      eventQueue = eventQueue.filter((queued) => queued !== entry);
+      onCancel?.();
     };
     scope.add(cancel);
-    agenda.push(entry);
+    eventQueue.push(entry);
   };
 
   const cancelAll = (scope: Scope) => {
@@ -72,77 +72,91 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
     x: unknown,
     key: string,
     scope: Scope,
-    result: Continuation<unknown>,
-    failed: Continuation<CompositionError>,
+    onSuccess: Continuation<unknown>,
+    onFailure: Continuation<CompositionError>,
   ): void => {
-    const d = x as never;
+    const untypedData = x as never;
     switch (part.kind) {
       case 'task': {
-        const input = part.input === undefined ? x : part.input(d);
+        const input = part.input === undefined ? x : part.input(untypedData);
         calls.push({ key, service: part.service, input, atMs: now / 1000 });
-        const end = behaviour(part.service, input);
+        const response = behaviour(part.service, input);
         schedule(
-          end.ms,
+          response.ms,
           scope,
           () => cancelled.push(key),
           () => {
-            if ('error' in end) failed(end.error);
+            if ('error' in response) onFailure(response.error);
             else
-              result(part.output === undefined ? end.output : part.output(end.output as never, d));
+              onSuccess(
+                part.output === undefined
+                  ? response.output
+                  : part.output(response.output as never, untypedData),
+              );
           },
         );
         return;
       }
       case 'compute':
-        return result(part.output(d));
+        return onSuccess(part.output(untypedData));
       case 'wait': {
-        const distribution = typeof part.delay === 'function' ? part.delay(d) : part.delay;
+        const distribution =
+          typeof part.delay === 'function' ? part.delay(untypedData) : part.delay;
         if (distribution.kind !== 'constant')
           throw new Error('only constant waits have a known end');
-        return schedule(distribution.ms, scope, undefined, () => result(x));
+        return schedule(distribution.ms, scope, undefined, () => onSuccess(x));
       }
       case 'fail':
-        return failed(typeof part.error === 'function' ? part.error(d) : part.error);
+        return onFailure(typeof part.error === 'function' ? part.error(untypedData) : part.error);
       case 'sequence': {
         const step = (index: number, data: unknown): void => {
           const next = part.steps[index];
-          if (next === undefined) return result(data);
+          if (next === undefined) return onSuccess(data);
           evaluate(
             next,
             data,
             `${key}.${index + 1}`,
             scope,
             (value) => step(index + 1, value),
-            failed,
+            onFailure,
           );
         };
         return step(0, x);
       }
       case 'choice': {
-        const found = part.rules.findIndex(({ when }) => when(d));
-        const chosen = found < 0 ? part.otherwise : part.rules[found]?.part;
-        if (chosen === undefined) return failed('no-choice');
-        const number = found < 0 ? part.rules.length + 1 : found + 1;
-        return evaluate(chosen, x, `${key}.${number}`, scope, result, failed);
+        const ruleIndex = part.rules.findIndex(({ when }) => when(untypedData));
+        const chosen = ruleIndex < 0 ? part.otherwise : part.rules[ruleIndex]?.part;
+        if (chosen === undefined) return onFailure('no-choice');
+        const number = ruleIndex < 0 ? part.rules.length + 1 : ruleIndex + 1;
+        return evaluate(chosen, x, `${key}.${number}`, scope, onSuccess, onFailure);
       }
       case 'loop': {
         const round = (rounds: number, data: unknown): void => {
-          if (!part.while(data as never, rounds)) return result(data);
-          if (rounds === part.atMost) return failed('too-many-rounds');
+          if (!part.while(data as never, rounds)) return onSuccess(data);
+          if (rounds === part.atMost) return onFailure('too-many-rounds');
           const next = (value: unknown) => round(rounds + 1, value);
-          evaluate(part.body, data, `${key}.#${rounds + 1}`, scope, next, failed);
+          evaluate(part.body, data, `${key}.#${rounds + 1}`, scope, next, onFailure);
         };
         return round(0, x);
       }
       case 'attempt': {
         const onError = (error: CompositionError): void => {
           const name = typeof error === 'string' ? error : 'all-failed';
-          const found = part.catchers.findIndex(({ errors }) => errors?.includes(name) ?? true);
-          const handler = part.catchers[found]?.handler;
-          if (handler === undefined) return failed(error);
-          evaluate(handler, { error, input: x }, `${key}.${found + 2}`, scope, result, failed);
+          const catcherIndex = part.catchers.findIndex(
+            ({ errors }) => errors?.includes(name) ?? true,
+          );
+          const handler = part.catchers[catcherIndex]?.handler;
+          if (handler === undefined) return onFailure(error);
+          evaluate(
+            handler,
+            { error, input: x },
+            `${key}.${catcherIndex + 2}`,
+            scope,
+            onSuccess,
+            onFailure,
+          );
         };
-        return evaluate(part.body, x, `${key}.1`, scope, result, onError);
+        return evaluate(part.body, x, `${key}.1`, scope, onSuccess, onError);
       }
       case 'parallel':
       case 'race': {
@@ -159,9 +173,9 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
           cancel();
           callback();
         };
-        if (remaining === 0) return finish(() => result([]));
-        const succeed = (value: unknown) => finish(() => result(value));
-        const fail = (error: CompositionError) => finish(() => failed(error));
+        if (remaining === 0) return finish(() => onSuccess([]));
+        const succeed = (value: unknown) => finish(() => onSuccess(value));
+        const fail = (error: CompositionError) => finish(() => onFailure(error));
         const recordResult = (index: number, callback: () => void) => (end: unknown) => {
           results[index] = end;
           remaining--;
@@ -169,22 +183,24 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
         };
         for (const [index, branch] of part.branches.entries()) {
           if (isFinished) return;
-          const all = isRace ? () => failed(results as CompositionError[]) : () => result(results);
-          const note = recordResult(index, all);
+          const onAllEnded = isRace
+            ? () => onFailure(results as CompositionError[])
+            : () => onSuccess(results);
+          const onBranchEnd = recordResult(index, onAllEnded);
           evaluate(
             branch,
             x,
             `${key}.${index + 1}`,
             inner,
-            isRace ? succeed : note,
-            isRace ? note : fail,
+            isRace ? succeed : onBranchEnd,
+            isRace ? onBranchEnd : fail,
           );
         }
         return;
       }
       case 'forEach': {
-        const items = part.items(d);
-        if (items.length === 0) return result([]);
+        const items = part.items(untypedData);
+        if (items.length === 0) return onSuccess([]);
         const outputs: unknown[] = [];
         const running = new Map<number, Scope>();
         let next = 0;
@@ -192,7 +208,7 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
         let isFinished = false;
         const cancel = () => {
           isFinished = true;
-          for (const one of running.values()) local.push(() => cancelAll(one));
+          for (const itemScope of running.values()) localEvents.push(() => cancelAll(itemScope));
         };
         const finish = (callback: () => void) => {
           scope.delete(cancel);
@@ -206,13 +222,13 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
             const childScope: Scope = new Set();
             running.set(index, childScope);
             const end = (callback: () => void) => () =>
-              local.push(() => {
+              localEvents.push(() => {
                 if (isFinished) return;
                 running.delete(index);
                 callback();
               });
-            const single = part.body.kind === 'sequence' ? '' : '.1';
-            const itemKey = `${key}.${index}:${single}`;
+            const keySuffix = part.body.kind === 'sequence' ? '' : '.1';
+            const itemKey = `${key}.${index}:${keySuffix}`;
             pendingStarts.push(() =>
               evaluate(
                 part.body,
@@ -222,10 +238,10 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
                 (value) =>
                   end(() => {
                     outputs[index] = value;
-                    if (++ended === items.length) finish(() => result(outputs));
+                    if (++ended === items.length) finish(() => onSuccess(outputs));
                     else start();
                   })(),
-                (error) => end(() => finish(() => failed(error)))(),
+                (error) => end(() => finish(() => onFailure(error)))(),
               ),
             );
           }
@@ -238,30 +254,30 @@ export function interpret(plan: Composition, data: unknown, behaviour: Behaviour
 
   const drain = () => {
     for (;;) {
-      const next = pendingStarts.shift() ?? local.shift();
+      const next = pendingStarts.shift() ?? localEvents.shift();
       if (next === undefined) return;
       next();
     }
   };
 
-  const results = (end: Observed['result']) => {
+  const recordOutcome = (end: Observed['result']) => {
     result = end;
     endedAtMs = now / 1000;
   };
-  const first = plan.kind === 'sequence' ? '' : '.1';
+  const rootKey = plan.kind === 'sequence' ? '' : '.1';
   evaluate(
     plan,
     data,
-    first,
+    rootKey,
     new Set(),
-    (output) => results({ output }),
-    (error) => results({ error }),
+    (output) => recordOutcome({ output }),
+    (error) => recordOutcome({ error }),
   );
   drain();
   for (;;) {
-    const [next] = agenda.sort((a, b) => a.at - b.at || a.serial - b.serial);
+    const [next] = eventQueue.sort((a, b) => a.at - b.at || a.serial - b.serial);
     if (next === undefined) break;
-    agenda = agenda.filter((item) => item !== next);
+    eventQueue = eventQueue.filter((queued) => queued !== next);
     now = next.at;
     next.run();
     drain();

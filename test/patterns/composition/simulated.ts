@@ -1,4 +1,4 @@
-/** Compositions in the simulator: a client calls one over a network that takes no time. */
+/** Runs compositions in the simulator: a client calls the composition over a zero-latency network. */
 import { constant, defineSystem, type Fault, run } from '../../../src/index.ts';
 import {
   type Composition,
@@ -18,12 +18,12 @@ export function servicesOf(behaviour: Behaviour) {
     time: (input) => constant(behaviour(id, input).ms),
     concurrency: 1000,
     refuses: (input) => {
-      const end = behaviour(id, input);
-      return 'error' in end ? end.error : undefined;
+      const response = behaviour(id, input);
+      return 'error' in response ? response.error : undefined;
     },
     answer: (input) => {
-      const end = behaviour(id, input);
-      return 'output' in end ? end.output : null;
+      const response = behaviour(id, input);
+      return 'output' in response ? response.output : null;
     },
   });
   return defineServices(

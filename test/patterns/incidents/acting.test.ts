@@ -20,7 +20,7 @@ const verdicts = (parameters: ParameterValues, system = actingSystem) =>
       verdict,
     ]),
   );
-const promises = {
+const guarantees = {
   'pending comes first': 'holds',
   'every alert is told': 'holds',
   'the alert can end': 'holds',
@@ -28,14 +28,14 @@ const promises = {
 
 describe('for any time series', () => {
   test('an alert is pending before it fires, is notified, and can resolve', () => {
-    expect(verdicts({ series: 'any', forSteps: 2, keepSteps: 1 })).toMatchObject(promises);
+    expect(verdicts({ series: 'any', forSteps: 2, keepSteps: 1 })).toMatchObject(guarantees);
   });
 
   test('remediation stops flapping only if it is never reverted', () => {
     expect(verdicts({ series: 'any' })['acting comes to rest']).toBe('violated');
     for (const forSteps of [0, 2])
       expect(verdicts({ series: 'any', undone: 'by-hand', forSteps })).toEqual({
-        ...promises,
+        ...guarantees,
         'acting comes to rest': 'holds',
       });
   });
@@ -48,9 +48,9 @@ describe('while the shop is broken', () => {
     ['a restart is enough', { act: 'restart' }, 'holds', 'holds'],
     ['refusals keep the alert alive', { act: 'breaker' }, 'holds', 'violated'],
     ['and flap if they do not count', { act: 'breaker', refused: 'ignored' }, 'violated', 'holds'],
-  ])('%s', (_, input, rest, canEnd) => {
+  ])('%s', (_, input, comesToRest, canEnd) => {
     expect(verdicts(input)).toMatchObject({
-      'acting comes to rest': rest,
+      'acting comes to rest': comesToRest,
       'the alert can end': canEnd,
     });
   });
@@ -64,8 +64,8 @@ describe('injected bugs in the alert are found', () => {
 
   test('it never ends', () => {
     const endless = alertMachine.provide({ guards: { isKeptFiring: () => true } });
-    const found = verdicts({ series: 'any' }, actingSystemOf(endless));
-    expect(found['the alert can end']).toBe('violated');
+    const actual = verdicts({ series: 'any' }, actingSystemOf(endless));
+    expect(actual['the alert can end']).toBe('violated');
   });
 
   test('it is notified only once, when it changes', () => {
@@ -78,9 +78,9 @@ describe('injected bugs in the alert are found', () => {
       if (alert.state !== before.alert.state)
         enqueue.emit(send('shop/control', { type: 'ALERT', alert: alertName, isFiring }));
     });
-    const terse = variant(actingSystem, 'terse', {
+    const notifyingOnce = variant(actingSystem, 'terse', {
       provide: { 'acting-monitor': { actions: { evaluate } } },
     });
-    expect(verdicts({}, terse as never)['every alert is told']).toBe('violated');
+    expect(verdicts({}, notifyingOnce as never)['every alert is told']).toBe('violated');
   });
 });

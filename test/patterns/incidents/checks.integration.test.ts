@@ -111,8 +111,8 @@ describe('a missing rule is caught:', () => {
       scope: { loss: true },
       maxStates: 20_000,
     });
-    const live = properties.find(({ name }) => name === 'the breaker lets calls through');
-    expect(live?.verdict).toBe('violated');
+    const liveness = properties.find(({ name }) => name === 'the breaker lets calls through');
+    expect(liveness?.verdict).toBe('violated');
   });
 });
 
@@ -122,8 +122,8 @@ describe('a list of policies', () => {
     ['', 'parameter policy names ""'],
     ['retry;timeout', 'parameter policy names "retry;timeout"'],
     ['none,retry', 'parameter policy names "none"'],
-  ])('%s is rejected', (policy, sentence) => {
-    expect(() => instantiate(incidentSystem, { policy })).toThrow(sentence);
+  ])('%s is rejected', (policy, message) => {
+    expect(() => instantiate(incidentSystem, { policy })).toThrow(message);
   });
 
   test('determines the order in which calls pass, the outermost first', () => {

@@ -22,7 +22,7 @@ describe.each(Object.entries(pinned))('%s', (scenario, digest) => {
 });
 
 describe('with lost calls', () => {
-  const ended = (list: string, horizonMs: number, system: AnySystem = incidentSystem) => {
+  const outcomeOf = (policies: string, horizonMs: number, system: AnySystem = incidentSystem) => {
     const faults = ['payments1', 'payments2'].map((node) => {
       return { fault: 'crash', node, atMs: 300, forMs: 100 } as const;
     });
@@ -31,7 +31,7 @@ describe('with lost calls', () => {
       scenario: 'quiet',
       horizonMs,
       faults,
-      parameters: { policy: list, timeoutMs: 900 },
+      parameters: { policy: policies, timeoutMs: 900 },
       workload: [{ ...scenarioLoop, untilMs: 600 }],
     });
     return [verdict, outcome, reason?.replace(/^\d+ requests? /, '')];
@@ -44,9 +44,13 @@ describe('with lost calls', () => {
   };
 
   test('a run reports them as in progress, or as lost without a timeout', () => {
-    expect(ended('timeout', 800)).toEqual(['holds', 'blocked', 'in progress when the run ended']);
-    expect(ended('timeout', 5000)).toEqual(['holds', 'recovered', undefined]);
-    expect(ended('none', 5000)).toEqual(['holds', 'blocked', 'lost, and no time-out says so']);
+    expect(outcomeOf('timeout', 800)).toEqual([
+      'holds',
+      'blocked',
+      'in progress when the run ended',
+    ]);
+    expect(outcomeOf('timeout', 5000)).toEqual(['holds', 'recovered', undefined]);
+    expect(outcomeOf('none', 5000)).toEqual(['holds', 'blocked', 'lost, and no time-out says so']);
   });
 
   test('a timeout that notifies no caller is stuck', () => {
@@ -72,18 +76,18 @@ test('every scenario has a pinned digest', () => {
 });
 
 test('all incidents get the same requests, and differ only in their outcomes', () => {
-  const arrived = (scenario: string, list: string) =>
-    run(incidentSystem, { seed: 3, scenario, horizonMs: 2500, parameters: { policy: list } })
+  const arrived = (scenario: string, policies: string) =>
+    run(incidentSystem, { seed: 3, scenario, horizonMs: 2500, parameters: { policy: policies } })
       .metrics.operations.arrived;
   expect(arrived('dependency-down', 'none')).toBe(arrived('quiet', 'breaker,timeout'));
 });
 
 test('attempts and amplification count what is sent', () => {
-  const script = { errorPercent: 100, attempts: 3, backoffMs: 1 };
-  const one = (list: string) => {
+  const failingParameters = { errorPercent: 100, attempts: 3, backoffMs: 1 };
+  const ratiosOf = (policies: string) => {
     const { metrics } = run(incidentSystem, {
       seed: 1,
-      parameters: { policy: list, replicas: 1, ...script },
+      parameters: { policy: policies, replicas: 1, ...failingParameters },
       operations: [
         {
           process: 'shop/client',
@@ -95,7 +99,7 @@ test('attempts and amplification count what is sent', () => {
     });
     return [metrics.ratios['attempts a request'], metrics.ratios.amplification];
   };
-  expect(one('none')).toEqual([1, 1]);
-  expect(one('retry')).toEqual([3, 3]);
-  expect(one('retry,retry')).toEqual([9, 9]);
+  expect(ratiosOf('none')).toEqual([1, 1]);
+  expect(ratiosOf('retry')).toEqual([3, 3]);
+  expect(ratiosOf('retry,retry')).toEqual([9, 9]);
 });

@@ -24,17 +24,20 @@ describe('in every execution a central orchestrator', () => {
     [{}, { crashes: 1 }],
     [{}, { crashes: 0, loss: true, duplication: true }],
   ])('does every step once and ends every order: %o in the scope %o', (parameters, scope) => {
-    const response = runCheck(parameters, scope);
-    expect([response.verdict, response.complete, violated(response)]).toEqual(['holds', true, []]);
+    const result = runCheck(parameters, scope);
+    expect([result.verdict, result.complete, violated(result)]).toEqual(['holds', true, []]);
   });
 });
 
 describe('an injected bug is found:', () => {
   const onceProperty = 'every step once';
   test('a restart forgets logged responses, and repeats the race', () => {
-    const recover = (records: readonly unknown[], original: (all: never) => unknown) => {
+    const recover = (records: readonly unknown[], original: (records: never) => unknown) => {
       const recovered = original(records as never) as Recovered;
-      const flows = entriesOf(recovered.flows).map(([flow, at]) => [flow, { ...at, unheard: [] }]);
+      const flows = entriesOf(recovered.flows).map(([flow, flowState]) => [
+        flow,
+        { ...flowState, unheard: [] },
+      ]);
       return { ...recovered, flows: tableOf(flows as never) };
     };
     const rules = { recover: { 'orchestrator-desk': recover as never } };

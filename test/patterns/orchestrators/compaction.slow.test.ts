@@ -47,14 +47,14 @@ const records: fc.Arbitrary<readonly FlowRecord[]> = fc.array(
 
 test('a restart recovers the same state whenever the log was compacted, from at most half of the records', () => {
   fc.assert(
-    fc.property(records, fc.integer({ min: 1, max: 9 }), (all, compactAfter) => {
+    fc.property(records, fc.integer({ min: 1, max: 9 }), (appended, compactAfter) => {
       let recovered = emptyRecovered;
       let disk: readonly LogRecord[] = [];
       let log: LocalLog = readLog([], compactAfter);
-      for (const one of all) {
-        recovered = withRecord(recovered, one);
-        disk = [...disk, one];
-        log = appendRecord(log, one);
+      for (const record of appended) {
+        recovered = withRecord(recovered, record);
+        disk = [...disk, record];
+        log = appendRecord(log, record);
         if (log.left <= 0) {
           disk = snapshotOf(log);
           log = afterCompaction(log);
@@ -62,7 +62,7 @@ test('a restart recovers the same state whenever the log was compacted, from at 
         // The dispatcher's record count equals what a restart would count.
         expect(readLog(disk, compactAfter)).toEqual(log);
         expect(log.known).toEqual(recovered);
-        expect(disk.length).toBeLessThanOrEqual(Math.max(compactAfter, 1 + all.length / 2));
+        expect(disk.length).toBeLessThanOrEqual(Math.max(compactAfter, 1 + appended.length / 2));
       }
     }),
     { seed: 1 },
@@ -71,7 +71,10 @@ test('a restart recovers the same state whenever the log was compacted, from at 
 
 const order = { type: 'REQUEST', service: 'order', call: 'k' };
 
-/** How often an order is started if it is requested at these times with the same key. */
+/**
+ * Requests an order with the same key at these times. Returns the number of starts, the number of responses, and the
+ * names of any violated properties.
+ */
 function countStarts(retentionMs: number, atMs: readonly number[], faults: readonly Fault[] = []) {
   const { metrics, properties } = run(centralOrchestrator as AnySystem, {
     seed: 1,

@@ -4,11 +4,13 @@ import { expect, test } from 'vitest';
 import type { Variation } from '../../../src/index.ts';
 import type { LoggedEvent, Recovered } from '../../../src/patterns/index.ts';
 import { entriesOf, tableOf } from '../../../src/patterns/services/table.ts';
-import { isSame, lateLoser, workflows } from './crashed.ts';
+import { isUnaffectedByCrashes, lateLoser, workflows } from './crashed.ts';
 
 /** Whether, under these rules, every workflow behaves the same at every crash point of its orchestrator. */
 const isCrashTransparent = (rules?: Variation, compactAfter?: number): boolean => {
-  const property = fc.property(workflows, (one) => isSame(one, rules, compactAfter));
+  const property = fc.property(workflows, (workflow) =>
+    isUnaffectedByCrashes(workflow, rules, compactAfter),
+  );
   return !fc.check(property, { seed: 5, numRuns: 16, examples: [[lateLoser]], endOnFailure: true })
     .failed;
 };
@@ -29,7 +31,7 @@ const withReplayOrder = (
     'orchestrator-desk': (records, original) => {
       const recovered = original(records) as Recovered;
       const flows = entriesOf(recovered.flows).map(
-        ([flow, at]) => [flow, { ...at, unheard: order(at.unheard) }] as const,
+        ([flow, flowState]) => [flow, { ...flowState, unheard: order(flowState.unheard) }] as const,
       );
       return { ...recovered, flows: tableOf(flows) };
     },
@@ -38,7 +40,7 @@ const withReplayOrder = (
 
 test('which fails if responses are replayed in request order', () => {
   const byPosition = withReplayOrder((undelivered) =>
-    undelivered.toSorted((one, other) => (String(one.key) < String(other.key) ? -1 : 1)),
+    undelivered.toSorted((left, right) => (String(left.key) < String(right.key) ? -1 : 1)),
   );
   expect(isCrashTransparent(byPosition)).toBe(false);
 });

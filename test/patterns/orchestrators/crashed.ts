@@ -26,7 +26,10 @@ import type { Behaviour } from '../composition/reference.ts';
 import { serviceIds } from '../composition/simulated.ts';
 
 export interface Observed {
-  /** The sorted keys of the effects, without cancelled calls, whose effect depends on the order of messages. */
+  /**
+   * The sorted keys of the effects. Cancelled calls are excluded, because whether they take effect depends on the
+   * message order.
+   */
   readonly effects: readonly string[];
   /** The first response that the caller received. */
   readonly answer: unknown;
@@ -46,8 +49,8 @@ export function systemOf(
     concurrency: 1000,
     effects: 'once' as const,
     answer: (input: unknown) => {
-      const end = behave(id, input);
-      return 'output' in end ? end.output : null;
+      const response = behave(id, input);
+      return 'output' in response ? response.output : null;
     },
   });
   const services = withOrchestrator(
@@ -77,15 +80,15 @@ export function observe(system: AnySystem, data: number, faults: readonly Fault[
   const cancelledKeys = new Set<string>();
   let response: unknown;
   let decisionCount = 0;
-  for (const { decision, effects: result } of trace) {
-    const [first] = result;
+  for (const { decision, effects: stepEffects } of trace) {
+    const [first] = stepEffects;
     if (first !== undefined && 'process' in first && first.process.startsWith('orchestrator/'))
       decisionCount++;
-    for (const one of result) {
-      if (one.type !== 'mark') continue;
-      const { key } = (one.data ?? {}) as { readonly key: string };
-      if (one.name === 'effect') effects.push(key);
-      if (one.name === 'call-abandoned') cancelledKeys.add(key);
+    for (const effect of stepEffects) {
+      if (effect.type !== 'mark') continue;
+      const { key } = (effect.data ?? {}) as { readonly key: string };
+      if (effect.name === 'effect') effects.push(key);
+      if (effect.name === 'call-abandoned') cancelledKeys.add(key);
     }
     if (decision.type === 'deliver' && decision.to === 'client') response ??= decision.message;
   }
@@ -121,7 +124,7 @@ export const workflows: fc.Arbitrary<WorkflowCall> = fc.record({
   data: fc.nat(5),
 });
 
-/** The later branch wins the race, and the other one gets its response while the next step is in progress. */
+/** The second branch wins the race, and the first branch gets its response while the next step is in progress. */
 export const lateLoser: WorkflowCall = {
   plan: sequence(
     race(task('a'), task('b')),
@@ -132,14 +135,14 @@ export const lateLoser: WorkflowCall = {
 };
 
 /** Whether the workflow behaves the same at every crash point of its orchestrator. */
-export function isSame(
+export function isUnaffectedByCrashes(
   { plan, behave, data }: WorkflowCall,
   rules?: Variation,
   compactAfter?: number,
 ): boolean {
   const system = systemOf(plan, behave, rules, compactAfter);
-  const { decisionCount: acts, ...expected } = observe(system, data);
-  for (let nth = 2; nth <= acts; nth++)
+  const { decisionCount: crashPoints, ...expected } = observe(system, data);
+  for (let nth = 2; nth <= crashPoints; nth++)
     for (const moment of ['before', 'after'] as const) {
       const { decisionCount: _, ...crashed } = observe(system, data, [crash(nth, moment)]);
       if (JSON.stringify(crashed) !== JSON.stringify(expected)) return false;

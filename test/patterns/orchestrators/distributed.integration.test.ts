@@ -30,20 +30,20 @@ import type { replicationProtocols } from '../../../src/patterns/orchestrators/d
 import { observer } from '../../../src/patterns/orchestrators/distributed-properties.ts';
 import { type Command, journalMachine } from '../../../src/patterns/orchestrators/journal.ts';
 
-const none = () => undefined;
+const noInput = () => undefined;
 const idempotent = (ms: number) =>
   ({ time: constant(ms), effects: 'once', answer: () => 'done' }) as const;
 
 /**
- * The later branch wins the race, and the other one gets its response while the next step is in progress. Each winner
- * has its own next step.
+ * The second branch wins the race, and the first branch gets its response while the next step is in progress. The next
+ * step depends on the winner.
  */
 const lateLoser = sequence(
   race(
-    task('a', none, () => 'a'),
-    task('b', none, () => 'b'),
+    task('a', noInput, () => 'a'),
+    task('b', noInput, () => 'b'),
   ),
-  choice([(winner: string) => winner === 'a', task('c', none)], task('c', none)),
+  choice([(winner: string) => winner === 'a', task('c', noInput)], task('c', noInput)),
 );
 
 type Coordination = keyof typeof replicationProtocols;
@@ -62,7 +62,7 @@ function orderSystem(coordination: Coordination, rules: Variation = {}): AnySyst
 }
 
 /** The services that had effects, the client's first response, and the times at which the first orchestrator acted. */
-function seen(system: AnySystem, faults: readonly Fault[] = []) {
+function observeRun(system: AnySystem, faults: readonly Fault[] = []) {
   const order = {
     loop: 'open',
     processes: ['client'],
@@ -84,29 +84,29 @@ function seen(system: AnySystem, faults: readonly Fault[] = []) {
   const effects: string[] = [];
   const decisionTimes: number[] = [];
   let response: unknown;
-  for (const { decision, effects: result, atUs = 0 } of trace) {
-    const [first] = result;
+  for (const { decision, effects: stepEffects, atUs = 0 } of trace) {
+    const [first] = stepEffects;
     if (first !== undefined && 'process' in first && first.process.startsWith('orchestrator1/'))
       decisionTimes.push(atUs / 1000);
-    for (const one of result)
-      if (one.type === 'mark' && one.name === 'effect')
-        effects.push((one.data as { readonly service: string }).service);
+    for (const effect of stepEffects)
+      if (effect.type === 'mark' && effect.name === 'effect')
+        effects.push((effect.data as { readonly service: string }).service);
     if (decision.type === 'deliver' && decision.to === 'client') response ??= decision.message;
   }
   return { did: { effects: effects.sort(), answer: response, outcome }, acts: decisionTimes };
 }
 
-/** Whether each service has the same number of effects wherever the active orchestrator crashes. */
-function isSameEverywhere(coordination: Coordination, rules?: Variation): boolean {
+/** Whether the effects, the response and the outcome are the same wherever the active orchestrator crashes. */
+function isCrashTransparent(coordination: Coordination, rules?: Variation): boolean {
   const system = orderSystem(coordination, rules);
-  const { did, acts } = seen(system);
-  const during = acts.flatMap((atMs, index) => (atMs >= 300 && atMs < 330 ? index + 1 : []));
-  expect(during.length).toBeGreaterThan(15);
-  return during.every((nth) =>
+  const { did, acts } = observeRun(system);
+  const crashPoints = acts.flatMap((atMs, index) => (atMs >= 300 && atMs < 330 ? index + 1 : []));
+  expect(crashPoints.length).toBeGreaterThan(15);
+  return crashPoints.every((nth) =>
     (['before', 'after'] as const).every((moment) => {
       const point = { moment, nth, any: 'decision' } as const;
       const crash: Fault = { fault: 'crash', node: 'orchestrator1', point, forMs: 400 };
-      return JSON.stringify(seen(system, [crash]).did) === JSON.stringify(did);
+      return JSON.stringify(observeRun(system, [crash]).did) === JSON.stringify(did);
     }),
   );
 }
@@ -114,18 +114,18 @@ function isSameEverywhere(coordination: Coordination, rules?: Variation): boolea
 test.each(['raft', 'paxos', '2pc', '3pc'] as const)(
   'with %s each service executes its step of an order once, wherever the active orchestrator crashes',
   (coordination) => {
-    expect(isSameEverywhere(coordination)).toBe(true);
+    expect(isCrashTransparent(coordination)).toBe(true);
   },
 );
 
 test('which fails if the successor does not replay the logged responses', () => {
   const rules = { provide: { 'orchestrator-desk': { guards: { canPlay: () => false } } } };
-  expect(isSameEverywhere('raft', rules)).toBe(false);
+  expect(isCrashTransparent('raft', rules)).toBe(false);
 });
 
 describe('a release that was deployed', () => {
   // Under this seed a booking is in progress when the leader crashes.
-  const requested = (coordination: Coordination, deploys: string) => {
+  const runRelease = (coordination: Coordination, deploys: string) => {
     const parameters = { coordination, deploys };
     const system = distributedOrchestrator as AnySystem;
     const { metrics, properties } = run(system, { seed: 2, scenario: 'release', parameters });
@@ -133,12 +133,12 @@ describe('a release that was deployed', () => {
     return { violated: violated.map(({ name }) => name), metrics };
   };
   test.each(['raft', '3pc'] as const)('is run by the successor, with %s', (coordination) => {
-    const { violated, metrics } = requested(coordination, 'named');
+    const { violated, metrics } = runRelease(coordination, 'named');
     expect(violated).toEqual([]);
     expect(metrics.nodes.insurance?.writes.forced).toBeGreaterThan(50);
   });
   test('matches logged responses to the wrong steps if steps have no ids', () => {
-    expect(requested('raft', 'numbered').violated).toEqual(['every step once']);
+    expect(runRelease('raft', 'numbered').violated).toEqual(['every step once']);
   });
 });
 
@@ -158,7 +158,7 @@ test.each([
   ['3pc', 'holds recovered', 'violated one log'],
 ] as const)(
   '%s: the leader crashes permanently: %s; it is only paused: %s',
-  (coordination, dies, slow) => {
+  (coordination, afterCrash, afterPause) => {
     const outcomeUnder = (fault: Fault) => {
       const { verdict, outcome, properties } = run(distributedOrchestrator as AnySystem, {
         seed: 1,
@@ -171,22 +171,22 @@ test.each([
       return `${verdict} ${violated?.name ?? outcome}`;
     };
     const node = 'orchestrator1';
-    expect(outcomeUnder({ fault: 'crash', node, atMs: 2000 })).toBe(dies);
-    expect(outcomeUnder({ fault: 'pause', node, atMs: 2000, forMs: 500 })).toBe(slow);
+    expect(outcomeUnder({ fault: 'crash', node, atMs: 2000 })).toBe(afterCrash);
+    expect(outcomeUnder({ fault: 'pause', node, atMs: 2000, forMs: 500 })).toBe(afterPause);
   },
 );
 
 describe('replication by atomic commit, model-checked', () => {
   const small = distributedOrchestratorSmall as AnySystem;
-  const requested = (
+  const runCheck = (
     system: AnySystem,
     coordination: Coordination,
     timing: 'synchronous' | 'asynchronous',
     crashes: number,
   ) => check(system, { parameters: { coordination }, timing, scope: { crashes } });
   test('3pc keeps one log with accurate timeouts, and diverges without them', () => {
-    expect(requested(small, '3pc', 'synchronous', 1).verdict).toBe('holds');
-    const { properties } = requested(small, '3pc', 'asynchronous', 0);
+    expect(runCheck(small, '3pc', 'synchronous', 1).verdict).toBe('holds');
+    const { properties } = runCheck(small, '3pc', 'asynchronous', 0);
     expect(properties.find(({ verdict }) => verdict === 'violated')?.name).toBe('one log');
   });
   test('a coordinator that leaves the second of the three phases out is found', () => {
@@ -198,7 +198,7 @@ describe('replication by atomic commit, model-checked', () => {
         },
       },
     });
-    const { properties } = requested(system as AnySystem, '3pc', 'synchronous', 1);
+    const { properties } = runCheck(system as AnySystem, '3pc', 'synchronous', 1);
     expect(properties.find(({ verdict }) => verdict === 'violated')?.name).toBe('one log');
   });
 });
@@ -223,14 +223,14 @@ test('a booking before any carrier has responded is detected', () => {
   const effect = (service: string, key: string) =>
     ({ name: 'effect', process: `${service}/desk`, data: { service, key } }) as never;
   const booking = effect('bookings', 'order:k:#1.booking.1');
-  const requested = observer.on(observer.initial, effect('post', 'order:k:#1.carrier.1'));
-  expect(observer.on(requested, booking).wasEarly).toBe(false);
+  const afterCarrierCall = observer.on(observer.initial, effect('post', 'order:k:#1.carrier.1'));
+  expect(observer.on(afterCarrierCall, booking).wasEarly).toBe(false);
   expect(observer.on(observer.initial, booking).wasEarly).toBe(true);
 });
 
 test('a wait that lost its race before a crash is cancelled without calling a service', () => {
   const services = withOrchestrator(defineServices({ a: idempotent(5) }), {
-    order: race(task('a', none), wait(constant(5))),
+    order: race(task('a', noInput), wait(constant(5))),
   });
   const client = defineClient(services, [{ type: 'REQUEST', service: 'order', call: 'k' }]);
   const system = defineSystem({

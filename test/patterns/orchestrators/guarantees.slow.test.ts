@@ -1,6 +1,6 @@
 /**
- * Guarantees that hold when features are combined, under every orchestrator. Each test is a counterexample that once
- * existed.
+ * Guarantees that hold when features are combined, under every orchestrator. Each test is a regression test for a
+ * counterexample.
  */
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, constant, defineSystem, run, uniform } from '../../../src/index.ts';
@@ -67,14 +67,14 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
     );
     const rest = [booking, withId('rest', wait(constant(500)))];
     const offers = race(namedTask('post'), namedTask('courier'));
-    for (const second of [
+    for (const secondRelease of [
       sequence(namedTask('audit'), offers, ...rest),
       sequence(
         race(namedTask('post'), sequence(namedTask('audit'), namedTask('courier'))),
         ...rest,
       ),
     ]) {
-      const system = shop(engine, services, { order: [sequence(offers, ...rest), second] });
+      const system = shop(engine, services, { order: [sequence(offers, ...rest), secondRelease] });
       const { effects } = runOrder(system, { ...deployed, faults: [crashAt(800)] });
       expect(effects.toSorted()).toEqual(['audit', 'book-courier', 'courier', 'post']);
     }
@@ -143,8 +143,10 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
 
   test('a timer keeps its deadline, also after a step that a release has inserted', () => {
     const services = defineServices({ audit: idempotentService(), sale: idempotentService(0) });
-    const first = sequence(withId('offer', wait(constant(1000))), namedTask('sale'));
-    const system = shop(engine, services, { order: [first, sequence(namedTask('audit'), first)] });
+    const firstRelease = sequence(withId('offer', wait(constant(1000))), namedTask('sale'));
+    const system = shop(engine, services, {
+      order: [firstRelease, sequence(namedTask('audit'), firstRelease)],
+    });
     for (const operations of [[request()], deployed.operations]) {
       const soldAtMs = runOrder(system, { operations, faults: [crashAt(800)] }).effectsAtMs.at(-1);
       expect(soldAtMs).toBeGreaterThan(1400);
@@ -200,15 +202,15 @@ test.each([
   [{ errorRate: 0.1 }, { crashes: 1, duplication: true }],
   [{ queue: 0 }, { crashes: 0, duplication: true }],
 ])('a call that has failed never has an effect later: %o in the scope %o', (options, scope) => {
-  const all = withOrchestrator(defineServices({ charge: { ...options, effects: 'once' } }), {
+  const registry = withOrchestrator(defineServices({ charge: { ...options, effects: 'once' } }), {
     order: task('charge'),
   });
   const requests = [request().operation, request('charge', 0, '', 'other').operation] as never[];
   const system = defineSystem({
     name: 'failed-but-done',
     nodes: () => ({
-      client: defineClient(all, requests.slice(0, 'queue' in options ? 2 : 1)),
-      ...all.nodes,
+      client: defineClient(registry, requests.slice(0, 'queue' in options ? 2 : 1)),
+      ...registry.nodes,
     }),
     observe: { initial: false, on: (hasFailed, { name }) => hasFailed || name === 'flow-failed' },
     properties: ({ invariant, reachable }) => [

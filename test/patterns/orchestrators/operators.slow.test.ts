@@ -23,7 +23,7 @@ import {
 } from '../../../src/patterns/index.ts';
 
 const idempotent = { time: constant(5), effects: 'once', answer: () => 'done' } as const;
-const stuck = 'order:k:2';
+const stuckStep = 'order:k:2';
 
 /** Two steps; the service of the second never responds. */
 function shop(deploys: readonly OperatorAct[] = []): AnySystem {
@@ -63,9 +63,9 @@ function runAction(action: OperatorAct, faults: readonly Fault[] = [paymentsDown
   const marks: { readonly name: string; readonly data?: unknown; readonly atMs: number }[] = [];
   for (const { decision, effects, atUs = 0 } of trace) {
     if (decision.type === 'deliver' && decision.to === 'client') responses.push(decision.message);
-    for (const one of effects)
-      if (one.type === 'mark' && one.process.startsWith('orchestrator/'))
-        marks.push({ name: one.name, data: one.data, atMs: atUs / 1000 });
+    for (const effect of effects)
+      if (effect.type === 'mark' && effect.process.startsWith('orchestrator/'))
+        marks.push({ name: effect.name, data: effect.data, atMs: atUs / 1000 });
   }
   return { answer: responses[0], marks, trace };
 }
@@ -79,7 +79,7 @@ describe('an order that waits for an unavailable service', () => {
   });
 
   test('ends when the step is skipped, with the output of the operator', () => {
-    const { answer } = runAction({ type: 'SKIP_STEP', step: stuck, output: 'by hand' });
+    const { answer } = runAction({ type: 'SKIP_STEP', step: stuckStep, output: 'by hand' });
     expect(answer).toMatchObject({ type: 'reply', output: 'by hand' });
   });
 
@@ -90,16 +90,18 @@ describe('an order that waits for an unavailable service', () => {
 
   test('resumes immediately if the step is retried after the service has recovered', () => {
     const temporaryCrash = [{ ...paymentsDown, forMs: 300 }];
-    expect(runAction({ type: 'RETRY_STEP', step: stuck }, temporaryCrash).answer).toMatchObject({
-      type: 'reply',
-      output: 'done',
-    });
+    expect(runAction({ type: 'RETRY_STEP', step: stuckStep }, temporaryCrash).answer).toMatchObject(
+      {
+        type: 'reply',
+        output: 'done',
+      },
+    );
     expect(runAction({ type: 'LIST_WORKFLOWS' }, temporaryCrash).answer).toBeUndefined();
   });
 });
 
 test.each<OperatorAct>([
-  { type: 'SKIP_STEP', step: stuck, output: 'by hand' },
+  { type: 'SKIP_STEP', step: stuckStep, output: 'by hand' },
   { type: 'CANCEL_WORKFLOW', workflow: 'order', key: 'k' },
 ])('an acknowledged $type survives a crash at any moment', (action) => {
   const { answer, trace } = runAction(action);
@@ -111,10 +113,10 @@ test.each<OperatorAct>([
     for (const moment of ['before', 'after'] as const) {
       const point = { moment, nth, any: 'decision' } as const;
       const crash: Fault = { fault: 'crash', node: 'orchestrator', point, forMs: 20 };
-      const found = runAction(action, [paymentsDown, crash]);
-      if (!found.marks.some(({ name }) => name === 'returned')) continue;
+      const crashed = runAction(action, [paymentsDown, crash]);
+      if (!crashed.marks.some(({ name }) => name === 'returned')) continue;
       acknowledged++;
-      expect(found.answer, `${moment} ${nth}`).toEqual(answer);
+      expect(crashed.answer, `${moment} ${nth}`).toEqual(answer);
     }
   expect(acknowledged).toBeGreaterThan(5);
 });
@@ -129,8 +131,8 @@ test.each([0, 1])('a skip that races with the response does no harm, %i crashes'
     // Without a crash the order is never lost before it begins.
     return flows.size === 0 && (crashes > 0 || outcomes.size === 1);
   });
-  const skips = shop([{ type: 'SKIP_STEP', step: stuck }]);
-  const system = variant(skips, 'checked', { properties: [alwaysEnds as never] });
+  const systemWithSkip = shop([{ type: 'SKIP_STEP', step: stuckStep }]);
+  const system = variant(systemWithSkip, 'checked', { properties: [alwaysEnds as never] });
   expect(check(system as AnySystem, { scope: { crashes } }).verdict).toBe('holds');
 });
 
@@ -146,7 +148,7 @@ describe.each(['raft', 'paxos', '3pc'] as const)(
       name: 'operated-by-several',
       nodes: () => ({ client: defineClient(services), ...services.nodes }),
     });
-    const first = 'orchestrator1';
+    const leader = 'orchestrator1';
 
     function runActionReplicated(action: OperatorAct, faults: readonly Fault[] = [paymentsDown]) {
       const { trace } = run(system, {
@@ -161,7 +163,7 @@ describe.each(['raft', 'paxos', '3pc'] as const)(
             operation: { type: 'REQUEST', service: 'order', call: 'k' },
             afterMs: 400,
           },
-          { process: `${first}/journal`, operation: action, afterMs: 800 },
+          { process: `${leader}/journal`, operation: action, afterMs: 800 },
         ],
         faults,
       });
@@ -169,13 +171,13 @@ describe.each(['raft', 'paxos', '3pc'] as const)(
         decision.type === 'deliver' && decision.to === 'client' ? [decision.message] : [],
       )[0];
       const orchestratorSteps = trace.filter(({ effects }) =>
-        effects.some((effect) => 'process' in effect && effect.process.startsWith(`${first}/`)),
+        effects.some((effect) => 'process' in effect && effect.process.startsWith(`${leader}/`)),
       );
       const marks = trace.flatMap(({ effects }) =>
         effects.flatMap((effect) => (effect.type === 'mark' ? [effect] : [])),
       );
       const isReturned = marks.some(
-        ({ name, process }) => name === 'returned' && process === `${first}/journal`,
+        ({ name, process }) => name === 'returned' && process === `${leader}/journal`,
       );
       return { answer: response, own: orchestratorSteps, marks, isReturned };
     }
@@ -189,14 +191,14 @@ describe.each(['raft', 'paxos', '3pc'] as const)(
     });
 
     test('immediately retry a step whose service has recovered', () => {
-      const { answer } = runActionReplicated({ type: 'RETRY_STEP', step: stuck }, [
+      const { answer } = runActionReplicated({ type: 'RETRY_STEP', step: stuckStep }, [
         { ...paymentsDown, forMs: 700 },
       ]);
       expect(answer).toMatchObject({ type: 'reply', output: 'done' });
     });
 
     test.each<[OperatorAct, object]>([
-      [{ type: 'SKIP_STEP', step: stuck, output: 'by hand' }, { output: 'by hand' }],
+      [{ type: 'SKIP_STEP', step: stuckStep, output: 'by hand' }, { output: 'by hand' }],
       [{ type: 'CANCEL_WORKFLOW', workflow: 'order', key: 'k' }, { error: 'cancelled' }],
     ])('an acknowledged %j survives the crash of the orchestrator', (action, expected) => {
       const { answer, own } = runActionReplicated(action);
@@ -205,13 +207,13 @@ describe.each(['raft', 'paxos', '3pc'] as const)(
       let acknowledged = 0;
       for (let nth = invoked + 1; nth <= invoked + 12; nth++) {
         const point = { moment: 'after', nth, any: 'decision' } as const;
-        const found = runActionReplicated(action, [
+        const crashed = runActionReplicated(action, [
           paymentsDown,
-          { fault: 'crash', node: first, point },
+          { fault: 'crash', node: leader, point },
         ]);
-        if (!found.isReturned) continue;
+        if (!crashed.isReturned) continue;
         acknowledged++;
-        expect(found.answer, `after ${nth}`).toMatchObject(expected);
+        expect(crashed.answer, `after ${nth}`).toMatchObject(expected);
       }
       expect(acknowledged).toBeGreaterThan(2);
     });

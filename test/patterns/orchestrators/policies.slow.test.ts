@@ -103,8 +103,8 @@ describe.each(sampled(engines, 4))('%s', (engine) => {
     const card = { ...idempotentService(500), concurrency: 2 };
     const policy = rateLimit({ every: constant(60) });
     const operations = [request('order', 400, 'client', 'b'), request('order', 550, 'clerk', 'a')];
-    const found = runOrder(paymentSystem(card, [policy]), { operations, faults: [crashAt(700)] });
-    expect([found.effects, found.responses]).toEqual([
+    const result = runOrder(paymentSystem(card, [policy]), { operations, faults: [crashAt(700)] });
+    expect([result.effects, result.responses]).toEqual([
       ['card', 'card'],
       ['outcome-unknown', 'ok'],
     ]);

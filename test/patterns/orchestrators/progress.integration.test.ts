@@ -79,9 +79,13 @@ test.each(['raft', 'paxos', '2pc', '3pc'] as const)(
   'under %s a run that has used up its bound on epochs is blocked, not stuck',
   (coordination) => {
     const services = defineServices({ mail: idempotentService(300) });
-    const all = withOrchestrators(services, { order: task('mail') }, { coordination, epochs: 1 });
-    const client = defineClient(all, [{ type: 'REQUEST', service: 'order', call: 'k' }]);
-    const system = defineSystem({ name: 'bounded', nodes: () => ({ client, ...all.nodes }) });
+    const registry = withOrchestrators(
+      services,
+      { order: task('mail') },
+      { coordination, epochs: 1 },
+    );
+    const client = defineClient(registry, [{ type: 'REQUEST', service: 'order', call: 'k' }]);
+    const system = defineSystem({ name: 'bounded', nodes: () => ({ client, ...registry.nodes }) });
     const outcomes = [1, 2, 3, 4].map((seed) => {
       const faults = [
         { fault: 'crash', node: 'leader', atMs: 100 * seed + 150, forMs: 50 },
@@ -110,7 +114,7 @@ test("waiting for an unresponsive user machine is not stuck, unless the system's
     { order: task('mail') },
   );
   const outcomes = [system, { ...system, settled: () => false }].map(
-    (item) => runOrder(item).done.outcome,
+    (candidate) => runOrder(candidate).done.outcome,
   );
   expect(outcomes).toEqual(['blocked', 'stuck']);
 });

@@ -1,5 +1,6 @@
 /**
- * One request for the workflow `order` under any orchestrator: which services had effects, and the client's response.
+ * Runs one request for the workflow `order` under any orchestrator, and reports which services had effects and what the
+ * client received.
  */
 import {
   type AnySystem,
@@ -41,13 +42,17 @@ export function shop(
   workflows: Readonly<Record<string, Releases>>,
   options: Pick<OrchestratorOptions, 'policies' | 'again'> = {},
 ): AnySystem {
-  const all =
+  const registry =
     engine === 'central'
       ? withOrchestrator(services, workflows, { ...options, deploys: [], id: 'orchestrator1' })
       : withOrchestrators(services, workflows, { ...options, deploys: [], coordination: engine });
   return defineSystem({
     name: 'shop',
-    nodes: () => ({ client: defineClient(all), clerk: defineClient(all), ...all.nodes }),
+    nodes: () => ({
+      client: defineClient(registry),
+      clerk: defineClient(registry),
+      ...registry.nodes,
+    }),
   }) as AnySystem;
 }
 

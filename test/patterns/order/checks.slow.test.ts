@@ -27,20 +27,20 @@ describe('with any rejection, loss, duplication and', () => {
 });
 
 describe('isolation', () => {
-  const config = (coordination: string, units: number) =>
+  const checkIsolation = (coordination: string, units: number) =>
     runCheck(orderIsolation, { coordination, units });
 
   test.each(['saga', 'choreography'])('of %s is violated by dirty reads', (coordination) => {
-    expect(config(coordination, 2)).toEqual(violated);
+    expect(checkIsolation(coordination, 2)).toEqual(violated);
   });
 
   test('of a reservation is violated only if the reserved unit is the last one', () => {
-    expect(config('reservation', 1)).toEqual(violated);
-    expect(config('reservation', 2)).toEqual(holds);
+    expect(checkIsolation('reservation', 1)).toEqual(violated);
+    expect(checkIsolation('reservation', 2)).toEqual(holds);
   });
 
   test.each([1, 2])('of two-phase commit holds with units=%i', (units) => {
-    expect(config('2pc', units)).toEqual(holds);
+    expect(checkIsolation('2pc', units)).toEqual(holds);
   });
 
   test('of two-phase commit needs the locks', () => {

@@ -4,7 +4,10 @@ import { orchestratedOrder } from '../../../src/patterns/index.ts';
 
 type Parameters = Readonly<Record<string, string | number>>;
 
-/** The time of the single order, after a leader has been elected. Messages take 1 ms, and writes no time. */
+/**
+ * The start time of the single order, after a leader has been elected. Messages take 1 ms, and writes are
+ * instantaneous.
+ */
 const startMs = 400;
 const horizonMs = 2000;
 
@@ -15,7 +18,7 @@ export interface Observed {
   readonly lockedMs: number;
   /** The time from the start of the workflow until all prepared services know the outcome. */
   readonly decisionKnownMs: number;
-  /** The orchestrator that runs the order, and the indices of its decisions for it. */
+  /** The orchestrator that runs the order. `acts` holds the 1-based indices of its decisions during the order. */
   readonly node: string;
   readonly acts: readonly number[];
 }
@@ -65,7 +68,7 @@ export function observe(
   const orchestratorSteps = trace.filter(({ effects: [first] }) => {
     return first !== undefined && 'process' in first && first.process.startsWith(`${node}/`);
   });
-  const acts = orchestratorSteps.flatMap(({ atUs = 0 }, index) =>
+  const crashPoints = orchestratorSteps.flatMap(({ atUs = 0 }, index) =>
     atUs / 1000 >= startedMs && atUs / 1000 <= startedMs + decisionKnownMs ? [index + 1] : [],
   );
   return {
@@ -76,7 +79,7 @@ export function observe(
     lockedMs: lockedSince.size > 0 ? Number.POSITIVE_INFINITY : lockedMs,
     decisionKnownMs,
     node,
-    acts,
+    acts: crashPoints,
   };
 }
 

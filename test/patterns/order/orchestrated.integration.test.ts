@@ -63,10 +63,10 @@ describe('reserved units stay locked', () => {
   test.each(['raft', 'paxos'])(
     'for at most one election with %s, wherever the active orchestrator crashes',
     (coordination) => {
-      const all = crashAtEveryPoint({ coordination });
-      expect(all.length).toBeGreaterThan(20);
-      expect(all.flatMap(({ violated }) => violated)).toEqual([]);
-      const longestMs = Math.max(...all.map(({ lockedMs }) => lockedMs));
+      const results = crashAtEveryPoint({ coordination });
+      expect(results.length).toBeGreaterThan(20);
+      expect(results.flatMap(({ violated }) => violated)).toEqual([]);
+      const longestMs = Math.max(...results.map(({ lockedMs }) => lockedMs));
       expect(longestMs).toBeGreaterThan(150);
       expect(longestMs).toBeLessThan(oneElectionMs);
     },
@@ -75,7 +75,7 @@ describe('reserved units stay locked', () => {
   test('for the whole downtime of a single orchestrator', () => {
     const longest = (forMs?: number) =>
       Math.max(
-        ...crashAtEveryPoint({ coordination: 'central' }, forMs).map((item) => item.lockedMs),
+        ...crashAtEveryPoint({ coordination: 'central' }, forMs).map((result) => result.lockedMs),
       );
     expect(longest()).toBe(Number.POSITIVE_INFINITY);
     expect(longest(500)).toBeGreaterThanOrEqual(500);

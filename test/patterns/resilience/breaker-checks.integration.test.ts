@@ -29,28 +29,28 @@ import { type CallsView, contextOf, guardedSystem, isIn } from './guarded-calls.
 const scope = { crashes: 0, loss: false, duplication: false };
 const name = 'circuit-breaker';
 const breakerContext = (view: CallsView) => contextOf<BreakerContext>(view, name);
-const out = (view: CallsView) =>
-  breakerContext(view)?.admitted.filter((item) => item.epoch === breakerContext(view)?.epoch) ?? [];
+const callsInFlight = (view: CallsView) =>
+  breakerContext(view)?.admitted.filter((call) => call.epoch === breakerContext(view)?.epoch) ?? [];
 const states = ['closed', 'open', 'halfOpen'] as const;
 const stateOf = (view: CallsView) => states.find((state) => isIn(view, name, state));
 
-const promises = (permits: number) => [
+const guarantees = (permits: number) => [
   transition<CallsView>('open admits no call', (before, after) => {
     if (stateOf(after) !== 'open') return true;
     const admittedBefore = breakerContext(before)?.admitted ?? [];
-    return (breakerContext(after)?.admitted ?? []).every((item) =>
-      admittedBefore.some(({ key }) => key === item.key),
+    return (breakerContext(after)?.admitted ?? []).every((call) =>
+      admittedBefore.some(({ key }) => key === call.key),
     );
   }),
   invariant<CallsView>('no more probes than permits', (view) => {
     if (stateOf(view) !== 'halfOpen') return true;
     const { good = 0, bad = 0 } = breakerContext(view)?.probes ?? {};
-    return out(view).length + good + bad <= permits;
+    return callsInFlight(view).length + good + bad <= permits;
   }),
   transition<CallsView>('a verdict comes of a call of its epoch', (before, after) => {
     const [from, to] = [stateOf(before), stateOf(after)];
     if (from === to || from === 'open') return true;
-    return out(before).length > 0;
+    return callsInFlight(before).length > 0;
   }),
   transition<CallsView>('a late result is counted nowhere', (before, after) => {
     if (
@@ -58,12 +58,12 @@ const promises = (permits: number) => [
       breakerContext(before)?.epoch !== breakerContext(after)?.epoch
     )
       return true;
-    const left = out(before).length - out(after).length;
+    const finishedCount = callsInFlight(before).length - callsInFlight(after).length;
     const counts = (view: CallsView) => {
       const { probes, window } = breakerContext(view) as BreakerContext;
       return probes.good + probes.bad + (window[0]?.total ?? 0);
     };
-    return counts(after) - counts(before) <= Math.max(0, left);
+    return counts(after) - counts(before) <= Math.max(0, finishedCount);
   }),
   ...states.map((state) => reachable<CallsView>(`is ${state}`, (view) => stateOf(view) === state)),
 ];
@@ -73,13 +73,13 @@ const checkConfig = (options: BreakerOptions, keys: readonly string[]): CheckCon
     [circuitBreaker({ window: { kind: 'consecutive', failures: 1 }, ...options })],
     { errorRate: 0.5, concurrency: 2 },
     keys,
-    promises(options.permits ?? 1) as never,
+    guarantees(options.permits ?? 1) as never,
   ) as AnySystem,
   scope,
 });
 
-const three = checkConfig({}, ['a', 'b', 'c']);
-const probes = checkConfig({ permits: 2, mayFail: 1 }, ['a', 'b', 'c']);
+const threeCalls = checkConfig({}, ['a', 'b', 'c']);
+const twoProbes = checkConfig({ permits: 2, mayFail: 1 }, ['a', 'b', 'c']);
 
 /** Sends requests forever, and eventually abandons those without a response. */
 const persistentCaller = (sendRequest: (key: string) => readonly unknown[]) =>
@@ -91,8 +91,8 @@ const persistentCaller = (sendRequest: (key: string) => readonly unknown[]) =>
       },
       actions: {
         ask: enqueueActions(({ event, enqueue }) => {
-          for (const one of sendRequest((event as { readonly key: string }).key))
-            enqueue.emit(one as never);
+          for (const effect of sendRequest((event as { readonly key: string }).key))
+            enqueue.emit(effect as never);
         }),
       },
       delays: { patience: 0 },
@@ -139,7 +139,7 @@ const unreliableService = setup({
   },
 });
 
-function live(options: BreakerOptions): AnySystem {
+function livenessSystem(options: BreakerOptions): AnySystem {
   const window = { kind: 'consecutive', failures: 1 } as const;
   const { processes, families, call, cancel } = guarded(defineServices({ service: {} }), [
     circuitBreaker({ window, ...options }),
@@ -167,7 +167,7 @@ function live(options: BreakerOptions): AnySystem {
     properties: () => [
       infinitelyOften('a call is admitted', ({ all }) =>
         (all as readonly { address: string; up: boolean; in(path: string): boolean }[]).some(
-          (item) => item.address === 'service/desk' && item.up && item.in('busy'),
+          (process) => process.address === 'service/desk' && process.up && process.in('busy'),
         ),
       ),
     ],
@@ -176,8 +176,8 @@ function live(options: BreakerOptions): AnySystem {
 
 describe('in every execution a circuit breaker', () => {
   test('satisfies its guarantees', () => {
-    expect(expectSound(three)).toBeGreaterThan(500);
-    expectSound(probes);
+    expect(expectSound(threeCalls)).toBeGreaterThan(500);
+    expectSound(twoProbes);
   });
 
   test('satisfies them with a count-based window', () => {
@@ -195,13 +195,13 @@ describe('in every execution a circuit breaker', () => {
   });
 
   test('admits a call repeatedly, whatever the service does with its probes', () => {
-    const { verdict, complete, fairness } = check(live({}), { scope, maxStates: 60_000 });
+    const { verdict, complete, fairness } = check(livenessSystem({}), { scope, maxStates: 60_000 });
     expect({ verdict, complete }).toEqual({ verdict: 'holds', complete: true });
     expect(fairness).toMatch(/weak for forced writes and choices; strong for each timer/);
   });
 
   test('without a watchdog need not: a lost probe keeps it half-open forever', () => {
-    const { verdict } = check(live({ probe: null }), { scope, maxStates: 60_000 });
+    const { verdict } = check(livenessSystem({ probe: null }), { scope, maxStates: 60_000 });
     expect(verdict).toBe('violated');
   });
 });
@@ -213,13 +213,13 @@ describe('a circuit breaker with a missing rule is caught:', () => {
     [
       'a late result counts',
       rules({ isOfAnotherEpoch: () => false }),
-      three,
+      threeCalls,
       'a verdict comes of a call of its epoch',
     ],
     [
       'everybody is a probe',
       rules({ hasPermit: () => true }),
-      three,
+      threeCalls,
       'no more probes than permits',
     ],
     [
@@ -236,16 +236,21 @@ describe('a circuit breaker with a missing rule is caught:', () => {
           },
         },
       },
-      three,
+      threeCalls,
       'open admits no call',
     ],
-    ['who is rejected is not told', rules({}, { reject: assign({}) }), three, 'every call ends'],
+    [
+      'who is rejected is not told',
+      rules({}, { reject: assign({}) }),
+      threeCalls,
+      'every call ends',
+    ],
     [
       'an epoch goes on',
       rules({}, { beginEpoch: assign({}) }),
-      three,
+      threeCalls,
       'no more probes than permits',
     ],
-    ['it never opens', rules({ opensClosed: () => false }), three, 'is open'],
+    ['it never opens', rules({ opensClosed: () => false }), threeCalls, 'is open'],
   ]);
 });

@@ -3,7 +3,10 @@
  * follows docs/semantics.md 16.4.
  */
 export interface BreakerCase {
-  /** 'row': this many consecutive failures; 'ring': this many failures in a full window of the last `size` calls. */
+  /**
+   * The breaker opens after `row` consecutive failures, or after `failures` failures in a full window of the last
+   * `size` calls.
+   */
   readonly rule: { readonly row: number } | { readonly size: number; readonly failures: number };
   readonly openMs: number;
   readonly permits: number;

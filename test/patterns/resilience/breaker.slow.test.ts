@@ -16,8 +16,11 @@ import { simulateCalls } from './guarded-calls.ts';
 
 const openDuration = constant(100);
 
-/** Calls whose input says whether they fail, and the outcome of each. */
-function ended(
+/**
+ * Simulates the calls through a breaker, and returns the outcome of each. `fails` says whether the service fails the
+ * call.
+ */
+function callOutcomes(
   options: BreakerOptions,
   calls: readonly (readonly [atMs: number, fails: boolean])[],
   timeMs = 0,
@@ -65,7 +68,7 @@ describe('a circuit breaker', () => {
             ? { kind: 'consecutive', failures: rule.row }
             : { kind: 'count', size: rule.size, ratio: rule.failures / rule.size };
         // Offset by half a millisecond, so that the open time never ends exactly at a call.
-        const observed = ended({ window, open: constant(70.5), permits, mayFail }, timed);
+        const observed = callOutcomes({ window, open: constant(70.5), permits, mayFail }, timed);
         expect(observed).toEqual(breakerReference({ rule, openMs: 70.5, permits, mayFail }, timed));
       }),
       { seed: 11, numRuns: 60 },
@@ -77,18 +80,18 @@ describe('a circuit breaker', () => {
     const window = { kind: 'count', size: 4, ratio: 0.5 } as const;
     // The fourth call fills the window with two failures, but is itself a success. The fifth fails and opens the
     // breaker.
-    expect(ended({ window }, [...calls, [5, false]]).at(-1)).toBe('breaker-open');
-    expect(ended({ window, above: true }, [...calls, [5, false]]).at(-1)).toBe('reply');
-    expect(ended({ window, onSuccess: true }, calls).at(-1)).toBe('breaker-open');
-    const tenth = { kind: 'count', size: 30, ratio: 0.1 } as const;
-    const three = Array.from({ length: 31 }, (_, at) => [at, at > 26 && at < 30] as const);
-    expect(ended({ window: tenth }, three).at(-1)).toBe('breaker-open');
+    expect(callOutcomes({ window }, [...calls, [5, false]]).at(-1)).toBe('breaker-open');
+    expect(callOutcomes({ window, above: true }, [...calls, [5, false]]).at(-1)).toBe('reply');
+    expect(callOutcomes({ window, onSuccess: true }, calls).at(-1)).toBe('breaker-open');
+    const tenPercentWindow = { kind: 'count', size: 30, ratio: 0.1 } as const;
+    const threeFailures = Array.from({ length: 31 }, (_, at) => [at, at > 26 && at < 30] as const);
+    expect(callOutcomes({ window: tenPercentWindow }, threeFailures).at(-1)).toBe('breaker-open');
   });
 
   test('forgets results older than its time window, also while idle', () => {
     const window = { kind: 'time', ms: 1000, slices: 10, minimum: 2, ratio: 0.5 } as const;
     const spread = (lastMs: number) =>
-      ended({ window }, [
+      callOutcomes({ window }, [
         [0, false],
         [1, false],
         [10, true],
@@ -104,9 +107,9 @@ describe('a circuit breaker', () => {
     const slow = { afterMs: 50, ratio: 1 };
     const window = { kind: 'count', size: 2, ratio: 1, slow } as const;
     const calls = [0, 100, 200].map((at) => [at, false] as const);
-    expect(ended({ window, onSuccess: true }, calls, 50).at(-1)).toBe('breaker-open');
-    expect(ended({ window, onSuccess: true }, calls, 49).at(-1)).toBe('reply');
-    expect(ended({ window }, calls, 50).at(-1)).toBe('reply');
+    expect(callOutcomes({ window, onSuccess: true }, calls, 50).at(-1)).toBe('breaker-open');
+    expect(callOutcomes({ window, onSuccess: true }, calls, 49).at(-1)).toBe('reply');
+    expect(callOutcomes({ window }, calls, 50).at(-1)).toBe('reply');
   });
 
   test('stays open longer each time, if so configured, until it has closed', () => {
@@ -156,7 +159,7 @@ describe('a circuit breaker', () => {
 
   test('does not count a late result, as libraries do', () => {
     // `slow` is admitted while the breaker is closed, and succeeds when it is half-open, before any probe.
-    const late = (tagged: boolean) =>
+    const marksWithLateResult = (tagged: boolean) =>
       simulateCalls(
         [
           circuitBreaker({
@@ -175,12 +178,12 @@ describe('a circuit breaker', () => {
           ['b', 1, 'bad'],
         ],
       ).marks;
-    expect(late(true)).toEqual(['opened 2', 'half-opened 102']);
-    expect(late(false)).toEqual(['opened 2', 'half-opened 102', 'closed 120']);
+    expect(marksWithLateResult(true)).toEqual(['opened 2', 'half-opened 102']);
+    expect(marksWithLateResult(false)).toEqual(['opened 2', 'half-opened 102', 'closed 120']);
   });
 
   test('opens again when a probe is lost, and without a watchdog never does', () => {
-    const lost = (probe: BreakerOptions['probe']) =>
+    const runWithLostProbe = (probe: BreakerOptions['probe']) =>
       simulateCalls(
         [
           circuitBreaker({
@@ -201,7 +204,7 @@ describe('a circuit breaker', () => {
           ['d', 400],
         ],
       );
-    expect(lost(constant(30)).marks).toEqual(
+    expect(runWithLostProbe(constant(30)).marks).toEqual(
       [
         'effect 150',
         'opened 0',
@@ -213,7 +216,7 @@ describe('a circuit breaker', () => {
         'half-opened 530',
       ].sort((a, b) => Number(a.split(' ')[1]) - Number(b.split(' ')[1])),
     );
-    expect(lost(null).ends).toContain('d breaker-open 400');
+    expect(runWithLostProbe(null).ends).toContain('d breaker-open 400');
   });
 });
 
@@ -244,6 +247,6 @@ test.each([
   [{ window: { kind: 'time', ms: 0, ratio: 1 } }, 'window.ms is 0'],
   [{ window: { kind: 'consecutive', failures: 0 } }, 'window.failures is 0'],
   [{ tagged: 'yes' }, 'tagged is "yes"; it must be true or false'],
-])('rejects %o', (options, sentence) => {
-  expect(() => circuitBreaker(options as never)).toThrow(sentence);
+])('rejects %o', (options, message) => {
+  expect(() => circuitBreaker(options as never)).toThrow(message);
 });

@@ -1,4 +1,7 @@
-/** Planted bugs of policies: a rule of a machine is replaced, and a property must notice it. */
+/**
+ * Helpers that inject bugs into policies: a guard or action of a machine is replaced, and a property must detect the
+ * change.
+ */
 import { expect, test } from 'vitest';
 import { type AnySystem, check, type RunFile, replay, variant } from '../../../src/index.ts';
 
@@ -10,8 +13,8 @@ export interface CheckConfig {
 }
 
 /** Expects a complete search in which every property holds. */
-export function expectSound({ system, scope }: CheckConfig, states = 100_000): number {
-  const { properties, complete, distinct } = check(system, { scope, maxStates: states });
+export function expectSound({ system, scope }: CheckConfig, maxStates = 100_000): number {
+  const { properties, complete, distinct } = check(system, { scope, maxStates });
   expect(properties.filter(({ verdict }) => verdict !== 'holds')).toEqual([]);
   expect(complete).toBe(true);
   return distinct;
@@ -24,10 +27,10 @@ export function describeBugs(
   test.each(bugs)('%s', (_, provide, { system, scope }, property) => {
     const broken = variant(system, 'broken', { provide }) as AnySystem;
     const { properties } = check(broken, { scope, maxStates: 20_000 });
-    const found = properties.filter(({ verdict }) => verdict === 'violated');
-    expect(found.map(({ name }) => name)).toContain(property);
-    const file = found.find(({ name }) => name === property)?.counterexample as RunFile;
-    if (found.find(({ name }) => name === property)?.kind === 'invariant')
+    const violated = properties.filter(({ verdict }) => verdict === 'violated');
+    expect(violated.map(({ name }) => name)).toContain(property);
+    const file = violated.find(({ name }) => name === property)?.counterexample as RunFile;
+    if (violated.find(({ name }) => name === property)?.kind === 'invariant')
       expect(replay(broken, file).violated).toContain(property);
   });
 }

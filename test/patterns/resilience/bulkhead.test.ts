@@ -19,23 +19,23 @@ function bulkheadReference(
 ): readonly { readonly starts?: number; readonly ends: string; readonly at: number }[] {
   const entries: { at: number; starts?: number; leftAt: number; ends: string }[] = [];
   for (const [at, durationMs] of calls) {
-    const present = entries.filter((item) => item.ends !== 'bulkhead-full' && item.leftAt > at);
-    const working = present.filter((item) => item.starts !== undefined && item.starts <= at);
+    const present = entries.filter((entry) => entry.ends !== 'bulkhead-full' && entry.leftAt > at);
+    const working = present.filter((entry) => entry.starts !== undefined && entry.starts <= at);
     if (working.length >= limit && present.length - working.length >= queue) {
       entries.push({ at, leftAt: at, ends: 'bulkhead-full' });
       continue;
     }
     // The call gets the first permit that the earlier calls release.
-    const started = entries.filter((item) => item.starts !== undefined);
-    const ends = started.map(({ leftAt: gone }) => gone).sort((a, b) => b - a);
+    const started = entries.filter((entry) => entry.starts !== undefined);
+    const ends = started.map(({ leftAt: leftAtMs }) => leftAtMs).sort((a, b) => b - a);
     const starts = started.length < limit ? at : Math.max(at, ends[limit - 1] ?? at);
     if (starts - at > waitMs) entries.push({ at, leftAt: at + waitMs, ends: 'bulkhead-waited' });
     else entries.push({ at, starts, leftAt: starts + durationMs, ends: 'reply' });
   }
-  return entries.map(({ starts, leftAt: gone, ends }) => ({
+  return entries.map(({ starts, leftAt: leftAtMs, ends }) => ({
     ...(starts === undefined ? {} : { starts }),
     ends,
-    at: gone,
+    at: leftAtMs,
   }));
 }
 
@@ -50,7 +50,7 @@ describe('a bulkhead', () => {
       fc.property(calls, sizes, fc.nat(60), (gaps, { limit, queue }, wait) => {
         let at = 0;
         // Offset by hundredths and thousandths, so that no two events coincide.
-        const provided = gaps.map(([gap, durationMs], index) => {
+        const timedCalls = gaps.map(([gap, durationMs], index) => {
           at += gap + 1;
           return [at + index / 100, durationMs + ((index * 7) % 100) / 1000] as const;
         });
@@ -58,18 +58,18 @@ describe('a bulkhead', () => {
         const observed = simulateCalls(
           [bulkhead({ limit, queue, waitsAtMost: constant(waitMs) })],
           { time: (input) => constant(input as number), concurrency: 50 },
-          provided.map(([time, durationMs], index) => [`c${index}`, time, durationMs] as const),
+          timedCalls.map(([time, durationMs], index) => [`c${index}`, time, durationMs] as const),
         );
         const round = (ms: number) => Math.round(ms * 1000);
-        const text = bulkheadReference({ limit, queue, waitMs }, provided);
-        const ends = text.map((item, index) => [`c${index}`, item.ends, round(item.at)]);
+        const expected = bulkheadReference({ limit, queue, waitMs }, timedCalls);
+        const ends = expected.map((entry, index) => [`c${index}`, entry.ends, round(entry.at)]);
         const seenEnds = observed.ends.map((line) => {
           const [call, end, time] = line.split(' ');
           return [call, end, round(Number(time))];
         });
         expect(seenEnds.sort()).toEqual(ends.sort());
         expect(observed.arrivals.map((line) => line.split(' ')[0])).toEqual(
-          text.flatMap(({ starts }, index) => (starts === undefined ? [] : [`c${index}`])),
+          expected.flatMap(({ starts }, index) => (starts === undefined ? [] : [`c${index}`])),
         );
       }),
       { seed: 9, numRuns: 50 },
@@ -96,13 +96,13 @@ describe('a bulkhead', () => {
     [{ queue: -1 }, 'queue is -1; it must be a whole number, 0 or more, or null for no bound'],
     [{ waitsAtMost: 5 }, 'waitsAtMost is not a distribution'],
     [{ size: 5 }, 'unknown option "size"'],
-  ])('rejects %o', (options, sentence) => {
-    expect(() => bulkhead(options as never)).toThrow(sentence);
+  ])('rejects %o', (options, message) => {
+    expect(() => bulkhead(options as never)).toThrow(message);
   });
 });
 
 const bulkheadContext = (view: CallsView) => contextOf<BulkheadContext>(view, 'bulkhead');
-const promises = (limit: number, queue: number) => [
+const guarantees = (limit: number, queue: number) => [
   invariant<CallsView>(
     'no more out than permits',
     (view) => (bulkheadContext(view)?.using.length ?? 0) <= limit,
@@ -121,7 +121,7 @@ const promises = (limit: number, queue: number) => [
     const used = (bulkheadContext(after)?.using ?? []).map(({ key }) => key);
     const started = keys(before).filter((key) => used.includes(key));
     const fresh = used.filter(
-      (key) => !(bulkheadContext(before)?.using ?? []).some((item) => item.key === key),
+      (key) => !(bulkheadContext(before)?.using ?? []).some((call) => call.key === key),
     );
     // No call starts before the head of the queue, whether it is queued or new.
     return (
@@ -135,7 +135,7 @@ const checkConfig = (options: BulkheadOptions, keys: readonly string[]): CheckCo
     [bulkhead(options)],
     { concurrency: 3 },
     keys,
-    promises(options.limit ?? 0, options.queue ?? 0) as never,
+    guarantees(options.limit ?? 0, options.queue ?? 0) as never,
   ) as AnySystem,
   scope: { crashes: 0, loss: false, duplication: false },
 });

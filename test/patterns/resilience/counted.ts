@@ -44,7 +44,7 @@ function runs(
       latency: constant(0),
       forceLatency: constant(0),
       horizonMs: 1e9,
-      // The trace is needed only for marks, which are not read for retry.
+      // The trace is needed only for reading marks, which `measureRetry` does not do.
       trace: seedPrefix !== 'retry',
     }),
   );
@@ -101,7 +101,7 @@ export function measureConsecutive(p: number, n: number, calls: number, cycles: 
     if (counts.length < cycles)
       throw new Error(`${calls} calls gave ${counts.length} openings, and ${cycles} are needed`);
     const first = counts.slice(0, cycles);
-    return first.reduce((sum, item) => sum + item, 0) / cycles;
+    return first.reduce((sum, length) => sum + length, 0) / cycles;
   });
   return estimateOf(means);
 }

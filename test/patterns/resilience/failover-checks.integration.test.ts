@@ -23,12 +23,15 @@ const scope = { crashes: 0, loss: false, duplication: false };
 const failoverContext = (view: CallsView) => contextOf<FailoverContext>(view, 'failover');
 const targets = (view: CallsView) => failoverContext(view)?.targets ?? [];
 const calls = (view: CallsView) => failoverContext(view)?.calls ?? [];
-const ejected = (view: CallsView) => targets(view).filter(({ isEjected }) => isEjected).length;
+const ejectedCount = (view: CallsView) => targets(view).filter(({ isEjected }) => isEjected).length;
 const isHealthy = ({ isEjected, isDown }: Target) => !isEjected && !isDown;
-const results = ({ window }: Target) => window.reduce((sum, { total }) => sum + total, 0);
+const resultCount = ({ window }: Target) => window.reduce((sum, { total }) => sum + total, 0);
 
-const promises = (max: number, attempts: number) => [
-  invariant<CallsView>('no more ejected than the share says', (view) => ejected(view) <= max),
+const guarantees = (maxEjected: number, attempts: number) => [
+  invariant<CallsView>(
+    'no more ejected than the share says',
+    (view) => ejectedCount(view) <= maxEjected,
+  ),
   invariant<CallsView>('a call goes to each target once', (view) =>
     calls(view).every(
       ({ tried }) => new Set(tried).size === tried.length && tried.length <= attempts,
@@ -46,7 +49,7 @@ const promises = (max: number, attempts: number) => [
   transition<CallsView>('a result counts in the stay of its call', (before, after) =>
     targets(after).every((target, index) => {
       const previous = targets(before)[index] as Target;
-      if (results(target) <= results(previous)) return true;
+      if (resultCount(target) <= resultCount(previous)) return true;
       return calls(before).some(
         ({ tried, epoch }) => tried.at(-1) === target.name && epoch === previous.epoch,
       );
@@ -61,7 +64,7 @@ const promises = (max: number, attempts: number) => [
       );
     }),
   ),
-  alwaysPossible<CallsView>('what is ejected can return', (view) => ejected(view) === 0),
+  alwaysPossible<CallsView>('what is ejected can return', (view) => ejectedCount(view) === 0),
 ];
 
 const flaky: ServiceOptions = { errorRate: 0.5, concurrency: 2 };
@@ -69,7 +72,7 @@ const checkConfig = (
   options: Partial<FailoverOptions>,
   keys: readonly string[],
   properties: readonly unknown[] = [],
-  max = 1,
+  maxEjected = 1,
 ): CheckConfig => ({
   system: guardedServices(
     [
@@ -83,19 +86,19 @@ const checkConfig = (
     ],
     { a: flaky, b: flaky },
     keys.map((key) => ['a', key] as const),
-    [...promises(max, options.attempts ?? 2), ...properties] as never,
+    [...guarantees(maxEjected, options.attempts ?? 2), ...properties] as never,
   ) as AnySystem,
   scope,
 });
 
-const someEjected = reachable<CallsView>('one is ejected', (view) => ejected(view) === 1);
+const someEjected = reachable<CallsView>('one is ejected', (view) => ejectedCount(view) === 1);
 const failedOver = reachable<CallsView>('a call is failed over', (view) =>
   calls(view).some(({ tried }) => tried.length === 2),
 );
-const allEjected = reachable<CallsView>('all are ejected', (view) => ejected(view) === 2);
+const allEjected = reachable<CallsView>('all are ejected', (view) => ejectedCount(view) === 2);
 
-const one = checkConfig({}, ['k'], [someEjected, failedOver]);
-const two = checkConfig({ attempts: 1 }, ['k', 'l'], [someEjected]);
+const oneCall = checkConfig({}, ['k'], [someEjected, failedOver]);
+const twoCalls = checkConfig({ attempts: 1 }, ['k', 'l'], [someEjected]);
 const roundRobin = checkConfig({ choose: 'round-robin', attempts: 1 }, ['k', 'l'], [someEjected]);
 const sticky = checkConfig({ choose: 'sticky', attempts: 1 }, ['k', 'l'], [someEjected]);
 const panic = checkConfig({ maxShare: 1, attempts: 1 }, ['k', 'l'], [allEjected], 2);
@@ -123,8 +126,8 @@ const probed = checkConfig(
 
 describe('in every execution a failover', () => {
   test('responds to each call once, from healthy targets', () => {
-    expect(expectSound(one)).toBeGreaterThan(15);
-    expect(expectSound(two)).toBeGreaterThan(50);
+    expect(expectSound(oneCall)).toBeGreaterThan(15);
+    expect(expectSound(twoCalls)).toBeGreaterThan(50);
     for (const config of [roundRobin, sticky]) expectSound(config);
   });
 
@@ -150,7 +153,7 @@ describe('a failover with a missing rule is caught:', () => {
     [
       'late results count',
       guards({ isCounted: () => true }),
-      two,
+      twoCalls,
       'a result counts in the stay of its call',
     ],
     [
@@ -159,18 +162,18 @@ describe('a failover with a missing rule is caught:', () => {
         isCounted: ({ context, event }: { context: FailoverContext; event: { type: string } }) =>
           event.type === 'failed' && context.targets[0]?.isEjected === false,
       }),
-      two,
+      twoCalls,
       'nobody is ejected for a call of another stay',
     ],
     [
       'everybody may be ejected',
       guards({ mayEject: () => true }),
-      one,
+      oneCall,
       'no more ejected than the share says',
     ],
-    ['nobody is ever ejected', guards({ isEjectable: () => false }), one, 'one is ejected'],
-    ['a failure is the end', guards({ hasNext: () => false }), one, 'a call is failed over'],
-    ['nobody comes back', actions({ readmit: assign({}) }), one, 'what is ejected can return'],
+    ['nobody is ever ejected', guards({ isEjectable: () => false }), oneCall, 'one is ejected'],
+    ['a failure is the end', guards({ hasNext: () => false }), oneCall, 'a call is failed over'],
+    ['nobody comes back', actions({ readmit: assign({}) }), oneCall, 'what is ejected can return'],
     ['nothing is forgiven', actions({ forgive: assign({}) }), forgiving, 'all is forgiven'],
     ['who is rejected is not told', actions({ reject: assign({}) }), rejects, 'every call ends'],
     [
@@ -187,7 +190,7 @@ describe('a failover with a missing rule is caught:', () => {
             context.targets.map((target) => ({ ...target, isEjected: true }))) as never,
         }),
       }),
-      two,
+      twoCalls,
       'no more ejected than the share says',
     ],
     ['nothing is brought up', guards({ turnsUp: () => false }), probed, 'all are up'],
@@ -211,7 +214,7 @@ describe('a failover with a missing rule is caught:', () => {
           enqueue.emit({ type: 'send', to: 'a/desk', message } as never);
         }),
       }),
-      two,
+      twoCalls,
       'calls go to who is well, if anybody is',
     ],
   ]);

@@ -9,7 +9,7 @@ export interface FailoverCase {
   readonly attempts: number;
   /** A target is ejected after this many consecutive failures, or this many among the last `size`. */
   readonly rule: { readonly row: number } | { readonly size: number; readonly failures: number };
-  /** The nth ejection lasts n times this long. Each such period without an ejection decrements n. */
+  /** The nth ejection lasts n times `ejectMs`. Each period of `forgiveMs` without an ejection decrements n. */
   readonly ejectMs: number;
   readonly forgiveMs: number;
   readonly maxShare: number;
@@ -28,41 +28,41 @@ export function failoverReference(
   config: FailoverCase,
   calls: readonly (readonly [atMs: number, fails: readonly boolean[]])[],
 ): readonly (readonly [sentTo: readonly number[], ends: string])[] {
-  const all = Array.from({ length: config.targets }, (): TargetState => {
+  const targetStates = Array.from({ length: config.targets }, (): TargetState => {
     return { results: [], until: null, times: 0, forgivenAt: null };
   });
-  const numbers = all.map((_, index) => index);
+  const indices = targetStates.map((_, index) => index);
   let last: number | null = null;
   const choice = (pool: readonly number[]): number => {
     if (config.choose === 'priority' || last === null) return pool[0] as number;
     if (config.choose === 'sticky' && pool.includes(last)) return last;
     const turn = (last + 1) % config.targets;
-    return [...numbers.slice(turn), ...numbers.slice(0, turn)].find((candidate) =>
+    return [...indices.slice(turn), ...indices.slice(0, turn)].find((candidate) =>
       pool.includes(candidate),
     ) as number;
   };
   return calls.map(([at, fails]) => {
-    for (const one of all) advanceTo(one, config.forgiveMs, at);
+    for (const targetState of targetStates) advanceTo(targetState, config.forgiveMs, at);
     const sent: number[] = [];
     for (;;) {
-      const healthy = numbers.filter((number) => all[number]?.until === null);
-      const left = healthy.filter((item) => !sent.includes(item));
-      if (sent.length > 0 && (sent.length === config.attempts || left.length === 0))
+      const healthy = indices.filter((number) => targetStates[number]?.until === null);
+      const untried = healthy.filter((index) => !sent.includes(index));
+      if (sent.length > 0 && (sent.length === config.attempts || untried.length === 0))
         return [sent, 'error'];
-      if (left.length === 0 && config.panic === 'reject') return [sent, 'all-ejected'];
-      const target = choice(left.length === 0 ? numbers : left);
+      if (untried.length === 0 && config.panic === 'reject') return [sent, 'all-ejected'];
+      const target = choice(untried.length === 0 ? indices : untried);
       sent.push(target);
       last = target;
-      const one = all[target] as TargetState;
+      const targetState = targetStates[target] as TargetState;
       const failed = fails[target] === true;
-      if (one.until === null) {
-        one.results.push(failed);
-        const ejected = all.filter(({ until }) => until !== null).length;
+      if (targetState.until === null) {
+        targetState.results.push(failed);
+        const ejected = targetStates.filter(({ until }) => until !== null).length;
         const mayEject = ejected === 0 || (ejected + 1) / config.targets <= config.maxShare;
-        if (mayEject && shouldEject(config.rule, one.results)) {
-          one.times++;
-          Object.assign(one, {
-            until: at + one.times * config.ejectMs,
+        if (mayEject && shouldEject(config.rule, targetState.results)) {
+          targetState.times++;
+          Object.assign(targetState, {
+            until: at + targetState.times * config.ejectMs,
             results: [],
             forgivenAt: null,
           });
@@ -79,7 +79,7 @@ function shouldEject(rule: FailoverCase['rule'], results: readonly boolean[]): b
   return window.length === rule.size && window.filter(Boolean).length >= rule.failures;
 }
 
-/** Applies a target's timed changes up to that time. */
+/** Advances a target to time `now`: ends an expired ejection, and decrements its ejection count. */
 function advanceTo(targetState: TargetState, forgiveMs: number, now: number): void {
   if (targetState.until !== null && targetState.until <= now) {
     targetState.forgivenAt = targetState.until + forgiveMs;

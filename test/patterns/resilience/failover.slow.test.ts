@@ -70,12 +70,12 @@ describe('a failover', () => {
           replicas,
           calls.map(([time, fails], index) => ['a', `c${index}`, time, fails] as const),
         );
-        const text = failoverReference(input, calls);
+        const expected = failoverReference(input, calls);
         expect(observed.reached.map((line) => line.split(' ').slice(0, 2))).toEqual(
-          text.flatMap(([sent], index) => sent.map((target) => [names[target], `c${index}`])),
+          expected.flatMap(([sent], index) => sent.map((target) => [names[target], `c${index}`])),
         );
         expect(observed.ends.map((line) => line.split(' ')[1])).toEqual(
-          text.map(([, outcome]) => outcome),
+          expected.map(([, outcome]) => outcome),
         );
       }),
       { seed: 31, numRuns: 25 },
@@ -115,9 +115,9 @@ describe('a failover', () => {
 
   test('ejects an outlier, although no target fails often', () => {
     // One target in five fails a third of its calls.
-    const five = ['a', 'b', 'c', 'd', 'e'];
+    const fiveTargets = ['a', 'b', 'c', 'd', 'e'];
     const services = Object.fromEntries(
-      five.map((name): [string, ServiceOptions] => [
+      fiveTargets.map((name): [string, ServiceOptions] => [
         name,
         { refuses: (input) => (name === 'c' && (input as number) % 3 === 0 ? 'error' : undefined) },
       ]),
@@ -126,7 +126,7 @@ describe('a failover', () => {
       simulateServices(
         [
           failover({
-            targets: five,
+            targets: fiveTargets,
             choose: 'round-robin',
             attempts: 1,
             eject: constant(1e6),
@@ -204,8 +204,8 @@ describe('a failover', () => {
     [{ targets: ['a'], probes: { bad: 0 } }, 'probes.bad is 0'],
     [{ targets: ['a'], panic: 'fail' }, 'panic is "fail"; it must be "route" or "reject"'],
     [{ target: ['a'] }, 'unknown option "target"; did you mean "targets"?'],
-  ])('rejects %o', (options, sentence) => {
-    expect(() => failover(options as never)).toThrow(sentence);
+  ])('rejects %o', (options, message) => {
+    expect(() => failover(options as never)).toThrow(message);
   });
 
   test('rejects unknown targets before any call', () => {

@@ -100,17 +100,20 @@ const nested = checkConfig(
     ),
   ],
 );
-/** Both services may lose the call; the inner timeout and the fallback's own still end it. */
-const other = fallback({ give: { kind: 'service', service: 'b', within: constant(10) } });
+/**
+ * Falls back to service `b`, with a time limit. In `lossy`, calls to both services may be lost; this limit and the
+ * inner timeout still end the call.
+ */
+const serviceFallback = fallback({ give: { kind: 'service', service: 'b', within: constant(10) } });
 const otherService = checkConfig(
-  [other],
+  [serviceFallback],
   { a: flaky, b: flaky },
   ['k', 'l'],
   [canEndAs('degraded'), canEndAs('failed')],
 );
 const lossy: CheckConfig = {
   ...checkConfig(
-    [other, timeout({ after: constant(10) })],
+    [serviceFallback, timeout({ after: constant(10) })],
     { a: {}, b: {} },
     ['k'],
     [canEndAs('degraded')],
@@ -119,7 +122,7 @@ const lossy: CheckConfig = {
 };
 /** The caller cancels while the other service is being called. */
 const cancelled = checkConfig(
-  [timeout({ after: constant(10), mode: 'cooperate' }), other],
+  [timeout({ after: constant(10), mode: 'cooperate' }), serviceFallback],
   { a: flaky, b: {} },
   ['k'],
   [canEndAs('failed')],
@@ -142,7 +145,12 @@ describe('in every execution a fallback', () => {
   test('can be cancelled, and does not confuse late responses with others', () => {
     expectSound(cancelled);
     expectSound({
-      ...checkConfig([other], { a: { refuses: () => 'no', queue: 0 }, b: { queue: 0 } }, ['k'], []),
+      ...checkConfig(
+        [serviceFallback],
+        { a: { refuses: () => 'no', queue: 0 }, b: { queue: 0 } },
+        ['k'],
+        [],
+      ),
       scope: { ...scope, duplication: true },
     });
   });

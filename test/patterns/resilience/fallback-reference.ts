@@ -27,7 +27,7 @@ export function fallbackReference(
   return calls.map(({ atMs, of, error }) => {
     if (error === null) {
       cache = cache.filter(
-        (item) => item.of !== of && give.kind === 'cached' && atMs - item.atMs < give.maxAgeMs,
+        (entry) => entry.of !== of && give.kind === 'cached' && atMs - entry.atMs < give.maxAgeMs,
       );
       if (give.kind === 'cached' && cache.length === give.size) cache = cache.slice(1);
       cache.push({ of, atMs });
@@ -36,10 +36,10 @@ export function fallbackReference(
     if (error === unhandled) return [error, atMs];
     if (give.kind === 'value') return ['degraded', atMs];
     if (give.kind === 'cached') {
-      const found = cache.find(
+      const cacheHit = cache.find(
         (candidate) => candidate.of === of && atMs - candidate.atMs < give.maxAgeMs,
       );
-      return [found === undefined ? error : 'degraded', atMs];
+      return [cacheHit === undefined ? error : 'degraded', atMs];
     }
     if (give.takesMs > give.withinMs) return [error, atMs + give.withinMs];
     return [of % 2 === 1 ? error : 'degraded', atMs + give.takesMs];

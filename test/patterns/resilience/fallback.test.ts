@@ -45,7 +45,7 @@ function toFallbackSource(give: FallbackCase['give']): Given {
 
 describe('a fallback', () => {
   test('ends calls as the reference does', () => {
-    const odd = fc.integer({ min: 1, max: 20 }).map((ms) => ms + 0.503);
+    const fractionalMs = fc.integer({ min: 1, max: 20 }).map((ms) => ms + 0.503);
     const give: fc.Arbitrary<FallbackCase['give']> = fc.oneof(
       fc.constant({ kind: 'value' as const }),
       fc.record({
@@ -55,8 +55,8 @@ describe('a fallback', () => {
       }),
       fc.record({
         kind: fc.constant('service' as const),
-        takesMs: odd,
-        withinMs: odd.map((ms) => ms + 0.2),
+        takesMs: fractionalMs,
+        withinMs: fractionalMs.map((ms) => ms + 0.2),
       }),
     );
     const call = fc.record({
@@ -65,15 +65,15 @@ describe('a fallback', () => {
       error: fc.constantFrom(null, null, 'error', 'other'),
     });
     fc.assert(
-      fc.property(give, fc.array(call, { minLength: 3, maxLength: 12 }), (provided, generated) => {
+      fc.property(give, fc.array(call, { minLength: 3, maxLength: 12 }), (source, generated) => {
         let atMs = 0;
         const calls = generated.map(({ gap, of, error }) => {
           atMs += gap;
           return { atMs, of, error };
         });
-        const duration = constant(provided.kind === 'service' ? provided.takesMs : 0);
+        const duration = constant(source.kind === 'service' ? source.takesMs : 0);
         const observed = simulateServices(
-          [fallback({ give: toFallbackSource(provided), on: (error) => error !== 'other' })],
+          [fallback({ give: toFallbackSource(source), on: (error) => error !== 'other' })],
           {
             service: callee,
             other: {
@@ -86,13 +86,13 @@ describe('a fallback', () => {
               ['service', `c${index}`, at, { of, error }] as const,
           ),
         );
-        const text = fallbackReference({ give: provided, unhandled: 'other' }, calls);
+        const expected = fallbackReference({ give: source, unhandled: 'other' }, calls);
         const round = (at: number) => Math.round(at * 1000);
         expect(
           observed.ends
             .map((line) => line.split(' '))
             .map(([key, outcome, at]) => [key, outcome, round(Number(at))]),
-        ).toEqual(text.map(([outcome, at], index) => [`c${index}`, outcome, round(at)]));
+        ).toEqual(expected.map(([outcome, at], index) => [`c${index}`, outcome, round(at)]));
       }),
       { seed: 23, numRuns: 25 },
     );
@@ -135,8 +135,10 @@ describe('a fallback', () => {
       `"output":["error","service","c0",${JSON.stringify(bad)}],"degraded":true`,
     );
     const input = (input: unknown, error: string) => [(input as Input).of, error];
-    const other = received({ give: { kind: 'service', service: 'other', input } }, [bad]);
-    expect(other.replies).toContain('"output":["other",[1,"error"]],"degraded":true');
+    const fromOtherService = received({ give: { kind: 'service', service: 'other', input } }, [
+      bad,
+    ]);
+    expect(fromOtherService.replies).toContain('"output":["other",[1,"error"]],"degraded":true');
   });
 
   test('is distinguished from full responses in the metrics', () => {
@@ -202,14 +204,14 @@ describe('a fallback', () => {
   test('inside a retry prevents retries, and outside it applies after the last attempt', () => {
     const retryPolicy = retry({ attempts: 3, backoff: { kind: 'constant', ms: 5 } });
     const value = fallback({ give: { kind: 'value', value: 0 } });
-    const created = (policies: Parameters<typeof simulateServices>[0]) =>
+    const runWith = (policies: Parameters<typeof simulateServices>[0]) =>
       simulateServices(policies, { service: callee }, [['service', 'a', 0, bad]]);
-    expect(created([retryPolicy, value])).toMatchObject({
+    expect(runWith([retryPolicy, value])).toMatchObject({
       arrivals: ['a 0'],
       ends: ['a degraded 0'],
     });
-    expect(created([value, retryPolicy]).ends).toEqual(['a degraded 10']);
-    expect(created([value, retryPolicy]).arrivals).toHaveLength(3);
+    expect(runWith([value, retryPolicy]).ends).toEqual(['a degraded 10']);
+    expect(runWith([value, retryPolicy]).arrivals).toHaveLength(3);
   });
 
   test.each([
@@ -224,8 +226,8 @@ describe('a fallback', () => {
     [{ give: { kind: 'value', value: 1 }, on: 'error' }, 'on is "error"'],
     [{ give: { kind: 'value', value: 1 }, onRejection: 1 }, 'onRejection is 1'],
     [{ give: { kind: 'value', value: 1 }, when: 1 }, 'unknown option "when"'],
-  ])('rejects %o', (options, sentence) => {
-    expect(() => fallback(options as never)).toThrow(sentence);
+  ])('rejects %o', (options, message) => {
+    expect(() => fallback(options as never)).toThrow(message);
   });
 
   test('rejects an unknown service before any call', () => {

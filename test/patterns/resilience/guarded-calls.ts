@@ -66,17 +66,18 @@ export function guardedServices(
       ...services.nodes,
     }),
     observe: observeResponses,
-    properties: () => [...promises, ...properties] as never,
+    properties: () => [...guarantees, ...properties] as never,
     ...overrides,
   } as never) as ReturnType<typeof defineSystem>;
 }
 
 const observeResponses = {
   initial: { ...observer.initial, answers: {} } as Observed,
-  on(observed: Observed, seen: ObservedMark): Observed {
-    const next = { ...observed, ...observer.on(observed, seen) };
-    const { call } = (seen.data ?? {}) as { readonly call?: string };
-    if ((seen.name !== 'returned' && seen.name !== 'failed') || call === undefined) return next;
+  on(observed: Observed, observedMark: ObservedMark): Observed {
+    const next = { ...observed, ...observer.on(observed, observedMark) };
+    const { call } = (observedMark.data ?? {}) as { readonly call?: string };
+    if ((observedMark.name !== 'returned' && observedMark.name !== 'failed') || call === undefined)
+      return next;
     const count = Math.min(2, (observed.answers[call] ?? 0) + 1);
     return { ...next, answers: { ...observed.answers, [call]: count } };
   },
@@ -85,16 +86,17 @@ const observeResponses = {
 /** An observer for `overrides` that also records how each call ended. */
 export const observeEnds = {
   initial: { ...observeResponses.initial, ends: {} } as Observed & CallOutcomes,
-  on(observed: Observed & CallOutcomes, seen: ObservedMark): Observed & CallOutcomes {
-    const next = { ...observed, ...observeResponses.on(observed, seen) };
-    const { call, degraded } = (seen.data ?? {}) as { call?: string; degraded?: true };
-    if ((seen.name !== 'returned' && seen.name !== 'failed') || call === undefined) return next;
-    const end = seen.name === 'failed' ? 'failed' : degraded ? 'degraded' : 'full';
+  on(observed: Observed & CallOutcomes, observedMark: ObservedMark): Observed & CallOutcomes {
+    const next = { ...observed, ...observeResponses.on(observed, observedMark) };
+    const { call, degraded } = (observedMark.data ?? {}) as { call?: string; degraded?: true };
+    if ((observedMark.name !== 'returned' && observedMark.name !== 'failed') || call === undefined)
+      return next;
+    const end = observedMark.name === 'failed' ? 'failed' : degraded ? 'degraded' : 'full';
     return { ...next, ends: { ...observed.ends, [call]: end } };
   },
 };
 
-const promises = [
+const guarantees = [
   invariant<CallsView>('one answer a call', ({ observed }) =>
     Object.values(observed.answers).every((count) => count === 1),
   ),
@@ -102,20 +104,20 @@ const promises = [
   alwaysPossible<CallsView>('every call ends', ({ observed }) => observed.open.size === 0),
 ];
 
-/** The context of a policy of the caller. */
+/** The context of one of the caller's policies, or undefined if the caller is down. */
 export function contextOf<T>(view: { readonly all: readonly unknown[] }, policy: string) {
-  const one = (view.all as readonly { address: string; up: boolean; context: unknown }[]).find(
+  const process = (view.all as readonly { address: string; up: boolean; context: unknown }[]).find(
     ({ address }) => address === `caller/${policy}`,
   );
-  return one?.up === true ? (one.context as T) : undefined;
+  return process?.up === true ? (process.context as T) : undefined;
 }
 
-/** Whether the machine of a policy of the caller is in that state. */
+/** Whether one of the caller's policies is in the given state. */
 export function isIn(view: { readonly all: readonly unknown[] }, policy: string, state: string) {
-  const one = (
+  const process = (
     view.all as readonly { address: string; up: boolean; in(path: string): boolean }[]
   ).find(({ address }) => address === `caller/${policy}`);
-  return one?.up === true && one.in(state);
+  return process?.up === true && process.in(state);
 }
 
 export interface Outcome {

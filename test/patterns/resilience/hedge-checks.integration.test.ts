@@ -14,21 +14,21 @@ import { type CallsView, contextOf, guardedServices } from './guarded-calls.ts';
 const scope = { crashes: 0, loss: false, duplication: false };
 const calls = (view: CallsView) => contextOf<HedgeContext>(view, 'hedge')?.calls ?? [];
 
-const promises = (copies: number) => [
+const guarantees = (copies: number) => [
   invariant<CallsView>('no more copies than said', (view) =>
-    calls(view).every((item) => item.copies <= copies && item.out.length <= item.copies),
+    calls(view).every((call) => call.copies <= copies && call.out.length <= call.copies),
   ),
   invariant<CallsView>('a call has a copy under way', (view) =>
     calls(view).every(({ out }) => out.length > 0),
   ),
   transition<CallsView>('one copy more at a time', (before, after) =>
-    calls(after).every(({ key, copies: now }) => {
+    calls(after).every(({ key, copies: copiesAfter }) => {
       const copiesBefore = calls(before).find((candidate) => candidate.key === key)?.copies ?? 0;
-      return now - copiesBefore <= 1;
+      return copiesAfter - copiesBefore <= 1;
     }),
   ),
 ];
-const second = reachable<CallsView>('a second copy', (view) =>
+const secondCopy = reachable<CallsView>('a second copy', (view) =>
   calls(view).some(({ out }) => out.length === 2),
 );
 
@@ -36,14 +36,14 @@ const checkConfig = (
   options: Partial<HedgeOptions>,
   services: Readonly<Record<string, ServiceOptions>>,
   keys: readonly string[],
-  properties: readonly unknown[] = [second],
+  properties: readonly unknown[] = [secondCopy],
   overrides = {},
 ): CheckConfig => ({
   system: guardedServices(
     [hedge({ after: constant(10), ...options })],
     services,
     keys.map((key) => [Object.keys(services)[0] as string, key] as const),
-    [...promises(options.copies ?? 2), ...properties] as never,
+    [...guarantees(options.copies ?? 2), ...properties] as never,
     overrides,
   ) as AnySystem,
   scope,
@@ -62,14 +62,14 @@ const budgeted = checkConfig(
   { a: flaky },
   ['k', 'l'],
   [
-    second,
+    secondCopy,
     invariant<CallsView>(
       'one hedged at a time',
       (view) => calls(view).filter(({ copies }) => copies > 1).length <= 1,
     ),
   ],
 );
-/** Under timed timing: the first copy is in flight for this long. */
+/** A check under timed timing, in which the service takes `takesMs` per copy. */
 const timed = (takesMs: number, property: unknown): CheckConfig => ({
   system: checkConfig(
     {},
@@ -103,10 +103,10 @@ describe('in every execution hedging', () => {
 
   test('sends no copy of a call that completes before the hedge delay, under timed timing', () => {
     const singleCopy = invariant<CallsView>('one copy', (view) =>
-      calls(view).every((item) => item.copies === 1),
+      calls(view).every((call) => call.copies === 1),
     );
     expectSound(timed(5, singleCopy));
-    expectSound(timed(15, second));
+    expectSound(timed(15, secondCopy));
   });
 });
 

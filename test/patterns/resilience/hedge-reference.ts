@@ -15,24 +15,26 @@ export interface HedgeCase {
 /** When each copy is sent, and how and when a call that starts at time 0 ends. */
 export function hedgeReference({ copies, afterMs, outcomes, isHandled }: HedgeCase) {
   const sent: number[] = [];
-  let out: { at: number; fails: boolean }[] = [];
-  const copy = (at: number): void => {
+  let inFlight: { at: number; fails: boolean }[] = [];
+  const sendCopy = (at: number): void => {
     const { takesMs = 0, fails = false } = outcomes[sent.length] ?? {};
-    out.push({ at: at + takesMs, fails });
+    inFlight.push({ at: at + takesMs, fails });
     sent.push(at);
   };
-  copy(0);
+  sendCopy(0);
   for (;;) {
-    const next = out.reduce((one, other) => (other.at < one.at ? other : one));
+    const next = inFlight.reduce((earliest, candidate) =>
+      candidate.at < earliest.at ? candidate : earliest,
+    );
     const due = sent.length < copies ? (sent.at(-1) ?? 0) + afterMs : Number.POSITIVE_INFINITY;
     if (due < next.at) {
-      copy(due);
+      sendCopy(due);
       continue;
     }
     if (!next.fails) return { sent, ends: 'reply', at: next.at } as const;
-    out = out.filter((item) => item !== next);
+    inFlight = inFlight.filter((pending) => pending !== next);
     if (!isHandled) return { sent, ends: 'error', at: next.at } as const;
-    if (sent.length < copies) copy(next.at);
-    else if (out.length === 0) return { sent, ends: 'error', at: next.at } as const;
+    if (sent.length < copies) sendCopy(next.at);
+    else if (inFlight.length === 0) return { sent, ends: 'error', at: next.at } as const;
   }
 }

@@ -48,7 +48,7 @@ describe('hedging', () => {
       fc.property(arbitrary, ({ copies, after, isHandled, calls }) => {
         // Offset by hundredths and thousandths, so that no two events coincide.
         const afterMs = after + 0.503;
-        const provided = calls.map((copiesOf, call) =>
+        const callOutcomes = calls.map((copiesOf, call) =>
           copiesOf.map(([durationMs, fails], copy): CopyOutcome => {
             return { takesMs: durationMs + copy / 10 + call / 100, fails };
           }),
@@ -63,20 +63,20 @@ describe('hedging', () => {
             }),
           ],
           replicas,
-          provided.map((input, index) => ['one', `c${index}`, index * 1000, input] as const),
+          callOutcomes.map((input, index) => ['one', `c${index}`, index * 1000, input] as const),
         );
-        const text = provided.map((outcomes) =>
+        const expected = callOutcomes.map((outcomes) =>
           hedgeReference({ copies, afterMs, outcomes, isHandled }),
         );
         const round = (line: string) =>
           line.replace(/[\d.]+$/, (at) => String(Math.round(Number(at) * 1000)));
         expect(observed.reached.map(round)).toEqual(
-          text.flatMap(({ sent }, index) =>
+          expected.flatMap(({ sent }, index) =>
             sent.map((at, copy) => round(`${names[copy]} c${index} ${index * 1000 + at}`)),
           ),
         );
         expect(observed.ends.map(round)).toEqual(
-          text.map(({ ends, at }, index) => round(`c${index} ${ends} ${index * 1000 + at}`)),
+          expected.map(({ ends, at }, index) => round(`c${index} ${ends} ${index * 1000 + at}`)),
         );
       }),
       { seed: 17, numRuns: 25 },
@@ -95,9 +95,9 @@ describe('hedging', () => {
     const { arrivals, ends } = runHedged({}, { time: constant(25) }, 2);
     expect(arrivals).toEqual(['c0 0', 'c1 1', 'c0 10', 'c1 11']);
     expect(ends).toEqual(['c0 reply 25', 'c1 reply 50']);
-    const text = runHedged({}, { time: constant(25), effects: 'none' }, 2);
+    const withoutEffects = runHedged({}, { time: constant(25), effects: 'none' }, 2);
     const withoutCancel = runHedged({ tells: false }, { time: constant(25), concurrency: 1 }, 3);
-    expect(text.ends).toEqual(ends);
+    expect(withoutEffects.ends).toEqual(ends);
     // Without cancellation, c2 would be queued behind the copies of c0 and c1.
     expect(withoutCancel.ends.at(-1)).toBe('c2 reply 75');
     expect(runHedged({ copies: 3, tells: false }, { time: constant(25) }, 3).arrivals).toHaveLength(
@@ -116,11 +116,13 @@ describe('hedging', () => {
   });
 
   test('hedges only idempotent calls by default', () => {
-    const created = (options: Partial<HedgeOptions>, effects: ServiceOptions['effects']) =>
+    const copyCount = (options: Partial<HedgeOptions>, effects: ServiceOptions['effects']) =>
       runHedged(options, { time: constant(30), effects: effects ?? 'none' }).arrivals.length;
-    expect([created({}, 'none'), created({}, 'once'), created({}, 'every')]).toEqual([2, 2, 1]);
-    expect(created({ calls: 'all' }, 'every')).toBe(2);
-    expect(created({ calls: () => false }, 'none')).toBe(1);
+    expect([copyCount({}, 'none'), copyCount({}, 'once'), copyCount({}, 'every')]).toEqual([
+      2, 2, 1,
+    ]);
+    expect(copyCount({ calls: 'all' }, 'every')).toBe(2);
+    expect(copyCount({ calls: () => false }, 'none')).toBe(1);
     // Each service deduplicates only its own keys, so two services would both have the effect.
     const effects = { time: constant(30), effects: 'once' } as const;
     const unhedged = simulateServices(
@@ -143,9 +145,9 @@ describe('hedging', () => {
       replicas,
       calls,
     );
-    const second = observed.reached.filter((line) => line.startsWith('two'));
+    const secondCopies = observed.reached.filter((line) => line.startsWith('two'));
     // The loser of c10 had been in flight for 14 ms, so it counts as longer than the delay.
-    expect(second).toEqual(['two c10 1009', 'two c11 1110', 'two c12 1214', 'two c13 1315']);
+    expect(secondCopies).toEqual(['two c10 1009', 'two c11 1110', 'two c12 1214', 'two c13 1315']);
     expect(observed.ends.slice(-4)).toEqual([
       'c10 reply 1014',
       'c11 reply 1115',
@@ -163,12 +165,12 @@ describe('hedging', () => {
   });
 
   test('keeps within a budget', () => {
-    const created = (budget: HedgeOptions['budget']) =>
+    const copyCount = (budget: HedgeOptions['budget']) =>
       runHedged({ ...(budget && { budget }) }, { time: constant(30), concurrency: 20 }, 5).arrivals
         .length;
-    expect(created(undefined)).toBe(10);
-    expect(created({ kind: 'share', ratio: 0, floor: 2 })).toBe(7);
-    expect(created({ kind: 'tokens', capacity: 1, callsPerRetry: 5 })).toBe(6);
+    expect(copyCount(undefined)).toBe(10);
+    expect(copyCount({ kind: 'share', ratio: 0, floor: 2 })).toBe(7);
+    expect(copyCount({ kind: 'tokens', capacity: 1, callsPerRetry: 5 })).toBe(6);
   });
 
   test('composes with retry and timeout in any order', () => {
@@ -198,8 +200,8 @@ describe('hedging', () => {
     [{ after: constant(1), tells: 1 }, 'tells is 1'],
     [{ after: constant(1), budget: { kind: 'share', ratio: 2 } }, 'hedge: budget.ratio is 2'],
     [{ delay: constant(1) }, 'unknown option "delay"'],
-  ])('rejects %o', (options, sentence) => {
-    expect(() => hedge(options as never)).toThrow(sentence);
+  ])('rejects %o', (options, message) => {
+    expect(() => hedge(options as never)).toThrow(message);
   });
 
   test('rejects unknown replicas before any call', () => {

@@ -1,6 +1,7 @@
 /**
- * The options of other libraries, by library and policy. Each maps to the preset field that holds its default, with the
- * equivalent value, or to the reason why there is none. Both a test and the table of src/patterns/resilience/README.md use this.
+ * The options of other libraries, by library and policy. Each option maps either to the preset field that holds its
+ * default, with a conversion of the value, or to the reason why no such field exists. Used by presets.test.ts and by
+ * the table in src/patterns/resilience/README.md.
  */
 import { constant } from '../../../src/index.ts';
 
@@ -15,7 +16,7 @@ const seconds = (value: number) => constant(value * 1000);
 const plusOne = (value: number) => value + 1;
 const percent = (value: number) => value / 100;
 const noDefault = 'no default';
-const lazy = 'by a timer';
+const byTimer = 'by a timer';
 const noManual = 'not supported';
 
 export const presetRows: Rows = {
@@ -46,7 +47,7 @@ export const presetRows: Rows = {
       },
       breakDuration: { here: 'circuitBreaker.open', of: seconds },
       tripEvaluatedOn: { here: 'circuitBreaker.onSuccess', of: () => undefined, note: 'false' },
-      openToHalfOpen: { none: lazy },
+      openToHalfOpen: { none: byTimer },
       halfOpenPermits: { here: 'circuitBreaker.permits' },
       halfOpenWatchdog: { here: 'circuitBreaker.probe' },
       manualStates: { none: noManual },
@@ -98,7 +99,7 @@ export const presetRows: Rows = {
         of: (value: string) => value === 'every outcome',
       },
       waitDurationInOpenState: { here: 'circuitBreaker.open', of: seconds },
-      openToHalfOpen: { none: lazy },
+      openToHalfOpen: { none: byTimer },
       automaticTransitionFromOpenToHalfOpen: { none: 'always' },
       permittedNumberOfCallsInHalfOpenState: {
         here: 'circuitBreaker.permits',
@@ -176,7 +177,7 @@ export const presetRows: Rows = {
       },
       tripEvaluatedOn: { here: 'circuitBreaker.onSuccess', of: () => undefined, note: 'false' },
       halfOpenAfter: { none: `${noDefault}: \`open\`` },
-      openToHalfOpen: { none: lazy },
+      openToHalfOpen: { none: byTimer },
       halfOpenPermits: {
         here: 'circuitBreaker.permits',
         note: 'further calls are rejected; in cockatiel they wait',

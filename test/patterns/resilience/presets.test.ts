@@ -29,7 +29,7 @@ const oracle = JSON.parse(
 ) as Documented;
 
 /** The value at a path of a preset, such as `retry.backoff.ms`. */
-function at(preset: unknown, path: string): unknown {
+function valueAt(preset: unknown, path: string): unknown {
   return path
     .split('.')
     .reduce((value, name) => (value as Record<string, unknown> | undefined)?.[name], preset);
@@ -51,9 +51,11 @@ describe('presets', () => {
     const row = presetRows[library]?.[policy]?.[option];
     expect(row, 'every option has its place, or the reason why it has none').toBeDefined();
     if (row === undefined || 'none' in row) return;
-    const preset = at(presets, library);
-    expect(at(preset, row.here.split('.')[0] as string)).toBeDefined();
-    expect(at(preset, row.here)).toEqual(row.of === undefined ? value : row.of(value as never));
+    const preset = valueAt(presets, library);
+    expect(valueAt(preset, row.here.split('.')[0] as string)).toBeDefined();
+    expect(valueAt(preset, row.here)).toEqual(
+      row.of === undefined ? value : row.of(value as never),
+    );
   });
 
   test('have no row for an option that is not documented', () => {
@@ -66,14 +68,15 @@ describe('presets', () => {
 
   test('are valid options', () => {
     const { polly, resilience4j, cockatiel } = presets;
-    for (const { retry: one } of [polly, resilience4j, cockatiel]) retry(one);
-    for (const one of [resilience4j.exponentialRetry, resilience4j.randomizedRetry]) retry(one);
+    for (const { retry: retryOptions } of [polly, resilience4j, cockatiel]) retry(retryOptions);
+    for (const retryOptions of [resilience4j.exponentialRetry, resilience4j.randomizedRetry])
+      retry(retryOptions);
     retry(cockatiel.exponentialRetry);
-    for (const one of [polly, resilience4j]) {
-      circuitBreaker(one.circuitBreaker);
-      timeout(one.timeout);
+    for (const preset of [polly, resilience4j]) {
+      circuitBreaker(preset.circuitBreaker);
+      timeout(preset.timeout);
     }
-    for (const one of [polly, resilience4j, cockatiel]) bulkhead(one.bulkhead);
+    for (const preset of [polly, resilience4j, cockatiel]) bulkhead(preset.bulkhead);
     bulkhead({ ...resilience4j.threadPoolBulkhead, limit: 4 });
     hedge(polly.hedge);
     rateLimit(resilience4j.rateLimit);

@@ -26,37 +26,37 @@ function rateLimitReference(
   calls: readonly number[],
 ): readonly (readonly [ends: string, atMs: number])[] {
   const ends: [string, number][] = calls.map(() => ['', 0]);
-  let left = capacity;
-  let next = Number.POSITIVE_INFINITY;
-  let line: number[] = [];
-  const requested = (index: number): number => calls[index] as number;
+  let tokensLeft = capacity;
+  let nextRefillAt = Number.POSITIVE_INFINITY;
+  let waiting: number[] = [];
+  const arrivalOf = (index: number): number => calls[index] as number;
   /** Processes all events up to that time. */
   const advanceTo = (now: number): void => {
     for (;;) {
       const expiresAt =
-        line[0] === undefined ? Number.POSITIVE_INFINITY : requested(line[0]) + waitMs;
-      const at = Math.min(expiresAt, next);
+        waiting[0] === undefined ? Number.POSITIVE_INFINITY : arrivalOf(waiting[0]) + waitMs;
+      const at = Math.min(expiresAt, nextRefillAt);
       if (at > now) return;
-      if (expiresAt < next) {
-        ends[line.shift() as number] = ['rate-waited', expiresAt];
+      if (expiresAt < nextRefillAt) {
+        ends[waiting.shift() as number] = ['rate-waited', expiresAt];
         continue;
       }
-      left += tokens;
-      while (left > 0 && line.length > 0) {
-        ends[line.shift() as number] = ['reply', next];
-        left--;
+      tokensLeft += tokens;
+      while (tokensLeft > 0 && waiting.length > 0) {
+        ends[waiting.shift() as number] = ['reply', nextRefillAt];
+        tokensLeft--;
       }
-      left = Math.min(left, capacity);
-      next = left === capacity ? Number.POSITIVE_INFINITY : next + everyMs;
+      tokensLeft = Math.min(tokensLeft, capacity);
+      nextRefillAt = tokensLeft === capacity ? Number.POSITIVE_INFINITY : nextRefillAt + everyMs;
     }
   };
   calls.forEach((at, index) => {
     advanceTo(at);
-    if (left > 0) {
-      if (left === capacity) next = at + everyMs;
-      left--;
+    if (tokensLeft > 0) {
+      if (tokensLeft === capacity) nextRefillAt = at + everyMs;
+      tokensLeft--;
       ends[index] = ['reply', at];
-    } else if (line.length < queue) line = [...line, index];
+    } else if (waiting.length < queue) waiting = [...waiting, index];
     else ends[index] = ['rate-limited', at];
   });
   advanceTo(1e9);
@@ -101,10 +101,10 @@ describe('a rate limit', () => {
           const [call, end, time] = line.split(' ');
           return `${call} ${end} ${round(Number(time))}`;
         });
-        const text = rateLimitReference(input, calls).map(
+        const expected = rateLimitReference(input, calls).map(
           ([end, time], index) => `c${index} ${end} ${round(time)}`,
         );
-        expect([...observed].sort()).toEqual([...text].sort());
+        expect([...observed].sort()).toEqual([...expected].sort());
       }),
       { seed: 41, numRuns: 25 },
     );
@@ -145,14 +145,14 @@ describe('a rate limit', () => {
     [{ every: constant(1), queue: -1 }, 'queue is -1'],
     [{ every: constant(1), waitsAtMost: 5 }, 'waitsAtMost is not a distribution'],
     [{ perSecond: 5 }, 'unknown option "perSecond"'],
-  ])('rejects %o', (options, sentence) => {
-    expect(() => rateLimit(options as never)).toThrow(sentence);
+  ])('rejects %o', (options, message) => {
+    expect(() => rateLimit(options as never)).toThrow(message);
   });
 });
 
 const limiterContext = (view: CallsView) => contextOf<RateLimitContext>(view, 'rate-limit');
 const keys = (view: CallsView) => limiterContext(view)?.waiting.map(({ key }) => key) ?? [];
-const promises = (capacity: number, queue: number) => [
+const guarantees = (capacity: number, queue: number) => [
   invariant<CallsView>('no more tokens than there is room, none owed', (view) => {
     const { tokens = 0 } = limiterContext(view) ?? {};
     return tokens >= 0 && tokens <= capacity;
@@ -164,7 +164,7 @@ const promises = (capacity: number, queue: number) => [
   ),
   transition<CallsView>('started in order of arrival', (before, after) => {
     const started = (limiterContext(after)?.out ?? []).filter(
-      ({ key }) => !(limiterContext(before)?.out ?? []).some((item) => item.key === key),
+      ({ key }) => !(limiterContext(before)?.out ?? []).some((call) => call.key === key),
     );
     // No call starts before the head of the queue, whether it is queued or new.
     return (
@@ -183,7 +183,7 @@ const checkConfig = (
     { concurrency: 3 },
     ['a', 'b', 'c'],
     [
-      ...promises(options.capacity ?? options.tokens ?? 1, options.queue ?? 0),
+      ...guarantees(options.capacity ?? options.tokens ?? 1, options.queue ?? 0),
       ...properties,
     ] as never,
     overrides,
@@ -193,7 +193,10 @@ const checkConfig = (
 const plain = checkConfig({ queue: 2 });
 const burst = checkConfig({ capacity: 2, tokens: 2, queue: 1 });
 const bounded = checkConfig({ queue: 2, waitsAtMost: constant(10) });
-/** All call at once, one is admitted at 0, 10 and 20, and each returns immediately, so two are never in flight. */
+/**
+ * Three calls arrive at once and are admitted at 0, 10 and 20 ms. Each returns immediately, so at most one is in
+ * flight.
+ */
 const timed = checkConfig(
   { queue: 2 },
   [

@@ -17,12 +17,12 @@ const calls = (view: CallsView) => contextOf<RetryContext>(view, 'retry')?.calls
 const bounded = invariant<CallsView>('three attempts at most', (view) =>
   calls(view).every(({ attempts }) => attempts <= 3),
 );
-const third = reachable<CallsView>('a third attempt', (view) =>
+const thirdAttempt = reachable<CallsView>('a third attempt', (view) =>
   calls(view).some(({ attempts }) => attempts === 3),
 );
 const oneRetried = invariant<CallsView>(
   'one retried at a time',
-  (view) => calls(view).filter((item) => item.attempts > 1 || item.waitsAfter).length <= 1,
+  (view) => calls(view).filter((call) => call.attempts > 1 || call.waitsAfter).length <= 1,
 );
 
 /** The service may fail at every attempt. */
@@ -42,8 +42,8 @@ const checkConfig = (
   scope,
 });
 
-const twoCalls = checkConfig({}, ['a', 'b'], [bounded, third]);
-const one = checkConfig({}, ['a'], [bounded, third]);
+const twoCalls = checkConfig({}, ['a', 'b'], [bounded, thirdAttempt]);
+const oneCall = checkConfig({}, ['a'], [bounded, thirdAttempt]);
 const budgeted = checkConfig(
   { attempts: 2, budget: { kind: 'share', ratio: 0, floor: 1 } },
   ['a', 'b'],
@@ -62,7 +62,7 @@ const timed = (retryOptions: RetryOptions): CheckConfig => ({
         calls(view).every(({ attempts }) => attempts <= 2),
       ),
       reachable<CallsView>('a second attempt', (view) =>
-        calls(view).some((item) => item.attempts === 2),
+        calls(view).some((call) => call.attempts === 2),
       ),
     ] as never,
     { timing: 'timed' },
@@ -77,11 +77,11 @@ describe('in every execution a retry', () => {
 
   test('does so when its jitter is a choice', () => {
     const backoff = { kind: 'decorrelated', ms: 10, capMs: 40 } as const;
-    expectSound(checkConfig({ backoff, levels: 2 }, ['a'], [bounded, third]));
+    expectSound(checkConfig({ backoff, levels: 2 }, ['a'], [bounded, thirdAttempt]));
   });
 
   test('does so while a copy of any message may come late', () => {
-    const { system } = checkConfig({}, ['a'], [bounded, third]);
+    const { system } = checkConfig({}, ['a'], [bounded, thirdAttempt]);
     expectSound({ system, scope: { ...scope, duplication: true } });
   });
 
@@ -95,7 +95,11 @@ describe('in every execution a retry', () => {
   });
 
   test('may have no bound, and then need not end', () => {
-    const endless = checkConfig({ attempts: null }, ['a'], [{ ...third, kind: 'reachable' }]);
+    const endless = checkConfig(
+      { attempts: null },
+      ['a'],
+      [{ ...thirdAttempt, kind: 'reachable' }],
+    );
     const { properties } = check(endless.system, { scope, maxStates: 400 });
     expect(properties.find(({ name }) => name === 'a third attempt')?.verdict).toBe('holds');
   });
@@ -106,7 +110,7 @@ describe('a retry with a missing rule is caught:', () => {
     [
       'attempts are not counted',
       { retry: { guards: { isSpent: () => false } } },
-      one,
+      oneCall,
       bounded.name,
     ],
     [
@@ -119,7 +123,7 @@ describe('a retry with a missing rule is caught:', () => {
           },
         },
       },
-      one,
+      oneCall,
       bounded.name,
     ],
     [
@@ -137,9 +141,14 @@ describe('a retry with a missing rule is caught:', () => {
     [
       'the last failure is kept',
       { retry: { actions: { passOn: assign({}) } } },
-      one,
+      oneCall,
       'every call ends',
     ],
-    ['the wait has no end', { retry: { actions: { again: assign({}) } } }, one, 'every call ends'],
+    [
+      'the wait has no end',
+      { retry: { actions: { again: assign({}) } } },
+      oneCall,
+      'every call ends',
+    ],
   ]);
 });

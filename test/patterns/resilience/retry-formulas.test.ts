@@ -1,6 +1,6 @@
 /**
- * Every row of test/calibration/retry-formulas.json: the waits that each product documents, by its own formula, equal
- * those of a back-off here. Each kind of retry limit is enforced.
+ * For every row of test/calibration/retry-formulas.json, the delays given by the product's documented formula equal
+ * those of one of our backoffs. Each kind of retry limit is enforced.
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -15,7 +15,7 @@ import {
 import oracle from '../../calibration/retry-formulas.json' with { type: 'json' };
 import { simulateCalls } from './guarded-calls.ts';
 
-/** A row's formula, in ms: b is the base, c the cap, n the retry from 0, and r the random draw. */
+/** A row's formula, in ms: b is the base, c the cap, n the 0-based retry number, and r the random draw. */
 interface Row {
   readonly backoff: Backoff;
   readonly formula: (n: number, r: number) => number;
@@ -128,14 +128,16 @@ describe('the backoff delays of', () => {
   });
 
   const draws = fc.tuple(fc.nat(30), fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }));
-  test.each(Object.entries(rows))('%s', (_, alike) => {
-    for (const { backoff, formula, withinMs = 0 } of alike)
+  test.each(Object.entries(rows))('%s', (_, variants) => {
+    for (const { backoff, formula, withinMs = 0 } of variants)
       fc.assert(
         fc.property(draws, ([n, r]) => {
           const actual = delayAt(backoff, n, r, n === 0 ? undefined : before);
-          const other = formula(n, r);
+          const expected = formula(n, r);
           // The order of summation changes the last digits.
-          expect(Math.abs(actual - other)).toBeLessThanOrEqual(withinMs + 1e-9 * Math.abs(other));
+          expect(Math.abs(actual - expected)).toBeLessThanOrEqual(
+            withinMs + 1e-9 * Math.abs(expected),
+          );
         }),
         { seed: 5, numRuns: 60 },
       );
@@ -161,10 +163,8 @@ describe('the backoff delays of', () => {
     [{ kind: 'plus', fromMs: -1, toMs: 4 }, 'backoff.jitter.fromMs is -1'],
     [{ kind: 'minus' }, 'backoff.jitter is {"kind":"minus"}'],
     [null, 'backoff.jitter is null'],
-  ])('%o are rejected', (jitter, sentence) => {
-    expect(() => retry({ backoff: { kind: 'constant', ms: 1, jitter } as never })).toThrow(
-      sentence,
-    );
+  ])('%o are rejected', (jitter, message) => {
+    expect(() => retry({ backoff: { kind: 'constant', ms: 1, jitter } as never })).toThrow(message);
   });
 });
 

@@ -87,15 +87,17 @@ describe('the wait before a retry', () => {
   });
 
   test('in a run is the sampled value, on which the next one depends', () => {
-    const one = (backoff: Backoff, levels = 1) =>
+    const arrivalsWith = (backoff: Backoff, levels = 1) =>
       simulateCalls([retry({ attempts: 5, backoff, levels })], { script: ['fail'] }, [['a', 0]])
         .arrivals;
     // With a single level, the random draw r is 0.5, so the waits equal the worked example.
-    const times = one({ kind: 'decorrelated-v2', ms: 1000 }).map((line) => Number(line.slice(2)));
+    const times = arrivalsWith({ kind: 'decorrelated-v2', ms: 1000 }).map((line) =>
+      Number(line.slice(2)),
+    );
     const waits = times.slice(1).map((at, index) => (at - (times[index] ?? 0)) / 1000);
     expect(waits.map((wait) => Math.round(wait * 1e4) / 1e4)).toEqual(worked?.slice(0, 4));
     // 5 + (15 - 5) / 2 = 10, 5 + (30 - 5) / 2 = 17.5, 5 + (52.5 - 5) / 2 = 28.75
-    expect(one({ kind: 'decorrelated', ms: 5, capMs: 20 })).toEqual([
+    expect(arrivalsWith({ kind: 'decorrelated', ms: 5, capMs: 20 })).toEqual([
       'a 0',
       'a 10',
       'a 27.5',
@@ -177,26 +179,29 @@ describe('a retry', () => {
 
   test('keeps within a budget: a share of the calls in progress, or a token bucket', () => {
     const calls = Array.from({ length: 10 }, (_, index) => [`c${index}`, index / 100] as const);
-    const created = (budget: RetryOptions['budget'], service = { concurrency: 20 }) =>
+    const attemptCount = (budget: RetryOptions['budget'], service = { concurrency: 20 }) =>
       simulateCalls(
         [retry({ attempts: 3, backoff: constantBackoff(1), ...(budget && { budget }) })],
         { time: constant(10), script: ['fail'], ...service },
         calls,
       ).arrivals.length;
-    expect(created(undefined)).toBe(30);
+    expect(attemptCount(undefined)).toBe(30);
     // Only one call is retried at a time, twice; after it has ended, no call is left to retry.
-    expect(created({ kind: 'share', ratio: 0, floor: 1 })).toBe(12);
-    expect(created({ kind: 'share', ratio: 0, floor: 0 })).toBe(10);
-    expect(created({ kind: 'tokens', capacity: 4, callsPerRetry: 5 })).toBe(14);
-    expect(created({ kind: 'tokens', capacity: 0, callsPerRetry: 1 })).toBe(10);
+    expect(attemptCount({ kind: 'share', ratio: 0, floor: 1 })).toBe(12);
+    expect(attemptCount({ kind: 'share', ratio: 0, floor: 0 })).toBe(10);
+    expect(attemptCount({ kind: 'tokens', capacity: 4, callsPerRetry: 5 })).toBe(14);
+    expect(attemptCount({ kind: 'tokens', capacity: 0, callsPerRetry: 1 })).toBe(10);
     // The retries are a tenth of the 100 sequential calls, plus the bucket's initial tokens.
-    const many = Array.from({ length: 100 }, (_, index) => [`c${index}`, index * 100] as const);
+    const sequentialCalls = Array.from(
+      { length: 100 },
+      (_, index) => [`c${index}`, index * 100] as const,
+    );
     const budget = { kind: 'tokens', capacity: 2, callsPerRetry: 10 } as const;
     expect(
       simulateCalls(
         [retry({ attempts: 2, backoff: constantBackoff(1), budget })],
         { script: ['fail'] },
-        many,
+        sequentialCalls,
       ).arrivals.length,
     ).toBe(100 + 2 + 9);
   });
@@ -222,7 +227,7 @@ describe('a retry', () => {
     [{ backoff: { kind: 'exponential', ms: 1, jitter: 'half' } }, 'backoff.jitter is "half"'],
     [{ budget: { kind: 'share', ratio: 2, floor: 0 } }, 'budget.ratio is 2'],
     [{ budget: { kind: 'tokens', capacity: 1 } }, 'budget.callsPerRetry is'],
-  ])('rejects %o', (options, sentence) => {
-    expect(() => retry(options as never)).toThrow(sentence);
+  ])('rejects %o', (options, message) => {
+    expect(() => retry(options as never)).toThrow(message);
   });
 });

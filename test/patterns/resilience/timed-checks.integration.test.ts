@@ -8,7 +8,7 @@ import type { BreakerContext } from '../../../src/patterns/resilience/index.ts';
 import { describeBugs, expectSound } from './broken.ts';
 import { openTime, slowCalls, timeWindow, totalTime } from './timed-configs.ts';
 
-const allowed = 'as the reference allows';
+const referenceProperty = 'as the reference allows';
 const timed = {
   timeWindow: timeWindow(30, 4, 4),
   /** The breaker closes again before the failures that opened it have left the window. */
@@ -49,9 +49,14 @@ describe('under timed timing, a missing rule is caught:', () => {
           event.type === 'failed' && context.window.length > 0,
       }),
       timed.timeWindow,
-      allowed,
+      referenceProperty,
     ],
-    ['results are not kept', rules({}, { record: assign({}) }), timed.timeWindow, allowed],
+    [
+      'results are not kept',
+      rules({}, { record: assign({}) }),
+      timed.timeWindow,
+      referenceProperty,
+    ],
     [
       'the window is kept when it opens',
       rules(
@@ -64,38 +69,43 @@ describe('under timed timing, a missing rule is caught:', () => {
         },
       ),
       timed.reclosing,
-      allowed,
+      referenceProperty,
     ],
     [
       'slow calls are not looked at',
       rules({ opensClosed: ({ event }: Args) => event.type === 'failed' }),
       timed.slowCalls,
-      allowed,
+      referenceProperty,
     ],
     [
       'a slow probe closes it',
       rules({ opensHalfOpen: () => false, closes: () => true }),
       timed.slowCalls,
-      allowed,
+      referenceProperty,
     ],
-    ['openings are not counted', rules({}, { countOpening: assign({}) }), timed.openTime, allowed],
+    [
+      'openings are not counted',
+      rules({}, { countOpening: assign({}) }),
+      timed.openTime,
+      referenceProperty,
+    ],
     [
       'openings are counted forever',
       rules({}, { forgetOpenings: assign({}) }),
       timed.openTime,
-      allowed,
+      referenceProperty,
     ],
     [
       'an attempt is made though the time is over',
       { retry: { guards: { isOver: () => false } } },
       timed.totalTime,
-      allowed,
+      referenceProperty,
     ],
     [
       'what waits goes on waiting',
       { retry: { actions: { giveUp: assign({}) } } },
       timed.totalTime,
-      allowed,
+      referenceProperty,
     ],
   ]);
 });

@@ -1,11 +1,11 @@
-/** The timed checks of policies, by the number of calls and of 10 ms ticks. */
+/** Configurations for timed checks of policies, parameterized by the number of calls and of 10 ms ticks. */
 import { constant, uniform } from '../../../src/index.ts';
 import { circuitBreaker, retry } from '../../../src/patterns/resilience/index.ts';
 import { type FinishedCall, timedCheckConfig } from './clocked-calls.ts';
 import { isPossibleLog, type TimedBreaker } from './timed-reference.ts';
 
-const outcomesOf = (log: readonly FinishedCall[]) => log.map(([, , how]) => how);
-/** A rejection must be reachable, and so must a response after one. */
+const outcomesOf = (log: readonly FinishedCall[]) => log.map(([, , outcome]) => outcome);
+/** A rejection must be reachable, and so must a successful response after a rejection. */
 const reaches = {
   'a rejection': (log: readonly FinishedCall[]) => outcomesOf(log).includes('breaker-open'),
   'a call let through after one': (log: readonly FinishedCall[]) => {
@@ -79,7 +79,7 @@ export const openTime = (calls: number, ticks: number) =>
     reaches,
   });
 
-/** An attempt takes 10 ms and a wait 10 or 20: the last begins no later than 40 ms after the first. */
+/** An attempt takes 10 ms and a backoff 10 or 20 ms. The last attempt begins at most 40 ms after the first. */
 export const totalTime = (calls: number, ticks: number) =>
   timedCheckConfig({
     policy: retry({
@@ -91,15 +91,15 @@ export const totalTime = (calls: number, ticks: number) =>
     calls,
     ticks,
     allows: (log) =>
-      log.every(([startMs, endMs, how]) => {
+      log.every(([startMs, endMs, outcome]) => {
         const durationMs = endMs - startMs;
         // The call fails when the deadline passes during a backoff, or when the attempt in progress at that time fails.
-        return how === 'reply' ? durationMs <= 50 : durationMs >= 40 && durationMs <= 50;
+        return outcome === 'reply' ? durationMs <= 50 : durationMs >= 40 && durationMs <= 50;
       }),
     reaches: {
       'an attempt at the last moment': (log) =>
         log.some(([startMs, endMs]) => endMs - startMs === 50),
       'a failure when the time is over': (log) =>
-        log.some(([startMs, endMs, how]) => how !== 'reply' && endMs - startMs === 40),
+        log.some(([startMs, endMs, outcome]) => outcome !== 'reply' && endMs - startMs === 40),
     },
   });

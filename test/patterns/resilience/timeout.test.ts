@@ -23,15 +23,15 @@ describe('a timeout', () => {
     const calls = fc.array(fc.tuple(fc.nat(50), fc.nat(40)), { minLength: 1, maxLength: 12 });
     fc.assert(
       fc.property(calls, fc.nat(30), fc.boolean(), (generated, limit, abandons) => {
-        const provided = generated.toSorted(([a], [b]) => a - b);
+        const sortedCalls = generated.toSorted(([a], [b]) => a - b);
         const after = limit + 0.5;
         const { ends } = simulateCalls(
           [timeout({ after: constant(after), mode: abandons ? 'abandon' : 'cooperate' })],
           { time: (input) => constant(input as number), concurrency: 50 },
-          provided.map(([at, durationMs], index) => [`c${index}`, at, durationMs] as const),
+          sortedCalls.map(([at, durationMs], index) => [`c${index}`, at, durationMs] as const),
         );
         // Work in progress continues, so a cooperative timeout waits for its late, successful response.
-        const expected = provided.map(([at, durationMs], index) =>
+        const expected = sortedCalls.map(([at, durationMs], index) =>
           abandons && durationMs > after
             ? `c${index} timeout ${at + after}`
             : `c${index} reply ${at + durationMs}`,
@@ -42,7 +42,7 @@ describe('a timeout', () => {
     );
   });
 
-  const one = { time: constant(20), effects: 'every' } as const;
+  const singleWorker = { time: constant(20), effects: 'every' } as const;
   const calls = [
     ['a', 0],
     ['b', 1],
@@ -50,13 +50,13 @@ describe('a timeout', () => {
   ] as const;
 
   test('that abandons a call leaves an orphan, which keeps its worker and takes effect', () => {
-    const { ends, marks } = simulateCalls([timeout({ after: constant(15) })], one, calls);
+    const { ends, marks } = simulateCalls([timeout({ after: constant(15) })], singleWorker, calls);
     // b had not started when it was cancelled, so c finds the worker free.
     expect(ends).toEqual(['a timeout 15', 'b timeout 16', 'c timeout 45']);
     expect(marks).toEqual(['effect 20', 'effect 50']);
     const withoutCancel = simulateCalls(
       [timeout({ after: constant(15), tells: false })],
-      one,
+      singleWorker,
       calls,
     );
     expect(withoutCancel.ends).toEqual(['a timeout 15', 'b timeout 16', 'c timeout 45']);
@@ -66,7 +66,7 @@ describe('a timeout', () => {
   test('that is cooperative fails only the calls that inner layers have cancelled', () => {
     const { ends } = simulateCalls(
       [timeout({ after: constant(15), mode: 'cooperate' })],
-      one,
+      singleWorker,
       calls,
     );
     expect(ends).toEqual(['b timeout 16', 'a reply 20', 'c reply 50']);
@@ -94,8 +94,8 @@ describe('a timeout', () => {
     ],
     [{ after: constant(1), tells: 1 }, 'tells is 1'],
     [{ after: constant(1), ms: 1 }, 'unknown option "ms"'],
-  ])('rejects %o', (options, sentence) => {
-    expect(() => timeout(options as never)).toThrow(sentence);
+  ])('rejects %o', (options, message) => {
+    expect(() => timeout(options as never)).toThrow(message);
   });
 });
 

@@ -110,7 +110,7 @@ describe('a service with a missing rule is caught', () => {
     const { properties } = runCheck(parameters as never, scope as never, system);
     const violated = properties.filter(({ verdict }) => verdict === 'violated');
     expect(
-      violated.map((item) => item.name),
+      violated.map((result) => result.name),
       name,
     ).toContain(property);
   });

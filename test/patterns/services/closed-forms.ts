@@ -35,16 +35,16 @@ export function mmc(lambda: number, c: number) {
 function birthDeath(lambda: number, capacity: number, deathRate: (n: number) => number): number[] {
   const p = [1];
   for (let n = 1; n <= capacity; n++) p.push(((p[n - 1] ?? 0) * lambda) / deathRate(n));
-  const total = p.reduce((sum, item) => sum + item, 0);
-  return p.map((item) => item / total);
+  const total = p.reduce((sum, probability) => sum + probability, 0);
+  return p.map((probability) => probability / total);
 }
 
 /** M/M/c/K: c servers, and room for K customers in total. */
 export function mmck(lambda: number, c: number, k: number) {
   const p = birthDeath(lambda, k, (n) => Math.min(n, c));
   const blocking = p[k] ?? 0;
-  const lq = p.reduce((sum, item, n) => sum + Math.max(0, n - c) * item, 0);
-  const l = p.reduce((sum, item, n) => sum + n * item, 0);
+  const lq = p.reduce((sum, probability, n) => sum + Math.max(0, n - c) * probability, 0);
+  const l = p.reduce((sum, probability, n) => sum + n * probability, 0);
   const wq = lq / (lambda * (1 - blocking));
   return { blocking, lq, wq, l, w: l / (lambda * (1 - blocking)) };
 }
@@ -58,7 +58,7 @@ export function mg1(lambda: number, meanSquare: number) {
 /** One server; waiting customers abandon at the rate theta. */
 export function erlangA(lambda: number, theta: number) {
   const p = birthDeath(lambda, 400, (n) => 1 + (n - 1) * theta);
-  const lq = p.reduce((sum, item, n) => sum + Math.max(0, n - 1) * item, 0);
+  const lq = p.reduce((sum, probability, n) => sum + Math.max(0, n - 1) * probability, 0);
   return { lq, abandoning: (theta * lq) / lambda };
 }
 
@@ -89,10 +89,10 @@ export function consecutiveBreaker(p: number, n: number) {
 export function countBreakerFirstWindow(n: number, t: number, p: number) {
   let probability = 0;
   // Start with the probability of no failure, and derive each binomial term from the previous one.
-  let exactly = (1 - p) ** n;
+  let term = (1 - p) ** n;
   for (let failures = 0; failures <= n; failures++) {
-    if (failures / n >= t) probability += exactly;
-    exactly *= ((n - failures) / (failures + 1)) * (p / (1 - p));
+    if (failures / n >= t) probability += term;
+    term *= ((n - failures) / (failures + 1)) * (p / (1 - p));
   }
   return { probability };
 }

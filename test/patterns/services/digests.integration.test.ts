@@ -1,7 +1,7 @@
 /**
- * Golden digests of runs with workloads. A regression pin: the values were copied from our own output, and only show
- * that runs are unchanged. Changing a distribution, a stream's name or the service changes them; look at what changed
- * before copying the new ones.
+ * Golden digests of runs with workloads. The values were copied from our own output, so they show only that runs are
+ * unchanged. Changing a distribution, a random stream's name or the service changes the digests; review what changed
+ * before updating them.
  */
 import { expect, test } from 'vitest';
 import { run } from '../../../src/index.ts';

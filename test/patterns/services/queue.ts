@@ -122,5 +122,5 @@ export function measured(
   };
 }
 
-export const holds = ({ low, high }: Estimate, value: number): boolean =>
+export const isInInterval = ({ low, high }: Estimate, value: number): boolean =>
   low <= value && value <= high;

@@ -1,14 +1,22 @@
 /**
- * Queueing theory confirms the simulator: at least 20 seeds, 99.9 % intervals by Student's t, fixed seeds, and a
- * control with another service time distribution that must fall outside. The worked values of
- * test/calibration/queueing.json, which take longer runs, are in test/deep/queueing.test.ts.
+ * Validates the simulator against queueing theory, with 99.9 % Student's t intervals over at least 20 fixed seeds. A
+ * negative control with another service time distribution must fall outside its interval. The worked examples of
+ * test/calibration/queueing.json, which need longer runs, are in test/deep/queueing.test.ts.
  */
 import { describe, expect, test } from 'vitest';
 import { constant, defineSystem, exponential, run } from '../../../src/index.ts';
 import { defineServices } from '../../../src/patterns/services/index.ts';
 import { sampled } from '../../sizes.ts';
 import { timeout } from './closed-forms.ts';
-import { estimateOf, type Figures, holds, measured, rate, runQueue, unitMs } from './queue.ts';
+import {
+  estimateOf,
+  type Figures,
+  isInInterval,
+  measured,
+  rate,
+  runQueue,
+  unitMs,
+} from './queue.ts';
 import { type Row, rows } from './rows.ts';
 
 const seeds = 20;
@@ -16,7 +24,7 @@ const seeds = 20;
 function disagreements({ queue, expected }: Row, customers: number): readonly string[] {
   const figures = measured({ ...queue, customers }, seeds);
   return Object.entries(expected)
-    .filter(([name, value]) => !holds(figures[name as keyof Figures], value))
+    .filter(([name, value]) => !isInInterval(figures[name as keyof Figures], value))
     .map(([name, value]) => {
       const { mean, low, high } = figures[name as keyof Figures];
       return `${name} is ${value}, and ${mean} (${low} to ${high}) was measured`;
@@ -24,7 +32,7 @@ function disagreements({ queue, expected }: Row, customers: number): readonly st
 }
 
 describe('a service behaves like the queueing model of its options', () => {
-  const distributions = [
+  const cases = [
     [rows.mm1(0.5), 250],
     [rows.erlangC(1, 2), 150],
     [rows.erlangB(1.5, 2), 150],
@@ -34,7 +42,7 @@ describe('a service behaves like the queueing model of its options', () => {
     [rows.erlangA(0.6, 0.7), 150],
     [rows.feedback(0.4, 0.25), 150],
   ] as const;
-  test.each(sampled(distributions, 4))('$name', (row, customers) => {
+  test.each(sampled(cases, 4))('$name', (row, customers) => {
     expect(disagreements(row, customers)).toEqual([]);
   });
 
@@ -75,7 +83,7 @@ describe("Little's law", () => {
 describe('users who give up', () => {
   test('are those whose service time exceeds their timeout', () => {
     const t = 1;
-    const ended = Array.from({ length: seeds }, (_, index) => {
+    const results = Array.from({ length: seeds }, (_, index) => {
       const { metrics } = runQueue(
         {
           service: { time: rate(), concurrency: 1000 },
@@ -90,9 +98,11 @@ describe('users who give up', () => {
       return { inTime: returned / arrived, meanTime: spent / arrived / unitMs };
     });
     const { inTime, meanTime } = timeout(t);
-    expect(holds(estimateOf(ended.map((item) => item.inTime)), inTime)).toBe(true);
-    expect(holds(estimateOf(ended.map((item) => item.meanTime)), meanTime)).toBe(true);
-    expect(holds(estimateOf(ended.map((item) => item.inTime)), timeout(1.2).inTime)).toBe(false);
+    expect(isInInterval(estimateOf(results.map((result) => result.inTime)), inTime)).toBe(true);
+    expect(isInInterval(estimateOf(results.map((result) => result.meanTime)), meanTime)).toBe(true);
+    expect(
+      isInInterval(estimateOf(results.map((result) => result.inTime)), timeout(1.2).inTime),
+    ).toBe(false);
   });
 });
 
@@ -101,16 +111,16 @@ describe('services that break and are repaired', () => {
   const services = defineServices({ a: { breakdowns }, b: { breakdowns }, c: { breakdowns } });
   const system = defineSystem({ name: 'breakdowns', nodes: () => ({ ...services.nodes }) });
 
-  /** The fractions of time during which all services were up, and at least one was. */
+  /** The fractions of time during which all services were up, and during which at least one was up. */
   function shares(seed: string) {
     const horizonMs = 400 * unitMs;
     const { trace } = run(system, { seed, horizonMs, trace: true });
     const broken = new Set<string>();
     let last = 0;
-    let all = 0;
+    let allUpMs = 0;
     let anyUpMs = 0;
     const advanceTo = (until: number): void => {
-      if (broken.size === 0) all += until - last;
+      if (broken.size === 0) allUpMs += until - last;
       if (broken.size < 3) anyUpMs += until - last;
       last = until;
     };
@@ -122,16 +132,18 @@ describe('services that break and are repaired', () => {
           broken.delete(effect.process);
     }
     advanceTo(horizonMs);
-    return { all: all / horizonMs, any: anyUpMs / horizonMs };
+    return { all: allUpMs / horizonMs, any: anyUpMs / horizonMs };
   }
 
   test('are available as MTBF / (MTBF + MTTR) says, in series and in parallel', () => {
     const availability = 4 / 5;
     const measuredShares = Array.from({ length: seeds }, (_, index) => shares(`up/${index}`));
-    expect(holds(estimateOf(measuredShares.map(({ all }) => all)), availability ** 3)).toBe(true);
+    expect(isInInterval(estimateOf(measuredShares.map(({ all }) => all)), availability ** 3)).toBe(
+      true,
+    );
     expect(
-      holds(estimateOf(measuredShares.map(({ any }) => any)), 1 - (1 - availability) ** 3),
+      isInInterval(estimateOf(measuredShares.map(({ any }) => any)), 1 - (1 - availability) ** 3),
     ).toBe(true);
-    expect(holds(estimateOf(measuredShares.map(({ all }) => all)), 0.75 ** 3)).toBe(false);
+    expect(isInInterval(estimateOf(measuredShares.map(({ all }) => all)), 0.75 ** 3)).toBe(false);
   });
 });

@@ -22,7 +22,7 @@ import {
   serviceSystem,
 } from '../../../src/patterns/services/index.ts';
 
-/** Calls that arrive at these times, and how each ends: `a reply 20`, `b full 3`. */
+/** Simulates calls that arrive at these times. `ends` describes how each call ends: `a reply 20`, `b full 3`. */
 function serveCalls(
   options: ServiceOptions,
   calls: readonly (readonly [call: string, atMs: number, input?: unknown])[],
@@ -56,8 +56,8 @@ function serveCalls(
       readonly error?: string;
       readonly output?: unknown;
     };
-    const subject = type === 'reply' ? (output === null ? 'reply' : JSON.stringify(output)) : error;
-    return [`${key} ${subject} ${atUs / 1000}`];
+    const outcome = type === 'reply' ? (output === null ? 'reply' : JSON.stringify(output)) : error;
+    return [`${key} ${outcome} ${atUs / 1000}`];
   });
   const dispatcher = result.end.all.find(({ address }) => address === 'desk/desk');
   const context = dispatcher?.up === true ? (dispatcher.context as DispatcherContext) : undefined;
@@ -213,19 +213,21 @@ describe('a service', () => {
   });
 
   test('validates its options', () => {
-    const rejected = (options: object) => expect(() => defineService('s', options));
-    rejected({ concurrency: 0 }).toThrow(
+    const expectDefining = (options: object) => expect(() => defineService('s', options));
+    expectDefining({ concurrency: 0 }).toThrow(
       'service s: concurrency is 0; it must be a whole number, 1 or more',
     );
-    rejected({ queue: -1 }).toThrow('service s: queue is -1; it must be a whole number, 0 or more');
-    rejected({ errorRate: 2 }).toThrow(
+    expectDefining({ queue: -1 }).toThrow(
+      'service s: queue is -1; it must be a whole number, 0 or more',
+    );
+    expectDefining({ errorRate: 2 }).toThrow(
       'service s: errorRate is 2; it must be a number from 0 to 1',
     );
-    rejected({ discipline: 'random' }).toThrow('service s: discipline is "random"');
-    rejected({ effects: 'twice' }).toThrow('service s: effects is "twice"');
-    rejected({ script: [] }).toThrow('service s: script is []');
-    rejected({ script: ['stop'] }).toThrow('service s: script is "stop"');
-    rejected({ time: 5 }).toThrow('service s: time is not a distribution');
+    expectDefining({ discipline: 'random' }).toThrow('service s: discipline is "random"');
+    expectDefining({ effects: 'twice' }).toThrow('service s: effects is "twice"');
+    expectDefining({ script: [] }).toThrow('service s: script is []');
+    expectDefining({ script: ['stop'] }).toThrow('service s: script is "stop"');
+    expectDefining({ time: 5 }).toThrow('service s: time is not a distribution');
   });
 });
 
@@ -281,7 +283,7 @@ describe('a caller', () => {
     }));
     const options = { seed: 1, latency: constant(0), operations };
     expect(run(callerSystem('stock'), options).metrics.messagesByType.reply?.sent).toBe(1);
-    const two = defineSystem({
+    const twoCallers = defineSystem({
       name: 'two',
       nodes: () => ({
         first: defineProcess({ machine: caller('stock'), operations: [{ type: 'GO' }] }),
@@ -292,19 +294,23 @@ describe('a caller', () => {
         ...services.nodes,
       }),
     });
-    const list = [
+    const plannedOperations = [
       { process: 'first', operation: { type: 'GO' }, atMs: 0 },
       { process: 'second', operation: { type: 'GO' }, atMs: 1 },
       { process: 'second', operation: { type: 'STOP' }, atMs: 2 },
     ];
-    const result = run(two, { seed: 1, latency: constant(0), operations: list });
+    const result = run(twoCallers, {
+      seed: 1,
+      latency: constant(0),
+      operations: plannedOperations,
+    });
     expect(result.metrics.messagesByType.reply?.sent).toBe(1);
   });
 });
 
 describe('a loop over the operations that a client declares', () => {
   const request = { type: 'REQUEST', service: 'service' } as const;
-  const responded = (overrides: object) =>
+  const metricsOf = (overrides: object) =>
     run(serviceSystem, {
       seed: 1,
       parameters: { queue: 1000 },
@@ -314,13 +320,13 @@ describe('a loop over the operations that a client declares', () => {
   test.each([{}, { mix: [{ operation: request }] }])(
     'gives each call a new key, so that the service executes each: %j',
     ({ ...overrides }) => {
-      const { marks, operations } = responded({ ...overrides, operations: 50 });
+      const { marks, operations } = metricsOf({ ...overrides, operations: 50 });
       expect([marks.effect, operations.returned]).toEqual([50, 50]);
     },
   );
 
   test('repeats a call that has an explicit key', () => {
-    const { marks } = responded({
+    const { marks } = metricsOf({
       mix: [{ operation: { ...request, call: 'x' } }],
       operations: 50,
     });

@@ -16,7 +16,7 @@ export interface SheddingCall {
   readonly priority: number;
 }
 
-/** For each call how and when it ends. */
+/** The outcome and end time of each call. */
 export function sheddingReference(
   { queue, discipline, sheds }: SheddingCase,
   calls: readonly SheddingCall[],
@@ -24,61 +24,70 @@ export function sheddingReference(
   const never = Number.POSITIVE_INFINITY;
   const ends: [string, number][] = calls.map(() => ['', 0]);
   const callAt = (index: number): SheddingCall => calls[index] as SheddingCall;
-  let line: { index: number; until: number }[] = [];
+  let waiting: { index: number; until: number }[] = [];
   let working: { index: number; until: number } | null = null;
   /** The time since which the queue has been non-empty. */
-  let since: number | null = null;
+  let nonEmptySince: number | null = null;
   const leave = (index: number, now: number | null, reason: string): void => {
-    line = line.filter((item) => item.index !== index);
+    waiting = waiting.filter((entry) => entry.index !== index);
     if (now !== null) ends[index] = [reason, now];
-    if (line.length === 0) since = null;
+    if (waiting.length === 0) nonEmptySince = null;
   };
   /** Processes all events before that time. */
-  const until = (now: number): void => {
+  const advanceTo = (now: number): void => {
     for (;;) {
-      const first = line.reduce((one, other) => (other.until < one.until ? other : one), {
-        index: -1,
-        until: never,
-      });
-      const result = working?.until ?? never;
-      if (Math.min(first.until, result) > now || (first.until === never && result === never))
+      const firstToExpire = waiting.reduce(
+        (earliest, candidate) => (candidate.until < earliest.until ? candidate : earliest),
+        {
+          index: -1,
+          until: never,
+        },
+      );
+      const finishAt = working?.until ?? never;
+      if (
+        Math.min(firstToExpire.until, finishAt) > now ||
+        (firstToExpire.until === never && finishAt === never)
+      )
         return;
-      if (first.until < result) {
-        leave(first.index, first.until, 'shed');
+      if (firstToExpire.until < finishAt) {
+        leave(firstToExpire.index, firstToExpire.until, 'shed');
         continue;
       }
-      ends[working?.index ?? 0] = ['reply', result];
-      const max = Math.max(...line.map(({ index }) => callAt(index).priority));
-      const best = line.filter(({ index }) => callAt(index).priority === max);
+      ends[working?.index ?? 0] = ['reply', finishAt];
+      const max = Math.max(...waiting.map(({ index }) => callAt(index).priority));
+      const best = waiting.filter(({ index }) => callAt(index).priority === max);
       const next = discipline === 'fifo' ? best[0] : best.at(-1);
       working =
         next === undefined
           ? null
-          : { index: next.index, until: result + callAt(next.index).takesMs };
+          : { index: next.index, until: finishAt + callAt(next.index).takesMs };
       if (next !== undefined) leave(next.index, null, '');
     }
   };
   calls.forEach(({ atMs, takesMs, priority }, index) => {
-    until(atMs);
+    advanceTo(atMs);
     if (working === null) {
       working = { index, until: atMs + takesMs };
       return;
     }
-    const isStanding = sheds !== null && since !== null && atMs - since >= sheds.intervalMs;
+    const isStanding =
+      sheds !== null && nonEmptySince !== null && atMs - nonEmptySince >= sheds.intervalMs;
     const wait = sheds === null ? never : isStanding ? sheds.targetMs : sheds.intervalMs;
-    if (queue !== null && line.length >= queue) {
-      const minPriority = Math.min(...line.map((item) => callAt(item.index).priority));
-      const victim = line.findLast((candidate) => callAt(candidate.index).priority === minPriority);
+    if (queue !== null && waiting.length >= queue) {
+      const minPriority = Math.min(...waiting.map((entry) => callAt(entry.index).priority));
+      const victim = waiting.findLast(
+        (candidate) => callAt(candidate.index).priority === minPriority,
+      );
       if (victim === undefined || priority <= minPriority) {
         ends[index] = ['full', atMs];
         return;
       }
       ends[victim.index] = ['shed', atMs];
-      line = line.filter((item) => item !== victim);
+      waiting = waiting.filter((entry) => entry !== victim);
     }
-    since ??= atMs;
-    line.push({ index, until: atMs + wait });
+    nonEmptySince ??= atMs;
+    waiting.push({ index, until: atMs + wait });
   });
-  until(1e9);
+  advanceTo(1e9);
   return ends;
 }

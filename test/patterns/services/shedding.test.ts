@@ -65,17 +65,17 @@ describe('a service with load shedding', () => {
           const [call, end, time] = line.split(' ');
           return `${call} ${end} ${round(Number(time))}`;
         });
-        const text = sheddingReference({ queue, discipline, sheds: delay }, calls).map(
+        const expected = sheddingReference({ queue, discipline, sheds: delay }, calls).map(
           ([end, time], index) => `c${index} ${end} ${round(time)}`,
         );
-        expect([...observed].sort()).toEqual([...text].sort());
+        expect([...observed].sort()).toEqual([...expected].sort());
       }),
       { seed: 47, numRuns: 25 },
     );
   });
 
   test('under overload serves recent calls, while a plain queue serves none in time', () => {
-    // A call each 10 ms, each taking 20.
+    // A call arrives every 10 ms and takes 20 ms.
     const calls = Array.from({ length: 100 }, (_, index) => [`c${index}`, index * 10] as const);
     const inTime = (options: ServiceOptions) =>
       simulateCalls([], { time: constant(20), ...options }, calls).ends.filter((line) => {
@@ -95,14 +95,14 @@ describe('a service with load shedding', () => {
       { sheds: { interval: constant(5), target: constant(1) }, waitsAtMost: constant(1) },
       'sheds and waitsAtMost both limit how long calls wait',
     ],
-  ])('rejects %o', (options, sentence) => {
-    expect(() => defineServices({ service: options as never })).toThrow(sentence);
+  ])('rejects %o', (options, message) => {
+    expect(() => defineServices({ service: options as never })).toThrow(message);
   });
 });
 
 const dispatcherOf = (view: CallsView): DispatcherContext | undefined => {
-  const all = view.all as readonly { address: string; up: boolean; context: unknown }[];
-  const dispatcher = all.find(({ address }) => address === 'service/desk');
+  const processes = view.all as readonly { address: string; up: boolean; context: unknown }[];
+  const dispatcher = processes.find(({ address }) => address === 'service/desk');
   return dispatcher?.up === true ? (dispatcher.context as DispatcherContext) : undefined;
 };
 const waiting = (view: CallsView) => dispatcherOf(view)?.waiting ?? [];
@@ -150,15 +150,15 @@ const ranked = checkConfig(
     transition<CallsView>('who is displaced matters least', (before, after) => {
       const served = dispatcherOf(after)?.working.map(({ key }) => key) ?? [];
       const dropped = waiting(before).filter(
-        ({ key }) => !served.includes(key) && !waiting(after).some((item) => item.key === key),
+        ({ key }) => !served.includes(key) && !waiting(after).some((call) => call.key === key),
       );
-      return dropped.every((item) =>
-        waiting(after).every(({ key }) => priorityOfKey(key) >= priorityOfKey(item.key)),
+      return dropped.every((call) =>
+        waiting(after).every(({ key }) => priorityOfKey(key) >= priorityOfKey(call.key)),
       );
     }),
     transition<CallsView>('who is served matters most', (before, after) => {
       const next = waiting(before).find(({ key }) =>
-        dispatcherOf(after)?.working.some((item) => item.key === key),
+        dispatcherOf(after)?.working.some((call) => call.key === key),
       );
       return (
         next === undefined ||

@@ -44,8 +44,8 @@ test('a table has the rows that were inserted and not removed, and equal tables 
         expect(hasRow(table, name)).toBe(plain.has(name));
         expect(rowOf(table, name)).toBe(plain.get(name));
       }
-      const other = tableOf([...plain].reverse());
-      expect(canonical(other)).toBe(canonical(table));
+      const rebuilt = tableOf([...plain].reverse());
+      expect(canonical(rebuilt)).toBe(canonical(table));
     }),
     { seed: 1, numRuns: 200 },
   );
@@ -77,24 +77,24 @@ test('an indexed call list agrees with a linear search, also for earlier version
       for (const [editKind, choice, versionsBack] of list) {
         const calls = lists.at(-1 - (versionsBack % lists.length)) as readonly Call[];
         expect(nextFreeSlot(calls)).toBe(lowestFree(calls));
-        const one = calls[choice % Math.max(1, calls.length)];
+        const chosen = calls[choice % Math.max(1, calls.length)];
         const fresh = { key: `k${choice % 7}`, place: lowestFree(calls), note: 0 };
         const changed =
-          editKind === 0 && one !== undefined
-            ? withoutCall(calls, one)
-            : editKind === 1 && one !== undefined
-              ? withCallReplaced(calls, one, { ...one, note: one.note + 1 })
+          editKind === 0 && chosen !== undefined
+            ? withoutCall(calls, chosen)
+            : editKind === 1 && chosen !== undefined
+              ? withCallReplaced(calls, chosen, { ...chosen, note: chosen.note + 1 })
               : withCall(calls, fresh);
         const plain =
-          editKind === 0 && one !== undefined
-            ? calls.filter((other) => other !== one)
-            : editKind === 1 && one !== undefined
-              ? calls.map((other) => (other === one ? { ...one, note: one.note + 1 } : other))
+          editKind === 0 && chosen !== undefined
+            ? calls.filter((call) => call !== chosen)
+            : editKind === 1 && chosen !== undefined
+              ? calls.map((call) => (call === chosen ? { ...chosen, note: chosen.note + 1 } : call))
               : [...calls, fresh];
         expect(changed).toEqual(plain);
         for (const { key: name, place } of plain) {
-          expect(callsOfKey(changed, name)).toEqual(plain.filter((other) => other.key === name));
-          expect(callAt(changed, place)).toEqual(plain.find((other) => other.place === place));
+          expect(callsOfKey(changed, name)).toEqual(plain.filter((call) => call.key === name));
+          expect(callAt(changed, place)).toEqual(plain.find((call) => call.place === place));
         }
         lists.push(changed);
       }

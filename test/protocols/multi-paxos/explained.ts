@@ -5,9 +5,9 @@ import { multiPaxos } from '../../../src/protocols/index.ts';
 
 /** Runs a swarm profile for each seed from 1, varying sizes and quorums. Counts outcomes and log lengths. */
 export function expectExplained(seeds: number): ReadonlyMap<string, number> {
-  const observed = new Map<string, number>();
+  const counts = new Map<string, number>();
   const count = (subject: string): void => {
-    observed.set(subject, (observed.get(subject) ?? 0) + 1);
+    counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
   for (let seed = 1; seed <= seeds; seed++) {
     const flexible = seed % 7 === 0;
@@ -18,12 +18,12 @@ export function expectExplained(seeds: number): ReadonlyMap<string, number> {
       ...(flexible && { phase1Quorum: 3, phase2Quorum: 2 }),
     };
     const profile = swarm(multiPaxos, seed, { parameters });
-    const requested = (horizonMs: number): Run =>
+    const runUntil = (horizonMs: number): Run =>
       run(multiPaxos, { seed, parameters, ...profile, horizonMs });
-    const firstRun = requested(profile.horizonMs);
+    const firstRun = runUntil(profile.horizonMs);
     // A slow disk takes seconds per record, so give a run that is merely slow more time.
     const result = ['stuck', 'unknown'].includes(firstRun.outcome)
-      ? requested(profile.horizonMs + 60_000)
+      ? runUntil(profile.horizonMs + 60_000)
       : firstRun;
     expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual(['holds', false]);
     if (result.outcome === 'blocked')
@@ -39,5 +39,5 @@ export function expectExplained(seeds: number): ReadonlyMap<string, number> {
     if (longest.includes('null')) count('no-op');
     if (result.properties.every(({ exercised }) => exercised)) count('all exercised');
   }
-  return observed;
+  return counts;
 }

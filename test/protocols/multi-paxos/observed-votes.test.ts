@@ -1,4 +1,4 @@
-/** The observer's result does not depend on what it observed earlier, although it skips most votes of a mark. */
+/** The observer skips the votes that it has already counted. Its result must not depend on the order of calls. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { ObservedMark } from '../../../src/index.ts';
@@ -16,7 +16,7 @@ import { withVotes } from '../../../src/protocols/logs/multi-paxos/slots.ts';
 import { logAgreement, logValidity } from '../../../src/protocols/logs/properties.ts';
 
 const step = fc.record({
-  /** Usually continue from the newest observation, and sometimes from an older one, as a check does. */
+  /** The snapshot to continue from: usually the newest, and sometimes an older one, as the model checker does. */
   from: fc.nat(300),
   server: fc.nat(2),
   does: fc.constantFrom('vote', 'vote', 'vote', 'apply', 'propose'),
@@ -38,13 +38,13 @@ function evaluateProperties(observed: ObservedMultiPaxos): readonly boolean[] {
 }
 
 test('incrementally counted votes give the same result as a full recount', () => {
-  const violated = properties.map(() => 0);
+  const violationCounts = properties.map(() => 0);
   fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), (steps) => {
       const initialSnapshot: Snapshot = { observed: observer.initial, votes: [[], [], []] };
-      const reached = [initialSnapshot];
+      const snapshots = [initialSnapshot];
       for (const { from, server, does, ballot, slot, command } of steps) {
-        const before = reached[from] ?? (reached.at(-1) as Snapshot);
+        const before = snapshots[from] ?? (snapshots.at(-1) as Snapshot);
         const entry = { slot, command: { text: command } };
         const serverVotes = withVotes(before.votes[server] ?? [], ballot, [entry]);
         const mark: ObservedMark = {
@@ -59,18 +59,18 @@ test('incrementally counted votes give the same result as a full recount', () =>
         expect(observer.on(before.observed, mark)).toEqual(observed);
         // Cloned votes are new objects, so the observer cannot skip them.
         expect(observer.on(before.observed, structuredClone(mark))).toEqual(observed);
-        reached.push({
+        snapshots.push({
           observed,
           votes: does === 'vote' ? before.votes.with(server, serverVotes) : before.votes,
         });
-        const responses = evaluateProperties(observed);
+        const results = evaluateProperties(observed);
         evaluateProperties(initialSnapshot.observed);
-        expect(evaluateProperties(observed)).toEqual(responses);
-        for (const [index, holds] of responses.entries())
-          if (!holds) violated[index] = (violated[index] ?? 0) + 1;
+        expect(evaluateProperties(observed)).toEqual(results);
+        for (const [index, holds] of results.entries())
+          if (!holds) violationCounts[index] = (violationCounts[index] ?? 0) + 1;
       }
     }),
     { seed: 1, numRuns: 300 },
   );
-  expect(Math.min(...violated), `${violated}`).toBeGreaterThan(20);
+  expect(Math.min(...violationCounts), `${violationCounts}`).toBeGreaterThan(20);
 });

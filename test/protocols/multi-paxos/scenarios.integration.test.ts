@@ -1,4 +1,4 @@
-/** How the scenarios of Multi-Paxos end, and the rules of a leader change in them. */
+/** The outcomes of the Multi-Paxos scenarios, and the rules that a leader change follows. */
 import { describe, expect, test } from 'vitest';
 import { createActor } from 'xstate';
 import { type AnySystem, type Run, run } from '../../../src/index.ts';
@@ -20,15 +20,15 @@ const messages = ({ trace }: Run, type: string): readonly Readonly<Record<string
 
 describe('each scenario is survived, with one log', () => {
   const names = Object.keys(multiPaxos.scenarios ?? {});
-  const others = ['majority-crash', 'storage-loss'];
-  test.each(names.filter((name) => !others.includes(name)))('%s', (scenario) => {
+  const unsurvivable = ['majority-crash', 'storage-loss'];
+  test.each(names.filter((name) => !unsurvivable.includes(name)))('%s', (scenario) => {
     for (let seed = 1; seed <= 5; seed++) {
       const result = runScenario(scenario, seed);
       expect([result.verdict, result.outcome], `seed ${seed}`).toEqual(['holds', 'recovered']);
       expect(result.unreached).toEqual([]);
       expect(result.metrics.operations.returned).toBe(result.metrics.operations.invoked);
-      const up = Object.entries(logsIn(result)).filter(([server]) => result.end.isUp(server));
-      for (const [, log] of up) expect(log).toEqual(up[0]?.[1]);
+      const liveLogs = Object.entries(logsIn(result)).filter(([server]) => result.end.isUp(server));
+      for (const [, log] of liveLogs) expect(log).toEqual(liveLogs[0]?.[1]);
     }
   });
 
@@ -69,7 +69,7 @@ describe('a leader change', () => {
   test('does phase 1 once, for all slots from the first that is not known to be chosen', () => {
     const result = runScenario('leader-crash');
     const [initial, later] = [1, 2].map((ballot) =>
-      messages(result, '1a').filter((item) => (item.ballot === 1) === (ballot === 1)),
+      messages(result, '1a').filter((message) => (message.ballot === 1) === (ballot === 1)),
     );
     expect(initial?.map(({ first }) => first)).toEqual([1, 1]);
     // The follower may or may not have learned yet that slot 1 is chosen.
@@ -101,7 +101,7 @@ describe('a leader change', () => {
 
   test('an old leader steps down when it reconnects', () => {
     const result = runScenario('old-leader-returns');
-    const leaders = result.end.all.filter((item) => item.in('serving.leading'));
+    const leaders = result.end.all.filter((server) => server.in('serving.leading'));
     expect(leaders.map(({ address }) => address)).not.toContain('s1');
     expect(leaders).toHaveLength(1);
   });
@@ -111,7 +111,7 @@ describe('invalid input gives a one-line error', () => {
   test.each([
     [{ servers: 4, phase1Quorum: 2, phase2Quorum: 2 }, 'of 4 servers need not intersect'],
     [{ phase2Quorum: 4 }, 'phase2Quorum is 4, which exceeds the number of servers'],
-  ])('%o', (parameters, sentence) => {
-    expect(() => run(multiPaxos as AnySystem, { seed: 1, parameters })).toThrow(sentence);
+  ])('%o', (parameters, message) => {
+    expect(() => run(multiPaxos as AnySystem, { seed: 1, parameters })).toThrow(message);
   });
 });

@@ -10,15 +10,19 @@ const withBug = (bug: keyof typeof storeBugs): AnySystem =>
   variant(store, bug, storeBugs[bug] as object) as AnySystem;
 const violatedIn = ({ properties }: Run): readonly string[] =>
   properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
-/** The first seed from 1 on whose profile shows a violation of the property. */
-const firstSeed = (system: AnySystem, property: string, max: number): number | undefined =>
-  Array.from({ length: max }, (_, index) => index + 1).find((seed) =>
+/** The lowest seed whose swarm profile violates the property. */
+const firstViolatingSeed = (
+  system: AnySystem,
+  property: string,
+  maxSeed: number,
+): number | undefined =>
+  Array.from({ length: maxSeed }, (_, index) => index + 1).find((seed) =>
     violatedIn(swarmRunOfStore(system, seed)).includes(property),
   );
 
 const put = (value: string) => ({ type: 'PUT', key: 'k1', value });
-/** The leader is cut off with one of its clients. */
-const cutOff = {
+/** Partitions the leader and one client from the other nodes. */
+const partitionedLeader = {
   seed: 1,
   parameters: { firstLeader: true },
   latency: constant(10),
@@ -51,7 +55,7 @@ describe('a command that is sent again', () => {
   });
 
   test('is executed twice within 60 swarm profiles, too', () => {
-    expect(firstSeed(withBug('no-sessions'), 'linearizable', 60)).toBeDefined();
+    expect(firstViolatingSeed(withBug('no-sessions'), 'linearizable', 60)).toBeDefined();
   });
 });
 
@@ -67,7 +71,7 @@ describe('a read that does not go through the log', () => {
 
   test('is stale at a leader that does not know that it was deposed', () => {
     const options = {
-      ...cutOff,
+      ...partitionedLeader,
       operations: [
         { process: 'c1', operation: put('old'), afterMs: 300 },
         { process: 'c1', operation: { type: 'GET', key: 'k1' }, afterMs: 2000 },
@@ -80,13 +84,13 @@ describe('a read that does not go through the log', () => {
   });
 
   test('is stale within 60 swarm profiles, too', () => {
-    expect(firstSeed(withBug('reads-of-anybody'), 'linearizable', 60)).toBeDefined();
+    expect(firstViolatingSeed(withBug('reads-of-anybody'), 'linearizable', 60)).toBeDefined();
   });
 });
 
 test('a write that is acknowledged while only the leader has it violates durability', () => {
   const options = {
-    ...cutOff,
+    ...partitionedLeader,
     operations: [
       { process: 'c1', operation: put('old'), afterMs: 300 },
       { process: 'c1', operation: put('new'), afterMs: 400 },
@@ -105,7 +109,7 @@ test('a restarted client gets no acknowledgement for a write that was not execut
 
 test('a client that gets no response registers only once, however often it retries', () => {
   const result = run(store, {
-    ...cutOff,
+    ...partitionedLeader,
     parameters: { firstLeader: true, clients: 1 },
     operations: [{ process: 'c1', operation: put('new'), afterMs: 300 }],
     faults: [{ fault: 'partition', groups: [['c1']], direction: 'in', atMs: 250 }],

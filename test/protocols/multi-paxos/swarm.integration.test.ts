@@ -6,7 +6,7 @@ import { expectExplained } from './explained.ts';
 const profiles = sized(60, 20);
 
 test('the contract and the invariants hold and no run is stuck under swarm profiles', () => {
-  const observed = expectExplained(profiles);
+  const counts = expectExplained(profiles);
   for (const subject of ['recovered', 'applied', 'all exercised'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 4);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 4);
 });

@@ -1,6 +1,4 @@
-/**
- * What is verified of Paxos Commit beyond its claims, what blocks and breaks it, and the length of each counterexample.
- */
+/** Model checks of Paxos Commit beyond its declared claims, and the faults that block it or violate safety. */
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, type RunFile, run, variant } from '../../../src/index.ts';
 import { fasterPaxosCommit, paxosCommit } from '../../../src/protocols/index.ts';
@@ -27,14 +25,14 @@ describe.each([paxosCommit as AnySystem, fasterPaxosCommit as AnySystem])('$name
   });
 
   test('needs more than one acceptor (F = 0 blocks), and two leaders suffice', () => {
-    const response = check(withSetNetwork(system), {
+    const result = check(withSetNetwork(system), {
       parameters: sizeParameters(1, 0, 2),
       scope: { crashes: 1 },
       stopAtViolation: false,
     });
-    const notHolding = response.properties.filter(({ verdict }) => verdict !== 'holds');
+    const notHolding = result.properties.filter(({ verdict }) => verdict !== 'holds');
     expect(notHolding.map(({ name }) => name)).toEqual(['non-blocking']);
-    expect(response.complete).toBe(true);
+    expect(result.complete).toBe(true);
   });
 
   test.each([0, 1])('breaks when one disk is lost, F = %i', (acceptorFailures) => {

@@ -26,60 +26,64 @@ const row = (id: string) =>
 const sizes = [0, 1, 2, 3].flatMap((f) => Array.from({ length: 10 }, (_, n) => ({ n: n + 1, f })));
 
 describe.each(protocols)('%s: a commit without faults', (name, system) => {
-  const apart = row('messagesNoColocation')[name];
-  test(`costs ${apart} messages without co-location`, () => {
+  const messageFormula = row('messagesNoColocation')[name];
+  test(`costs ${messageFormula} messages without co-location`, () => {
     for (const { n, f } of sizes) {
       const result = runFaultFree(system, { n, f }, { placement: placements.noColocation });
       expect(result.metrics.messages.sent, `N = ${n}, F = ${f}`).toBe(
-        evaluate(apart, { N: n, F: f }),
+        evaluate(messageFormula, { N: n, F: f }),
       );
     }
   });
 
-  const colocated = row('messagesColocated')[name];
+  const colocatedFormula = row('messagesColocated')[name];
   // The formula assumes that F + 1 acceptors share nodes with participants. An acceptor on its own node needs one more
   // vote message, and in the faster variant also one more response.
-  const each = name === 'paxosCommit' ? 1 : 2;
-  test(`costs ${colocated} messages with co-location, and ${each} more for each separate acceptor`, () => {
+  const extraPerAcceptor = name === 'paxosCommit' ? 1 : 2;
+  test(`costs ${colocatedFormula} messages with co-location, and ${extraPerAcceptor} more for each separate acceptor`, () => {
     for (const { n, f } of sizes) {
       const result = runFaultFree(system, { n, f }, { placement: placements.colocated });
-      const formula = evaluate(colocated, { N: n, F: f });
-      const apart = each * Math.max(0, f + 1 - n);
-      expect(result.metrics.messages.sent, `N = ${n}, F = ${f}`).toBe(formula + apart);
+      const formula = evaluate(colocatedFormula, { N: n, F: f });
+      const extraMessages = extraPerAcceptor * Math.max(0, f + 1 - n);
+      expect(result.metrics.messages.sent, `N = ${n}, F = ${f}`).toBe(formula + extraMessages);
     }
   });
 
-  const writes = row('stableWrites')[name];
-  test(`costs ${writes} stable writes, wherever the processes are`, () => {
+  const writeFormula = row('stableWrites')[name];
+  test(`costs ${writeFormula} stable writes, wherever the processes are`, () => {
     for (const placement of Object.values(placements))
       for (const { n, f } of sizes) {
         const { metrics } = runFaultFree(system, { n, f }, { placement });
-        expect(metrics.writes.forced, `N = ${n}, F = ${f}`).toBe(evaluate(writes, { N: n, F: f }));
+        expect(metrics.writes.forced, `N = ${n}, F = ${f}`).toBe(
+          evaluate(writeFormula, { N: n, F: f }),
+        );
       }
   });
 
   test('equals the published rows', () => {
     for (const { n, f, messagesNoColocation, messagesColocated, stableWrites } of costs.rows) {
       const measured = (placement: string) => runFaultFree(system, { n, f }, { placement }).metrics;
-      const apart = measured(placements.noColocation);
-      const colocated = measured(placements.colocated);
-      expect([apart.messages.sent, colocated.messages.sent, apart.writes.forced]).toEqual([
-        messagesNoColocation[name],
-        messagesColocated[name],
-        stableWrites[name],
-      ]);
+      const separateMetrics = measured(placements.noColocation);
+      const colocatedMetrics = measured(placements.colocated);
+      expect([
+        separateMetrics.messages.sent,
+        colocatedMetrics.messages.sent,
+        separateMetrics.writes.forced,
+      ]).toEqual([messagesNoColocation[name], messagesColocated[name], stableWrites[name]]);
     }
   });
 
   test('at F = 0 equals two-phase commit, message by message and write by write', () => {
     for (let n = 1; n <= 10; n++) {
-      const at = { N: n, F: 0 };
+      const variables = { N: n, F: 0 };
       const { metrics } = runFaultFree(system, { n, f: 0 }, { placement: placements.noColocation });
-      expect(metrics.messages.sent).toBe(evaluate(row('messagesNoColocation').twoPhaseCommit, at));
-      expect(metrics.writes.forced).toBe(evaluate(row('stableWrites').twoPhaseCommit, at));
+      expect(metrics.messages.sent).toBe(
+        evaluate(row('messagesNoColocation').twoPhaseCommit, variables),
+      );
+      expect(metrics.writes.forced).toBe(evaluate(row('stableWrites').twoPhaseCommit, variables));
       const colocated = runFaultFree(system, { n, f: 0 }, { placement: placements.colocated });
       expect(colocated.metrics.messages.sent).toBe(
-        evaluate(row('messagesColocated').twoPhaseCommit, at),
+        evaluate(row('messagesColocated').twoPhaseCommit, variables),
       );
     }
   });
@@ -101,11 +105,13 @@ describe('the sums by step', () => {
       const placement = placements[accounting as keyof typeof placements];
       for (const { n, f } of sizes.filter((size) => size.n > size.f)) {
         const result = runFaultFree(system, { n, f }, { placement });
-        const at = { N: n, F: f };
+        const variables = { N: n, F: f };
         for (const { step, messages } of steps)
           for (const type of typesOf(step))
-            expect(sent(result, type), `${step}, N = ${n}, F = ${f}`).toBe(evaluate(messages, at));
-        expect(result.metrics.messages.sent).toBe(evaluate(total, at));
+            expect(sent(result, type), `${step}, N = ${n}, F = ${f}`).toBe(
+              evaluate(messages, variables),
+            );
+        expect(result.metrics.messages.sent).toBe(evaluate(total, variables));
         expect(Object.keys(result.metrics.messagesByType).length).toBeLessThanOrEqual(steps.length);
       }
     });
@@ -127,7 +133,7 @@ const timings: readonly Settings[] = [
 ];
 
 describe.each(protocols)('%s: the delays', (name, system) => {
-  const writes = Number(row('stableWriteDelays')[name]);
+  const writeDelays = Number(row('stableWriteDelays')[name]);
 
   // The clock starts when the initiator is prepared: its vote is what begins the transaction.
   test.each(timings)(`without co-location, d = $d ms, w = $w ms`, ({ d, w }) => {
@@ -141,7 +147,7 @@ describe.each(protocols)('%s: the delays', (name, system) => {
       );
       const [started = Number.NaN] = markTimes(result, 'voted', /^p1$/);
       const times = markTimes(result, 'decided', /^p/);
-      expect(times.map((time) => time - started)).toEqual([delays * d + writes * w]);
+      expect(times.map((time) => time - started)).toEqual([delays * d + writeDelays * w]);
     }
   });
 
@@ -155,16 +161,18 @@ describe.each(protocols)('%s: the delays', (name, system) => {
         { d, w },
       );
       const times = markTimes(result, 'decided', /^p/);
-      expect(Math.max(...times)).toBe(delays * d + writes * w);
+      expect(Math.max(...times)).toBe(delays * d + writeDelays * w);
     }
   });
 
   test('at F = 0 the acceptor is the leader: as many delays as two-phase commit has', () => {
-    const at = (placement: string) => {
+    const delaysWith = (placement: string) => {
       const result = runFaultFree(system, { n: 5, f: 0 }, { placement }, { d: 10, w: 0 });
       return Math.max(...markTimes(result, 'decided', /^p/)) / 10;
     };
-    expect(at(placements.noColocation)).toBe(Number(row('delaysNoColocation').twoPhaseCommit));
-    expect(at(placements.colocated)).toBe(Number(row('delaysColocated').twoPhaseCommit));
+    expect(delaysWith(placements.noColocation)).toBe(
+      Number(row('delaysNoColocation').twoPhaseCommit),
+    );
+    expect(delaysWith(placements.colocated)).toBe(Number(row('delaysColocated').twoPhaseCommit));
   });
 });

@@ -1,4 +1,4 @@
-/** A fault-free commit of Paxos Commit, measured. */
+/** Runs and measures a fault-free commit of Paxos Commit. */
 import { type AnySystem, constant, type Run, run } from '../../../src/index.ts';
 
 export interface Size {
@@ -41,7 +41,7 @@ export function sent({ metrics }: Run, type: string): number {
   return metrics.messagesByType[type]?.sent ?? 0;
 }
 
-/** The distinct times, in ms, at which processes of that name emitted the named mark. */
+/** The distinct times, in ms, at which processes that match `namePattern` emitted the mark `name`. */
 export function markTimes({ trace }: Run, name: string, namePattern: RegExp): readonly number[] {
   const times = trace.flatMap(({ atUs = 0, effects }) =>
     effects.some(

@@ -1,4 +1,4 @@
-/** What is verified of Paxos in which scope, what breaks beyond it, and the length of each counterexample. */
+/** Model checks of Paxos: the scopes in which it holds, the faults that break it, and counterexample lengths. */
 import { describe, expect, test } from 'vitest';
 import {
   type AnySystem,
@@ -50,12 +50,12 @@ describe('liveness under a fair schedule', () => {
   test.each([3, 5])(
     'a proposer without competition gets a value chosen: %i acceptors',
     (acceptors) => {
-      const requested = check(progressQuestion as AnySystem, {
+      const result = check(progressQuestion as AnySystem, {
         parameters: { acceptors },
         scope: { crashes: 0 },
       });
-      expect([requested.verdict, requested.complete]).toEqual(['holds', true]);
-      expect(requested.properties.at(-1)).toMatchObject({ kind: 'leadsTo', exercised: true });
+      expect([result.verdict, result.complete]).toEqual(['holds', true]);
+      expect(result.properties.at(-1)).toMatchObject({ kind: 'leadsTo', exercised: true });
     },
   );
 

@@ -1,7 +1,7 @@
 /**
  * Compares the messages, forced writes and delays of Paxos with the published formulas
- * (test/calibration/paxos-costs.json). It counts all messages between nodes; the forced writes of all nodes, which are
- * only the acceptors' if no ballot is rejected; and the delays from the first 1a until a process has learnt the value.
+ * (test/calibration/paxos-costs.json). Counts all messages between nodes, the forced writes of all nodes (only
+ * acceptors write unless a ballot is rejected), and the delays from the first 1a until a process has learnt the value.
  * Without separate learners (`learners=0`), only the proposer's node learns.
  */
 import { describe, expect, test } from 'vitest';
@@ -12,11 +12,21 @@ import oracle from '../../calibration/paxos-costs.json' with { type: 'json' };
 
 type PaxosParameters = NonNullable<Parameters<typeof run<typeof paxos>>[1]['parameters']>;
 
-function runFaultFree(parameters: PaxosParameters, d = 10, writeMs = 5): Run {
-  const settings = { latency: constant(d), forceLatency: constant(writeMs), think: constant(0) };
+function runFaultFree(parameters: PaxosParameters, latencyMs = 10, writeMs = 5): Run {
+  const settings = {
+    latency: constant(latencyMs),
+    forceLatency: constant(writeMs),
+    think: constant(0),
+  };
   const scenario = 'fault-free' as const;
-  const all = { proposers: 1, learners: 0, ...parameters };
-  const result = run(paxos, { seed: 1, scenario, parameters: all, ...settings, trace: true });
+  const allParameters = { proposers: 1, learners: 0, ...parameters };
+  const result = run(paxos, {
+    seed: 1,
+    scenario,
+    parameters: allParameters,
+    ...settings,
+    trace: true,
+  });
   expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
   return result;
 }
@@ -32,9 +42,9 @@ function delaysOf(parameters: PaxosParameters): Readonly<Record<string, number>>
 }
 
 function cost(id: string) {
-  const found = oracle.costs.find((cost) => cost.id === id);
-  if (found === undefined) throw new Error(`no cost ${id}`);
-  return found;
+  const formulas = oracle.costs.find((cost) => cost.id === id);
+  if (formulas === undefined) throw new Error(`no cost ${id}`);
+  return formulas;
 }
 
 const variablesOf = (n: number) => ({ n, F: Math.floor((n - 1) / 2) });

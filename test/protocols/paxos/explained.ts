@@ -8,9 +8,9 @@ import { paxos } from '../../../src/protocols/index.ts';
  * every blocked process to have a reason. Counts outcomes and values.
  */
 export function expectExplained(seeds: number): ReadonlyMap<string, number> {
-  const observed = new Map<string, number>();
+  const counts = new Map<string, number>();
   const count = (subject: string): void => {
-    observed.set(subject, (observed.get(subject) ?? 0) + 1);
+    counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
   for (let seed = 1; seed <= seeds; seed++) {
     const flexible = seed % 7 === 0;
@@ -32,5 +32,5 @@ export function expectExplained(seeds: number): ReadonlyMap<string, number> {
     const { decided } = result.end.observed as { readonly decided: Record<string, string> };
     for (const value of new Set(Object.values(decided))) count(value);
   }
-  return observed;
+  return counts;
 }

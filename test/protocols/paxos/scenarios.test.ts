@@ -74,8 +74,8 @@ describe('the chosen value and the outcome of each scenario', () => {
 });
 
 describe('the reference duel', () => {
-  /** `p1 sends 1a(1)`, `a1 promises 1`, `a2 refuses 2a(1)`: what happens, in order. */
-  function text({ trace }: Run): readonly string[] {
+  /** Describes the events of a run in order, such as `p1 sends 1a(1)`, `a1 promises 1` or `a2 refuses 2a(1)`. */
+  function describeEvents({ trace }: Run): readonly string[] {
     return trace.flatMap(({ decision, effects }) =>
       effects.flatMap((effect) => {
         if (effect.type !== 'send') return [];
@@ -93,7 +93,7 @@ describe('the reference duel', () => {
   }
 
   const allAcceptors = (action: string): readonly string[] =>
-    ['a1', 'a2', 'a3'].map((a) => `${a} ${action}`);
+    ['a1', 'a2', 'a3'].map((acceptor) => `${acceptor} ${action}`);
 
   test('follows its script of six repeating steps', () => {
     expect(oracle.duellingProposers.script).toHaveLength(6);
@@ -111,7 +111,7 @@ describe('the reference duel', () => {
       ...allAcceptors('refuses 2a(2)'),
       'p2 sends 1a(4)',
     ];
-    const events = text(result);
+    const events = describeEvents(result);
     const positionsOf = (lines: readonly string[]): number[] =>
       lines.map((line) => events.indexOf(line));
     // Every step of the script occurs, in the script's order for each proposer and each acceptor.
@@ -120,10 +120,10 @@ describe('the reference duel', () => {
       expect(actorPositions.includes(-1), actor).toBe(false);
       expect(actorPositions).toEqual(actorPositions.toSorted((a, b) => a - b));
     }
-    const [second, phase2] = positionsOf(['p2 sends 1a(2)', 'p1 sends 2a(1)']);
+    const [secondPrepare, phase2] = positionsOf(['p2 sends 1a(2)', 'p1 sends 2a(1)']);
     const promised = positionsOf(allAcceptors('promises 2'));
     const rejected = positionsOf(allAcceptors('refuses 2a(1)'));
-    expect(second).toBeGreaterThan(
+    expect(secondPrepare).toBeGreaterThan(
       Math.max(...positionsOf(allAcceptors('promises 1').slice(0, 1))),
     );
     expect(Math.max(...promised)).toBeLessThan(Math.min(...rejected));
@@ -137,13 +137,15 @@ describe('the reference duel', () => {
       const result = run(paxos, { seed: 1, scenario: 'duel', parameters, trace: true });
       expect(result.metrics.messagesByType['1a']?.sent).toBe(prepareMessages);
       // The k rounds end with the response to the last 1a; the next ballot has no rival.
-      const lines = result.trace.flatMap(({ effects }) => effects);
-      const isLast1b = (effect: (typeof lines)[number]): boolean =>
+      const allEffects = result.trace.flatMap(({ effects }) => effects);
+      const isLast1b = (effect: (typeof allEffects)[number]): boolean =>
         effect.type === 'send' &&
         effect.envelope.message.type === '1b' &&
         (effect.envelope.message as unknown as { readonly ballot: number }).ballot === 2 * k;
-      const rounds = lines.slice(0, lines.findLastIndex(isLast1b) + 1);
-      const votes = rounds.filter((effect) => effect.type === 'mark' && effect.name === 'voted');
+      const duelEffects = allEffects.slice(0, allEffects.findLastIndex(isLast1b) + 1);
+      const votes = duelEffects.filter(
+        (effect) => effect.type === 'mark' && effect.name === 'voted',
+      );
       expect(votes).toHaveLength(chosenValues);
     },
   );
@@ -172,8 +174,8 @@ describe('invalid input gives a one-line error', () => {
     [{ phase2Quorum: 9 }, 'it must be a whole number from 1 to 3, or 0'],
     [{ placement: 'together', proposers: 4 }, 'proposers is 4; with placement=together'],
     [{ placement: 'together', learners: 5 }, 'learners is 5; with placement=together'],
-  ])('%o', (parameters, sentence) => {
-    expect(start(parameters)).toThrow(sentence);
+  ])('%o', (parameters, message) => {
+    expect(start(parameters)).toThrow(message);
   });
 
   test('quorums must intersect, unless mayMiss is set', () => {

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { expectExplained } from './explained.ts';
 
 test('all invariants hold and no run is stuck under 200 swarm profiles', () => {
-  const observed = expectExplained(200);
+  const counts = expectExplained(200);
   for (const subject of ['recovered', '"v1"', '"v2"', '"v3"'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(5);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(5);
 });

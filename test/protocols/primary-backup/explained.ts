@@ -10,8 +10,8 @@ export const parameters = { operations: 2, pingMs: 100, checkMs: 150 };
 
 /** Counts the outcomes of the swarm profiles, and the runs in which the view server changed views after a failure. */
 export function expectExplained(profiles: number): ReadonlyMap<string, number> {
-  const observed = new Map<string, number>();
-  const count = (subject: string) => observed.set(subject, (observed.get(subject) ?? 0) + 1);
+  const counts = new Map<string, number>();
+  const count = (subject: string) => counts.set(subject, (counts.get(subject) ?? 0) + 1);
   for (let seed = 1; seed <= profiles; seed++) {
     const profile = swarm(system, seed, { parameters });
     const runUntil = (horizonMs: number) =>
@@ -25,5 +25,5 @@ export function expectExplained(profiles: number): ReadonlyMap<string, number> {
     const { view } = result.end.observed as { view: { number: number } };
     if (view.number > 2) count('went on');
   }
-  return observed;
+  return counts;
 }

@@ -11,7 +11,7 @@ import { expectExplained } from './explained.ts';
 const system = primaryBackup as AnySystem;
 
 describe('costs', () => {
-  const sent = (parameters: Readonly<Record<string, number | boolean>>) => {
+  const metricsFor = (parameters: Readonly<Record<string, number | boolean>>) => {
     const withoutPings = { pingMs: 600_000, checkMs: 600_000, clients: 1, ...parameters };
     const latency = constant(10);
     const { metrics } = run(system, {
@@ -22,15 +22,16 @@ describe('costs', () => {
     });
     return metrics;
   };
-  const extraMessages = (parameters: Readonly<Record<string, number | boolean>>) =>
-    sent({ ...parameters, operations: 5 }).messages.sent -
-    sent({ ...parameters, operations: 4 }).messages.sent;
+  const messagesPerRequest = (parameters: Readonly<Record<string, number | boolean>>) =>
+    metricsFor({ ...parameters, operations: 5 }).messages.sent -
+    metricsFor({ ...parameters, operations: 4 }).messages.sent;
 
   // From the protocol: request, forward, acknowledgement and response; without a backup, only request and response.
   test('a request takes four messages with a backup, and two without', () => {
-    expect([extraMessages({ paired: true, servers: 2 }), extraMessages({ servers: 1 })]).toEqual([
-      4, 2,
-    ]);
+    expect([
+      messagesPerRequest({ paired: true, servers: 2 }),
+      messagesPerRequest({ servers: 1 }),
+    ]).toEqual([4, 2]);
   });
 
   // DSLabs lab 2 (test 5): at most two messages per node per ping interval.
@@ -84,16 +85,16 @@ describe('scenarios', () => {
       { process: 'c1', operation: { type: 'GET', key: 'k1' } },
       { process: 'c2', operation: { type: 'APPEND', key: 'k1', value: `${index} ` } },
     ]).flat();
-    const checked = (system: AnySystem) =>
+    const verdictsOf = (system: AnySystem) =>
       [1, 2, 3, 4].map((seed) => run(system, { seed, scenario: 'partition', operations }).verdict);
     // Not every seed shows the bug: if a write is waiting for the backup, the reads behind it wait too.
-    expect(checked(broken as AnySystem)).toContain('violated');
-    expect(checked(system)).toEqual(['holds', 'holds', 'holds', 'holds']);
+    expect(verdictsOf(broken as AnySystem)).toContain('violated');
+    expect(verdictsOf(system)).toEqual(['holds', 'holds', 'holds', 'holds']);
   });
 });
 
 test.skipIf(!isFull)('200 swarm profiles: safe, and every blocked run has a reason', () => {
-  const observed = expectExplained(200);
+  const counts = expectExplained(200);
   for (const subject of ['recovered', 'blocked', 'went on'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(10);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(10);
 });

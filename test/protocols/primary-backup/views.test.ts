@@ -12,8 +12,12 @@ type Step =
   | 'check'
   | { readonly is: readonly [primary: string | null, backup: string | null, number: number] };
 
-const ping = (server: string, view: number, life = 1): Step => ({ ping: server, view, life });
-const is = (primary: string | null, backup: string | null, number: number): Step => ({
+const ping = (server: string, view: number, incarnation = 1): Step => ({
+  ping: server,
+  view,
+  life: incarnation,
+});
+const viewIs = (primary: string | null, backup: string | null, number: number): Step => ({
   is: [primary, backup, number],
 });
 /** Two liveness checks, each after the servers have pinged. A server that does not ping is declared dead. */
@@ -24,63 +28,69 @@ const fullTimeout = (view: number, ...servers: readonly string[]): readonly Step
   'check',
 ];
 /** s1 and s2 are the primary and the backup of view 2, which s1 has acknowledged. */
-const pair: readonly Step[] = [ping('s1', 0), ping('s1', 1), ping('s2', 0), ping('s1', 2)];
+const establishPair: readonly Step[] = [ping('s1', 0), ping('s1', 1), ping('s2', 0), ping('s1', 2)];
 
 const cases: readonly (readonly [string, readonly Step[]])[] = [
-  ['the view at the start is empty', [is(null, null, 0)]],
-  ['who pings first is primary', [ping('s1', 0), is('s1', null, 1)]],
-  ['who pings next is backup', [ping('s1', 0), ping('s1', 1), ping('s2', 0), is('s1', 's2', 2)]],
+  ['the view at the start is empty', [viewIs(null, null, 0)]],
+  ['who pings first is primary', [ping('s1', 0), viewIs('s1', null, 1)]],
+  [
+    'who pings next is backup',
+    [ping('s1', 0), ping('s1', 1), ping('s2', 0), viewIs('s1', 's2', 2)],
+  ],
   [
     'the backup may ping first',
-    [ping('s1', 0), ping('s2', 0), is('s1', null, 1), ping('s1', 1), is('s1', 's2', 2)],
+    [ping('s1', 0), ping('s2', 0), viewIs('s1', null, 1), ping('s1', 1), viewIs('s1', 's2', 2)],
   ],
   [
     'the backup takes over after the second check',
     [
-      ...pair,
+      ...establishPair,
       ping('s2', 2),
-      is('s1', 's2', 2),
+      viewIs('s1', 's2', 2),
       'check',
       ping('s2', 2),
-      is('s1', 's2', 2),
+      viewIs('s1', 's2', 2),
       'check',
-      is('s2', null, 3),
+      viewIs('s2', null, 3),
     ],
   ],
   [
     'the old primary becomes backup',
     [
-      ...pair,
+      ...establishPair,
       ...fullTimeout(2, 's2'),
-      is('s2', null, 3),
+      viewIs('s2', null, 3),
       ping('s2', 3),
       ping('s1', 2),
-      is('s2', 's1', 4),
+      viewIs('s2', 's1', 4),
     ],
   ],
-  ['an idle server becomes backup', [...pair, ...fullTimeout(2, 's2', 's3'), is('s2', 's3', 3)]],
+  [
+    'an idle server becomes backup',
+    [...establishPair, ...fullTimeout(2, 's2', 's3'), viewIs('s2', 's3', 3)],
+  ],
   [
     'no view follows before the primary has acknowledged',
     [
       ping('s1', 0),
       ping('s2', 0),
-      is('s1', null, 1),
+      viewIs('s1', null, 1),
       ping('s1', 1),
-      is('s1', 's2', 2),
+      viewIs('s1', 's2', 2),
       ping('s2', 1),
       ...fullTimeout(2, 's2'),
-      is('s1', 's2', 2),
+      viewIs('s1', 's2', 2),
     ],
   ],
-  ['a dead backup is removed', [...pair, ...fullTimeout(2, 's1'), is('s1', null, 3)]],
+  ['a dead backup is removed', [...establishPair, ...fullTimeout(2, 's1'), viewIs('s1', null, 3)]],
   [
     'a server without the state is not made primary',
     [
-      ...pair,
+      ...establishPair,
       ...fullTimeout(2, 's2', 's3'),
-      is('s2', 's3', 3),
+      viewIs('s2', 's3', 3),
       ...fullTimeout(3, 's3'),
-      is('s2', 's3', 3),
+      viewIs('s2', 's3', 3),
     ],
   ],
 ];
@@ -89,11 +99,18 @@ const cases: readonly (readonly [string, readonly Step[]])[] = [
 const incarnationCases: readonly (readonly [string, readonly Step[]])[] = [
   [
     'a primary that comes back is dead',
-    [...pair, ping('s2', 2), ping('s1', 0, 2), is('s2', 's1', 3)],
+    [...establishPair, ping('s2', 2), ping('s1', 0, 2), viewIs('s2', 's1', 3)],
   ],
   [
     'a ping of a former life says nothing',
-    [...pair, ping('s2', 2), ping('s1', 0, 2), ping('s2', 3), ping('s1', 2, 1), is('s2', 's1', 3)],
+    [
+      ...establishPair,
+      ping('s2', 2),
+      ping('s1', 0, 2),
+      ping('s2', 3),
+      ping('s1', 2, 1),
+      viewIs('s2', 's1', 3),
+    ],
   ],
 ];
 

@@ -1,6 +1,6 @@
 /**
- * Exhaustive searches from the state after cascading failures. They show a connected quorum that Skeen's rules leave
- * blocked and Keidar and Dolev's do not, and why E3PC needs its attempts and epochs.
+ * Exhaustive searches from the state after cascading failures. They show that Skeen's rules leave a connected quorum
+ * blocked while Keidar and Dolev's (E3PC) do not, and why E3PC needs its attempts and epochs.
  */
 
 import { describe, expect, test } from 'vitest';
@@ -29,7 +29,10 @@ type InDoubtState = readonly [standing: string, attempt: number, epoch: number];
 /** The durable state of three participants after failures; the coordinator has completed phase 1. */
 type DurableStates = Readonly<Record<'p1' | 'p2' | 'p3', InDoubtState | 'abort'>>;
 
-/** p1 was partitioned with the only PRE_COMMIT. p2 was elected and has pre-aborted; p3 has only reported its state. */
+/**
+ * p1 was partitioned after it alone received PRE_COMMIT. p2 was elected and has pre-aborted; p3 has only reported its
+ * state.
+ */
 const reconnected: DurableStates = {
   p1: ['pre-committed', 1, 1],
   p2: ['pre-aborted', 3, 3],
@@ -43,17 +46,21 @@ const decided: DurableStates = {
   p3: ['pre-aborted', 3, 3],
 };
 
-function from(system: AnySystem, middle: DurableStates, change: Variation = {}): CheckResult {
+function checkFrom(
+  system: AnySystem,
+  durableStates: DurableStates,
+  variation: Variation = {},
+): CheckResult {
   const changed = variant(system, 'from-the-middle', {
-    ...change,
+    ...variation,
     properties: [agreement, connectedQuorumDecides] as never,
     starts: (parameters) => {
       const nodes = system.nodes(parameters) as Record<string, { readonly input: object }>;
-      const recovered = Object.entries(middle).map(([site, siteState]) => {
+      const recovered = Object.entries(durableStates).map(([site, siteState]) => {
         const [standing, attempt, epoch] = siteState;
         const doubt = { found: 'doubt', standing, attempt, epoch };
-        const found = siteState === 'abort' ? { found: 'abort' } : doubt;
-        return [site, { ...nodes[site]?.input, recovered: found }];
+        const recoveredState = siteState === 'abort' ? { found: 'abort' } : doubt;
+        return [site, { ...nodes[site]?.input, recovered: recoveredState }];
       });
       const coordinator = { ...nodes.coordinator?.input, recovered: 'pre-commit' };
       return [{ ...Object.fromEntries(recovered), coordinator }];
@@ -73,23 +80,21 @@ const violated = ({ properties }: CheckResult): readonly string[] =>
 
 describe('when partitioned sites reconnect', () => {
   test('Skeen leaves a connected quorum blocked', () => {
-    const response = from(quorum, reconnected);
-    expect([violated(response), response.complete]).toEqual([['connected quorum decides'], true]);
+    const result = checkFrom(quorum, reconnected);
+    expect([violated(result), result.complete]).toEqual([['connected quorum decides'], true]);
   });
 
   test('E3PC decides, consistently with the earlier attempt', () => {
-    for (const middle of [reconnected, decided]) {
-      const response = from(enhanced, middle);
-      expect([response.verdict, response.complete]).toEqual(['holds', true]);
+    for (const durableStates of [reconnected, decided]) {
+      const result = checkFrom(enhanced, durableStates);
+      expect([result.verdict, result.complete]).toEqual(['holds', true]);
     }
   });
 
   test('the same in a run, and Skeen decides when the third is back', () => {
-    const outcomes = [quorum, enhanced].map((system) =>
-      run(system, { seed: 1, scenario: 'cascade' }),
-    );
-    expect(outcomes.map(({ outcome }) => outcome)).toEqual(['blocked', 'recovered']);
-    expect(outcomes[0]?.reason).toMatch(/^p1, p2 are in doubt/);
+    const runs = [quorum, enhanced].map((system) => run(system, { seed: 1, scenario: 'cascade' }));
+    expect(runs.map(({ outcome }) => outcome)).toEqual(['blocked', 'recovered']);
+    expect(runs[0]?.reason).toMatch(/^p1, p2 are in doubt/);
     const returned = run(quorum, { seed: 1, scenario: 'cascade-and-return' });
     expect([returned.verdict, returned.outcome]).toEqual(['holds', 'recovered']);
   });
@@ -108,13 +113,13 @@ describe('E3PC needs what it keeps on disk', () => {
 
   test('an elected coordinator that continues any pre-commit instead of the latest attempt', () => {
     const guards = { commitRuleHolds: somePreCommitted };
-    expect(violated(from(enhanced, decided, { provide: { participant: { guards } } }))).toContain(
-      'AC1 agreement',
-    );
+    expect(
+      violated(checkFrom(enhanced, decided, { provide: { participant: { guards } } })),
+    ).toContain('AC1 agreement');
   });
 
   test('a participant that does not log the attempt in which it changed phase', () => {
-    const forgetful = ({
+    const reportWithoutAttempt = ({
       context,
       event,
     }: {
@@ -127,8 +132,8 @@ describe('E3PC needs what it keeps on disk', () => {
         standing: context.standing,
         attempt: 0,
       });
-    const reportState = emit(forgetful as never);
-    const change = { provide: { participant: { actions: { reportState } } } } as Variation;
-    expect(violated(from(enhanced, decided, change))).toContain('AC1 agreement');
+    const reportState = emit(reportWithoutAttempt as never);
+    const variation = { provide: { participant: { actions: { reportState } } } } as Variation;
+    expect(violated(checkFrom(enhanced, decided, variation))).toContain('AC1 agreement');
   });
 });

@@ -13,17 +13,21 @@ const systems = [
   quorumThreePhaseCommit,
   enhancedThreePhaseCommit,
 ] as unknown as readonly AnySystem[];
-const [, quorums] = costs.forcedWrites;
+const [, quorumWrites] = costs.forcedWrites;
 
-function runFaultFree(system: AnySystem, participants: number, d = 10, writeMs = 5): Run {
-  const settings = { latency: constant(d), forceLatency: constant(writeMs), think: constant(0) };
+function runFaultFree(system: AnySystem, participants: number, latencyMs = 10, writeMs = 5): Run {
+  const settings = {
+    latency: constant(latencyMs),
+    forceLatency: constant(writeMs),
+    think: constant(0),
+  };
   const parameters = { participants, votes: 'yes' } as const;
   return run(system, { seed: 1, parameters, ...settings, trace: true });
 }
 
 describe.each(systems)('a commit of $name without faults', (system) => {
   for (let n = 1; n <= 10; n++)
-    test(`costs ${costs.messages} messages and ${quorums?.total} forced writes: N = ${n}`, () => {
+    test(`costs ${costs.messages} messages and ${quorumWrites?.total} forced writes: N = ${n}`, () => {
       const { metrics, end } = runFaultFree(system, n);
       const { decided } = end.observed as { readonly decided: Readonly<Record<string, string>> };
       expect(Object.values(decided)).toEqual(Array(n + 1).fill('commit'));
@@ -31,7 +35,7 @@ describe.each(systems)('a commit of $name without faults', (system) => {
       for (const type of ['PREPARE', 'VOTE', 'PRE_COMMIT', 'ACK', 'COMMIT'])
         expect(metrics.messagesByType[type]?.sent, type).toBe(n);
       expect(Object.keys(metrics.messagesByType)).toHaveLength(costs.steps.length);
-      expect(metrics.writes.forced).toBe(evaluate(quorums?.total ?? '', { N: n }));
+      expect(metrics.writes.forced).toBe(evaluate(quorumWrites?.total ?? '', { N: n }));
       expect(metrics.writes.unforced).toBe(0);
     });
 
@@ -44,18 +48,20 @@ describe.each(systems)('a commit of $name without faults', (system) => {
   });
 
   const { coordinatorDecides, participantsDecide } = costs.delays;
-  for (const [d, writeMs] of [
+  for (const [latencyMs, writeMs] of [
     [10, 5],
     [1, 0],
     [0, 3],
     [7, 1],
     [2.5, 0.25],
   ] as const)
-    test(`decides after ${coordinatorDecides} and ${participantsDecide} delays: d = ${d}, w = ${writeMs}`, () => {
-      const result = runFaultFree(system, 3, d, writeMs);
+    test(`decides after ${coordinatorDecides} and ${participantsDecide} delays: d = ${latencyMs}, w = ${writeMs}`, () => {
+      const result = runFaultFree(system, 3, latencyMs, writeMs);
       // Four sequential forced writes: `prepared`, `pre-commit` twice, and `commit`. A participant decides after a
       // fifth.
-      expect(decidedAt(result, /coordinator/)).toEqual([coordinatorDecides * d + 4 * writeMs]);
-      expect(decidedAt(result, /^p/)).toEqual([participantsDecide * d + 5 * writeMs]);
+      expect(decidedAt(result, /coordinator/)).toEqual([
+        coordinatorDecides * latencyMs + 4 * writeMs,
+      ]);
+      expect(decidedAt(result, /^p/)).toEqual([participantsDecide * latencyMs + 5 * writeMs]);
     });
 });

@@ -1,4 +1,4 @@
-/** Weights, invalid quorums, and that an even split reaches only one decision. */
+/** Weighted quorums, invalid quorums, and agreement when a partition splits the sites evenly. */
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, run, UserError, variant } from '../../../src/index.ts';
 import { quorumThreePhaseCommit } from '../../../src/protocols/index.ts';
@@ -53,13 +53,13 @@ describe('the quorums', () => {
     [{ participants: 2, weights: '1,x' }, /weights is "1,x"/],
     [{ participants: 2, weights: '0,0' }, /at least one above 0/],
   ];
-  test.each(invalidCases)('of %j give a one-line error', (parameters, sentence) => {
-    expect(quorums(parameters)).toMatch(sentence);
+  test.each(invalidCases)('of %j give a one-line error', (parameters, message) => {
+    expect(quorums(parameters)).toMatch(message);
   });
 });
 
-/** The participants with unvalidated parameters, which violate the rule V_C + V_A > V. */
-const unchecked = (commitQuorum: number, abortQuorum: number) =>
+/** A variant that bypasses parameter validation, so its quorums can violate the rule V_C + V_A > V. */
+const withUnvalidatedQuorums = (commitQuorum: number, abortQuorum: number) =>
   variant(system, 'unchecked', {
     patch: Object.fromEntries(
       ['coordinator', 'participant'].map((machine) => [
@@ -84,7 +84,7 @@ describe('four sites, split two and two', () => {
   });
 
   test('one commits and the other aborts when V_C + V_A <= V (Skeen 1982)', () => {
-    const result = run(unchecked(2, 2), { seed: 1, scenario });
+    const result = run(withUnvalidatedQuorums(2, 2), { seed: 1, scenario });
     expect(result.verdict).toBe('violated');
     expect(result.end.observed).toMatchObject({ decided: { coordinator: 'commit', p3: 'abort' } });
   });
@@ -105,7 +105,7 @@ describe('the smallest violation of three-phase commit', () => {
 });
 
 describe('the guards that enforce a promise', () => {
-  const requested = {
+  const options = {
     parameters: { participants: 2, votes: 'yes', commitQuorum: 1, elections: 1 },
     scope: { crashes: 0 },
   };
@@ -117,7 +117,7 @@ describe('the guards that enforce a promise', () => {
     }) as AnySystem;
 
   test('either guard alone suffices; without both, AC1 is violated', () => {
-    expect(check(withoutGuards('mayPreCommit', 'mayPreAbort'), requested).verdict).toBe('holds');
-    expect(check(withoutGuards('isCurrent', 'mayPreCommit'), requested).verdict).toBe('violated');
+    expect(check(withoutGuards('mayPreCommit', 'mayPreAbort'), options).verdict).toBe('holds');
+    expect(check(withoutGuards('isCurrent', 'mayPreCommit'), options).verdict).toBe('violated');
   });
 });

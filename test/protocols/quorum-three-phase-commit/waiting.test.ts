@@ -1,6 +1,6 @@
 /**
- * What ends a wait: timeouts that grow when elections pre-empt each other, and inquiries to sites that may have learned
- * more since they acknowledged. Each is tested on the runs that fail without it.
+ * Tests two liveness mechanisms on runs that fail without them: timeouts that grow when elections pre-empt each other,
+ * and inquiries to sites that may have learned more since they acknowledged.
  */
 import { describe, expect, test } from 'vitest';
 import { assign } from 'xstate';
@@ -24,8 +24,8 @@ function swarmRun(
 }
 
 const epochs = ({ end }: Run): readonly number[] =>
-  end.all.flatMap((item) =>
-    item.up && 'epoch' in item.context ? [item.context.epoch as number] : [],
+  end.all.flatMap((site) =>
+    site.up && 'epoch' in site.context ? [site.context.epoch as number] : [],
   );
 
 describe.each(systems)('in $name', (system) => {

@@ -107,7 +107,7 @@ export const largeChecks: readonly CheckCase[] = [
   ],
 ];
 
-/** These are too large for a complete search, which covers only their first few million states. */
+/** Too large for an exhaustive search: only their first few million states are checked. */
 export const incompleteChecks: readonly CheckCase[] = [
   ['3 servers, 2 terms for everybody', { parameters: { ...threeServers, standing: '' } }],
   [

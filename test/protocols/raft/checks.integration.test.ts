@@ -16,12 +16,12 @@ describe('the safety properties hold, and a majority can always continue', () =>
     );
     expect([verdict, complete]).toEqual(['holds', true]);
     for (const property of properties) if (property.exercised) exercised.add(property.name);
-    const set = Object.entries(options.parameters ?? {}).map(
+    const assignments = Object.entries(options.parameters ?? {}).map(
       ([name, value]) => `${name}=${value === '' ? "''" : value}`,
     );
     rows.push([
       subject,
-      set.join(', '),
+      assignments.join(', '),
       scope === undefined ? '' : describeScope(scope),
       timing ?? '',
       distinct,

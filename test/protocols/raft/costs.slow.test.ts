@@ -8,7 +8,13 @@ import costs from '../../calibration/raft-costs.json' with { type: 'json' };
 const [commitOneEntry, cleanElection] = costs.items;
 
 /** s1 leads, heartbeats do not interfere, and the client sends its request once the cluster is idle. */
-function runSteadyState(servers: number, commands: number, d = 10, writeMs = 5, clients = 1): Run {
+function runSteadyState(
+  servers: number,
+  commands: number,
+  latencyMs = 10,
+  writeMs = 5,
+  clients = 1,
+): Run {
   const parameters = {
     servers,
     clients,
@@ -21,7 +27,7 @@ function runSteadyState(servers: number, commands: number, d = 10, writeMs = 5, 
   return run(raft, {
     seed: 1,
     parameters,
-    latency: constant(d),
+    latency: constant(latencyMs),
     forceLatency: constant(writeMs),
     think: constant(400),
     horizonMs: 1000,
@@ -72,9 +78,14 @@ describe('a command at a leader', () => {
     // The leader's and the followers' forced writes overlap, so only one adds to the latency.
     [10, 5, 45],
     [10, 18, 58],
-  ])('gets a response after 4 delays and one forced write: d = %d, w = %d', (d, writeMs, ms) => {
-    expect(runSteadyState(3, 1, d, writeMs).metrics.operations.latency.maxMs).toBe(ms);
-  });
+  ])(
+    'gets a response after 4 delays and one forced write: d = %d, w = %d',
+    (latencyMs, writeMs, expectedMs) => {
+      expect(runSteadyState(3, 1, latencyMs, writeMs).metrics.operations.latency.maxMs).toBe(
+        expectedMs,
+      );
+    },
+  );
 
   test(`over a wide-area network: ${costs.wanCommitLatency.formula}`, () => {
     const roundTrips = { s2: 200, s3: 20, s4: 100, s5: 60 };
@@ -92,11 +103,11 @@ describe('a command at a leader', () => {
       horizonMs: 4000,
       links,
     });
-    const [, second] = Object.values(roundTrips).toSorted((a, b) => a - b);
+    const [, secondFastestMs] = Object.values(roundTrips).toSorted((a, b) => a - b);
     expect(metrics.operations.returned).toBe(3);
     expect([metrics.operations.latency.minMs, metrics.operations.latency.maxMs]).toEqual([
-      14 + (second ?? 0),
-      14 + (second ?? 0),
+      14 + (secondFastestMs ?? 0),
+      14 + (secondFastestMs ?? 0),
     ]);
   });
 });
@@ -116,7 +127,7 @@ describe('many commands at once', () => {
   });
 
   test('entries are pipelined before earlier ones are acknowledged', () => {
-    const latencies = (pipelining: boolean) =>
+    const runWith = (pipelining: boolean) =>
       run(raft, {
         seed: 1,
         parameters: { clients: 3, commands: 1, standing: 's1', heartbeatMs: 600_000, pipelining },
@@ -129,10 +140,10 @@ describe('many commands at once', () => {
         forceLatency: constant(0),
         horizonMs: 2000,
       });
-    const entries = (pipelining: boolean): number =>
-      latencies(pipelining).metrics.messagesByType.AppendEntries?.bytes ?? 0;
-    expect(latencies(true).metrics.operations.latency.maxMs).toBe(40);
+    const appendEntriesBytes = (pipelining: boolean): number =>
+      runWith(pipelining).metrics.messagesByType.AppendEntries?.bytes ?? 0;
+    expect(runWith(true).metrics.operations.latency.maxMs).toBe(40);
     // Without pipelining, unacknowledged entries are resent with each new entry.
-    expect(entries(false)).toBeGreaterThan(entries(true));
+    expect(appendEntriesBytes(false)).toBeGreaterThan(appendEntriesBytes(true));
   });
 });

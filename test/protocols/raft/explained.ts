@@ -12,33 +12,34 @@ export function expectExplained(
   seeds: number,
   overrides: { readonly snapshotEvery?: number } = {},
 ): ReadonlyMap<string, number> {
-  const observed = new Map<string, number>();
+  const counts = new Map<string, number>();
   for (let seed = 1; seed <= seeds; seed++) {
     const parameters = { servers, clients: 1 + (seed % 2), ...overrides };
     const profile = swarm(raft, seed, { parameters });
     // Three seconds after the last fault are enough, since elections and responses take a few timeouts.
     const horizonMs = Math.min(profile.horizonMs, 4000);
-    const requested = (untilMs: number, faults = profile.faults): Run =>
+    const runUntil = (untilMs: number, faults = profile.faults): Run =>
       run(raft, { seed, parameters, ...profile, faults, horizonMs: untilMs });
-    const firstRun = requested(horizonMs);
+    const firstRun = runUntil(horizonMs);
     // Give more time to a run that is merely slow, because of a slow disk or many elections.
     const finalRun = ['stuck', 'unknown'].includes(firstRun.outcome)
-      ? requested(horizonMs + 60_000)
+      ? runUntil(horizonMs + 60_000)
       : firstRun;
-    // A disk that stays slower than election timeouts breaks the timing requirement (5.6): terms outrun votes.
+    // A disk that stays slower than the election timeout breaks Raft's timing requirement (5.6): a new term starts
+    // before the votes are durable.
     const withoutSlowDisks = profile.faults.filter(({ fault }) => fault !== 'slow-disk');
     const isSafe = finalRun.properties.every(({ verdict }) => verdict === 'holds');
     const result =
       finalRun.outcome === 'stuck' && isSafe
-        ? requested(horizonMs + 60_000, withoutSlowDisks)
+        ? runUntil(horizonMs + 60_000, withoutSlowDisks)
         : finalRun;
     expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual(['holds', false]);
-    observed.set(result.outcome, (observed.get(result.outcome) ?? 0) + 1);
+    counts.set(result.outcome, (counts.get(result.outcome) ?? 0) + 1);
     if ((result.metrics.marks.installed ?? 0) > 0)
-      observed.set('snapshot installed', (observed.get('snapshot installed') ?? 0) + 1);
+      counts.set('snapshot installed', (counts.get('snapshot installed') ?? 0) + 1);
     const { leaders } = result.end.observed as { readonly leaders: object };
     if (Object.keys(leaders).length > 1)
-      observed.set('several leaders', (observed.get('several leaders') ?? 0) + 1);
+      counts.set('several leaders', (counts.get('several leaders') ?? 0) + 1);
   }
-  return observed;
+  return counts;
 }

@@ -39,13 +39,13 @@ test('a leader that counts replicas of earlier terms commits it', () => {
 
 test('3 servers are enough to find it, and the rule is why it is not found otherwise', () => {
   const { parameters, scope } = commitAnyTerm;
-  const found = check(withBug(raftOverSet), { parameters, scope });
-  const violated = found.properties.find(({ verdict }) => verdict === 'violated');
+  const buggyResult = check(withBug(raftOverSet), { parameters, scope });
+  const violated = buggyResult.properties.find(({ verdict }) => verdict === 'violated');
   expect(violated?.name).toBe('leader completeness');
   const { counterexample } = violated as { readonly counterexample: RunFile };
   expect(replay(withBug(raftOverSet), counterexample).violated).toEqual(['leader completeness']);
   // Search twice as many states as the bug needed; the deep suite searches millions.
-  const maxStates = 2 * found.distinct;
+  const maxStates = 2 * buggyResult.distinct;
   const correctResult = check(raftOverSet as AnySystem, { parameters, scope, maxStates });
   expect(correctResult.verdict).toBe('unknown');
 });

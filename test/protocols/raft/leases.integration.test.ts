@@ -32,18 +32,18 @@ describe('every scenario', () => {
   });
 });
 
-describe.each(leaseBugs)('$name: $mutation', ({ name, variation, run: requested }) => {
+describe.each(leaseBugs)('$name: $mutation', ({ name, variation, run: options }) => {
   test('a client reads a stale value without the rule, and not with it', () => {
-    const buggyRun = run(variant(leases, name, variation), { seed: 1, ...requested });
+    const buggyRun = run(variant(leases, name, variation), { seed: 1, ...options });
     expect(violatedIn(buggyRun)).toEqual(['linearizable']);
-    const right = run(leases, { seed: 1, ...requested });
-    expect([right.verdict, right.outcome]).toEqual(['holds', 'recovered']);
-    expect(right.properties.find(({ kind }) => kind === 'linearizable')?.exercised).toBe(true);
+    const correctRun = run(leases, { seed: 1, ...options });
+    expect([correctRun.verdict, correctRun.outcome]).toEqual(['holds', 'recovered']);
+    expect(correctRun.properties.find(({ kind }) => kind === 'linearizable')?.exercised).toBe(true);
   });
 });
 
-/** Random times for partitioning the leader with the slow clock, and for a write on the other side. */
-function cutAtRandom(system: AnySystem, seed: number): Run {
+/** Partitions the leader, whose clock is slow, and writes on the majority side, both at pseudorandom times. */
+function runRandomPartition(system: AnySystem, seed: number): Run {
   const { faults, operations, parameters } = leaseScenarios['slow-leader'];
   const randomBetween = (step: number, from: number, to: number): number =>
     Math.round(from + ((seed * step) % 1) * (to - from));
@@ -70,10 +70,13 @@ function cutAtRandom(system: AnySystem, seed: number): Run {
 
 test('a lease that ignores drift is caught within 30 random partitions, and the correct one passes', () => {
   const [bug] = leaseBugs;
-  const buggyRun = variant(leases, 'ignores-drift', bug?.variation ?? {});
+  const buggySystem = variant(leases, 'ignores-drift', bug?.variation ?? {});
   const seeds = Array.from({ length: 30 }, (_, index) => index + 1);
-  expect(seeds.some((seed) => violatedIn(cutAtRandom(buggyRun, seed)).length > 0)).toBe(true);
-  for (const seed of seeds) expect(cutAtRandom(leases, seed).verdict, `seed ${seed}`).toBe('holds');
+  expect(seeds.some((seed) => violatedIn(runRandomPartition(buggySystem, seed)).length > 0)).toBe(
+    true,
+  );
+  for (const seed of seeds)
+    expect(runRandomPartition(leases, seed).verdict, `seed ${seed}`).toBe('holds');
 });
 
 test('linearizable under 10 swarm profiles', () => {
@@ -175,7 +178,7 @@ test('a read within a lease costs no message between servers and 2 delays, by Re
   const readIndex = costs.items.find(({ id }) => id === 'readIndex');
   const rows = [3, 5, 7].flatMap((n) =>
     (['ReadIndex', 'lease'] as const).map((readMode) => {
-      const requested = (reads: number): Run =>
+      const runWithReads = (reads: number): Run =>
         run(readMode === 'lease' ? leases : (kvRaft as AnySystem), {
           seed: 1,
           scenario: 'fault-free',
@@ -196,10 +199,10 @@ test('a read within a lease costs no message between servers and 2 delays, by Re
           forceLatency: constant(5),
           horizonMs: 600,
         });
-      const [baseline, one] = [requested(0), requested(1)];
-      const messages = one.metrics.messages.sent - baseline.metrics.messages.sent - 2;
-      const forced = one.metrics.writes.forced - baseline.metrics.writes.forced;
-      const { maxMs } = one.metrics.operations.latency;
+      const [baseline, singleRead] = [runWithReads(0), runWithReads(1)];
+      const messages = singleRead.metrics.messages.sent - baseline.metrics.messages.sent - 2;
+      const forced = singleRead.metrics.writes.forced - baseline.metrics.writes.forced;
+      const { maxMs } = singleRead.metrics.operations.latency;
       // A lease read takes 2 message delays, and a ReadIndex read takes 4.
       expect([messages, forced, maxMs]).toEqual(
         readMode === 'lease' ? [0, 0, 20] : [evaluate(readIndex?.messages ?? '', { n }), 0, 40],

@@ -11,31 +11,31 @@ test('logs match exactly when an entry of the same index and term has the same e
   // The entries are biased towards the same values, so that some logs match.
   const entry = fc.constantFrom(0, 0, 0, 2, 2, 1, 3);
   const log = fc.array(entry, { maxLength: 4 }).map((list) => list.sort((a, b) => a - b));
-  const responses = { true: 0, false: 0 };
+  const resultCounts = { true: 0, false: 0 };
   fc.assert(
     fc.property(fc.array(fc.tuple(log, log, log), { minLength: 2 }), (states) => {
       for (const logs of states) {
-        const all = logs.map((list, index) => ({
+        const servers = logs.map((list, index) => ({
           up: true,
           address: `s${index + 1}`,
-          context: { log: list.map((number) => entries[number]) },
+          context: { log: list.map((entryId) => entries[entryId]) },
         }));
-        const match = logs.every((log) =>
-          logs.every((other) =>
-            log.every((number, position) => {
-              const isSameTerm = number >> 1 === (other[position] ?? -2) >> 1;
+        const logsMatch = logs.every((log) =>
+          logs.every((otherLog) =>
+            log.every((entryId, position) => {
+              const isSameTerm = entryId >> 1 === (otherLog[position] ?? -2) >> 1;
               return (
                 !isSameTerm ||
-                log.slice(0, position + 1).join() === other.slice(0, position + 1).join()
+                log.slice(0, position + 1).join() === otherLog.slice(0, position + 1).join()
               );
             }),
           ),
         );
-        responses[`${match}`]++;
-        expect(logMatching.holds({ all } as never)).toBe(match);
+        resultCounts[`${logsMatch}`]++;
+        expect(logMatching.holds({ all: servers } as never)).toBe(logsMatch);
       }
     }),
     { seed: 1, numRuns: 300 },
   );
-  expect(Math.min(responses.true, responses.false)).toBeGreaterThan(100);
+  expect(Math.min(resultCounts.true, resultCounts.false)).toBeGreaterThan(100);
 });

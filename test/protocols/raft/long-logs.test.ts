@@ -24,7 +24,7 @@ const steps = fc.array(
   { minLength: 5, maxLength: 30 },
 );
 
-function changed(log: Log, kind: string, offset: number, entry: Entry): Log {
+function applyChange(log: Log, kind: string, offset: number, entry: Entry): Log {
   if (kind === 'append') return spliced(log, log.length, 0, [entry]);
   if (kind === 'overwrite') return spliced(log, log.length - 1 - offset, 1, [entry]);
   return kind === 'truncate' ? log.slice(0, -1) : log;
@@ -41,7 +41,7 @@ test('the applied entries that a long log lacks are found after any change', () 
       };
       for (let index = 1; index <= minTrackedLength; index++) apply(index, 1);
       for (const { kind, offset, term } of generated) {
-        log = changed(log, kind, offset, noOp(term));
+        log = applyChange(log, kind, offset, noOp(term));
         if (kind === 'apply') apply(log.length + 2 - offset, term);
         const expected = Object.entries(observed.entries)
           .filter(([index, applied]) => log[Number(index) - 1]?.term !== applied.term)
@@ -62,7 +62,7 @@ test('the newest configuration of a long log is found after any change', () => {
           term === 1
             ? noOp(term)
             : { term, type: 'configuration', voters: [['s2']], client: null, serial: 0 };
-        log = changed(log, kind, offset, entry);
+        log = applyChange(log, kind, offset, entry);
         const expected = log.findLastIndex(({ type }) => type === 'configuration') + 1;
         expect(newestConfiguration(log, ['s1']).index).toBe(expected);
       }

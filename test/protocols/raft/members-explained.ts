@@ -13,12 +13,11 @@ const changeSequences = [
   { orders: '-s1 -s2 =s2,s3,s4,s5 +s1', preVote: false, checkQuorum: false },
 ] as const;
 
-/** Runs a swarm profile for each seed from `first`. Counts the outcomes and the events that occurred. */
-export function expectMembersExplained(seeds: number, first = 1): ReadonlyMap<string, number> {
-  const observed = new Map<string, number>();
-  const count = (subject: string): void =>
-    void observed.set(subject, (observed.get(subject) ?? 0) + 1);
-  for (let seed = first; seed < first + seeds; seed++) {
+/** Runs a swarm profile for each seed from `firstSeed`. Counts the outcomes and the events that occurred. */
+export function expectMembersExplained(seeds: number, firstSeed = 1): ReadonlyMap<string, number> {
+  const counts = new Map<string, number>();
+  const count = (subject: string): void => void counts.set(subject, (counts.get(subject) ?? 0) + 1);
+  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
     const parameters = changeSequences[
       seed % changeSequences.length
     ] as (typeof changeSequences)[number];
@@ -41,5 +40,5 @@ export function expectMembersExplained(seeds: number, first = 1): ReadonlyMap<st
     if (configurations.length > 0) count('members changed');
     if (Object.values(applied).some(({ voters }) => voters?.length === 2)) count('joint');
   }
-  return observed;
+  return counts;
 }

@@ -16,11 +16,11 @@ describe('membership changes are safe, and every change completes', () => {
     );
     expect([verdict, complete]).toEqual(['holds', true]);
     for (const property of properties) if (property.exercised) exercised.add(property.name);
-    const set = Object.entries(options.parameters ?? {}).map(
+    const assignments = Object.entries(options.parameters ?? {}).map(
       ([name, value]) => `${name}=${value === '' ? "''" : value}`,
     );
     const scopeText = scope === undefined ? '' : describeScope(scope);
-    rows.push([subject, set.join(', '), scopeText, distinct, verdict]);
+    rows.push([subject, assignments.join(', '), scopeText, distinct, verdict]);
   });
 
   test('each property was exercised', () => {

@@ -7,7 +7,7 @@ const crash = { crashes: 1 };
 /** Two of three servers are members, and there are two successive leaders. */
 const threeServers = { servers: 3, members: 2, orders: 's1:+s3', standing: 's1 s2' };
 const twoServers = { ...threeServers, servers: 2 };
-const one = { ...twoServers, members: 1 };
+const oneMember = { ...twoServers, members: 1 };
 
 export const membershipChecks: readonly CheckCase[] = [
   ['2 servers, a transfer and a removal, any candidate', { parameters: { servers: 2 } }],
@@ -26,13 +26,16 @@ export const membershipChecks: readonly CheckCase[] = [
   ],
   [
     '1 server takes in a second, which gets a snapshot',
-    { parameters: { ...one, orders: 's1:+s2', snapshotEvery: 1 } },
+    { parameters: { ...oneMember, orders: 's1:+s2', snapshotEvery: 1 } },
   ],
-  ['from s1 to s2 by joint consensus, 2 leaders', { parameters: { ...one, orders: 's1:=s2' } }],
+  [
+    'from s1 to s2 by joint consensus, 2 leaders',
+    { parameters: { ...oneMember, orders: 's1:=s2' } },
+  ],
   [
     'from s1 to s2 by joint consensus, 1 leader with heartbeats, and a crash',
     {
-      parameters: { ...one, orders: 's1:=s2', standing: 's1', terms: 1, heartbeatMs: 75 },
+      parameters: { ...oneMember, orders: 's1:=s2', standing: 's1', terms: 1, heartbeatMs: 75 },
       scope: crash,
     },
   ],

@@ -6,10 +6,10 @@ import { expectMembersExplained } from './members-explained.ts';
 const profiles = sized(200, 60);
 
 test('safe, and never stuck, under swarm profiles', () => {
-  const observed = expectMembersExplained(profiles);
+  const counts = expectMembersExplained(profiles);
   for (const subject of ['recovered', 'several leaders', 'members changed', 'joint'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 5);
-  expect(observed.get('snapshot installed') ?? 0).toBeGreaterThan(profiles / 30);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 5);
+  expect(counts.get('snapshot installed') ?? 0).toBeGreaterThan(profiles / 30);
 });
 
 test('a majority that needs a slow disk waits for it', () => {

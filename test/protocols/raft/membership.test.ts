@@ -24,32 +24,41 @@ const configuration = (...voters: Voters): Entry => ({
   client: null,
   serial: 0,
 });
-const first = ['s1', 's2', 's3'];
+const initialVoters = ['s1', 's2', 's3'];
 const fourServers = ['s1', 's2', 's3', 's4'];
 const log: Log = [noOp, configuration(fourServers), noOp, configuration(fourServers, ['s4', 's5'])];
 
 describe('the active configuration', () => {
   test('is the newest in the log, committed or not', () => {
-    expect(newestConfiguration(log, first)).toEqual({
+    expect(newestConfiguration(log, initialVoters)).toEqual({
       voters: [fourServers, ['s4', 's5']],
       index: 4,
     });
-    expect(newestConfiguration([noOp], first)).toEqual({ voters: [first], index: 0 });
+    expect(newestConfiguration([noOp], initialVoters)).toEqual({
+      voters: [initialVoters],
+      index: 0,
+    });
   });
   test('reverts to the previous one when its entry is truncated', () => {
-    expect(newestConfiguration(upTo(log, 3), first)).toEqual({ voters: [fourServers], index: 2 });
-    expect(newestConfiguration(upTo(log, 1), first)).toEqual({ voters: [first], index: 0 });
-    expect(configurationBefore(log, first, 4)).toEqual({ voters: [fourServers], index: 2 });
+    expect(newestConfiguration(upTo(log, 3), initialVoters)).toEqual({
+      voters: [fourServers],
+      index: 2,
+    });
+    expect(newestConfiguration(upTo(log, 1), initialVoters)).toEqual({
+      voters: [initialVoters],
+      index: 0,
+    });
+    expect(configurationBefore(log, initialVoters, 4)).toEqual({ voters: [fourServers], index: 2 });
   });
   test('survives the compaction of its entry', () => {
     const voters = votersUpTo(log, 3) as Voters;
     const snapshot = { type: 'snapshot', index: 3, term: 1, state: null, voters } as const;
     const compacted = compactLog(log, snapshot);
-    expect(newestConfiguration(upTo(compacted, 3), first)).toEqual({
+    expect(newestConfiguration(upTo(compacted, 3), initialVoters)).toEqual({
       voters: [fourServers],
       index: 3,
     });
-    expect(newestConfiguration(compacted, first).index).toBe(4);
+    expect(newestConfiguration(compacted, initialVoters).index).toBe(4);
     expect(votersUpTo(log, 1)).toBeUndefined();
   });
 });
@@ -61,18 +70,18 @@ describe('a majority', () => {
     expect(isQuorum([fourServers], ['s1', 's2', 's4'])).toBe(true);
   });
   test('of a joint configuration is one of each set (etcd, joint_vote.txt)', () => {
-    const joint: Voters = [first, ['s3', 's4', 's5']];
+    const joint: Voters = [initialVoters, ['s3', 's4', 's5']];
     expect(isQuorum(joint, ['s1', 's2'])).toBe(false);
     expect(isQuorum(joint, ['s4', 's5'])).toBe(false);
     expect(isQuorum(joint, ['s1', 's2', 's4', 's5'])).toBe(true);
     expect(isQuorum(joint, ['s1', 's3', 's4'])).toBe(true);
   });
   test('has the lower of the indices that each set has reached', () => {
-    const at: Readonly<Record<string, number>> = { s1: 9, s2: 7, s3: 5, s4: 3, s5: 1 };
-    const reached = (voter: string): number => at[voter] ?? 0;
-    expect(reachedByQuorum([first], reached)).toBe(7);
+    const matchIndex: Readonly<Record<string, number>> = { s1: 9, s2: 7, s3: 5, s4: 3, s5: 1 };
+    const reached = (voter: string): number => matchIndex[voter] ?? 0;
+    expect(reachedByQuorum([initialVoters], reached)).toBe(7);
     expect(reachedByQuorum([fourServers], reached)).toBe(5);
-    expect(reachedByQuorum([first, ['s3', 's4', 's5']], reached)).toBe(3);
+    expect(reachedByQuorum([initialVoters, ['s3', 's4', 's5']], reached)).toBe(3);
   });
 });
 
@@ -111,9 +120,11 @@ test('a new server that does not respond is dropped, and the others continue', (
 test('a new server learns the configuration from a snapshot', () => {
   const { end, marks } = runScenario('newcomer-by-snapshot');
   expect(marks.installed).toBeGreaterThan(0);
-  const last = end.all.find(({ address }) => address === 's5') as LiveServer;
-  const { servers } = last.context;
-  expect(newestConfiguration(last.context.log, servers).voters).toEqual([['s1', 's2', 's4', 's5']]);
+  const newServer = end.all.find(({ address }) => address === 's5') as LiveServer;
+  const { servers } = newServer.context;
+  expect(newestConfiguration(newServer.context.log, servers).voters).toEqual([
+    ['s1', 's2', 's4', 's5'],
+  ]);
 });
 
 test('a removed leader commits its removal without counting itself, and steps down', () => {
@@ -128,7 +139,7 @@ test('a removed server deposes leaders, but not with PreVote and CheckQuorum (4.
 });
 
 test('the joint configuration comes first, and the current leader completes the change', () => {
-  const both = [
+  const jointThenNew = [
     [
       ['s1', 's2', 's3'],
       ['s2', 's3', 's4'],
@@ -136,7 +147,7 @@ test('the joint configuration comes first, and the current leader completes the 
     [['s2', 's3', 's4']],
   ];
   const { configurations, leaders } = runScenario('leader-crash-while-joint');
-  expect([configurations, leaders[2]]).toEqual([both, 's2']);
+  expect([configurations, leaders[2]]).toEqual([jointThenNew, 's2']);
 });
 
 describe('two leaders that change the members at once (Ongaro 2015)', () => {
@@ -159,7 +170,7 @@ describe('membership requests', () => {
     ['+s1,s2', 'names 2 servers'],
     ['=s1,s1', 'names a server twice'],
   ])('%s is a usage error', (text, reason) => {
-    expect(() => parseAdminRequests(text, first)).toThrow(reason);
+    expect(() => parseAdminRequests(text, initialVoters)).toThrow(reason);
   });
   test('that are invalid are rejected, and those already in effect are acknowledged', () => {
     const { end, outcome, marks, leaders } = runScenario('leadership-transfer', undefined, {
@@ -173,10 +184,10 @@ describe('membership requests', () => {
     const [disk] = parseLogs('1.1=s1/s1,s2 -', 2);
     expect(disk?.log).toEqual([noOp, configuration(['s1'], ['s1', 's2'])]);
     expect(() => parseLogs('1=s7 -', 2)).toThrow('unknown server "s7"');
-    const requested = (system: unknown, parameters: object) => () =>
+    const start = (system: unknown, parameters: object) => () =>
       run(system as AnySystem, { seed: 1, parameters: parameters as Record<string, string> });
-    expect(requested(raft, { logs: '1=s1 - -' })).toThrow('use raft-members');
-    expect(requested(raftMembers, { servers: 2, orders: '' })).toThrow(
+    expect(start(raft, { logs: '1=s1 - -' })).toThrow('use raft-members');
+    expect(start(raftMembers, { servers: 2, orders: '' })).toThrow(
       'members is 3, but there are 2 servers',
     );
   });

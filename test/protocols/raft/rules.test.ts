@@ -1,6 +1,4 @@
-/**
- * Single rules of a server, step by step: which message resets the timer, what is written, and what the response is.
- */
+/** Unit tests of a server's rules: which messages reset the timer, what is written, and how the server responds. */
 import { describe, expect, test } from 'vitest';
 import type { Process } from '../../../src/index.ts';
 import { createStepper, type LocalStep } from '../../../src/model/machine/local-step.ts';
@@ -35,11 +33,11 @@ function server(logs: string, name = 's1') {
 
 const entry = (term: number) => ({ term, type: 'no-op' as const });
 const logOf = (...terms: number[]): readonly Entry[] => terms.map(entry);
-const requestVote = (term: number, index: number, last: number) => ({
+const requestVote = (term: number, index: number, lastLogTerm: number) => ({
   type: 'RequestVote',
   from: 's2',
   term,
-  last: { index, term: last },
+  last: { index, term: lastLogTerm },
 });
 const appendEntries = (
   term: number,
@@ -92,15 +90,18 @@ describe('the election timer is reset', () => {
 describe('a vote', () => {
   test('goes to one candidate per term, and is repeated for it without another write', () => {
     const voter = server('1 1 1');
-    const first = voter.gets(requestVote(2, 1, 1));
-    expect([writes(first), sent(first)]).toEqual([1, [{ type: 'Vote', term: 2, granted: true }]]);
+    const firstRequest = voter.gets(requestVote(2, 1, 1));
+    expect([writes(firstRequest), sent(firstRequest)]).toEqual([
+      1,
+      [{ type: 'Vote', term: 2, granted: true }],
+    ]);
     const secondRequest = voter.gets(requestVote(2, 1, 1));
     expect([writes(secondRequest), sent(secondRequest)]).toEqual([
       0,
       [{ type: 'Vote', term: 2, granted: true }],
     ]);
-    const other = voter.gets({ ...requestVote(2, 1, 1), from: 's3' });
-    expect([writes(other), sent(other)]).toEqual([0, []]);
+    const rivalRequest = voter.gets({ ...requestVote(2, 1, 1), from: 's3' });
+    expect([writes(rivalRequest), sent(rivalRequest)]).toEqual([0, []]);
   });
   test.each([
     ['a higher last term, shorter', '1.1 1 1', requestVote(3, 1, 2), true],
@@ -171,15 +172,15 @@ describe('the hint', () => {
 
 describe('the disk', () => {
   test("restores the server's state after any appends and truncations", () => {
-    const first = { term: 0, votedFor: null, log: [] };
+    const emptyState = { term: 0, votedFor: null, log: [] };
     const state = { term: 4, votedFor: 's2', log: logOf(1, 1, 3) };
-    expect(recoverState(recordsOf(state), first)).toEqual(state);
+    expect(recoverState(recordsOf(state), emptyState)).toEqual(state);
     const records = [
       ...recordsOf(state),
       { record: 'entries', after: 2, entries: logOf(4, 4) } as const,
       { record: 'entries', after: 4, entries: logOf(4) } as const,
     ];
-    expect(recoverState(records, first)).toEqual({ ...state, log: logOf(1, 1, 4, 4, 4) });
+    expect(recoverState(records, emptyState)).toEqual({ ...state, log: logOf(1, 1, 4, 4, 4) });
   });
 });
 

@@ -1,4 +1,4 @@
-/** Log compaction: what is discarded and what is kept, step by step, and then snapshots under swarm testing. */
+/** Log compaction: unit tests of what is discarded and kept, and swarm tests with snapshots. */
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, type Process, run, swarm, variant } from '../../../src/index.ts';
 import { createStepper, type LocalStep } from '../../../src/model/machine/local-step.ts';
@@ -202,9 +202,9 @@ test('a follower that was down catches up by a snapshot', () => {
 const profiles = sized(200, 80);
 
 test('safe, and never stuck, under swarm profiles with snapshots', () => {
-  const observed = expectExplained(3, profiles, { snapshotEvery: 1 });
+  const counts = expectExplained(3, profiles, { snapshotEvery: 1 });
   for (const subject of ['recovered', 'several leaders', 'snapshot installed'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 10);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 10);
 });
 
 describe('a store that compacts its log', () => {

@@ -1,4 +1,4 @@
-/** PreVote and CheckQuorum: a leader stays in office although servers that cannot receive from it would depose it. */
+/** PreVote and CheckQuorum keep a leader from being deposed by servers that cannot receive its messages. */
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, constant, run, swarm, variant } from '../../../src/index.ts';
 import { raft } from '../../../src/protocols/index.ts';
@@ -8,7 +8,7 @@ import costs from '../../calibration/raft-costs.json' with { type: 'json' };
 const seeds = [1, 2, 3];
 
 /** The number of leaders during ten seconds of a partial partition. */
-function leaders(rules: object, seed: number, system: AnySystem = raft as AnySystem): number {
+function countLeaders(rules: object, seed: number, system: AnySystem = raft as AnySystem): number {
   const { verdict, end } = run(system, {
     seed,
     scenario: 'partial-links',
@@ -20,19 +20,19 @@ function leaders(rules: object, seed: number, system: AnySystem = raft as AnySys
 
 describe('5 servers, of which 3 are fully connected and 2 reach only one server each', () => {
   test('with neither rule no leader stays: raft-no-check-quorum', () => {
-    for (const seed of seeds) expect(leaders({}, seed)).toBeGreaterThan(10);
+    for (const seed of seeds) expect(countLeaders({}, seed)).toBeGreaterThan(10);
   });
 
   test.each([{ preVote: true }, { checkQuorum: true }, { preVote: true, checkQuorum: true }])(
     'the first leader stays: %o',
     (rules) => {
-      for (const seed of seeds) expect(leaders(rules, seed)).toBe(1);
+      for (const seed of seeds) expect(countLeaders(rules, seed)).toBe(1);
     },
   );
 });
 
 test('servers with a live leader reject candidates: s4 cannot reach s1, and all others reach both', () => {
-  const rounds = (system: AnySystem): number => {
+  const leaderCount = (system: AnySystem): number => {
     const { end } = run(system, {
       seed: 1,
       parameters: { servers: 5, preVote: true, standing: 's1 s4 s1 s4' },
@@ -49,10 +49,10 @@ test('servers with a live leader reject candidates: s4 cannot reach s1, and all 
     });
     return Object.keys((end.observed as { readonly leaders: object }).leaders).length;
   };
-  expect(rounds(raft as AnySystem)).toBe(1);
+  expect(leaderCount(raft as AnySystem)).toBe(1);
   const ignoresLeader = { provide: { server: { guards: { hasLeader: () => false } } } };
   // This happens only once: s1, which is cut off from s4, then lacks entries that s4 committed and cannot win again.
-  expect(rounds(variant(raft as AnySystem, 'deaf', ignoresLeader) as AnySystem)).toBe(2);
+  expect(leaderCount(variant(raft as AnySystem, 'deaf', ignoresLeader) as AnySystem)).toBe(2);
 });
 
 describe('a server that was cut off', () => {
@@ -63,7 +63,7 @@ describe('a server that was cut off', () => {
       faults: [{ fault: 'partition', groups: [['s3']], atMs: 0, forMs: 3000 }],
       horizonMs: 5000,
     });
-    return Math.max(...end.all.map((item) => (item.up ? (item.context.term ?? 0) : 0)));
+    return Math.max(...end.all.map((server) => (server.up ? (server.context.term ?? 0) : 0)));
   };
   test('rejoins with an unchanged term, or with a high one without PreVote', () => {
     expect(termAtEnd(true)).toBe(1);
@@ -72,16 +72,16 @@ describe('a server that was cut off', () => {
 });
 
 test('a leader that gets no responses steps down, unless CheckQuorum is off', () => {
-  const rolesOf = (checkQuorum: boolean): boolean => {
+  const endsWithLeader = (checkQuorum: boolean): boolean => {
     const { end } = run(raft, {
       seed: 1,
       parameters: { checkQuorum, standing: 's1' },
       faults: [{ fault: 'partition', groups: [['s1']], atMs: 600 }],
       horizonMs: 2000,
     });
-    return end.all.some((item) => item.in('leader'));
+    return end.all.some((server) => server.in('leader'));
   };
-  expect([rolesOf(true), rolesOf(false)]).toEqual([false, true]);
+  expect([endsWithLeader(true), endsWithLeader(false)]).toEqual([false, true]);
 });
 
 test('pre-vote costs 2(n - 1) messages, one round trip and no write (raft-costs.json)', () => {

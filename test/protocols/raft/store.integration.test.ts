@@ -62,10 +62,10 @@ describe('a command that is sent again', () => {
   });
 
   test('is executed twice within 60 swarm profiles, too', () => {
-    const found = Array.from({ length: 60 }, (_, index) => index + 1).find((seed) =>
+    const violatingSeed = Array.from({ length: 60 }, (_, index) => index + 1).find((seed) =>
       violatedIn(swarmRun(withoutSessions, seed)).includes('linearizable'),
     );
-    expect(found).toBeDefined();
+    expect(violatingSeed).toBeDefined();
   });
 });
 
@@ -120,7 +120,7 @@ test('a read costs 2(n - 1) messages, no write and 4 delays (raft-costs.json)', 
   const readIndex = costs.items.find(({ id }) => id === 'readIndex');
   const query = { type: 'GET', key: 'k1' } as const;
   for (const n of [1, 3, 5]) {
-    const requested = (afterMs: readonly number[]): Run =>
+    const runWithReadsAt = (afterMs: readonly number[]): Run =>
       run(store, {
         seed: 1,
         parameters: {
@@ -141,15 +141,15 @@ test('a read costs 2(n - 1) messages, no write and 4 delays (raft-costs.json)', 
         forceLatency: constant(5),
         horizonMs: 2000,
       });
-    const [baseline, one] = [requested([]), requested([400])];
+    const [baseline, singleRead] = [runWithReadsAt([]), runWithReadsAt([400])];
     const extraMessages = (result: Run): number =>
       result.metrics.messages.sent - baseline.metrics.messages.sent;
-    expect(extraMessages(one) - 2).toBe(evaluate(readIndex?.messages ?? '', { n }));
-    expect(one.metrics.writes.forced - baseline.metrics.writes.forced).toBe(
+    expect(extraMessages(singleRead) - 2).toBe(evaluate(readIndex?.messages ?? '', { n }));
+    expect(singleRead.metrics.writes.forced - baseline.metrics.writes.forced).toBe(
       Number(readIndex?.forcedWrites),
     );
-    expect(one.metrics.operations.latency.maxMs).toBe(n === 1 ? 20 : 40);
+    expect(singleRead.metrics.operations.latency.maxMs).toBe(n === 1 ? 20 : 40);
     // The two other reads arrive during the first one's round, and share the next round.
-    if (n > 1) expect(extraMessages(requested([400, 405, 406])) - 6).toBe(2 * 2 * (n - 1));
+    if (n > 1) expect(extraMessages(runWithReadsAt([400, 405, 406])) - 6).toBe(2 * 2 * (n - 1));
   }
 });

@@ -8,9 +8,9 @@ import { expectExplained } from './explained.ts';
 const profiles = sized(60, 30);
 
 test.each([3, 5])('%d servers: safe, and never stuck, under swarm profiles', (servers) => {
-  const observed = expectExplained(servers, profiles);
+  const counts = expectExplained(servers, profiles);
   for (const subject of ['recovered', 'several leaders'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 10);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 10);
 });
 
 test('a client whose responses are always lost retries forever, so the run is blocked and never idle', () => {

@@ -1,4 +1,4 @@
-/** Raft's timers under XState's own interpreter, which adds a timer at each delayed raise. */
+/** Raft's timers under XState's own interpreter, which starts an additional timer for each delayed `raise`. */
 
 import { expect, test } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';
@@ -34,7 +34,7 @@ const heartbeat = {
 test('a follower starts an election one election timeout after the last heartbeat', () => {
   const clock = new SimulatedClock();
   const actor = createActor(server, { clock, input }).start();
-  const observed = (): unknown => {
+  const currentState = (): unknown => {
     const { value, context } = actor.getSnapshot();
     return [clock.now(), value, context.hearsLeader];
   };
@@ -43,7 +43,7 @@ test('a follower starts an election one election timeout after the last heartbea
     actor.send(heartbeat);
   }
   clock.increment(149);
-  expect(observed()).toEqual([549, 'follower', true]);
+  expect(currentState()).toEqual([549, 'follower', true]);
   clock.increment(1);
-  expect(observed()).toEqual([550, 'candidate', false]);
+  expect(currentState()).toEqual([550, 'candidate', false]);
 });

@@ -41,7 +41,12 @@ function leader(parameters: object = {}) {
   expect(s1.value).toEqual({ leader: 'beating' });
   return s1;
 }
-const order = { type: 'Order', from: 'a1', serial: 1, order: { kind: 'transfer', to: 's2' } };
+const transferRequest = {
+  type: 'Order',
+  from: 'a1',
+  serial: 1,
+  order: { kind: 'transfer', to: 's2' },
+};
 const appended = (from: string) => ({ type: 'Appended', from, term: 1, match: 1, round: 0 });
 const append = { type: 'AppendEntries', from: 's1', term: 1, entries: [], commit: 0, round: 0 };
 const heartbeat = { ...append, previous: { index: 0, term: 0 } };
@@ -49,7 +54,7 @@ const heartbeat = { ...append, previous: { index: 0, term: 0 } };
 describe('the leader', () => {
   test('sends TimeoutNow exactly once, when the target has all entries', () => {
     const s1 = leader();
-    expect(sent(s1.gets(order))).toEqual([]);
+    expect(sent(s1.gets(transferRequest))).toEqual([]);
     expect(sent(s1.gets(appended('s3')))).toEqual([]);
     expect(sent(s1.gets(appended('s2')))).toEqual([{ type: 'TimeoutNow', term: 1 }]);
     expect(sent(s1.gets(appended('s2')))).toEqual([]);
@@ -57,18 +62,18 @@ describe('the leader', () => {
   test('accepts no requests or reads during a transfer, and accepts them again afterwards', () => {
     const s1 = leader();
     const request = { type: 'Request', from: 'c1', serial: 1, command: 'x' };
-    s1.gets(order);
+    s1.gets(transferRequest);
     expect(sent(s1.gets(request))).toEqual([]);
     expect(sent(s1.gets({ type: 'Read', from: 'c1', serial: 2, query: null }))).toEqual([]);
-    const input = s1.gets({ type: 'TRANSFER_TIMEOUT' });
-    expect(sent(input)).toEqual([{ type: 'Response', serial: 1, result: 'given up' }]);
+    const timeoutStep = s1.gets({ type: 'TRANSFER_TIMEOUT' });
+    expect(sent(timeoutStep)).toEqual([{ type: 'Response', serial: 1, result: 'given up' }]);
     expect(s1.context.transfer).toBeNull();
     expect(sent(s1.gets(request)).map(({ type }) => type)).toContain('AppendEntries');
   });
   test('steps down for its target, although it ignores other candidates', () => {
     const last = { index: 1, term: 1 };
     const s1 = leader();
-    s1.gets(order);
+    s1.gets(transferRequest);
     s1.gets({ type: 'RequestVote', from: 's3', term: 2, last });
     expect(s1.value).toEqual({ leader: 'beating' });
     const step = s1.gets({ type: 'RequestVote', from: 's2', term: 2, last, transfer: true });
@@ -91,7 +96,7 @@ describe('a leader with a lease', () => {
   });
   test('gives it up for the rest of its term when it transfers leadership (6.4.1)', () => {
     const s1 = leader({ leases: true });
-    s1.gets(order);
+    s1.gets(transferRequest);
     expect(sent(s1.gets({ type: 'Appended', ...renewal }))).toContainEqual({
       type: 'TimeoutNow',
       term: 1,

@@ -1,5 +1,6 @@
 /**
- * What is verified of three-phase commit in which scope, what breaks beyond it, and the length of each counterexample.
+ * Model checks of three-phase commit: the scopes in which it holds, the faults that break it, and counterexample
+ * lengths.
  */
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, type CheckOptions, check, type RunFile } from '../../../src/index.ts';
@@ -31,7 +32,9 @@ describe('under synchronous timing it is safe and non-blocking', () => {
   });
 });
 
-/** Enough states to find each counterexample; with false suspicions, elections would continue for long. */
+/**
+ * Enough states to find each counterexample. The limit is needed because false suspicions keep triggering elections.
+ */
 const maxStates = 100_000;
 
 describe('it breaks AC1', () => {

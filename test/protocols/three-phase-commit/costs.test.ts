@@ -9,17 +9,21 @@ import { evaluate } from '../../calibration/formula.ts';
 import costs from '../../calibration/three-phase-costs.json' with { type: 'json' };
 import { decidedAt } from './decided-at.ts';
 
-function runFaultFree(participants: number, d = 10, writeMs = 5): Run {
-  const settings = { latency: constant(d), forceLatency: constant(writeMs), think: constant(0) };
+function runFaultFree(participants: number, latencyMs = 10, writeMs = 5): Run {
+  const settings = {
+    latency: constant(latencyMs),
+    forceLatency: constant(writeMs),
+    think: constant(0),
+  };
   const parameters = { participants, votes: 'yes' } as const;
   return run(threePhaseCommit, { seed: 1, parameters, ...settings, trace: true });
 }
 
-const [basic] = costs.forcedWrites;
+const [basicWrites] = costs.forcedWrites;
 
 describe('a commit without faults', () => {
   for (let n = 1; n <= 10; n++)
-    test(`costs ${costs.messages} messages and ${basic?.total} forced writes: N = ${n}`, () => {
+    test(`costs ${costs.messages} messages and ${basicWrites?.total} forced writes: N = ${n}`, () => {
       const { metrics, end } = runFaultFree(n);
       const { decided } = end.observed as { readonly decided: Readonly<Record<string, string>> };
       expect(Object.values(decided)).toEqual(Array(n + 1).fill('commit'));
@@ -27,7 +31,7 @@ describe('a commit without faults', () => {
       for (const type of ['PREPARE', 'VOTE', 'PRE_COMMIT', 'ACK', 'COMMIT'])
         expect(metrics.messagesByType[type]?.sent, type).toBe(n);
       expect(Object.keys(metrics.messagesByType)).toHaveLength(costs.steps.length);
-      expect(metrics.writes.forced).toBe(evaluate(basic?.total ?? '', { N: n }));
+      expect(metrics.writes.forced).toBe(evaluate(basicWrites?.total ?? '', { N: n }));
       // The pre-commit records are unforced. They reach the disk before any later forced write.
       expect(metrics.writes.unforced).toBe(n);
     });
@@ -42,17 +46,19 @@ describe('a commit without faults', () => {
 
 describe('the timeline of a commit', () => {
   const { coordinatorDecides, participantsDecide } = costs.delays;
-  for (const [d, writeMs] of [
+  for (const [latencyMs, writeMs] of [
     [10, 5],
     [1, 0],
     [0, 3],
     [7, 1],
     [2.5, 0.25],
   ] as const)
-    test(`decides after ${coordinatorDecides} and ${participantsDecide} delays: d = ${d}, w = ${writeMs}`, () => {
-      const result = runFaultFree(3, d, writeMs);
+    test(`decides after ${coordinatorDecides} and ${participantsDecide} delays: d = ${latencyMs}, w = ${writeMs}`, () => {
+      const result = runFaultFree(3, latencyMs, writeMs);
       // The coordinator decides after two forced writes, `prepared` and `commit`. A participant decides after a third.
-      expect(decidedAt(result, /coordinator/)).toEqual([coordinatorDecides * d + 2 * writeMs]);
-      expect(decidedAt(result, /^p/)).toEqual([participantsDecide * d + 3 * writeMs]);
+      expect(decidedAt(result, /coordinator/)).toEqual([
+        coordinatorDecides * latencyMs + 2 * writeMs,
+      ]);
+      expect(decidedAt(result, /^p/)).toEqual([participantsDecide * latencyMs + 3 * writeMs]);
     });
 });

@@ -1,4 +1,4 @@
-/** When a run's processes have decided. */
+/** Extracts the decision times of processes from a run's trace. */
 import type { Run } from '../../../src/index.ts';
 
 /** The distinct times, in ms, at which processes with a matching address decided. */

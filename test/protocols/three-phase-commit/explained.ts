@@ -9,9 +9,9 @@ import { threePhaseCommit } from '../../../src/protocols/index.ts';
  * total failure. Counts outcomes and decisions.
  */
 export function expectExplained(seeds: number): ReadonlyMap<string, number> {
-  const observed = new Map<string, number>();
+  const counts = new Map<string, number>();
   const count = (subject: string): void => {
-    observed.set(subject, (observed.get(subject) ?? 0) + 1);
+    counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
   for (let seed = 1; seed <= seeds; seed++) {
     const votes = seed % 3 === 0 ? ('yes' as const) : ('any' as const);
@@ -28,5 +28,5 @@ export function expectExplained(seeds: number): ReadonlyMap<string, number> {
     const { decided } = result.end.observed as { readonly decided: Record<string, string> };
     for (const decision of new Set(Object.values(decided))) count(decision);
   }
-  return observed;
+  return counts;
 }

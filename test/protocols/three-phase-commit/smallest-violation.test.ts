@@ -34,9 +34,9 @@ describe('the smallest violation', () => {
       'p2 decided',
     ];
     // Every step of the reference scenario happens, in the same order.
-    const at = order.map((step) => steps.indexOf(step));
-    expect(at.includes(-1), order[at.indexOf(-1)]).toBe(false);
-    expect(at).toEqual(at.toSorted((a, b) => a - b));
+    const positions = order.map((step) => steps.indexOf(step));
+    expect(positions.includes(-1), order[positions.indexOf(-1)]).toBe(false);
+    expect(positions).toEqual(positions.toSorted((a, b) => a - b));
     expect(steps).not.toContain('p2 gets PRE_COMMIT');
   });
 

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { expectExplained } from './explained.ts';
 
 test('AC1 to AC3 hold and no run is stuck under 500 swarm profiles', () => {
-  const observed = expectExplained(500);
+  const counts = expectExplained(500);
   for (const subject of ['recovered', 'commit', 'abort'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(10);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(10);
 });

@@ -38,20 +38,22 @@ describe('a commit without faults', () => {
     test(`costs ${commit.messagesCommit} messages and ${commit.totalForcedWrites} forced writes: N = ${n}`, () => {
       const result = runFaultFree({ participants: n, votes: 'yes' });
       const { messages, messagesByType, writes, nodes } = result.metrics;
-      const at = { N: n };
+      const variables = { N: n };
       expect(new Set(decisionsOf(result))).toEqual(new Set(['commit']));
-      expect(messages.sent).toBe(evaluate(commit.messagesCommit, at));
+      expect(messages.sent).toBe(evaluate(commit.messagesCommit, variables));
       expect(messages.sent - (messagesByType.ACK?.sent ?? 0)).toBe(
-        evaluate(commit.messagesCommitWithoutAcks, at),
+        evaluate(commit.messagesCommitWithoutAcks, variables),
       );
       expect(messages.delivered).toBe(messages.sent);
       for (const type of ['PREPARE', 'VOTE', 'COMMIT', 'ACK'])
         expect(messagesByType[type]?.sent, type).toBe(n);
-      expect(writes.forced).toBe(evaluate(commit.totalForcedWrites, at));
-      expect(nodes.coordinator?.writes.forced).toBe(evaluate(commit.coordinatorForcedWrites, at));
+      expect(writes.forced).toBe(evaluate(commit.totalForcedWrites, variables));
+      expect(nodes.coordinator?.writes.forced).toBe(
+        evaluate(commit.coordinatorForcedWrites, variables),
+      );
       for (let i = 1; i <= n; i++)
         expect(nodes[`p${i}`]?.writes).toEqual({
-          forced: evaluate(commit.participantForcedWrites, at),
+          forced: evaluate(commit.participantForcedWrites, variables),
           unforced: commit.participantUnforcedRecords.length,
         });
     });
@@ -113,8 +115,8 @@ describe('an abort without faults', () => {
     });
 
   test('costs that for every number of yes votes between', () => {
-    const observed = new Set<number>();
-    for (let seed = 1; seed <= 400 && observed.size < 4; seed++) {
+    const seenYesCounts = new Set<number>();
+    for (let seed = 1; seed <= 400 && seenYesCounts.size < 4; seed++) {
       const result = runFaultFree({ participants: 4, votes: 'any' }, undefined, seed);
       if (decisionsOf(result).includes('commit')) continue;
       const { votes } = result.end.observed as {
@@ -122,9 +124,9 @@ describe('an abort without faults', () => {
       };
       const k = Object.values(votes).filter((votedYes) => votedYes).length;
       expectCosts(result, 4, k);
-      observed.add(k);
+      seenYesCounts.add(k);
     }
-    expect(observed.size).toBeGreaterThanOrEqual(3);
+    expect(seenYesCounts.size).toBeGreaterThanOrEqual(3);
   });
 
   test('equals the published rows', () => {
@@ -150,7 +152,7 @@ describe('the timeline of a commit', () => {
   for (const { d, w } of timings)
     test(`follows the formulas: d = ${d} ms, w = ${w} ms`, () => {
       const result = runFaultFree({ participants: 3, votes: 'yes' }, { d, w });
-      const at = (matches: (line: string) => boolean): number[] => {
+      const timesOf = (matches: (line: string) => boolean): number[] => {
         const times = result.trace.flatMap(({ atUs = 0, decision, effects }) => {
           const received = decision.type === 'deliver' ? [`gets ${decision.message.type}`] : [];
           const actions = effects.flatMap((effect) => {
@@ -175,7 +177,7 @@ describe('the timeline of a commit', () => {
       for (const { event, at: formula } of costs.timeline.events) {
         const expected = evaluate(formula, { d, w });
         const matches = events[event];
-        if (matches !== undefined) expect(at(matches), event).toEqual([expected]);
+        if (matches !== undefined) expect(timesOf(matches), event).toEqual([expected]);
         else expect(result.virtualMs, event).toBe(expected);
       }
     });

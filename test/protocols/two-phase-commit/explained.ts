@@ -16,9 +16,9 @@ export function expectExplained(
   seeds: number,
   readersOf = (_participants: number): number => 0,
 ): ReadonlyMap<string, number> {
-  const observed = new Map<string, number>();
+  const counts = new Map<string, number>();
   const count = (subject: string): void => {
-    observed.set(subject, (observed.get(subject) ?? 0) + 1);
+    counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
   for (let seed = 1; seed <= seeds; seed++) {
     const participants = 1 + (seed % 5);
@@ -40,5 +40,5 @@ export function expectExplained(
     const { decided } = result.end.observed as { readonly decided: Record<string, string> };
     for (const decision of new Set(Object.values(decided))) count(decision);
   }
-  return observed;
+  return counts;
 }

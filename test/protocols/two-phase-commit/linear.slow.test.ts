@@ -25,15 +25,20 @@ describe('a commit without faults', () => {
     test(`costs ${linear.messagesCommit} messages and ${linear.totalForcedWrites} forced writes: S = ${n + 1}`, () => {
       const result = runFaultFree(n, 'yes');
       const { messages, messagesByType, writes, nodes } = result.metrics;
-      const at = { N: n, S: n + 1 };
+      const variables = { N: n, S: n + 1 };
       expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
-      expect(messages.sent).toBe(evaluate(linear.messagesCommit, at));
+      expect(messages.sent).toBe(evaluate(linear.messagesCommit, variables));
       expect(messagesByType.VOTE?.sent).toBe(n);
       expect(messagesByType.COMMIT?.sent).toBe(n);
-      expect(writes).toEqual({ forced: evaluate(linear.totalForcedWrites, at), unforced: 0 });
+      expect(writes).toEqual({
+        forced: evaluate(linear.totalForcedWrites, variables),
+        unforced: 0,
+      });
       for (const site of ['coordinator', ...Array.from({ length: n - 1 }, (_, i) => `p${i + 1}`)])
-        expect(nodes[site]?.writes.forced).toBe(evaluate(linear.participantForcedWrites, at));
-      expect(nodes[`p${n}`]?.writes.forced).toBe(evaluate(linear.lastSiteForcedWrites, at));
+        expect(nodes[site]?.writes.forced).toBe(
+          evaluate(linear.participantForcedWrites, variables),
+        );
+      expect(nodes[`p${n}`]?.writes.forced).toBe(evaluate(linear.lastSiteForcedWrites, variables));
     });
 
   test('equals the published rows, delays included', () => {
@@ -56,9 +61,9 @@ describe('a commit without faults', () => {
       const settings = { latency: constant(d), forceLatency: constant(w), think: constant(0) };
       const parameters = { participants: n, votes: 'yes' } as const;
       const { metrics } = run(linearCommit, { seed: 1, parameters, ...settings });
-      const at = { S: n + 1 };
+      const variables = { S: n + 1 };
       expect(metrics.operations.latency.maxMs).toBeCloseTo(
-        evaluate(linear.delays, at) * d + evaluate(linear.totalForcedWrites, at) * w,
+        evaluate(linear.delays, variables) * d + evaluate(linear.totalForcedWrites, variables) * w,
         6,
       );
     }
@@ -66,7 +71,7 @@ describe('a commit without faults', () => {
 });
 
 test('an abort costs one message per site, and one more per site before the no voter', () => {
-  const observed = new Set<number>();
+  const seenNoVoters = new Set<number>();
   for (let seed = 1; seed <= 300; seed++) {
     const result = runFaultFree(4, 'any', seed);
     const { votes, decided } = observedIn(result);
@@ -76,9 +81,9 @@ test('an abort costs one message per site, and one more per site before the no v
     expect(result.metrics.messages.sent).toBe(4 + noVoter);
     // A site that has forwarded its yes vote forces both records; the others force none.
     expect(result.metrics.writes.forced).toBe(2 * noVoter);
-    observed.add(noVoter);
+    seenNoVoters.add(noVoter);
   }
-  expect([...observed].sort()).toEqual([1, 2, 3, 4]);
+  expect([...seenNoVoters].sort()).toEqual([1, 2, 3, 4]);
 });
 
 describe('the scenario', () => {

@@ -7,9 +7,9 @@ const system = lockedCommit as AnySystem;
 
 /** Runs a swarm profile for each seed, varying sizes, lock orders and audits. Counts outcomes and decisions. */
 export function expectLocksExplained(seeds: number): ReadonlyMap<string, number> {
-  const observed = new Map<string, number>();
-  const note = (subject: string): void => {
-    observed.set(subject, (observed.get(subject) ?? 0) + 1);
+  const counts = new Map<string, number>();
+  const count = (subject: string): void => {
+    counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
   for (let seed = 1; seed <= seeds; seed++) {
     const parameters = {
@@ -24,10 +24,10 @@ export function expectLocksExplained(seeds: number): ReadonlyMap<string, number>
     expect([result.verdict, result.outcome === 'stuck'], `seed ${seed}`).toEqual(['holds', false]);
     if (result.outcome === 'blocked')
       expect(result.reason).toMatch(/in doubt and c\d+ is (down|cut off)$|^a node is paused or/);
-    note(result.outcome);
+    count(result.outcome);
     const { decided } = result.end.observed as { readonly decided: Record<string, string> };
-    for (const decision of new Set(Object.values(decided))) note(decision);
-    for (const { name, exercised } of result.properties) if (exercised) note(name);
+    for (const decision of new Set(Object.values(decided))) count(decision);
+    for (const { name, exercised } of result.properties) if (exercised) count(name);
   }
-  return observed;
+  return counts;
 }

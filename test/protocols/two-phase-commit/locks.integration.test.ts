@@ -1,6 +1,6 @@
 /**
- * Transactions over locked rows: what blocking costs transactions unrelated to the crashed coordinator, and that
- * execution stays serializable under locking, deadlocks and crashes.
+ * Transactions over locked rows: how blocking affects transactions unrelated to the crashed coordinator, and
+ * serializability under locking, deadlocks and crashes.
  */
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, type Run, run, variant } from '../../../src/index.ts';
@@ -25,7 +25,7 @@ const runScenario = (scenario: string, parameters: object = {}): Run =>
 const decidedIn = ({ end }: Run) =>
   (end.observed as { readonly decided: Readonly<Record<string, string>> }).decided;
 
-/** The number of transactions of these clients with that outcome. */
+/** Counts the transactions that ended in `decision` and whose name matches `clients`. */
 const count = (result: Run, decision: string, clients = /./): number =>
   Object.entries(decidedIn(result)).filter(
     ([name, outcome]) => outcome === decision && clients.test(name),
@@ -66,26 +66,26 @@ describe('the price of blocking', () => {
   });
 
   test('transactions on other rows are unaffected', () => {
-    const apart = runScenario('coordinator-crash-apart', { transactions: 1 });
-    expect(count(apart, 'commit', otherClients)).toBe(2);
-    expect(count(apart, 'abort', otherClients)).toBe(0);
+    const disjointRows = runScenario('coordinator-crash-apart', { transactions: 1 });
+    expect(count(disjointRows, 'commit', otherClients)).toBe(2);
+    expect(count(disjointRows, 'abort', otherClients)).toBe(0);
   });
 
   test('with any settings, a crash never increases the commits of other clients', () => {
     const crash = lockedCommit.scenarios?.['coordinator-crash']?.faults ?? [];
-    let lost = 0;
+    let lostCommits = 0;
     for (let seed = 1; seed <= 12; seed++) {
       const parameters = { clients: 3, transactions: 2 };
       const baseline = run(system, { seed, parameters });
       const withCrash = run(system, { seed, parameters, faults: crash });
-      const [before, after] = [baseline, withCrash].map((item) =>
-        count(item, 'commit', otherClients),
+      const [before, after] = [baseline, withCrash].map((result) =>
+        count(result, 'commit', otherClients),
       );
       expect(after, `seed ${seed}`).toBeLessThanOrEqual(before ?? 0);
-      lost += (before ?? 0) - (after ?? 0);
+      lostCommits += (before ?? 0) - (after ?? 0);
     }
     // The other clients have 48 transactions in total.
-    expect(lost).toBeGreaterThan(24);
+    expect(lostCommits).toBeGreaterThan(24);
   });
 });
 
@@ -159,14 +159,14 @@ test('without two-phase locking some executions are not serializable: a cycle of
     properties: [serializability] as never,
   });
   const { parameters, scope } = bug;
-  const [found] = check(broken, { parameters, scope, timing: 'synchronous' }).properties;
-  expect(found?.verdict).toBe('violated');
+  const [propertyResult] = check(broken, { parameters, scope, timing: 'synchronous' }).properties;
+  expect(propertyResult?.verdict).toBe('violated');
 });
 
 test.skipIf(!isFull)('200 swarm profiles: serializable, and never stuck', () => {
-  const observed = expectLocksExplained(200);
+  const counts = expectLocksExplained(200);
   for (const subject of ['recovered', 'commit', 'abort', 'serializability', 'strictness'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(20);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(20);
 });
 
 describe('the lock table', () => {

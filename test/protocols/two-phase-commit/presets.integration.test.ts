@@ -17,9 +17,9 @@ describe(`AC1 to AC3 and durability hold, and no run is stuck, under ${seeds} se
   for (const [preset, { isBeyond }] of Object.entries(presets))
     if (isBeyond !== true)
       test(preset, () => {
-        const observed = new Map<string, number>();
+        const counts = new Map<string, number>();
         const count = (subject: string): void => {
-          observed.set(subject, (observed.get(subject) ?? 0) + 1);
+          counts.set(subject, (counts.get(subject) ?? 0) + 1);
         };
         for (let seed = 1; seed <= seeds; seed++) {
           const parameters = {
@@ -29,14 +29,14 @@ describe(`AC1 to AC3 and durability hold, and no run is stuck, under ${seeds} se
           };
           const faults = presetSchedule(instantiate(twoPhaseCommit, parameters), preset, seed);
           const result = run(twoPhaseCommit, { seed, parameters, faults });
-          const subject = `counterpoint run two-phase-commit --faults ${preset} --seed ${seed}`;
-          expect(result.verdict, subject).toBe('holds');
+          const command = `counterpoint run two-phase-commit --faults ${preset} --seed ${seed}`;
+          expect(result.verdict, command).toBe('holds');
           for (const name of safetyProperties) {
             const property = result.properties.find((property) => property.name === name);
-            expect(property?.verdict, `${subject}: ${name}`).toBe('holds');
+            expect(property?.verdict, `${command}: ${name}`).toBe('holds');
           }
-          expect(result.outcome, subject).not.toBe('stuck');
-          expect(result.reason === undefined, subject).toBe(result.outcome === 'recovered');
+          expect(result.outcome, command).not.toBe('stuck');
+          expect(result.reason === undefined, command).toBe(result.outcome === 'recovered');
           if (result.reason !== undefined)
             expect(result.reason).toMatch(/^p\d.* in doubt and the coordinator is (down|cut off)$/);
           count(result.outcome);
@@ -48,6 +48,6 @@ describe(`AC1 to AC3 and durability hold, and no run is stuck, under ${seeds} se
           ...(mustShow[preset] ?? ['recovered', 'commit', 'abort']),
           ...safetyProperties,
         ])
-          expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(seeds / 40);
+          expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(seeds / 40);
       });
 });

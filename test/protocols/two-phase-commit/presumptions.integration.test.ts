@@ -1,6 +1,6 @@
 /**
- * Presumed abort and presumed commit: costs by the formulas of the papers, proofs in a small scope, and the typical
- * bugs of each presumption, which must be found.
+ * Presumed abort and presumed commit: costs compared with the published formulas, model checks in a small scope, and
+ * detection of the typical bugs of each variant.
  */
 import { describe, expect, test } from 'vitest';
 import { assign, emit } from 'xstate';
@@ -169,12 +169,12 @@ const bugs: readonly (readonly [string, AnySystem, Variation, readonly string[]]
   ],
 ];
 
-test.each(bugs)('%s is found', (name, system, variation, violatedProperty) => {
+test.each(bugs)('%s is found', (name, system, variation, expectedProperties) => {
   const { properties } = check(variant(system, name, variation), {
     parameters: { participants: 2 },
     scope: { crashes: 1, loss: false, duplication: false },
   });
   const violated = properties.filter(({ verdict }) => verdict === 'violated');
-  expect(violatedProperty).toContain(violated[0]?.name);
+  expect(expectedProperties).toContain(violated[0]?.name);
   expect(violated[0]?.counterexample).toBeDefined();
 });

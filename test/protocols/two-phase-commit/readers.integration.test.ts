@@ -1,7 +1,7 @@
 /**
  * Read-only votes (Mohan, Lindsay and Obermarck 1986): a read-only participant votes READ, releases its locks at once,
- * writes nothing and skips phase 2. Costs by the formulas (test/calibration/family-costs.json), proofs in a small
- * scope, and what such a participant may and may not send.
+ * writes nothing and skips phase 2. Compares costs with the formulas (test/calibration/family-costs.json), model-checks
+ * a small scope, and tests which messages such a participant may send.
  */
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, type Run, run, UserError, variant } from '../../../src/index.ts';
@@ -47,16 +47,16 @@ describe.each(variants)('$id', ({ id, system }) => {
         const { messages, messagesByType, writes, nodes } = result.metrics;
         expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
         const rule = ruleFor(id, u);
-        // If the papers give no formula, use the variant's own costs plus a request and a vote per reader. Presumed
-        // nothing has no special case for transactions in which all participants are readers.
+        // If the papers give no formula, use the variant's own costs plus a request and a vote per reader. The
+        // presumed-nothing variant has no special case for transactions in which all participants are readers.
         const derived =
           id === 'presumedCommit'
             ? { messages: '3 * u + 2 * r', forcedWrites: 'u + 2' }
             : { messages: '4 * u + 2 * r', forcedWrites: '2 * u + 1' };
         const { messages: sent, forcedWrites } = rule ?? derived;
-        const at = { N: n, u, r };
-        expect([n, r, messages.sent]).toEqual([n, r, evaluate(sent, at)]);
-        expect([n, r, writes.forced]).toEqual([n, r, evaluate(forcedWrites, at)]);
+        const variables = { N: n, u, r };
+        expect([n, r, messages.sent]).toEqual([n, r, evaluate(sent, variables)]);
+        expect([n, r, writes.forced]).toEqual([n, r, evaluate(forcedWrites, variables)]);
         expect(messagesByType.READ?.sent ?? 0).toBe(r);
         expect(messagesByType.VOTE?.sent ?? 0).toBe(u);
         expect(messagesByType.COMMIT?.sent ?? 0).toBe(u);
@@ -79,12 +79,12 @@ describe.each(variants)('$id', ({ id, system }) => {
   test('a transaction that only reads commits, and leaves the records that the papers say', () => {
     const result = runFaultFree(system, 3, 3);
     expect(observedIn(result).decided).toEqual({ coordinator: 'commit' });
-    const left = {
+    const expectedRecords = {
       presumedNothing: recordNames(['commit'], ['end']),
       presumedAbort: [],
       presumedCommit: recordNames(['initiation'], ['end']),
     };
-    expect(records(result, /./)).toEqual(left[id]);
+    expect(records(result, /./)).toEqual(expectedRecords[id]);
   });
 
   test.each([
@@ -135,7 +135,7 @@ describe('a read-only participant', () => {
   test('that crashed after its READ votes no on a duplicate request, and never responds with abort', () => {
     const scope = { crashes: 1, loss: false, duplication: true };
     const parameters = { participants: 1, readers: 1, votes: 'yes' } as const;
-    const answersNo = {
+    const readerVotesNo = {
       kind: 'reachable',
       name: 'a no of a reader that has voted READ',
       holds: ({ observed, inFlight }: never) => {
@@ -144,8 +144,8 @@ describe('a read-only participant', () => {
         return votes.p1 === 'read' && sent.some(({ message }) => message.type === 'VOTE');
       },
     };
-    const requested = variant(twoPhaseCommit, 'asked', { properties: [answersNo as never] });
-    expect(check(requested, { parameters, scope }).properties[0]?.verdict).toBe('holds');
+    const withProperty = variant(twoPhaseCommit, 'asked', { properties: [readerVotesNo as never] });
+    expect(check(withProperty, { parameters, scope }).properties[0]?.verdict).toBe('holds');
   });
 });
 

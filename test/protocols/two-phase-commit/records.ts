@@ -1,7 +1,7 @@
 /** The records that a traced run wrote, as the papers name them. */
 import type { Run } from '../../../src/index.ts';
 
-/** `forced commit`: the records of these processes, with their durability, in the order of writing. */
+/** The records that matching processes wrote, in order, each with its durability, such as `forced commit`. */
 export function records({ trace }: Run, namePattern: RegExp): string[] {
   return trace.flatMap(({ effects }) =>
     effects.flatMap((effect) =>

@@ -11,9 +11,9 @@ export function expectRelativeExplained(
   seeds: number,
   extraParameters = (_seed: number): Readonly<Record<string, number>> => ({}),
 ): ReadonlyMap<string, number> {
-  const observed = new Map<string, number>();
+  const counts = new Map<string, number>();
   const count = (subject: string): void => {
-    observed.set(subject, (observed.get(subject) ?? 0) + 1);
+    counts.set(subject, (counts.get(subject) ?? 0) + 1);
   };
   for (let seed = 1; seed <= seeds; seed++) {
     const votes = seed % 3 === 0 ? 'yes' : 'any';
@@ -36,5 +36,5 @@ export function expectRelativeExplained(
     const { decided } = result.end.observed as { readonly decided: Record<string, string> };
     for (const decision of new Set(Object.values(decided))) count(decision);
   }
-  return observed;
+  return counts;
 }

@@ -20,17 +20,17 @@ interface Claim {
   readonly decisions: readonly (string | undefined)[];
 }
 
-const all = (decision: string) => [decision, decision, decision, decision];
+const unanimous = (decision: string) => [decision, decision, decision, decision];
 
 const claims: Readonly<Record<string, Claim>> = {
-  'fault-free': { outcome: 'recovered', decisions: all('commit') },
-  'no-vote': { outcome: 'recovered', decisions: all('abort') },
+  'fault-free': { outcome: 'recovered', decisions: unanimous('commit') },
+  'no-vote': { outcome: 'recovered', decisions: unanimous('abort') },
   'coordinator-crash': {
     outcome: 'blocked',
     reason: 'p1, p2, p3 are in doubt and the coordinator is down',
     decisions: ['commit', undefined, undefined, undefined],
   },
-  'coordinator-crash-and-return': { outcome: 'recovered', decisions: all('commit') },
+  'coordinator-crash-and-return': { outcome: 'recovered', decisions: unanimous('commit') },
   // The coordinator itself has decided nothing: it presumes abort for a transaction it does not know.
   'coordinator-crash-undecided': {
     outcome: 'recovered',
@@ -41,24 +41,24 @@ const claims: Readonly<Record<string, Claim>> = {
     reason: 'p2, p3 are in doubt and the coordinator is down',
     decisions: ['commit', 'commit', undefined, undefined],
   },
-  'one-informed-cooperative': { outcome: 'recovered', decisions: all('commit') },
+  'one-informed-cooperative': { outcome: 'recovered', decisions: unanimous('commit') },
   'participant-crash-before-vote': {
     outcome: 'recovered',
     decisions: ['abort', undefined, 'abort', 'abort'],
   },
-  'participant-crash-prepared': { outcome: 'recovered', decisions: all('commit') },
+  'participant-crash-prepared': { outcome: 'recovered', decisions: unanimous('commit') },
   'informed-crash': {
     outcome: 'blocked',
     reason: 'p2, p3 are in doubt and the coordinator is down',
     decisions: ['commit', 'commit', undefined, undefined],
   },
-  partition: { outcome: 'recovered', decisions: all('commit') },
+  partition: { outcome: 'recovered', decisions: unanimous('commit') },
   'partition-unhealed': {
     outcome: 'blocked',
     reason: 'p1, p2, p3 are in doubt and the coordinator is cut off',
     decisions: ['commit', undefined, undefined, undefined],
   },
-  'false-suspicion': { outcome: 'recovered', decisions: all('commit') },
+  'false-suspicion': { outcome: 'recovered', decisions: unanimous('commit') },
 };
 
 describe('the scenario', () => {
@@ -67,8 +67,10 @@ describe('the scenario', () => {
       const result = runScenario(name);
       expect(result.verdict).toBe('holds');
       expect([result.outcome, result.reason]).toEqual([outcome, reason]);
-      const now = decided(result);
-      expect(['coordinator', 'p1', 'p2', 'p3'].map((address) => now[address])).toEqual(decisions);
+      const finalDecisions = decided(result);
+      expect(['coordinator', 'p1', 'p2', 'p3'].map((address) => finalDecisions[address])).toEqual(
+        decisions,
+      );
       expect(result.unreached).toEqual([]);
     });
 
@@ -91,8 +93,8 @@ describe('the scenario', () => {
   });
 
   test('every scenario has an expected outcome here', () => {
-    const others = ['lost-messages', 'duplicated-messages', 'storage-loss'];
-    const covered = [...Object.keys(claims), ...others];
+    const testedSeparately = ['lost-messages', 'duplicated-messages', 'storage-loss'];
+    const covered = [...Object.keys(claims), ...testedSeparately];
     expect(Object.keys(twoPhaseCommit.scenarios ?? {}).sort()).toEqual(covered.sort());
   });
 });
@@ -123,7 +125,7 @@ describe('the coordinator that crashes', () => {
 
 describe('AC4, non-triviality', () => {
   test('holds in runs without faults: all yes commits, any no aborts', () => {
-    const observed = { commit: 0, abort: 0 };
+    const counts = { commit: 0, abort: 0 };
     for (let seed = 1; seed <= 200; seed++) {
       const participants = 1 + (seed % 5);
       const result = run(twoPhaseCommit, { seed, parameters: { participants, votes: 'any' } });
@@ -134,9 +136,9 @@ describe('AC4, non-triviality', () => {
       expect(Object.keys(votes)).toHaveLength(participants);
       const expected = Object.values(votes).every((yes) => yes) ? 'commit' : 'abort';
       expect(new Set(Object.values(decided(result))), `seed ${seed}`).toEqual(new Set([expected]));
-      observed[expected]++;
+      counts[expected]++;
     }
-    expect(Math.min(observed.commit, observed.abort)).toBeGreaterThan(20);
+    expect(Math.min(counts.commit, counts.abort)).toBeGreaterThan(20);
   });
 
   test('does not apply when a node is down: abort may then follow unanimous yes votes', () => {

@@ -11,21 +11,21 @@ import { expectExplained } from './explained.ts';
 const seeds = 500;
 
 test(`AC1 to AC3 hold and no run is stuck under ${seeds} swarm profiles`, () => {
-  const observed = expectExplained(twoPhaseCommit, seeds);
+  const counts = expectExplained(twoPhaseCommit, seeds);
   for (const subject of ['recovered', 'blocked', 'commit', 'abort'])
-    expect(observed.get(subject) ?? 0, subject).toBeGreaterThan(2);
+    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(2);
 });
 
 describe('a planted bug is found within 150 swarm profiles', () => {
   test.each(bugs)('$name', ({ name, variation, parameters }) => {
     const broken = variant(twoPhaseCommit, name, variation);
-    let found: number | undefined;
-    for (let seed = 0; seed < 150 && found === undefined; seed++) {
-      const voting = { ...parameters, votes: 'any' } as const;
-      const profile = swarm(broken, seed, { parameters: voting });
-      const { verdict } = run(broken, { seed, parameters: voting, ...profile });
-      if (verdict === 'violated') found = seed;
+    let violatingSeed: number | undefined;
+    for (let seed = 0; seed < 150 && violatingSeed === undefined; seed++) {
+      const anyVoteParameters = { ...parameters, votes: 'any' } as const;
+      const profile = swarm(broken, seed, { parameters: anyVoteParameters });
+      const { verdict } = run(broken, { seed, parameters: anyVoteParameters, ...profile });
+      if (verdict === 'violated') violatingSeed = seed;
     }
-    expect(found).toBeDefined();
+    expect(violatingSeed).toBeDefined();
   });
 });

@@ -1,6 +1,7 @@
 /**
- * Compares tree two-phase commit with the published formulas (test/calibration/family-costs.json): as many messages as
- * a star, and its delays multiplied by the depth. Also tests the scenarios.
+ * Compares tree two-phase commit with the published formulas (test/calibration/family-costs.json): it sends as many
+ * messages as flat two-phase commit, and takes that protocol's delays multiplied by the tree depth. Also tests the
+ * scenarios.
  */
 import { describe, expect, test } from 'vitest';
 import { type AnySystem, check, constant, type Run, run } from '../../../src/index.ts';
@@ -14,7 +15,12 @@ const fanOuts = [1, 2, 3, 4, 10];
 /** The number of levels below the root, if each level is filled before the next. */
 function depthOf(participants: number, fanOut: number): number {
   let depth = 0;
-  for (let left = participants, level = fanOut; left > 0; left -= level, level *= fanOut) depth++;
+  for (
+    let remaining = participants, levelSize = fanOut;
+    remaining > 0;
+    remaining -= levelSize, levelSize *= fanOut
+  )
+    depth++;
   return depth;
 }
 
@@ -33,15 +39,19 @@ describe('a commit without faults', () => {
     for (let n = 1; n <= 10; n++) {
       const result = runFaultFree(n, fanOut);
       const { messages, messagesByType, writes, nodes } = result.metrics;
-      const at = { N: n, S: n + 1 };
+      const variables = { N: n, S: n + 1 };
       expect([result.verdict, result.outcome]).toEqual(['holds', 'recovered']);
-      expect(messages.sent).toBe(evaluate(tree.messagesCommit, at));
+      expect(messages.sent).toBe(evaluate(tree.messagesCommit, variables));
       for (const type of ['PREPARE', 'VOTE', 'COMMIT', 'ACK'])
         expect(messagesByType[type]?.sent, type).toBe(n);
-      expect(writes.forced).toBe(evaluate(tree.totalForcedWrites, at));
-      expect(nodes.coordinator?.writes.forced).toBe(evaluate(tree.coordinatorForcedWrites, at));
+      expect(writes.forced).toBe(evaluate(tree.totalForcedWrites, variables));
+      expect(nodes.coordinator?.writes.forced).toBe(
+        evaluate(tree.coordinatorForcedWrites, variables),
+      );
       for (let i = 1; i <= n; i++)
-        expect(nodes[`p${i}`]?.writes.forced).toBe(evaluate(tree.participantForcedWrites, at));
+        expect(nodes[`p${i}`]?.writes.forced).toBe(
+          evaluate(tree.participantForcedWrites, variables),
+        );
     }
   });
 
@@ -95,11 +105,11 @@ test.each(['yes', 'one-no'] as const)(
     for (let n = 1; n <= 10; n++) {
       const settings = { latency: constant(10), forceLatency: constant(5), think: constant(0) };
       const parameters = { participants: n, votes } as const;
-      const star = run(twoPhaseCommit, { seed: 1, parameters, ...settings }).metrics;
+      const flatMetrics = run(twoPhaseCommit, { seed: 1, parameters, ...settings }).metrics;
       const { metrics } = runFaultFree(n, n, { votes });
-      expect(metrics.messagesByType).toEqual(star.messagesByType);
-      expect(metrics.writes).toEqual(star.writes);
-      expect(metrics.operations.latency).toEqual(star.operations.latency);
+      expect(metrics.messagesByType).toEqual(flatMetrics.messagesByType);
+      expect(metrics.writes).toEqual(flatMetrics.writes);
+      expect(metrics.operations.latency).toEqual(flatMetrics.operations.latency);
     }
   },
 );

@@ -1,4 +1,4 @@
-// A diagram that no engine would run may leave out timeouts and start events, but must still be sound.
+// A draft (a diagram that no engine would run) may omit timeouts and start events, but must still be sound.
 import { expect, test } from 'vitest';
 import { definitions, event, flows, found, node, processOf, tasks } from './xml.ts';
 

@@ -1,4 +1,4 @@
-// Each rule on errors of tasks, on a defect and on its fix.
+// Tests each rule about task errors on a defective process and on its fix.
 import { expect, test } from 'vitest';
 import { readBpmn } from '../../../src/workflows/index.ts';
 import { compensable } from './sagas.ts';
@@ -49,7 +49,7 @@ test.each([
           `</process>${calledProcess}`,
         ),
       )
-    ).filter((one) => one.startsWith('error'));
+    ).filter((finding) => finding.startsWith('error'));
   expect(await errorsWith('')).toEqual(['error uncaught-error: pay']);
   expect(await errorsWith(errorBoundary('pay', 'e', 'other'))).toEqual([
     'error uncaught-error: pay',
@@ -64,7 +64,7 @@ test('the one task without the error boundary event that the others share is rep
       processOf(
         tasks('a', 'b', 'c', 'd', 'report'),
         flows('s>a>b>c>d>e', 'report>e'),
-        ...caught.map((one) => errorBoundary(one, 'report', error)),
+        ...caught.map((taskId) => errorBoundary(taskId, 'report', error)),
       ),
     );
   expect(await found(process(['a', 'b', 'd']))).toEqual(['error missing-catch: c']);

@@ -20,7 +20,7 @@ import {
 const folder = new URL('cases/', import.meta.url);
 const caseOf = (name: string): string => readFileSync(new URL(`${name}.bpmn`, folder), 'utf8');
 
-/** The other files of the folder are sound. */
+/** The expected findings by case file. Files that are not listed are sound. */
 const defects: Readonly<Record<string, readonly string[]>> = {
   'compensation-never-thrown': [
     'error missing-compensation: BookRoom',
@@ -43,9 +43,11 @@ const defects: Readonly<Record<string, readonly string[]>> = {
 test.each(readdirSync(folder).map((file) => file.replace('.bpmn', '')))('%s', async (name) => {
   const expected = defects[name] ?? [];
   expect(await found(caseOf(name))).toEqual(expected);
-  if (expected.some((one) => one.includes('disconnected'))) return;
+  if (expected.some((finding) => finding.includes('disconnected'))) return;
   const { verdict } = check(bpmnModel(await readBpmn(caseOf(name), name)));
-  expect(verdict).toBe(expected.some((one) => one.startsWith('error')) ? 'violated' : 'holds');
+  expect(verdict).toBe(
+    expected.some((finding) => finding.startsWith('error')) ? 'violated' : 'holds',
+  );
 });
 
 const diamond = (split: string, join: string): string =>
@@ -101,15 +103,18 @@ test.each([
   ['balance >= price', 'price > balance', []],
   ['n &lt;= 5', '5 &lt;= n and n &lt; 9', ['error missing-join: c', 'note missing-default: t']],
   ['if n > 0 then true else false', 'not(n > 0)', []],
-])('flows out of a task with the conditions %s and %s', async (one, other, expected) => {
-  const text = processOf(
-    tasks('t', 'a', 'b', 'c'),
-    flow('t', 'a', `=${one}`),
-    flow('t', 'b', `=${other}`),
-    flows('s>t', 'a>c>e', 'b>c'),
-  );
-  expect(await found(text)).toEqual(expected);
-});
+])(
+  'flows out of a task with the conditions %s and %s',
+  async (conditionA, conditionB, expected) => {
+    const text = processOf(
+      tasks('t', 'a', 'b', 'c'),
+      flow('t', 'a', `=${conditionA}`),
+      flow('t', 'b', `=${conditionB}`),
+      flows('s>t', 'a>c>e', 'b>c'),
+    );
+    expect(await found(text)).toEqual(expected);
+  },
+);
 
 test('conditions after a parallel gateway are ignored', async () => {
   const text = processOf(
@@ -150,12 +155,12 @@ test('a loop that starts a branch in each round has no missing join', async () =
 
 describe('a wait for a message from outside', () => {
   const wait = node('receiveTask', 'wait');
-  const inParallel = (first: string, last: string) =>
+  const inParallel = (trigger: string, endEvent: string) =>
     processOf(
       wait,
       node('parallelGateway', 'fork'),
-      event('intermediateCatchEvent', 'other', first),
-      last,
+      event('intermediateCatchEvent', 'other', trigger),
+      endEvent,
       flows('s>fork>wait>e', 'fork>other>stop'),
     );
   const terminate = event('endEvent', 'stop', 'terminate');
@@ -183,7 +188,7 @@ describe('a wait for a message from outside', () => {
 describe('two pools', () => {
   const pools = (buyer: string, seller: string, ...messages: readonly string[]): string =>
     definitions(
-      `<collaboration id="c">${messages.map((one) => flows(one).replaceAll('sequenceFlow', 'messageFlow')).join('')}</collaboration>
+      `<collaboration id="c">${messages.map((messageFlow) => flows(messageFlow).replaceAll('sequenceFlow', 'messageFlow')).join('')}</collaboration>
       <process id="buyer">${node('startEvent', 's')}${buyer}</process><process id="seller">${event('startEvent', 'ordered', 'message')}${seller}</process>`,
     );
   const buyer = tasks('order') + node('receiveTask', 'wait');
@@ -242,7 +247,7 @@ describe('compensation', () => {
   test('runs in reverse order, and the last step needs none', async () => {
     const { findings } = await analyseBpmn(saga(''));
     expect(findings.map(({ severity }) => severity)).toEqual(['note']);
-    expect(findings[0]?.story.filter((one) => one.includes('compensates'))).toEqual([
+    expect(findings[0]?.story.filter((step) => step.includes('compensates'))).toEqual([
       'undo-b compensates b',
       'undo-a compensates a',
     ]);
@@ -295,12 +300,12 @@ describe('size', () => {
       node(i === 25 ? 'parallelGateway' : 'exclusiveGateway', `m${i}`) +
       tasks(`a${i}`, `b${i}`) +
       flows(`fork>x${i}>a${i}>m${i}>join`, `x${i}>b${i}>m${i}`);
-    const all = Array.from({ length: 40 }, (_, i) => branch(i));
+    const branches = Array.from({ length: 40 }, (_, i) => branch(i));
     const result = await analyseBpmn(
       processOf(
         node('parallelGateway', 'fork'),
         node('parallelGateway', 'join'),
-        ...all,
+        ...branches,
         flows('s>fork', 'join>e'),
       ),
     );
@@ -326,29 +331,32 @@ describe('size', () => {
         `<association sourceRef="on${i}" targetRef="u${i}"/>`,
       'compensate',
     ],
-  ])('40 parallel tasks, each with %s, do not multiply the states', async (_, handler, last) => {
-    const all = Array.from(
-      { length: 40 },
-      (_, i) => tasks(`t${i}`) + handler(i) + flows(`fork>t${i}>join`),
-    );
-    const ending =
-      last === 'error'
-        ? flows('join>e')
-        : node('exclusiveGateway', 'x') + flows('join>x>e', 'x>stop');
-    const result = await analyseBpmn(
-      processOf(
-        node('parallelGateway', 'fork'),
-        node('parallelGateway', 'join'),
-        event('endEvent', 'stop', last),
-        ...all,
-        ending,
-        flows('s>fork'),
-      ),
-    );
-    expect(result.isComplete).toBe(true);
-    expect(result.findings.filter(({ severity }) => severity !== 'note')).toEqual([]);
-    expect(result.distinct).toBeLessThan(2000);
-  });
+  ])(
+    '40 parallel tasks, each with %s, do not multiply the states',
+    async (_, handler, endTrigger) => {
+      const branches = Array.from(
+        { length: 40 },
+        (_, i) => tasks(`t${i}`) + handler(i) + flows(`fork>t${i}>join`),
+      );
+      const ending =
+        endTrigger === 'error'
+          ? flows('join>e')
+          : node('exclusiveGateway', 'x') + flows('join>x>e', 'x>stop');
+      const result = await analyseBpmn(
+        processOf(
+          node('parallelGateway', 'fork'),
+          node('parallelGateway', 'join'),
+          event('endEvent', 'stop', endTrigger),
+          ...branches,
+          ending,
+          flows('s>fork'),
+        ),
+      );
+      expect(result.isComplete).toBe(true);
+      expect(result.findings.filter(({ severity }) => severity !== 'note')).toEqual([]);
+      expect(result.distinct).toBeLessThan(2000);
+    },
+  );
 
   test.each([true, false])(
     '40 compensable branches under an error handler (it compensates: %s) are searched completely',
@@ -389,12 +397,14 @@ describe('size', () => {
 test.runIf(hasSharedData('workflows/miwg'))(
   'of the 21 MIWG reference models, only the showcase B.2.0 has errors',
   async () => {
-    const files = readdirSync(sharedPath('workflows/miwg')).filter((one) => one.endsWith('.bpmn'));
+    const files = readdirSync(sharedPath('workflows/miwg')).filter((file) =>
+      file.endsWith('.bpmn'),
+    );
     expect(files).toHaveLength(21);
     const errors: string[] = [];
     for (const file of files)
-      for (const one of await found(readFileSync(sharedPath(`workflows/miwg/${file}`), 'utf8')))
-        if (one.startsWith('error')) errors.push(`${file} ${one}`);
+      for (const finding of await found(readFileSync(sharedPath(`workflows/miwg/${file}`), 'utf8')))
+        if (finding.startsWith('error')) errors.push(`${file} ${finding}`);
     // Both gateways join alternatives, and Expanded Sub-Process 3 has no boundary event.
     expect(errors).toEqual([
       'B.2.0.bpmn error deadlock: Parallel Gateway 2',

@@ -2,7 +2,10 @@
 import seedrandom from 'seedrandom';
 import { definitions, event, flow, flows, node } from './xml.ts';
 
-/** What the engine and the model are compared on. No two of their events race, so the data decide the outcome. */
+/**
+ * The blocks on which bpmn-engine and the model are compared. They have no racing events, so the data alone decide the
+ * outcome.
+ */
 export const deterministicBlocks = [
   'sequence',
   'exclusive',
@@ -40,7 +43,7 @@ interface Fragment {
 
 export function generated(seed: number, blocks: readonly Block[], mutationRate = 0) {
   const random = seedrandom(String(seed));
-  const pick = <T>(all: readonly T[]): T => all[Math.floor(random() * all.length)] as T;
+  const pick = <T>(options: readonly T[]): T => options[Math.floor(random() * options.length)] as T;
   const variables: string[] = [];
   const used = new Set<Block>();
   const [partners, messages]: [string[], string[]] = [[], []];
@@ -61,14 +64,14 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
     const name = id(prefix);
     return { xml: node(type, name, content), first: name, last: name };
   };
-  const scope = (name: string, body: Fragment, extraAttributes = ''): string =>
+  const scope = (name: string, body: Fragment, extraContent = ''): string =>
     node(
       'subProcess',
       name,
       node('startEvent', `${name}s`) +
         node('endEvent', `${name}e`) +
         body.xml +
-        extraAttributes +
+        extraContent +
         flows(`${name}s>${body.first}`, `${body.last}>${name}e`),
     );
 
@@ -84,9 +87,9 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
       first,
       last,
     });
-    const merged = flows(`${a.last}>${y}`, `${b.last}>${y}`);
-    /** `a`, and then by the data either this end event or the normal end. */
-    const orEnd = (trigger: string, attributes = ''): string => {
+    const mergeFlows = flows(`${a.last}>${y}`, `${b.last}>${y}`);
+    /** A subprocess that runs `a` and then, depending on the data, ends with a `trigger` end event or normally. */
+    const withConditionalEnd = (trigger: string, attributes = ''): string => {
       const after = id('t');
       const xml =
         a.xml +
@@ -106,11 +109,11 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
             gateway(block, y) +
             conditionalFlow(x, a.first) +
             flow(x, b.first) +
-            merged,
+            mergeFlows,
         );
       case 'parallel':
         return between(
-          gateway(block, x) + gateway(block, y) + flow(x, a.first) + flow(x, b.first) + merged,
+          gateway(block, x) + gateway(block, y) + flow(x, a.first) + flow(x, b.first) + mergeFlows,
         );
       case 'inclusive':
       case 'conditional': {
@@ -124,17 +127,21 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
             conditionalFlow(x, a.first) +
             conditionalFlow(x, b.first) +
             flows(`${x}>t${z}>${y}`) +
-            merged,
+            mergeFlows,
         );
       }
       case 'subprocess':
         return { xml: scope(x, a) + b.xml + flow(x, b.first), first: x, last: b.last };
       case 'terminate':
-        return { xml: orEnd(block) + b.xml + flow(x, b.first), first: x, last: b.last };
+        return {
+          xml: withConditionalEnd(block) + b.xml + flow(x, b.first),
+          first: x,
+          last: b.last,
+        };
       case 'error':
       case 'escalation': {
         const reference = `${block}Ref="${block}A"`;
-        const other =
+        const otherCodeHandler =
           event(
             'boundaryEvent',
             `${z}o`,
@@ -143,11 +150,12 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
             `${block}Ref="${block}B"`,
           ) + flow(`${z}o`, y);
         const handler = event('boundaryEvent', z, block, `attachedToRef="${x}"`, reference);
-        // The handler of the other code follows a subprocess that a task could fail, so only escalations have one.
+        // Only escalations get a handler for the other code, because a failing task in the subprocess could trigger an
+        // error handler.
         const xml =
-          orEnd(block, reference) +
+          withConditionalEnd(block, reference) +
           b.xml +
-          (block === 'escalation' && mutationRate > 0 ? other : '') +
+          (block === 'escalation' && mutationRate > 0 ? otherCodeHandler : '') +
           handler +
           gateway('exclusive', y) +
           flows(`${x}>${y}`, `${z}>${b.first}`, `${b.last}>${y}`);
@@ -192,7 +200,7 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
             event('intermediateCatchEvent', `${z}t`, pick(['timer', 'message'])) +
             gateway('exclusive', y) +
             flows(`${x}>${z}>${a.first}`, `${x}>${z}t>${b.first}`) +
-            merged,
+            mergeFlows,
         );
       case 'boundary': {
         const interrupts = random() < 0.5;

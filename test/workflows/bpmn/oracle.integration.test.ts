@@ -1,4 +1,4 @@
-// The token semantics against bpmn-engine, an independent implementation that executes BPMN with data.
+// Compares the token semantics with bpmn-engine, an independent implementation that executes BPMN with data.
 import { EventEmitter } from 'node:events';
 import { setImmediate } from 'node:timers/promises';
 import { Engine } from 'bpmn-engine';
@@ -33,10 +33,10 @@ async function modelOrders(source: string): Promise<ReadonlySet<string>> {
     if (state.length === 0) orders.add(order.trim());
     for (const next of model.next(state, {})) {
       const [, task] = /^(\S+) succeeds/.exec(next.label) ?? [];
-      const longer = task === undefined ? order : `${order} ${task}`;
-      if (seen.has(`${next.state} ${longer}`)) continue;
-      seen.add(`${next.state} ${longer}`);
-      pending.push({ state: next.state, order: longer });
+      const extendedOrder = task === undefined ? order : `${order} ${task}`;
+      if (seen.has(`${next.state} ${extendedOrder}`)) continue;
+      seen.add(`${next.state} ${extendedOrder}`);
+      pending.push({ state: next.state, order: extendedOrder });
     }
   }
   return orders;
@@ -46,8 +46,8 @@ const outcomes = (orders: Iterable<string>): readonly string[] =>
   [...new Set([...orders].map((order) => order.split(' ').sort().join(' ')))].sort();
 
 /**
- * The engine does not synchronise at an inclusive join. It does propagate discarded paths, and its parallel join counts
- * them, which without loops is the inclusive join of the specification. So it is given that one.
+ * Replaces inclusive joins with parallel joins, because the engine does not synchronise at an inclusive join. Its
+ * parallel join counts discarded paths too, so without loops it behaves like the specification's inclusive join.
  */
 const forEngine = (text: string): string =>
   text.replace(
@@ -55,7 +55,7 @@ const forEngine = (text: string): string =>
     '<parallelGateway $1/>',
   );
 
-/** Seeds on which the engine departs from the specification, which decides. */
+/** Seeds on which the engine deviates from the specification. The model follows the specification. */
 const knownDeviations: Readonly<Record<number, string>> = {
   8: 'an error that an inner boundary event has caught also triggers the outer one',
   34: 'a parallel join with a token on each flow never fires',

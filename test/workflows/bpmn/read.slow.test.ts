@@ -1,4 +1,4 @@
-// Reading BPMN: names, what is rejected, and the picture.
+// Reading BPMN: element names, rejected input, and the rendered diagram.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isUserError } from '../../../src/index.ts';
@@ -6,7 +6,7 @@ import { bpmnPicture } from '../../../src/workflows/bpmn/picture.ts';
 import { bpmnFindings, isBpmn, readBpmn } from '../../../src/workflows/index.ts';
 import { analyseBpmn, event, flows, found, node, processOf, tasks } from './xml.ts';
 
-const stuck = processOf(
+const deadlocking = processOf(
   node('exclusiveGateway', 'split'),
   tasks('a', 'b'),
   node('parallelGateway', 'join'),
@@ -17,7 +17,7 @@ const names = async (text: string) =>
   [...(await readBpmn(text, 'test.bpmn')).nodes.values()].map(({ name }) => name);
 
 test('an element without a name is named by its position, never by its id', async () => {
-  expect(await names(stuck.replace(/ name="(s|e|split|join)"/g, ''))).toEqual([
+  expect(await names(deadlocking.replace(/ name="(s|e|split|join)"/g, ''))).toEqual([
     'the start',
     'the end',
     'the gateway after the start',
@@ -29,7 +29,7 @@ test('an element without a name is named by its position, never by its id', asyn
 });
 
 test('elements with the same name differ by their position, and at last by a number', async () => {
-  expect(await names(stuck.replace(/ name="[abc]"/g, ' name="check"'))).toEqual([
+  expect(await names(deadlocking.replace(/ name="[abc]"/g, ' name="check"'))).toEqual([
     's',
     'e',
     'split',
@@ -43,7 +43,7 @@ test('elements with the same name differ by their position, and at last by a num
 });
 
 test.each(['汇合', 'constructor', '1st'])('%s works as a name and as an id', async (name) => {
-  expect(await found(stuck.replaceAll('join', name))).toEqual([`error deadlock: ${name}`]);
+  expect(await found(deadlocking.replaceAll('join', name))).toEqual([`error deadlock: ${name}`]);
 });
 
 test.each([
@@ -75,7 +75,7 @@ test.each([
 
 test('BPMN is recognised by its content or by its name', () => {
   expect([
-    isBpmn(stuck),
+    isBpmn(deadlocking),
     isBpmn('', 'a.bpmn20.xml'),
     isBpmn('{"StartAt":"a"}'),
     isBpmn('<project/>'),
@@ -147,7 +147,7 @@ test('the picture marks the counterexample on the coordinates of the file, and n
     `<di:BPMNShape bpmnElement="${id}"><dc:Bounds x="${x}" y="70" width="100" height="80"/></di:BPMNShape>`;
   const diagram = `<di:BPMNDiagram xmlns:di="http://www.omg.org/spec/BPMN/20100524/DI" xmlns:dc="http://www.omg.org/spec/DD/20100524/DC"><di:BPMNPlane bpmnElement="p">${shape('a', 123)}${shape('b', 300)}${shape('join', 500)}</di:BPMNPlane></di:BPMNDiagram>`;
   const process = await readBpmn(
-    stuck
+    deadlocking
       .replace('name="b"', 'name="&lt;script>"')
       .replace('</definitions>', `${diagram}</definitions>`),
     'a.bpmn',
@@ -158,5 +158,5 @@ test('the picture marks the counterexample on the coordinates of the file, and n
   expect(svg).toContain('data-element="b" stroke="var(--cp-ink)"');
   expect(svg).toContain('data-element="join" stroke="var(--cp-red)"');
   expect(svg).not.toContain('<script');
-  expect(bpmnPicture(await readBpmn(stuck, 'a.bpmn'), 'a.bpmn', finding)).toBeUndefined();
+  expect(bpmnPicture(await readBpmn(deadlocking, 'a.bpmn'), 'a.bpmn', finding)).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-// Partial-order reduction against the search of every interleaving, on random processes with planted defects.
+// Compares partial-order reduction with a search of every interleaving, on random processes with planted defects.
 import seedrandom from 'seedrandom';
 import { expect, test } from 'vitest';
 import { hasPlainCompensation, type Net, netOf } from '../../../src/workflows/bpmn/net.ts';
@@ -9,7 +9,10 @@ import { deepSized } from '../../sizes.ts';
 import { allBlocks, generated } from './generated.ts';
 import { randomSaga } from './sagas.ts';
 
-/** Concurrency is what the reduction is about: with everything, and with what interrupts or outlasts other branches. */
+/**
+ * Block mixes weighted towards concurrency: one with every kind of block, and others with blocks that interrupt or
+ * outlast other branches.
+ */
 const mixes = [
   [...allBlocks, 'parallel', 'parallel', 'parallel', 'parallel', 'inclusive'],
   [
@@ -52,15 +55,15 @@ test('the reduced search has the findings of the full one, in fewer states', asy
       findings
         .map(({ rule, ids }) => `${rule} ${rule === 'missing-compensation' ? ids : ids?.[0]}`)
         .sort();
-    // A wait that lasts forever only if another one does can be left to the finding about that one.
-    const isImplied = (one: string): boolean =>
-      one.startsWith('unbounded-wait') &&
-      !summary(reduced).includes(one) &&
-      summary(reduced).some((other) => other.startsWith('unbounded-wait'));
+    // The reduced search may omit an unbounded wait that is only a consequence of another reported unbounded wait.
+    const isImplied = (finding: string): boolean =>
+      finding.startsWith('unbounded-wait') &&
+      !summary(reduced).includes(finding) &&
+      summary(reduced).some((reported) => reported.startsWith('unbounded-wait'));
     implied += summary(full).filter(isImplied).length;
     expect
       .soft(summary(reduced), `seed ${seed}`)
-      .toEqual(summary(full).filter((one) => !isImplied(one)));
+      .toEqual(summary(full).filter((finding) => !isImplied(finding)));
     for (const { rule } of full.findings) rules.add(rule);
     states.reduced += reduced.distinct;
     states.full += full.distinct;
@@ -100,7 +103,7 @@ test('a search for each compensation has the findings of one full search with al
     expect.soft(summary([netOf(processes)], true), `seed ${seed}`).toEqual(full);
     expect.soft(summary(slices, true), `seed ${seed}, sliced`).toEqual(full);
     sliced += Number(slices.length > 1);
-    leaks += Number(full.some((one) => one.startsWith('missing-compensation')));
+    leaks += Number(full.some((finding) => finding.startsWith('missing-compensation')));
   }
   expect(Math.min(sliced, leaks)).toBeGreaterThan(100);
 });

@@ -7,7 +7,7 @@ export const compensable = (id: string, type = 'task'): string =>
   node('task', `undo-${id}`, '', 'isForCompensation="true"') +
   `<association sourceRef="on-${id}" targetRef="undo-${id}"/>`;
 
-/** An event subprocess that compensates, or only ends, with an error end event. */
+/** An event subprocess that optionally compensates, and then ends with an error end event. */
 export const eventHandler = (trigger: string, compensates: boolean, attributes = ''): string =>
   node(
     'subProcess',

@@ -19,7 +19,7 @@ export const event = (
 export const tasks = (...ids: readonly string[]): string =>
   ids.map((id) => node('task', id)).join('');
 
-/** `a>b>c` are two flows. */
+/** Sequence flows from chains of ids: `a>b>c` gives the flows from a to b and from b to c. */
 export const flows = (...chains: readonly string[]): string =>
   chains
     .flatMap((chain) =>
@@ -41,7 +41,7 @@ export const processOf = (...parts: readonly string[]): string =>
 
 export const analyseBpmn = async (text: string) => bpmnFindings(await readBpmn(text, 'test.bpmn'));
 
-/** `error deadlock: join` */
+/** The findings of a BPMN file as sorted lines, such as `error deadlock: join`. */
 export const found = async (text: string): Promise<readonly string[]> =>
   (await analyseBpmn(text)).findings
     .map(({ severity, rule, states }) => `${severity} ${rule}: ${states[0]}`)

@@ -21,12 +21,12 @@ export interface Machine {
   TimeoutSeconds?: unknown;
 }
 
-const timeouts = ['TimeoutSeconds', 'HeartbeatSeconds'].flatMap((one) => [one, `${one}Path`]);
+const timeouts = ['TimeoutSeconds', 'HeartbeatSeconds'].flatMap((field) => [field, `${field}Path`]);
 const compensationVerb =
   /cancel(?!l?ed)|refund|release|unlock|roll.?back|revert|undo|compensat|clean.?up|cleaner|tear.?down|delete|terminate/i;
 
 const partsOf = ({ Branches, Iterator, ItemProcessor }: State): Machine[] =>
-  Branches ?? [ItemProcessor ?? Iterator].filter((one) => one !== undefined);
+  Branches ?? [ItemProcessor ?? Iterator].filter((part) => part !== undefined);
 
 const machinesOf = (machine: Machine): Machine[] => [
   machine,
@@ -34,11 +34,11 @@ const machinesOf = (machine: Machine): Machine[] => [
 ];
 
 const normalSuccessors = ({ Next, Default, Choices = [] }: State): string[] =>
-  [Next, Default, ...Choices.map((one) => one.Next)].filter((one) => one !== undefined);
+  [Next, Default, ...Choices.map((target) => target.Next)].filter((target) => target !== undefined);
 const handlers = ({ Catch = [] }: State): string[] => Catch.map(({ Next }) => Next);
 const targets = (state: State): string[] => [...normalSuccessors(state), ...handlers(state)];
 
-const after = ({ States }: Machine, from: readonly string[], next = targets): Set<string> =>
+const reachableFrom = ({ States }: Machine, from: readonly string[], next = targets): Set<string> =>
   reachable(from, (name) => next(States[name] as State));
 
 const isCallback = (state: State): boolean =>
@@ -61,29 +61,34 @@ export function* aslMutants(original: Machine): Generator<Mutant> {
       place: unbounded.map(([name]) => name),
     };
   for (const [index, machine] of machinesOf(original).entries()) {
-    const normal = after(machine, [machine.StartAt], normalSuccessors);
+    const normalPath = reachableFrom(machine, [machine.StartAt], normalSuccessors);
     const stateOf = (name: string) => machine.States[name] as State;
     const isTask = (name: string): boolean => /Task|Parallel|Map/.test(stateOf(name).Type);
     const tasksBefore = (name: string): string[] =>
-      [...normal].filter((one) => isTask(one) && after(machine, targets(stateOf(one))).has(name));
-    /** The tasks before it that create what it deletes, by their API actions or names. */
+      [...normalPath].filter(
+        (taskName) =>
+          isTask(taskName) && reachableFrom(machine, targets(stateOf(taskName))).has(name),
+      );
+    /** The earlier tasks that create what the state `name` deletes, matched by their API actions or names. */
     const creators = (name: string): string[] => {
-      const object = (one: string, verbs: string) =>
-        [stateOf(one).Resource?.split(':').at(-1) ?? '', one].flatMap(
+      const resourcesOf = (stateName: string, verbs: string) =>
+        [stateOf(stateName).Resource?.split(':').at(-1) ?? '', stateName].flatMap(
           (text) => new RegExp(`^(?:${verbs})[ _-]?(\\w[\\w -]*)`, 'i').exec(text)?.[1] ?? [],
         );
-      const objects = object(name, 'delete|terminate|release');
-      return tasksBefore(name).filter((one) =>
-        object(one, 'create|run|acquire').some((resource) => objects.includes(resource)),
+      const deletedResources = resourcesOf(name, 'delete|terminate|release');
+      return tasksBefore(name).filter((taskName) =>
+        resourcesOf(taskName, 'create|run|acquire').some((resource) =>
+          deletedResources.includes(resource),
+        ),
       );
     };
     const isCompensation = (name: string): boolean =>
       stateOf(name).Type === 'Task' &&
       (creators(name).length > 0 ||
-        (!normal.has(name) &&
+        (!normalPath.has(name) &&
           compensationVerb.test(name) &&
           !/notif|fail$|failed$|mail/i.test(name)));
-    const changed = (change: (copy: Machine) => void): string => {
+    const mutatedText = (change: (copy: Machine) => void): string => {
       const copy = structuredClone(original);
       change(machinesOf(copy)[index] as Machine);
       return JSON.stringify(copy);
@@ -94,36 +99,39 @@ export function* aslMutants(original: Machine): Generator<Mutant> {
         yield {
           kind: 'ASL: timeout removed',
           element: name,
-          text: changed(({ States }) => {
+          text: mutatedText(({ States }) => {
             for (const field of timeouts) delete States[name]?.[field];
           }),
           isDefect: isCallback(state) && original.TimeoutSeconds === undefined,
           place: [name],
         };
       if (handlers(state).length > 0) {
-        const handlerStates = [...after(machine, handlers(state), normalSuccessors)];
-        const lost = Object.keys(machine.States).filter(
-          (one) => !after(withoutCatch(structuredClone(machine), name), [machine.StartAt]).has(one),
+        const handlerStates = [...reachableFrom(machine, handlers(state), normalSuccessors)];
+        const orphaned = Object.keys(machine.States).filter(
+          (stateName) =>
+            !reachableFrom(withoutCatch(structuredClone(machine), name), [machine.StartAt]).has(
+              stateName,
+            ),
         );
         const skipsCompensation =
           !handlerStates.includes(name) && handlerStates.some(isCompensation);
         yield {
           kind: 'ASL: Catch removed',
           element: name,
-          text: changed((copy) => withoutCatch(copy, name)),
+          text: mutatedText((copy) => withoutCatch(copy, name)),
           isDefect:
-            lost.length > 0 ||
+            orphaned.length > 0 ||
             skipsCompensation ||
-            handlerStates.some((one) => isTask(one) && !normal.has(one)),
-          place: [name, ...lost],
+            handlerStates.some((stateName) => isTask(stateName) && !normalPath.has(stateName)),
+          place: [name, ...orphaned],
         };
-        if (lost.length > 0)
+        if (orphaned.length > 0)
           yield {
             kind: 'ASL: Catch removed with its handler',
             element: name,
-            text: changed((copy) => {
+            text: mutatedText((copy) => {
               withoutCatch(copy, name);
-              for (const one of lost) delete copy.States[one];
+              for (const stateName of orphaned) delete copy.States[stateName];
             }),
             isDefect: skipsCompensation,
             place: [name, ...tasksBefore(name)],
@@ -134,12 +142,16 @@ export function* aslMutants(original: Machine): Generator<Mutant> {
         yield {
           kind: 'ASL: compensation removed',
           element: name,
-          text: changed((copy) => withoutState(copy, name)),
+          text: mutatedText((copy) => withoutState(copy, name)),
           isDefect: true,
           place: [
             ...creators(name),
-            ...Object.keys(machine.States).filter((one) => targets(stateOf(one)).includes(name)),
-            ...tasksBefore(name).filter((one) => wordsOf(one).some((word) => words.includes(word))),
+            ...Object.keys(machine.States).filter((stateName) =>
+              targets(stateOf(stateName)).includes(name),
+            ),
+            ...tasksBefore(name).filter((taskName) =>
+              wordsOf(taskName).some((word) => words.includes(word)),
+            ),
           ],
         };
       }
@@ -152,7 +164,10 @@ function withoutCatch(machine: Machine, name: string): Machine {
   return machine;
 }
 
-/** What led to the state leads to its successor. Its own error handlers go with it. */
+/**
+ * Removes a state and redirects its incoming transitions to its successor. States that become unreachable, such as its
+ * error handlers, are removed too.
+ */
 function withoutState(machine: Machine, name: string): void {
   const { Next: successor = 'Removed' } = machine.States[name] as State;
   machine.States.Removed = { Type: 'Succeed' };
@@ -161,7 +176,7 @@ function withoutState(machine: Machine, name: string): void {
       if (link.Next === name) link.Next = successor;
     if (state.Default === name) state.Default = successor;
   }
-  const stillReachable = after(machine, [machine.StartAt]);
-  for (const one of Object.keys(machine.States))
-    if (!stillReachable.has(one)) delete machine.States[one];
+  const stillReachable = reachableFrom(machine, [machine.StartAt]);
+  for (const stateName of Object.keys(machine.States))
+    if (!stillReachable.has(stateName)) delete machine.States[stateName];
 }

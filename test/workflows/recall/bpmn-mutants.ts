@@ -6,7 +6,7 @@ import { type Mutant, reachable } from './mutant.ts';
 const moddle = new BpmnModdle();
 
 const descendants = (scope: Element): Element[] =>
-  (scope.flowElements ?? []).flatMap((one) => [one, ...descendants(one)]);
+  (scope.flowElements ?? []).flatMap((element) => [element, ...descendants(element)]);
 
 const triggerOf = ({ eventDefinitions: [first] = [] }: Element): string | undefined =>
   first && typeOf(first).replace('EventDefinition', '');
@@ -14,10 +14,10 @@ const triggerOf = ({ eventDefinitions: [first] = [] }: Element): string | undefi
 const codeOf = ({ eventDefinitions }: Element): string | undefined =>
   eventDefinitions?.[0]?.errorRef?.errorCode || undefined;
 
-const isWait = (one: Element): boolean =>
-  typeOf(one) === 'ReceiveTask' ||
-  (typeOf(one) === 'IntermediateCatchEvent' &&
-    /Message|Signal|Conditional/.test(`${triggerOf(one)}`));
+const isWait = (element: Element): boolean =>
+  typeOf(element) === 'ReceiveTask' ||
+  (typeOf(element) === 'IntermediateCatchEvent' &&
+    /Message|Signal|Conditional/.test(`${triggerOf(element)}`));
 
 /** The tag, the attributes and the content of the element with this id. */
 const patternOf = ({ id }: Element): RegExp =>
@@ -27,30 +27,33 @@ const patternOf = ({ id }: Element): RegExp =>
 
 export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
   const roots = ((await moddle.fromXML(text)).rootElement as Element).rootElements ?? [];
-  const messageFlows = roots.flatMap((one) => one.messageFlows ?? []);
-  for (const process of roots.filter((one) => typeOf(one) === 'Process')) {
-    const all = descendants(process);
-    const flows = all.filter((one) => typeOf(one) === 'SequenceFlow');
+  const messageFlows = roots.flatMap((root) => root.messageFlows ?? []);
+  for (const process of roots.filter((root) => typeOf(root) === 'Process')) {
+    const elements = descendants(process);
+    const flows = elements.filter((element) => typeOf(element) === 'SequenceFlow');
     const incoming = (node: Element) => flows.filter(({ targetRef }) => targetRef === node);
     const outgoing = (node: Element) => flows.filter(({ sourceRef }) => sourceRef === node);
-    const boundaries = (node: Element) => all.filter(({ attachedToRef }) => attachedToRef === node);
+    const boundaries = (node: Element) =>
+      elements.filter(({ attachedToRef }) => attachedToRef === node);
     const successors = (node: Element) =>
       outgoing(node).map(({ targetRef }) => targetRef as Element);
     const next = (node: Element) => [...successors(node), ...boundaries(node)];
     const removeNodes = (nodes: Iterable<Element>): string =>
       [...nodes]
         .flatMap((node) => [...incoming(node), ...outgoing(node), node])
-        .reduce((rest, one) => rest.replace(patternOf(one), ''), text);
-    /** The event, and what only it leads to. */
+        .reduce((rest, element) => rest.replace(patternOf(element), ''), text);
+    /** The event, and the nodes that are reachable only through it. */
     const pathOf = (event: Element): Element[] => {
       const path = reachable([event], next);
       const entered = [...path].filter((node) =>
         incoming(node).some(({ sourceRef }) => node !== event && !path.has(sourceRef as Element)),
       );
-      const kept = reachable(entered, (node) => next(node).filter((one) => one !== event));
+      const kept = reachable(entered, (node) =>
+        next(node).filter((successor) => successor !== event),
+      );
       return [...path].filter((node) => !kept.has(node));
     };
-    /** It synchronises whatever branches were taken. */
+    /** An inclusive join synchronises whichever branches were taken. */
     const isInclusiveJoin = (node: Element): boolean =>
       typeOf(node) === 'InclusiveGateway' && incoming(node).length > 1;
     const isFromOutside = (wait: Element): boolean =>
@@ -58,25 +61,31 @@ export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
         ({ sourceRef, targetRef }) =>
           targetRef === wait && typeOf(sourceRef as Element) !== 'Participant',
       );
-    const isTimeout = (one: Element): boolean =>
-      triggerOf(one) === 'Timer' && one.cancelActivity !== false && one.isInterrupting !== false;
-    /** The events on a node, and on or in the scopes around it. */
+    const isTimeout = (element: Element): boolean =>
+      triggerOf(element) === 'Timer' &&
+      element.cancelActivity !== false &&
+      element.isInterrupting !== false;
+    /** The events attached to a node, and those attached to or declared in its enclosing scopes. */
     const eventsAround = (node: Element): Element[] =>
-      [node, process, ...all.filter((one) => descendants(one).includes(node))].flatMap((scope) => [
-        ...boundaries(scope),
-        ...(scope.flowElements ?? [])
-          .filter(({ triggeredByEvent }) => triggeredByEvent)
-          .flatMap(({ flowElements = [] }) => flowElements)
-          .filter((one) => typeOf(one) === 'StartEvent'),
-        ...(typeOf(scope) === 'EventBasedGateway' ? successors(scope) : []),
-      ]);
-    const compensated = all
-      .filter((one) => typeOf(one) === 'BoundaryEvent' && triggerOf(one) === 'Compensate')
+      [node, process, ...elements.filter((element) => descendants(element).includes(node))].flatMap(
+        (scope) => [
+          ...boundaries(scope),
+          ...(scope.flowElements ?? [])
+            .filter(({ triggeredByEvent }) => triggeredByEvent)
+            .flatMap(({ flowElements = [] }) => flowElements)
+            .filter((element) => typeOf(element) === 'StartEvent'),
+          ...(typeOf(scope) === 'EventBasedGateway' ? successors(scope) : []),
+        ],
+      );
+    const compensated = elements
+      .filter(
+        (element) => typeOf(element) === 'BoundaryEvent' && triggerOf(element) === 'Compensate',
+      )
       .map(({ attachedToRef }) => attachedToRef as Element);
-    const throwsCompensation = (one: Element): boolean =>
-      triggerOf(one) === 'Compensate' && /Throw|End/.test(typeOf(one));
+    const throwsCompensation = (element: Element): boolean =>
+      triggerOf(element) === 'Compensate' && /Throw|End/.test(typeOf(element));
 
-    for (const node of all.filter(({ id }) => id !== undefined)) {
+    for (const node of elements.filter(({ id }) => id !== undefined)) {
       const mutant = (kind: string, changed: string, isDefect: boolean, location: Element[]) => ({
         kind: `BPMN: ${kind}`,
         element: node.name ?? node.id,
@@ -91,20 +100,22 @@ export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
         (isJoin || outgoing(node).length > 1)
       ) {
         const branches = successors(node).map((first) =>
-          [...reachable([first], (one) => (isInclusiveJoin(one) ? [] : next(one)))].filter(
-            (one) => !isInclusiveJoin(one),
-          ),
+          [
+            ...reachable([first], (element) => (isInclusiveJoin(element) ? [] : next(element))),
+          ].filter((element) => !isInclusiveJoin(element)),
         );
-        const branchesRejoin = branches.some((one, index) =>
-          branches.slice(index + 1).some((other) => one.some((shared) => other.includes(shared))),
+        const branchesRejoin = branches.some((branch, index) =>
+          branches
+            .slice(index + 1)
+            .some((laterBranch) => branch.some((shared) => laterBranch.includes(shared))),
         );
         const hasConditions = outgoing(node).some(({ conditionExpression }) =>
           conditionExpression?.body?.trim(),
         );
         const to = type === 'ParallelGateway' ? 'exclusive' : 'parallel';
         const changed = text.replace(patternOf(node), (_, tag, attributes, content = '') => {
-          const other = tag.replace(/\w+Gateway/, `${to}Gateway`);
-          return `<${other}${attributes.replace(/ default="[^"]*"/, '')}>${content}</${other}>`;
+          const newTag = tag.replace(/\w+Gateway/, `${to}Gateway`);
+          return `<${newTag}${attributes.replace(/ default="[^"]*"/, '')}>${content}</${newTag}>`;
         });
         yield mutant('gateway type changed', changed, isJoin || branchesRejoin || hasConditions, [
           node,
@@ -115,13 +126,13 @@ export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
       )?.sourceRef;
       const limited = host ?? gateway;
       if (isTimeout(node) && limited !== undefined) {
-        const waits = [limited, ...descendants(limited)].filter((one) =>
-          (typeOf(one) === 'EventBasedGateway' ? successors(one) : [one]).some(
+        const waits = [limited, ...descendants(limited)].filter((element) =>
+          (typeOf(element) === 'EventBasedGateway' ? successors(element) : [element]).some(
             (event) => isWait(event) && isFromOutside(event),
           ),
         );
         const isDefect = waits.some(
-          (wait) => !eventsAround(wait).some((one) => one !== node && isTimeout(one)),
+          (wait) => !eventsAround(wait).some((element) => element !== node && isTimeout(element)),
         );
         const kind = `timer removed${process.isExecutable === false ? ', process not executable' : ''}`;
         yield mutant(kind, removeNodes(pathOf(node)), isDefect, waits);
@@ -132,19 +143,21 @@ export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
         const catches = (handler: Element, thrown: string | undefined): boolean =>
           triggerOf(handler) === 'Error' && [undefined, thrown].includes(codeOf(handler));
         const throwing = descendants(host).filter(
-          (one) => typeOf(one) === 'EndEvent' && triggerOf(one) === 'Error',
+          (element) => typeOf(element) === 'EndEvent' && triggerOf(element) === 'Error',
         );
         const raises = /bpmnError\(|errorEventDefinition/i.test(
           `${host.flowElements ? '' : patternOf(host).exec(text)?.[0]}`,
         );
         const isThrown = [...throwing, ...(raises ? [host] : [])].some((source) => {
           const thrown = source === host ? code : codeOf(source);
-          return !eventsAround(source).some((one) => one !== node && catches(one, thrown));
+          return !eventsAround(source).some(
+            (element) => element !== node && catches(element, thrown),
+          );
         });
         const location = [host, ...throwing];
         const ledToCompensation =
           [...reachable([node], next)].some(throwsCompensation) &&
-          compensated.some((one) => one !== host);
+          compensated.some((activity) => activity !== host);
         const isDefect = isThrown || ledToCompensation;
         yield mutant(
           'error boundary event removed',
@@ -159,20 +172,24 @@ export async function* bpmnMutants(text: string): AsyncGenerator<Mutant> {
           ]);
       }
       if (trigger === 'Compensate' && host !== undefined) {
-        const handlers = all.filter(({ isForCompensation }) => isForCompensation);
+        const handlers = elements.filter(({ isForCompensation }) => isForCompensation);
         yield mutant('compensation removed', removeNodes([node]), true, [host, ...handlers]);
       }
       if (throwsCompensation(node)) {
         const changed = text.replace(patternOf(node), (element) =>
           element.replace(/<((?:\w+:)?compensateEventDefinition)[^>]*?(\/>|>[\s\S]*?<\/\1>)/, ''),
         );
-        // Another event that compensates everything, on the same path or in the same handler, does its work.
-        const scope = [process, ...all].find(({ flowElements }) => flowElements?.includes(node));
+        // The event is redundant if another event on the same path or in the same handler compensates everything.
+        const scope = [process, ...elements].find(({ flowElements }) =>
+          flowElements?.includes(node),
+        );
         const isRedundant = [
           ...(scope?.triggeredByEvent ? descendants(scope) : reachable([node], next)),
         ].some(
-          (one) =>
-            one !== node && throwsCompensation(one) && !one.eventDefinitions?.[0]?.activityRef,
+          (element) =>
+            element !== node &&
+            throwsCompensation(element) &&
+            !element.eventDefinitions?.[0]?.activityRef,
         );
         yield mutant('compensation removed', changed, compensated.length > 0 && !isRedundant, [
           node,

@@ -1,4 +1,4 @@
-/** Recall by mutation: the share of planted defects that give a new error at their place. */
+/** Recall by mutation: the share of planted defects that give a new error at the location of the change. */
 import { readFileSync } from 'node:fs';
 import { UserError } from '../../../src/index.ts';
 import {
@@ -19,7 +19,7 @@ export interface Outcome extends Omit<Mutant, 'text' | 'place'> {
   readonly isFound: boolean;
 }
 
-/** Each mutant of the files. Files that are rejected, and copies of an earlier workflow, are left out. */
+/** The outcome of each mutant of the files. Skips rejected files and duplicates of an earlier workflow. */
 export async function mutationOutcomes(files: readonly string[]): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];
   const seen = new Set<string>();
@@ -27,15 +27,16 @@ export async function mutationOutcomes(files: readonly string[]): Promise<readon
     for (const { key, text, mutants, errorsOf } of await subjectsOf(file)) {
       if (seen.has(key)) continue;
       seen.add(key);
-      const before = await errorsOf(text);
-      // Behind a deadlock or a missing join, a change can be a fix as well as a defect.
-      if (before.some(({ rule }) => rule === 'deadlock' || rule === 'missing-join')) continue;
-      const existingKeys = new Set(before.map(keyOf));
+      const originalErrors = await errorsOf(text);
+      // If the original already has a deadlock or a missing join, a mutation may fix it instead of adding a defect.
+      if (originalErrors.some(({ rule }) => rule === 'deadlock' || rule === 'missing-join'))
+        continue;
+      const existingKeys = new Set(originalErrors.map(keyOf));
       for await (const { text: changed, place, ...mutant } of mutants) {
         const isFound = (await errorsOf(changed)).some(
           (error) =>
             !existingKeys.has(keyOf(error)) &&
-            (error.ids ?? error.states).some((one) => place.includes(one)),
+            (error.ids ?? error.states).some((id) => place.includes(id)),
         );
         outcomes.push({ ...mutant, file, isFound });
       }
@@ -43,7 +44,7 @@ export async function mutationOutcomes(files: readonly string[]): Promise<readon
   return outcomes;
 }
 
-/** An error is new if its rule was not reported at its element before. Other words alone do not count. */
+/** Identifies an error by its rule and element, so that a change of wording alone does not make it new. */
 const keyOf = ({ rule, ids, states }: Finding): string => `${rule} ${(ids ?? states)[0]}`;
 
 const errors = ({ findings }: { findings: readonly Finding[] }): readonly Finding[] =>
@@ -55,7 +56,8 @@ async function subjectsOf(file: string) {
     if (isBpmn(text, file)) {
       const { nodes } = await readBpmn(text, file);
       const key = [...nodes.values()].map(({ name }) => name).join();
-      const errorsOf = async (one: string) => errors(bpmnFindings(await readBpmn(one, file), 5000));
+      const errorsOf = async (source: string) =>
+        errors(bpmnFindings(await readBpmn(source, file), 5000));
       return [{ key, text, mutants: bpmnMutants(text), errorsOf }];
     }
     return readWorkflows(text, file)
@@ -64,7 +66,8 @@ async function subjectsOf(file: string) {
         key: Object.keys(machine.States).join(),
         text: JSON.stringify(machine),
         mutants: aslMutants(machine as unknown as Machine),
-        errorsOf: async (one: string) => errors(workflowFindings(readWorkflow(one, 'mutant.json'))),
+        errorsOf: async (source: string) =>
+          errors(workflowFindings(readWorkflow(source, 'mutant.json'))),
       }));
   } catch (error) {
     if (error instanceof UserError) return [];

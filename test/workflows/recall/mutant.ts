@@ -4,14 +4,14 @@ export interface Mutant {
   readonly kind: string;
   readonly element: string;
   readonly text: string;
-  /** Decided from the file alone, by rules that share no code with the analysis. */
+  /** Whether the change is a defect, decided from the file alone by rules that share no code with the analysis. */
   readonly isDefect: boolean;
-  /** A finding is at the place of the change if it names one of these states or ids. */
+  /** The location of the change. A finding matches it if it names one of these states or ids. */
   readonly place: readonly string[];
 }
 
-export function reachable<T>(from: Iterable<T>, next: (one: T) => Iterable<T>): Set<T> {
-  const found = new Set(from);
-  for (const one of found) for (const other of next(one)) found.add(other);
-  return found;
+export function reachable<T>(from: Iterable<T>, next: (node: T) => Iterable<T>): Set<T> {
+  const visited = new Set(from);
+  for (const node of visited) for (const successor of next(node)) visited.add(successor);
+  return visited;
 }

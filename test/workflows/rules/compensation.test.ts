@@ -1,4 +1,4 @@
-/** Which effects need a compensation, and which tasks are one. */
+/** Which effects need a compensation, and which tasks count as compensations. */
 import { describe, expect, test } from 'vitest';
 import { workflowFindings } from '../../../src/workflows/index.ts';
 import {
@@ -117,21 +117,21 @@ test('two operations of which the input selects one are not paired', () => {
 });
 
 test('of several temporary resources, the one that no task deletes is reported', () => {
-  const things = ['Dataset', 'DatasetGroup', 'Predictor', 'Forecast'];
+  const resources = ['Dataset', 'DatasetGroup', 'Predictor', 'Forecast'];
   const leaked = (deleted: readonly string[]) => {
     const actions = [
-      ...things.map((one) => `create${one}`),
-      ...deleted.map((one) => `delete${one}`),
+      ...resources.map((resource) => `create${resource}`),
+      ...deleted.map((resource) => `delete${resource}`),
     ];
-    const states = actions.map((one, index) => [
-      one,
-      task(actions[index + 1] ?? null, api(`aws-sdk:forecast:${one}`)),
+    const states = actions.map((action, index) => [
+      action,
+      task(actions[index + 1] ?? null, api(`aws-sdk:forecast:${action}`)),
     ]);
     return errorsIn(machine(Object.fromEntries(states)))
       .filter(({ rule }) => rule === 'no-compensation')
       .map(({ states: [first] }) => first);
   };
-  expect([things, things.slice(1), things.slice(2)].map(leaked)).toEqual([
+  expect([resources, resources.slice(1), resources.slice(2)].map(leaked)).toEqual([
     [],
     ['createDataset'],
     [],

@@ -231,6 +231,8 @@ describe('correct definitions have no error', () => {
     });
     const poll = { Poll: task('Ready'), Ready: choice(isTrue('$.ready'), 'Done', 'Poll'), Done };
     const limited = machine({ All: parallel([poll], { End: true }) }, { TimeoutSeconds: 300 });
-    expect([counted, limited].flatMap((one) => workflowFindings(read(one)).findings)).toEqual([]);
+    expect(
+      [counted, limited].flatMap((definition) => workflowFindings(read(definition)).findings),
+    ).toEqual([]);
   });
 });

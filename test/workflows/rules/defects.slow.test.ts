@@ -1,4 +1,4 @@
-/** Each rule on a defect. A finding that can be reproduced comes with mocks, which the executor has run. */
+/** Tests each rule on a defective definition. A reproducible finding includes mocks that the executor has verified. */
 import { describe, expect, test } from 'vitest';
 import { execute, mockedServices } from '../../../src/workflows/index.ts';
 import {
@@ -311,7 +311,8 @@ describe('each defect gives one error, at the state to change, with mocks', () =
         Failed,
       }),
     ],
-    // Three steps lack a Catch for one reason: the workflow has no error handling.
+    // Three steps lack a Catch, but they give one finding because the cause is the same: the workflow has no error
+    // handling.
     [
       'missing-compensation',
       'Test',
@@ -325,7 +326,11 @@ describe('each defect gives one error, at the state to change, with mocks', () =
     ],
   ])('%#: %s at %s', (rule, state, definition) => {
     expect(
-      errorsIn(definition).map((one) => [one.rule, one.states[0], 'reproduction' in one]),
+      errorsIn(definition).map((finding) => [
+        finding.rule,
+        finding.states[0],
+        'reproduction' in finding,
+      ]),
     ).toEqual([[rule, state, true]]);
   });
 });

@@ -28,7 +28,7 @@ export const machine = (States: States, fields: object = {}) => ({
 });
 export const parallel = (branches: readonly States[], fields: object) => ({
   Type: 'Parallel',
-  Branches: branches.map((one) => machine(one)),
+  Branches: branches.map((branch) => machine(branch)),
   ...fields,
 });
 export const [Done, Failed] = [{ Type: 'Succeed' }, { Type: 'Fail', Error: 'Failed' }];

@@ -10,8 +10,8 @@ test.each([
     { Resource: `\${Step}` },
     { DefinitionSubstitutions: { Step: { 'Fn::GetAtt': ['Review', 'Arn'] } } },
   ],
-])('an activity behind %s of a template can wait forever', (_, resource, more) => {
-  const Properties = { Definition: machine({ Read: task(null, resource) }), ...more };
+])('an activity behind %s of a template can wait forever', (_, resource, extraProperties) => {
+  const Properties = { Definition: machine({ Read: task(null, resource) }), ...extraProperties };
   const Resources = {
     Review: { Type: 'AWS::StepFunctions::Activity' },
     Machine: { Type: 'AWS::StepFunctions::StateMachine', Properties },

@@ -1,6 +1,6 @@
 /**
- * A cache of the results of host functions. An entry has the function, its argument, the result, and a stamp. Stamps
- * decrease, so that a worker can ignore entries that were added after it began its batch.
+ * Memoizes host functions. An entry holds the function id, the argument, the result and a stamp. Each new entry gets a
+ * smaller stamp, so a worker can ignore the entries that were added after it began its batch.
  */
 
 import { compute, load, pause, store } from './host.ts';
@@ -9,11 +9,11 @@ import { beforeHostCall } from './pending-states.ts';
 
 let cache = 0;
 let cacheMask = 4095;
-let cacheEntries = 0;
+let cacheEntryCount = 0;
 const cacheEntryWords = 4;
 const firstStamp = 0x7fffffff;
-/** The oldest cache stamp is the largest; this instance ignores entries with a stamp below this value. */
-let lastStamp = 1;
+/** This instance ignores entries with a smaller stamp, that is, newer entries. */
+let minVisibleStamp = 1;
 
 export function prepareCache(): void {
   cache = allocate((cacheMask + 1) * cacheEntryWords);
@@ -22,36 +22,36 @@ export function prepareCache(): void {
 /** The result of a table function, from the cache or from the host. */
 export function cachedCall(functionId: number, argument: number): number {
   const at = cache + cacheHomeSlot(functionId, argument) * cacheEntryWords;
-  if (load(at) === functionId && load(at + 1) === argument && load(at + 3) >= lastStamp)
+  if (load(at) === functionId && load(at + 1) === argument && load(at + 3) >= minVisibleStamp)
     return load(at + 2);
   return callOnMiss(functionId, argument);
 }
 
 function callOnMiss(functionId: number, argument: number): number {
   const at = cacheSlotOf(functionId, argument);
-  if (load(at) !== 0 && load(at + 3) >= lastStamp) return load(at + 2);
+  if (load(at) !== 0 && load(at + 3) >= minVisibleStamp) return load(at + 2);
   beforeHostCall();
   const value = compute(functionId, argument);
-  if (cacheEntries * 3 > cacheMask) growCache();
-  cachePut(functionId, argument, value, firstStamp - cacheEntries);
-  cacheEntries++;
+  if (cacheEntryCount * 3 > cacheMask) growCache();
+  cachePut(functionId, argument, value, firstStamp - cacheEntryCount);
+  cacheEntryCount++;
   return value;
 }
 
 function growCache(): void {
   pause();
-  const before = cache;
+  const oldCache = cache;
   const slotCount = cacheMask + 1;
   cache = allocate(slotCount * 2 * cacheEntryWords);
   cacheMask = slotCount * 2 - 1;
   for (
-    let oldEntry = before;
-    oldEntry < before + slotCount * cacheEntryWords;
+    let oldEntry = oldCache;
+    oldEntry < oldCache + slotCount * cacheEntryWords;
     oldEntry += cacheEntryWords
   )
     if (load(oldEntry) !== 0)
       cachePut(load(oldEntry), load(oldEntry + 1), load(oldEntry + 2), load(oldEntry + 3));
-  release(before, slotCount * cacheEntryWords);
+  release(oldCache, slotCount * cacheEntryWords);
 }
 
 function cachePut(functionId: number, argument: number, value: number, stamp: number): void {
@@ -80,7 +80,7 @@ function cacheSlotOf(functionId: number, argument: number): number {
 
 /** The number of entries. */
 export function cacheSize(): number {
-  return cacheEntries;
+  return cacheEntryCount;
 }
 
 /** Writes the descriptor that a worker needs to read the cache. */
@@ -93,5 +93,5 @@ export function describeCache(at: number): void {
 export function joinCache(at: number, count: number): void {
   cache = load(at);
   cacheMask = load(at + 1);
-  lastStamp = firstStamp - count + 1;
+  minVisibleStamp = firstStamp - count + 1;
 }

@@ -9,7 +9,7 @@ export declare function grow(pageCount: number): number;
 export declare function full(): void;
 /** Reports that the memory has grown. */
 export declare function grown(): void;
-/** Called before shared data moves. Returns once no worker reads it. */
+/** Called before shared data moves. Blocks until no worker is reading that data. */
 export declare function pause(): void;
 /**
  * Aborts the expansion of the current state, which is repeated after the pending states are flushed. Does not return.
@@ -23,8 +23,8 @@ export declare function compute(functionId: number, value: number): number;
 /** The column that a function applies to. It is allocated when a step first needs it. */
 export declare function columnOf(functionId: number): number;
 /**
- * The enabled timers of the current state, which has no urgent steps: for each node a word that says whether it must
- * stay down, then a list of step lists. Called only under synchronous timing.
+ * Returns the address of the enabled timers of the current state, which must have no urgent steps. The result has one
+ * flag per node (whether the node must stay down), then a list of step lists. Called only under synchronous timing.
  */
 export declare function timeouts(hasOperations: number): number;
 
@@ -38,13 +38,13 @@ export declare function reportStep(target: number, isFirst: number, label: numbe
  */
 export declare function evaluate(predicateIndex: number, isStepPredicate: number): number;
 /**
- * Evaluates a new state that may change a verdict, and returns its marks. `isSample`: only checks that the predicates
- * are pure.
+ * Evaluates a new state that may change a verdict, and returns its marks. If `isSample` is set, the host also checks
+ * that the predicates are pure.
  */
 export declare function evaluateState(index: number, isSample: number): number;
 /** Evaluates a step that may violate a transition property. */
 export declare function evaluateStep(target: number, label: number, isSample: number): void;
 /** The label bits to store for the step that drops all messages of the current state. */
 export declare function partsOfLosses(): number;
-/** Drains the log, which is full. */
+/** Drains the log; called when the log is full. */
 export declare function takeLog(): void;

@@ -1,4 +1,4 @@
-/** A bump allocator. It reuses one freed block, and merges an adjacent one into it. */
+/** A bump allocator. It keeps one freed block for reuse, and extends that block when the adjacent one is freed. */
 import { full, grow, grown, pages, store } from './host.ts';
 
 let heapTop = 16;
@@ -9,7 +9,7 @@ const pageBits = 14;
 const pageWords = 16384;
 const minGrowthPages = 64;
 
-/** Allocates that many zeroed words. */
+/** Allocates `count` zeroed words. */
 export function allocate(count: number): number {
   if (freeBlockEnd - freeBlock >= count) {
     const address = freeBlock;
@@ -18,11 +18,11 @@ export function allocate(count: number): number {
     return address;
   }
   const begin = heapTop;
-  const missing = ((begin + count + pageWords) >> pageBits) - pages();
-  if (missing > 0) {
-    // JavaScript engines collect garbage whenever a large memory grows, so it grows by doubling.
+  const missingPages = ((begin + count + pageWords) >> pageBits) - pages();
+  if (missingPages > 0) {
+    // JavaScript engines run a garbage collection whenever a large memory grows, so double its size to grow rarely.
     const extraPages = pages() < minGrowthPages ? 0 : pages();
-    if (grow(missing + extraPages) < 0 && grow(missing) < 0) full();
+    if (grow(missingPages + extraPages) < 0 && grow(missingPages) < 0) full();
     grown();
   }
   heapTop = begin + count;

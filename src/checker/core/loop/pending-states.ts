@@ -8,7 +8,7 @@ import { again } from './host.ts';
 export let pendingCount = 0;
 /** The number of states expanded since the last call to the host. */
 let cachedStreak = 0;
-/** After this many states without a host call, the next one is unlikely to need one. */
+/** After this many consecutive states without a host call, the next state is unlikely to need the host either. */
 const minCachedStreak = 16;
 
 export function notePending(): void {

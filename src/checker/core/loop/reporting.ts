@@ -17,10 +17,13 @@ import {
 import { allocate } from './memory.ts';
 import { get, source, sourceValues } from './rows.ts';
 
-/** The counts of new states, logged steps, expanded states and all steps, followed by the lists. */
+/**
+ * The address of the log. Its header counts the new states, logged steps, expanded states and all steps; the lists
+ * follow.
+ */
 let log = 0;
 const logHeaderWords = 4;
-const logLists = 6;
+const logListCount = 6;
 const logCapacity = 4096;
 
 /** Whether every step is reported to the host, and nothing is logged. */
@@ -30,19 +33,21 @@ export let keepsSteps = 0;
  * The ids of two functions of a step's label, or 0 if unused: the properties whose `without` forbids the step, and its
  * fairness class.
  */
-let forbidden = 0;
-let fairness = 0;
+let forbiddenFunction = 0;
+let fairnessFunction = 0;
 
 /**
- * The decision trees of state predicates: their number, and for each its root, its usual result, and the mark that
- * stores its result, or 0. A tree node has a function and the column that it reads (-1 - column for the state before a
- * step); the function gives the next node or the result. The number of inline branches and those branches follow.
+ * The address of the table of state predicates: a count, then three words per predicate: the root of its decision tree,
+ * its expected result, and the mark bit that stores its result (or 0).
+ *
+ * A tree node holds a function id, the column that it reads (-1 - column for the state before a step), the number of
+ * inline branches, and those branches. The function maps the column's value to the next node or the result.
  */
 let statePredicates = 0;
 const nodeHeaderWords = 3;
 const notCached = -3;
-const watchWords = 3;
-/** The decision trees of transition predicates: their number and their roots. */
+const predicateEntryWords = 3;
+/** The address of the table of transition predicates: a count, then the roots of their decision trees. */
 let stepPredicates = 0;
 const resultFalse = 0;
 const resultTrue = -1;
@@ -53,15 +58,15 @@ let currentState = 0;
 export let isHalted = 0;
 
 /**
- * The numbers of states and steps evaluated so far. The real predicates are called for the first ones, and then at
- * powers of two.
+ * The numbers of states and steps evaluated so far. The uncached predicates are called for the first
+ * `verifiedInitialCount` of each, and then whenever the count is a power of two.
  */
 let evaluatedStates = 0;
 let evaluatedSteps = 0;
 const verifiedInitialCount = 64;
 
 export function prepareReporting(): void {
-  log = allocate(logHeaderWords + logLists * logCapacity);
+  log = allocate(logHeaderWords + logListCount * logCapacity);
   statePredicates = allocate(1);
   stepPredicates = statePredicates;
 }
@@ -104,8 +109,8 @@ export function reportAll(areAllReported: number): void {
 
 export function keepSteps(areKept: number, forbiddenOf: number, fairnessOf: number): void {
   keepsSteps = areKept;
-  forbidden = forbiddenOf;
-  fairness = fairnessOf;
+  forbiddenFunction = forbiddenOf;
+  fairnessFunction = fairnessOf;
 }
 
 export function watch(states: number, steps: number): void {
@@ -138,7 +143,7 @@ export function processStep(index: number, isFirst: number, label: number): void
     currentState = index;
     logState(index);
   }
-  if (load(stepPredicates) !== 0) compareStep(index, label);
+  if (load(stepPredicates) !== 0) checkStepPredicates(index, label);
   currentState = source;
   if (keepsSteps !== 0) logStep(index, label);
 }
@@ -149,15 +154,15 @@ function logState(index: number): void {
   // The parent is logged first, in case a predicate throws.
   store(at, source);
   store(log, load(log) + 1);
-  store(at + logCapacity, labelBitsOf(index));
+  store(at + logCapacity, stateMarksOf(index));
 }
 
-function labelBitsOf(index: number): number {
+function stateMarksOf(index: number): number {
   evaluatedStates++;
   if (isSampled(evaluatedStates) !== 0) return evaluateState(index, 1);
   let marks = 0;
   for (let predicate = 0; predicate < load(statePredicates); predicate++) {
-    const at = statePredicates + 1 + predicate * watchWords;
+    const at = statePredicates + 1 + predicate * predicateEntryWords;
     let result = treeResult(load(at));
     if (result < resultTrue) result = evaluate(predicate, 0);
     const mark = load(at + 2);
@@ -190,7 +195,7 @@ function branchOnMiss(node: number, value: number): number {
   return next;
 }
 
-function compareStep(index: number, label: number): void {
+function checkStepPredicates(index: number, label: number): void {
   evaluatedSteps++;
   const isSample = isSampled(evaluatedSteps);
   if (isSample === 0) {
@@ -209,9 +214,9 @@ function logStep(index: number, label: number): void {
   if (load(log + 1) === logCapacity) takeLog();
   const at = log + logHeaderWords + 2 * logCapacity + load(log + 1);
   store(at, index);
-  if (forbidden !== 0)
-    store(at + logCapacity, label === 0 ? partsOfLosses() : cachedCall(forbidden, label));
-  if (fairness !== 0) store(at + 2 * logCapacity, cachedCall(fairness, label));
+  if (forbiddenFunction !== 0)
+    store(at + logCapacity, label === 0 ? partsOfLosses() : cachedCall(forbiddenFunction, label));
+  if (fairnessFunction !== 0) store(at + 2 * logCapacity, cachedCall(fairnessFunction, label));
   store(log + 1, load(log + 1) + 1);
 }
 

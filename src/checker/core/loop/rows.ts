@@ -10,7 +10,7 @@ import { beforeHostCall } from './pending-states.ts';
 export let columns = 0;
 export let words = 1;
 let layout = 0;
-let next = 0;
+let pendingLayout = 0;
 const layoutEntryWords = 4;
 /** The state being expanded: its index, its row, and its unpacked column values. */
 export let source = 0;
@@ -29,8 +29,8 @@ const maxChunks = 65536;
 
 /**
  * The hash set, with linear probing. The high bits of a row's hash select its home slot. A slot is one word, 0 if
- * empty: index + 1 in the low `slotBits` bits, then the distance from the home slot, then the next bits of the hash. So
- * the table grows without reading the rows, except those far from their home slot.
+ * empty: index + 1 in the low `slotBits` bits, then the distance from the home slot, then the next bits of the hash.
+ * The table can therefore be rehashed without reading the rows, except those far from their home slot.
  */
 let table = 0;
 let slotBits = 12;
@@ -38,7 +38,7 @@ let lastSlot = 4095;
 const maxProbeDistance = 7;
 /** The mask for the hash bits of a slot. */
 let hashMask = 0;
-/** A table with fewer slots grows by a factor of four. */
+/** A table with fewer slots than this quadruples when it grows; a larger table doubles. */
 const smallTableSlots = 524288;
 export let size = 0;
 /** Whether the last lookup added its row. */
@@ -49,7 +49,7 @@ export let isWorker = 0;
 
 export function prepareRows(maxColumns: number): void {
   layout = allocate(maxColumns * layoutEntryWords);
-  next = allocate(maxColumns * layoutEntryWords);
+  pendingLayout = allocate(maxColumns * layoutEntryWords);
   base = allocate(maxColumns + 1);
   sourceValues = allocate(maxColumns + 1);
   draft = allocate(maxColumns + 1);
@@ -67,7 +67,7 @@ export function layoutTable(): number {
 }
 
 export function nextLayout(): number {
-  return next;
+  return pendingLayout;
 }
 
 export function chunkTable(): number {
@@ -223,7 +223,7 @@ export function rowWriteAddress(): number {
   return rowAt(size);
 }
 
-/** Adds the given number of rows that the host has written at that address. */
+/** Adds `count` rows that the host has written at {@link rowWriteAddress}. */
 export function takeRows(count: number): void {
   const end = size + count;
   while (size < end) {
@@ -266,21 +266,25 @@ export function removeLast(): void {
 }
 
 function growTable(): void {
-  const before = table;
-  const bits = slotBits;
-  const last = lastSlot;
-  const mask = hashMask;
-  makeTable(last < smallTableSlots ? bits + 2 : bits + 1);
-  for (let slot = 0; slot <= last; slot++) {
-    const entry = load(before + slot);
+  const oldTable = table;
+  const oldSlotBits = slotBits;
+  const oldLastSlot = lastSlot;
+  const oldHashMask = hashMask;
+  makeTable(oldLastSlot < smallTableSlots ? oldSlotBits + 2 : oldSlotBits + 1);
+  for (let slot = 0; slot <= oldLastSlot; slot++) {
+    const entry = load(oldTable + slot);
     if (entry === 0) continue;
-    const index = (entry & last) - 1;
-    const distance = (entry >>> bits) & maxProbeDistance;
+    const index = (entry & oldLastSlot) - 1;
+    const distance = (entry >>> oldSlotBits) & maxProbeDistance;
     if (distance === maxProbeDistance) insertIndex(index, hashOf(rowAt(index)));
     else
-      insertIndex(index, (((slot - distance) & last) << (32 - bits)) | ((entry & mask) >>> bits));
+      insertIndex(
+        index,
+        (((slot - distance) & oldLastSlot) << (32 - oldSlotBits)) |
+          ((entry & oldHashMask) >>> oldSlotBits),
+      );
   }
-  release(before, last + 1);
+  release(oldTable, oldLastSlot + 1);
 }
 
 /** Allocates an empty table. */
@@ -298,11 +302,12 @@ function insertIndex(index: number, hash: number): void {
 }
 
 /**
- * A system with hundreds of nodes changes its layout thousands of times, and the allocator cannot reuse a chunk once a part of
- * it is taken. So chunks of wide rows have rounded sizes, and the last one that was retired is kept for the next layout.
+ * A system with hundreds of nodes changes its layout thousands of times, and the allocator cannot reuse a freed chunk
+ * once part of it has been reallocated. So chunks with rows at least this wide are rounded up in size, and the most
+ * recently retired chunk is kept for the next layout.
  */
 const wideRowWords = 16;
-let retired = 0;
+let retiredChunk = 0;
 let retiredSize = 0;
 
 function chunkSize(rowWords: number): number {
@@ -313,8 +318,8 @@ function chunkSize(rowWords: number): number {
 function chunkFor(rows: number, rowWords: number): number {
   if (retiredSize !== chunkSize(rowWords)) return allocate(chunkSize(rowWords));
   retiredSize = 0;
-  for (let i = 0; i < rows * rowWords; i++) store(retired + i, 0);
-  return retired;
+  for (let i = 0; i < rows * rowWords; i++) store(retiredChunk + i, 0);
+  return retiredChunk;
 }
 
 function retire(chunk: number): void {
@@ -322,40 +327,41 @@ function retire(chunk: number): void {
     release(chunk, chunkSize(words));
     return;
   }
-  if (retiredSize !== 0) release(retired, retiredSize);
-  retired = chunk;
+  if (retiredSize !== 0) release(retiredChunk, retiredSize);
+  retiredChunk = chunk;
   retiredSize = chunkSize(words);
 }
 
-/** Moves all rows to the next layout, which has that many words per row. */
+/** Repacks all rows into the next layout, which has `newWords` words per row. */
 export function relayout(newWords: number): void {
-  move(base, 1, newWords);
+  repack(base, 1, newWords);
   for (let i = 0; i < newWords; i++) store(base + i, load(scratch + i));
-  move(draft, 1, newWords);
+  repack(draft, 1, newWords);
   for (let i = 0; i < newWords; i++) store(draft + i, load(scratch + i));
-  const row = scratch;
+  const savedScratch = scratch;
   // A chunk can be empty, if its only row was removed.
   for (let chunk = 0; load(chunks + chunk) !== 0; chunk++) {
-    const before = load(chunks + chunk);
+    const oldChunk = load(chunks + chunk);
     const rows = size - chunk * chunkRows;
     const usedRows = rows < chunkRows ? rows : chunkRows;
     scratch = chunkFor(usedRows, newWords);
-    move(before, usedRows, newWords);
+    repack(oldChunk, usedRows, newWords);
     store(chunks + chunk, scratch);
     for (let i = 0; i < chunkRows; i++)
-      store(scratch + chunkRows * newWords + i, load(before + chunkRows * words + i));
-    retire(before);
+      store(scratch + chunkRows * newWords + i, load(oldChunk + chunkRows * words + i));
+    retire(oldChunk);
   }
-  scratch = row;
+  scratch = savedScratch;
   words = newWords;
-  for (let at = 0; at < columns * layoutEntryWords; at++) store(layout + at, load(next + at));
+  for (let at = 0; at < columns * layoutEntryWords; at++)
+    store(layout + at, load(pendingLayout + at));
   release(table, lastSlot + 1);
   makeTable(slotBits);
   for (let index = 0; index < size; index++) insertIndex(index, hashOf(rowAt(index)));
 }
 
 /** Repacks rows into the scratch buffer in the next layout, column by column. */
-function move(from: number, rows: number, newWords: number): void {
+function repack(from: number, rows: number, newWords: number): void {
   // The scratch space for a single row is reused.
   if (rows === 1) for (let i = 0; i < newWords; i++) store(scratch + i, 0);
   for (let column = 0; column < columns; column++) {
@@ -363,9 +369,9 @@ function move(from: number, rows: number, newWords: number): void {
     const mask = load(layoutEntry + 2);
     if (mask === 0) continue;
     const shift = load(layoutEntry + 1);
-    const newShift = load(next + column * layoutEntryWords + 1);
+    const newShift = load(pendingLayout + column * layoutEntryWords + 1);
     let source = from + load(layoutEntry);
-    let target = scratch + load(next + column * layoutEntryWords);
+    let target = scratch + load(pendingLayout + column * layoutEntryWords);
     const end = target + rows * newWords;
     while (target < end) {
       store(target, load(target) | (((load(source) >>> shift) & mask) << newShift));

@@ -59,8 +59,9 @@ export function prepare(maxColumns: number): void {
 }
 
 /**
- * Expands a half-open range of rows, and stops early once there are more than `maxRows` rows. Returns the next row.
- * `resultTable` has the address of a worker's results for each row, or 0; it is 0 itself if there are no results.
+ * Expands a half-open range of rows, and stops early once there are more than `maxRows` rows. Returns the next row to
+ * expand. `resultTable` is the address of a table with one entry per row: the address of a worker's results, or 0. Pass
+ * 0 if there are no worker results.
  */
 export function advance(from: number, to: number, maxRows: number, resultTable: number): number {
   resume();
@@ -134,31 +135,37 @@ let batchEnd = 0;
 let batchResults = 0;
 
 /** Makes this instance a worker. `at`: the descriptor from {@link describeTo}; `localBase`: its private memory. */
-export function join(at: number, localBase: number, cache: number): void {
+export function join(at: number, localBase: number, cacheEntryLimit: number): void {
   joinRows(at, localBase);
-  joinCache(at + 4, cache);
+  joinCache(at + 4, cacheEntryLimit);
   const recentAt = localBase + 2 * (columns + 1);
   prepareOutput(recentAt);
   const moves = recentAt + recentWords;
   prepareSuccessors(moves + joinSteps(at + 6, moves));
 }
 
-/** Begins a batch: a half-open range of rows, and the output buffer. */
-export function takeBatch(from: number, to: number, at: number, atEnd: number, all: number): void {
+/** Begins a batch: the half-open range of rows to expand, and the address range of the output buffer. */
+export function takeBatch(
+  from: number,
+  to: number,
+  at: number,
+  outputEnd: number,
+  needsVisited: number,
+): void {
   batchNext = from;
   batchEnd = to;
   batchResults = at;
   // The main thread expands the rows that have no worker results.
   for (let entry = at; entry < at + to - from; entry++) store(entry, 0);
-  setOutput(at + to - from, atEnd, all);
+  setOutput(at + to - from, outputEnd, needsVisited);
 }
 
 /**
- * Expands at most that many rows of the batch, and returns whether more are left. If a host function throws, call
+ * Expands at most `maxRows` rows of the batch, and returns whether more are left. If a host function throws, call
  * {@link giveUp} and then this function again.
  */
-export function expandBatch(rows: number): number {
-  const end = batchNext + rows < batchEnd ? batchNext + rows : batchEnd;
+export function expandBatch(maxRows: number): number {
+  const end = batchNext + maxRows < batchEnd ? batchNext + maxRows : batchEnd;
   while (batchNext < end) {
     const results = beginResults();
     expand(batchNext);

@@ -1,25 +1,25 @@
 /**
  * Sleep sets: skips the steps that commute with the path to a state.
  *
- * Let `a` and `b` be independent and enabled in a state, with `a` first in the order of steps. After `b`, `a` leads to
- * the state that `b` leads to after `a`, which is known by then. So `a` is only counted there, and in the states found
- * from there, until a step depends on it. This holds while states are expanded in the order of their indexes; see
- * docs/decisions/0014.
+ * Let steps `a` and `b` be independent and enabled in a state, with `a` first in the exploration order. The path `b, a`
+ * reaches the same state as `a, b`, which has already been found by then. So after `b`, step `a` is counted but not
+ * computed, and likewise in later states until the path takes a step that depends on `a`. This is sound only if states
+ * are expanded in index order; see docs/decisions/0014.
  *
- * A sleep set is stored as its length in words and a list. For each step of the path, last first, the list has its
- * position in the order of steps, and the columns that are written and accessed from that step on. A step is left out
- * if a later one has the same or a higher position, which subsumes it.
+ * A sleep set is stored as its length in words, followed by one entry per step of the path, last step first. An entry
+ * holds the step's position in the exploration order, and the columns written and accessed from that step on. A step is
+ * omitted if a later step has the same or a higher position, which subsumes it.
  */
 import { load, store } from './host.ts';
 import { allocate, release } from './memory.ts';
 
-const partWords = 3;
+const sleepEntryWords = 3;
 const maxWords = 24;
 /** The hash set in which sleep sets are interned. Most searches have a few thousand. */
 let sleepSets = 0;
 let tableMask = 1023;
 let sleepSetCount = 0;
-/** Beyond this many sleep sets, that of a new state is computed from its last step only. */
+/** Once this many sleep sets exist, a new state's sleep set is computed from its last step only. */
 const maxSleepSets = 65536;
 /** The sleep set under construction. */
 let draftSet = 0;
@@ -43,11 +43,11 @@ export function sleepSetAfter(sleepSet: number, step: number): number {
   const hash = Math.imul(sleepSet, 0x9e3779b1) ^ Math.imul(step, 0x85ebca77);
   const at = extensionCache + ((hash ^ (hash >>> 15)) & extensionCacheMask) * extensionEntryWords;
   if (load(at) === sleepSet && load(at + 1) === step) return load(at + 2);
-  const after = sleepSetWith(sleepSetCount < maxSleepSets ? sleepSet : 0, step);
+  const extended = sleepSetWith(sleepSetCount < maxSleepSets ? sleepSet : 0, step);
   store(at, sleepSet);
   store(at + 1, step);
-  store(at + 2, after);
-  return after;
+  store(at + 2, extended);
+  return extended;
 }
 
 function sleepSetWith(sleepSet: number, step: number): number {
@@ -58,17 +58,18 @@ function sleepSetWith(sleepSet: number, step: number): number {
   // This step commutes with no other step.
   if (touched === allColumns) return 0;
   store(draftSet, 0);
-  addPart(position, written, touched);
+  addSleepEntry(position, written, touched);
   const end = sleepSet === 0 ? 0 : sleepSet + load(sleepSet);
-  for (let at = sleepSet + 1; at < end; at += partWords)
-    if (load(at) > position) addPart(load(at), load(at + 1) | written, load(at + 2) | touched);
+  for (let at = sleepSet + 1; at < end; at += sleepEntryWords)
+    if (load(at) > position)
+      addSleepEntry(load(at), load(at + 1) | written, load(at + 2) | touched);
   return internSleepSet();
 }
 
-function addPart(position: number, written: number, touched: number): void {
+function addSleepEntry(position: number, written: number, touched: number): void {
   const length = load(draftSet);
   if (length === maxWords) return;
-  store(draftSet, length + partWords);
+  store(draftSet, length + sleepEntryWords);
   store(draftSet + length + 1, position);
   store(draftSet + length + 2, written);
   store(draftSet + length + 3, touched);
@@ -106,27 +107,27 @@ function nextSleepSlot(at: number): number {
 }
 
 function growSleepTable(): void {
-  const before = sleepSets;
+  const oldTable = sleepSets;
   const slotCount = tableMask + 1;
   sleepSets = allocate(slotCount * 2);
   tableMask = slotCount * 2 - 1;
-  for (let oldSlot = before; oldSlot < before + slotCount; oldSlot++) {
+  for (let oldSlot = oldTable; oldSlot < oldTable + slotCount; oldSlot++) {
     if (load(oldSlot) === 0) continue;
     let at = sleepSlotOf(load(oldSlot));
     while (load(at) !== 0) at = nextSleepSlot(at);
     store(at, load(oldSlot));
   }
-  release(before, slotCount);
+  release(oldTable, slotCount);
 }
 
-/** The last position of a step for which {@link isInSleepSet} can be true. */
+/** The exclusive upper bound on the positions of steps for which {@link isInSleepSet} can be true. */
 export function lastSleepPosition(sleepSet: number): number {
   return sleepSet === 0 ? 0 : load(sleepSet + load(sleepSet) - 2);
 }
 
 /**
- * Whether a step is in the sleep set, by its position and the columns that it writes and reads. It then leads to a
- * known state.
+ * Whether a step is in the sleep set, given its position and the columns that it writes and reads. Such a step leads to
+ * an already visited state.
  */
 export function isInSleepSet(
   sleepSet: number,
@@ -135,7 +136,7 @@ export function isInSleepSet(
   read: number,
 ): number {
   const end = sleepSet + load(sleepSet);
-  for (let at = sleepSet + 1; at < end; at += partWords)
+  for (let at = sleepSet + 1; at < end; at += sleepEntryWords)
     if (position < load(at) && (written & load(at + 2)) === 0 && (read & load(at + 1)) === 0)
       return 1;
   return 0;

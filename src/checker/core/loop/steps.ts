@@ -1,6 +1,6 @@
 /**
- * Enumerates the steps of a state. A table maps a column's value to a list of steps, some of which need a fault that
- * the scope must still allow.
+ * Enumerates the steps of a state. Lookup tables map a column's value to a list of steps. A step that injects a fault
+ * is taken only if the scope still allows that fault.
  */
 
 import { cachedCall } from './call-cache.ts';
@@ -43,10 +43,10 @@ let mayLose = 0;
 let isSynchronous = 0;
 /** Whether the state has steps that precede timers under synchronous timing. */
 let isUrgent = 0;
-/** One descriptor per link: its column, its target node, and the lookup functions for its content; see StepTables. */
-const restart = 2;
+/** The bit of restarts in `allowedBits`. */
+const restartBit = 2;
 
-/** For each link its column, its target, and the functions of its content; see StepTables. */
+/** One descriptor per link: its column, its target node, and the lookup functions for its content; see StepTables. */
 let links = 0;
 let linkCount = 0;
 const linkWords = 6;
@@ -70,8 +70,7 @@ let lastPosition = 0;
 /** For each node, the address of its moves in its current state. */
 let moves = 0;
 /**
- * The first word of the moves has a bit for each of their four lists that is not empty: this bit, shifted by the list's
- * number.
+ * The first word of a node's moves has one flag for each non-empty step list: `kindBit << n` for list n, from 1 to 4.
  */
 const kindBit = 2;
 /** The union of those bits over all nodes. */
@@ -79,10 +78,10 @@ let kindBits = 0;
 /** The offset, within the moves of a state, of the bit set of messages that the state ignores. */
 const ignoredBits = 5;
 /**
- * The size in words of a deliverable message's entry: its deliveries, the cuts that block it, the link's remaining
- * content, and its bit.
+ * The size in words of a deliverable message's entry: its delivery function, its test for a cut link, the link's
+ * content without the message, and the message's bit.
  */
-const offerWords = 4;
+const deliverableWords = 4;
 /** The overflow bit, shared by all messages that have no bit of their own. */
 const sharedBit = 1073741824;
 
@@ -131,9 +130,9 @@ export function expand(index: number): void {
   const cut = load(sourceValues + cutColumn);
   kindBits = 0;
   for (let node = 0; node < nodes; node++) {
-    const state = cachedCall(node + 1, load(sourceValues + node));
-    store(moves + node, state);
-    kindBits |= load(state);
+    const nodeMoves = cachedCall(node + 1, load(sourceValues + node));
+    store(moves + node, nodeMoves);
+    kindBits |= load(nodeMoves);
   }
   isUrgent = 0;
   deliver(cut);
@@ -162,8 +161,8 @@ function takeNodeSteps(kind: number): void {
   if ((kindBits & bit) === 0) return;
   if (kind === 1) isUrgent = 1;
   for (let node = 0; node < nodes; node++) {
-    const state = load(moves + node);
-    if ((load(state) & bit) !== 0) takeSteps(load(state + kind), 0, 0);
+    const nodeMoves = load(moves + node);
+    if ((load(nodeMoves) & bit) !== 0) takeSteps(load(nodeMoves + kind), 0, 0);
   }
 }
 
@@ -172,7 +171,7 @@ function takeFailures(): void {
   const savedBits = allowedBits;
   for (let node = 0; node < nodes; node++) {
     if (isSynchronous !== 0 && (isUrgent !== 0 || load(awaitedNodes + node) !== 0))
-      allowedBits &= ~restart;
+      allowedBits &= ~restartBit;
     takeSteps(load(load(moves + node) + 4), 0, 0);
     allowedBits = savedBits;
   }
@@ -181,7 +180,7 @@ function takeFailures(): void {
 /** For each node, whether its failure must be detected before it restarts. */
 let awaitedNodes = 0;
 
-/** Under synchronous timing a timer fires only if no other step is possible that could cancel it. */
+/** Under synchronous timing, a timer fires only if no step that could cancel it is enabled. */
 function fireTimers(): void {
   if (isUrgent !== 0) return;
   let hasOperations = 0;
@@ -199,18 +198,19 @@ function deliver(cut: number): void {
     const content = load(sourceValues + column);
     if (content === 0) continue;
     const target = load(at + 1);
-    const state = load(moves + target);
-    if ((load(state) & 2) === 0) continue;
+    const nodeMoves = load(moves + target);
+    if ((load(nodeMoves) & 2) === 0) continue;
     let message = cachedCall(load(at + 2), content);
     // Usually most messages in flight are ignored by their receiver.
-    if ((load(message + 1) & ~load(state + ignoredBits)) === 0) continue;
-    const end = message + 2 + load(message) * offerWords;
-    for (message += 2; message < end; message += offerWords) {
-      const sign = load(message + 3);
-      if ((sign & load(state + ignoredBits)) !== 0) continue;
+    if ((load(message + 1) & ~load(nodeMoves + ignoredBits)) === 0) continue;
+    const end = message + 2 + load(message) * deliverableWords;
+    for (message += 2; message < end; message += deliverableWords) {
+      const messageBit = load(message + 3);
+      if ((messageBit & load(nodeMoves + ignoredBits)) !== 0) continue;
       const steps = cachedCall(load(message), load(sourceValues + target));
       if (load(steps) === 0) {
-        if (sign !== sharedBit) store(state + ignoredBits, load(state + ignoredBits) | sign);
+        if (messageBit !== sharedBit)
+          store(nodeMoves + ignoredBits, load(nodeMoves + ignoredBits) | messageBit);
         continue;
       }
       if (cut !== 0 && cachedCall(load(message + 1), cut) !== 0) continue;
@@ -244,15 +244,15 @@ function loseAll(): void {
   if (hasLoss !== 0) bufferSuccessor(lossStep);
 }
 
-/** Takes the steps of a list. A step that consumes a message sets the link to `left`. */
-function takeSteps(list: number, link: number, left: number): void {
+/** Takes each step of a list. A step that consumes a message sets the column `link` to `remaining`. */
+function takeSteps(list: number, link: number, remaining: number): void {
   let step = list + 1;
   let end = step;
-  for (let steps = load(list); steps > 0; steps--) {
+  for (let stepsLeft = load(list); stepsLeft > 0; stepsLeft--) {
     step = end;
     end = step + stepHeaderWords + load(step + 2) * 2;
-    const needs = load(step);
-    if ((needs & ~allowedBits) !== 0) continue;
+    const requiredBits = load(step);
+    if ((requiredBits & ~allowedBits) !== 0) continue;
     const written = load(step + 4);
     const position = load(step + 3);
     if (
@@ -263,7 +263,7 @@ function takeSteps(list: number, link: number, left: number): void {
       continue;
     }
     reset();
-    if ((needs & consumesMessageBit) !== 0) set(link, left);
+    if ((requiredBits & consumesMessageBit) !== 0) set(link, remaining);
     for (let at = step + stepHeaderWords; at < end; at += 2) {
       const operand = load(at);
       if (operand >= 0) {

@@ -37,7 +37,7 @@ let hashes = 0;
 export let bufferedCount = 0;
 const maxBuffered = 128;
 /** The pending states, each with the end of its successors and the number of its steps that are only counted. */
-let states = 0;
+let pendingStates = 0;
 const stateWords = 3;
 const maxPending = 32;
 /** The number of buffered successors of the pending states. */
@@ -49,17 +49,17 @@ export let isBounded = 0;
 /** Whether sleep sets are disabled. */
 let withoutSleepSets = 0;
 
-/** The size of the buffer in words, for rows of that many columns. */
+/** The size of the buffer in words, for rows with the given number of columns. */
 export function successorWords(columns: number): number {
   return (maxBuffered + 1) * (columns + 1) + 2 * maxBuffered + maxPending * stateWords;
 }
 
 export function prepareSuccessors(at: number): void {
-  states = at;
-  incomingSteps = states + maxPending * stateWords;
+  pendingStates = at;
+  incomingSteps = pendingStates + maxPending * stateWords;
   hashes = incomingSteps + maxBuffered;
   drafts = hashes + maxBuffered;
-  forgetAll();
+  clearBuffer();
 }
 
 export function waitIf(isAllowed: number): void {
@@ -71,7 +71,7 @@ export function dropCurrent(): void {
   bufferedCount = pendingSuccessors;
 }
 
-function forgetAll(): void {
+function clearBuffer(): void {
   clearPending();
   pendingSuccessors = 0;
   bufferedCount = 0;
@@ -85,24 +85,24 @@ export function beginState(): void {
 }
 
 /** Ends the successors of the current state. `skipped`: its steps that were only counted. */
-export function endState(skipped: number, mayWait: number): void {
+export function endState(skipped: number, mayDefer: number): void {
   noteCached();
-  const waits = mayWait & allowsBuffering & isCacheWarm();
-  if (waits === 0 && pendingCount === 0) {
+  const isDeferred = mayDefer & allowsBuffering & isCacheWarm();
+  if (isDeferred === 0 && pendingCount === 0) {
     flush();
-    count(skipped);
+    countSkipped(skipped);
     return;
   }
-  const at = states + pendingCount * stateWords;
+  const at = pendingStates + pendingCount * stateWords;
   store(at, source);
   store(at + 1, bufferedCount);
   store(at + 2, skipped);
   pendingSuccessors = bufferedCount;
   notePending();
-  if (waits === 0 || bufferedCount > flushThreshold || pendingCount === maxPending) flush();
+  if (isDeferred === 0 || bufferedCount > flushThreshold || pendingCount === maxPending) flush();
 }
 
-function count(skipped: number): void {
+function countSkipped(skipped: number): void {
   if (isWorker === 0) countSteps(skipped);
   else countKnown(skipped);
 }
@@ -124,37 +124,37 @@ export function bufferSuccessor(step: number): void {
 }
 
 /**
- * Looks up the buffered successors. Each lookup is a cache miss in memory, so all are prefetched first. The draft is
- * preserved.
+ * Looks up the buffered successors. Each lookup would be a CPU cache miss, so all are prefetched first. The row under
+ * construction is preserved.
  */
 export function flush(): void {
   if (bufferedCount === 0 && pendingCount === 0) return;
-  const last = draft;
+  const savedDraft = draft;
   const savedSource = source;
-  const all = bufferedCount;
-  const ended = pendingCount;
-  for (let i = 0; i < all; i++) store(hashes + i, hashOf(drafts + i * words));
+  const successorCount = bufferedCount;
+  const stateCount = pendingCount;
+  for (let i = 0; i < successorCount; i++) store(hashes + i, hashOf(drafts + i * words));
   if (isWorker === 0) {
-    for (let i = 0; i < all; i++) prefetchSlot(load(hashes + i));
-    for (let i = 0; i < all; i++) prefetchRow(load(hashes + i));
+    for (let i = 0; i < successorCount; i++) prefetchSlot(load(hashes + i));
+    for (let i = 0; i < successorCount; i++) prefetchRow(load(hashes + i));
   }
   // A call to the host during the lookups can flush again.
-  forgetAll();
+  clearBuffer();
   let next = 0;
-  for (let at = states; at < states + ended * stateWords; at += stateWords) {
+  for (let at = pendingStates; at < pendingStates + stateCount * stateWords; at += stateWords) {
     useSource(load(at));
     next = flushTo(next, load(at + 1));
-    count(load(at + 2));
+    countSkipped(load(at + 2));
     if (isHalted !== 0) {
       useDraft(drafts);
       return;
     }
   }
   useSource(savedSource);
-  flushTo(next, all);
+  flushTo(next, successorCount);
   beginSubject(savedSource);
   useDraft(drafts);
-  copyRow(last, draft);
+  copyRow(savedDraft, draft);
 }
 
 function flushTo(begin: number, end: number): number {

@@ -22,15 +22,15 @@ export function prepareOutput(at: number): void {
   recentRows = at;
 }
 
-export function setOutput(at: number, end: number, all: number): void {
+export function setOutput(at: number, end: number, needsVisited: number): void {
   out = at;
   outEnd = end;
   hasOverflowed = 0;
-  needsKnown = all;
-  forgetRecent();
+  needsKnown = needsVisited;
+  clearRecentRows();
 }
 
-function forgetRecent(): void {
+function clearRecentRows(): void {
   for (let at = recentRows; at < recentRows + recentWords; at++) store(at, 0);
 }
 
@@ -55,10 +55,10 @@ export function endResults(): void {
 /** Discards the steps of the current state. */
 export function dropResults(): void {
   out = listHead;
-  forgetRecent();
+  clearRecentRows();
 }
 
-/** Counts steps to states that the main thread will know by the time it reads this list. */
+/** Counts steps whose targets the main thread will have visited by the time it reads this list. */
 export function countKnown(stepCount: number): void {
   store(listHead, load(listHead) + stepCount);
 }

@@ -71,19 +71,20 @@ export function pointOnLink({ nodeWidth }: Ring, a: Point, b: Point, fraction: n
 
 /** The line that marks a partition. Undefined unless the cut links split the ring into exactly two arcs. */
 export function partitionLine(
-  { positions: places }: Ring,
+  { positions }: Ring,
   isCut: (from: string, to: string) => boolean,
 ): readonly [Point, Point] | undefined {
-  const ids = [...places.keys()];
+  const ids = [...positions.keys()];
   const side = (id: string): boolean => isCut(ids[0] ?? '', id);
   const isPartition = ids.every((a) => ids.every((b) => isCut(a, b) === (side(a) !== side(b))));
-  const gaps = ids.flatMap((id, index) => {
+  const boundaryPoints = ids.flatMap((id, index) => {
     const next = ids[(index + 1) % ids.length] ?? '';
-    const [a, b] = [places.get(id), places.get(next)];
+    const [a, b] = [positions.get(id), positions.get(next)];
     return a && b && side(id) !== side(next) ? [interpolate(a, b, 0.5)] : [];
   });
-  const [one, other] = gaps;
-  if (!isPartition || ids.length < 3 || gaps.length > 2 || !one || !other) return undefined;
-  const overhang = 28 / Math.hypot(other.x - one.x, other.y - one.y);
-  return [interpolate(one, other, -overhang), interpolate(one, other, 1 + overhang)];
+  const [start, end] = boundaryPoints;
+  if (!isPartition || ids.length < 3 || boundaryPoints.length > 2 || !start || !end)
+    return undefined;
+  const overhang = 28 / Math.hypot(end.x - start.x, end.y - start.y);
+  return [interpolate(start, end, -overhang), interpolate(start, end, 1 + overhang)];
 }

@@ -34,8 +34,8 @@ class NodeRow {
   readonly #summary = el('span', { class: 'summary' }, []);
   readonly #details = el('div', { class: 'details' }, []);
   readonly #powerButton: HTMLButtonElement;
-  readonly #network: HTMLButtonElement;
-  readonly #request: HTMLButtonElement;
+  readonly #networkButton: HTMLButtonElement;
+  readonly #requestButton: HTMLButtonElement;
   readonly #links: Links;
   #node: NodePanel | undefined;
   #cuts: Links = [];
@@ -43,21 +43,21 @@ class NodeRow {
 
   constructor(id: string, ids: readonly string[], dispatch: (action: ClusterAction) => void) {
     const links = ids.flatMap(
-      (other): Links =>
-        other === id
+      (peer): Links =>
+        peer === id
           ? []
           : [
-              [id, other],
-              [other, id],
+              [id, peer],
+              [peer, id],
             ],
     );
     this.#powerButton = button({}, [], () =>
       dispatch({ type: this.#node?.isUp ? 'crash' : 'restart', node: id }),
     );
-    this.#network = button({ hidden: ids.length > 1 ? undefined : '' }, [], () =>
+    this.#networkButton = button({ hidden: ids.length > 1 ? undefined : '' }, [], () =>
       dispatch(this.#isIsolated() ? { type: 'heal', links: this.#cuts } : { type: 'cut', links }),
     );
-    this.#request = button(
+    this.#requestButton = button(
       { hidden: '', 'aria-label': `Send request from ${id}` },
       ['Send request'],
       () => {
@@ -67,9 +67,9 @@ class NodeRow {
     );
     this.#links = links;
     const buttons = el('span', { class: 'buttons' }, [
-      this.#request,
+      this.#requestButton,
       this.#powerButton,
-      this.#network,
+      this.#networkButton,
     ]);
     const head = el('div', { class: 'head' }, [el('b', {}, [id]), this.#summary, buttons]);
     this.element = el('li', { 'data-row': id }, [head, this.#details]);
@@ -87,11 +87,11 @@ class NodeRow {
     if (key === this.#key) return;
     this.#key = key;
     this.element.className = isUp ? '' : 'down';
-    label(this.#powerButton, isUp ? 'Crash' : 'Restart', id);
-    label(this.#network, this.#isIsolated() ? 'Reconnect' : 'Isolate', id);
-    this.#request.hidden = !node.isClient;
-    this.#request.setAttribute('aria-disabled', String(requests.length === 0));
-    this.#request.title = requests[0]?.label ?? 'It is busy, or has no more requests to send';
+    setLabel(this.#powerButton, isUp ? 'Crash' : 'Restart', id);
+    setLabel(this.#networkButton, this.#isIsolated() ? 'Reconnect' : 'Isolate', id);
+    this.#requestButton.hidden = !node.isClient;
+    this.#requestButton.setAttribute('aria-disabled', String(requests.length === 0));
+    this.#requestButton.title = requests[0]?.label ?? 'It is busy, or has no more requests to send';
     this.#summary.replaceChildren(
       el('span', { class: `state ${isUp ? hue : 'red'}` }, [state]),
       ` ${isUp ? badge : '(last state shown)'}`,
@@ -101,7 +101,7 @@ class NodeRow {
   }
 }
 
-function label(element: HTMLElement, verb: string, id: string): void {
+function setLabel(element: HTMLElement, verb: string, id: string): void {
   element.textContent = verb;
   element.setAttribute('aria-label', `${verb} ${id}`);
 }

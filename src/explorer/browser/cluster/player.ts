@@ -15,7 +15,7 @@ export interface PlayerEvents {
   readonly failed: (error: unknown) => void;
 }
 
-/** At automatic speed, the real time that one message or one idle period takes. */
+/** At automatic speed, the wall-clock time in which one message delivery or one idle period is played. */
 const automaticMs = 500;
 const untimedStepMs = 700;
 const prefetchFrames = 50;
@@ -32,7 +32,7 @@ export class Player {
   readonly #events: PlayerEvents;
   #queue: Promise<unknown> = Promise.resolve();
   /** The number of commands in progress. Playback time does not advance while there are any. */
-  #commands = 0;
+  #pendingCommands = 0;
   #isPrefetching = false;
 
   constructor(api: ClusterApi, events: PlayerEvents) {
@@ -80,10 +80,13 @@ export class Player {
     return this.goTo(() => this.frameAt(this.step + 1)?.step ?? this.step);
   }
 
-  /** Displays a point in time without moving the session there. Calls are dropped while others are still queued. */
+  /**
+   * Displays a point in time without changing the session's position. Ignored while more than one command is in
+   * progress.
+   */
   preview(atUs: () => number): void {
     this.isPlaying = false;
-    if (this.#commands > 1) return;
+    if (this.#pendingCommands > 1) return;
     void this.#enqueue(async () => this.#show(await this.#api({ type: 'frames', atUs: atUs() })));
   }
 
@@ -103,17 +106,17 @@ export class Player {
 
   /** Advances playback by `elapsedMs` of real time. */
   tick(elapsedMs: number): void {
-    if (!this.isPlaying || this.#commands > 0) return;
-    const first = this.frameAt(this.step + 1);
-    if (first !== undefined) this.#advance(this.#target(first, elapsedMs));
+    if (!this.isPlaying || this.#pendingCommands > 0) return;
+    const nextFrame = this.frameAt(this.step + 1);
+    if (nextFrame !== undefined) this.#advance(this.#targetTimeUs(nextFrame, elapsedMs));
     if (this.isPlaying && this.frameAt(this.step + prefetchFrames) === undefined) {
       if (this.response?.end === undefined) this.#prefetch();
-      else if (first === undefined) void this.pause();
+      else if (nextFrame === undefined) void this.pause();
     }
     this.#events.draw();
   }
 
-  #target(next: Frame, elapsedMs: number): number {
+  #targetTimeUs(next: Frame, elapsedMs: number): number {
     const { speed, atUs } = this;
     const gapUs = next.atUs - (this.frameAt(this.step)?.atUs ?? 0);
     if (speed !== 'auto') return atUs + speed * elapsedMs * 1000;
@@ -165,12 +168,12 @@ export class Player {
   }
 
   #enqueue<T>(task: () => Promise<T>): Promise<T | undefined> {
-    this.#commands++;
+    this.#pendingCommands++;
     const done = this.#queue
       .then(task)
       .catch((error) => this.#fail(error))
       .finally(() => {
-        this.#commands--;
+        this.#pendingCommands--;
         this.#events.draw();
       });
     this.#queue = done;

@@ -47,7 +47,7 @@ export class SetupForm {
       el(
         'div',
         { class: 'grid' },
-        setup.parameters.map((one) => this.#parameter(setup, one)),
+        setup.parameters.map((parameter) => this.#parameter(setup, parameter)),
       ),
     );
     for (const field of this.#body.querySelectorAll<HTMLElement>('[name]'))
@@ -89,7 +89,9 @@ export class SetupForm {
       { type: 'checkbox', name: `rule ${name}`, checked: isEnabled ? '' : undefined },
       [],
     );
-    const disable = isEnabled ? [...disabled, name] : disabled.filter((other) => other !== name);
+    const disable = isEnabled
+      ? [...disabled, name]
+      : disabled.filter((ruleName) => ruleName !== name);
     input.addEventListener('change', () =>
       this.#configure(requestOf(setup, { disable: disable.join(',') })),
     );

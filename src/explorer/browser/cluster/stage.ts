@@ -1,4 +1,4 @@
-/** Draws the nodes, links and messages as SVG. Each of them is a button. */
+/** Draws the nodes, links and messages as clickable SVG elements. */
 import type { ClusterAction, Flight, Frame, NodePanel } from '../../cluster/protocol.ts';
 import {
   interpolate,
@@ -24,8 +24,8 @@ function svg(
   return element;
 }
 
-const line = (a: Point, b: Point, name: string): SVGElement =>
-  svg('line', { x1: a.x, y1: a.y, x2: b.x, y2: b.y, class: name });
+const line = (a: Point, b: Point, className: string): SVGElement =>
+  svg('line', { x1: a.x, y1: a.y, x2: b.x, y2: b.y, class: className });
 
 /** With more nodes than this, intact links are hidden unless hovered or focused. */
 const maxNodesWithLinks = 8;
@@ -196,8 +196,9 @@ export class Stage {
     for (const [id, { timer: bar }] of this.#nodes) {
       const nodeTimers = timers.filter(({ process }) => process.split('/')[0] === id);
       const [next] = nodeTimers.toSorted((a, b) => a.dueUs - b.dueUs);
-      const left = next === undefined ? 0 : (next.dueUs - atUs) / (next.dueUs - next.armedUs || 1);
-      const width = Math.min(1, Math.max(0, left)) * (this.#ring.nodeWidth - 16);
+      const remainingFraction =
+        next === undefined ? 0 : (next.dueUs - atUs) / (next.dueUs - next.armedUs || 1);
+      const width = Math.min(1, Math.max(0, remainingFraction)) * (this.#ring.nodeWidth - 16);
       bar?.setAttribute('width', width.toFixed(1));
     }
   }
@@ -218,17 +219,20 @@ export class Stage {
       this.#messages.set(keyOf(flight), element);
       const progress = isStatic ? 0.4 : progressOf(flight, atUs);
       const isStopped = this.#isCut(flight.from, flight.to) && progress >= 0.4;
-      const at = pointOnLink(
+      const position = pointOnLink(
         this.#ring,
         this.#positionOf(flight.from),
         this.#positionOf(flight.to),
         isStopped ? 0.4 : progress,
       );
       const isCovered = labelPositions.some(
-        ({ x, y }) => Math.abs(x - at.x) < 70 && Math.abs(y - at.y) < 14,
+        ({ x, y }) => Math.abs(x - position.x) < 70 && Math.abs(y - position.y) < 14,
       );
-      if (!isCovered) labelPositions.push(at);
-      element.setAttribute('transform', `translate(${at.x.toFixed(1)} ${at.y.toFixed(1)})`);
+      if (!isCovered) labelPositions.push(position);
+      element.setAttribute(
+        'transform',
+        `translate(${position.x.toFixed(1)} ${position.y.toFixed(1)})`,
+      );
       element.classList.toggle('stopped', isStopped);
       element.classList.toggle('unlabelled', isCovered);
     }

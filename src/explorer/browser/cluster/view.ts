@@ -179,15 +179,15 @@ class ClusterView {
   #animate(): void {
     this.#isAnimating = true;
     this.#options.onPlay?.();
-    let before: number | undefined;
-    const next = (now: number): void => {
+    let previousFrameMs: number | undefined;
+    const onAnimationFrame = (now: number): void => {
       if (!this.host.isConnected) this.#player.isPlaying = false;
-      this.#player.tick(Math.min(maxTickMs, now - (before ?? now)));
-      before = now;
+      this.#player.tick(Math.min(maxTickMs, now - (previousFrameMs ?? now)));
+      previousFrameMs = now;
       this.#isAnimating = this.#player.isPlaying;
-      if (this.#isAnimating) this.#window?.requestAnimationFrame(next);
+      if (this.#isAnimating) this.#window?.requestAnimationFrame(onAnimationFrame);
     };
-    this.#window?.requestAnimationFrame(next);
+    this.#window?.requestAnimationFrame(onAnimationFrame);
   }
 
   async #onPaused(): Promise<void> {

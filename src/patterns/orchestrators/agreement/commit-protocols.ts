@@ -26,7 +26,7 @@ import type { Timing } from './coordination.ts';
 export interface DecidedMessage {
   readonly type: 'DECIDED';
   readonly decision: Decision;
-  /** The orchestrators that have not responded to a coordinator. */
+  /** The orchestrators that have not responded to the coordinator. */
   readonly silent: readonly NodeId[];
 }
 
@@ -47,7 +47,7 @@ export interface CommitProtocol {
     elections: number,
     isRecovering: boolean,
   ): unknown;
-  /** Whether the others can decide without an unresponsive orchestrator. */
+  /** Whether the remaining orchestrators can continue when one is unresponsive. */
   readonly goesOnWithoutSilent: boolean;
 }
 
@@ -85,7 +85,7 @@ const participantActions = {
 const yesVoteChoices = [{ event: { type: 'CAN_COMMIT' }, immediate: true }] as const;
 
 const unresponsiveParticipants = ({ context }: { readonly context: twoPhase.CoordinatorContext }) =>
-  context.participants.filter((one) => !twoPhase.hasVoted(context, one));
+  context.participants.filter((participant) => !twoPhase.hasVoted(context, participant));
 
 /** Every orchestrator takes part in every transaction. */
 export const twoPhaseCommit: CommitProtocol = {
@@ -102,9 +102,9 @@ export const twoPhaseCommit: CommitProtocol = {
       delays: { voteTimeout: constant(100), resend: constant(100) },
       suspects: { voteTimeout: (args) => unresponsiveParticipants(args).map(nodeOfAddress) },
       recover: (records, input) => {
-        const found = twoPhase.recoveredCoordinator(records, input);
+        const recoveredInput = twoPhase.recoveredCoordinator(records, input);
         // Recover `ended` as a decision: all participants have it, but this node's server may not have logged it yet.
-        if (found.recovered?.decision !== 'ended') return found;
+        if (recoveredInput.recovered?.decision !== 'ended') return recoveredInput;
         const decision = records.some(({ record }) => record === 'commit') ? 'commit' : 'abort';
         return { ...input, recovered: { decision, notify: [] } };
       },

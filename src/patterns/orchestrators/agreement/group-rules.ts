@@ -23,7 +23,7 @@ import {
   isLater,
   keyOf,
   type LogState,
-  lastOf,
+  lastKeyOf,
   resolutionOf,
   type Transaction,
   transactionsAfter,
@@ -115,7 +115,7 @@ export interface GroupContext extends GroupInput {
    * The local process of the latest transaction. It keeps responding to other nodes until the next transaction begins.
    */
   readonly process: readonly [family: string, key: string] | null;
-  /** The log lengths of the others that have restarted, while there is no leader. */
+  /** The log lengths that other orchestrators reported after restarting, collected while there is no leader. */
   readonly returned: Readonly<Record<NodeId, number>>;
 }
 
@@ -257,9 +257,10 @@ export function groupRules(protocol: CommitProtocol) {
         const epoch = nextEpoch(context);
         // If another node was leader, it was unresponsive and is removed from the group, where the protocol allows
         // that.
-        const [before, ...rest] = context.members;
-        const left = before === self || !protocol.goesOnWithoutSilent ? context.members : rest;
-        const members = [self, ...left.filter((node) => node !== self)];
+        const [previousLeader, ...rest] = context.members;
+        const remaining =
+          previousLeader === self || !protocol.goesOnWithoutSilent ? context.members : rest;
+        const members = [self, ...remaining.filter((node) => node !== self)];
         enqueue.assign({ own: epoch, known: { ...known, epoch }, members, isBack: false });
         enqueue.emit(write({ record: 'leads', epoch }, 'forced'));
         enqueue.emit(send<BecameLeader>('journal', { type: 'LEADS', epoch }));
@@ -278,8 +279,8 @@ export function groupRules(protocol: CommitProtocol) {
         const { known, own: epoch, waiting: commands, members } = context;
         const index = known.log.size + 1;
         const { latest } = known;
-        const isSame = latest?.epoch === epoch && latest.place === index;
-        const attempt = isSame ? latest.attempt + 1 : 0;
+        const isRetry = latest?.epoch === epoch && latest.place === index;
+        const attempt = isRetry ? latest.attempt + 1 : 0;
         const transaction = { epoch, place: index, attempt, commands, members };
         enqueue.assign({ known: beginTransaction(known, transaction), waiting: [] });
         enqueue.emit(write({ record: 'begun', transaction }, 'forced'));
@@ -337,7 +338,7 @@ export function groupRules(protocol: CommitProtocol) {
         send<Join>((event as Received<Heartbeat>).from, {
           type: 'JOIN',
           place: known.log.size,
-          last: lastOf(known.log),
+          last: lastKeyOf(known.log),
         }),
       ),
       noteJoining: assign(({ context: { joining }, event }) => {
@@ -347,14 +348,16 @@ export function groupRules(protocol: CommitProtocol) {
       letIn: enqueueActions(({ context, enqueue }) => {
         const { known, own: epoch, joining } = context;
         const { log } = known;
-        const isSameLog = ({ place, last }: Join): boolean => {
-          const [at] = transactionsAfter(log, place - 1);
-          return place === 0 || (at !== undefined && keyOf(at) === last);
+        const isLogPrefix = ({ place, last }: Join): boolean => {
+          const [transactionAtIndex] = transactionsAfter(log, place - 1);
+          return (
+            place === 0 || (transactionAtIndex !== undefined && keyOf(transactionAtIndex) === last)
+          );
         };
-        const admitted = joining.filter(isSameLog).map(({ from }) => nodeOfAddress(from));
+        const admitted = joining.filter(isLogPrefix).map(({ from }) => nodeOfAddress(from));
         const members = [...new Set([...context.members, ...admitted])];
         for (const join of joining)
-          if (isSameLog(join)) {
+          if (isLogPrefix(join)) {
             const transactions = transactionsAfter(log, join.place);
             enqueue.emit(send<Admit>(join.from, { type: 'ADMIT', epoch, members, transactions }));
           } else enqueue.emit(send<RejectJoin>(join.from, { type: 'REFUSE' }));

@@ -1,6 +1,6 @@
 /**
- * The server of an orchestrator that replicates its log by atomic commit. The leader runs one transaction after the
- * other for the events of its journal.
+ * The server of an orchestrator that replicates its log by atomic commit. The leader commits the events of its journal
+ * in a sequence of transactions, one at a time.
  *
  * With two-phase commit the first orchestrator always leads, and all take part in every transaction. With three-phase
  * commit an unresponsive orchestrator is presumed crashed, and the others continue; it later rejoins and catches up. If

@@ -52,7 +52,7 @@ export const paxosCoordination: Coordination = {
   server: (self, nodes, options) => {
     const { electionMinMs, electionMaxMs, heartbeatMs, epochs, detector } = options;
     // The first node times out first, so that the initial leader of a run is predictable.
-    const longest = self === nodes[0] ? electionMinMs : electionMaxMs;
+    const maxTimeoutMs = self === nodes[0] ? electionMinMs : electionMaxMs;
     const defaultTimeout =
       self === nodes[0] ? constant(electionMinMs) : uniform(electionMinMs, electionMaxMs);
     const input = {
@@ -68,7 +68,7 @@ export const paxosCoordination: Coordination = {
       delays: {
         suspicion:
           detector === 'phi'
-            ? phiElectionTimeout(defaultTimeout, 0, longest - electionMinMs)
+            ? phiElectionTimeout(defaultTimeout, 0, maxTimeoutMs - electionMinMs)
             : defaultTimeout,
         heartbeat: constant(heartbeatMs > 0 ? heartbeatMs : electionMinMs),
         resend: constant(100),

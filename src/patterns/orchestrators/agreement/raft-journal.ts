@@ -64,13 +64,13 @@ export const raftCoordination: Coordination = {
       ...phiInput(options),
     };
     // The first node times out first, so that the initial leader of a run is predictable.
-    const longest = self === nodes[0] ? electionMinMs : electionMaxMs;
-    const timing = { electionMinMs, electionMaxMs: longest, heartbeatMs };
+    const maxTimeoutMs = self === nodes[0] ? electionMinMs : electionMaxMs;
+    const timing = { electionMinMs, electionMaxMs: maxTimeoutMs, heartbeatMs };
     const process = serverProcess(machine, input, timing);
     if (detector !== 'phi') return defineProcess(process);
     const electionTimeout = phiElectionTimeout(
-      uniform(electionMinMs, longest),
-      ...([0, longest - electionMinMs] as const),
+      uniform(electionMinMs, maxTimeoutMs),
+      ...([0, maxTimeoutMs - electionMinMs] as const),
     );
     return defineProcess({
       ...process,

@@ -31,8 +31,8 @@ export interface PhiOptions {
 export const windowSize = 100;
 
 /**
- * Adds a heartbeat. A different sender starts a new window. An interval is capped at the time when φ reached its
- * threshold, so a crash changes little and a slower network is learned gradually.
+ * Records a heartbeat. A different sender starts a new window. Each interval is capped at the time when φ reached its
+ * threshold, so an outage barely skews the estimate and the detector adapts gradually to a slower network.
  */
 export function withHeartbeat(
   heartbeats: Heartbeats | undefined,
@@ -62,14 +62,15 @@ export function suspicionTimeoutMs(
   { threshold, heartbeatMs, pauseMs }: PhiOptions,
 ): number {
   const intervalsMs = heartbeats?.intervalsMs ?? [];
-  const first = intervalsMs.length < windowSize ? [0.75 * heartbeatMs, 1.25 * heartbeatMs] : [];
-  const count = first.length + intervalsMs.length;
+  const seedIntervalsMs =
+    intervalsMs.length < windowSize ? [0.75 * heartbeatMs, 1.25 * heartbeatMs] : [];
+  const count = seedIntervalsMs.length + intervalsMs.length;
   let [sum, sumOfSquares] = [0, 0];
-  for (const one of first) sum += one;
-  for (const one of intervalsMs) sum += one;
+  for (const intervalMs of seedIntervalsMs) sum += intervalMs;
+  for (const intervalMs of intervalsMs) sum += intervalMs;
   const mean = sum / count;
-  for (const one of first) sumOfSquares += (one - mean) ** 2;
-  for (const one of intervalsMs) sumOfSquares += (one - mean) ** 2;
+  for (const intervalMs of seedIntervalsMs) sumOfSquares += (intervalMs - mean) ** 2;
+  for (const intervalMs of intervalsMs) sumOfSquares += (intervalMs - mean) ** 2;
   const deviation = Math.max(Math.sqrt(sumOfSquares / count), heartbeatMs / 10);
   return mean + zScoreOf(threshold) * deviation + pauseMs;
 }
@@ -78,8 +79,8 @@ const zScoreCache = new Map<number, number>();
 
 /** The z-score that a normal value exceeds with probability 10^-φ. */
 export function zScoreOf(phi: number): number {
-  const found = zScoreCache.get(phi);
-  if (found !== undefined) return found;
+  const cached = zScoreCache.get(phi);
+  if (cached !== undefined) return cached;
   let [low, high] = [0, 40];
   for (let step = 0; step < 60; step++) {
     const middle = (low + high) / 2;
@@ -90,7 +91,9 @@ export function zScoreOf(phi: number): number {
   return low;
 }
 
-/** The probability of a normal value above z, for z of 0.3 and more (Abramowitz and Stegun 1964, 26.2.14). */
+/**
+ * The upper tail probability of the standard normal distribution, for z >= 0.3 (Abramowitz and Stegun 1964, 26.2.14).
+ */
 function normalTail(z: number): number {
   let fraction = z + 1;
   for (let term = 500; term > 0; term--) fraction = z + term / fraction;
@@ -117,8 +120,8 @@ export const recordHeartbeat = (isHeartbeat: (event: never) => boolean, action?:
   });
 
 /**
- * The election timeout under the φ detector: the usual one before the first heartbeat, then the time that φ gives, plus
- * jitter so that no two servers start an election together.
+ * The election timeout under the φ detector: `defaultTimeout` until the first heartbeat; afterwards the φ suspicion
+ * timeout plus jitter, so that servers do not start elections simultaneously.
  */
 export const phiElectionTimeout =
   (defaultTimeout: Distribution, ...[minMs, maxMs]: readonly [number, number]) =>

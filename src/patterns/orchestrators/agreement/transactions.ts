@@ -45,17 +45,17 @@ export const emptyLogState: LogState = { log: emptyTable, doubt: null, latest: n
 export const keyOf = ({ epoch, place, attempt }: Transaction): string =>
   `${epoch}-${place}-${attempt}`;
 
-export const lastOf = (log: Table<Transaction>): string => {
+export const lastKeyOf = (log: Table<Transaction>): string => {
   const last = rowOf(log, String(log.size));
   return last === undefined ? '' : keyOf(last);
 };
 
-/** Whether one transaction was started after the other. */
-export function isLater(one: Transaction, other: Transaction | null): boolean {
-  if (other === null) return true;
-  if (one.epoch !== other.epoch) return one.epoch > other.epoch;
-  if (one.place !== other.place) return one.place > other.place;
-  return one.attempt > other.attempt;
+/** Whether `transaction` was started after `reference`. True if `reference` is null. */
+export function isLater(transaction: Transaction, reference: Transaction | null): boolean {
+  if (reference === null) return true;
+  if (transaction.epoch !== reference.epoch) return transaction.epoch > reference.epoch;
+  if (transaction.place !== reference.place) return transaction.place > reference.place;
+  return transaction.attempt > reference.attempt;
 }
 
 export function beginTransaction(state: LogState, transaction: Transaction): LogState {
@@ -75,13 +75,14 @@ export function applyDecision(state: LogState, decision: Decision): LogState {
 }
 
 /**
- * Adds the transactions that others have decided. This resolves any doubt: a transaction that is not among them was
- * aborted.
+ * Appends transactions that other nodes have committed. This resolves the in-doubt transaction: if it is not among
+ * them, it was aborted.
  */
 export function applyLearned(state: LogState, transactions: readonly Transaction[]): LogState {
   let { log } = state;
-  for (const one of transactions)
-    if (one.place === log.size + 1) log = withRow(log, String(one.place), one);
+  for (const transaction of transactions)
+    if (transaction.place === log.size + 1)
+      log = withRow(log, String(transaction.place), transaction);
   return { ...state, log, doubt: null, latest: transactions.at(-1) ?? state.latest };
 }
 
@@ -103,11 +104,11 @@ export function resolutionOf(
 /** Recovers the log state from the disk after a crash. */
 export function recoverLogState(records: readonly GroupRecord[]): LogState {
   let state = emptyLogState;
-  for (const one of records)
-    if (one.record === 'leads') state = { ...state, epoch: Math.max(state.epoch, one.epoch) };
-    else if (one.record === 'begun') state = beginTransaction(state, one.transaction);
-    else if (one.record === 'decided') state = applyDecision(state, one.decision);
-    else state = applyLearned(state, one.transactions);
+  for (const entry of records)
+    if (entry.record === 'leads') state = { ...state, epoch: Math.max(state.epoch, entry.epoch) };
+    else if (entry.record === 'begun') state = beginTransaction(state, entry.transaction);
+    else if (entry.record === 'decided') state = applyDecision(state, entry.decision);
+    else state = applyLearned(state, entry.transactions);
   return state;
 }
 

@@ -38,7 +38,7 @@ export interface AcceptorContext extends Omit<AcceptorInput, 'recovered'>, LastV
 type Event = Received<Message>;
 
 /** The acceptor's accepted values in `ballot` after it accepts `values`. */
-const afterVote = (context: AcceptorContext, ballot: number, values: Values): Values =>
+const valuesAfterVote = (context: AcceptorContext, ballot: number, values: Values): Values =>
   ballot === context.maxVBal ? { ...context.values, ...values } : values;
 
 export const acceptor = setup({
@@ -59,7 +59,7 @@ export const acceptor = setup({
     isOfLeader: ({ event }) => ballotOf(event) > 0,
     /** Whether the accepted values can be sent as one bundled 2b: a vote for every instance, or any `aborted` vote. */
     completesBundle: ({ context, event }) => {
-      const values = afterVote(context, ballotOf(event), valuesOf(event));
+      const values = valuesAfterVote(context, ballotOf(event), valuesOf(event));
       return (
         !context.bundled ||
         context.participants.every((instance) => values[instance] !== undefined) ||
@@ -82,7 +82,7 @@ export const acceptor = setup({
     accept: assign(({ context, event }) => ({
       maxBal: ballotOf(event),
       maxVBal: ballotOf(event),
-      values: afterVote(context, ballotOf(event), valuesOf(event)),
+      values: valuesAfterVote(context, ballotOf(event), valuesOf(event)),
     })),
     /** Persisted before 2b: a value is chosen when a quorum has it on disk. */
     forceAccepted: emit(({ context: { maxBal, maxVBal, values } }) =>

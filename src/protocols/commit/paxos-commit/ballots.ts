@@ -47,9 +47,9 @@ export function highestReported(
 ): Value | undefined {
   let highest: LastVote | undefined;
   for (const acceptor in promises) {
-    const one = promises[acceptor] as LastVote;
-    if (one.values[instance] === undefined) continue;
-    if (highest === undefined || one.maxVBal > highest.maxVBal) highest = one;
+    const vote = promises[acceptor] as LastVote;
+    if (vote.values[instance] === undefined) continue;
+    if (highest === undefined || vote.maxVBal > highest.maxVBal) highest = vote;
   }
   return highest?.values[instance];
 }

@@ -7,9 +7,9 @@ const writeAhead = writeAheadLemma<Message, AcceptorRecord | LeaderRecord | Part
   'A leader has its ballot on disk before it sends 1a, and an acceptor its promise before it sends 1b.',
   {
     PHASE_1A: ({ ballot }, durable) =>
-      durable.some((one) => one.record === 'ballot' && one.ballot === ballot),
+      durable.some((entry) => entry.record === 'ballot' && entry.ballot === ballot),
     PHASE_1B: ({ ballot }, durable) =>
-      durable.some((one) => 'maxBal' in one && one.maxBal >= ballot),
+      durable.some((entry) => 'maxBal' in entry && entry.maxBal >= ballot),
   },
 );
 

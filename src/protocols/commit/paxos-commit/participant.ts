@@ -25,7 +25,7 @@ export interface ParticipantInput extends Sites {
 export interface ParticipantContext extends Omit<ParticipantInput, 'recovered'> {
   /** Whether the participant has proposed `prepared`. If so, it must never propose `aborted` in ballot 0. */
   readonly hasPromised: boolean;
-  /** The leader that it sends its next inquiry to. */
+  /** The index of the leader that receives the next inquiry. */
   readonly turn: number;
   /** If participants learn ballot 0 directly: the values accepted in it. */
   readonly accepted: Readonly<Record<Address, Values>>;
@@ -198,7 +198,7 @@ export const participant = setup({
           actions: ['forget', 'markCertain', 'writeAbort', 'markAbort'],
         },
         PHASE_2B: { guard: 'isBallotZero', actions: 'noteAccepted' },
-        /** The vote was lost or this is a duplicate, so it votes again. */
+        /** A repeated PREPARE means that the vote was lost or the request was duplicated, so it votes again. */
         PREPARE: { actions: 'proposePrepared' },
       },
       after: {

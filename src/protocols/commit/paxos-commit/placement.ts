@@ -8,8 +8,8 @@ import type { Sites } from './ballots.ts';
 
 /**
  * `apart`: one process per node. `leader-is-acceptor`: each leader shares an acceptor's node, and the initiator's vote
- * to the first starts the transaction; this is the paper's count without co-location. `co-located`: acceptors and
- * leaders run on the participants' nodes, the first leader on the initiator's.
+ * to the first acceptor starts the transaction; the paper counts messages this way when it assumes no co-location.
+ * `co-located`: acceptors and leaders run on the participants' nodes, the first leader on the initiator's.
  */
 export const placements = ['apart', 'leader-is-acceptor', 'co-located'] as const;
 export type Placement = (typeof placements)[number];
@@ -53,13 +53,13 @@ function processPlacements(placement: Placement, { participants, acceptors, lead
 
 /** The address of each process. A process that is alone on its node has the node's name as its address. */
 export function sitesOf(placement: Placement, counts: Counts): Sites {
-  const all = processPlacements(placement, counts);
-  const shared = ({ node }: ProcessPlacement): boolean =>
-    all.filter((one) => one.node === node).length > 1;
+  const entries = processPlacements(placement, counts);
+  const sharesNode = ({ node }: ProcessPlacement): boolean =>
+    entries.filter((entry) => entry.node === node).length > 1;
   const addresses = (role: Role): readonly Address[] =>
-    all
+    entries
       .filter((entry) => entry.role === role)
-      .map((entry) => (shared(entry) ? `${entry.node}/${role}` : entry.node));
+      .map((entry) => (sharesNode(entry) ? `${entry.node}/${role}` : entry.node));
   return {
     participants: addresses('participant'),
     acceptors: addresses('acceptor'),
@@ -74,10 +74,10 @@ export function hostNodes(
   factories: Readonly<Record<Role, (index: number) => Process>>,
 ): Record<string, Process | Node> {
   const processesByNode: Record<string, Record<string, Process>> = {};
-  const next: Record<Role, number> = { participant: 0, acceptor: 0, leader: 0 };
+  const nextIndex: Record<Role, number> = { participant: 0, acceptor: 0, leader: 0 };
   for (const { role, node } of processPlacements(placement, counts)) {
-    processesByNode[node] = { ...processesByNode[node], [role]: factories[role](next[role]) };
-    next[role] += 1;
+    processesByNode[node] = { ...processesByNode[node], [role]: factories[role](nextIndex[role]) };
+    nextIndex[role] += 1;
   }
   return Object.fromEntries(
     Object.entries(processesByNode).map(([node, processes]) => {

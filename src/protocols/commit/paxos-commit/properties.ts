@@ -40,8 +40,8 @@ export const oneValuePerBallot = invariant<CommitView>(
 );
 
 /**
- * The acceptors remember a decision even if any F of them are lost: every majority reports it. The abort of a
- * participant that has never proposed prepared needs no record.
+ * A decision survives the loss of any F acceptors: every majority reports it. A participant that has never proposed
+ * `prepared` may abort without a record.
  */
 export const durability = invariant<CommitView>(
   'durability',
@@ -51,9 +51,9 @@ export const durability = invariant<CommitView>(
     for (const address in decided) {
       const isDurable =
         decided[address] === 'commit'
-          ? instances.every((instance) => isReportedByAll(view, instance, 'prepared'))
+          ? instances.every((instance) => isReportedByEveryQuorum(view, instance, 'prepared'))
           : (instances.includes(address) && !hasProposed(view, address)) ||
-            instances.some((instance) => isReportedByAll(view, instance, 'aborted'));
+            instances.some((instance) => isReportedByEveryQuorum(view, instance, 'aborted'));
       if (!isDurable) return false;
     }
     return true;
@@ -65,13 +65,13 @@ export const durability = invariant<CommitView>(
 );
 
 const hasProposed = (view: CommitView, participant: Address): boolean => {
-  for (const one of view.records(participant).durable)
-    if ((one as { readonly record: string }).record === 'prepared') return true;
+  for (const entry of view.records(participant).durable)
+    if ((entry as { readonly record: string }).record === 'prepared') return true;
   return false;
 };
 
-/** Whether the highest ballot that any majority reports for the instance has that value. */
-function isReportedByAll(view: CommitView, instance: Address, value: Value): boolean {
+/** Whether, in every majority of the acceptors, the vote with the highest ballot for the instance is for `value`. */
+function isReportedByEveryQuorum(view: CommitView, instance: Address, value: Value): boolean {
   const votes = acceptors(view).map(({ address }) => {
     const last = view.records(address).durable.at(-1) as AcceptorRecord | undefined;
     const votedValue = last?.values[instance];
@@ -80,7 +80,8 @@ function isReportedByAll(view: CommitView, instance: Address, value: Value): boo
       voted: votedValue,
     };
   });
-  // A majority could miss the value if some vote without it has a ballot at least as high as all of that majority's.
+  // Some majority reports a different value if its highest vote is not for `value`. So a vote for anything else must
+  // not be the highest of any majority.
   return votes.every(
     ({ ballot, voted }) =>
       voted === value ||
@@ -101,14 +102,14 @@ function lastBallot(view: CommitView, leader: ProcessView): number {
  * using up its ballots.
  */
 function outOfBallots(view: CommitView, canLead: (leader: ProcessView) => boolean): boolean {
-  const all = leaders(view);
-  const highest = Math.max(...all.map((leader) => lastBallot(view, leader)));
+  const allLeaders = leaders(view);
+  const highest = Math.max(...allLeaders.map((leader) => lastBallot(view, leader)));
   if (highest === 0) return false;
-  const owner = all[ownerOf(highest, all.length)];
+  const owner = allLeaders[ownerOf(highest, allLeaders.length)];
   if (owner?.up === true && !owner.in('idle')) return false;
   const { ballots } = view.parameters as { readonly ballots: number };
-  return !all.some(
-    (leader, index) => canLead(leader) && nextBallot(index, all.length, highest) <= ballots,
+  return !allLeaders.some(
+    (leader, index) => canLead(leader) && nextBallot(index, allLeaders.length, highest) <= ballots,
   );
 }
 
@@ -139,8 +140,8 @@ export const nonBlocking = alwaysPossible<CommitView>(
 );
 
 const majorityIsUp = (view: CommitView): boolean => {
-  const all = acceptors(view);
-  return all.filter(({ up }) => up).length >= quorumOf(all.length);
+  const allAcceptors = acceptors(view);
+  return allAcceptors.filter(({ up }) => up).length >= quorumOf(allAcceptors.length);
 };
 
 /**
@@ -164,15 +165,17 @@ export const progress = alwaysPossible<CommitView>(
 
 /** Every live participant has decided or never received a vote request. Leaders may still be active. */
 export function settled(view: CommitView): boolean {
-  return participants(view).every((one) => !one.up || one.in('idle') || hasDecided(one));
+  return participants(view).every(
+    (process) => !process.up || process.in('idle') || hasDecided(process),
+  );
 }
 
 /** Whether an inactive leader cannot take over because its next ballot would exceed the bound. */
 function hasNoBallotLeft({ parameters }: CommitView, leader: ProcessView): boolean {
   if (!leader.up || !(leader.in('idle') || leader.in('collecting'))) return false;
-  const { index, leaders: all, ballot, seen } = leader.context as LeaderContext;
+  const { index, leaders: allLeaders, ballot, seen } = leader.context as LeaderContext;
   const { ballots } = parameters as { readonly ballots: number };
-  return nextBallot(index, all.length, Math.max(ballot, seen)) > ballots;
+  return nextBallot(index, allLeaders.length, Math.max(ballot, seen)) > ballots;
 }
 
 /** Why participants are blocked: no leader that they reach can get a majority of promises. */
@@ -181,7 +184,7 @@ export function blocked(view: CommitView): string | undefined {
     (process) => process.up && !process.in('idle') && !hasDecided(process),
   );
   if (waiting.length === 0 || !waiting.every((process) => process.in('prepared'))) return undefined;
-  const all = acceptors(view);
+  const allAcceptors = acceptors(view);
   const areConnected = (a: ProcessView, b: ProcessView): boolean => {
     const [from, to] = [nodeOfAddress(a.address), nodeOfAddress(b.address)];
     return a.up && b.up && (from === to || reaches(view, from, to));
@@ -190,13 +193,14 @@ export function blocked(view: CommitView): string | undefined {
     (leader) =>
       leader.up &&
       (hasDecided(leader) ||
-        all.filter((acceptor) => areConnected(leader, acceptor)).length >= quorumOf(all.length)),
+        allAcceptors.filter((acceptor) => areConnected(leader, acceptor)).length >=
+          quorumOf(allAcceptors.length)),
   );
-  const reached = viableLeaders.filter((leader) =>
+  const reachableLeaders = viableLeaders.filter((leader) =>
     waiting.some((process) => areConnected(process, leader)),
   );
-  if (reached.length > 0)
-    return reached.every((leader) => hasNoBallotLeft(view, leader))
+  if (reachableLeaders.length > 0)
+    return reachableLeaders.every((leader) => hasNoBallotLeft(view, leader))
       ? 'no leader that is reached has a ballot left'
       : undefined;
   const [beVerb, reachVerb] = waiting.length === 1 ? ['is', 'reaches'] : ['are', 'reach'];

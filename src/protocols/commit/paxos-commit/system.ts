@@ -62,8 +62,8 @@ export const paxosCommit = defineSystem({
       'the recipients of the votes of ballot 0: leader1, or all participants (the faster variant)',
     ),
   },
-  nodes: ({ participants, votes, acceptorFailures, leaders, ballots, ...chosen }) => {
-    const { placement, bundled, learners } = chosen;
+  nodes: ({ participants, votes, acceptorFailures, leaders, ballots, ...otherParameters }) => {
+    const { placement, bundled, learners } = otherParameters;
     const counts = { participants, acceptors: 2 * acceptorFailures + 1, leaders };
     const sites = sitesOf(placement, counts);
     const [initiator = '', firstLeader = ''] = [sites.participants[0], sites.leaders[0]];

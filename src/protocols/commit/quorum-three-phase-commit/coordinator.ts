@@ -67,7 +67,7 @@ export const coordinator = setup({
     forcePreCommit: emit(write({ record: 'pre-commit' as const }, 'forced')),
     sendPreCommit: emit(({ context }) =>
       send(
-        context.participants.filter((one) => !context.acknowledged.includes(one)),
+        context.participants.filter((participant) => !context.acknowledged.includes(participant)),
         { type: 'PRE_COMMIT', epoch: firstEpoch },
       ),
     ),

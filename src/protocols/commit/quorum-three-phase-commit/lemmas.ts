@@ -17,7 +17,7 @@ const decisionHasQuorum = lemma<CommitView>(
   'A commit needs a commit quorum with pre-commit on disk. Once all have voted yes and the coordinator has pre-committed, an abort needs an abort quorum.',
   (view) => {
     // Every site has the quorum sizes in its context.
-    const quorums = view.all.find((one): one is LiveProcess => one.up)?.context as
+    const quorums = view.all.find((site): site is LiveProcess => site.up)?.context as
       | Quorums
       | undefined;
     if (quorums === undefined) return true;
@@ -35,12 +35,12 @@ const movesAreFinal = lemma<CommitView>(
   'No participant is ever both pre-committed and pre-aborted.',
   (view) => {
     const preAborted = holdersOf(view, 'pre-abort');
-    return !holdersOf(view, 'pre-commit').some((one) => preAborted.includes(one));
+    return !holdersOf(view, 'pre-commit').some((address) => preAborted.includes(address));
   },
 );
 
 const epochsOf = (records: readonly ParticipantRecord[]): readonly number[] =>
-  records.flatMap((one) => ('epoch' in one ? [one.epoch] : []));
+  records.flatMap((entry) => ('epoch' in entry ? [entry.epoch] : []));
 
 const epochsGrow = lemma<CommitView>(
   'epochs never decrease',
@@ -62,20 +62,20 @@ const writeAhead = writeAheadLemma<Message, ParticipantRecord>(
   moveIsDurable,
 );
 
-const isJoined = (epoch: number, durable: readonly ParticipantRecord[]): boolean =>
+const hasJoined = (epoch: number, durable: readonly ParticipantRecord[]): boolean =>
   epochsOf(durable).some((loggedEpoch) => loggedEpoch >= epoch);
 
 const writeAheadWithEpochs = writeAheadLemma<Message, ParticipantRecord>(
   'A participant in doubt has its move and its epoch on disk before it sends a message that depends on them.',
   {
     ...moveIsDurable,
-    STATE_REQUEST: ({ epoch }, durable) => isJoined(epoch, durable),
+    STATE_REQUEST: ({ epoch }, durable) => hasJoined(epoch, durable),
     STATE: ({ epoch, standing }, durable) =>
-      standing === 'committed' || standing === 'aborted' || isJoined(epoch, durable),
+      standing === 'committed' || standing === 'aborted' || hasJoined(epoch, durable),
   },
 );
 
-/** Skeen's rules are safe without epochs, because each participant moves only once. */
+/** Skeen's rules are safe without epochs, because each participant moves to pre-commit or pre-abort only once. */
 export const quorumLemmas = [...commitLemmas, decisionHasQuorum, movesAreFinal, writeAhead];
 export const enhancedLemmas = [
   ...commitLemmas,

@@ -35,12 +35,12 @@ function recoverParticipant(records: readonly ParticipantRecord[]): Recovered {
   if (last?.record === 'commit' || last?.record === 'abort') return { found: last.record };
   if (!records.some(({ record }) => record === 'prepared')) return { found: 'nothing' };
   let doubt: InDoubtState = { standing: 'waiting', attempt: 0, epoch: firstEpoch };
-  for (const one of records) {
-    if (one.record === 'elected') doubt = { ...doubt, epoch: one.epoch };
-    if (one.record === 'pre-commit')
-      doubt = { standing: 'pre-committed', attempt: one.epoch, epoch: one.epoch };
-    if (one.record === 'pre-abort')
-      doubt = { standing: 'pre-aborted', attempt: one.epoch, epoch: one.epoch };
+  for (const entry of records) {
+    if (entry.record === 'elected') doubt = { ...doubt, epoch: entry.epoch };
+    if (entry.record === 'pre-commit')
+      doubt = { standing: 'pre-committed', attempt: entry.epoch, epoch: entry.epoch };
+    if (entry.record === 'pre-abort')
+      doubt = { standing: 'pre-aborted', attempt: entry.epoch, epoch: entry.epoch };
   }
   return { found: 'doubt', ...doubt };
 }
@@ -115,7 +115,7 @@ export function nodesOf(
           patience: ['coordinator'],
           suspicion: ({ context }) => [leaderOf(context, context.epoch)],
           answerTimeout: ({ context }) =>
-            context.participants.filter((one) => context.reports[one] === undefined),
+            context.participants.filter((address) => context.reports[address] === undefined),
         },
         choices: voteChoices({ participants, votes }, index),
         recover: (records) => ({ ...input, recovered: recoverParticipant(records) }),

@@ -63,13 +63,13 @@ type Event =
   | { readonly type: 'CANNOT_COMMIT' };
 
 const peers = ({ self, participants }: ParticipantContext): readonly Address[] =>
-  participants.filter((one) => one !== self);
+  participants.filter((participant) => participant !== self);
 const otherSites = (context: ParticipantContext): readonly Address[] => [
   context.coordinator,
   ...peers(context),
 ];
 const unacknowledged = (context: ParticipantContext): readonly Address[] =>
-  peers(context).filter((one) => !context.acknowledged.includes(one));
+  peers(context).filter((participant) => !context.acknowledged.includes(participant));
 const isReported = (context: ParticipantContext, phase: Report['standing']): boolean =>
   Object.values(context.reports).some((report) => report.standing === phase);
 
@@ -144,7 +144,7 @@ export const participantRules = setup({
     collect: assign({
       reports: ({ context, event }) =>
         event.type === 'STATE'
-          ? sortReports(context, event.from, { standing: event.standing, attempt: event.attempt })
+          ? withReport(context, event.from, { standing: event.standing, attempt: event.attempt })
           : context.reports,
     }),
     becomePreCommitted: assign({
@@ -173,7 +173,7 @@ export const participantRules = setup({
     /** Queries the participants that have acknowledged, since they may now follow a later coordinator. */
     inquireOfAcknowledged: emit(({ context }) =>
       send(
-        peers(context).filter((one) => context.acknowledged.includes(one)),
+        peers(context).filter((participant) => context.acknowledged.includes(participant)),
         { type: 'INQUIRE' },
       ),
     ),
@@ -181,7 +181,8 @@ export const participantRules = setup({
     countAcknowledgement: assign({
       acknowledged: ({ context, event }) =>
         context.participants.filter(
-          (one) => one === senderOf(event) || context.acknowledged.includes(one),
+          (participant) =>
+            participant === senderOf(event) || context.acknowledged.includes(participant),
         ),
     }),
     forgetElection: assign({ reports: {}, acknowledged: [] }),
@@ -206,10 +207,12 @@ const sendReport = (event: Event, phase: Report['standing'], attempt: number) =>
   });
 
 /** Adds a report, keeping participant order so that equal sets of reports compare equal. */
-function sortReports({ participants, reports }: ParticipantContext, from: Address, report: Report) {
-  const all: Reports = { ...reports, [from]: report };
+function withReport({ participants, reports }: ParticipantContext, from: Address, report: Report) {
+  const updated: Reports = { ...reports, [from]: report };
   return Object.fromEntries(
-    participants.flatMap((one) => (all[one] === undefined ? [] : [[one, all[one]]])),
+    participants.flatMap((participant) =>
+      updated[participant] === undefined ? [] : [[participant, updated[participant]]],
+    ),
   );
 }
 

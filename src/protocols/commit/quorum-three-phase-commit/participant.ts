@@ -22,7 +22,8 @@ export const participant = participantRules.createMachine({
     starting: {
       always: [
         /**
-         * An elected coordinator resumes its epoch after a crash. Its log has the move that it requested in that epoch.
+         * An elected coordinator resumes its epoch after a crash. Its log has the pre-commit or pre-abort that it
+         * requested in that epoch.
          */
         {
           guard: and(['foundDoubt', 'leads']),

@@ -14,21 +14,21 @@ type Participant = LiveProcess<typeof participant>;
 
 /** The connected components of live participants in which all members reach one another. */
 function connectedComponents(view: CommitView): readonly (readonly Participant[])[] {
-  const up = participants(view).filter((one): one is Participant => one.up);
+  const up = participants(view).filter((site): site is Participant => site.up);
   return up
-    .map((one) => up.filter(({ address }) => reaches(view, one.address, address)))
+    .map((site) => up.filter(({ address }) => reaches(view, site.address, address)))
     .filter((subset) =>
       subset.every((a) => subset.every((b) => reaches(view, a.address, b.address))),
     );
 }
 
-/** Whether a decision is a failure or a repair. The properties below must hold without either. */
+/** Whether a scheduler decision is a failure or a repair. The properties below must hold without either. */
 const changesConnectivity = ({ type }: { readonly type: string }): boolean =>
   ['crash', 'restart', 'failWrite', 'loseDisk', 'cut', 'mend'].includes(type);
 
 /**
  * Keidar and Dolev's claim: connected participants that form both a commit and an abort quorum can always decide. It is
- * not checked in states where the bound on elections leaves none of them an epoch.
+ * not checked in states where the bound on elections prevents all of them from being elected.
  */
 export const connectedQuorumDecides = alwaysPossible<CommitView>(
   'connected quorum decides',
@@ -47,7 +47,7 @@ export const connectedQuorumDecides = alwaysPossible<CommitView>(
 /** Every site that has decided can pass the decision on, not only the one that made it. */
 export const decisionSpreads = alwaysPossible<CommitView>(
   'decision spreads',
-  (view) => view.all.every((one) => !isWaiting(one) || !reachesDecidedSite(view, one)),
+  (view) => view.all.every((site) => !isWaiting(site) || !reachesDecidedSite(view, site)),
   {
     description:
       'A site that can reach a decided site can always decide too, even if no fault is repaired.',
@@ -57,28 +57,28 @@ export const decisionSpreads = alwaysPossible<CommitView>(
 
 /** Whether the process is connected to a site that has decided. */
 const reachesDecidedSite = (view: CommitView, { address }: LiveProcess): boolean =>
-  view.all.some((other) => hasDecided(other) && reaches(view, address, other.address));
+  view.all.some((site) => hasDecided(site) && reaches(view, address, site.address));
 
 function isQuorum(members: readonly Participant[]): boolean {
-  const [one] = members;
-  if (one === undefined) return false;
-  const { commitQuorum, abortQuorum } = one.context;
-  const weight = weightOf(one.context, addressesOf(members));
+  const [first] = members;
+  if (first === undefined) return false;
+  const { commitQuorum, abortQuorum } = first.context;
+  const weight = weightOf(first.context, addressesOf(members));
   return weight >= Math.max(commitQuorum, abortQuorum);
 }
 
 /** Whether an undecided member reaches the leader of their highest epoch, or can still be elected in a later one. */
 function hasUsableLeader(view: CommitView, members: readonly Participant[]): boolean {
-  const undecided = members.filter((one) => !hasDecided(one));
+  const undecided = members.filter((member) => !hasDecided(member));
   const highest = Math.max(...undecided.map(({ context }) => context.epoch));
   return undecided.some(({ address, context }) => {
     const leader = leaderOf(context, highest);
     const next = nextEpochOf(context, address, highest);
-    return isUpAndReached(view, leader, address) || next <= firstEpoch + context.elections;
+    return isUpAndReachable(view, leader, address) || next <= firstEpoch + context.elections;
   });
 }
 
-const isUpAndReached = (view: CommitView, site: Address, from: Address): boolean =>
+const isUpAndReachable = (view: CommitView, site: Address, from: Address): boolean =>
   view.isUp(site) && reaches(view, from, site);
 
 const addressesOf = (members: readonly Participant[]): readonly Address[] =>
@@ -93,16 +93,16 @@ export const blockedUnder =
   (view: CommitView): string | undefined => {
     const waiting = view.all.filter(isWaiting);
     if (waiting.length === 0) return undefined;
-    const isBusy = (one: LiveProcess): boolean =>
-      ['working', 'voting', 'collecting'].some((state) => one.in(state));
-    if (waiting.some((one) => reachesDecidedSite(view, one) || isBusy(one))) return undefined;
+    const isBusy = (site: LiveProcess): boolean =>
+      ['working', 'voting', 'collecting'].some((state) => site.in(state));
+    if (waiting.some((site) => reachesDecidedSite(view, site) || isBusy(site))) return undefined;
     for (const members of connectedComponents(view)) {
-      const [one] = members;
+      const [first] = members;
       const reports: Reports = Object.fromEntries(
         members.map(({ address, context }) => [address, context]),
       );
-      if (one === undefined || members.some(hasDecided)) continue;
-      if (rules.commits(reports, one.context) || rules.aborts(reports, one.context))
+      if (first === undefined || members.some(hasDecided)) continue;
+      if (rules.commits(reports, first.context) || rules.aborts(reports, first.context))
         return undefined;
     }
     const names = waiting.map(({ address }) => address).join(', ');

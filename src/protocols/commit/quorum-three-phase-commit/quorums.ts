@@ -26,7 +26,7 @@ export function leaderOf({ coordinator, participants }: Sites, epoch: number): A
   return participants[(epoch - firstEpoch - 1) % participants.length] as Address;
 }
 
-/** The participant's next epoch after the given one. */
+/** The first epoch after `epoch` that the participant leads. */
 export function nextEpochOf(sites: Sites, participant: Address, epoch: number): number {
   let next = epoch + 1;
   while (leaderOf(sites, next) !== participant) next += 1;
@@ -39,7 +39,7 @@ export function roundOf({ participants }: Sites, epoch: number): number {
 }
 
 export function weightOf({ weights }: Quorums, participants: readonly Address[]): number {
-  return participants.reduce((sum, one) => sum + (weights[one] ?? 0), 0);
+  return participants.reduce((sum, participant) => sum + (weights[participant] ?? 0), 0);
 }
 
 /** Parses one weight per participant, such as `2,1,1`; the empty string means 1 each. Throws a {@link UserError}. */
@@ -48,12 +48,18 @@ export function weightsOf(
   text: string,
 ): Readonly<Record<Address, number>> {
   const numbers = text.trim() === '' ? participants.map(() => 1) : text.split(',').map(Number);
-  const areIntegers = numbers.every((one) => Number.isInteger(one) && one >= 0);
-  if (numbers.length !== participants.length || !areIntegers || numbers.every((one) => one === 0))
+  const areIntegers = numbers.every((weight) => Number.isInteger(weight) && weight >= 0);
+  if (
+    numbers.length !== participants.length ||
+    !areIntegers ||
+    numbers.every((weight) => weight === 0)
+  )
     throw new UserError(
       `parameter weights is "${text}"; it must be ${participants.length} whole numbers, one for each participant and at least one above 0, such as "${participants.map(() => 1).join(',')}"`,
     );
-  return Object.fromEntries(participants.map((one, index) => [one, numbers[index] as number]));
+  return Object.fromEntries(
+    participants.map((participant, index) => [participant, numbers[index] as number]),
+  );
 }
 
 /**

@@ -17,8 +17,8 @@ export interface Rules {
 }
 
 const sitesInState = (reports: Reports, ...phases: readonly DurablePhase[]): readonly Address[] =>
-  Object.keys(reports).filter((one) =>
-    (phases as readonly string[]).includes(reports[one]?.standing ?? ''),
+  Object.keys(reports).filter((address) =>
+    (phases as readonly string[]).includes(reports[address]?.standing ?? ''),
   );
 
 /** Skeen: a pre-committed participant never becomes pre-aborted, nor the other way round. */

@@ -19,8 +19,8 @@ export interface CoordinatorContext extends Sites, VoteCount {
   /** The participants that have not acknowledged PRE_COMMIT yet. */
   readonly awaiting: readonly Address[];
   /**
-   * After this site has recovered in doubt: the epoch and UP set of each site known to have done so, including itself.
-   * Otherwise empty.
+   * Empty unless this site has recovered in doubt. Then it holds the epoch and UP set of every site that is known to
+   * have recovered in doubt, including this one.
    */
   readonly returned: RecoveredSites;
   readonly recovered: Decision | 'undecided' | 'fresh';
@@ -66,7 +66,7 @@ export const coordinator = setup({
     sendPreCommit: emit(({ context }) => send(context.awaiting, { type: 'PRE_COMMIT', epoch: 0 })),
     /** Stops waiting for a site that has acknowledged, or has reported that it crashed. */
     awaitNoLonger: assign({
-      awaiting: ({ context, event }) => context.awaiting.filter((one) => one !== senderOf(event)),
+      awaiting: ({ context, event }) => context.awaiting.filter((site) => site !== senderOf(event)),
     }),
     /** Recovers with epoch 0 and a full UP set, since the first coordinator logs no failures or elections. */
     beginRecovery: assign({

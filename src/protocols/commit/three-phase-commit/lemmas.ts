@@ -8,7 +8,7 @@ import type { participant } from './participant.ts';
 
 /** The participants that have voted yes, have not decided, and have not crashed since. */
 const operationalInDoubt = (view: CommitView) =>
-  participants(view).filter((one): one is LiveProcess<typeof participant> => one.in('inDoubt'));
+  participants(view).filter((site): site is LiveProcess<typeof participant> => site.in('inDoubt'));
 
 const nobodyCommitsWhileUncertain = lemma<CommitView>(
   'no commit while a site is uncertain',
@@ -44,7 +44,7 @@ const oldEpochsAreIgnored = stepLemma<CommitView>(
   'No participant becomes committable by a message of an earlier epoch, which would falsify its report.',
   (before, after) =>
     operationalInDoubt(after).every(({ address, context: { committable, epoch } }) => {
-      const earlier = operationalInDoubt(before).find((one) => one.address === address);
+      const earlier = operationalInDoubt(before).find((site) => site.address === address);
       if (!committable || earlier?.context.committable !== false) return true;
       return consumedBy(address, before, after).every(({ message }) => {
         const request = message as Message;
@@ -57,7 +57,7 @@ const writeAhead = writeAheadLemma<Message, ParticipantRecord>(
   'An elected coordinator has its epoch on disk before it requests states.',
   {
     STATE_REQUEST: ({ epoch }, durable) =>
-      durable.some((one) => one.record === 'standing' && one.epoch === epoch),
+      durable.some((entry) => entry.record === 'standing' && entry.epoch === epoch),
   },
 );
 

@@ -45,8 +45,8 @@ export interface ParticipantContext extends Sites, Membership {
   /** As elected coordinator: the sites that have not responded yet. */
   readonly awaiting: readonly Address[];
   /**
-   * After this site has recovered in doubt: the epoch and UP set of each site known to have done so, including itself.
-   * Otherwise empty.
+   * Empty unless this site has recovered in doubt. Then it holds the epoch and UP set of every site that is known to
+   * have recovered in doubt, including this one.
    */
   readonly returned: RecoveredSites;
   readonly found: Recovered['found'] | 'fresh';
@@ -59,7 +59,7 @@ type Event =
   | { readonly type: 'CANNOT_COMMIT' };
 
 const otherParticipants = ({ self, participants }: ParticipantContext): readonly Address[] =>
-  participants.filter((one) => one !== self);
+  participants.filter((participant) => participant !== self);
 const membershipOf = ({ epoch, up }: Membership): Membership => ({ epoch, up });
 const localState = ({ committable }: ParticipantContext): LocalState =>
   committable ? 'committable' : 'uncertain';
@@ -210,8 +210,8 @@ export function recoveredParticipant(
     return { ...input, recovered: { found: last.record } };
   if (!records.some(({ record }) => record === 'prepared'))
     return { ...input, recovered: { found: 'nothing' } };
-  let initial: Membership = { epoch: 0, up: [input.coordinator, ...input.participants] };
-  for (const one of records) if (one.record === 'standing') initial = membershipOf(one);
+  let membership: Membership = { epoch: 0, up: [input.coordinator, ...input.participants] };
+  for (const entry of records) if (entry.record === 'standing') membership = membershipOf(entry);
   const committable = records.some(({ record }) => record === 'pre-commit');
-  return { ...input, recovered: { found: 'doubt', committable, ...initial } };
+  return { ...input, recovered: { found: 'doubt', committable, ...membership } };
 }

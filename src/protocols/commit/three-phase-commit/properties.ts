@@ -35,14 +35,14 @@ export function blocked(view: CommitView): string | undefined {
     if (!isWaiting(process)) continue;
     if (!process.in('recovering')) return undefined;
     const reachesDecidedSite = view.all.some(
-      (other) => reaches(view, process.address, other.address) && hasDecided(other),
+      (site) => reaches(view, process.address, site.address) && hasDecided(site),
     );
     if (reachesDecidedSite) return undefined;
     waiting.push(process.address);
   }
   if (waiting.length === 0) return undefined;
   const missing = view.all.filter(
-    ({ address, up }) => !up || waiting.some((one) => !reaches(view, one, address)),
+    ({ address, up }) => !up || waiting.some((waiter) => !reaches(view, waiter, address)),
   );
   if (missing.length === 0) return undefined;
   const verb = waiting.length === 1 ? 'is' : 'are';

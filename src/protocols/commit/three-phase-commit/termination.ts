@@ -18,17 +18,17 @@ export function leaderOf({ coordinator, participants }: Sites, epoch: number): A
 }
 
 /**
- * Removes a failed site from the UP set. If it was the coordinator, the next epoch is that of the next participant in
- * the set, which always contains the site itself.
+ * Removes a failed site from the UP set. If the failed site was the coordinator, the epoch advances to the next one
+ * whose leader is in the set. There is always such an epoch, since a site never removes itself.
  */
 export function withoutSite(sites: Sites, { epoch, up }: Membership, failed: Address): Membership {
-  const left = up.filter((site) => site !== failed);
-  if (failed !== leaderOf(sites, epoch)) return { epoch, up: left };
-  if (!sites.participants.some((site) => left.includes(site)))
+  const remaining = up.filter((site) => site !== failed);
+  if (failed !== leaderOf(sites, epoch)) return { epoch, up: remaining };
+  if (!sites.participants.some((site) => remaining.includes(site)))
     throw new Error('invariant broken: a site has removed itself from its UP set');
   let next = epoch + 1;
-  while (!left.includes(leaderOf(sites, next))) next += 1;
-  return { epoch: next, up: left };
+  while (!remaining.includes(leaderOf(sites, next))) next += 1;
+  return { epoch: next, up: remaining };
 }
 
 /** Merges the site's epoch and UP set with those of a coordinator of the same or a later epoch. */
@@ -45,12 +45,12 @@ export type RecoveredSites = Readonly<Record<Address, Membership>>;
  * coordinator. Its state shows any decision that was made, and every later set of recovered sites selects the same
  * site.
  */
-export function lastSiteToFail(sites: Sites, returned: RecoveredSites): Address | undefined {
-  const all = [sites.coordinator, ...sites.participants];
-  const restarted = all.filter((site) => returned[site] !== undefined);
-  const membershipOf = (site: Address): Membership => returned[site] as Membership;
-  const maybeLast = all.filter((site) =>
-    restarted.every((one) => membershipOf(one).up.includes(site)),
+export function lastSiteToFail(sites: Sites, recovered: RecoveredSites): Address | undefined {
+  const allSites = [sites.coordinator, ...sites.participants];
+  const restarted = allSites.filter((site) => recovered[site] !== undefined);
+  const membershipOf = (site: Address): Membership => recovered[site] as Membership;
+  const maybeLast = allSites.filter((site) =>
+    restarted.every((restartedSite) => membershipOf(restartedSite).up.includes(site)),
   );
   if (!maybeLast.every((site) => restarted.includes(site))) return undefined;
   const highest = Math.max(...restarted.map((site) => membershipOf(site).epoch));

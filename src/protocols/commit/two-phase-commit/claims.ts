@@ -84,13 +84,13 @@ function protocol(
   system: AnySystem,
   title: string,
   cooperative: boolean,
-  lost: readonly string[],
+  violatedOnDiskLoss: readonly string[],
 ): CommitProtocol {
   return {
     system,
     title: cooperative ? `${title}, cooperative` : title,
     parameters: { cooperative },
-    claims: [...claims, lostDiskClaim(lost, 1)],
+    claims: [...claims, lostDiskClaim(violatedOnDiskLoss, 1)],
     underFaults: faultOutcomes(cooperative),
     beyond: ['storage-loss'],
     mayWait: /^p\d.* in doubt and the coordinator is|^a node is paused or/,

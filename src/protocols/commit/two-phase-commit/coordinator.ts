@@ -42,7 +42,8 @@ export const coordinator = setup({
     isYes: ({ event }) => event.type === 'VOTE' && event.yes,
     /** Rule 2: at most one vote counts per participant. */
     isFirstVote: ({ context, event }) => !hasVoted(context, senderOf(event)),
-    allVotesIn: ({ context }) => context.participants.every((one) => hasVoted(context, one)),
+    allVotesIn: ({ context }) =>
+      context.participants.every((participant) => hasVoted(context, participant)),
     /** Rule 3, AC3: commit only if all voted yes; READ agrees too. */
     allVotedYes: ({ context }) =>
       context.yes.length + context.read.length === context.participants.length,
@@ -77,13 +78,14 @@ export const coordinator = setup({
     }),
     /** Rule 3: COMMIT goes to every participant except the read-only ones. */
     awaitEveryone: assign({
-      awaiting: ({ context }) => context.participants.filter((one) => !context.read.includes(one)),
+      awaiting: ({ context }) =>
+        context.participants.filter((participant) => !context.read.includes(participant)),
     }),
     /** Rule 4: ABORT goes to yes voters and to those whose vote is missing; a no voter has aborted. */
     awaitAllButNoVoters: assign({
       awaiting: ({ context }) =>
         context.participants.filter(
-          (one) => !context.no.includes(one) && !context.read.includes(one),
+          (participant) => !context.no.includes(participant) && !context.read.includes(participant),
         ),
     }),
     forceCommit: emit(({ context }) =>
@@ -105,7 +107,7 @@ export const coordinator = setup({
     countAcknowledgement: assign({
       awaiting: ({ context, event }) =>
         event.type === 'ACK'
-          ? context.awaiting.filter((one) => one !== event.from)
+          ? context.awaiting.filter((participant) => participant !== event.from)
           : context.awaiting,
     }),
     writeEnd: emit(write({ record: 'end' as const }, 'unforced')),
@@ -225,9 +227,9 @@ export function recoveredCoordinator(
 ): CoordinatorInput {
   if (records.some(({ record }) => record === 'end'))
     return { participants, recovered: { decision: 'ended', notify: [] } };
-  for (const one of records)
-    if (one.record === 'commit' || one.record === 'abort')
-      return { participants, recovered: { decision: one.record, notify: one.notify } };
+  for (const entry of records)
+    if (entry.record === 'commit' || entry.record === 'abort')
+      return { participants, recovered: { decision: entry.record, notify: entry.notify } };
   return { participants, recovered: { decision: 'none', notify: [] } };
 }
 

@@ -16,13 +16,13 @@ export function blockedInDoubt(view: CommitView): string | undefined {
   const up = view.all.filter((process) => process.up);
   const inDoubt = up.filter((process) => process.in('prepared'));
   if (inDoubt.length === 0) return undefined;
-  if (up.some((one) => !one.in('prepared') && !one.in('idle') && !hasDecided(one)))
+  if (up.some((site) => !site.in('prepared') && !site.in('idle') && !hasDecided(site)))
     return undefined;
-  const missing = new Set<Address>();
-  for (const one of inDoubt) if (!collectMissing(view, one, missing)) return undefined;
-  if (missing.size === 0) return undefined;
-  const missingSites = view.all.filter(({ address }) => missing.has(address));
-  const reasons = missingSites.map(
+  const unreachable = new Set<Address>();
+  for (const site of inDoubt) if (!collectUnreachable(view, site, unreachable)) return undefined;
+  if (unreachable.size === 0) return undefined;
+  const unreachableSites = view.all.filter(({ address }) => unreachable.has(address));
+  const reasons = unreachableSites.map(
     ({ address }) => `${address} is ${view.isUp(address) ? 'cut off' : 'down'}`,
   );
   const verb = inDoubt.length === 1 ? 'is' : 'are';
@@ -30,17 +30,21 @@ export function blockedInDoubt(view: CommitView): string | undefined {
 }
 
 /**
- * Follows inquiries from a site through other sites in doubt. Returns false if one reaches a site that can respond;
- * otherwise collects the unreachable sites.
+ * Follows inquiries from a site through other sites in doubt. Returns false if an inquiry reaches a site that can
+ * respond; otherwise collects the unreachable sites.
  */
-function collectMissing(view: CommitView, from: ProcessView, missing: Set<Address>): boolean {
+function collectUnreachable(
+  view: CommitView,
+  from: ProcessView,
+  unreachable: Set<Address>,
+): boolean {
   const seen = new Set<Address>([from.address]);
   const queue: ProcessView[] = [from];
   for (const inquirer of queue)
     for (const peer of inquiredSites(inquirer)) {
       if (seen.has(peer)) continue;
       if (!reaches(view, inquirer.address, peer)) {
-        missing.add(peer);
+        unreachable.add(peer);
         continue;
       }
       seen.add(peer);
@@ -48,7 +52,7 @@ function collectMissing(view: CommitView, from: ProcessView, missing: Set<Addres
       if (process?.in('prepared') !== true) return false;
       queue.push(process);
     }
-  for (const address of seen) missing.delete(address);
+  for (const address of seen) unreachable.delete(address);
   return true;
 }
 

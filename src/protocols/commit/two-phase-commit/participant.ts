@@ -140,7 +140,7 @@ export const participant = setup({
           target: 'aborted',
           actions: ['markCertain', 'forceAbort', 'markAbort', 'acknowledgeAbort'],
         },
-        /** The vote was lost or this is a duplicate, so it votes again. */
+        /** A repeated PREPARE means that the vote was lost or the request was duplicated, so it votes again. */
         PREPARE: { actions: 'voteYes' },
       },
       after: {
@@ -152,8 +152,9 @@ export const participant = setup({
     },
     /**
      * A read-only participant holds no locks, needs no decision and never learns one. So it does not respond to
-     * inquiries: participants that updated may have committed. ABORT comes from a coordinator that has not received its
-     * READ, or that has lost all votes in a crash. It is acknowledged, since that coordinator waits for it.
+     * inquiries: participants with updates may have committed. It may still receive ABORT, from a coordinator that has
+     * not received its READ or has lost all votes in a crash. It acknowledges the ABORT, since that coordinator waits
+     * for the acknowledgement.
      */
     released: {
       on: {

@@ -29,13 +29,13 @@ const withStates =
  */
 function withoutSecondPhaseForReaders(
   config: MachineConfigData,
-  records: readonly string[],
+  logActions: readonly string[],
 ): MachineConfigData {
   const collecting = config.states?.collecting ?? {};
   const readOnlyTransition = {
     guard: and(['allVotesIn', 'allOnlyRead']),
     target: 'forgotten',
-    actions: [...records, 'markCommit', 'returnCommit'],
+    actions: [...logActions, 'markCommit', 'returnCommit'],
   };
   const always = [readOnlyTransition, ...[collecting.always ?? []].flat()];
   return withStates({ collecting: { ...collecting, always } } as MachineConfigData['states'])(
@@ -108,9 +108,9 @@ export const presumedCommit = variant(twoPhaseCommit, 'presumed-commit', {
     },
   },
   recover: {
-    coordinator: (found, original) => {
-      const records = found as readonly CoordinatorRecord[];
-      const input = original(found) as CoordinatorInput;
+    coordinator: (durable, original) => {
+      const records = durable as readonly CoordinatorRecord[];
+      const input = original(durable) as CoordinatorInput;
       if (records.some(({ record }) => record === 'commit'))
         return { ...input, recovered: { decision: 'ended', notify: [] } };
       const initiation = records.find(({ record }) => record === 'initiation');

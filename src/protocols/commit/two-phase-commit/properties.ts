@@ -35,7 +35,7 @@ function coordinatorWaits(view: CommitView): boolean {
 export function blocked(view: CommitView): string | undefined {
   const inDoubt = participants(view).filter((process) => process.in('prepared'));
   if (inDoubt.length === 0 || coordinatorWaits(view)) return undefined;
-  const reasons: string[] = [];
+  const blockedAddresses: string[] = [];
   for (const process of inDoubt) {
     if (process.up && reaches(view, process.address, 'coordinator')) return undefined;
     const { peers } = (process.up ? process.context : {}) as { readonly peers: readonly Address[] };
@@ -47,9 +47,9 @@ export function blocked(view: CommitView): string | undefined {
         !peer.in('released'),
     );
     if (reachesDecidedPeer) return undefined;
-    reasons.push(process.address);
+    blockedAddresses.push(process.address);
   }
   const reason = view.isUp('coordinator') ? 'cut off' : 'down';
-  const verb = reasons.length === 1 ? 'is' : 'are';
-  return `${reasons.join(', ')} ${verb} in doubt and the coordinator is ${reason}`;
+  const verb = blockedAddresses.length === 1 ? 'is' : 'are';
+  return `${blockedAddresses.join(', ')} ${verb} in doubt and the coordinator is ${reason}`;
 }

@@ -214,7 +214,7 @@ export const twoPhaseCommit = defineSystem({
         delays: { voteTimeout: constant(100), resend: constant(100) },
         suspects: {
           voteTimeout: ({ context }) =>
-            context.participants.filter((one) => !hasVoted(context, one)),
+            context.participants.filter((address) => !hasVoted(context, address)),
         },
         operations: [{ type: 'BEGIN' }],
         recover: recoveredCoordinator,

@@ -143,9 +143,9 @@ export function recoveredAcceptor(
 ): NonNullable<AcceptorInput['recovered']> {
   let maxBal = 0;
   let vote: Vote | null = null;
-  for (const one of records) {
-    maxBal = Math.max(maxBal, one.ballot);
-    if (one.record === 'vote') vote = { ballot: one.ballot, value: one.value };
+  for (const entry of records) {
+    maxBal = Math.max(maxBal, entry.ballot);
+    if (entry.record === 'vote') vote = { ballot: entry.ballot, value: entry.value };
   }
   return { maxBal, vote };
 }

@@ -21,8 +21,8 @@ export function roundAfter(
   index: number,
   proposers: number,
 ): number {
-  const higher = Math.floor((seen - index) / proposers) + 2;
-  return Math.max(lastRound + 1, higher, 1);
+  const firstHigherRound = Math.floor((seen - index) / proposers) + 2;
+  return Math.max(lastRound + 1, firstHigherRound, 1);
 }
 
 /**

@@ -43,10 +43,10 @@ function addVote(
   counts: readonly BallotVotes[],
   { ballot, value, from }: Extract<Event, { readonly type: '2b' }>,
 ): readonly BallotVotes[] {
-  const before = counts.find((one) => one.ballot === ballot);
+  const before = counts.find((tally) => tally.ballot === ballot);
   const voters = before?.acceptors ?? [];
   const acceptors = voters.includes(from) ? voters : [...voters, from].sort();
-  const others = counts.filter((one) => one.ballot !== ballot);
+  const others = counts.filter((tally) => tally.ballot !== ballot);
   return [...others, { ballot, value, acceptors }].sort((a, b) => a.ballot - b.ballot);
 }
 

@@ -8,7 +8,7 @@ import type { ProposerContext } from './proposer.ts';
 
 const writeAhead = writeAheadLemma<Message, AcceptorRecord>(
   'An acceptor has its promise on disk before it sends 1b.',
-  { '1b': ({ ballot }, durable) => durable.some((one) => one.ballot >= ballot) },
+  { '1b': ({ ballot }, durable) => durable.some((entry) => entry.ballot >= ballot) },
 );
 
 const roundIsLogged = lemma<PaxosView>(
@@ -20,7 +20,8 @@ const roundIsLogged = lemma<PaxosView>(
       const { round } = proposer.context as ProposerContext;
       const { durable, tail } = view.records(proposer.address);
       return (
-        round <= 1 || [...durable, ...tail].some((one) => (one as ProposerRecord).round === round)
+        round <= 1 ||
+        [...durable, ...tail].some((entry) => (entry as ProposerRecord).round === round)
       );
     }),
 );

@@ -10,7 +10,7 @@ import { type PaxosView, quorumsOf } from './observer.ts';
 import { acceptorsOf, learners, proposers, someChosen } from './properties.ts';
 import { type ProposerContext, recoveredProposer } from './proposer.ts';
 
-const hasProposed = (process: ProcessView): boolean =>
+const isProposing = (process: ProcessView): boolean =>
   process.up && !process.in('idle') && !process.in('learnt');
 
 /** The highest ballot that any acceptor has promised, including promises that are not yet durable. */
@@ -49,13 +49,15 @@ const someoneHasBallotLeft = (
   canLead: (proposer: ProcessView) => boolean,
 ): boolean => {
   const promised = highestPromise(view);
-  return proposers(view).some((one) => canLead(one) && hasBallotLeft(view, one, promised));
+  return proposers(view).some(
+    (proposer) => canLead(proposer) && hasBallotLeft(view, proposer, promised),
+  );
 };
 
 /** Whether a proposer has used up its ballots before any value was learnt. */
 const hasExhaustedBallots = (view: PaxosView): boolean =>
   Object.keys(view.observed.decided).length === 0 &&
-  proposers(view).some((one) => one.in('exhausted'));
+  proposers(view).some((proposer) => proposer.in('exhausted'));
 
 /**
  * A live proposer that has proposed can eventually learn a value, and then so can the learners. A check bounds the
@@ -64,11 +66,12 @@ const hasExhaustedBallots = (view: PaxosView): boolean =>
 export const termination = alwaysPossible<PaxosView>(
   'termination',
   (view) => {
-    const active = proposers(view);
+    const allProposers = proposers(view);
     if (hasExhaustedBallots(view)) return false;
-    if (active.some((one) => hasProposed(one) && !one.in('exhausted'))) return false;
-    if (!active.some((one) => one.in('learnt'))) return true;
-    return declaredLearners(view).every((one) => !one.up || one.in('learnt'));
+    if (allProposers.some((proposer) => isProposing(proposer) && !proposer.in('exhausted')))
+      return false;
+    if (!allProposers.some((proposer) => proposer.in('learnt'))) return true;
+    return declaredLearners(view).every((learner) => !learner.up || learner.in('learnt'));
   },
   {
     description:
@@ -83,8 +86,10 @@ const isRepair = ({ type }: { readonly type: string }): boolean =>
 /** Whether the proposer is up and reaches enough acceptors for both phases. */
 function reachesQuorum(view: PaxosView, proposer: ProcessView): boolean {
   const { phase1, phase2 } = quorumsOf(view.parameters);
-  const reached = acceptorsOf(view).filter((one) => reaches(view, proposer.address, one));
-  return proposer.up && reached.length >= Math.max(phase1, phase2);
+  const reachable = acceptorsOf(view).filter((acceptor) =>
+    reaches(view, proposer.address, acceptor),
+  );
+  return proposer.up && reachable.length >= Math.max(phase1, phase2);
 }
 
 /** A proposer that reaches a quorum can learn a value without waiting for failed nodes to recover. */
@@ -93,12 +98,13 @@ export const nonBlocking = alwaysPossible<PaxosView>(
   (view) =>
     !hasExhaustedBallots(view) &&
     proposers(view).every(
-      (one) => !hasProposed(one) || one.in('exhausted') || !reachesQuorum(view, one),
+      (proposer) =>
+        !isProposing(proposer) || proposer.in('exhausted') || !reachesQuorum(view, proposer),
     ),
   {
     description:
       'A proposer that can reach a quorum for each phase can always learn a value, even if no fault is repaired.',
-    from: (view) => someoneHasBallotLeft(view, (one) => reachesQuorum(view, one)),
+    from: (view) => someoneHasBallotLeft(view, (proposer) => reachesQuorum(view, proposer)),
     without: isRepair,
   },
 );

@@ -42,11 +42,14 @@ function withVote(
   { ballot, value }: Vote,
   acceptor: Address,
 ): ObservedPaxos {
-  const isSameVote = (one: Votes): boolean => one.ballot === ballot && one.value === value;
+  const isSameVote = (tally: Votes): boolean => tally.ballot === ballot && tally.value === value;
   const before = observed.votes.find(isSameVote)?.acceptors ?? [];
   const acceptors = withMember(before, acceptor);
   if (acceptors === before) return observed;
-  const votes = [...observed.votes.filter((one) => !isSameVote(one)), { ballot, value, acceptors }];
+  const votes = [
+    ...observed.votes.filter((tally) => !isSameVote(tally)),
+    { ballot, value, acceptors },
+  ];
   votes.sort((a, b) => a.ballot - b.ballot || (a.value < b.value ? -1 : 1));
   return { ...observed, votes };
 }

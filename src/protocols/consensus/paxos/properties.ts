@@ -73,9 +73,9 @@ export const oneValuePerBallot = invariant<PaxosView>(
 export const ballotOrder = invariant<PaxosView>(
   'maxBal >= maxVBal',
   (view) =>
-    acceptors(view).every((one) => {
-      if (!one.up) return true;
-      const { maxBal, vote } = one.context as AcceptorContext;
+    acceptors(view).every((acceptor) => {
+      if (!acceptor.up) return true;
+      const { maxBal, vote } = acceptor.context as AcceptorContext;
       return vote === null || maxBal >= vote.ballot;
     }),
   { description: 'No acceptor has voted in a ballot above its promise.', premise: someVoted },
@@ -103,9 +103,9 @@ function mayVoteAgainst(
   value: string,
 ): boolean {
   let highest = 0;
-  for (const one of records) {
-    if (one.record === 'vote' && one.ballot === ballot) return one.value !== value;
-    highest = Math.max(highest, one.ballot);
+  for (const entry of records) {
+    if (entry.record === 'vote' && entry.ballot === ballot) return entry.value !== value;
+    highest = Math.max(highest, entry.ballot);
   }
   return highest <= ballot;
 }
@@ -141,10 +141,10 @@ type FlightView = PaxosView & Pick<View<Record<never, never>, ObservedPaxos>, 'i
 function isTruthful(view: PaxosView, from: Address, ballot: Ballot, vote: Vote | null): boolean {
   const reportedBallot = vote?.ballot ?? 0;
   let isCast = vote === null;
-  for (const one of durableLogOf(view, from)) {
-    if (one.record !== 'vote') continue;
-    if (one.ballot === reportedBallot && one.value === vote?.value) isCast = true;
-    if (one.ballot > reportedBallot && one.ballot < ballot) return false;
+  for (const entry of durableLogOf(view, from)) {
+    if (entry.record !== 'vote') continue;
+    if (entry.ballot === reportedBallot && entry.value === vote?.value) isCast = true;
+    if (entry.ballot > reportedBallot && entry.ballot < ballot) return false;
   }
   return isCast;
 }

@@ -66,7 +66,7 @@ function firstAcceptors(
   preferred: readonly Address[] = [],
 ): readonly Address[] {
   if (!thrifty) return acceptors;
-  const others = acceptors.filter((one) => !preferred.includes(one));
+  const others = acceptors.filter((acceptor) => !preferred.includes(acceptor));
   return [...preferred, ...others].slice(0, quorum);
 }
 
@@ -102,7 +102,7 @@ export const proposer = setup({
     ),
     send1a: emit(({ context: { asked, promises, ballot } }) =>
       send(
-        asked.filter((one) => promises[one] === undefined),
+        asked.filter((acceptor) => promises[acceptor] === undefined),
         { type: '1a', ballot },
       ),
     ),

@@ -245,7 +245,7 @@ export const paxos = defineSystem({
   /** The active proposers. */
   primaries: (view) =>
     proposers(view)
-      .filter((one) => one.in('preparing') || one.in('accepting'))
+      .filter((process) => process.in('preparing') || process.in('accepting'))
       .map(({ node }) => node),
   scenarios,
   fuzz: {

@@ -16,7 +16,7 @@ const isWaiting = (process: ProcessView): process is LiveProcess =>
 const waitingLearners = (view: PaxosView): readonly ProcessView[] =>
   view.observed.proposed.length === 0
     ? []
-    : declaredLearners(view).filter((one) => one.up && !one.in('learnt'));
+    : declaredLearners(view).filter((learner) => learner.up && !learner.in('learnt'));
 
 /** Every proposer that is up and has proposed has learnt a value, and so has every learner that is up. */
 export function settled(view: PaxosView): boolean {
@@ -26,9 +26,9 @@ export function settled(view: PaxosView): boolean {
 /** Why the proposers and learners are blocked; undefined if one of them can make progress. */
 export function blocked(view: PaxosView): string | undefined {
   const reasons: string[] = [];
-  for (const one of proposers(view)) {
-    if (!isWaiting(one)) continue;
-    const reason = proposerBlockedReason(view, one);
+  for (const proposer of proposers(view)) {
+    if (!isWaiting(proposer)) continue;
+    const reason = proposerBlockedReason(view, proposer);
     if (reason === undefined) return undefined;
     reasons.push(reason);
   }
@@ -44,16 +44,18 @@ function proposerBlockedReason(view: PaxosView, proposer: LiveProcess): string |
   const id = nodeOfAddress(address);
   const context = proposer.context as ProposerContext;
   const { phase1, phase2, acceptors } = quorumsOf(view.parameters);
-  const isReached = (one: Address): boolean => reaches(view, address, one);
+  const isReachable = (acceptor: Address): boolean => reaches(view, address, acceptor);
   const inPhase1 = proposer.in('preparing');
   const responders = inPhase1 ? Object.keys(context.promises) : votersOf(view, id, context.ballot);
-  const available = acceptorsOf(view).filter((one) => isReached(one) || responders.includes(one));
+  const available = acceptorsOf(view).filter(
+    (acceptor) => isReachable(acceptor) || responders.includes(acceptor),
+  );
   if (proposer.in('exhausted') && !hasBallotLeft(context)) return `${id} has no ballot left`;
   if (!inPhase1 && !proposer.in('accepting')) return undefined;
   const [phase, quorum] = inPhase1 ? [1, phase1] : [2, phase2];
   if (available.length >= quorum) return undefined;
-  const reached = acceptorsOf(view).filter(isReached).length;
-  return `${id} reaches ${reached} of ${acceptors} acceptors, and phase ${phase} needs ${quorum}`;
+  const reachableCount = acceptorsOf(view).filter(isReachable).length;
+  return `${id} reaches ${reachableCount} of ${acceptors} acceptors, and phase ${phase} needs ${quorum}`;
 }
 
 /** The acceptors whose votes in the ballot the learner on the node has counted. */
@@ -61,13 +63,16 @@ function votersOf(view: PaxosView, node: string, ballot: number): readonly Addre
   const localLearner = learners(view).find(({ address }) => address === `${node}/learner`);
   if (localLearner?.up !== true) return [];
   const { counts } = localLearner.context as LearnerContext;
-  return counts.find((one) => one.ballot === ballot)?.acceptors ?? [];
+  return counts.find((tally) => tally.ballot === ballot)?.acceptors ?? [];
 }
 
-/** Whether the learner can reach another learner that knows the value, or a quorum of acceptors that voted alike. */
+/**
+ * Whether the learner can reach another learner that knows the value, or a quorum of acceptors whose last votes are in
+ * the same ballot.
+ */
 function canLearn(view: PaxosView, learner: Address): boolean {
   const reachesInformedLearner = learners(view).some(
-    (one) => one.in('learnt') && reaches(view, learner, one.address),
+    (peer) => peer.in('learnt') && reaches(view, learner, peer.address),
   );
   if (reachesInformedLearner) return true;
   const { phase2 } = quorumsOf(view.parameters);

@@ -25,14 +25,22 @@ export interface SessionContext extends SessionInput {
   readonly asked: unknown;
 }
 
-/** A protocol's names for the parts of its client. Users' variants, predicates and stored runs refer to them. */
+/**
+ * A protocol's names for the parts of its client. User-defined variants, predicates and stored runs refer to these
+ * names.
+ */
 interface ClientNames {
   /** The context field with the server that the client sends requests to. */
   readonly serverField: string;
-  /** The message with a `result`, and the protocol's guard that it belongs to the pending request. */
+  /**
+   * The type of the message that carries a `result`, and the guard that checks that it belongs to the pending request.
+   */
   readonly response: string;
   readonly isResponse: string;
-  /** The message with a `leader`, the protocol's guard for following it, and the action that does so. */
+  /**
+   * The type of the message that names a `leader`, the guard that decides whether to follow it, and the action that
+   * follows it.
+   */
   readonly redirect: string;
   readonly isRedirect: unknown;
   readonly followRedirect: string;
@@ -53,8 +61,9 @@ interface ClientRequests<TContext extends SessionContext, TEvent> {
 }
 
 /**
- * The context, guards, actions and transitions of a protocol's client. The protocol lists the states, because they
- * differ: Raft registers in a state of its own and only before a command, Multi-Paxos in `asking` before any operation.
+ * The context, guards, actions and transitions of a protocol's client. Each protocol defines its own states: Raft
+ * registers a session in a separate state, and only before a command; Multi-Paxos registers in `asking`, before any
+ * operation.
  */
 export function sessionClient<
   const TNames extends ClientNames,

@@ -19,7 +19,10 @@ export const faultFree = {
   think: constant(300),
 } as const satisfies Scenario;
 
-/** The client receives nothing for a while. When the response to its append is due depends on the protocol. */
+/**
+ * The client receives nothing during `outage`. Each protocol sets the outage to cover the response to the append, whose
+ * timing depends on the protocol.
+ */
 export const lostResponse = (outage: { readonly atMs: number; readonly forMs: number }) =>
   ({
     description:

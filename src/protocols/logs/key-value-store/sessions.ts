@@ -28,14 +28,14 @@ type Session = {
   readonly id: number;
   readonly serial: number;
   readonly result: PlainData;
-  /** The client and request that registered it, if the command names them. */
+  /** The client and request that registered the session, if the `register` command names them. */
   readonly by?: string;
 };
 type Sessions = { readonly sessions: readonly Session[]; readonly state: PlainData };
 
 /** A state machine that caches its results. */
 export interface SessionStateMachine extends StateMachine {
-  /** The cached result of an executed command; undefined if it must be appended. */
+  /** The cached result of a command that was already executed; undefined if the command must be appended to the log. */
   readonly answered: (state: PlainData, command: PlainData) => PlainData | undefined;
 }
 
@@ -43,7 +43,7 @@ export interface SessionStateMachine extends StateMachine {
 export function withSessions(machine: StateMachine, maxSessions = 1000): SessionStateMachine {
   return {
     initial: { sessions: [], state: machine.initial },
-    apply(combined, request, at) {
+    apply(combined, request, origin) {
       const { sessions, state } = combined as Sessions;
       const command = request as SessionCommand;
       if (command.type === 'register') {
@@ -52,14 +52,14 @@ export function withSessions(machine: StateMachine, maxSessions = 1000): Session
           return { state: combined, result: { session: registered.id } };
         const registrant = registrationKey(command);
         const newSession = {
-          id: at.index,
+          id: origin.index,
           serial: 0,
           result: null,
           ...(registrant !== undefined && { by: registrant }),
         };
         return {
           state: evictOldest([...sessions, newSession], state),
-          result: { session: at.index },
+          result: { session: origin.index },
         };
       }
       const { session: id, serial } = command;
@@ -67,7 +67,7 @@ export function withSessions(machine: StateMachine, maxSessions = 1000): Session
       // The session has expired. The result is an error, never a second execution.
       if (clientSession === undefined) return { state: combined, result: { unknownSession: true } };
       if (serial <= clientSession.serial) return { state: combined, result: clientSession.result };
-      const { state: next, result } = machine.apply(state, command.command, at);
+      const { state: next, result } = machine.apply(state, command.command, origin);
       const others = sessions.filter((session) => session !== clientSession);
       return {
         state: evictOldest([...others, { ...clientSession, serial, result }], next),
@@ -120,15 +120,19 @@ export type SessionlessCommand = {
 export function withoutSessions(machine: StateMachine): SessionStateMachine {
   return {
     ...machine,
-    apply: (state, request, at) =>
-      machine.apply(state, (request as unknown as SessionlessCommand).command, at),
+    apply: (state, request, origin) =>
+      machine.apply(state, (request as unknown as SessionlessCommand).command, origin),
     answered: () => undefined,
   };
 }
 
 /** The state machine's command inside a log entry; undefined for a no-op or a registration. */
 export function unwrapCommand(entry: PlainData): PlainData | undefined {
-  const one = entry as SessionCommand | SessionlessCommand | { readonly type?: undefined } | null;
-  if (one === null || one.type === 'register') return undefined;
-  return one.type === undefined ? entry : one.command;
+  const wrapper = entry as
+    | SessionCommand
+    | SessionlessCommand
+    | { readonly type?: undefined }
+    | null;
+  if (wrapper === null || wrapper.type === 'register') return undefined;
+  return wrapper.type === undefined ? entry : wrapper.command;
 }

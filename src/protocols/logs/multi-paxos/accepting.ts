@@ -2,7 +2,7 @@
  * The acceptor's rules for all slots (Paxos Made Simple 2.2, 3). Promises and votes are persisted before they are sent.
  */
 import { mark, send, write } from '../../../model/machine/effects.ts';
-import { isSame, type RuleArgs, serverSetup } from './server-state.ts';
+import { isSameCommand, type RuleArgs, serverSetup } from './server-state.ts';
 import { voteInSlot, withVotes } from './slots.ts';
 
 export const acceptingGuards = {
@@ -17,7 +17,7 @@ export const acceptingGuards = {
     event.type === '2a' &&
     event.entries.every(({ slot, command }) => {
       const vote = voteInSlot(votes, slot);
-      return vote?.ballot === event.ballot && isSame(vote.command, command);
+      return vote?.ballot === event.ballot && isSameCommand(vote.command, command);
     }),
   hasVotes: ({ context }: RuleArgs) => context.votes.length > 0,
 };

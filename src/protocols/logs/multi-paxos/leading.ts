@@ -35,7 +35,7 @@ export const leadingActions = {
   })),
   send1a: serverSetup.emit(({ context }) =>
     send(
-      otherServers(context).filter((one) => context.reports[one] === undefined),
+      otherServers(context).filter((server) => context.reports[server] === undefined),
       { type: '1a', ballot: context.maxBal, first: nextSlot(context) },
     ),
   ),

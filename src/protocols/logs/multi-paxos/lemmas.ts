@@ -16,8 +16,10 @@ import { servers } from './waiting.ts';
 const durableBallots = memoize(
   (records: readonly ServerRecord[]): ReadonlyMap<number, number> =>
     new Map(
-      records.flatMap((one) =>
-        one.record === 'votes' ? one.entries.map(({ slot }) => [slot, one.ballot] as const) : [],
+      records.flatMap((entry) =>
+        entry.record === 'votes'
+          ? entry.entries.map(({ slot }) => [slot, entry.ballot] as const)
+          : [],
       ),
     ),
 );
@@ -62,11 +64,11 @@ const leaderHasPromises = lemma<MultiPaxosView>(
   'a leader has durable promises',
   'A phase 1 quorum has promised the leader’s ballot, or a higher one, on disk.',
   (view) => {
-    const all = servers(view);
-    return all.every((leader) => {
+    const allServers = servers(view);
+    return allServers.every((leader) => {
       if (!leader.up || !leader.in('serving.leading')) return true;
       const { maxBal: ballot, phase1 } = leader.context as ServerContext;
-      const promised = all.filter(({ address }) =>
+      const promised = allServers.filter(({ address }) =>
         isPromised({ ballot }, view.records(address).durable as readonly ServerRecord[]),
       );
       return promised.length >= phase1;

@@ -73,18 +73,18 @@ function withVote(
 ): ObservedMultiPaxos {
   const { votes } = observed;
   const vote = { slot, ballot, command: cachedCanonical(command) };
-  const index = partitionPoint(votes, (one) => compareVotes(one, vote) < 0);
+  const index = partitionPoint(votes, (tally) => compareVotes(tally, vote) < 0);
   const existing = votes[index];
   const exists = existing !== undefined && compareVotes(existing, vote) === 0;
   const before = exists ? existing.servers : [];
   if (before.includes(server)) return observed;
-  const now: CountedVotes = {
+  const updated: CountedVotes = {
     slot,
     ballot,
     command: vote.command,
     servers: [...before, server].sort(),
   };
-  return { ...observed, votes: spliced(votes, index, exists ? 1 : 0, [now]) };
+  return { ...observed, votes: spliced(votes, index, exists ? 1 : 0, [updated]) };
 }
 
 type Vote = Omit<CountedVotes, 'servers'>;

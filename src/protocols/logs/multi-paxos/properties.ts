@@ -41,12 +41,16 @@ const isChosen = ({ phase2 }: VoteFacts, { servers }: CountedVotes): boolean =>
 const hasOneChosenPerSlot = incrementalInvariant<VoteFacts>(
   ({ votes }) => votes.length,
   commonVoteCount,
-  (one, index) => {
-    const last = one.votes[index] as CountedVotes;
-    if (!isChosen(one, last)) return true;
-    for (let before = index - 1; one.votes[before]?.slot === last.slot; before--) {
-      const other = one.votes[before] as CountedVotes;
-      if (isChosen(one, other) && other.command !== last.command) return false;
+  (facts, index) => {
+    const vote = facts.votes[index] as CountedVotes;
+    if (!isChosen(facts, vote)) return true;
+    for (
+      let earlierIndex = index - 1;
+      facts.votes[earlierIndex]?.slot === vote.slot;
+      earlierIndex--
+    ) {
+      const earlierVote = facts.votes[earlierIndex] as CountedVotes;
+      if (isChosen(facts, earlierVote) && earlierVote.command !== vote.command) return false;
     }
     return true;
   },
@@ -72,9 +76,9 @@ const areAppliedChosen = incrementalInvariant<VoteFacts>(
           firstChangedIndex(before.applied, after.applied),
         )
       : 0,
-  (one, index) => {
-    const chosen = votesInSlot(one.votes, index + 1).filter((votes) => isChosen(one, votes));
-    return Object.values(one.applied).every(
+  (facts, index) => {
+    const chosen = votesInSlot(facts.votes, index + 1).filter((votes) => isChosen(facts, votes));
+    return Object.values(facts.applied).every(
       (log) => index >= log.length || chosen.some(({ command }) => command === log[index]),
     );
   },

@@ -92,4 +92,4 @@ export const openEntries = ({ votes, maxBal, log }: ServerContext): readonly Ent
 /** The command of a client request; null for any other event. */
 export const requestedCommand = (event: ServerEvent): Command =>
   event.type === 'REQUEST' ? event.command : null;
-export const isSame = (a: Command, b: Command): boolean => canonical(a) === canonical(b);
+export const isSameCommand = (a: Command, b: Command): boolean => canonical(a) === canonical(b);

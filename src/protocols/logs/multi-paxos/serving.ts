@@ -2,7 +2,7 @@
 import { send } from '../../../model/machine/effects.ts';
 import type { Command } from './messages.ts';
 import {
-  isSame,
+  isSameCommand,
   knownBallot,
   leaderOf,
   openEntries,
@@ -13,10 +13,10 @@ import {
 
 export const servingGuards = {
   isApplied: ({ context, event }: RuleArgs) =>
-    context.log.some((one) => isSame(one, requestedCommand(event))),
+    context.log.some((applied) => isSameCommand(applied, requestedCommand(event))),
   /** Whether the requested command is already proposed. Commands are unique, so an equal one is a retry. */
   isOpen: ({ context, event }: RuleArgs) =>
-    openEntries(context).some(({ command }) => isSame(command, requestedCommand(event))),
+    openEntries(context).some(({ command }) => isSameCommand(command, requestedCommand(event))),
   knowsLeader: ({ context }: RuleArgs) =>
     knownBallot(context) > 0 && leaderOf(context, knownBallot(context)) !== context.self,
 };
@@ -35,7 +35,7 @@ export const servingActions = {
   noteClient: serverSetup.assign({
     clients: ({ context, event }) => {
       const slot = openEntries(context).find(({ command }) =>
-        isSame(command, requestedCommand(event)),
+        isSameCommand(command, requestedCommand(event)),
       )?.slot;
       return slot === undefined ? context.clients : { ...context.clients, [slot]: event.from };
     },

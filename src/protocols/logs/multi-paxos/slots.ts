@@ -16,7 +16,7 @@ export function voteInSlot(votes: Votes, slot: number): SlotVote | undefined {
 
 /** The number of votes in slots below `slot`, found by binary search. */
 export function indexOfSlot(votes: readonly { readonly slot: number }[], slot: number): number {
-  return partitionPoint(votes, (one) => one.slot < slot);
+  return partitionPoint(votes, (vote) => vote.slot < slot);
 }
 
 /** The first slot at which two lists, both sorted by slot, differ. */
@@ -39,15 +39,15 @@ export function votesInSlot<T extends { readonly slot: number }>(
 
 /** Adds a vote in this ballot for each entry, replacing any earlier vote in the same slot. */
 export function withVotes(votes: Votes, ballot: Ballot, entries: readonly Entry[]): Votes {
-  const cast = entries.map(({ slot, command }) => ({ slot, ballot, command }));
-  const [only] = cast;
-  if (cast.length === 1 && only !== undefined && only.slot > (votes.at(-1)?.slot ?? 0))
-    return appended(votes, cast);
-  const first = Math.min(...cast.map(({ slot }) => slot));
+  const newVotes = entries.map(({ slot, command }) => ({ slot, ballot, command }));
+  const [only] = newVotes;
+  if (newVotes.length === 1 && only !== undefined && only.slot > (votes.at(-1)?.slot ?? 0))
+    return appended(votes, newVotes);
+  const first = Math.min(...newVotes.map(({ slot }) => slot));
   const index = indexOfSlot(votes, first);
-  const slots = new Set(cast.map(({ slot }) => slot));
+  const slots = new Set(newVotes.map(({ slot }) => slot));
   const others = votes.slice(index).filter(({ slot }) => !slots.has(slot));
-  const rest = [...others, ...cast].sort((a, b) => a.slot - b.slot);
+  const rest = [...others, ...newVotes].sort((a, b) => a.slot - b.slot);
   return spliced(votes, index, votes.length - index, rest);
 }
 
@@ -65,14 +65,14 @@ export function adoptProposals(reports: Reports, first: number): readonly Entry[
     const slot = first + offset;
     return {
       slot,
-      command: highestVote(votes.filter((one) => one.slot === slot))?.command ?? null,
+      command: highestVote(votes.filter((vote) => vote.slot === slot))?.command ?? null,
     };
   });
 }
 
 function highestVote(votes: Votes): SlotVote | undefined {
   return votes.reduce<SlotVote | undefined>(
-    (best, one) => (best === undefined || one.ballot > best.ballot ? one : best),
+    (best, vote) => (best === undefined || vote.ballot > best.ballot ? vote : best),
     undefined,
   );
 }
@@ -97,12 +97,13 @@ export function recoveredServer(records: readonly ServerRecord[]): {
   readonly votes: Votes;
 } {
   let maxBal = 0;
-  const last = new Map<number, SlotVote>();
-  for (const one of records) {
-    const { ballot } = one;
+  const lastVoteBySlot = new Map<number, SlotVote>();
+  for (const entry of records) {
+    const { ballot } = entry;
     maxBal = Math.max(maxBal, ballot);
-    if (one.record === 'votes')
-      for (const { slot, command } of one.entries) last.set(slot, { slot, ballot, command });
+    if (entry.record === 'votes')
+      for (const { slot, command } of entry.entries)
+        lastVoteBySlot.set(slot, { slot, ballot, command });
   }
-  return { maxBal, votes: [...last.values()].sort((a, b) => a.slot - b.slot) };
+  return { maxBal, votes: [...lastVoteBySlot.values()].sort((a, b) => a.slot - b.slot) };
 }

@@ -12,7 +12,7 @@ import { type RuleArgs, requestedCommand, type ServerContext } from './server-st
 /** A server for this state machine. The initial state is the input `initial`. */
 export function storeServerOf(machine: SessionStateMachine) {
   /** Executes the command of the last applied slot; a no-op changes nothing. */
-  const outcome = ({ log, state }: ServerContext): ReturnType<SessionStateMachine['apply']> => {
+  const executeLast = ({ log, state }: ServerContext): ReturnType<SessionStateMachine['apply']> => {
     const command = log.at(-1) ?? null;
     if (command === null) return { state, result: null };
     return machine.apply(state, command, { index: log.length, client: null, serial: 0 });
@@ -25,23 +25,23 @@ export function storeServerOf(machine: SessionStateMachine) {
        * Deduplicate by the session table. Searching the log instead would not be enough, because two leaders can get
        * the same command chosen in two slots.
        */
-      isApplied: (seen) => cachedResult(seen) !== undefined,
+      isApplied: (args) => cachedResult(args) !== undefined,
     },
     actions: {
-      execute: assign({ state: ({ context }) => outcome(context).state }),
+      execute: assign({ state: ({ context }) => executeLast(context).state }),
       /** Runs before the state changes, so that the result is that of this command. */
       replyToClient: emit(({ context }) =>
         send(context.clients[context.log.length] ?? [], {
           type: 'REPLY',
           command: context.log.at(-1) ?? null,
-          result: outcome(context).result,
+          result: executeLast(context).result,
         }),
       ),
-      replyAgain: emit((seen) =>
-        send(seen.event.from, {
+      replyAgain: emit((args) =>
+        send(args.event.from, {
           type: 'REPLY',
-          command: requestedCommand(seen.event),
-          result: cachedResult(seen) ?? null,
+          command: requestedCommand(args.event),
+          result: cachedResult(args) ?? null,
         }),
       ),
     },

@@ -38,8 +38,8 @@ type StoreView = MultiPaxosView & Pick<View, 'history'>;
 
 const durableVotes = incrementalFold(
   (): Votes => [],
-  (votes, one: ServerRecord) =>
-    one.record === 'votes' ? withVotes(votes, one.ballot, one.entries) : votes,
+  (votes, entry: ServerRecord) =>
+    entry.record === 'votes' ? withVotes(votes, entry.ballot, entry.entries) : votes,
 );
 
 /** The commands that servers have durably voted for, whether or not anybody knows that they are chosen. */
@@ -87,6 +87,7 @@ export const kvMultiPaxos = defineSystem({
   blocked,
   scenarios: storeScenarios,
   fuzz: { parameters: { servers: [4, 5], ...fuzzedStoreParameters }, order: 'any' },
-  primaries: ({ all }) => all.filter((one) => one.in('serving.leading')).map(({ node }) => node),
+  primaries: ({ all }) =>
+    all.filter((process) => process.in('serving.leading')).map(({ node }) => node),
   display: multiPaxosDisplay,
 });

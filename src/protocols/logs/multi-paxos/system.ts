@@ -58,7 +58,8 @@ export const multiPaxos = defineSystem({
   lemmas: multiPaxosLemmas,
   settled,
   blocked,
-  primaries: ({ all }) => all.filter((one) => one.in('serving.leading')).map(({ node }) => node),
+  primaries: ({ all }) =>
+    all.filter((process) => process.in('serving.leading')).map(({ node }) => node),
   scenarios,
   fuzz: { parameters: { servers: [2, 4, 5], clients: [2, 3], commands: [4] } },
   display: multiPaxosDisplay,
@@ -76,7 +77,8 @@ export const multiPaxosOverSet = variant(multiPaxos, 'set', {
 });
 
 /**
- * Three servers expose quorum bugs; two can be searched exhaustively. A size is left out if the quorums do not fit it.
+ * The cluster sizes to check. Three servers expose quorum bugs; two can be searched exhaustively. A size is skipped if
+ * the configured quorums are invalid for it.
  */
 function clusterSizes({
   servers,

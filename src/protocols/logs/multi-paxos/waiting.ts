@@ -15,9 +15,11 @@ type LiveServer = Omit<LiveProcess, 'context'> & { readonly context: ServerConte
 export const servers = ({ all }: MultiPaxosView): readonly ProcessView[] =>
   all.filter(({ address }) => /^s\d+$/.test(address));
 const liveServers = (view: MultiPaxosView): readonly LiveServer[] =>
-  servers(view).filter((one): one is LiveServer => one.up);
+  servers(view).filter((server): server is LiveServer => server.up);
 const waitingClients = ({ all }: MultiPaxosView): readonly Address[] =>
-  all.filter((one) => /^c\d+$/.test(one.address) && one.in('asking')).map(({ address }) => address);
+  all
+    .filter((process) => /^c\d+$/.test(process.address) && process.in('asking'))
+    .map(({ address }) => address);
 
 /** The live servers that have applied fewer commands than some other live server. */
 function laggards(view: MultiPaxosView): readonly Address[] {
@@ -27,7 +29,10 @@ function laggards(view: MultiPaxosView): readonly Address[] {
     .map(({ address }) => address);
 }
 
-/** Whether no server has promised the last ballot. Promises are read from the disks, since some servers may be down. */
+/**
+ * Whether the highest allowed ballot is still unused: no server has promised it. Promises are read from the disks,
+ * since some servers may be down.
+ */
 export const hasBallotLeft = (view: MultiPaxosView): boolean =>
   servers(view).every(({ address }) => {
     const { durable, tail } = view.records(address);
@@ -35,7 +40,7 @@ export const hasBallotLeft = (view: MultiPaxosView): boolean =>
     return (last?.ballot ?? 0) < Number(view.parameters.ballots);
   });
 
-/** No client waits, and all servers that are up have applied as much as any of them. */
+/** Whether no client is waiting and all live servers have applied the same number of commands. */
 export const settled = (view: MultiPaxosView): boolean =>
   waitingClients(view).length === 0 && laggards(view).length === 0;
 
@@ -43,28 +48,32 @@ export const settled = (view: MultiPaxosView): boolean =>
 export function blocked(view: MultiPaxosView): string | undefined {
   const waiting = [...waitingClients(view), ...laggards(view)];
   const progressing = serversThatCanProgress(view);
-  const reachAny = (others: readonly Address[]): boolean =>
-    waiting.some((one) => others.some((other) => reaches(view, one, other)));
+  const reachAny = (targets: readonly Address[]): boolean =>
+    waiting.some((waiter) => targets.some((target) => reaches(view, waiter, target)));
   if (waiting.length === 0 || reachAny(progressing)) return undefined;
   const waitingNodes = waiting.map(nodeOfAddress).join(', ');
   const verb = waiting.length === 1 ? 'reaches' : 'reach';
   if (liveServers(view).length > 0 && !liveServers(view).some(canLead))
     return `${waitingNodes} ${verb} no leader, and no ballot is left (ballots=${view.parameters.ballots})`;
-  const serversWithQuorum = liveServers(view).filter((one) => hasQuorums(view, one));
+  const serversWithQuorum = liveServers(view).filter((server) => hasQuorums(view, server));
   return reachAny(serversWithQuorum.map(({ address }) => address))
     ? `${waitingNodes} ${verb} no leader that reaches a quorum`
     : `${waitingNodes} ${verb} no server that reaches a quorum`;
 }
 
 /** Whether the server is the leader, is in phase 1, or has a ballot left within the bound. */
-const canLead = (one: LiveServer): boolean =>
-  one.in('serving.leading') || one.in('serving.preparing') || leadingGuards.mayTakeBallot(one);
+const canLead = (server: LiveServer): boolean =>
+  server.in('serving.leading') ||
+  server.in('serving.preparing') ||
+  leadingGuards.mayTakeBallot(server);
 
 /** Whether the server reaches a quorum for each phase that it still has to run. */
-function hasQuorums(view: MultiPaxosView, one: LiveServer): boolean {
+function hasQuorums(view: MultiPaxosView, server: LiveServer): boolean {
   const { phase1, phase2 } = quorumsOf(view.parameters);
-  const reached = liveServers(view).filter(({ address }) => reaches(view, one.address, address));
-  return reached.length >= (one.in('serving.leading') ? phase2 : Math.max(phase1, phase2));
+  const reachable = liveServers(view).filter(({ address }) =>
+    reaches(view, server.address, address),
+  );
+  return reachable.length >= (server.in('serving.leading') ? phase2 : Math.max(phase1, phase2));
 }
 
 /**
@@ -72,19 +81,19 @@ function hasQuorums(view: MultiPaxosView, one: LiveServer): boolean {
  * quorums and have a ballot left.
  */
 function serversThatCanProgress(view: MultiPaxosView): readonly Address[] {
-  const leading = liveServers(view).filter((one) => one.in('serving.leading'));
+  const leading = liveServers(view).filter((server) => server.in('serving.leading'));
   /**
    * Whether another leader's heartbeats keep this server from starting an election, even if that leader gets no
    * responses.
    */
-  const isSuppressed = (one: LiveServer): boolean =>
+  const isSuppressed = (server: LiveServer): boolean =>
     leading.some(
-      (other) =>
-        other !== one &&
-        view.isConnected(other.address, one.address) &&
-        other.context.maxBal >= one.context.maxBal,
+      (leader) =>
+        leader !== server &&
+        view.isConnected(leader.address, server.address) &&
+        leader.context.maxBal >= server.context.maxBal,
     );
   return liveServers(view)
-    .filter((one) => canLead(one) && hasQuorums(view, one) && !isSuppressed(one))
+    .filter((server) => canLead(server) && hasQuorums(view, server) && !isSuppressed(server))
     .map(({ address }) => address);
 }

@@ -8,8 +8,8 @@ import type { server } from './server.ts';
 
 const serversIn = ({ all }: PrimaryBackupView, role: string) =>
   all.filter(
-    (one): one is LiveProcess<typeof server> =>
-      /^s\d+$/.test(one.address) && one.in(`running.role.${role}`),
+    (process): process is LiveProcess<typeof server> =>
+      /^s\d+$/.test(process.address) && process.in(`running.role.${role}`),
   );
 
 const backupIsUpToDate = lemma<PrimaryBackupView>(
@@ -43,10 +43,11 @@ const incarnationsGrow = stepLemma<PrimaryBackupView>(
   'incarnations never decrease',
   'The view server never takes an earlier incarnation of a server for the current one.',
   (before, after) => {
-    const [earlier, now] = [viewServerOf(before), viewServerOf(after)];
-    if (earlier === undefined || now === undefined || earlier.servers === now.servers) return true;
+    const [earlier, later] = [viewServerOf(before), viewServerOf(after)];
+    if (earlier === undefined || later === undefined || earlier.servers === later.servers)
+      return true;
     return Object.entries(earlier.servers).every(
-      ([name, { life }]) => (now.servers[name]?.life ?? life) >= life,
+      ([name, { life }]) => (later.servers[name]?.life ?? life) >= life,
     );
   },
 );
@@ -55,15 +56,16 @@ const acknowledgementCounts = stepLemma<PrimaryBackupView>(
   'the primary acknowledges its view',
   'Once the view server has handled a ping of the primary for the current view, that view can be replaced.',
   (before, after) => {
-    const [earlier, now] = [viewServerOf(before), viewServerOf(after)];
-    if (earlier === undefined || now === undefined || earlier.servers === now.servers) return true;
-    if (now.acknowledged || now.view !== earlier.view) return true;
+    const [earlier, later] = [viewServerOf(before), viewServerOf(after)];
+    if (earlier === undefined || later === undefined || earlier.servers === later.servers)
+      return true;
+    if (later.acknowledged || later.view !== earlier.view) return true;
     return !consumedBy(after.all[0]?.address ?? '', before, after).some(({ from, message }) => {
       const ping = message as Message;
       return (
         ping.type === 'PING' &&
-        ping.view === now.view.number &&
-        isSameMember(now.view.primary, { server: from, life: ping.life })
+        ping.view === later.view.number &&
+        isSameMember(later.view.primary, { server: from, life: ping.life })
       );
     });
   },

@@ -47,12 +47,12 @@ export type Message =
 /** The view server's record of each view that it has started. */
 export type ViewRecord = View;
 
-export function isSameMember(one: Member | null, other: Member | null): boolean {
-  return one?.server === other?.server && one?.life === other?.life;
+export function isSameMember(a: Member | null, b: Member | null): boolean {
+  return a?.server === b?.server && a?.life === b?.life;
 }
 
-export function isSameRequest(one: RequestId, other: RequestId): boolean {
-  return one.client === other.client && one.life === other.life && one.sequence === other.sequence;
+export function isSameRequest(a: RequestId, b: RequestId): boolean {
+  return a.client === b.client && a.life === b.life && a.sequence === b.sequence;
 }
 
 export function idOf({ client, life, sequence }: RequestId): RequestId {

@@ -57,7 +57,7 @@ function withView(observed: Observed, view: View): Observed {
   if (number === view.number) return observed;
   const hasBegun = number === 0 || observed.acting?.view === number;
   const isValidSuccessor =
-    number === 0 || [primary, backup].some((one) => isSameMember(one, view.primary));
+    number === 0 || [primary, backup].some((member) => isSameMember(member, view.primary));
   const usurped = observed.usurped ?? (hasBegun && isValidSuccessor ? null : view.number);
   return { ...observed, view, usurped };
 }
@@ -68,7 +68,7 @@ function withPrimary(observed: Observed, { process, data }: ObservedMark): Obser
   const { acting, answered, divided } = observed;
   if (acting !== null && acting.view > view) return observed;
   const isSecondPrimary = acting?.view === view && !isSameMember(acting.primary, primary);
-  const missing = Object.values(answered).find((one) => !isExecuted({ executed }, one));
+  const missing = Object.values(answered).find((request) => !isExecuted({ executed }, request));
   return {
     ...observed,
     acting: { view, primary, executed },
@@ -79,10 +79,10 @@ function withPrimary(observed: Observed, { process, data }: ObservedMark): Obser
 
 function withResponse(observed: Observed, { view, to }: { view: number; to: RequestId }): Observed {
   const { acting, answered, lost } = observed;
-  const isUnknown = acting !== null && acting.view > view && !isExecuted(acting, to);
+  const isLost = acting !== null && acting.view > view && !isExecuted(acting, to);
   return {
     ...observed,
     answered: { ...answered, [to.client]: to },
-    lost: lost ?? (isUnknown ? to : null),
+    lost: lost ?? (isLost ? to : null),
   };
 }

@@ -48,12 +48,12 @@ export const acknowledgedKept: Invariant<PrimaryBackupView> = invariant(
 
 /**
  * Progress: all clients can get responses as long as a server with the state survives. A delayed ping from a crashed
- * server can make it the backup of a view that the primary then cannot start. `permanentFailureOf` detects and exempts such a view.
- * Earlier states still pass, because the ping need not be delivered.
+ * server can get that server appointed as backup, and the primary then cannot start the view. `permanentFailureOf`
+ * detects such a view, and states in it are exempt. Earlier states still pass, because the ping need not be delivered.
  */
 export const progress: AlwaysPossible<PrimaryBackupView> = alwaysPossible(
   'progress',
-  ({ all }) => all.every((one) => !one.up || !one.in('asking')),
+  ({ all }) => all.every((process) => !process.up || !process.in('asking')),
   {
     from: (view) => permanentFailureOf(view) === undefined,
     description:
@@ -68,8 +68,8 @@ export function viewServerOf({ all: [first] }: PrimaryBackupView): ViewServerCon
 
 /** Whether that incarnation of the server is still running. */
 function isIncarnationUp({ all }: PrimaryBackupView, member: Member | null): boolean {
-  const one = all.find(({ address }) => address === member?.server);
-  return one?.up === true && (one.context as ServerContext).life === member?.life;
+  const process = all.find(({ address }) => address === member?.server);
+  return process?.up === true && (process.context as ServerContext).life === member?.life;
 }
 
 /** Why no client can ever get a response again; undefined if one can. */
@@ -79,7 +79,7 @@ export function permanentFailureOf(view: PrimaryBackupView): string | undefined 
   const { acknowledged, servers, views } = viewServer;
   const { number, primary, backup } = viewServer.view;
   if (number === 0)
-    return view.all.some((one) => one.in('running')) ? undefined : 'no server is up';
+    return view.all.some((process) => process.in('running')) ? undefined : 'no server is up';
   const viewLabel = `view ${number}`;
   if (!acknowledged) {
     if (!isIncarnationUp(view, primary))
@@ -95,25 +95,29 @@ export function permanentFailureOf(view: PrimaryBackupView): string | undefined 
   const staleMember = Object.entries(servers)
     .map(([server, { life }]) => ({ server, life }))
     .find(
-      (one) =>
-        isAlive(servers, one) && !isIncarnationUp(view, one) && !isOneOf(one, primary, backup),
+      (member) =>
+        isAlive(servers, member) &&
+        !isIncarnationUp(view, member) &&
+        !isOneOf(member, primary, backup),
     );
   return staleMember && `${staleMember.server} has crashed, but is considered alive`;
 }
 
-function isOneOf(one: Member, ...members: readonly (Member | null)[]): boolean {
-  return members.some((member) => member?.server === one.server && member.life === one.life);
+function isOneOf(candidate: Member, ...members: readonly (Member | null)[]): boolean {
+  return members.some(
+    (member) => member?.server === candidate.server && member.life === candidate.life,
+  );
 }
 
 /** A run has settled when no client waits. */
 export function settled({ all }: PrimaryBackupView): boolean {
-  return all.every((one) => !one.up || !one.in('asking'));
+  return all.every((process) => !process.up || !process.in('asking'));
 }
 
 /** Why clients are blocked: the state is lost, or two nodes are partitioned. */
 export function blocked(view: PrimaryBackupView): string | undefined {
   // A crash alone is no reason to wait: the view server must replace that server.
   const live = view.all.filter(({ up }) => up);
-  const cutOff = live.find(({ node }) => live.some((other) => !view.isConnected(node, other.node)));
+  const cutOff = live.find(({ node }) => live.some((peer) => !view.isConnected(node, peer.node)));
   return permanentFailureOf(view) ?? (cutOff && `${cutOff.address} is cut off from another node`);
 }

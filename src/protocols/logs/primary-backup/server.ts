@@ -60,7 +60,7 @@ const firstWaiting = ({ waiting }: ServerContext): Request => {
 /** The context after executing a request. Queued requests that their clients have abandoned are removed. */
 function afterExecuting({ replica, waiting }: ServerContext, request: Request) {
   const after = execute(replica, request);
-  return { replica: after, waiting: waiting.filter((one) => !isExecuted(after, one)) };
+  return { replica: after, waiting: waiting.filter((queued) => !isExecuted(after, queued)) };
 }
 
 /** The mark emitted just before the execution. */
@@ -121,7 +121,7 @@ export const server = setup({
     },
     isWaiting: ({ context, event }) => {
       assertEvent(event, 'REQUEST');
-      return context.waiting.some((one) => isSameRequest(one, event.request));
+      return context.waiting.some((queued) => isSameRequest(queued, event.request));
     },
     isOfMyView: ({ context, event }) => {
       assertEvent(event, ['TRANSFER', 'FORWARD']);

@@ -153,7 +153,7 @@ export const primaryBackup = defineSystem({
   settled,
   blocked,
   primaries: ({ all }) =>
-    all.filter((one) => one.in('running.role.primary')).map(({ node }) => node),
+    all.filter((process) => process.in('running.role.primary')).map(({ node }) => node),
   scenarios,
   fuzz: {
     parameters: { servers: [2], operations: [12, 20], patience: [1], paired: [true] },

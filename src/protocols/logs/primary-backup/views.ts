@@ -40,8 +40,8 @@ export function nextView(view: View, servers: Servers): View | undefined {
   const [firstIdle = null] = idleServers(view, servers);
   if (view.number === 0)
     return firstIdle === null ? undefined : { number: 1, primary: firstIdle, backup: null };
-  const [primary = null, backup = firstIdle] = [view.primary, view.backup].filter((one) =>
-    isAlive(servers, one),
+  const [primary = null, backup = firstIdle] = [view.primary, view.backup].filter((member) =>
+    isAlive(servers, member),
   );
   if (primary === null) return undefined;
   if (primary === view.primary && isSameMember(backup, view.backup)) return undefined;
@@ -53,6 +53,6 @@ function idleServers({ primary, backup }: View, servers: Servers): readonly Memb
   return Object.keys(servers)
     .sort()
     .map((server) => ({ server, life: servers[server]?.life ?? 0 }))
-    .filter((one) => isAlive(servers, one))
-    .filter((one) => ![primary, backup].some((member) => isSameMember(member, one)));
+    .filter((candidate) => isAlive(servers, candidate))
+    .filter((candidate) => ![primary, backup].some((member) => isSameMember(member, candidate)));
 }

@@ -15,14 +15,14 @@ interface BoundedServer {
  * default parameters.
  */
 export function exhaustedBound(live: readonly BoundedServer[]): string | undefined {
-  const leaders = live.filter((one) => one.in('leader'));
+  const leaders = live.filter((server) => server.in('leader'));
   if (leaders.some(({ context }) => needsHeartbeat(context, live)))
     return 'a follower lags behind the leader, and heartbeats are disabled (heartbeatMs=0)';
-  const voters = live.filter((one) => membershipGuards.isElectable(one));
+  const voters = live.filter((server) => membershipGuards.isElectable(server));
   if (
     leaders.length > 0 ||
     voters.length === 0 ||
-    voters.some((one) => electionGuards.mayStand(one))
+    voters.some((server) => electionGuards.mayStand(server))
   )
     return undefined;
   return 'there is no leader, and the bounds on terms and candidates allow no further election';

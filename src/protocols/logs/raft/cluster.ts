@@ -171,7 +171,7 @@ export function raftServers(
 
 const emptyDisk: PersistentState = { term: 0, votedFor: null, log: [] };
 
-/** One server: its machine, its delays, and its recovery from a disk whose initial content is `first`. */
+/** One server: its machine, its delays, and its recovery from a disk that initially holds `initialDisk`. */
 export function serverProcess(
   machine: typeof server,
   input: Omit<ServerInput, 'durable' | 'isRestarted'>,
@@ -183,11 +183,11 @@ export function serverProcess(
   }: Readonly<Record<'electionMinMs' | 'electionMaxMs' | 'heartbeatMs', number>> & {
     readonly tickMs?: number;
   },
-  first: PersistentState = emptyDisk,
+  initialDisk: PersistentState = emptyDisk,
 ): ProcessOptions<typeof server> {
   return {
     machine,
-    input: { ...input, durable: first },
+    input: { ...input, durable: initialDisk },
     delays: {
       // Servers' ticks are not aligned, so the first tick after a timer reset comes after a random fraction of
       // `tickMs`.
@@ -200,7 +200,11 @@ export function serverProcess(
       catchUpTimeout: constant(electionMinMs),
       transferTimeout: constant(electionMaxMs),
     },
-    recover: (records) => ({ ...input, durable: recoverState(records, first), isRestarted: true }),
+    recover: (records) => ({
+      ...input,
+      durable: recoverState(records, initialDisk),
+      isRestarted: true,
+    }),
   };
 }
 

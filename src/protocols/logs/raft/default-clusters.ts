@@ -6,8 +6,8 @@ type Defaults = Readonly<Record<string, ParameterValue>>;
 
 /**
  * Picks the default cluster sizes. Three servers expose quorum bugs, but can be searched exhaustively only with one
- * candidate per term (`bounded`). Two servers need no such bound (`unbounded`), but their only majority is both. Each finds
- * bugs that the other misses, so both are checked by default.
+ * candidate per term (`bounded`). Two servers need no such bound (`unbounded`), but every quorum contains both of them.
+ * Each size finds bugs that the other misses, so both are checked by default.
  */
 export const defaultClusters =
   (bounded: Defaults, unbounded: Defaults) =>

@@ -81,8 +81,8 @@ const electableHaveCommitted = lemma<RaftView>(
     const logs = durableLogs(view);
     return logs.every((log) => {
       if (missingIndexes(view.observed.entries, log).length === 0) return true;
-      const voters = logs.filter((other) =>
-        isAtLeastAsUpToDate(lastPosition(log), lastPosition(other)),
+      const voters = logs.filter((voterLog) =>
+        isAtLeastAsUpToDate(lastPosition(log), lastPosition(voterLog)),
       );
       return 2 * voters.length <= logs.length;
     });

@@ -85,7 +85,10 @@ function withEntry(observed: Observed, { data }: ObservedMark): Observed {
   return isSame || observed.hasTwoEntries ? observed : { ...observed, hasTwoEntries: true };
 }
 
-/** Copies the entries. V8 has a fast path for a spread, but only if that spread has never seen a frozen object. */
+/**
+ * Copies the entries. V8 has a fast path for object spread, but only at a call site that has never received a frozen
+ * object.
+ */
 function copyEntries(entries: Observed['entries']): Record<string, AppliedEntry> {
   return Object.isFrozen(entries) ? Object.assign({}, entries) : { ...entries };
 }
@@ -106,7 +109,7 @@ export function summaryOf(entries: Observed['entries']): Summary {
     summary = {
       lastIndex: Object.keys(entries).reduce((last, index) => Math.max(last, Number(index)), 0),
       firstTerm: Object.values(entries).reduce(
-        (first, one) => Math.min(first, one.during),
+        (first, entry) => Math.min(first, entry.during),
         Infinity,
       ),
     };

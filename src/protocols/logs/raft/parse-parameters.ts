@@ -22,16 +22,19 @@ export function parseLogs(text: string, servers: number): readonly PersistentSta
   const term = Math.max(0, ...logs.flat().map((entry) => entry.term));
   return logs.map((log) => ({ term, votedFor: null, log }));
 
-  function entryOf(token: string, index: number, all: readonly string[]): Entry {
+  function entryOf(token: string, index: number, logTokens: readonly string[]): Entry {
     const [termText = '', sets] = token.split('=');
-    const value = Number(termText);
-    if (!/^[1-9]\d*$/.test(termText) || value < Number.parseInt(all[index - 1] ?? '1', 10))
+    const entryTerm = Number(termText);
+    if (
+      !/^[1-9]\d*$/.test(termText) ||
+      entryTerm < Number.parseInt(logTokens[index - 1] ?? '1', 10)
+    )
       throw new UserError(
-        `logs "${text}": invalid term "${termText}" in "${all.join('.')}"; terms are non-decreasing integers from 1, such as "1.1.2"`,
+        `logs "${text}": invalid term "${termText}" in "${logTokens.join('.')}"; terms are non-decreasing integers from 1, such as "1.1.2"`,
       );
-    if (sets === undefined) return { term: value, type: 'no-op' };
+    if (sets === undefined) return { term: entryTerm, type: 'no-op' };
     const voters = sets.split('/').map((set) => set.split(',').map(requireServer));
-    return { term: value, type: 'configuration', voters, client: null, serial: 0 };
+    return { term: entryTerm, type: 'configuration', voters, client: null, serial: 0 };
   }
 
   function requireServer(name: string): Address {

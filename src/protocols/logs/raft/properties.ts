@@ -36,7 +36,10 @@ import { parseLogs } from './parse-parameters.ts';
 import { quorumOf } from './quorum.ts';
 
 export const leadersOf = ({ all }: RaftView): readonly LiveServer[] =>
-  all.filter((one): one is LiveServer => isServer(one.address) && one.up && one.in('leader'));
+  all.filter(
+    (process): process is LiveServer =>
+      isServer(process.address) && process.up && process.in('leader'),
+  );
 
 const someElected = ({ observed }: RaftView): boolean => Object.keys(observed.leaders).length > 0;
 const someApplied = ({ observed }: RaftView): boolean => Object.keys(observed.entries).length > 0;
@@ -50,10 +53,10 @@ export const electionSafety = invariant<RaftView>(
 export const leaderAppendOnly = transition<RaftView>(
   'leader append-only',
   markReadOnly((before, after) => {
-    const now = leadersOf(after);
-    if (now.length === 0) return true;
+    const laterLeaders = leadersOf(after);
+    if (laterLeaders.length === 0) return true;
     return leadersOf(before).every(({ address, context }) => {
-      const later = now.find((leader) => leader.address === address)?.context;
+      const later = laterLeaders.find((leader) => leader.address === address)?.context;
       return later === undefined || later.term !== context.term || extendsLog(later, context);
     });
   }),
@@ -167,7 +170,7 @@ function missingIndexFinder(): (entries: Entries, log: Log) => readonly string[]
     const first = log[0];
     const last = first && lastResults.get(first);
     if (last?.entries === entries && last.log === log) return last.missing;
-    const unchangedUpTo = last === undefined ? 0 : sameEntries(last, entries, log);
+    const unchangedUpTo = last === undefined ? 0 : unchangedPrefixLength(last, entries, log);
     const missing = last?.missing.filter((index) => Number(index) <= unchangedUpTo) ?? [];
     const { lastIndex: lastApplied } = summaryOf(entries);
     for (let index = unchangedUpTo + 1; index <= lastApplied; index++) {
@@ -183,13 +186,13 @@ function missingIndexFinder(): (entries: Entries, log: Log) => readonly string[]
 /** The indexes of entries that some server has applied and that this log lacks. */
 export const missingIndexes = missingIndexFinder();
 /**
- * A separate finder for in-memory logs. They start with the same entry as the logs on disk, so sharing one would mix up
- * their caches.
+ * A separate finder for in-memory logs. The cache is keyed by a log's first entry, which an in-memory log shares with
+ * its copy on disk, so with one finder the two would overwrite each other's cached results.
  */
 const missingAtLeader = missingIndexFinder();
 
 /** The index up to which the applied entries and the log are both unchanged; 0 for a compacted log, which is short. */
-function sameEntries(before: ComparedLog, entries: Entries, log: Log): number {
+function unchangedPrefixLength(before: ComparedLog, entries: Entries, log: Log): number {
   if (snapshotOf(log) !== undefined) return 0;
   const { lastIndex: lastApplied } = summaryOf(entries);
   const maxIndex = log === before.log ? lastApplied : commonPrefixLength(before.log, log);
@@ -248,10 +251,10 @@ export const durability = invariant<RaftView>(
   },
 );
 
-/** The state recovered from a disk whose initial content is `first`. */
-const diskAfter = memoize((first: PersistentState) =>
+/** Returns a function that recovers the state from a disk's records, starting from `initialDisk`. */
+const diskReplayerFor = memoize((initialDisk: PersistentState) =>
   incrementalFold(
-    () => first,
+    () => initialDisk,
     (state: PersistentState, record: ServerRecord) =>
       record.record === 'entries' && record.after === lastIndex(state.log)
         ? { term: state.term, votedFor: state.votedFor, log: appended(state.log, record.entries) }
@@ -260,12 +263,12 @@ const diskAfter = memoize((first: PersistentState) =>
 );
 
 /** The initial content of each disk, which depends only on the parameters. */
-const firstDisks = memoize(({ logs, servers }: RaftView['parameters']) =>
+const initialDisks = memoize(({ logs, servers }: RaftView['parameters']) =>
   parseLogs(String(logs ?? ''), Number(servers)),
 );
 
 const serverNamesOf = memoize((parameters: RaftView['parameters']) =>
-  firstDisks(parameters).map((_, index) => `s${index + 1}`),
+  initialDisks(parameters).map((_, index) => `s${index + 1}`),
 );
 
 /**
@@ -279,8 +282,10 @@ export const durableLog = (view: RaftView, address: Address): Log =>
   durableState(view, address).log;
 
 export function durableState(view: RaftView, address: Address): PersistentState {
-  const first = firstDisks(view.parameters)[Number(address.slice(1)) - 1] as PersistentState;
-  return diskAfter(first)(view.records(address).durable as readonly ServerRecord[]);
+  const initialDisk = initialDisks(view.parameters)[
+    Number(address.slice(1)) - 1
+  ] as PersistentState;
+  return diskReplayerFor(initialDisk)(view.records(address).durable as readonly ServerRecord[]);
 }
 
 /**

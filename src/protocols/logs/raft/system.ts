@@ -74,7 +74,7 @@ export const raft = defineSystem({
       logs: divergedLogs,
     },
   },
-  primaries: ({ all }) => all.filter((one) => one.in('leader')).map(({ node }) => node),
+  primaries: ({ all }) => all.filter((server) => server.in('leader')).map(({ node }) => node),
   display: raftLogDisplay,
   rules: raftRules,
 });

@@ -1,7 +1,7 @@
 /**
- * Classifies the end of a Raft run. It is legitimately blocked if the waiting processes reach no server that leads, or
- * could lead, a majority, or reach only leaders that are repeatedly deposed. If they reach a stable leader and still
- * wait, the run is stuck.
+ * Classifies the end of a Raft run. The run is legitimately blocked if the waiting processes cannot reach a current or
+ * electable leader with a majority, or reach only leaders that are repeatedly deposed. If they reach a stable leader
+ * and still wait, the run is stuck.
  */
 import type { Address } from '../../../model/machine/effects.ts';
 import { exhaustedBound } from './bounds.ts';
@@ -12,19 +12,22 @@ import { isClient, quorumOf, reaches } from './quorum.ts';
 
 const waitingClients = ({ all }: RaftView): readonly Address[] =>
   all
-    .filter((one) => isClient(one.address) && one.up && !one.in('idle'))
+    .filter((client) => isClient(client.address) && client.up && !client.in('idle'))
     .map(({ address }) => address);
 
 /**
- * Servers that have not applied a command that another live server has. No-ops are ignored: while leaders change, some
- * server always lacks the last one.
+ * Servers that have not applied a command that another live server has. No-op entries are ignored: during leader
+ * changes, some server always lacks the latest no-op.
  */
 export function laggards(view: RaftView): readonly Address[] {
   const live = liveServers(view);
   const maxApplied = Math.max(0, ...live.map(({ context }) => context.applied));
-  let last = maxApplied;
-  while (last > 0 && view.observed.entries[last]?.command === null) last -= 1;
-  return live.filter(({ context }) => context.applied < last).map(({ address }) => address);
+  let lastCommandIndex = maxApplied;
+  while (lastCommandIndex > 0 && view.observed.entries[lastCommandIndex]?.command === null)
+    lastCommandIndex -= 1;
+  return live
+    .filter(({ context }) => context.applied < lastCommandIndex)
+    .map(({ address }) => address);
 }
 
 /**
@@ -37,7 +40,7 @@ export function settled(view: RaftView): boolean {
   return hasClients || Object.keys(view.observed.entries).length > 0;
 }
 
-/** Why no client can get a response; undefined if one can. */
+/** The reason why no client can get a response, or undefined if progress is possible. */
 export function blocked(view: RaftView): string | undefined {
   const bound = exhaustedBound(liveServers(view));
   return bound !== undefined && quorumOf(view) !== undefined
@@ -56,13 +59,15 @@ function blockingFault(view: RaftView): string | undefined {
   }
   const clients = waitingClients(view);
   // A client that reaches servers but gets no response keeps retrying, so some server always lacks the last command.
-  const isBusy = clients.some((client) =>
+  const isClientRetrying = clients.some((client) =>
     liveServers(view).some(({ address }) => view.isConnected(client, address)),
   );
-  const waiting = [...clients, ...(isBusy ? [] : laggards(view))];
+  const waiting = [...clients, ...(isClientRetrying ? [] : laggards(view))];
   if (waiting.length === 0) return undefined;
-  const reachable = progressing.filter((other) => waiting.some((one) => reaches(view, one, other)));
-  const disruptors = reachable.map((one) => disruptiveServer(view, one));
+  const reachable = progressing.filter((server) =>
+    waiting.some((waiter) => reaches(view, waiter, server)),
+  );
+  const disruptors = reachable.map((leader) => disruptiveServer(view, leader));
   if (reachable.length > 0)
     return disruptors.includes(undefined)
       ? undefined
@@ -71,44 +76,47 @@ function blockingFault(view: RaftView): string | undefined {
   return `${waiting.join(', ')} ${verb} no leader of a majority`;
 }
 
-/** Leaders that reach a majority, and servers without a leader that can be elected. */
+/** Leaders that reach a majority, and electable servers whose elections are not suppressed by a leader's heartbeats. */
 function serversThatCanProgress(view: RaftView): readonly Address[] {
   const live = liveServers(view);
-  const needed = Math.floor(serversOf(view).length / 2) + 1;
-  const leading = live.filter((one) => one.in('leader'));
-  const reached = (one: LiveServer): readonly LiveServer[] =>
-    live.filter(({ address }) => reaches(view, one.address, address));
-  const hasMajority = (one: LiveServer): boolean => reached(one).length >= needed;
+  const quorumSize = Math.floor(serversOf(view).length / 2) + 1;
+  const leaders = live.filter((server) => server.in('leader'));
+  const reachableFrom = (server: LiveServer): readonly LiveServer[] =>
+    live.filter(({ address }) => reaches(view, server.address, address));
+  const hasMajority = (server: LiveServer): boolean => reachableFrom(server).length >= quorumSize;
   /**
    * Whether the server can win an election within the term bound: it reaches a majority whose logs are not ahead
    * (5.4.1).
    */
-  const isElectable = (one: LiveServer): boolean =>
-    one.context.term < one.context.lastTerm &&
-    // With PreVote a failed election does not raise the term, so a server that may not be a candidate in the next term
-    // never can.
-    (!one.context.preVote || electionGuards.mayStand(one)) &&
-    reached(one).filter(({ context: { log } }) =>
-      isAtLeastAsUpToDate(lastPosition(one.context.log), lastPosition(log)),
-    ).length >= needed;
+  const isElectable = (server: LiveServer): boolean =>
+    server.context.term < server.context.lastTerm &&
+    // With PreVote a failed election does not raise the term, so a server that is not allowed to be a candidate in the
+    // next term never becomes one.
+    (!server.context.preVote || electionGuards.mayStand(server)) &&
+    reachableFrom(server).filter(({ context: { log } }) =>
+      isAtLeastAsUpToDate(lastPosition(server.context.log), lastPosition(log)),
+    ).length >= quorumSize;
   /** Heartbeats suppress elections even if the leader gets no responses, unless it uses CheckQuorum (6.2). */
-  const isSuppressed = (one: LiveServer): boolean =>
-    leading.some(
-      (other) =>
-        other !== one &&
-        view.isConnected(other.address, one.address) &&
-        other.context.term >= one.context.term &&
-        (hasMajority(other) || !other.context.checkQuorum),
+  const isSuppressed = (server: LiveServer): boolean =>
+    leaders.some(
+      (leader) =>
+        leader !== server &&
+        view.isConnected(leader.address, server.address) &&
+        leader.context.term >= server.context.term &&
+        (hasMajority(leader) || !leader.context.checkQuorum),
     );
   return live
-    .filter((one) => (one.in('leader') ? hasMajority(one) : isElectable(one)) && !isSuppressed(one))
+    .filter(
+      (server) =>
+        (server.in('leader') ? hasMajority(server) : isElectable(server)) && !isSuppressed(server),
+    )
     .map(({ address }) => address);
 }
 
 /**
- * A server that cannot hear this leader, but whose higher terms reach it directly or through another server. It deposes
- * the leader repeatedly, possibly before anything is committed (Howard and Abraham 2020). PreVote, CheckQuorum and
- * leases each prevent this.
+ * Finds a server that cannot receive from this leader, but whose higher terms reach the leader directly or through
+ * another server. It deposes the leader repeatedly, possibly before anything is committed (Howard and Abraham 2020).
+ * PreVote, CheckQuorum and leases each prevent this.
  */
 function disruptiveServer(view: RaftView, leader: Address): Address | undefined {
   const live = liveServers(view);
@@ -119,6 +127,6 @@ function disruptiveServer(view: RaftView, leader: Address): Address | undefined 
     !context.checkQuorum &&
     context.leaseMs === 0 &&
     !canSend(leader, address) &&
-    live.some((other) => canSend(address, other.address) && reaches(view, other.address, leader));
+    live.some((relay) => canSend(address, relay.address) && reaches(view, relay.address, leader));
   return live.find(isDisruptive)?.address;
 }

@@ -1,5 +1,6 @@
 /**
- * Generated cases: a program, crossed with an orchestrator, policies, a deployment, an operator, compaction and faults.
+ * Generated test cases: a program combined with an orchestrator, policies, a deployment, an operator action, compaction
+ * and faults.
  */
 import * as fc from 'fast-check';
 import { type Program, programs } from './programs.ts';
@@ -7,7 +8,7 @@ import { type Program, programs } from './programs.ts';
 export const coordinations = ['central', 'raft', 'paxos', '2pc', '3pc'] as const;
 export const policyStacks = ['none', 'retry', 'all', 'fallback', 'failover'] as const;
 
-/** Times count from the request. `node` is the number of an orchestrator; the first one leads at the beginning. */
+/** Times are relative to the request. `node` is the number of an orchestrator; orchestrator 1 is the initial leader. */
 export interface Crash {
   readonly node: number;
   readonly afterMs: number;
@@ -22,7 +23,10 @@ export interface Case {
   /** The request is sent before the first election. */
   readonly isEarly: boolean;
   readonly hasIds: boolean;
-  /** A second release is deployed. The number selects the parts in front of which it has new steps. */
+  /**
+   * If not null, a second release is deployed. The number is a seed that selects the parts before which the release
+   * inserts new steps.
+   */
   readonly release: number | null;
   readonly operator: { readonly act: 'cancel' | 'skip' | 'retry'; readonly afterMs: number } | null;
   readonly compactAfter: number;
@@ -33,8 +37,8 @@ export interface Case {
 
 const between = (min: number, max: number) => fc.noBias(fc.integer({ min, max }));
 const forMs = fc.constantFrom(5, 60, 400);
-const first = fc.record({ node: fc.constant(1), afterMs: between(15, 260), forMs });
-const later = fc.record({ node: between(1, 3), afterMs: between(270, 800), forMs });
+const firstCrash = fc.record({ node: fc.constant(1), afterMs: between(15, 260), forMs });
+const laterCrash = fc.record({ node: between(1, 3), afterMs: between(270, 800), forMs });
 
 export const cases: fc.Arbitrary<Case> = fc.record({
   program: programs,
@@ -51,9 +55,9 @@ export const cases: fc.Arbitrary<Case> = fc.record({
   compactAfter: fc.constantFrom(1000, 1, 3),
   crashes: fc.oneof(
     { weight: 1, arbitrary: fc.constant([]) },
-    { weight: 3, arbitrary: fc.tuple(first) },
-    { weight: 2, arbitrary: fc.tuple(first, later) },
-    { weight: 1, arbitrary: fc.tuple(first, later, later) },
+    { weight: 3, arbitrary: fc.tuple(firstCrash) },
+    { weight: 2, arbitrary: fc.tuple(firstCrash, laterCrash) },
+    { weight: 1, arbitrary: fc.tuple(firstCrash, laterCrash, laterCrash) },
   ),
   fault: fc.constantFrom(
     'none',

@@ -56,13 +56,13 @@ const horizonMs = 7000;
 const requestMs = ({ isEarly, coordination }: Case): number =>
   isEarly || coordination === 'central' ? 10 : 200;
 
-/** Sends the request until it has a response. Without faults it sends it once. */
-function client(all: Services<string>, one: Case) {
-  const isFaultFree = one.crashes.length === 0 && one.fault === 'none';
+/** A client that resends its request until it gets a response. Without faults it sends the request only once. */
+function client(registry: Services<string>, testCase: Case) {
+  const isFaultFree = testCase.crashes.length === 0 && testCase.fault === 'none';
   const machine = setup({
     types: {} as { events: Received<Reply | Failed>; emitted: Effect },
     actions: {
-      request: emit(all.call('main', 'k', 0)),
+      request: emit(registry.call('main', 'k', 0)),
       note: emit(({ event }) => mark('response', event)),
     },
   }).createMachine({
@@ -73,7 +73,7 @@ function client(all: Services<string>, one: Case) {
       failed: { target: '.served', actions: 'note' },
     },
     states: {
-      idle: { after: { [requestMs(one)]: 'waiting' } },
+      idle: { after: { [requestMs(testCase)]: 'waiting' } },
       waiting: {
         entry: 'request',
         after: isFaultFree ? {} : { 200: { target: 'waiting', reenter: true } },
@@ -91,10 +91,10 @@ const metronome = defineProcess({
   }),
 });
 
-function faultsOf(one: Case): readonly Fault[] {
-  const isCentral = one.coordination === 'central';
-  const start = requestMs(one);
-  const crashes = one.crashes.map(({ node, afterMs, forMs }): Fault => {
+function faultsOf(testCase: Case): readonly Fault[] {
+  const isCentral = testCase.coordination === 'central';
+  const start = requestMs(testCase);
+  const crashes = testCase.crashes.map(({ node, afterMs, forMs }): Fault => {
     return {
       fault: 'crash',
       node: `orchestrator${isCentral ? 1 : node}`,
@@ -102,8 +102,8 @@ function faultsOf(one: Case): readonly Fault[] {
       forMs,
     };
   });
-  const faultWindow = { atMs: start + 20 + (one.seed % 40), forMs: 400 };
-  switch (one.fault) {
+  const faultWindow = { atMs: start + 20 + (testCase.seed % 40), forMs: 400 };
+  switch (testCase.fault) {
     case 'none':
       return crashes;
     case 'loss':
@@ -113,7 +113,10 @@ function faultsOf(one: Case): readonly Fault[] {
         ['orchestrator1', id] as const,
         [id, 'orchestrator1'] as const,
       ]);
-      return [...crashes, { fault: one.fault, probability: 0.3, links, atMs: start, forMs: 600 }];
+      return [
+        ...crashes,
+        { fault: testCase.fault, probability: 0.3, links, atMs: start, forMs: 600 },
+      ];
     }
     case 'service':
       return [
@@ -125,8 +128,8 @@ function faultsOf(one: Case): readonly Fault[] {
     case 'death':
       return [{ fault: 'crash', node: 'orchestrator1', atMs: start + 20 }];
     case 'partition': {
-      const others = isCentral ? ['slow'] : ['orchestrator2', 'orchestrator3'];
-      const links = others.flatMap((id) => [
+      const peers = isCentral ? ['slow'] : ['orchestrator2', 'orchestrator3'];
+      const links = peers.flatMap((id) => [
         ['orchestrator1', id] as const,
         [id, 'orchestrator1'] as const,
       ]);
@@ -135,36 +138,41 @@ function faultsOf(one: Case): readonly Fault[] {
   }
 }
 
-function operationsOf(one: Case) {
-  const process = one.coordination === 'central' ? 'orchestrator1/desk' : 'orchestrator1/journal';
+function operationsOf(testCase: Case) {
+  const process =
+    testCase.coordination === 'central' ? 'orchestrator1/desk' : 'orchestrator1/journal';
   const step = `main:k:${gate}`;
   const operatorActions = {
     cancel: { type: 'CANCEL_WORKFLOW', workflow: 'main', key: 'k' },
     skip: { type: 'SKIP_STEP', step, output: 'skipped' },
     retry: { type: 'RETRY_STEP', step },
   };
-  const deploy = { process, operation: { type: 'DEPLOY', release: 2 }, afterMs: requestMs(one) };
-  const { release, operator } = one;
+  const deploy = {
+    process,
+    operation: { type: 'DEPLOY', release: 2 },
+    afterMs: requestMs(testCase),
+  };
+  const { release, operator } = testCase;
   const deploys = release === null ? [] : [deploy];
   if (operator === null) return deploys;
-  const afterMs = operator.afterMs + (release === null ? requestMs(one) : 0);
+  const afterMs = operator.afterMs + (release === null ? requestMs(testCase) : 0);
   return [...deploys, { process, operation: operatorActions[operator.act], afterMs }];
 }
 
-function servicesOf(one: Case): Services<string> {
-  const { program, release, coordination, compactAfter } = one;
-  const hasIds = one.hasIds || release !== null;
-  const first = workflowsOf(program, { hasIds, isAudited: () => false });
+function servicesOf(testCase: Case): Services<string> {
+  const { program, release, coordination, compactAfter } = testCase;
+  const hasIds = testCase.hasIds || release !== null;
+  const firstRelease = workflowsOf(program, { hasIds, isAudited: () => false });
   const isAudited = (name: string) => next(name, release) % 3 === 0;
-  const second = release === null ? {} : workflowsOf(program, { hasIds, isAudited });
+  const secondRelease = release === null ? {} : workflowsOf(program, { hasIds, isAudited });
   const workflows = Object.fromEntries(
-    Object.entries(first).map(([id, workflowV1]) => [
+    Object.entries(firstRelease).map(([id, workflowV1]) => [
       id,
-      second[id] ? [workflowV1, second[id]] : workflowV1,
+      secondRelease[id] ? [workflowV1, secondRelease[id]] : workflowV1,
     ]),
   );
-  const called = Object.values(first).flatMap((workflow) => [...servicesIn(workflow)]);
-  const policies = Object.entries(stacks[one.policies]).filter(([id]) => called.includes(id));
+  const called = Object.values(firstRelease).flatMap((workflow) => [...servicesIn(workflow)]);
+  const policies = Object.entries(stacks[testCase.policies]).filter(([id]) => called.includes(id));
   const options = {
     again: constant(retryDelayMs),
     deploys: [],
@@ -190,7 +198,8 @@ const hasSteps = ({ all }: View): boolean =>
   (all as readonly ProcessView[]).some(({ address }) => /^orchestrator.*step\//.test(address));
 
 /**
- * The effects on the disks of the services. The new steps of a release are optional, so they count only if repeated.
+ * The effects that the services have recorded. Audit steps, which a release inserts, are optional, so only their
+ * duplicates are included.
  */
 function effectsIn(view: View): readonly string[] {
   const recorded = (id: string) =>
@@ -207,7 +216,7 @@ function effectsIn(view: View): readonly string[] {
   return [
     ...['fast', 'slow', 'late', 'narrow', 'declines', 'flaky', 'backup'].flatMap(recorded),
     ...['stock', 'credit'].flatMap(unitEffects),
-    ...recorded('audit').filter((item, index, all) => all.indexOf(item) !== index),
+    ...recorded('audit').filter((effect, index, audits) => audits.indexOf(effect) !== index),
   ];
 }
 
@@ -222,17 +231,20 @@ export interface Comparison {
   readonly effects: readonly string[];
 }
 
-/** The run ends when all faults are over and the system has been idle for three ticks, which saves most heartbeats. */
-export function simulateCase(one: Case, rules: Variation = {}, trace = false) {
-  const all = servicesOf(one);
-  const faults = faultsOf(one);
+/**
+ * Simulates a case. The run ends once all faults are over and the system has been idle for three ticks, which avoids
+ * simulating most heartbeats.
+ */
+export function simulateCase(testCase: Case, rules: Variation = {}, trace = false) {
+  const registry = servicesOf(testCase);
+  const faults = faultsOf(testCase);
   const quietMs = Math.max(
     0,
     ...faults.map((fault) => (fault.atMs ?? 0) + ('forMs' in fault ? (fault.forMs ?? 0) : 0)),
   );
   const last = { busyAt: 0 };
   const isDiverged = (view: View): boolean =>
-    one.coordination !== 'central' && !haveConsistentLogs(view as never);
+    testCase.coordination !== 'central' && !haveConsistentLogs(view as never);
   const isRunning = (view: View<never, Observed>): boolean => {
     const { ticks, responses } = view.observed;
     if (responses.length === 0 || ticks * tickMs <= quietMs || hasSteps(view))
@@ -241,8 +253,8 @@ export function simulateCase(one: Case, rules: Variation = {}, trace = false) {
   };
   const system = defineSystem({
     name: 'generated',
-    parameters: { coordination: one.coordination as string },
-    nodes: () => ({ client: client(all, one), metronome, ...all.nodes }),
+    parameters: { coordination: testCase.coordination as string },
+    nodes: () => ({ client: client(registry, testCase), metronome, ...registry.nodes }),
     observe: {
       initial: { ticks: 0, responses: [] } as Observed,
       on: (observed, { name, data }) => {
@@ -254,11 +266,11 @@ export function simulateCase(one: Case, rules: Variation = {}, trace = false) {
     properties: ({ invariant }) => [invariant('running', isRunning as never)],
   });
   const result = run(variant(system as AnySystem, 'changed', rules) as AnySystem, {
-    seed: one.seed,
+    seed: testCase.seed,
     latency: uniform(1, 4),
     forceLatency: uniform(0.1, 2),
-    horizonMs: one.fault === 'death' && blocks(one) ? 1500 : horizonMs,
-    operations: operationsOf(one),
+    horizonMs: testCase.fault === 'death' && blocks(testCase) ? 1500 : horizonMs,
+    operations: operationsOf(testCase),
     faults,
     trace,
   });
@@ -275,34 +287,43 @@ export const blocks = ({ coordination }: Case): boolean =>
 
 const hasChild = (program: Case['program']): boolean => JSON.stringify(program).includes('"child"');
 
-export function compareWithOracle(one: Case, rules?: Variation): Comparison {
-  const { done, view, isDiverged } = simulateCase(one, rules);
+export function compareWithOracle(testCase: Case, rules?: Variation): Comparison {
+  const { done, view, isDiverged } = simulateCase(testCase, rules);
   const { responses } = view.observed;
   const effects = effectsIn(view as View);
-  const found = { hasRecovered: (done.metrics.marks.recovering ?? 0) > 0, responses, effects };
+  const observation = {
+    hasRecovered: (done.metrics.marks.recovering ?? 0) > 0,
+    responses,
+    effects,
+  };
   const [end] = responses;
-  if (isDiverged) return { ...found, result: 'diverged' };
-  if (end === undefined && one.fault === 'death') return { ...found, result: 'blocked' };
-  if (end === undefined || hasSteps(view as View)) return { ...found, result: 'unfinished' };
+  if (isDiverged) return { ...observation, result: 'diverged' };
+  if (end === undefined && testCase.fault === 'death') return { ...observation, result: 'blocked' };
+  if (end === undefined || hasSteps(view as View)) return { ...observation, result: 'unfinished' };
   const permitted = {
     // After a failover, or a rejection that follows a recovery, the outcome of an earlier attempt is unknown.
-    unknown: one.policies === 'all' || one.policies === 'failover',
-    fallback: one.policies === 'fallback',
-    skip: one.operator?.act === 'skip',
-    cancel: one.operator?.act === 'cancel',
+    unknown: testCase.policies === 'all' || testCase.policies === 'failover',
+    fallback: testCase.policies === 'fallback',
+    skip: testCase.operator?.act === 'skip',
+    cancel: testCase.operator?.act === 'cancel',
   };
   const isLocked = (effect: string): boolean => effect.startsWith('locked ');
   // A workflow does not wait for a child that it has cancelled, so the child's transaction can block after the
   // response.
-  if (one.fault === 'death' && blocks(one) && hasChild(one.program) && effects.some(isLocked)) {
+  if (
+    testCase.fault === 'death' &&
+    blocks(testCase) &&
+    hasChild(testCase.program) &&
+    effects.some(isLocked)
+  ) {
     const committed = effects.map((effect) => effect.replace(/^locked /, ''));
     const aborted = effects.filter((effect) => !isLocked(effect));
     const outcomes = [committed, aborted].map((resolved) => ({ end, effects: resolved }));
-    if (outcomes.some((outcome) => isAllowed(one.program, outcome, permitted)))
-      return { ...found, result: 'blocked' };
+    if (outcomes.some((outcome) => isAllowed(testCase.program, outcome, permitted)))
+      return { ...observation, result: 'blocked' };
   }
   const agrees =
-    responses.every((other) => other === end) &&
-    isAllowed(one.program, { end, effects }, permitted);
-  return { ...found, result: agrees ? 'agrees' : 'disagrees' };
+    responses.every((response) => response === end) &&
+    isAllowed(testCase.program, { end, effects }, permitted);
+  return { ...observation, result: agrees ? 'agrees' : 'disagrees' };
 }

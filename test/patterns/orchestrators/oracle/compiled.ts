@@ -1,4 +1,4 @@
-/** Generated programs as the compositions that a user would write, and the services that they call. */
+/** Compiles generated programs to the compositions that a user would write, and defines the services that they call. */
 import { constant } from '../../../../src/index.ts';
 import {
   atomic,
@@ -50,14 +50,14 @@ export const isUnknown = (error: unknown): boolean =>
 export interface Style {
   /** Every part has an id. */
   readonly hasIds: boolean;
-  /** The parts in front of which this release has a new step. */
+  /** Whether this release inserts an audit step before the named part. */
   readonly isAudited: (name: string) => boolean;
 }
 
 /** The workflows of a program: `main`, and one for each child. */
 export function workflowsOf(program: Program, style: Style): Record<string, Composition> {
   const workflows: Record<string, Composition> = {};
-  const id = <C extends Composition>(name: string, part: C): C =>
+  const withOptionalId = <C extends Composition>(name: string, part: C): C =>
     style.hasIds ? withId(name, part) : part;
   const call = (name: string, service: string) =>
     task(
@@ -75,12 +75,12 @@ export function workflowsOf(program: Program, style: Style): Record<string, Comp
   const joined = compute((outputs: readonly number[]) => next(...outputs));
 
   function deadline(name: string, against: 'service' | 'child'): Composition {
-    const tooLate = id(`${name}-late`, call(`${name}-late`, 'fast'));
-    const timer = id(`${name}-timer`, wait(constant(deadlineMs)));
+    const tooLate = withOptionalId(`${name}-late`, call(`${name}-late`, 'fast'));
+    const timer = withOptionalId(`${name}-timer`, wait(constant(deadlineMs)));
     if (against === 'service')
-      return race(sequence(id(`${name}-slow`, task('sluggish')), tooLate), timer);
-    workflows[name] = sequence(id('pause', wait(constant(4000))), tooLate);
-    return race(id(`${name}-call`, task(name)), timer);
+      return race(sequence(withOptionalId(`${name}-slow`, task('sluggish')), tooLate), timer);
+    workflows[name] = sequence(withOptionalId('pause', wait(constant(4000))), tooLate);
+    return race(withOptionalId(`${name}-call`, task(name)), timer);
   }
 
   function compilePart(part: Program): Composition {
@@ -89,14 +89,14 @@ export function workflowsOf(program: Program, style: Style): Record<string, Comp
       case 'task':
         return withIdOfGate(name, call(name, part.service));
       case 'wait':
-        return id(name, wait(constant(30)));
+        return withOptionalId(name, wait(constant(30)));
       case 'fail':
         return fail('stop');
       case 'deadline':
         return deadline(name, part.against);
       case 'atomic': {
         const serviceStep = (service: string, role = service) =>
-          id(`${name}-${role}`, call(`${name}-${role}`, service));
+          withOptionalId(`${name}-${role}`, call(`${name}-${role}`, service));
         const options = {
           spans: part.spans,
           ...(part.hasLast && { last: serviceStep('late', 'last') }),
@@ -109,7 +109,7 @@ export function workflowsOf(program: Program, style: Style): Record<string, Comp
         );
       }
       case 'sequence':
-        return id(name, sequence(...part.parts.map(compileWithAudit)));
+        return withOptionalId(name, sequence(...part.parts.map(compileWithAudit)));
       case 'parallel':
         return sequence(parallel(...part.parts.map(compileWithAudit)), joined);
       case 'race':
@@ -117,7 +117,7 @@ export function workflowsOf(program: Program, style: Style): Record<string, Comp
       case 'forEach': {
         const { concurrency } = part;
         return sequence(
-          id(name, forEach(itemsOf, compileWithAudit(part.body), { concurrency })),
+          withOptionalId(name, forEach(itemsOf, compileWithAudit(part.body), { concurrency })),
           joined,
         );
       }
@@ -143,12 +143,12 @@ export function workflowsOf(program: Program, style: Style): Record<string, Comp
         );
       case 'child':
         workflows[name] = compileWithAudit(part.body);
-        return id(`${name}-call`, task(name));
+        return withOptionalId(`${name}-call`, task(name));
     }
   }
 
   const withIdOfGate = (name: string, step: Composition) =>
-    name === 'gate' ? withId(name, step) : id(name, step);
+    name === 'gate' ? withId(name, step) : withOptionalId(name, step);
 
   function compileWithAudit(part: Program): Composition {
     const audit = `${part.name}-audit`;

@@ -1,14 +1,14 @@
 /**
  * Generated workflows as plain data. `reference.ts` interprets them, and `compiled.ts` turns them into compositions.
- * Every step has a name of its own, and the data is a hash of the path so far, so that an effect identifies the step,
- * the round, the item and every decision before it, whatever key the engine has chosen.
+ * Every step has a unique name, and the data is a hash of the path so far, so that an effect identifies the step, the
+ * round, the item and every decision before it, whatever key the engine has chosen.
  */
 import * as fc from 'fast-check';
 import { hash } from '../../composition/random.ts';
 
 /**
- * `declines` always fails. `flaky`, `late` and `narrow` fail at random: `late` just as the orchestrator repeats its
- * request.
+ * `declines` always fails. `flaky`, `late` and `narrow` fail at random; `late` responds just as the orchestrator
+ * repeats its request.
  */
 export type ServiceName = 'fast' | 'slow' | 'flaky' | 'late' | 'narrow' | 'declines';
 
@@ -24,7 +24,7 @@ export type Program = { readonly name: string } & (
   | { readonly kind: 'deadline'; readonly against: 'service' | 'child' }
 );
 
-/** The data after a step. */
+/** Computes the data after a step, as a hash of its arguments. */
 export const next = (...parts: readonly unknown[]): number => hash(JSON.stringify(parts));
 
 /** What a step passes to its service, and what the service records as its effect. */
@@ -105,7 +105,7 @@ function assignNames(program: Program, ownName: string): Program {
 /** The step that operators skip and retry. */
 export const gate = 'gate';
 
-/** A generated part, then two steps whose effects show what it has decided. */
+/** Appends two steps to a generated part. Their effects reveal the part's result. */
 export function workflowOf(body: Program): Program {
   const parts: readonly Program[] = [
     assignNames(body, 's'),

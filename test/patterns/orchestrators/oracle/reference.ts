@@ -40,7 +40,7 @@ const isValue = (end: End): end is number => typeof end === 'number';
 const executionsOf = (effects: readonly string[], ...ends: readonly End[]): readonly Execution[] =>
   ends.map((end) => ({ end, effects }));
 
-/** Equal executions count once, which keeps the products of branches small. */
+/** Removes duplicate executions, which keeps the Cartesian products of branches small. */
 function distinct(executions: readonly Execution[]): readonly Execution[] {
   return [
     ...new Map(
@@ -70,9 +70,12 @@ function combine(
   endsOf: (ends: readonly End[]) => readonly End[],
 ): readonly Execution[] {
   return distinct(
-    left.flatMap((item) =>
-      right.flatMap((other) =>
-        executionsOf([...item.effects, ...other.effects], ...endsOf([item.end, other.end])),
+    left.flatMap((leftExecution) =>
+      right.flatMap((rightExecution) =>
+        executionsOf(
+          [...leftExecution.effects, ...rightExecution.effects],
+          ...endsOf([leftExecution.end, rightExecution.end]),
+        ),
       ),
     ),
   );
@@ -81,7 +84,10 @@ function combine(
 const endsOfAll = (ends: readonly End[]): readonly End[] =>
   ends.every(isValue) ? [next(...ends)] : ends.filter((end) => !isValue(end));
 
-/** A race that all branches lose fails with a list of errors, which says nothing about effects. */
+/**
+ * If all branches of a race fail, the race fails with a list of errors, which does not indicate whether any call took
+ * effect.
+ */
 const endsOfRace = (ends: readonly End[]): readonly End[] => {
   if (ends.some(isValue)) return ends.filter(isValue);
   return ends.includes('cancelled') ? ['cancelled'] : ['failed'];
@@ -116,11 +122,11 @@ function interpreter(observed: ReadonlySet<string>, permitted: Permitted) {
         return executionsOf([], 'failed', 'cancelled');
       case 'atomic': {
         const names = ['stock', 'credit', ...(part.hasLast ? ['last'] : [])];
-        const all = names.map((name) => effectOf(`${part.name}-${name}`, data));
-        const isDone = all.every((effect) => observed.has(effect));
+        const stepEffects = names.map((name) => effectOf(`${part.name}-${name}`, data));
+        const isDone = stepEffects.every((effect) => observed.has(effect));
         return isDone
           ? executionsOf(
-              all,
+              stepEffects,
               next(part.name, next(`${part.name}-stock`, 'done', data)),
               'cancelled',
             )
@@ -151,10 +157,10 @@ function interpreter(observed: ReadonlySet<string>, permitted: Permitted) {
             : undefined,
         );
       case 'loop': {
-        let all = executionsOf([], data);
+        let loopExecutions = executionsOf([], data);
         for (let round = 0; round < rounds; round++)
-          all = andThen(all, (value) => executions(part.body, next(value)));
-        return all;
+          loopExecutions = andThen(loopExecutions, (value) => executions(part.body, next(value)));
+        return loopExecutions;
       }
       case 'child':
         return executions(part.body, data);

@@ -1,13 +1,14 @@
-/** Compares many generated cases with the oracle, and states what must hold for all of them. */
+/** Compares many generated cases with the oracle, and asserts what must hold across the whole sample. */
 import * as fc from 'fast-check';
 import { expect } from 'vitest';
 import { type Case, cases, coordinations } from './cases.ts';
 import { blocks, type Comparison, compareWithOracle } from './compared.ts';
 
-/** The acceptable results of a case. In theory, some protocols may block or diverge under some faults. */
-function expectedResults(one: Case): readonly Comparison['result'][] {
-  if (one.fault === 'death' && blocks(one)) return ['blocked', 'agrees'];
-  if (one.fault === 'partition' && one.coordination === '3pc') return ['diverged', 'agrees'];
+/** The acceptable results of a case. Theory allows some protocols to block or diverge under some faults. */
+function expectedResults(testCase: Case): readonly Comparison['result'][] {
+  if (testCase.fault === 'death' && blocks(testCase)) return ['blocked', 'agrees'];
+  if (testCase.fault === 'partition' && testCase.coordination === '3pc')
+    return ['diverged', 'agrees'];
   return ['agrees'];
 }
 
@@ -16,18 +17,21 @@ const hasCrash = ({ fault, crashes }: Case): boolean =>
 
 /** Compares `count` cases with the oracle, and returns their results. */
 export function survey(seed: number, count: number) {
-  const all = fc
+  const comparisons = fc
     .sample(cases, { seed, numRuns: count })
-    .map((item) => ({ one: item, ...compareWithOracle(item) }));
-  const unexpected = all.filter(({ one, result }) => !expectedResults(one).includes(result));
+    .map((testCase) => ({ one: testCase, ...compareWithOracle(testCase) }));
+  const unexpected = comparisons.filter(
+    ({ one, result }) => !expectedResults(one).includes(result),
+  );
   expect(unexpected.slice(0, 3)).toEqual([]);
-  const withResult = (result: Comparison['result']) => all.filter((item) => item.result === result);
-  const kinds = (subset: typeof all) =>
+  const withResult = (result: Comparison['result']) =>
+    comparisons.filter((comparison) => comparison.result === result);
+  const kinds = (subset: typeof comparisons) =>
     coordinations.filter((kind) => subset.some(({ one }) => one.coordination === kind));
   expect(kinds(withResult('agrees'))).toEqual(coordinations);
   expect(kinds(withResult('blocked'))).toEqual(['central', '2pc']);
   expect(kinds(withResult('diverged'))).toEqual(['3pc']);
-  const crashed = all.filter(({ one }) => hasCrash(one));
+  const crashed = comparisons.filter(({ one }) => hasCrash(one));
   const recovered = crashed.filter(({ hasRecovered }) => hasRecovered).length;
   expect(recovered).toBeGreaterThanOrEqual(crashed.length / 2);
   return {

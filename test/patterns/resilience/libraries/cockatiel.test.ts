@@ -74,8 +74,8 @@ const runLibrary = (
     policy.onReset?.(() => {
       firstClosedMs = Math.min(firstClosedMs, Date.now());
     });
-    const text = await runWithLibrary((work) => policy.execute(work), script, errorCodeOf);
-    return { ...text, firstClosedMs };
+    const result = await runWithLibrary((work) => policy.execute(work), script, errorCodeOf);
+    return { ...result, firstClosedMs };
   });
 
 /**
@@ -254,26 +254,26 @@ describe('cockatiel differs from us:', () => {
       '0 302',
       '0 703',
     ]);
-    const actual = retry({
+    const ourPolicy = retry({
       attempts: 4,
       backoff: { kind: 'exponential', ms: 100, factor: 3, jitter: 'none' },
     });
-    expect(runWithPolicies([actual], script).begun).toEqual(['0 0', '0 101', '0 402', '0 1303']);
+    expect(runWithPolicies([ourPolicy], script).begun).toEqual(['0 0', '0 101', '0 402', '0 1303']);
   });
 
   test('its time window advances one slice per call, so failures outlive an idle minute', async () => {
-    const four = [0, 10, 20, 30].map((atMs) => [atMs, 'error'] as const);
-    const script = calls(...four, [60_000, 'error'], [60_010, null]);
+    const fourFailures = [0, 10, 20, 30].map((atMs) => [atMs, 'error'] as const);
+    const script = calls(...fourFailures, [60_000, 'error'], [60_010, null]);
     const createPolicy = breakerOver(
       () => new SamplingBreaker({ threshold: 0.5, duration: 5000, minimumRps: 1 }),
     );
     expect(outcomesOf(await runLibrary(createPolicy, script))[5]).toBe('breaker-open');
-    const actual = ourBreaker({ kind: 'time', ms: 5000, slices: 5, minimum: 5, ratio: 0.5 });
-    expect(outcomesOf(runWithPolicies([actual], script))[5]).toBe('reply');
+    const ourPolicy = ourBreaker({ kind: 'time', ms: 5000, slices: 5, minimum: 5, ratio: 0.5 });
+    expect(outcomesOf(runWithPolicies([ourPolicy], script))[5]).toBe('reply');
   });
 
   test('its bulkhead lets a newcomer overtake the queue, and then rejects one that has waited', async () => {
-    const text = await withFakeTimers(async () => {
+    const result = await withFakeTimers(async () => {
       const policy = bulkheadOf(1, 1);
       const newcomers: Promise<string>[] = [];
       const sendCall = () =>
@@ -293,11 +293,11 @@ describe('cockatiel differs from us:', () => {
       );
       return { seen: outcomesOf(observed), newcomers: await Promise.all(newcomers) };
     });
-    expect(text).toEqual({ seen: ['reply', 'bulkhead-full'], newcomers: ['reply', 'reply'] });
+    expect(result).toEqual({ seen: ['reply', 'bulkhead-full'], newcomers: ['reply', 'reply'] });
     // With our bulkhead, a call that arrives with the response cannot overtake the queued one.
     const script = calls([0, null, 100], [10, null], [100, null], [100, null]);
-    const actual = runWithPolicies([bulkhead({ limit: 1, queue: 1 })], script);
-    expect(actual.ends[1]).toBe('reply 101');
+    const ourResult = runWithPolicies([bulkhead({ limit: 1, queue: 1 })], script);
+    expect(ourResult.ends[1]).toBe('reply 101');
   });
 
   test('an unhandled error closes it when half-open', async () => {
@@ -313,8 +313,8 @@ describe('cockatiel differs from us:', () => {
     };
     // The breaker is closed, although no probe has succeeded.
     expect(await state()).toBe(0);
-    const actual = ourBreaker({ kind: 'consecutive', failures: 1 });
-    expect(runWithPolicies([actual], script).marks).toEqual(['opened', 'half-opened']);
+    const ourPolicy = ourBreaker({ kind: 'consecutive', failures: 1 });
+    expect(runWithPolicies([ourPolicy], script).marks).toEqual(['opened', 'half-opened']);
   });
 
   test('a late failure of a call admitted before it opened reopens it', async () => {
@@ -322,8 +322,8 @@ describe('cockatiel differs from us:', () => {
     const script = calls([0, 'error', 200], [10, 'error'], [100, null], [210, null]);
     const createPolicy = breakerOver(() => new ConsecutiveBreaker(1));
     expect(outcomesOf(await runLibrary(createPolicy, script))[3]).toBe('breaker-open');
-    const actual = ourBreaker({ kind: 'consecutive', failures: 1 });
-    expect(outcomesOf(runWithPolicies([actual], script))[3]).toBe('reply');
+    const ourPolicy = ourBreaker({ kind: 'consecutive', failures: 1 });
+    expect(outcomesOf(runWithPolicies([ourPolicy], script))[3]).toBe('reply');
   });
 
   test('when half-open, further calls wait for the probe', async () => {
@@ -333,8 +333,8 @@ describe('cockatiel differs from us:', () => {
       'reply 150',
       'reply 151',
     ]);
-    const actual = ourBreaker({ kind: 'consecutive', failures: 1 });
-    expect(runWithPolicies([actual], script).ends.slice(1)).toEqual([
+    const ourPolicy = ourBreaker({ kind: 'consecutive', failures: 1 });
+    expect(runWithPolicies([ourPolicy], script).ends.slice(1)).toEqual([
       'reply 150',
       'breaker-open 110',
     ]);
@@ -345,8 +345,8 @@ describe('cockatiel differs from us:', () => {
     const script = calls([0, 'error'], [1, 'error'], [100, null], [110, 'error'], [120, null]);
     const createPolicy = breakerOver(() => new CountBreaker({ threshold: 0.25, size: 2 }));
     expect(outcomesOf(await runLibrary(createPolicy, script))[4]).toBe('breaker-open');
-    const actual = ourBreaker({ kind: 'count', size: 2, ratio: 0.25 });
-    expect(outcomesOf(runWithPolicies([actual], script))[4]).toBe('reply');
+    const ourPolicy = ourBreaker({ kind: 'count', size: 2, ratio: 0.25 });
+    expect(outcomesOf(runWithPolicies([ourPolicy], script))[4]).toBe('reply');
   });
 
   test('a probe that is lost keeps it half-open forever', async () => {
@@ -359,11 +359,11 @@ describe('cockatiel differs from us:', () => {
       'nothing',
       'nothing',
     ]);
-    const actual = circuitBreaker({
+    const ourPolicy = circuitBreaker({
       window: { kind: 'consecutive', failures: 1 },
       open: constant(openMs),
       probe: constant(1000),
     });
-    expect(outcomesOf(runWithPolicies([actual], script)).slice(2)).toEqual(['reply', 'reply']);
+    expect(outcomesOf(runWithPolicies([ourPolicy], script)).slice(2)).toEqual(['reply', 'reply']);
   });
 });

@@ -57,13 +57,13 @@ const runLibrary = (options: Options, script: readonly ScriptedCall[]) =>
       changes.push('closed');
       firstClosedMs = Math.min(firstClosedMs, Date.now());
     });
-    const text: ScriptResult = await runWithLibrary(
+    const result: ScriptResult = await runWithLibrary(
       (work) => breaker.fire(work),
       script,
       errorCodeOf,
     );
     breaker.shutdown();
-    return { ...text, changes, firstClosedMs };
+    return { ...result, changes, firstClosedMs };
   });
 
 async function expectSameBehaviour<T>(
@@ -171,10 +171,10 @@ describe('opossum differs from us:', () => {
   test('a call that finds no capacity is a failure, and can open it', async () => {
     const script = calls([0, null, 100], [10, null], [20, null]);
     const options = { timeout: false, capacity: 1, errorThresholdPercentage: 40 } as const;
-    const text = await runLibrary(options, script);
-    expect(outcomesOf(text)).toEqual(['reply', 'bulkhead-full', 'breaker-open']);
-    const actual = [ourBreaker(0.4, 1), bulkhead({ limit: 1 })];
-    expect(outcomesOf(runWithPolicies(actual, script))).toEqual([
+    const result = await runLibrary(options, script);
+    expect(outcomesOf(result)).toEqual(['reply', 'bulkhead-full', 'breaker-open']);
+    const ourPolicies = [ourBreaker(0.4, 1), bulkhead({ limit: 1 })];
+    expect(outcomesOf(runWithPolicies(ourPolicies, script))).toEqual([
       'reply',
       'bulkhead-full',
       'bulkhead-full',
@@ -191,20 +191,20 @@ describe('opossum differs from us:', () => {
       'error',
       'reply',
     ]);
-    const actual = outcomesOf(runWithPolicies([ourBreaker(0.5, 1)], script));
-    expect(actual.slice(-3)).toEqual(['reply', 'error', 'breaker-open']);
+    const ourOutcomes = outcomesOf(runWithPolicies([ourBreaker(0.5, 1)], script));
+    expect(ourOutcomes.slice(-3)).toEqual(['reply', 'error', 'breaker-open']);
   });
 
   test('a probe that is lost keeps it half-open forever, without a timeout', async () => {
     const lost: ScriptedCall = { atMs: 100, error: null, takesMs: 1e9 };
     const script = [...calls([0, 'error']), lost, ...calls([5000, null], [50_000, null])];
-    const text = await runLibrary({ timeout: false }, script);
-    expect(outcomesOf(text)).toEqual(['error', 'nothing', 'breaker-open', 'breaker-open']);
-    const actual = circuitBreaker({
+    const result = await runLibrary({ timeout: false }, script);
+    expect(outcomesOf(result)).toEqual(['error', 'nothing', 'breaker-open', 'breaker-open']);
+    const ourPolicy = circuitBreaker({
       window: { kind: 'consecutive', failures: 1 },
       open: constant(openMs),
       probe: constant(1000),
     });
-    expect(outcomesOf(runWithPolicies([actual], script)).slice(2)).toEqual(['reply', 'reply']);
+    expect(outcomesOf(runWithPolicies([ourPolicy], script)).slice(2)).toEqual(['reply', 'reply']);
   });
 });

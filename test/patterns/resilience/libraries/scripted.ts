@@ -1,4 +1,4 @@
-/** One script of calls, made through a library under fake timers and through our policies in virtual time. */
+/** Runs the same script of calls through a library under fake timers and through our policies in virtual time. */
 import fc from 'fast-check';
 import { vi } from 'vitest';
 import { constant } from '../../../../src/index.ts';
@@ -24,7 +24,7 @@ export interface ScriptResult {
 
 export type Work = () => Promise<string>;
 
-/** An error of the work, or one with which a library rejects a call. */
+/** An error thrown by the work itself, as opposed to one with which a library rejects a call. */
 export class CallError extends Error {}
 
 const endMs = 100_000;
@@ -116,8 +116,8 @@ const error = fc.constantFrom('error' as const, null);
  * timer coincides with the start or end of a call.
  */
 export function sequentialCalls(maxCalls: number): fc.Arbitrary<readonly ScriptedCall[]> {
-  const one = fc.record({ gap: fc.integer({ min: 1, max: 8 }), takes: fc.nat(5), error });
-  return fc.array(one, { minLength: 1, maxLength: maxCalls }).map((input) => {
+  const callSpec = fc.record({ gap: fc.integer({ min: 1, max: 8 }), takes: fc.nat(5), error });
+  return fc.array(callSpec, { minLength: 1, maxLength: maxCalls }).map((input) => {
     let atMs = 0;
     return input.map(({ gap, takes, error }) => {
       const takesMs = takes * 10 + 3;
@@ -133,9 +133,9 @@ export function sequentialCalls(maxCalls: number): fc.Arbitrary<readonly Scripte
  * when another ends do not coincide with new arrivals.
  */
 export function overlappingCalls(maxCalls: number): fc.Arbitrary<readonly ScriptedCall[]> {
-  const one = fc.record({ at: fc.nat(20), takes: fc.integer({ min: 1, max: 9 }), error });
+  const callSpec = fc.record({ at: fc.nat(20), takes: fc.integer({ min: 1, max: 9 }), error });
   return fc
-    .uniqueArray(one, { minLength: 1, maxLength: maxCalls, selector: ({ at }) => at })
+    .uniqueArray(callSpec, { minLength: 1, maxLength: maxCalls, selector: ({ at }) => at })
     .map((input) =>
       input
         .map(({ at, takes, error }) => ({ atMs: at * 100, takesMs: takes * 100 + 1, error }))

@@ -52,10 +52,10 @@ export const linearCommit = defineSystem({
   },
   nodes: ({ participants, votes, cooperative }) => {
     const chain = ['coordinator', ...participantNames(participants)];
-    const inputOf = (place: number): SiteInput => {
-      const previous = chain.slice(Math.max(0, place - 1), place);
-      const next = chain.slice(place + 1, place + 2);
-      const others = chain.filter((_, index) => index !== place);
+    const inputOf = (position: number): SiteInput => {
+      const previous = chain.slice(Math.max(0, position - 1), position);
+      const next = chain.slice(position + 1, position + 2);
+      const others = chain.filter((_, index) => index !== position);
       return { previous, next, asks: cooperative ? others : [...next, ...previous] };
     };
     const siteAt = (index: number) => {

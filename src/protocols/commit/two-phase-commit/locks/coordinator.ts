@@ -100,7 +100,9 @@ export const coordinator = setup({
         context.sum +
         (event.type === 'DONE' && currentAccess(context)?.mode === 'read' ? event.value : 0),
     }),
-    /** PREPARE carries the participant's expected step count, so that one that lost steps in a crash votes no. */
+    /**
+     * PREPARE carries the participant's expected step count, so that a participant that lost steps in a crash votes no.
+     */
     requestVotes: enqueueActions(({ context, enqueue }) => {
       const { transaction, accesses } = context;
       for (const to of allParticipants(context)) {
@@ -111,7 +113,7 @@ export const coordinator = setup({
     countYes: assign({
       yes: ({ context, event }) =>
         allParticipants(context).filter(
-          (one) => one === senderOf(event) || context.yes.includes(one),
+          (participant) => participant === senderOf(event) || context.yes.includes(participant),
         ),
     }),
     awaitEveryone: assign({ awaiting: ({ context }) => allParticipants(context) }),
@@ -135,7 +137,8 @@ export const coordinator = setup({
       send(accessedParticipants(context), { type: 'ABORT', transaction: context.transaction }),
     ),
     countAcknowledgement: assign({
-      awaiting: ({ context, event }) => context.awaiting.filter((one) => one !== senderOf(event)),
+      awaiting: ({ context, event }) =>
+        context.awaiting.filter((participant) => participant !== senderOf(event)),
     }),
     writeEnd: emit(({ context: { transaction } }) =>
       write({ record: 'end' as const, transaction }, 'unforced'),

@@ -18,7 +18,7 @@ const commitNeedsPrepared = lemma<LocksView>(
           !('notify' in commit) ||
           commit.notify.every((participant) =>
             (view.records(participant).durable as readonly ParticipantRecord[]).some(
-              (one) => one.record === 'prepared' && one.transaction === commit.transaction,
+              (entry) => entry.record === 'prepared' && entry.transaction === commit.transaction,
             ),
           ),
       ),

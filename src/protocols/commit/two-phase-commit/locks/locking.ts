@@ -38,10 +38,9 @@ export interface LockTable {
   readonly queue: readonly Request[];
 }
 
-export const isConflict = (one: LockMode, other: LockMode): boolean =>
-  one === 'write' || other === 'write';
+export const isConflict = (a: LockMode, b: LockMode): boolean => a === 'write' || b === 'write';
 
-/** Whether no other transaction holds a lock on the row that conflicts. */
+/** Whether no other transaction holds a conflicting lock on the row. */
 export function isFree({ open }: LockTable, { transaction, row, mode }: Request): boolean {
   return Object.entries(open).every(([holder, { locks }]) => {
     const held = locks[row];
@@ -84,7 +83,11 @@ export function nextToGrant(table: LockTable): Request | undefined {
 /** Releases the transaction's locks and removes its queued requests. */
 export function releaseLocks({ rows, open, queue }: LockTable, transaction: string): LockTable {
   const { [transaction]: _, ...others } = open;
-  return { rows, open: others, queue: queue.filter((one) => one.transaction !== transaction) };
+  return {
+    rows,
+    open: others,
+    queue: queue.filter((request) => request.transaction !== transaction),
+  };
 }
 
 /** Installs the transaction's writes. */

@@ -27,7 +27,7 @@ export interface ParticipantInput {
 }
 
 export interface ParticipantContext extends LockTable {
-  /** The oldest waiting request, which is the one that the lock timeout applies to. */
+  /** The transaction and row of the oldest waiting request, to which the lock timeout applies. */
   readonly timed: string;
   /** Requests that have just been granted, with the values read. The responses are sent in the same step. */
   readonly granted: readonly { readonly request: Request; readonly value: number }[];
@@ -84,7 +84,7 @@ export const participant = setup({
         const request = next;
         const executed = executeAccess(table, request);
         granted.push({ request, value: executed.value });
-        table = { ...executed.table, queue: table.queue.filter((one) => one !== request) };
+        table = { ...executed.table, queue: table.queue.filter((queued) => queued !== request) };
       }
       return { open: table.open, queue: table.queue, granted };
     }),

@@ -42,8 +42,9 @@ export const observer: Observer<Observed> = {
       readonly sum?: number;
     };
     const before = observed.decided[transaction];
-    const now: Decision | 'both' = before === undefined || before === decision ? decision : 'both';
-    const decided = { ...observed.decided, [transaction]: now };
+    const recorded: Decision | 'both' =
+      before === undefined || before === decision ? decision : 'both';
+    const decided = { ...observed.decided, [transaction]: recorded };
     const sums = sum === undefined ? observed.sums : { ...observed.sums, [transaction]: sum };
     return name === 'decided'
       ? { ...observed, decided, sums }
@@ -60,8 +61,10 @@ function withAccess(
   const before = observed.accesses[rowKey] ?? [];
   const ended = observed.ended[process] ?? [];
   const isDirty = before.some(
-    (one) =>
-      one.mode === 'write' && one.transaction !== transaction && !ended.includes(one.transaction),
+    (access) =>
+      access.mode === 'write' &&
+      access.transaction !== transaction &&
+      !ended.includes(access.transaction),
   );
   return {
     ...observed,
@@ -87,8 +90,8 @@ function afterRestart(
 }
 
 function withEnded({ ended }: Observed, process: Address, transactions: readonly string[]) {
-  const all = new Set([...(ended[process] ?? []), ...transactions]);
-  return { ...ended, [process]: [...all].sort() };
+  const union = new Set([...(ended[process] ?? []), ...transactions]);
+  return { ...ended, [process]: [...union].sort() };
 }
 
 type LocksView = Pick<
@@ -142,10 +145,10 @@ export const lockExclusion = invariant<LocksView>(
   (view) =>
     lockTables(view).every(({ table }) => {
       const held = Object.values(table.open).map(({ locks }) => locks);
-      return held.every((one, rowKey) =>
-        held.slice(rowKey + 1).every((other) =>
-          Object.entries(one).every(([row, mode]) => {
-            const otherMode = other[row];
+      return held.every((locks, index) =>
+        held.slice(index + 1).every((otherLocks) =>
+          Object.entries(locks).every(([row, mode]) => {
+            const otherMode = otherLocks[row];
             return otherMode === undefined || !isConflict(mode, otherMode);
           }),
         ),
@@ -212,7 +215,10 @@ export function settled(view: LocksView): boolean {
 function isActive(view: LocksView, process: ProcessView): boolean {
   if (!process.up || process.in('idle')) return false;
   const { awaiting } = process.context as CoordinatorContext;
-  return !process.in('committing') || awaiting.some((one) => reaches(view, process.address, one));
+  return (
+    !process.in('committing') ||
+    awaiting.some((participant) => reaches(view, process.address, participant))
+  );
 }
 
 /** Why locks are legitimately held: only transactions in doubt hold any, and they cannot reach their coordinator. */
@@ -236,31 +242,31 @@ function precedenceGraph({
   accesses,
   decided,
 }: Observed): ReadonlyMap<string, ReadonlySet<string>> {
-  const before = new Map<string, Set<string>>();
+  const graph = new Map<string, Set<string>>();
   for (const list of Object.values(accesses)) {
     const committed = list.filter(({ transaction }) => decided[transaction] === 'commit');
-    committed.forEach((first, rowKey) => {
-      for (const second of committed.slice(rowKey + 1)) {
+    committed.forEach((first, index) => {
+      for (const second of committed.slice(index + 1)) {
         if (first.transaction === second.transaction || !isConflict(first.mode, second.mode))
           continue;
-        const successors = before.get(first.transaction) ?? new Set();
-        before.set(first.transaction, successors.add(second.transaction));
+        const successors = graph.get(first.transaction) ?? new Set();
+        graph.set(first.transaction, successors.add(second.transaction));
       }
     });
   }
-  return before;
+  return graph;
 }
 
 /** Memoized, because most steps do not change the observer's state. */
 const isNotSerializable = memoize((observed: Observed) => hasCycle(precedenceGraph(observed)));
 
-function hasCycle(before: ReadonlyMap<string, ReadonlySet<string>>): boolean {
+function hasCycle(graph: ReadonlyMap<string, ReadonlySet<string>>): boolean {
   const visited = new Set<string>();
-  const visit = (one: string, path: readonly string[]): boolean => {
-    if (path.includes(one)) return true;
-    if (visited.has(one)) return false;
-    visited.add(one);
-    return [...(before.get(one) ?? [])].some((next) => visit(next, [...path, one]));
+  const visit = (transaction: string, path: readonly string[]): boolean => {
+    if (path.includes(transaction)) return true;
+    if (visited.has(transaction)) return false;
+    visited.add(transaction);
+    return [...(graph.get(transaction) ?? [])].some((next) => visit(next, [...path, transaction]));
   };
-  return [...before.keys()].some((one) => visit(one, []));
+  return [...graph.keys()].some((transaction) => visit(transaction, []));
 }

@@ -67,14 +67,14 @@ function unfinishedCommit(records: readonly CoordinatorRecord[]): CoordinatorInp
 function recoverTable(records: readonly ParticipantRecord[]): ParticipantInput {
   const rows: Record<string, number> = {};
   const open: Record<string, OpenTransaction> = {};
-  for (const one of records) {
-    const { transaction } = one;
-    if (one.record === 'prepared') {
-      const { coordinator, locks, writes } = one;
+  for (const entry of records) {
+    const { transaction } = entry;
+    if (entry.record === 'prepared') {
+      const { coordinator, locks, writes } = entry;
       open[transaction] = { coordinator, locks, writes, prepared: true, aged: false };
       continue;
     }
-    if (one.record === 'commit') Object.assign(rows, open[transaction]?.writes);
+    if (entry.record === 'commit') Object.assign(rows, open[transaction]?.writes);
     delete open[transaction];
   }
   return { recovered: { rows, open } };
@@ -134,7 +134,7 @@ export const lockedCommit = defineSystem({
           voteTimeout: ({ context }) =>
             context.accesses
               .map((access) => access.participant)
-              .filter((one) => !context.yes.includes(one)),
+              .filter((address) => !context.yes.includes(address)),
         },
         operations: Array.from({ length: transactions }, (_, index) => ({
           type: 'BEGIN' as const,

@@ -90,7 +90,7 @@ export const site = setup({
     awaitChildren: assign({ awaiting: ({ context }) => context.children }),
     /** ABORT goes to the children that voted yes or whose vote is missing; a child that voted no has aborted. */
     awaitAllButNoVoters: assign({
-      awaiting: ({ context }) => context.children.filter((one) => !context.no.includes(one)),
+      awaiting: ({ context }) => context.children.filter((child) => !context.no.includes(child)),
     }),
     forceCommit: emit(({ context }) =>
       write({ record: 'commit' as const, notify: context.awaiting }, 'forced'),
@@ -112,7 +112,8 @@ export const site = setup({
     sendCommit: emit(({ context }) => send(context.awaiting, { type: 'COMMIT' })),
     sendAbort: emit(({ context }) => send(context.awaiting, { type: 'ABORT' })),
     countAcknowledgement: assign({
-      awaiting: ({ context, event }) => context.awaiting.filter((one) => one !== senderOf(event)),
+      awaiting: ({ context, event }) =>
+        context.awaiting.filter((child) => child !== senderOf(event)),
     }),
     writeEnd: emit(write({ record: 'end' as const }, 'unforced')),
     inquire: emit(({ context }) => send(context.asks, { type: 'INQUIRE' })),
@@ -239,7 +240,7 @@ export const site = setup({
           target: 'aborted',
           actions: ['markCertain', 'awaitChildren', 'forceAbort', 'markAbort', 'acknowledgeAbort'],
         },
-        /** The vote was lost or this is a duplicate, so it votes again. */
+        /** A repeated PREPARE means that the vote was lost or the request was duplicated, so it votes again. */
         PREPARE: { actions: 'voteYes' },
       },
       after: {

@@ -24,8 +24,8 @@ import { type SiteInput, site } from './site.ts';
 /** Builds a complete tree in which each site has `fanOut` children, filled level by level. Site 0 is the root. */
 function treeOf(sites: number, fanOut: number) {
   const parentOf = (index: number): number => Math.floor((index - 1) / fanOut);
-  const childrenOf = (place: number): readonly number[] =>
-    Array.from({ length: fanOut }, (_, index) => fanOut * place + index + 1).filter(
+  const childrenOf = (position: number): readonly number[] =>
+    Array.from({ length: fanOut }, (_, index) => fanOut * position + index + 1).filter(
       (child) => child < sites,
     );
   const depthOf = (index: number): number => (index === 0 ? 0 : 1 + depthOf(parentOf(index)));
@@ -37,9 +37,9 @@ function treeOf(sites: number, fanOut: number) {
 /** Recovers the state from the log. A decision with an `end` record has been acknowledged by all children. */
 function recoverSite(records: readonly SiteRecord[]): NonNullable<SiteInput['recovered']> {
   const hasEnded = records.some(({ record }) => record === 'end');
-  for (const one of records)
-    if (one.record === 'commit' || one.record === 'abort')
-      return { found: one.record, notify: hasEnded ? [] : one.notify };
+  for (const entry of records)
+    if (entry.record === 'commit' || entry.record === 'abort')
+      return { found: entry.record, notify: hasEnded ? [] : entry.notify };
   const isPrepared = records.some(({ record }) => record === 'prepared');
   return { found: isPrepared ? 'prepared' : 'none', notify: [] };
 }
@@ -75,13 +75,13 @@ export const treeCommit = defineSystem({
     const sites = ['coordinator', ...names];
     const { parentOf, childrenOf, depthOf, heightOf } = treeOf(sites.length, fanOut);
     const height = heightOf(0);
-    const at = (indexes: readonly number[]) => indexes.map((index) => sites[index] as string);
-    const siteAt = (place: number) => {
-      const parent = place === 0 ? [] : at([parentOf(place)]);
-      const others = sites.filter((_, index) => index !== place);
+    const namesAt = (indexes: readonly number[]) => indexes.map((index) => sites[index] as string);
+    const siteAt = (position: number) => {
+      const parent = position === 0 ? [] : namesAt([parentOf(position)]);
+      const others = sites.filter((_, index) => index !== position);
       const input: SiteInput = {
         parent,
-        children: at(childrenOf(place)),
+        children: namesAt(childrenOf(position)),
         asks: cooperative ? others : parent,
       };
       return defineProcess({
@@ -89,18 +89,18 @@ export const treeCommit = defineSystem({
         input,
         // Timeouts depend on the depth: requests reach lower sites later, and votes reach higher sites later.
         delays: {
-          patience: constant(150 + 50 * depthOf(place)),
-          voteTimeout: constant(100 * Math.max(1, heightOf(place))),
+          patience: constant(150 + 50 * depthOf(position)),
+          voteTimeout: constant(100 * Math.max(1, heightOf(position))),
           doubt: constant(90 + 60 * height),
           resend: constant(100),
         },
         suspects: {
           patience: parent,
           voteTimeout: ({ context }) =>
-            context.children.filter((one) => ![...context.yes, ...context.no].includes(one)),
+            context.children.filter((child) => ![...context.yes, ...context.no].includes(child)),
         },
-        choices: voteChoices({ participants, votes }, place),
-        ...(place === 0 ? { operations: [{ type: 'BEGIN' as const }] } : {}),
+        choices: voteChoices({ participants, votes }, position),
+        ...(position === 0 ? { operations: [{ type: 'BEGIN' as const }] } : {}),
         recover: (records: readonly SiteRecord[]) => ({
           ...input,
           recovered: recoverSite(records),

@@ -15,7 +15,7 @@ export const applyGuards = {
 
 /** The actions for entry lastApplied + 1: emit a mark, respond to its client (on the leader), and apply it. */
 export function applyActions(machine: StateMachine) {
-  const outcome = (context: ServerContext) => {
+  const executeNext = (context: ServerContext) => {
     const entry = nextEntry(context);
     if (entry.type !== 'command')
       return { state: context.state, result: entry.type === 'configuration' ? 'done' : null };
@@ -41,11 +41,11 @@ export function applyActions(machine: StateMachine) {
       return send(hasClient ? [entry.client] : [], {
         type: 'Response' as const,
         serial: hasClient ? entry.serial : 0,
-        result: outcome(context).result,
+        result: executeNext(context).result,
       });
     }),
     applyEntry: serverSetup.assign(({ context }) => ({
-      state: outcome(context).state,
+      state: executeNext(context).state,
       applied: context.applied + 1,
     })),
   };

@@ -33,17 +33,17 @@ export function recordsOf({ term, votedFor, log }: PersistentState): readonly Se
   ];
 }
 
-/** Replays the records after a restart, starting from the disk's initial content `first`. */
+/** Replays the records after a restart, starting from `initialDisk`. */
 export function recoverState(
   records: readonly ServerRecord[],
-  first: PersistentState,
+  initialDisk: PersistentState,
 ): PersistentState {
-  let { term, votedFor } = first;
-  let log = [...first.log];
-  for (const one of records)
-    if (one.record === 'term') ({ term, votedFor } = one);
-    else if (one.record === 'snapshot') log = [one.snapshot];
-    else if (one.after === lastIndex(log)) log.push(...one.entries);
-    else log = [...withEntries(upTo(log, one.after), one.after, one.entries)];
+  let { term, votedFor } = initialDisk;
+  let log = [...initialDisk.log];
+  for (const entry of records)
+    if (entry.record === 'term') ({ term, votedFor } = entry);
+    else if (entry.record === 'snapshot') log = [entry.snapshot];
+    else if (entry.after === lastIndex(log)) log.push(...entry.entries);
+    else log = [...withEntries(upTo(log, entry.after), entry.after, entry.entries)];
   return { term, votedFor, log };
 }

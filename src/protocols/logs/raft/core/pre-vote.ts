@@ -1,6 +1,6 @@
 /**
- * Two optional defences against a disruptive server, one that cannot hear the leader and keeps deposing it: PreVote
- * (dissertation 9.6) and CheckQuorum (6.2).
+ * Two optional defences against a disruptive server, which receives no heartbeats and keeps deposing the leader:
+ * PreVote (dissertation 9.6) and CheckQuorum (6.2).
  */
 import { and, not } from 'xstate';
 import { mark, send } from '../../../../model/machine/effects.ts';

@@ -44,7 +44,9 @@ export const leaderGuards = {
   /** A stale rejection: the follower has since acknowledged that index. */
   isOvertaken: ({ context: { match: matchIndex }, event }: RuleArgs) =>
     event.type === 'Refused' && event.previous <= (matchIndex[event.from] ?? 0),
-  /** Whether the follower has entries left to be sent, because one message carries at most `batch` entries. */
+  /**
+   * Whether the leader has more entries to send to this follower, because one message carries at most `batch` entries.
+   */
   leavesMore: ({ context: { log, next: nextIndex }, event }: RuleArgs) =>
     event.type === 'Appended' &&
     Math.max(nextIndex[event.from] ?? 1, event.match + 1) <= lastIndex(log),
@@ -145,22 +147,25 @@ export function majorityIndex(context: ServerContext): number {
 /** nextIndex or matchIndex. */
 type Indexes = Readonly<Record<Address, number>>;
 
-/** An index for each peer. It returns `previous` if that is equal, so that a heartbeat leaves the context unchanged. */
+/**
+ * Computes an index for each peer. Returns `previous` if no index has changed, so that a heartbeat leaves the context
+ * unchanged.
+ */
 function mapPeers(
   context: ServerContext,
   indexOf: (peer: Address) => number,
   previous?: Indexes,
 ): Indexes {
-  const all = peers(context);
+  const allPeers = peers(context);
   const previousPeers = previous === undefined ? undefined : Object.keys(previous);
   const isUnchanged =
-    previousPeers?.length === all.length &&
-    all.every(
+    previousPeers?.length === allPeers.length &&
+    allPeers.every(
       (peer, position) => peer === previousPeers[position] && previous?.[peer] === indexOf(peer),
     );
   if (isUnchanged) return previous as Indexes;
   const indexes: Record<Address, number> = {};
-  for (const peer of all) indexes[peer] = indexOf(peer);
+  for (const peer of allPeers) indexes[peer] = indexOf(peer);
   return indexes;
 }
 

@@ -166,7 +166,10 @@ export const peers = (context: ServerContext): readonly Address[] => {
   const others: Address[] = [];
   for (const member of members) if (member !== self) others.push(member);
   if (change === null) return others;
-  return [...others, ...change.newcomers.filter((one) => one !== self && !members.includes(one))];
+  return [
+    ...others,
+    ...change.newcomers.filter((newcomer) => newcomer !== self && !members.includes(newcomer)),
+  ];
 };
 
 /** A server uses the newest configuration in its log, committed or not (4.1). */

@@ -9,8 +9,8 @@ import { recordsOf } from './persistence.ts';
 import { type RuleArgs, serverSetup, termOf } from './state.ts';
 
 /**
- * The transition for a message with a higher term. The server adopts the term, converts to follower, makes the
- * message's own `update`, and persists all of it in one write before it can `respond`.
+ * The transition for a message with a higher term. The server adopts the term, converts to follower, runs the `update`
+ * actions, persists all changes in one write, and then runs the `respond` actions.
  */
 export function onHigherTerm<
   const Guard extends string = never,

@@ -24,18 +24,18 @@ export const adminGuards = {
   isChangeOrder: ({ event }: RuleArgs) => adminRequestOf(event)?.kind !== 'transfer',
   /** The requested configuration is already committed, or the transfer target is already the leader. */
   isDone: ({ context, event }: RuleArgs) => {
-    const order = adminRequestOf(event);
-    if (order?.kind === 'transfer') return order.to === context.self;
+    const request = adminRequestOf(event);
+    if (request?.kind === 'transfer') return request.to === context.self;
     const { voters, index } = configurationOf(context);
-    const requested = requestedVoters(context, order);
+    const requested = requestedVoters(context, request);
     return index <= context.commit && !isJoint(voters) && isSameSet(requested, voters[0] ?? []);
   },
   /** The request is invalid: it would leave no voter, or the transfer target is not a voter. */
   isSenseless: ({ context, event }: RuleArgs) => {
-    const order = adminRequestOf(event);
-    return order?.kind === 'transfer'
-      ? !isVoter(configurationOf(context).voters, order.to)
-      : requestedVoters(context, order).length === 0;
+    const request = adminRequestOf(event);
+    return request?.kind === 'transfer'
+      ? !isVoter(configurationOf(context).voters, request.to)
+      : requestedVoters(context, request).length === 0;
   },
 };
 
@@ -73,20 +73,22 @@ export function adminRequestOf(event: ServerEvent): AdminRequest | undefined {
 /** The voters after the request has been applied. */
 export function requestedVoters(
   context: ServerContext,
-  order: AdminRequest | undefined,
+  request: AdminRequest | undefined,
 ): readonly Address[] {
-  const now = configurationOf(context).voters.at(-1) ?? [];
-  switch (order?.kind) {
+  const currentVoters = configurationOf(context).voters.at(-1) ?? [];
+  switch (request?.kind) {
     case 'add':
-      return now.includes(order.server) ? now : [...now, order.server];
+      return currentVoters.includes(request.server)
+        ? currentVoters
+        : [...currentVoters, request.server];
     case 'remove':
-      return now.filter((server) => server !== order.server);
+      return currentVoters.filter((server) => server !== request.server);
     case 'replace':
-      return order.voters;
+      return request.voters;
     default:
-      return now;
+      return currentVoters;
   }
 }
 
 const isSameSet = (a: readonly Address[], b: readonly Address[]): boolean =>
-  a.length === b.length && a.every((one) => b.includes(one));
+  a.length === b.length && a.every((server) => b.includes(server));

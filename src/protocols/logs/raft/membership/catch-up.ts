@@ -14,7 +14,7 @@ export const noCatchUp: CatchUpProgress = { round: 1, goal: 0, isSlow: false, re
 
 export const catchUpGuards = {
   isRoundOver: ({ context: { change, match: matchIndex } }: RuleArgs) =>
-    change?.newcomers.every((one) => (matchIndex[one] ?? 0) >= change.goal) === true,
+    change?.newcomers.every((newcomer) => (matchIndex[newcomer] ?? 0) >= change.goal) === true,
   wasRoundSlow: ({ context }: RuleArgs) => context.change?.isSlow === true,
   hasRoundsLeft: ({ context: { change, catchUpRounds } }: RuleArgs) =>
     change !== null && change.round < catchUpRounds,
@@ -50,5 +50,5 @@ export const catchUpTransitions = [
 ] as const;
 
 function newcomerProgress({ change, match: matchIndex }: ServerContext): number {
-  return (change?.newcomers ?? []).reduce((sum, one) => sum + (matchIndex[one] ?? 0), 0);
+  return (change?.newcomers ?? []).reduce((sum, newcomer) => sum + (matchIndex[newcomer] ?? 0), 0);
 }

@@ -18,13 +18,13 @@ const newestByLog = new WeakMap<Log, Configuration | null>();
 const initialByServers = new WeakMap<readonly Address[], Configuration>();
 
 /** The latest configuration in the log, committed or not, or else the initial one. */
-export function newestConfiguration(log: Log, first: readonly Address[]): Configuration {
+export function newestConfiguration(log: Log, initialServers: readonly Address[]): Configuration {
   let newest = newestByLog.get(log);
   if (newest === undefined) {
     newest = findNewest(log) ?? null;
     newestByLog.set(log, newest);
   }
-  return newest ?? initialConfiguration(first);
+  return newest ?? initialConfiguration(initialServers);
 }
 
 /** Caches the newest configuration of the last long log that was searched, keyed by that log's first entry. */
@@ -49,10 +49,10 @@ function findNewest(log: Log): Configuration | undefined {
 /** The configuration that precedes the one at `index`. */
 export function configurationBefore(
   log: Log,
-  first: readonly Address[],
+  initialServers: readonly Address[],
   index: number,
 ): Configuration {
-  return configurationUpTo(log, index - 1) ?? initialConfiguration(first);
+  return configurationUpTo(log, index - 1) ?? initialConfiguration(initialServers);
 }
 
 /** The voters that a snapshot up to `index` must record; undefined before any change. */
@@ -61,12 +61,12 @@ export function votersUpTo(log: Log, index: number): Voters | undefined {
 }
 
 function initialConfiguration(servers: readonly Address[]): Configuration {
-  let first = initialByServers.get(servers);
-  if (first === undefined) {
-    first = { voters: [servers], index: 0 };
-    initialByServers.set(servers, first);
+  let configuration = initialByServers.get(servers);
+  if (configuration === undefined) {
+    configuration = { voters: [servers], index: 0 };
+    initialByServers.set(servers, configuration);
   }
-  return first;
+  return configuration;
 }
 
 function configurationUpTo(log: Log, maxIndex: number): Configuration | undefined {
@@ -81,7 +81,9 @@ function configurationUpTo(log: Log, maxIndex: number): Configuration | undefine
 
 /** Whether the servers, which must be distinct, include a majority of each voter set. */
 export function isQuorum(voters: Voters, servers: readonly Address[]): boolean {
-  return voters.every((set) => 2 * servers.filter((one) => set.includes(one)).length > set.length);
+  return voters.every(
+    (set) => 2 * servers.filter((server) => set.includes(server)).length > set.length,
+  );
 }
 
 export const isJoint = (voters: Voters): boolean => voters.length > 1;

@@ -16,8 +16,8 @@ export const jointActions = {
   appendJoint: serverSetup.assign(({ context }) => {
     const { change } = context;
     if (change === null) return {};
-    const now = configurationOf(context).voters.at(-1) ?? [];
-    return { log: withConfiguration(context, [now, change.voters], change) };
+    const currentVoters = configurationOf(context).voters.at(-1) ?? [];
+    return { log: withConfiguration(context, [currentVoters, change.voters], change) };
   }),
   /** C_new inherits the requester of the joint entry. If that entry has been compacted, the client retries. */
   appendNew: serverSetup.assign(({ context }) => {

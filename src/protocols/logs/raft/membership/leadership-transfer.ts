@@ -26,9 +26,9 @@ export const transferGuards = {
 
 export const transferActions = {
   beginTransfer: serverSetup.assign(({ event }) => {
-    const order = adminRequestOf(event);
-    return order?.kind === 'transfer'
-      ? { transfer: { to: order.to, isSent: false, ...requesterOf(event) } }
+    const request = adminRequestOf(event);
+    return request?.kind === 'transfer'
+      ? { transfer: { to: request.to, isSent: false, ...requesterOf(event) } }
       : {};
   }),
   watchTransfer: restartTimer('transferTimeout', 'TRANSFER_TIMEOUT'),

@@ -8,7 +8,7 @@ import type { AdminRequest, Voters } from '../messages.ts';
 import { liveServers, type RaftView } from '../observer.ts';
 import { leadersOf } from '../properties.ts';
 import { configurationBefore, isJoint, isVoter } from './configuration.ts';
-import { firstMembers } from './properties.ts';
+import { initialMembers } from './properties.ts';
 
 const oneChangeAtATime = lemma<RaftView>(
   'one configuration change at a time',
@@ -24,7 +24,7 @@ const oneChangeAtATime = lemma<RaftView>(
 );
 
 const missingFrom = (a: readonly Address[], b: readonly Address[]): number =>
-  b.filter((one) => !a.includes(one)).length;
+  b.filter((server) => !a.includes(server)).length;
 const distance = (a: readonly Address[] = [], b: readonly Address[] = []): number =>
   missingFrom(a, b) + missingFrom(b, a);
 
@@ -73,18 +73,20 @@ const changeIsNotAbandoned = stepLemma<RaftView>(
 );
 
 /** Whether this result is a correct response to the admin request, given these voters. */
-function justifies(voters: readonly Address[], order: AdminRequest, result: unknown): boolean {
-  switch (order.kind) {
+function justifies(voters: readonly Address[], request: AdminRequest, result: unknown): boolean {
+  switch (request.kind) {
     case 'add':
-      return result === 'done' && voters.includes(order.server);
+      return result === 'done' && voters.includes(request.server);
     case 'remove':
       return result === 'done'
-        ? !voters.includes(order.server)
-        : distance(voters, [order.server]) === 0;
+        ? !voters.includes(request.server)
+        : distance(voters, [request.server]) === 0;
     case 'replace':
-      return result === 'done' ? distance(voters, order.voters) === 0 : order.voters.length === 0;
+      return result === 'done'
+        ? distance(voters, request.voters) === 0
+        : request.voters.length === 0;
     default:
-      return result === 'refused' && !voters.includes(order.to);
+      return result === 'refused' && !voters.includes(request.to);
   }
 }
 
@@ -103,7 +105,7 @@ const responsesAreTrue = clientGetsResponse<RaftView>(
       return Object.values(leaders).includes(order.to);
     const inLogs = liveServers(view).flatMap(({ context }) => configurationOf(context).voters);
     const applied = Object.values(entries).flatMap(({ voters = [] }) => voters);
-    return [firstMembers(view), ...applied, ...(result === 'refused' ? inLogs : [])].some(
+    return [initialMembers(view), ...applied, ...(result === 'refused' ? inLogs : [])].some(
       (voters) => justifies(voters, order, result),
     );
   },

@@ -23,7 +23,7 @@ import {
 } from './configuration.ts';
 
 /** The initial configuration. */
-export function firstMembers({ parameters, all }: RaftView): readonly Address[] {
+export function initialMembers({ parameters, all }: RaftView): readonly Address[] {
   const { members } = parameters;
   return serversOf({ all } as RaftView)
     .map(({ address }) => address)
@@ -32,7 +32,7 @@ export function firstMembers({ parameters, all }: RaftView): readonly Address[] 
 
 /** The latest configuration that any server has applied. */
 export function appliedConfiguration(view: RaftView): Configuration {
-  let newest: Configuration = { voters: [firstMembers(view)], index: 0 };
+  let newest: Configuration = { voters: [initialMembers(view)], index: 0 };
   for (const [index, { voters }] of Object.entries(view.observed.entries))
     if (voters !== undefined && Number(index) > newest.index)
       newest = { voters, index: Number(index) };
@@ -42,10 +42,12 @@ export function appliedConfiguration(view: RaftView): Configuration {
 /** The configurations that may need a majority: the latest applied one, and later ones on any disk. */
 function activeConfigurations(view: RaftView): readonly Voters[] {
   const applied = appliedConfiguration(view);
-  const first = firstMembers(view);
+  const initialServers = initialMembers(view);
   const newer = serversOf(view)
-    .map(({ address }) => newestConfiguration(durableLog(view, address), first))
-    .concat(liveServers(view).map(({ context: { log } }) => newestConfiguration(log, first)))
+    .map(({ address }) => newestConfiguration(durableLog(view, address), initialServers))
+    .concat(
+      liveServers(view).map(({ context: { log } }) => newestConfiguration(log, initialServers)),
+    )
     .filter(({ index }) => index > applied.index);
   return [applied, ...newer].map(({ voters }) => voters);
 }
@@ -98,8 +100,8 @@ export const progressOverConfigurations = alwaysPossible<RaftView>(
  * after committing its own removal.
  */
 function hasAppliedOfLastTerm(view: RaftView): boolean {
-  const last = Math.max(...liveServers(view).map(({ context }) => context.term));
-  return Object.values(view.observed.entries).some(({ term }) => term === last);
+  const lastTerm = Math.max(...liveServers(view).map(({ context }) => context.term));
+  return Object.values(view.observed.entries).some(({ term }) => term === lastTerm);
 }
 
 /** Whether this leader still has an admin request in progress. A removed leader finishes by stepping down. */
@@ -128,7 +130,7 @@ function isTransferringLeadership(view: RaftView): boolean {
   return leadersOf(view).some(
     ({ address, context: { transfer, term } }) =>
       transfer !== null &&
-      [address, transfer.to].every((one) => quorum.includes(one)) &&
+      [address, transfer.to].every((server) => quorum.includes(server)) &&
       live.every((server) => server.context.term <= term),
   );
 }

@@ -19,8 +19,8 @@ import { configurationBefore, isJoint, isVoter } from './configuration.ts';
 
 export const membershipGuards = {
   /**
-   * A non-voter does not start elections, nor does a server that knows its removal is committed. Until it knows, a
-   * removed server must still campaign, because its log may be the only one that can win (4.2.2).
+   * A non-voter does not start elections, nor does a server that knows its removal is committed. Until then, a removed
+   * server must still campaign, because it may be the only server whose log is up to date enough to win (4.2.2).
    */
   isElectable: ({ context }: Pick<RuleArgs, 'context'>) => {
     const { self, log, servers, commit: commitIndex } = context;
@@ -38,9 +38,9 @@ export const membershipGuards = {
     configurationOf(context).index <= context.commit,
   /** The change adds or removes at most one server, so it needs no joint configuration. */
   isOneServer: ({ context }: RuleArgs) => {
-    const now = configurationOf(context).voters.at(-1) ?? [];
+    const currentVoters = configurationOf(context).voters.at(-1) ?? [];
     const voters = context.change?.voters ?? [];
-    return differenceOf(now, voters) + differenceOf(voters, now) <= 1;
+    return differenceOf(currentVoters, voters) + differenceOf(voters, currentVoters) <= 1;
   },
   /** Whether this server's removal is committed. A removed leader keeps leading until then (4.2.2). */
   isRemoved: ({ context }: RuleArgs) => {
@@ -89,4 +89,4 @@ function newcomersOf(context: ServerContext, event: RuleArgs['event']): readonly
 
 /** The number of servers in `a` that are not in `b`. */
 const differenceOf = (a: readonly Address[], b: readonly Address[]): number =>
-  a.filter((one) => !b.includes(one)).length;
+  a.filter((server) => !b.includes(server)).length;

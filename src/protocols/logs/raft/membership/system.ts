@@ -143,7 +143,7 @@ export const raftMembers = defineSystem({
       members: [2, 4],
     },
   },
-  primaries: ({ all }) => all.filter((one) => one.in('leader')).map(({ node }) => node),
+  primaries: ({ all }) => all.filter((process) => process.in('leader')).map(({ node }) => node),
   display: raftDisplay,
   rules: raftRules,
 });

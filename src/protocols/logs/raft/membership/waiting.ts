@@ -30,7 +30,7 @@ export function blocked(view: RaftView): string | undefined {
     const reason = down.length === 0 ? '' : `; ${names} ${down.length === 1 ? 'is' : 'are'} down`;
     return `no quorum of the configurations in force is up and connected${reason}`;
   }
-  const up = view.all.filter((one) => one.up);
+  const up = view.all.filter((process) => process.up);
   const cutOff = up.find(({ address }) => !live.every((server) => reaches(view, address, server)));
   if (cutOff !== undefined) return `${cutOff.address} does not reach every server`;
   const bound = exhaustedBound(liveServers(view));

@@ -19,7 +19,7 @@ export function duplicateRequestRules(machine: StateMachine | SessionStateMachin
     const { type } = (event.command ?? {}) as { readonly type?: unknown };
     if (type !== 'register') return machine.answered(context.state, event.command);
     // For a registration, look in the log for the earlier request. The session id is the index of that entry.
-    const index = indexOf(args);
+    const index = indexOfRequest(args);
     return index !== undefined && index <= context.applied ? { session: index } : undefined;
   };
   return {
@@ -29,7 +29,7 @@ export function duplicateRequestRules(machine: StateMachine | SessionStateMachin
       isUnderWay: (args: RuleArgs) =>
         hasSessions &&
         (args.context.waiting.some(matchesRequest(args)) ||
-          indexOf(args, args.context.applied) !== undefined),
+          indexOfRequest(args, args.context.applied) !== undefined),
     },
     actions: {
       answerAgain: serverSetup.emit((args) =>
@@ -52,12 +52,12 @@ function matchesRequest({
 }
 
 /** The index of the last entry that holds this request, among the entries after index `after`. */
-function indexOf(args: RuleArgs, after = 0): number | undefined {
+function indexOfRequest(args: RuleArgs, after = 0): number | undefined {
   const { log } = args.context;
   const first = Math.max(after, snapshotIndex(log)) + 1;
-  const isSame = matchesRequest(args);
+  const isSameRequest = matchesRequest(args);
   const offset = entriesFrom(log, first).findLastIndex(
-    (entry) => entry.type === 'command' && isSame(entry),
+    (entry) => entry.type === 'command' && isSameRequest(entry),
   );
   return offset < 0 ? undefined : first + offset;
 }

@@ -40,10 +40,10 @@ const clockOf = (event: ServerEvent): number =>
 export function renewedAt(context: ServerContext): number | undefined {
   const { self, renewed } = context;
   if (renewed === null) return undefined;
-  const at = reachedByQuorum(configurationOf(context).voters, (voter) =>
+  const renewedAtMs = reachedByQuorum(configurationOf(context).voters, (voter) =>
     voter === self ? Number.POSITIVE_INFINITY : (renewed[voter] ?? Number.NEGATIVE_INFINITY),
   );
-  return at === Number.NEGATIVE_INFINITY ? undefined : at;
+  return renewedAtMs === Number.NEGATIVE_INFINITY ? undefined : renewedAtMs;
 }
 
 export const leaseGuards = {

@@ -1,4 +1,4 @@
-/** Invariants from the argument that reads are linearizable, by ReadIndex and by leases (dissertation 6.4). */
+/** Lemmas from the linearizability argument for ReadIndex reads and lease reads (dissertation 6.4). */
 import type { Envelope } from '../../../../model/node/node.ts';
 import { consumedBy, type LemmaView, sentBy, stepLemma } from '../../../lemmas/index.ts';
 import { isMajority } from '../core/state.ts';
@@ -9,7 +9,7 @@ import { leadersOf } from '../properties.ts';
 
 type StoreView = RaftView & LemmaView;
 
-/** The servers that lead the same term before and after the step, and whose context has changed. */
+/** The servers that are leader of the same term before and after the step, and whose context has changed. */
 const continuingLeaders = (before: RaftView, after: RaftView) =>
   changedServers(before, after).filter(
     ({ earlier, now }) =>
@@ -25,8 +25,8 @@ const readIndexIsCurrent = stepLemma<RaftView>(
   (before, after) =>
     continuingLeaders(before, after).every(({ earlier, now }) => {
       const { round } = now.context;
-      const isNew = round.number > earlier.context.round.number && round.reads.length > 0;
-      if (!isNew || isDeposed(after, now)) return true;
+      const isNewRound = round.number > earlier.context.round.number && round.reads.length > 0;
+      if (!isNewRound || isDeposed(after, now)) return true;
       return round.index >= summaryOf(before.observed.entries).lastIndex;
     }),
 );
@@ -74,16 +74,17 @@ const leasesDoNotOverlap = stepLemma<RaftView>(
 );
 
 /**
- * Whether a majority would ignore a candidate. A crashed server counts, since it waits out leases after its restart.
+ * Whether a majority has promised not to vote for another candidate. A crashed server counts, since after its restart
+ * it waits for any lease to expire.
  */
 function isMajorityBound(view: RaftView, { address: leader, context }: LiveServer): boolean {
   const unbound = liveServers(view).filter(
-    (one) => one.address !== leader && !one.context.hearsLeader,
+    (server) => server.address !== leader && !server.context.hearsLeader,
   );
-  const all = serversOf(view).map(({ address }) => address);
+  const addresses = serversOf(view).map(({ address }) => address);
   return isMajority(
     context,
-    all.filter((one) => !unbound.some(({ address }) => address === one)),
+    addresses.filter((member) => !unbound.some(({ address }) => address === member)),
   );
 }
 
@@ -91,8 +92,9 @@ const leaseHasPromises = stepLemma<RaftView>(
   'a lease rests on a majority',
   'Whenever a leader serves a read by its lease, a majority is still bound not to vote (6.4.1).',
   (before, after) =>
-    !leadersOf(before).some((one) => one.context.leaseMs > 0 && !isMajorityBound(before, one)) ||
-    leadersThatUseLease(before, after).every((leader) => isMajorityBound(before, leader)),
+    !leadersOf(before).some(
+      (leader) => leader.context.leaseMs > 0 && !isMajorityBound(before, leader),
+    ) || leadersThatUseLease(before, after).every((leader) => isMajorityBound(before, leader)),
 );
 
 const leasePromiseIsKept = stepLemma<RaftView>(

@@ -41,10 +41,14 @@ export const readActions = {
     reads: [],
     round: { number: round.number + 1, index: commitIndex, reads, answered: [] },
   })),
-  /** Counts a follower's response. Any response of this term and round shows that it has not seen a later leader. */
+  /**
+   * Counts a follower's response. Any response of this term and round shows that the follower has not seen a later
+   * leader.
+   */
   countAnswer: serverSetup.assign(({ context: { round }, event }) => {
-    const isOfRound = 'round' in event && event.round === round.number && round.reads.length > 0;
-    return isOfRound && !round.answered.includes(senderOf(event))
+    const isForCurrentRound =
+      'round' in event && event.round === round.number && round.reads.length > 0;
+    return isForCurrentRound && !round.answered.includes(senderOf(event))
       ? { round: { ...round, answered: [...round.answered, senderOf(event)].sort() } }
       : {};
   }),

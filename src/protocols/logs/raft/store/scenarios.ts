@@ -1,4 +1,4 @@
-/** The scenarios of the store on Raft: the shared ones, and those of its leader changes and snapshots. */
+/** Scenarios for the key-value store on Raft: those shared by all stores, plus leader changes and snapshots. */
 import { uniform } from '../../../../model/data/distribution.ts';
 import type { Scenario } from '../../../../model/situation/scenario.ts';
 import {

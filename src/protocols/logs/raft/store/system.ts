@@ -37,7 +37,10 @@ import { storeScenarios } from './scenarios.ts';
 
 type StoreView = RaftView & Pick<View<Record<never, never>, Observed>, 'history'>;
 
-/** The entries of a log, preceded by the applied entries that its snapshot covers if the snapshot's term matches. */
+/**
+ * Prepends to a log the applied entries that its snapshot covers, provided that the snapshot's term matches the applied
+ * entry at its index.
+ */
 const withSnapshot = memoizePair((entries: Observed['entries'], log: Log): readonly object[] => {
   const snapshot = snapshotOf(log);
   if (snapshot === undefined || entries[snapshot.index]?.term !== snapshot.term) return log;
@@ -107,7 +110,7 @@ export const kvRaft = defineSystem({
     parameters: { ...fuzzedClusterParameters, ...fuzzedStoreParameters, transfers: [true] },
     order: 'any',
   },
-  primaries: ({ all }) => all.filter((one) => one.in('leader')).map(({ node }) => node),
+  primaries: ({ all }) => all.filter((server) => server.in('leader')).map(({ node }) => node),
   display: raftDisplay,
   rules: raftRules,
 });
