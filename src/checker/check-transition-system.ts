@@ -42,11 +42,11 @@ function runCheck(declared: AnyTransitionSystem, options: ValidatedOptions): Che
   );
   if (options.timing !== undefined)
     throw new UserError(
-      `"${system.name}" is a transition system, which has no timing; leave it out`,
+      `"${system.name}" is a transition system, which has no timing; leave out the timing option`,
     );
   if (Object.keys(options.scope ?? {}).length > 0)
     throw new UserError(
-      `"${system.name}" is a transition system, which has no scope; bound it by its parameters`,
+      `"${system.name}" is a transition system, which has no scope; use its parameters to bound the state space`,
     );
   if (options.after !== undefined)
     throw new UserError(

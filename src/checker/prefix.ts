@@ -52,7 +52,7 @@ export function replayToStartingPoint(
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       throw new UserError(
-        `decision ${index + 1} of the ${decisions.length} before the check is not possible: ${reason}`,
+        `decision ${index + 1} of the ${decisions.length} that lead to the start of the check is not possible: ${reason}`,
       );
     }
   const [openChoice] = openImmediateChoices(instance, state);

@@ -21,7 +21,9 @@ export function analyseDeployment(
   options: WorkflowQuestion = {},
 ): Analysis {
   if (next.resume === undefined)
-    throw new UserError(`${next.name} persists nothing, so there is no deployment to check`);
+    throw new UserError(
+      `${next.name} has no persisted state for new code to resume from, so there is no deployment to check`,
+    );
   const baseline = analyse(next, samples, options).answer;
   const baselineKeys = baseline.findings.map(({ rule, states }) =>
     defectKey({ rule, subject: states[0] ?? '' }),

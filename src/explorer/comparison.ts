@@ -145,7 +145,7 @@ export function withComparison(
   const { system } = file.header;
   if (system !== named && file.header.module === undefined)
     throw new UserError(
-      `${name} is a run of "${system}", and this one is of "${named}"; only runs of one system can be compared`,
+      `${name} is a run of "${system}", and this one is of "${named}"; only runs of the same system can be compared`,
     );
   try {
     const other = openFile(instance.system, file, { named, module });

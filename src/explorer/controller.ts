@@ -115,7 +115,8 @@ export class SessionController {
       const { properties } = this.#session.instance;
       if (property !== undefined && !properties.some(({ name }) => name === property))
         throw new RequestError(400, `there is no property ${JSON.stringify(property)}`);
-      if (this.#searcher === undefined) throw new RequestError(400, 'this page cannot search');
+      if (this.#searcher === undefined)
+        throw new RequestError(400, 'searching for counterexamples is not available on this page');
       this.#finding?.stop();
       const finding: SearchTask = new SearchTask(
         this.#session,

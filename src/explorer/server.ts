@@ -39,7 +39,7 @@ export async function serve(
       reject(
         error.code === 'EADDRINUSE' || error.code === 'EACCES'
           ? new UserError(
-              `port ${port} ${error.code === 'EACCES' ? 'may not be used' : 'is taken'}; leave out --port for a free one`,
+              `port ${port} ${error.code === 'EACCES' ? 'needs more privileges' : 'is already in use'}; leave out --port to use a free one`,
             )
           : error,
       );

@@ -224,7 +224,7 @@ function historyOf(session: ExplorerSession) {
   return path.slice(first, until).map(({ entry }, offset) => {
     const step = first + offset;
     const before = path[step - 1]?.state as State;
-    if (entry === undefined) throw new Error('invariant broken: a step without a decision');
+    if (entry === undefined) throw new Error(`invariant broken: step ${step} has no decision`);
     const { decision, effects, atUs } = entry;
     return {
       step,

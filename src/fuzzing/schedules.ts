@@ -280,7 +280,7 @@ function validateKinds(kinds: readonly Fault['fault'][]): readonly Fault['fault'
   for (const kind of kinds)
     if (!faultKinds.includes(kind))
       throw new UserError(
-        `the schedules' kinds name "${kind}", which is not a known kind of fault${suggestion(kind, faultKinds)}`,
+        `the schedules' option kinds contains "${kind}", which is not a known kind of fault${suggestion(kind, faultKinds)}`,
       );
   return kinds;
 }

@@ -128,7 +128,7 @@ function parseOperation(data: unknown, process: Address): Omit<Call, 'output'> {
   const name = f ?? type;
   if (typeof name !== 'string')
     throw new UserError(
-      `${process} marks \`invoked\` with ${canonical(data)}, which names no operation; give it { type: 'write', value: 1 }, or the property an \`operation\` that reads it`,
+      `${process} marks \`invoked\` with ${canonical(data)}, which names no operation; use data such as { type: 'write', value: 1 }, or give the property an \`operation\` function that converts the data`,
     );
   const argument = input ?? value;
   return {

@@ -195,7 +195,7 @@ export function validateLinks(instance: Instance, settings: RunSettings): void {
       throw new UserError(`link rule ${index + 1}: ${message}`);
     };
     for (const key of Object.keys(rule))
-      if (!ruleKeys.includes(key)) reject(`there is no "${key}"${suggestion(key, ruleKeys)}`);
+      if (!ruleKeys.includes(key)) reject(`there is no field "${key}"${suggestion(key, ruleKeys)}`);
     for (const id of [rule.from ?? [], rule.to ?? []].flat()) instance.node(id);
     const { msPerByte = 0, capacity = 1, fifo } = rule;
     if (!(Number.isFinite(msPerByte) && msPerByte >= 0))

@@ -68,6 +68,7 @@ export function quantileEstimate(
 /** The n-th smallest sample, counted from 1, with n clamped to the valid range. */
 function orderStatistic(sorted: readonly number[], n: number): number {
   const value = sorted[Math.min(Math.max(n, 1), sorted.length) - 1];
-  if (value === undefined) throw new Error('invariant broken: a quantile of no samples');
+  if (value === undefined)
+    throw new Error('invariant broken: expected at least one sample, got none');
   return value;
 }

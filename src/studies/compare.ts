@@ -47,7 +47,7 @@ export async function compare(options: CompareOptions = {}): Promise<Comparison>
   validateSelection(options);
   if (options.frontPage !== true) return compareSystems(options);
   if (options.systems !== undefined)
-    throw new UserError('the front page is about all systems; leave out `systems`');
+    throw new UserError('the front page always covers all systems; leave out `systems`');
   return withFrontPage(options, compareSystems);
 }
 
@@ -123,7 +123,7 @@ export function validateSelection(options: CompareOptions): void {
   const [hasOrders, hasDeployment] = [systems.includes('orders'), systems.includes('deployment')];
   if (hasOrders === hasDeployment)
     throw new UserError(
-      `${name} is a setting of one study; write either compare deployment --set ... or compare orders --set ...`,
+      `${name} needs exactly one study to apply to; write either compare deployment --set ... or compare orders --set ...`,
     );
   (hasOrders ? assumptionsFrom : deploymentFrom)(assumptions);
 }
@@ -148,8 +148,9 @@ function selectedProtocols(systems: readonly string[] | undefined): readonly Com
   ];
   for (const name of systems ?? [])
     if (!validNames.includes(name)) {
-      const others = suggestion(name, validNames) || ` with, only for ${validNames.join(', ')}`;
-      throw new UserError(`there are no claims to compare "${name}"${others}`);
+      const others =
+        suggestion(name, validNames) || `; there are comparisons for ${validNames.join(', ')}`;
+      throw new UserError(`there is no built-in comparison for "${name}"${others}`);
     }
   return commitProtocols.filter(({ system }) => isSelected(system.name, systems));
 }

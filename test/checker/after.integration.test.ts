@@ -209,7 +209,10 @@ describe('liveness obligations that the prefix has opened or discharged', () => 
 describe('a check that starts after a prefix rejects', () => {
   const crash: Decision = { type: 'crash', node: 'p1' };
   it.each([
-    [{ after: { decisions: [crash, crash] } }, 'decision 2 of the 2 before the check'],
+    [
+      { after: { decisions: [crash, crash] } },
+      'decision 2 of the 2 that lead to the start of the check',
+    ],
     [{ after: { decisions: [] }, timing: 'timed' }, 'decisions do not record the ages'],
     [{ after: { decisions: [] }, symmetry: true }, 'distinguish its nodes'],
     [

@@ -187,7 +187,7 @@ describe('initial states', () => {
   test('that are invalid give a one-line error', () => {
     const instantiateWith = (starts: unknown) => () =>
       instantiate(variant(counter, 'x', { starts: () => starts as never }));
-    expect(instantiateWith([])).toThrow('"counter/x" has no start with the parameters {}');
+    expect(instantiateWith([])).toThrow('"counter/x" has no initial state with the parameters {}');
     expect(instantiateWith([{ d: {} }])).toThrow(
       'a start of "counter/x" has an input for "d", which is not one of its processes',
     );

@@ -62,7 +62,7 @@ test.each([
   ['[1]\n[2]', ' is not valid JSON at line 2, column 1: unexpected [ after the value'],
   ['[\n{"a":1,\n"a":2}]', ', line 3, column 1: the key "a" is given twice; keep one of them'],
   ['[9007199254740993]', ', line 1, column 2: 9007199254740993 would be read as 9007199254740992;'],
-  ['['.repeat(100_000), ', line 1, column 501: it is nested more than 500 deep'],
+  ['['.repeat(100_000), ', line 1, column 501: it is nested more than 500 levels deep'],
 ])('syntax error %# is reported with its line and column', (text, message) => {
   expect(() => parseJson(text, 'x')).toThrow(`x${message}`);
 });

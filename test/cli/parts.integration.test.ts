@@ -129,7 +129,9 @@ describe('the parts of many runs', () => {
     writeFileSync(second, readFileSync(first));
     expect(await counterpoint(splitArguments('merge whole'), io)).toMatchObject({
       code: 2,
-      err: expect.stringContaining('block-000001.json is not a block of the runs in runs.json'),
+      err: expect.stringContaining(
+        'block-000001.json does not match the runs that runs.json describes',
+      ),
     });
   });
 

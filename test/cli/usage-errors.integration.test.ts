@@ -112,7 +112,10 @@ const usageErrors: readonly (readonly [string, RegExp])[] = [
   ['run two-phase-commit --seed 1 --scope crashes=1', /`run` has no --scope: .*--crash/],
   ['run two-phase-commit --seed', /--seed .*needs a value/],
   ['run two-phase-commit --seed 1 --picture %/run.png', /run.png"; pictures are SVG/],
-  ['workflow docs/examples/order.asl.json --case Paid', /--case Paid is a test case of --mocks/],
+  [
+    'workflow docs/examples/order.asl.json --case Paid',
+    /--case Paid selects a test case from a mock file; add --mocks/,
+  ],
   ['--nonsense', /unknown option '--nonsense'/],
   // Errors in the system.
   ['run two-phase-comit --seed 1', /"two-phase-comit"; did you mean "two-phase-commit"\?/],
@@ -282,11 +285,11 @@ const usageErrors: readonly (readonly [string, RegExp])[] = [
   ['check two-phase-commit --max-states many', /--max-states is "many"/],
   ['check two-phase-commit --max-states 0', /--max-states is "0"/],
   ['check two-phase-commit --max-seconds -5', /--max-seconds is "-5"/],
-  ['check %/counter.mjs --timing synchronous', /no timing; leave it out/],
+  ['check %/counter.mjs --timing synchronous', /no timing; leave out the timing option/],
   ['check %/counter.mjs --trace %/x.jsonl', /use --json to get its counterexamples/],
   // Options of compare.
   ['compare two-phase-comit', /"two-phase-comit"; did you mean "two-phase-commit"/],
-  ['compare two-phase-commit/abstract', /no claims to compare "two-phase-commit\/abstract"/],
+  ['compare two-phase-commit/abstract', /no built-in comparison for "two-phase-commit\/abstract"/],
   ['compare %/target.ts latency', /"latency" is a study, not a system.*compare latency$/],
   ['compare --out %/note.txt', /note.txt cannot be written: it is a file; name a folder/],
   ['compare --out %/note.txt/deeper', /cannot be written: a part of the path is a file/],

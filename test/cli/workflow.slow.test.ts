@@ -59,7 +59,7 @@ describe('a module with compositions', () => {
     ],
     ['workflow order.ts#ordre', /exports no composition "ordre"; did you mean "order"/],
     ['workflow order.ts#order --undo pay=fre', /there is no task "fre"; did you mean "free"/],
-    ['workflow order.ts#order --seed 1', /--seed is for workflow files/],
+    ['workflow order.ts#order --seed 1', /--seed applies only to workflow files/],
     ['workflow none.ts', /exports no composition; write `export const order = sequence\(/],
     ['check order.ts', /its `offer` is a composition\); `workflow order.ts` checks it/],
   ])('%s is rejected', async (line, reason) => {
@@ -142,9 +142,9 @@ describe('a folder of workflows', () => {
   test.each([
     ['order.asl.json --out order.txt', /must end in .json, .yaml, or .html/],
     ['order.asl.json --out new.json --seed 1', /only writes the definition; leave out --seed/],
-    ['. --input order.asl.json', /--input is for one workflow; leave it out/],
+    ['. --input order.asl.json', /--input applies only to a single workflow; leave it out/],
     ['order.asl.json --out order.asl.json', /would overwrite order.asl.json/],
-    ['package.json template.yaml --out page.txt', /a file that ends in .html/],
+    ['package.json template.yaml --out page.txt', /a name that ends in .html/],
   ])('%s is rejected', async (line, reason) => {
     const { code, err } = await requested(line);
     expect(err).toMatch(reason);
@@ -282,7 +282,7 @@ describe('a managed engine does not fail', () => {
     for (const crash of [...crashes, `${faults} --runs 2`]) {
       const { code, out, err } = await counterpoint(splitArguments(`${line} ${crash}`));
       expect({ code, out }).toEqual({ code: 2, out: '' });
-      expect(err).toContain('workflow does not fail');
+      expect(err).toContain('cannot crash, because it models a managed service');
       expect(err).toContain('--set engine=central --crash orchestrator');
     }
     folder.remove();

@@ -357,7 +357,7 @@ const stepErrors: Readonly<Record<string, readonly [Process, RegExp]>> = {
         emit(write('paid', 'forced', { completion: 'SAVED' } as never) as never),
       ),
     }),
-    /failure event .*SAVED.*named by its type: write\(record, 'forced', 'SAVED', 'FAILED'\)/,
+    /failure event .*SAVED.*pass the event type as a string: write\(record, 'forced', 'SAVED', 'FAILED'\)/,
   ],
   'a guard that gives a promise': [
     defineProcess({

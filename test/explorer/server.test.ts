@@ -172,7 +172,7 @@ describe('a bad request', () => {
   test('for a port that is in use gives a one-line error', async () => {
     const port = Number(new URL(server.url).port);
     await expect(serve(openSession(twoPhaseCommit), port)).rejects.toThrow(
-      `port ${port} is taken; leave out --port for a free one`,
+      `port ${port} is already in use; leave out --port to use a free one`,
     );
   });
 });

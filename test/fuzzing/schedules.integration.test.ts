@@ -178,7 +178,7 @@ test('an invalid option gives a one-line error', () => {
     "the schedules' atMost is -1; it must be a whole number, 0 or more",
   );
   expect(() => schedules(twoPhaseCommit, { kinds: ['los' as 'loss'] })).toThrow(
-    'the schedules\' kinds name "los", which is not a known kind of fault; did you mean "loss"?',
+    'the schedules\' option kinds contains "los", which is not a known kind of fault; did you mean "loss"?',
   );
 });
 

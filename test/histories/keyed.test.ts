@@ -73,7 +73,7 @@ describe('values that begin with a key', () => {
       /^FILE line 1: the write has the value 3; with keys it must be \[key value\]/,
     );
     expect(() => verdict(history('1 read [0 nil] -> [1 4]'))).toThrow(
-      /^FILE line 2: process 1 ends a read of key 1, but line 1 has 0/,
+      /^FILE line 2: process 1 completes a read of key 1, but its invocation on line 1 has key 0/,
     );
   });
 });

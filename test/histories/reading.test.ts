@@ -204,14 +204,17 @@ describe('an invalid history is reported with its line and value', () => {
     [log('0 :invoke :read nil', '0 :ok :read bad'), /line 2: bad is not a valid value/],
     [log('0 :invoke :read nil', '0 :ok :read 1_2'), /line 2: "1 2" is not a valid value/],
     [`${log('0 :invoke :read nil')}garbage`, /line 2: "garbage" is not an event/],
-    [log('0 :ok :read 1', '0 :invoke :read nil'), /line 1: process 0 ends a read with :ok, but/],
+    [
+      log('0 :ok :read 1', '0 :invoke :read nil'),
+      /line 1: process 0 completes a read with :ok, but/,
+    ],
     [
       log('0 :invoke :read nil', '0 :invoke :read nil'),
       /line 2: process 0 invokes read while its read of line 1 is pending/,
     ],
     [
       log('0 :invoke :read nil', '0 :ok :write 1'),
-      /line 2: process 0 ends a write, but its pending operation is the read of line 1/,
+      /line 2: process 0 completes a write, but its pending operation is the read of line 1/,
     ],
     [`${invoke}\n7`, /line 2: 7 is not an operation; it must be a map/],
     [`${invoke}\n{:process 0, :f :read}`, /line 2: :type is missing/],
@@ -239,7 +242,7 @@ describe('an invalid history is reported with its line and value', () => {
     ],
     [
       `{:process 0 :type :invoke :f :get :key 1}\n{:process 0 :type :ok :f :get :key 2}`,
-      /line 2: process 0 ends a get of key 2, but line 1 has 1/,
+      /line 2: process 0 completes a get of key 2, but its invocation on line 1 has key 1/,
     ],
     [
       '{"process":0,"type":"invoke","f":"read"}\n{"process":0,}',
@@ -269,7 +272,7 @@ describe('an invalid history is reported with its line and value', () => {
 
 test('a deeply nested history is rejected before the stack overflows', () => {
   expect(() => readHistory('(\n'.repeat(5000), 'FILE')).toThrow(
-    /^FILE line 502: it is nested more than 500 deep$/,
+    /^FILE line 502: it is nested more than 500 levels deep$/,
   );
 });
 

@@ -71,7 +71,7 @@ describe('a lost forced write', () => {
       expect(view.records('a').durable).toEqual(['f'].slice(0, tail));
     }
     expect(() => runOf(forcedWriteSystem, choose, durable, crash, restart(1))).toThrow(
-      'has 0 entries',
+      'has 0 unforced entries',
     );
   });
 
@@ -201,7 +201,7 @@ describe('a failed write with a failure event', () => {
   test('needs a completion event too, since a blocked node cannot receive an event', () => {
     const failureOnlySystem = disk([emit(write('f', 'forced', undefined, 'FAILED'))]);
     expect(() => runOf(failureOnlySystem, choose)).toThrow(
-      'a names the failure event "FAILED" of a write without a completion event',
+      'a gives a write the failure event "FAILED" but no completion event',
     );
   });
 });

@@ -183,7 +183,7 @@ describe('an immediate choice', () => {
     });
     const started = instantiate(defineSystem({ name: 'x', nodes: () => ({ open }) }));
     expect(() => initialState(started)).toThrow(
-      'open has an immediate choice (GO) in its first state; let it wait for an event first, or declare several starts',
+      'open has an immediate choice (GO) in its initial state; let it wait for an event first, or declare several initial states with `starts`',
     );
   });
 });

@@ -120,8 +120,11 @@ test('a queue can lose a message at any position, or only its head, as configure
 
 const invalidOptions: readonly (readonly [object, RegExp])[] = [
   [{ order: 'ordered' }, /order is "ordered"; it must be set, duplicating, unordered, fifo or/],
-  [{ order: 'set', loss: true }, /a set network declares loss, which a set implies/],
-  [{ order: 'duplicating', duplication: true }, /declares duplication, which it implies/],
+  [{ order: 'set', loss: true }, /a set network already includes loss; leave out that option/],
+  [
+    { order: 'duplicating', duplication: true },
+    /already includes duplication; leave out that option/,
+  ],
   [{ order: 'set', idle: 'consume' }, /never consumes a message; idle must be wait or disabled/],
   [{ idle: 'never' }, /idle is "never"; it must be consume, wait or disabled/],
   [{ loses: 'any' }, /has no queues/],

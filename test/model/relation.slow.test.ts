@@ -135,10 +135,13 @@ const impossible: readonly (readonly [Decision, RegExp])[] = [
     /no such message is in flight/,
   ],
   [{ type: 'drop', from: 'p1', to: 'p2', message: { type: 'ACK' } }, /no such message/],
-  [{ type: 'fire', process: 'p1', timer: 'doubt' }, /p1 has not armed it \(armed: xstate\.after/],
+  [
+    { type: 'fire', process: 'p1', timer: 'doubt' },
+    /p1 has not armed this timer \(armed: xstate\.after/,
+  ],
   [
     { type: 'choose', process: 'p1', event: { type: 'CAN_COMMIT' } },
-    /has no transition for it now/,
+    /has no enabled transition for this event/,
   ],
   [{ type: 'choose', process: 'p1', event: { type: 'COMMIT' } }, /declares no such choice/],
   [{ type: 'invoke', process: 'p1', operation: { type: 'BEGIN' } }, /has no operation left/],
@@ -187,6 +190,6 @@ test('a node that is down takes no step, and cannot restart with more unforced r
   const late = { type: 'fire', process: 'p1', timer: 'x' } as const;
   expect(() => apply(instance, down, late)).toThrow('p1 is down');
   expect(() => apply(instance, down, { type: 'restart', node: 'p1', tail: 1 })).toThrow(
-    'the unforced tail has 0 entries',
+    'the log has 0 unforced entries',
   );
 });

@@ -75,7 +75,7 @@ const vary = (variation: Variation): AnySystem => variant(system as never, 'chan
 describe('a variant', () => {
   test('replaces a guard, an action and a delay by name', () => {
     const broken = vary({ provide: { light: { guards: { works: () => false } } } });
-    expect(() => stateAfter(broken, choose)).toThrow('has no transition for it now');
+    expect(() => stateAfter(broken, choose)).toThrow('has no enabled transition for this event');
     const quiet = vary({ provide: { light: { actions: { say: emit(mark('click')) as never } } } });
     expect(stateAfter(quiet, choose).marks).toEqual(['click']);
     const slow = vary({ provide: { light: { delays: { glow: 99 } } } });

@@ -77,7 +77,7 @@ describe('the effect of a policy', () => {
       says: expect.stringContaining('lowered availability from 35 % to 23 %'),
     });
     expect(() => retryFinding(dataOf(...others, { ...retries, baseline: 'none' }))).toThrow(
-      'varies',
+      'to vary, got',
     );
   });
 

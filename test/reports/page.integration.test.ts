@@ -44,7 +44,7 @@ describe('the comparison', () => {
 
   it('rejects a system without claims in one sentence', async () => {
     await expect(compare({ systems: ['multi-paxos'] })).rejects.toThrow(
-      'no claims to compare "multi-paxos"',
+      'no built-in comparison for "multi-paxos"',
     );
   });
 });

@@ -46,6 +46,6 @@ test('it is rejected without leaders, and at a point', () => {
   expect(() => crashes(leaderless, [leader(5)])).toThrow('does not say which node leads');
   const point = { moment: 'before', nth: 1, any: 'send' } as const;
   expect(() => crashes(raft, [{ fault: 'crash', node: 'leader', point }])).toThrow(
-    'only at a time',
+    'a crash of "leader" cannot use `point`',
   );
 });

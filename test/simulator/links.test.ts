@@ -255,7 +255,10 @@ test('invalid link rules give a one-line error', () => {
   const set = variant(burst, 'set', { network: { order: 'set' } });
   const invalidCases: readonly (readonly [() => unknown, RegExp])[] = [
     [links({ from: 'sorce' }), /no node "sorce"; did you mean "source"\?/],
-    [links({ latncy: constant(1) }), /link rule 1: there is no "latncy"; did you mean "latency"\?/],
+    [
+      links({ latncy: constant(1) }),
+      /link rule 1: there is no field "latncy"; did you mean "latency"\?/,
+    ],
     [links({ latency: 5 }), /link rule 1 is not a distribution/],
     [links({ msPerByte: -1 }), /link rule 1: msPerByte is -1; it must be/],
     [links({ msPerByte: 1, capacity: 0 }), /the capacity is 0; it must be a whole number/],

@@ -60,7 +60,7 @@ describe('an invalid workload', () => {
       'loop 1: field key of READ: weights are [1,2]; they must be 1 numbers, zero or more and not all zero, one for each value',
     );
     expect(message({ loop: 'closed', users: 3 })).toBe(
-      'loop 1 has 3 users, so each operation needs its own "call", and READ has none; add "fields":{"call":{"kind":"serial"}}',
+      'loop 1 has 3 users, so each operation needs a unique id in the field "call", and READ has none; add "fields":{"call":{"kind":"serial"}}',
     );
     expect(message(open({ retries: { attempts: 3 } }))).toContain('loop 1 has retries, so each');
     expect(message(open({ fields: { call: { kind: 'serial' } }, retries: { attempts: 1 } }))).toBe(

@@ -35,7 +35,7 @@ describe('quantiles', () => {
     expect([0, 0.01, 0.011, 0.5, 0.99, 1].map((at) => quantile(sorted, at))).toEqual([
       1, 1, 2, 50, 99, 100,
     ]);
-    expect(() => quantile([], 0.5)).toThrow('no samples');
+    expect(() => quantile([], 0.5)).toThrow('expected at least one sample');
   });
 
   test('have intervals with the stated coverage, for any distribution', () => {

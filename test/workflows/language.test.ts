@@ -100,7 +100,7 @@ describe('a definition within a template', () => {
 test('a file in an old version of the Open Workflow format is reported as such', () => {
   const old = '{"id":"order","specVersion":"0.8","states":[]}';
   expect(() => readWorkflow(old, 'order.json')).toThrow(
-    /Serverless Workflow format 0.8; version 1/,
+    /Serverless Workflow format 0.8; only version 1/,
   );
 });
 

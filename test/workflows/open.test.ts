@@ -144,7 +144,7 @@ test.each([
   ],
   [
     order('- a: { fork: { compete: true, branches: [{ b: { call: x } }] } }'),
-    /do.a.fork: branches that compete/,
+    /do.a.fork: `compete: true` is not supported/,
   ],
   [
     order('- a: { try: [{ b: { call: x, then: end } }], catch: {} }'),
@@ -171,7 +171,7 @@ describe('tasks with the same name in one list', () => {
 
   test('cannot be the target of a then', () => {
     expect(() => read(`${steps}\n  ${call('last', ', then: step')}`)).toThrow(
-      'several tasks are named "step"; rename',
+      'several tasks are named "step"; give the target of `then` a unique name',
     );
   });
 });

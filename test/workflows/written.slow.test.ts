@@ -86,7 +86,11 @@ describe('what Step Functions rejects is rejected with the location', () => {
     [task({ TimeoutSeconds: 0 }), {}, 'it is 0; it must be a whole number from 1 to 99,999,999'],
     [task({ TimeoutSeconds: 5, HeartbeatSeconds: 5 }), {}, 'must be less than TimeoutSeconds'],
     [task({ TimeoutSeconds: 5, TimeoutSecondsPath: '$.a' }), {}, 'keep one of them'],
-    [task({ ResultPath: '$.a[*]' }), {}, 'it must name one place in the input'],
+    [
+      task({ ResultPath: '$.a[*]' }),
+      {},
+      'it must be a reference path to a single node of the input',
+    ],
     [{ Type: 'Pass' }, { QueryLanguage: 'SQL' }, 'QueryLanguage: it is "SQL"'],
     [{ Type: 'Pass', Output: { a: '{% (1 %}' } }, jsonata, 'States.A.Output.a: it is not JSONata'],
   ])('%j', (state, machine, reason) => {

@@ -115,6 +115,6 @@ function labelPredicatesOf<V>(property: Property<V>, shift: number): readonly La
     case 'eventuallyAlways':
       return [{ mark: goalBit << shift, predicate: property.goal }];
     default:
-      throw new Error(`invariant broken: ${property.kind} has no goal`);
+      throw new Error(`invariant broken: expected a property with a goal, got ${property.kind}`);
   }
 }

@@ -18,7 +18,8 @@ export class CutSets {
     this.#nodes = instance.nodes.length;
     const candidates = maxPartitions === 0 ? [] : partitions(instance);
     this.partitions = candidates.map((decision) => {
-      if (decision.type !== 'cut') throw new Error('invariant broken: a partition is a cut');
+      if (decision.type !== 'cut')
+        throw new Error(`invariant broken: expected a cut decision, got ${decision.type}`);
       const links = decision.links.map(
         ([a, b]) => instance.node(a).index * this.#nodes + instance.node(b).index,
       );

@@ -43,7 +43,7 @@ export function symmetryOf(
       `property "${linearizable.name}" adds the client history to the state, which cannot be permuted; check only the other properties`,
     );
   if (counterexamples > 1)
-    throw reject('multiple counterexamples are distinguished by node names; request only one');
+    throw reject('it merges counterexamples that differ only in node names; request only one');
   const declared: readonly (readonly string[])[] = symmetry(parameters);
   const sets = symmetricSets(
     declared,

@@ -89,7 +89,9 @@ export class KeyedSymmetry {
       view: stateOf,
       reached: () => lastReached,
       labels: () => {
-        throw new Error('invariant broken: an orbit has no labels');
+        throw new Error(
+          'invariant broken: labels were requested for an orbit, but only states have them',
+        );
       },
       walk: (path, isWitnessStep) => {
         const from = starts.findIndex(({ orbit }) => orbit === path[0]);

@@ -200,7 +200,9 @@ export function parseActions(
     return undefined;
   }
   if (setup === undefined)
-    throw new UserError(`--act needs a running shop, but it is down in ${serviceDown}`);
+    throw new UserError(
+      `--act does not apply to the incident ${serviceDown}, in which no service is running to act on; choose another --incident, or leave out --act`,
+    );
   if (setup.system.name !== incidentSystem.name)
     throw new UserError(
       `--act only applies to the built-in incidents; in ${setup.system.name}, handle the alert notifications in a process of your own`,

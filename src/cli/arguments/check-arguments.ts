@@ -48,7 +48,7 @@ export function validateCheckArguments(subject: NamedSystem, flags: CheckArgumen
     );
   if (subject.isCode && flags.save !== undefined)
     throw new UserError(
-      `--save cannot store the states of ${typed}, which are objects of its code; leave it out`,
+      `--save cannot store the states of ${typed}, which are not plain data; leave out --save`,
     );
 }
 

@@ -59,7 +59,7 @@ export async function namedWorkflow(
 
 export const undoOptionError = (specifier: string): UserError =>
   new UserError(
-    `--undo is for workflow files in Amazon States Language, which ${specifier} is not`,
+    `--undo applies only to workflow files in Amazon States Language; leave it out for ${specifier}`,
   );
 
 /** The compensation pairs of `--undo`. Throws a {@link UserError} for a name that is not a task. */
@@ -101,7 +101,7 @@ export function rejectManagedCrash(
   if (workflow === undefined || !crashing.includes('workflow')) return;
   if (situationOf(system, situation).instance.parameters.engine !== 'managed') return;
   throw new UserError(
-    `workflow does not fail in "${system.name}", since it stands for a managed service; for an engine that can crash, write --set engine=central --crash orchestrator`,
+    `the node "workflow" of "${system.name}" cannot crash, because it models a managed service; for an engine that can crash, write --set engine=central --crash orchestrator`,
   );
 }
 

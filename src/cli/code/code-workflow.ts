@@ -47,7 +47,9 @@ export async function codeWorkflow(
   if (initSamples && (await exists(skeletonFile, io)))
     throw new UserError(`--init-samples would overwrite ${skeletonFile}; edit that file`);
   if (test !== undefined && (oldCode !== undefined || program.regressionTest === undefined))
-    throw new UserError('--test is for the findings of one XState machine; leave it out');
+    throw new UserError(
+      '--test writes regression tests only for an XState machine that is checked without --from; leave it out',
+    );
   if (test !== undefined) await assertWritable(test, io);
   const importPath = (target: string, importer: string): string =>
     `./${relative(dirname(resolve(io.cwd, importer)), resolve(io.cwd, target))}`

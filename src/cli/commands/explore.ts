@@ -154,7 +154,7 @@ export async function exportOf(
         const file = new URL(`${part}${extname(import.meta.url)}`, import.meta.url);
         return { from: fileURLToPath(file), name };
       }
-  throw new Error(`invariant broken: no part of this package exports ${typed}`);
+  throw new Error(`invariant broken: no entry point of this package exports ${typed}`);
 }
 
 /** Opens the explorer session. This runs the user's code, so exceptions are reported as errors of the user's module. */

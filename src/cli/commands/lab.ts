@@ -81,7 +81,10 @@ async function writeStarter(name: string, { json }: LabArguments, io: Io): Promi
 async function defaultFile(name: string, { solution }: LabArguments, io: Io): Promise<string> {
   if (solution) {
     const path = packageFile(`test/labs/solutions/${name}.ts`);
-    if (!existsSync(path)) throw new UserError('this copy has no reference solutions');
+    if (!existsSync(path))
+      throw new UserError(
+        'this installation does not include the reference solutions; use --solution in a clone of the repository',
+      );
     return relative(io.cwd, path);
   }
   if (await exists(starterName(name), io)) return starterName(name);

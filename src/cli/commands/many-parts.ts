@@ -82,7 +82,7 @@ export async function partsCommand(
     });
     if (verified.size < existingBlocks.size)
       throw new UserError(
-        `${flags.parts} was written by version ${parts.header.release}, and its runs could not be reproduced with today's code; name another folder`,
+        `${flags.parts} was written by version ${parts.header.release}, and its runs could not be reproduced by this version; name another folder`,
       );
   }
   await compute(missing, parts.write);

@@ -43,7 +43,7 @@ export async function findingsCommand(
   const option = (['undo', 'picture'] as const).find((one) => flags[one] !== undefined);
   if (singleWorkflow === undefined && option !== undefined)
     throw new UserError(
-      `--${option} is for one workflow${out === undefined ? '' : ', and not for a page'}; leave it out${workflows.length > 1 ? `, or name one, such as ${workflows[0]?.file}` : ''}`,
+      `--${option} applies only to a single workflow${out === undefined ? '' : ' and cannot be combined with an HTML --out'}; leave it out${workflows.length > 1 ? `, or name one, such as ${workflows[0]?.file}` : ''}`,
     );
   for (const path of [out, sarif, picture]) if (path !== undefined) await assertWritable(path, io);
   const command = commandOf(specifiers, flags, io);

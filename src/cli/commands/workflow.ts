@@ -35,7 +35,9 @@ export async function workflowCommand(
   const { out } = flags;
   const [file = '-'] = files;
   if (flags.case !== undefined && flags.mocks === undefined)
-    throw new UserError(`--case ${flags.case} is a test case of --mocks FILE; add that`);
+    throw new UserError(
+      `--case ${flags.case} selects a test case from a mock file; add --mocks FILE`,
+    );
   const codeOption = (['samples', 'initSamples', 'from', 'test'] as const).find(
     (one) => flags[one],
   );
@@ -54,24 +56,24 @@ export async function workflowCommand(
   if (files.length > 1 || isPage || (file !== '-' && (await isFolder(file, io.cwd))))
     throw new UserError(
       option === 'out'
-        ? `--out ${out}: the page about several workflows is a file that ends in .html`
-        : `--${option} is for one workflow${isPage ? ', and not for a page' : ''}; leave it out`,
+        ? `--out ${out}: several workflows can only be written as an HTML report; use a name that ends in .html`
+        : `--${option} applies only to a single workflow${isPage ? ' and cannot be combined with an HTML --out' : ''}; leave it out`,
     );
   if (isCompositionFile(file))
     throw new UserError(
-      `--${option} is for workflow files; ${file} is a module, which is checked without it`,
+      `--${option} applies only to workflow files, but ${file} is a module; leave out --${option}`,
     );
   const text = await readText(pathOf(file), io);
   if (isBpmn(text, file))
     throw new UserError(
       option === 'out'
         ? `--out ${out}: a BPMN process cannot be written in Amazon States Language; --out page.html writes its findings`
-        : `--${option} is for Amazon States Language; a BPMN process is checked without it`,
+        : `--${option} applies only to Amazon States Language, not to BPMN; leave it out`,
     );
   const definition = readWorkflow(text, sourceName(file));
   if (definition.Findings !== undefined)
     throw new UserError(
-      `--${option} is for Amazon States Language; a file in the Open Workflow format is checked without it, since its expressions are not evaluated`,
+      `--${option} applies only to Amazon States Language, not to the Open Workflow format, whose expressions are not evaluated; leave it out`,
     );
   if (out !== undefined) return writeDefinition(definition, file, out, flags, io);
   if (option === 'seed')
@@ -112,7 +114,7 @@ async function executeDefinition(
   const option = (['sarif', 'failOn', 'config'] as const).find((one) => flags[one] !== undefined);
   if (option !== undefined)
     throw new UserError(
-      `${flagOf(option)} is for findings, and an execution has none; leave it out`,
+      `${flagOf(option)} applies to findings, but --input and --mocks execute the workflow instead of checking it; leave out ${flagOf(option)}`,
     );
   compensationsFrom(definition, undo);
   if (picture !== undefined) await assertWritable(picture, io);

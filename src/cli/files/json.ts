@@ -33,7 +33,7 @@ function parseStrictly(
   const enter = (line: number, character: number): void => {
     keyStack.push(new Set());
     if (keyStack.length > maxDepth)
-      reject(line, character, `it is nested more than ${maxDepth} deep`);
+      reject(line, character, `it is nested more than ${maxDepth} levels deep`);
   };
   const leave = (): void => {
     keyStack.pop();

@@ -153,7 +153,7 @@ function loadParts(folder: string, text: string, context: Place): Parts {
       const runs = Math.min(blockSize, asked - block * blockSize);
       if (content.runs !== runs)
         throw new UserError(
-          `${path} is not a block of the runs in ${headerFile}; delete it and run the same command again`,
+          `${path} does not match the runs that ${headerFile} describes; delete it and run the same command again`,
         );
       return content as unknown as Block;
     },

@@ -17,13 +17,15 @@ export function decodeText(input: Uint8Array, source: string): string {
   if (bytes.length > constants.MAX_STRING_LENGTH) return reject(`is too large: ${sizeLimitHint}`);
   const archive = archiveSignatures.find(({ magic }) => startsWith(bytes, magic));
   if (archive !== undefined)
-    return reject(`is compressed with ${archive.name}; unpack it first (gzip is read as it is)`);
+    return reject(
+      `is compressed with ${archive.name}; unpack it first (only gzip is unpacked automatically)`,
+    );
   const utf16 = detectUtf16(bytes, reject);
   const text = utf16 === undefined ? decodeUtf8(bytes, reject) : decodeUtf16(bytes, utf16, reject);
   const nulIndex = text.indexOf('\0');
   if (nulIndex >= 0)
     reject(
-      `is not text at line ${lineAt(text, nulIndex)}, which has a zero byte: it is damaged, or partly in UTF-16 (as >> of PowerShell adds lines); save it again as UTF-8`,
+      `is not text at line ${lineAt(text, nulIndex)}, which has a zero byte: it is damaged, or partly in UTF-16 (PowerShell's >> appends in UTF-16); save it again as UTF-8`,
     );
   // Some old programs end lines with a carriage return only.
   return text.includes('\n') ? text : text.replaceAll('\r', '\n');

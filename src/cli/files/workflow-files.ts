@@ -38,7 +38,7 @@ export async function findWorkflowFiles(
     if (info.isDirectory()) {
       if (name !== undefined && isExcluded(path)) return 'excluded by the config file';
       if (name !== undefined && generatedFolders.test(name))
-        return 'a hidden or generated folder; name it to have it read';
+        return 'a hidden or generated folder; pass it as an argument to include it';
       seen.add(realPath);
       for (const entry of (await readdir(realPath)).sort()) await attempt(join(path, entry), entry);
       return undefined;
@@ -46,7 +46,7 @@ export async function findWorkflowFiles(
     if (!info.isFile() || binaryFile.test(path)) return undefined;
     if (info.size > maxBytes && !isNamedWorkflow(path))
       return dataFile.test(path)
-        ? `larger than ${maxBytes / 1e6} MB; name it to have it read`
+        ? `larger than ${maxBytes / 1e6} MB; pass it as an argument to include it`
         : undefined;
     const detection = detect(
       isNamedWorkflow(path) ? '' : decodeLeniently(await readFile(realPath), path),

@@ -68,7 +68,7 @@ function flowOf(host: Host, name: string, directory: Directory): Family {
     const history = [...context.history, ...jobs];
     if (history.length > maxHistory)
       throw new UserError(
-        `the workflow ${name} has had more than ${maxHistory} responses, the limit of a history; end its loop, or continue in a new workflow`,
+        `the workflow ${name} exceeds the history limit of ${maxHistory} responses; end its loop, or continue in a new workflow`,
       );
     const instance = instanceAfter(context, jobs.length === 0);
     const { commands, failure } = instance.activate({ jobs, nowMs: 0 });

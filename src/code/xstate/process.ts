@@ -83,7 +83,7 @@ export function machineProcess<TMachine extends AnyStateMachine>(
     const id = Object.hasOwn(calls, name) ? (calls[name] as string) : name;
     if (services?.ids.includes(id) === true) return id;
     throw new UserError(
-      `machineProcess: there is no service "${id}" for the promise actor ${name}; add it to services, or name another one in calls`,
+      `machineProcess: there is no service "${id}" for the promise actor ${name}; add it to services, or map the actor to another service in calls`,
     );
   };
   const promises = Object.keys(calls);

@@ -233,7 +233,7 @@ export class Runtime {
       if (this.#promises.includes(name)) return anyPromise;
       this.gap(
         'sample',
-        `the actor "${name}" has custom logic or none; add outputs.${name} to the samples if it acts like a promise, or else provide.actors.${name}`,
+        `the actor "${name}" has no implementation, or custom logic that cannot be modelled; add outputs.${name} to the samples if it acts like a promise, or else provide.actors.${name}`,
       );
       return anyReducer;
     };

@@ -133,7 +133,7 @@ class EdnReader {
   }
 
   #form(): PlainData {
-    if (++this.#depth > maxDepth) this.#reject(`it is nested more than ${maxDepth} deep`);
+    if (++this.#depth > maxDepth) this.#reject(`it is nested more than ${maxDepth} levels deep`);
     const value = this.#readForm();
     this.#depth--;
     return value;

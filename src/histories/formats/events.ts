@@ -130,14 +130,14 @@ function assertSame(call: Event | undefined, event: Event, source: string): void
   if (call === undefined) {
     // Jepsen may record an `info` event for a process with no pending operation, such as a crash after its last
     // response.
-    if (type !== 'info') reject(`ends a ${f} with :${type}, but has no pending operation`);
+    if (type !== 'info') reject(`completes a ${f} with :${type}, but has no pending operation`);
     return;
   }
   if (call.f !== f)
-    reject(`ends a ${f}, but its pending operation is the ${call.f} of line ${call.line}`);
+    reject(`completes a ${f}, but its pending operation is the ${call.f} of line ${call.line}`);
   if (key !== undefined && key !== call.key && canonical(key) !== canonical(call.key))
     reject(
-      `ends a ${f} of key ${canonical(key)}, but line ${call.line} has ${canonical(call.key)}`,
+      `completes a ${f} of key ${canonical(key)}, but its invocation on line ${call.line} has key ${canonical(call.key)}`,
     );
 }
 

@@ -70,7 +70,7 @@ function validateWriteEvents({ completion, failure }: Pick<Write, 'completion' |
   const invalid = names.find((name) => name !== undefined && typeof name !== 'string');
   if (invalid !== undefined)
     throw new UserError(
-      `it writes to the disk with the completion or failure event ${formatValue(invalid)}; an event is named by its type: write(record, 'forced', 'SAVED', 'FAILED')`,
+      `it writes to the disk with the completion or failure event ${formatValue(invalid)}; pass the event type as a string: write(record, 'forced', 'SAVED', 'FAILED')`,
     );
 }
 

@@ -168,7 +168,7 @@ function rejectInMachine(process: Process): void {
       const src = invoked?.src;
       const logic = typeof src === 'string' ? implementations.actors[src] : src;
       throw new UserError(
-        `${at(node)}: invoke starts an actor, which no run can replay; ${isMachine(logic) ? useFamilyHint : useServiceHint}`,
+        `${at(node)}: invoke starts an actor, which cannot be replayed deterministically; ${isMachine(logic) ? useFamilyHint : useServiceHint}`,
       );
     }
     checkInitial(node);

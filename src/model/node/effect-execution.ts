@@ -93,7 +93,7 @@ function executeWrite(
 ): void {
   if (effect.failure !== undefined && effect.completion === undefined)
     throw new UserError(
-      `${process} names the failure event "${effect.failure}" of a write without a completion event; name both events or neither, because a node that is blocked by a write cannot receive an event`,
+      `${process} gives a write the failure event "${effect.failure}" but no completion event, so the write blocks the node and the failure cannot be received; name both events or neither`,
     );
   if (effect.type === 'replace') {
     const { records } = effect;

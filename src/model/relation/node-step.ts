@@ -43,7 +43,10 @@ export function nodeStep(
     if (before.up) return rejectDecision(decision, `${definition.id} is up`);
     const tail = tailLength(before.disk);
     if (!Number.isInteger(decision.tail) || decision.tail < 0 || decision.tail > tail)
-      return rejectDecision(decision, `the unforced tail has ${tail} entries`);
+      return rejectDecision(
+        decision,
+        `the log has ${tail} unforced entries, so tail must be from 0 to ${tail}`,
+      );
   } else if (!before.up) return rejectDecision(decision, `${definition.id} is down`);
   if (isWriteResult(decision)) {
     if (before.disk.writes.length === 0)
@@ -139,7 +142,7 @@ function validateChoice(
   if (choice === undefined || choice.weight === 0)
     rejectDecision(decision, `${process} declares no such choice`);
   if (!stepper.handles(running.state, event))
-    rejectDecision(decision, `${process} has no transition for it now`);
+    rejectDecision(decision, `${process} has no enabled transition for this event`);
 }
 
 function invoke(
@@ -152,7 +155,7 @@ function invoke(
   const operationCount = operationCountAfter(definition, node, position, decision);
   const { state } = requireRunning(node, process, decision);
   if (definition.processes[position]?.stepper.handles(state, operation) !== true)
-    return rejectDecision(decision, `${process} has no transition for it now`);
+    return rejectDecision(decision, `${process} has no enabled transition for this event`);
   const operations = withElement(node.operations, position, operationCount);
   const invoking = nodeState(
     node.up,
@@ -200,7 +203,7 @@ function requireArmedTimer(running: RunningProcess, id: string, decision: Decisi
   const armedIds = running.state.timers.map((candidate) => candidate.id);
   return rejectDecision(
     decision,
-    `${running.address} has not armed it (armed: ${armedIds.join(', ') || 'none'})`,
+    `${running.address} has not armed this timer (armed: ${armedIds.join(', ') || 'none'})`,
   );
 }
 

@@ -101,7 +101,7 @@ export function initialState(instance: Instance, options: StartOptions = {}): St
   const [open] = openImmediateChoices(instance, state);
   if (open !== undefined)
     throw new UserError(
-      `${open.process} has an immediate choice (${open.event.type}) in its first state; let it wait for an event first, or declare several starts`,
+      `${open.process} has an immediate choice (${open.event.type}) in its initial state; let it wait for an event first, or declare several initial states with \`starts\``,
     );
   return { state: withEffects(instance, state, effects, options), effects, points };
 }

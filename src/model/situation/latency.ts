@@ -122,6 +122,7 @@ function tableOf({ places, otherwise }: RegionalLatency): RegionTable {
         `there is no measured region "${region}"${suggestion(region, validRegions)}`,
       );
     }
-  if (table === undefined) throw new Error('invariant broken: a known region is in no table');
+  if (table === undefined)
+    throw new Error(`invariant broken: no latency table has region ${first}`);
   return table;
 }

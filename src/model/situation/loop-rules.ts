@@ -133,7 +133,7 @@ function rejectMissingCall(loop: Loop, mix: readonly ResolvedOperation[], label:
   if (missingCall === undefined) return;
   const reason = isConcurrent ? `${(loop as { users?: number }).users} users` : 'retries';
   throw new UserError(
-    `${label} has ${reason}, so each operation needs its own "call", and ${missingCall.operation.type} has none; add "fields":{"call":{"kind":"serial"}}`,
+    `${label} has ${reason}, so each operation needs a unique id in the field "call", and ${missingCall.operation.type} has none; add "fields":{"call":{"kind":"serial"}}`,
   );
 }
 

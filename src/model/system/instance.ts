@@ -209,7 +209,7 @@ function startsOf(
   const starts = system.starts?.(parameters as never) ?? [{}];
   if (starts.length === 0)
     throw new UserError(
-      `"${system.name}" has no start with the parameters ${JSON.stringify(parameters)}; it needs at least one`,
+      `"${system.name}" has no initial state with the parameters ${JSON.stringify(parameters)}; \`starts\` must return at least one`,
     );
   for (const address of starts.flatMap((start) => Object.keys(start)))
     if (!resolvedAddresses.has(address))

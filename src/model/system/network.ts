@@ -75,23 +75,25 @@ export function networkSemantics(options: NetworkOptions, system: string): Netwo
   const keepsMessages = keepsDelivered({ order });
   if (order === 'set' && (loss || duplication))
     reject(
-      `a set network declares ${loss ? 'loss' : 'duplication'}, which a set implies; leave it out`,
+      `a set network already includes ${loss ? 'loss' : 'duplication'}; leave out that option`,
     );
   if (keepsMessages && duplication)
-    reject(`a ${order} network declares duplication, which it implies; leave it out`);
+    reject(`a ${order} network already includes duplication; leave out that option`);
   const idle = options.idle ?? (keepsMessages ? 'wait' : 'consume');
   if (idle !== 'consume' && idle !== 'wait' && idle !== 'disabled')
-    reject(`the network's idle is ${JSON.stringify(idle)}; it must be consume, wait or disabled`);
+    reject(
+      `the network's option idle is ${JSON.stringify(idle)}; it must be consume, wait or disabled`,
+    );
   if (keepsMessages && idle === 'consume')
     reject(`a ${order} network never consumes a message; idle must be wait or disabled`);
   const loses = options.loses ?? 'head';
   if (loses !== 'head' && loses !== 'any')
-    reject(`the network's loses is ${JSON.stringify(loses)}; it must be head or any`);
+    reject(`the network's option loses is ${JSON.stringify(loses)}; it must be head or any`);
   if (loses === 'any' && !isQueue({ order }))
     reject(`a ${order} network has no queues, so loses: "any" does not apply; leave it out`);
   if (!Array.isArray(reliable) || reliable.some((type) => typeof type !== 'string'))
     reject(
-      `the network's reliable is ${JSON.stringify(reliable)}; it must be a list of message types`,
+      `the network's option reliable is ${JSON.stringify(reliable)}; it must be a list of message types`,
     );
   return { order, loss, loses, reliable, duplication, idle };
 }

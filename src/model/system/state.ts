@@ -98,6 +98,6 @@ export function stateWith(
 /** The node of that index. */
 export function nodeAt(state: State, index: number): NodeState {
   const node = state.nodes[index];
-  if (node === undefined) throw new Error('invariant broken: the state lacks a node');
+  if (node === undefined) throw new Error(`invariant broken: the state has no node ${index}`);
   return node;
 }

@@ -176,7 +176,7 @@ function validateParts(definition: UnvalidatedOptions, label: string): void {
     rejectUnknownFields(
       (rule as UnvalidatedOptions).disabled,
       changes,
-      `disabled of rule "${name}" of ${label}`,
+      `the field "disabled" of rule "${name}" of ${label}`,
     );
   }
   if (definition.rules !== undefined && Object.hasOwn(definition.parameters ?? {}, 'disable'))

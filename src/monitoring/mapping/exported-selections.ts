@@ -43,7 +43,7 @@ export function selectionsToExport({
   if (unused !== undefined) {
     const names = selections.map(({ metric }) => metric);
     const hint = suggestion(unused.text.replace(/[{=].*/, ''), names);
-    throw new UserError(`--map ${unused.text}: no rule selects this${hint}`);
+    throw new UserError(`--map ${unused.text}: no rule selects this metric${hint}`);
   }
   for (const { label } of statuses)
     if (!selections.some((one) => labelsIn(one).includes(label)))

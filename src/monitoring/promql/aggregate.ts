@@ -20,7 +20,9 @@ export function aggregate(
 ): readonly Sample[] {
   const isRanked = operator === 'topk' || operator === 'bottomk';
   if (isRanked && !Number.isFinite(parameter))
-    throw new UserError(`${operator}() needs a number of series, not ${parameter}`);
+    throw new UserError(
+      `${operator}() needs a finite number as its first argument, not ${parameter}`,
+    );
   if (operator === 'count_values' && !isLabelName(String(parameter), version))
     throw new UserError(`count_values() cannot use "${parameter}" as the name of a label`);
   const groups = new Map<string, { readonly labels: Labels; readonly members: Sample[] }>();

@@ -201,7 +201,7 @@ class Evaluation {
       return [{ labels, value: result }];
     });
     if (second !== undefined && parameter === undefined)
-      throw new Error(`invariant broken: ${name}() has no parameter`);
+      throw new Error(`invariant broken: the scalar argument of ${name}() is missing`);
     return rejectDuplicateLabels(results);
   }
 
@@ -269,7 +269,8 @@ class Evaluation {
 }
 
 function samplesOf(value: Value): readonly Sample[] {
-  if (value.type !== 'vector') throw new Error(`invariant broken: a ${value.type} is not a vector`);
+  if (value.type !== 'vector')
+    throw new Error(`invariant broken: expected a vector, got a ${value.type}`);
   return value.samples;
 }
 

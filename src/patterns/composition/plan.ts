@@ -193,7 +193,7 @@ export function wait<T>(delay: Distribution | ((data: T) => Distribution)): Wait
   const isDistribution = typeof delay === 'object' && delay !== null && 'kind' in delay;
   if (typeof delay !== 'function' && !isDistribution)
     throw new UserError(
-      `a wait takes ${JSON.stringify(delay)}; it must be a distribution, such as constant(20), or a function that returns one`,
+      `the delay of a wait is ${JSON.stringify(delay)}; it must be a distribution, such as constant(20), or a function that returns one`,
     );
   return { kind: 'wait', delay };
 }

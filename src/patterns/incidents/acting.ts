@@ -169,7 +169,9 @@ export function actingSystemOf(machine: AlertMachine) {
       };
       // Requests are not modelled as messages here: only whether they fail matters.
       const below = (): never => {
-        throw new Error('invariant broken: this shop has no calls');
+        throw new Error(
+          'invariant broken: a call was made in a model that does not simulate calls',
+        );
       };
       return {
         monitor: defineProcess({

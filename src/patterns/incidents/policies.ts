@@ -84,7 +84,7 @@ export function namedPolicies(policy: string): readonly PolicyName[] {
     const name = policyNames.find((one) => one === entry.trim());
     if (name === undefined)
       throw new UserError(
-        `parameter policy names ${JSON.stringify(entry.trim())}${suggestion(entry.trim(), policyNames)}; it must be none, or a list, the outermost first, such as retry,breaker,timeout, of ${policyNames.join(', ')}`,
+        `parameter policy names ${JSON.stringify(entry.trim())}${suggestion(entry.trim(), policyNames)}; it must be none, or a list of policies (${policyNames.join(', ')}), outermost first, such as retry,breaker,timeout`,
       );
     return name;
   });

@@ -114,7 +114,7 @@ export function withFencing<TId extends string>(
     const { to } = services.call(id, '');
     if (node === undefined || to !== `${id}/desk`)
       throw new UserError(
-        `calls of ${id} go to ${to}, but several orchestrators need a node ${id} with a process "desk" to check fencing tokens; for policies, use their option: { policies: { ${id}: [retry()] } }`,
+        `calls of ${id} go to ${to}, but several orchestrators need a node ${id} with a process "desk" to check fencing tokens; to add policies, use the orchestrators' option { policies: { ${id}: [retry()] } }`,
       );
     return [id, fencedNode(id, node)] as const;
   });

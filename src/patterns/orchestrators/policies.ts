@@ -120,10 +120,10 @@ function unknownTarget(
 ): Error {
   if (tasks.some(({ service, id }) => service === name || id === name))
     return new UserError(
-      `policies name ${JSON.stringify(name)}, which calls a workflow; put them on the services that it calls, and limit its time with race(task(...), wait(...))`,
+      `policies are given for ${JSON.stringify(name)}, which calls a workflow; put them on the services that it calls, and limit its time with race(task(...), wait(...))`,
     );
   return new UserError(
-    `policies name ${JSON.stringify(name)}, which is neither a service that a workflow calls nor the id of a task${suggestion(name, names)}`,
+    `policies are given for ${JSON.stringify(name)}, which is neither a service that a workflow calls nor the id of a task${suggestion(name, names)}`,
   );
 }
 

@@ -40,7 +40,7 @@ export type DispatcherEffect = Effect<ServiceMessage, EffectRecord>;
 export function callAtSlot(calls: readonly Held[], event: unknown): Held {
   const held = callAt(calls, (event as Finished).key);
   if (held === undefined)
-    throw new Error(`invariant broken: there is no call at place ${(event as Finished).key}`);
+    throw new Error(`invariant broken: there is no call in slot ${(event as Finished).key}`);
   return held;
 }
 

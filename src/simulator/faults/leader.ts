@@ -17,7 +17,9 @@ export function validateLeaderCrash(instance: Instance, fault: Fault, name: stri
       `${name}: "${system.name}" has no node "leader", and does not say which node leads; name a node, or declare \`primaries\``,
     );
   if ('point' in fault && fault.point !== undefined)
-    throw new UserError(`${name}: the leader can crash only at a time; give atMs, or name a node`);
+    throw new UserError(
+      `${name}: a crash of "leader" cannot use \`point\`; give a time with atMs, or name a specific node`,
+    );
 }
 
 export function currentLeader(instance: Instance, view: View): NodeId | undefined {

@@ -41,7 +41,8 @@ export function chosenLinks(
   const { groups, links, shape, direction } = choice;
   if (links !== undefined) return links;
   if (groups !== undefined) return linksBetweenGroups(instance, groups, direction);
-  if (shape === undefined) throw new Error('invariant broken: no links are chosen');
+  if (shape === undefined)
+    throw new Error('invariant broken: expected groups, links or shape, got none');
   if (shape === 'primaries') {
     const primaries: readonly NodeId[] = instance.system.primaries?.(context.view()) ?? [];
     for (const id of primaries) instance.node(id);
@@ -95,7 +96,7 @@ function linksOfShape(
       return linksByIndex((from, to) => (from - to + before + count) % count >= majority);
     }
     case 'primaries':
-      throw new Error('invariant broken: primaries have no order');
+      throw new Error('invariant broken: expected a shape based on node order, got primaries');
   }
 }
 

@@ -34,7 +34,7 @@ export function validateSchedule(instance: Instance, schedule: Schedule): Schedu
     validateNodes(instance, fault);
     if ('shape' in fault && fault.shape === 'primaries' && instance.system.primaries === undefined)
       throw new UserError(
-        `${faultLabel(fault, index)}: "${instance.system.name}" does not declare its primaries`,
+        `${faultLabel(fault, index)}: "${instance.system.name}" does not declare its primaries; declare \`primaries\`, or use another shape`,
       );
   }
   return schedule;

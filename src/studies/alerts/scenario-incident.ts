@@ -17,7 +17,9 @@ export function scenarioIncident(name: string, setup: Setup): Incident {
   const extra = extraLoad(scenario);
   const causes = faults.filter(({ fault }) => fault !== 'heal' && fault !== 'restart');
   if (causes.length === 0 && extra.length === 0)
-    throw new UserError(`the scenario ${name} has no faults, so no alert should fire`);
+    throw new UserError(
+      `the scenario ${name} has no faults, so there is no incident to detect; choose a scenario with a fault`,
+    );
   const baseLoops = workload.filter((loop) => !extra.includes(loop));
   const faultFree: Scenario = {
     ...scenario,

@@ -52,7 +52,9 @@ export function contrast(
   const [before, after] = [baseline.configuration, treatment.configuration];
   const varied = Object.keys({ ...before, ...after }).filter((key) => before[key] !== after[key]);
   if (varied.join() !== factor)
-    throw new Error(`invariant broken: a comparison of ${factor} varies [${varied.join(', ')}]`);
+    throw new Error(
+      `invariant broken: expected only ${factor} to vary, got [${varied.join(', ')}]`,
+    );
   const sign = signOf(paired ?? differenceOf(baseline.interval, treatment.interval));
   return sign && { factor, baseline: before, treatment: after, sign };
 }

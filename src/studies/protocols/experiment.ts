@@ -50,7 +50,7 @@ export function experimentOf(candidate: Candidate, deployment: Deployment): Expe
 function scaleDelay(delay: Distribution, factor: number): Distribution {
   if (delay.kind === 'constant') return constant(factor * delay.ms);
   if (delay.kind === 'uniform') return uniform(factor * delay.minMs, factor * delay.maxMs);
-  throw new Error(`invariant broken: a timer of a compared protocol is ${delay.kind}`);
+  throw new Error(`invariant broken: expected a constant or uniform delay, got ${delay.kind}`);
 }
 
 /** The options of a fault-free run. Requests arrive at `arrivalsMs`, and go to the clients round-robin. */

@@ -263,7 +263,8 @@ export function orderCells(source: string, series: readonly ElectionTimes[]): re
 
 function rowOf(rows: readonly TimeRow[], name: TimeRow['name']): TimeRow {
   const row = rows.find((one) => one.name === name);
-  if (row === undefined) throw new Error(`invariant broken: no ${name} was published`);
+  if (row === undefined)
+    throw new Error(`invariant broken: the published results have no row ${name}`);
   return row;
 }
 

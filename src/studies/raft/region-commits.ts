@@ -109,7 +109,7 @@ export function measureCommits(placement: Placement, commits: number, seed: Seed
     commitLatency.maxMs === null
   )
     throw new Error(
-      `invariant broken: ${commitLatency.count} of ${commits} commands were committed`,
+      `invariant broken: expected ${commits} committed commands, got ${commitLatency.count}`,
     );
   const roundTripMs = (from: string, to: string): number =>
     [regionalDistribution(latency, from, to), regionalDistribution(latency, to, from)].reduce(

@@ -142,7 +142,7 @@ function readThenWrite(place: Place) {
 }
 
 function pendingCallOf({ call }: { readonly call: ReturnType<typeof toPendingCall> | null }) {
-  if (call === null) throw new Error('invariant broken: an attempt without a call');
+  if (call === null) throw new Error('invariant broken: expected a pending call, got none');
   return call;
 }
 
@@ -194,6 +194,6 @@ export function runContention(algorithm: Algorithm, clients: number, seed: Seed)
   });
   const { returned, attempts, latency: callLatency } = result.metrics.operations;
   if (returned !== clients || callLatency.maxMs === null)
-    throw new Error(`invariant broken: ${returned} of ${clients} clients have written`);
+    throw new Error(`invariant broken: expected ${clients} completed writes, got ${returned}`);
   return { completionMs: callLatency.maxMs, writeCalls: attempts };
 }

@@ -70,7 +70,7 @@ export function measureFanOut(n: number, runs: number, seed: Seed): readonly Fan
     });
     const { returned, latency } = metrics.operations;
     if (returned !== n || latency.maxMs === null)
-      throw new Error(`invariant broken: ${returned} of ${n} leaves have answered`);
+      throw new Error(`invariant broken: expected responses from ${n} leaves, got ${returned}`);
     return latency.maxMs;
   });
   return tailProbabilities.map((q) => {
@@ -158,7 +158,7 @@ function measureCalls(hedged: boolean, calls: number, seed: Seed) {
     }
   }
   if (latenciesMs.length !== calls)
-    throw new Error(`invariant broken: ${latenciesMs.length} of ${calls} calls were answered`);
+    throw new Error(`invariant broken: expected ${calls} responses, got ${latenciesMs.length}`);
   return { hedged, takenMs: latenciesMs, attempts: metrics.messagesByType.call?.sent ?? 0 };
 }
 

@@ -270,7 +270,7 @@ function stepperOf(machine: AnyStateMachine): Stepper {
     return { state: { snapshot, timers: [] }, effects, armed: [], cancelled: [] };
   };
   const unsupported = (): never => {
-    throw new Error('invariant broken: a flow without data has no timers');
+    throw new Error('invariant broken: a timer was used in a model that has no timers');
   };
   return {
     machine,

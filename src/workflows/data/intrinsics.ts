@@ -111,7 +111,7 @@ const unescapeLiteral = (literal: string): string => literal.replace(/\\([\s\S])
 
 function formatString(parts: readonly string[], values: readonly Json[]): string {
   if (parts.length !== values.length + 1)
-    reject(`States.Format has ${values.length} values for ${parts.length - 1} times {}`);
+    reject(`States.Format has ${values.length} values for ${parts.length - 1} {} placeholders`);
   return parts
     .map((part, index) => (index === 0 ? '' : printValue(values[index - 1] as Json)) + part)
     .join('');
@@ -144,7 +144,7 @@ export function partitionArray(
   values: readonly Json[],
   size: number,
 ): readonly (readonly Json[])[] {
-  if (!(size >= 1)) return reject(`a part of ${size} elements is not possible`);
+  if (!(size >= 1)) return reject(`the chunk size is ${size}; it must be 1 or more`);
   const parts: (readonly Json[])[] = [];
   for (let from = 0; from < values.length; from += size)
     parts.push(values.slice(from, from + size));
@@ -187,7 +187,7 @@ const intrinsicFunctions: Readonly<
   // An index past the end gives null.
   ArrayGetItem: ([values, index]) =>
     requireNumber(index) < 0
-      ? reject(`there is no element ${index}`)
+      ? reject(`the index is ${index}; it must be 0 or more`)
       : (requireArray(values)[requireNumber(index)] ?? null),
   ArrayLength: ([values]) => requireArray(values).length,
   ArrayUnique: ([values]) =>

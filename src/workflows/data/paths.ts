@@ -80,7 +80,8 @@ function parse(path: string): ParsedPath {
   if (start === '') throw runtimeError(`'${path}' is not a path: it must begin with $`);
   const root = start === '$$' ? 'context' : name === '' ? 'data' : { variable: name };
   // A name directly after `$$` is invalid: `$$.Execution` needs the dot.
-  if (start === '$$' && name !== '') throw runtimeError(`'${path}' is not a path of the context`);
+  if (start === '$$' && name !== '')
+    throw runtimeError(`'${path}' is not a valid context path: write a dot after $$`);
   const steps: Step[] = [];
   let left = rest;
   while (left !== '') {
@@ -108,7 +109,7 @@ function toRfc9535(path: string): string {
 export function insertAt(target: Json, path: string, value: Json): Json {
   const { root, steps } = parseCached(path);
   if (root !== 'data' || steps === undefined)
-    throw runtimeError(`'${path}' is not a reference path: it must name one place`);
+    throw runtimeError(`'${path}' is not a reference path: it must identify a single node`);
   const put = (at: Json | undefined, left: readonly Step[]): Json => {
     const [first, ...others] = left;
     if (first === undefined) return value;

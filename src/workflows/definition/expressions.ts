@@ -87,7 +87,7 @@ function checkPath(value: Json, location: string, reject: Reject): void {
     if (location.endsWith('.ResultPath') && stepsOf(value) === undefined)
       reject(
         location,
-        `it is ${JSON.stringify(value)}; it must name one place in the input, such as $.order`,
+        `it is ${JSON.stringify(value)}; it must be a reference path to a single node of the input, such as $.order`,
       );
     return;
   }

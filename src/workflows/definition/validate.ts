@@ -24,7 +24,7 @@ export function validateDefinition(value: Json, file: string): MachineDefinition
   if (isObject(value) && value.specVersion !== undefined)
     return reject(
       '',
-      `it is in the Serverless Workflow format ${String(value.specVersion)}; version 1.0 is read, which begins with document and dsl`,
+      `it is in the Serverless Workflow format ${String(value.specVersion)}; only version 1.0 is supported, which begins with document and dsl`,
     );
   if (!isObject(value) || value.States === undefined)
     return reject('', 'it has no States; a definition begins with StartAt and States');
@@ -61,7 +61,8 @@ function checkMachine(
   if (!isObject(states) || Object.keys(states).length === 0)
     return reject(at('States'), 'there are no states');
   const names = Object.keys(states);
-  if (typeof start !== 'string') return reject(at('StartAt'), 'the first state is missing');
+  if (typeof start !== 'string')
+    return reject(at('StartAt'), 'it must be the name of the first state');
   const target = (name: Json | undefined, referrer: string): void => {
     if (typeof name !== 'string' || !Object.hasOwn(states, name))
       reject(
@@ -149,7 +150,7 @@ function checkLanguage(
   if (declared !== undefined && !queryLanguages.includes(declared))
     reject(`${location}.QueryLanguage`, languageError(declared));
   if (language === 'JSONata' && declared === 'JSONPath')
-    reject(location, 'the whole definition uses JSONata, so that a state cannot use JSONPath');
+    reject(location, 'the whole definition uses JSONata, so a state cannot use JSONPath');
   // Inside a Map or Parallel that uses JSONata, both query languages are accepted unchanged.
   if (declared === undefined && depth > 0 && language !== 'JSONata') return;
   const effective = declared ?? language ?? 'JSONPath';

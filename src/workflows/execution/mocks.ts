@@ -44,7 +44,7 @@ export function mockedServices(value: Json, file: string, testCaseName?: string)
         : undefined;
       if (!isObject(script))
         reject(
-          `the test case ${name} names a response "${String(response)}" that is not there${suggestion(String(response), Object.keys(responses))}`,
+          `the test case ${name} names a response "${String(response)}" that is not in MockedResponses${suggestion(String(response), Object.keys(responses))}`,
         );
       return [state, script as JsonObject];
     }),
@@ -58,7 +58,7 @@ export function mockedServices(value: Json, file: string, testCaseName?: string)
     });
     if (entry === undefined)
       return reject(
-        `${call.stateName} is called ${call.total + 1} times, and its response ends before`,
+        `${call.stateName} is called ${call.total + 1} times, but its mocked response has no entry "${call.total}"; add one`,
       );
     return outcomeOf(entry[1], () =>
       reject(`the response ${entry[0]} of ${call.stateName} needs Return or Throw`),

@@ -104,7 +104,7 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
         if (ids.has(`${String(then)} #2`))
           reject(
             taskLocation,
-            `several tasks are named "${String(then)}"; rename the one to continue with`,
+            `several tasks are named "${String(then)}"; give the target of \`then\` a unique name`,
           );
         return (
           ids.get(String(then)) ??
@@ -248,7 +248,7 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
         case 'fork': {
           const fork = task.fork as JsonObject;
           if (fork.compete === true)
-            reject(`${taskLocation}.fork`, 'branches that compete are not supported');
+            reject(`${taskLocation}.fork`, '`compete: true` is not supported');
           const branches = tasksOf(fork.branches, `${taskLocation}.fork.branches`, reject);
           states[stateName] = {
             Type: 'Parallel',

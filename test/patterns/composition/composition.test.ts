@@ -191,7 +191,7 @@ describe('a composition', () => {
     rejected(() => forEach(() => [], task('a'), { concurrency: -1 })).toThrow(
       'a forEach has concurrency -1',
     );
-    rejected(() => wait(5 as never)).toThrow('a wait takes 5; it must be a distribution');
+    rejected(() => wait(5 as never)).toThrow('the delay of a wait is 5; it must be a distribution');
     rejected(() => choice(task('a') as never, task('b'))).toThrow(
       'of a choice, rule 1 is not a [when, then] pair',
     );

@@ -122,7 +122,7 @@ test.each<[unknown, string]>([
     { crad: [retry()] },
     'neither a service that a workflow calls nor the id of a task; did you mean "card"',
   ],
-  [{ child: [retry()] }, 'policies name "child", which calls a workflow'],
+  [{ child: [retry()] }, 'policies are given for "child", which calls a workflow'],
   [{ card: retry() }, 'the policies of card must be a list'],
   [retry(), 'policies must be a list'],
   [['retry'], 'policy 1 is "retry"'],
@@ -137,6 +137,6 @@ test.each<[unknown, string]>([
 test('hand-wired policies are rejected, since fencing would bypass them', () => {
   const { call, cancel } = guarded(services, [retry()]);
   expect(() => withOrchestrators({ ...services, call, cancel }, workflows)).toThrow(
-    'for policies, use their option',
+    "to add policies, use the orchestrators' option",
   );
 });

@@ -109,7 +109,10 @@ describe('a leader change', () => {
 
 describe('invalid input gives a one-line error', () => {
   test.each([
-    [{ servers: 4, phase1Quorum: 2, phase2Quorum: 2 }, 'of 4 servers need not intersect'],
+    [
+      { servers: 4, phase1Quorum: 2, phase2Quorum: 2 },
+      'with 4 servers, a phase 1 quorum of 2 and a phase 2 quorum of 2 can be disjoint',
+    ],
     [{ phase2Quorum: 4 }, 'phase2Quorum is 4, which exceeds the number of servers'],
   ])('%o', (parameters, sentence) => {
     expect(() => run(multiPaxos as AnySystem, { seed: 1, parameters })).toThrow(sentence);

@@ -166,7 +166,7 @@ describe('invalid input gives a one-line error', () => {
   test.each([
     [
       { acceptors: 4, phase1Quorum: 2, phase2Quorum: 2 },
-      'need not intersect; they must add up to 5',
+      'can be disjoint; their sizes must add up to 5',
     ],
     [{ phase1Quorum: 4 }, 'phase1Quorum is 4, which exceeds the number of acceptors'],
     [{ phase2Quorum: 9 }, 'it must be a whole number from 1 to 3, or 0'],

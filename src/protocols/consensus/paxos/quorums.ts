@@ -38,6 +38,6 @@ export function validateQuorums(
       );
   if (phase1 + phase2 <= acceptors && !allowsDisjoint)
     throw new UserError(
-      `phase 1 quorums of ${phase1} and phase 2 quorums of ${phase2} of ${acceptors} ${noun} need not intersect; they must add up to ${acceptors + 1} or more (mayMiss=true shows what breaks otherwise)`,
+      `with ${acceptors} ${noun}, a phase 1 quorum of ${phase1} and a phase 2 quorum of ${phase2} can be disjoint; their sizes must add up to ${acceptors + 1} or more (mayMiss=true shows what breaks otherwise)`,
     );
 }

@@ -35,7 +35,8 @@ export interface ClientContext extends ClientInput {
 }
 
 function requestOf({ self, life, sequence, operation }: ClientContext): Request {
-  if (operation === null) throw new Error('a client sends a request, but has no pending operation');
+  if (operation === null)
+    throw new Error('invariant broken: a client sends a request, but has no pending operation');
   return { client: self, life, sequence, operation };
 }
 

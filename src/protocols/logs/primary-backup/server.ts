@@ -53,7 +53,8 @@ const selfMember = ({ self, life }: ServerContext): Member => ({ server: self, l
 
 const firstWaiting = ({ waiting }: ServerContext): Request => {
   const [request] = waiting;
-  if (request === undefined) throw new Error('a primary is processing a request, but has none');
+  if (request === undefined)
+    throw new Error('invariant broken: expected a waiting request, got none');
   return request;
 };
 
