@@ -51,6 +51,6 @@ test('it is rejected without leaders, and at a point', () => {
   );
   const point = { moment: 'before', nth: 1, any: 'send' } as const;
   expect(() => crashesAndRestarts(raft, [{ fault: 'crash', node: 'leader', point }])).toThrow(
-    'only at a time',
+    'a crash of "leader" cannot use `point`',
   );
 });

@@ -101,7 +101,7 @@ export function initialState(instance: Instance, options: StartOptions = {}): St
   const [pendingChoice] = openImmediateChoices(instance, state);
   if (pendingChoice !== undefined)
     throw new UserError(
-      `${pendingChoice.process} has an immediate choice (${pendingChoice.event.type}) in its first state; let it wait for an event first, or declare several starts`,
+      `${pendingChoice.process} has an immediate choice (${pendingChoice.event.type}) in its initial state; let it wait for an event first, or declare several initial states with \`starts\``,
     );
   return { state: withEffects(instance, state, effects, options), effects, points };
 }

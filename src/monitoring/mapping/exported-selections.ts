@@ -43,7 +43,7 @@ export function selectionsToExport({
   if (unusedOverride !== undefined) {
     const names = selections.map(({ metric }) => metric);
     const hint = suggestion(unusedOverride.text.replace(/[{=].*/, ''), names);
-    throw new UserError(`--map ${unusedOverride.text}: no rule selects this${hint}`);
+    throw new UserError(`--map ${unusedOverride.text}: no rule selects this metric${hint}`);
   }
   for (const { label } of statuses)
     if (!selections.some((selection) => labelsIn(selection).includes(label)))

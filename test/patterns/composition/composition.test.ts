@@ -191,7 +191,9 @@ describe('a composition', () => {
     expectCall(() => forEach(() => [], task('a'), { concurrency: -1 })).toThrow(
       'a forEach has concurrency -1',
     );
-    expectCall(() => wait(5 as never)).toThrow('a wait takes 5; it must be a distribution');
+    expectCall(() => wait(5 as never)).toThrow(
+      'the delay of a wait is 5; it must be a distribution',
+    );
     expectCall(() => choice(task('a') as never, task('b'))).toThrow(
       'of a choice, rule 1 is not a [when, then] pair',
     );
