@@ -93,8 +93,8 @@ export function search<L, V>(
 ): SearchResult<L> {
   const { fairness, pulse, stopAtViolation, maxStates, checkpoint } = options;
   const evaluator = createPropertyEvaluator(space, properties, options.distinct);
-  const { possible, temporal } = evaluator;
-  const hasForbidden = possible.some(({ without }) => without !== undefined);
+  const { possible, restricted, temporal } = evaluator;
+  const hasForbidden = restricted.length > 0;
   const steps =
     possible.length + temporal.length === 0
       ? undefined
@@ -130,7 +130,7 @@ export function search<L, V>(
     currentState = source;
     if (steps === undefined) return;
     const fairnessKind = temporal.length === 0 ? 0 : fairness.kindOf(label);
-    steps.add(target, forbiddenBitsOf(possible, label, options), fairnessKind);
+    steps.add(target, forbiddenBitsOf(restricted, label, options), fairnessKind);
   };
   let reader: Reader | undefined;
   /** The callbacks for the fast search loop (`Reader`), which reports only what can change a verdict. */
@@ -138,7 +138,7 @@ export function search<L, V>(
     watched: evaluator.watched,
     marked: evaluator.marks.marked ?? [],
     kept: steps && {
-      forbidden: hasForbidden ? (label) => forbiddenBitsOf(possible, label, options) : undefined,
+      forbidden: hasForbidden ? (label) => forbiddenBitsOf(restricted, label, options) : undefined,
       fairness: temporal.length > 0 ? (label) => fairness.kindOf(label) : undefined,
     },
     state(index) {
@@ -186,7 +186,7 @@ export function search<L, V>(
   };
   const parts = { space, properties, evaluator, findings, fairness };
   const forbiddenBits = hasForbidden
-    ? (label: L) => forbiddenBitsOf(possible, label, options)
+    ? (label: L) => forbiddenBitsOf(restricted, label, options)
     : undefined;
   const paths = pathFinder(space, parents);
   const verdictsSoFar = (complete: boolean) => {
@@ -279,13 +279,13 @@ export function search<L, V>(
 }
 
 function forbiddenBitsOf<L, V>(
-  alwaysPossible: readonly AlwaysPossible<V>[],
+  restricted: readonly AlwaysPossible<V>[],
   label: L,
   { forbids }: SearchOptions<L, V>,
 ): number {
   let bits = 0;
-  for (let i = 0; i < alwaysPossible.length; i++)
-    if (forbids(alwaysPossible[i] as AlwaysPossible<V>, label)) bits |= 1 << i;
+  for (let i = 0; i < restricted.length; i++)
+    if (forbids(restricted[i] as AlwaysPossible<V>, label)) bits |= 1 << i;
   return bits;
 }
 

@@ -99,7 +99,8 @@ export class Steps {
     return this.#forbidden?.at(step) ?? 0;
   }
 
+  /** `propertyIndex` counts the properties that have `without`; it is -1 for any other. */
   isForbidden(step: number, propertyIndex: number): boolean {
-    return this.#forbidden !== undefined && ((this.#forbidden.at(step) >> propertyIndex) & 1) === 1;
+    return propertyIndex >= 0 && ((this.forbidden(step) >> propertyIndex) & 1) === 1;
   }
 }

@@ -92,7 +92,7 @@ export function computeVerdicts<L, V>(
   };
 
   const checkAlwaysPossible = (property: AlwaysPossible<V>, graph: Steps): Finding<L> => {
-    const propertyIndex = evaluator.possible.indexOf(property);
+    const propertyIndex = evaluator.restricted.indexOf(property);
     const isGoal = evaluator.marks.isGoal(property);
     const isTriggered = evaluator.marks.isTriggered(property);
     const mayReachGoal = (at: number): boolean => isGoal(at) || !isKnown(at);

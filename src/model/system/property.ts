@@ -70,6 +70,7 @@ export interface AlwaysPossible<V> extends PropertyBase<V> {
   readonly kind: 'alwaysPossible';
   readonly goal: (view: V) => boolean;
   readonly from?: (view: V) => boolean;
+  /** One check supports 30 properties with this option. */
   readonly without?: (decision: Decision) => boolean;
 }
 
