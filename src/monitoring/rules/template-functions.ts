@@ -18,6 +18,7 @@ interface QueryResult {
 
 export function templateFunctions(
   query: (expression: string) => readonly Sample[],
+  externalUrl = '',
 ): TemplateFunctions {
   return {
     ...comparisonFunctions,
@@ -39,7 +40,7 @@ export function templateFunctions(
       [...(results as readonly QueryResult[])].sort((a, b) =>
         (a.Labels[toText(name)] ?? '') < (b.Labels[toText(name)] ?? '') ? -1 : 1,
       ),
-    externalURL: () => '',
+    externalURL: () => externalUrl,
     pathPrefix: () => '',
   };
 }

@@ -33,7 +33,7 @@ export function expandTemplate(template: string, data: TemplateData): string {
       ExternalURL: data.externalUrl ?? '',
     };
     variables.set('$', dot);
-    const context = { functions: templateFunctions(data.query), variables };
+    const context = { functions: templateFunctions(data.query, data.externalUrl), variables };
     return renderNodes(parseTemplate(template), dot, context);
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
@@ -184,6 +184,10 @@ function renderNodes(nodes: readonly Node[], dot: unknown, outer: Context): stri
       text += node.text;
       continue;
     }
+    if (node.kind === 'range') {
+      text += renderRange(node, dot, context);
+      continue;
+    }
     const { value, declared } = evaluateAction(node.pipeline, dot, context);
     const inner =
       declared === undefined
@@ -193,17 +197,36 @@ function renderNodes(nodes: readonly Node[], dot: unknown, outer: Context): stri
       // A declaration prints nothing and is in scope until the end of its block.
       if (declared === undefined) text += formatValue(value);
       else context = inner;
-    } else if (node.kind === 'range') {
-      const items = Array.isArray(value) ? value : Object.values((value ?? {}) as object);
-      text +=
-        items.length === 0
-          ? renderNodes(node.otherwise, dot, context)
-          : items.map((item) => renderNodes(node.then, item, inner)).join('');
     } else if (isTrue(value))
       text += renderNodes(node.then, node.kind === 'with' ? value : dot, inner);
     else text += renderNodes(node.otherwise, dot, context);
   }
   return text;
+}
+
+/** `range $v := ...` binds each element, and `range $k, $v := ...` also its index or key. A map is visited by key. */
+function renderRange(
+  node: Extract<Node, { readonly then: unknown }>,
+  dot: unknown,
+  context: Context,
+): string {
+  const [keyName, comma] = node.pipeline;
+  const { value, declared } = evaluateAction(
+    node.pipeline.slice(comma === ',' ? 2 : 0),
+    dot,
+    context,
+  );
+  const entries = Array.isArray(value)
+    ? [...value.entries()]
+    : Object.entries((value ?? {}) as object).sort(([a], [b]) => (a < b ? -1 : 1));
+  if (entries.length === 0) return renderNodes(node.otherwise, dot, context);
+  const texts = entries.map(([key, element]) => {
+    const variables = new Map(context.variables);
+    if (comma === ',') variables.set(keyName as string, key);
+    if (declared !== undefined) variables.set(declared, element);
+    return renderNodes(node.then, element, { ...context, variables });
+  });
+  return texts.join('');
 }
 
 /** Truthiness as in Go templates: empty values are false. */
