@@ -97,7 +97,6 @@ describe('under timed timing the fast search and the naive one agree', () => {
       compared: 0,
       ended: 0,
       clocks: 0,
-      held: 0,
       crashed: 0,
       orders: new Set<string>(),
     };

@@ -159,6 +159,6 @@ it('random small systems have the same states and the same verdicts', {
     'infinitelyOften',
   ]) {
     expect([kind, (violations[kind] ?? 0) > samples / 20]).toEqual([kind, true]);
-    expect([kind, (violations[kind] ?? 0) < 950]).toEqual([kind, true]);
+    expect([kind, (violations[kind] ?? 0) < 0.95 * samples]).toEqual([kind, true]);
   }
 });

@@ -33,7 +33,8 @@ export function runProgram(argv: readonly string[], program?: string): Promise<P
       : ['--conditions=counterpoint-source', '--import', 'tsx', program, ...argv];
   return new Promise((resolve) => {
     execFile(process.execPath, nodeArguments, { cwd: root }, (error, stdout, stderr) => {
-      const code = typeof error?.code === 'number' ? error.code : 0;
+      // A process that a signal ended, or that did not start, has no exit code.
+      const code = error === null ? 0 : typeof error.code === 'number' ? error.code : -1;
       resolve({ code, printed: code === 0 || code === 1 ? stdout : stdout + stderr });
     });
   });

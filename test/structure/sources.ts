@@ -51,7 +51,7 @@ export function importsOf(file: string, text: string): readonly Import[] {
       ts.isStringLiteral(node.moduleSpecifier)
     )
       add(node.moduleSpecifier.text, isErased(node));
-    // import('x'), require('x') and import.meta.resolve('x') load a module too.
+    // import('x') and require('x') load a module too.
     if (ts.isCallExpression(node) && node.arguments[0] && ts.isStringLiteral(node.arguments[0])) {
       const { kind } = node.expression;
       const callee = node.expression.getText(parsed);
