@@ -32,10 +32,8 @@ export function detectionOf(alerts: readonly AlertPeriod[], { from }: Span): Det
 /** Formats a duration, such as `3 min 15 s`. */
 export function minutes(durationMinutes: number | undefined): string {
   if (durationMinutes === undefined) return 'never';
-  const [wholeMinutes, seconds] = [
-    Math.floor(durationMinutes),
-    Math.round(60 * (durationMinutes % 1)),
-  ];
+  const totalSeconds = Math.round(60 * durationMinutes);
+  const [wholeMinutes, seconds] = [Math.floor(totalSeconds / 60), totalSeconds % 60];
   const parts = [wholeMinutes > 0 ? `${wholeMinutes} min` : '', seconds > 0 ? `${seconds} s` : ''];
   return parts.filter((part) => part !== '').join(' ') || 'at once';
 }

@@ -122,15 +122,19 @@ function parseTiming(text: string | undefined): Timing | undefined {
 
 /**
  * Whether the check has no option that conflicts with adding `--counterexamples`. Finding several counterexamples needs
- * exact states in breadth-first order, and such a search cannot be checkpointed.
+ * exact states in breadth-first order without symmetry, and such a search cannot be checkpointed.
  */
 export function isPlainSearch({
   counterexamples,
   fingerprints,
   depthFirst,
   save,
+  symmetry,
 }: CheckArguments): boolean {
-  return [counterexamples, fingerprints, depthFirst, save].every((flag) => flag === undefined);
+  return (
+    symmetry !== true &&
+    [counterexamples, fingerprints, depthFirst, save].every((flag) => flag === undefined)
+  );
 }
 
 export function reproduceCommand({ typed }: NamedSystem, flags: CheckArguments, io: Io): string {

@@ -30,7 +30,7 @@ export function describeRunVerdict({ verdict, properties, metrics }: Run): strin
   if (verdict === 'unknown')
     return evaluatesNothing(properties)
       ? nothingEvaluatedMessage(`in this run${noResponseNote('and')}`)
-      : `unknown: nothing was violated${noResponseNote('but')}, but not every property could be evaluated`;
+      : `unknown: nothing was violated, but not every property could be evaluated${noResponseNote('and')}`;
   const violated = violatedNames(properties);
   if (violated.length === 0) return `violated: the run is stuck${noResponseNote('and')}`;
   // Linearizability is checked after the run has ended; any other violation ends the run at once.

@@ -49,9 +49,9 @@ const validatedMachines = new WeakMap<AnyStateMachine, Set<string>>();
 
 /** Throws a {@link UserError} for the first feature of the machine that a process does not support. */
 export function validateMachine(process: Process): void {
-  const { machine, delays = {}, suspects = {} } = process;
-  // Validation is cached per machine and per combination of the names in `delays` and `suspects`.
-  const names = JSON.stringify([Object.keys(delays), Object.keys(suspects)]);
+  const { machine, delays = {}, suspects = {}, work } = process;
+  // Validation is cached per machine and per combination of the names in `delays`, `suspects` and `work`.
+  const names = JSON.stringify([Object.keys(delays), Object.keys(suspects), work]);
   const validated = validatedMachines.get(machine) ?? new Set();
   if (validated.has(names)) return;
   rejectUnsupportedFeatures(process);

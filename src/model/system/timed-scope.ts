@@ -78,7 +78,7 @@ function parseNumber(value: unknown): number {
 function parseTick(value: unknown): number {
   const ms = parseNumber(value);
   // Virtual time is a whole number of microseconds, and so is a tick.
-  return ms > 0 && Number.isInteger(ms * 1000)
+  return ms > 0 && Number.isFinite(ms) && Math.round(ms * 1000) / 1000 === ms
     ? ms
     : rejectBound('tickMs', value, 'a number of milliseconds above zero, such as 10 or 0.5');
 }

@@ -49,7 +49,7 @@ const parameters = {
   errorPercent: integer(10, { max: 100, description: 'The percentage of calls that fail.' }),
   effects: oneOf(
     ['once', 'none'],
-    'Whether payments is idempotent (once) or executes every call (every).',
+    'Whether payments is idempotent (once), or its effects are not modelled (none).',
   ),
   timeoutMs: integer(300, {
     min: 1,
