@@ -72,7 +72,8 @@ function installNode(version) {
       timeout: 120_000,
     });
     const [installedVersion, node] = JSON.parse(output);
-    if (!installedVersion.startsWith(`v${version}.`)) throw new Error(`got ${installedVersion}`);
+    if (!installedVersion.startsWith(`v${version}.`))
+      throw new Error(`unexpected Node version ${installedVersion}`);
     return [{ name: `Node ${installedVersion}`, node }];
   } catch (error) {
     const lines = `${error.stderr || error.message}`.trim().split('\n');

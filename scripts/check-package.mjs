@@ -56,7 +56,8 @@ async function lintPackage() {
       path.at(-1) !== 'counterpoint-compiled',
   );
   for (const message of messages) console.error(formatMessage(message, packageJson));
-  if (messages.length > 0) throw new Error(`publint has ${messages.length} complaint(s), above`);
+  if (messages.length > 0)
+    throw new Error(`publint reported ${messages.length} problem(s); see above`);
 }
 
 /** Installs the package in an empty folder, with the commands of the README. */
@@ -131,7 +132,7 @@ function checkCommands(projectDir) {
     const npmArguments = ['exec', '--no', '--', 'counterpoint', ...line.split(' ')];
     const output = npm(projectDir, npmArguments, expectedExitCode).replace(/\s+/g, ' ');
     if (!output.includes(expectedText))
-      throw new Error(`it does not say "${expectedText}":\n${output}`);
+      throw new Error(`expected "${expectedText}" in the output:\n${output}`);
   }
   if (/npm run/.test(readFileSync(join(projectDir, 'report/index.html'), 'utf8')))
     throw new Error('the report names `npm run`, which the reader of an installed package lacks');
@@ -157,7 +158,7 @@ function checkSite(projectDir) {
   step('npx counterpoint site: its links, and its pages in a browser');
   for (const tool of ['typedoc', 'codemirror', '@observablehq', 'vite'])
     if (existsSync(join(projectDir, 'node_modules', tool)))
-      throw new Error(`${tool} was installed`);
+      throw new Error(`expected ${tool} not to be installed with the package`);
   testInstalled(projectDir, ['--mode', 'deep', 'deep/site']);
 }
 
@@ -174,7 +175,7 @@ function testInstalled(projectDir, args) {
 function firstSystem() {
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
   const code = /```ts first\.ts\n(.*?)```/s.exec(readme)?.[1];
-  if (code === undefined) throw new Error('the README has no first.ts any more');
+  if (code === undefined) throw new Error('expected the code of first.ts in the README');
   return code;
 }
 

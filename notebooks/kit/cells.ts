@@ -58,7 +58,7 @@ export function cellsOf(markdown: string): readonly Cell[] {
     if (fence?.isCell === true) endProse();
     else prose.push(text);
   }
-  if (fence !== undefined) throw new Error(`the fence of line ${fence.line} is not closed`);
+  if (fence !== undefined) throw new Error(`line ${fence.line}: the code fence is not closed`);
   endProse();
   return cells.map((cell, index) => ({ id: index + 1, ...cell }));
 }

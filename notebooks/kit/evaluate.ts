@@ -45,7 +45,7 @@ export async function evaluate(markdown: string): Promise<Evaluation> {
     const cached = results.get(cell);
     if (cached !== undefined) return cached;
     const run = runCell(compiled.get(cell) as CompiledCell, resolveName).catch((error: unknown) => {
-      throw new Error(`the cell of line ${cell.line} fails`, { cause: error });
+      throw new Error(`line ${cell.line}: the cell threw an error`, { cause: error });
     });
     results.set(cell, run);
     return run;

@@ -14,7 +14,7 @@ export function historySeconds(rounds: number): ReadonlyMap<string, number> {
       const result = checkHistory(operations, model);
       const { user, system } = process.cpuUsage(before);
       if ((result.verdict === 'holds') !== (verdict === 'linearizable'))
-        throw new Error(`${file}: ${result.verdict}`);
+        throw new Error(`${file} has the unexpected verdict ${result.verdict}`);
       if (round >= 0) times.push((user + system) / 1e6);
     }
     times.sort((a, b) => a - b);

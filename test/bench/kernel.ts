@@ -27,7 +27,7 @@ export function runKernel(): number {
   let now = 0;
   for (let i = 0; i < iterations; i++) {
     const event = queue.pop();
-    if (event === undefined) throw new Error('the queue ran empty');
+    if (event === undefined) throw new Error('expected a pending event, but the queue is empty');
     now = event.at;
     event.handler(now);
     queue.push({ at: now + (delays[i & 0xffff] ?? 0), handler });
@@ -52,7 +52,7 @@ export function runBaselineKernel(): number {
   let now = 0;
   for (let i = 0; i < iterations; i++) {
     const event = queue.pop();
-    if (event === undefined) throw new Error('the queue ran empty');
+    if (event === undefined) throw new Error('expected a pending event, but the queue is empty');
     now = event.at;
     event.handler(now);
     queue.push({ at: now + (delays[i & 0xffff] ?? 0), sequence: sequence++, handler });

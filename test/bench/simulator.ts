@@ -32,7 +32,7 @@ export function swarmSeconds(): { readonly seconds: number; readonly events: num
   const { user, system } = process.cpuUsage(before);
   const events = runs.reduce((sum, { figures }) => sum + (figures.events ?? 0), 0);
   if (runs.some(({ verdict }) => verdict !== 'holds'))
-    throw new Error('the verdict of a run is not holds');
+    throw new Error('expected the verdict holds for a benchmark run');
   return { seconds: (user + system) / 1e6, events };
 }
 

@@ -124,7 +124,7 @@ function checkerSeconds({ system, options, states }: SpinBenchmark): number {
   const { distinct, properties } = check(system, { ...options, reduce: false });
   const { user, system: kernel } = process.cpuUsage(before);
   const isViolated = properties.some(({ verdict }) => verdict === 'violated');
-  if (isViolated || distinct !== states) throw new Error(`${distinct} states`);
+  if (isViolated || distinct !== states) throw new Error(`unexpected state count: ${distinct}`);
   return (user + kernel) / 1e6;
 }
 

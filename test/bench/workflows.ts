@@ -50,6 +50,6 @@ export function tenSteps(count: number, perSecond: number): Parameters<typeof ru
 export function workflowMemory(count: number): number {
   const { operations } = run(...tenSteps(count, 1000)).metrics;
   if (operations.returned !== count)
-    throw new Error(`${operations.returned} of ${count} workflows have ended`);
+    throw new Error(`expected ${count} completed workflows, got ${operations.returned}`);
   return (process.resourceUsage().maxRSS * 1024) / 1e6;
 }

@@ -37,6 +37,6 @@ export const additional = (
 /** The row with the given ID. Throws if there is none. */
 export function rowOf<R extends { readonly id: string }>(rows: readonly R[], id: string): R {
   const row = rows.find((candidate) => candidate.id === id);
-  if (row === undefined) throw new Error(`there is no row ${id}`);
+  if (row === undefined) throw new Error(`the calibration data have no row ${id}`);
   return row;
 }

@@ -11,7 +11,7 @@ export function evaluate(formula: string, variables: Readonly<Record<string, num
       return value;
     }
     const value = /^\d/.test(token) ? Number(token) : variables[token];
-    if (value === undefined) throw new Error(`${formula}: there is no ${token}`);
+    if (value === undefined) throw new Error(`${formula}: unknown variable ${token}`);
     return value;
   };
   const power = (): number => {

@@ -101,7 +101,8 @@ describe('a model with a broken rule is caught', () => {
   function counterexample(result: CheckResult, property: string): RunFile {
     expect(namesOf(result, 'violated')).toContain(property);
     const path = result.properties.find(({ name }) => name === property)?.counterexample;
-    if (path === undefined || !('header' in path)) throw new Error('there is no run file');
+    if (path === undefined || !('header' in path))
+      throw new Error('expected a counterexample with a run file');
     return path;
   }
 

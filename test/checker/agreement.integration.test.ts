@@ -124,7 +124,7 @@ describe('the fast search and the naive one agree', () => {
 
   it('a predicate that reads messages in flight disables the reduction', () => {
     const [recipe] = fc.sample(recipes, { seed: 3, numRuns: 1 });
-    if (recipe === undefined) throw new Error('no sample');
+    if (recipe === undefined) throw new Error('expected fast-check to generate a sample');
     const system = systemOf(lossy(recipe));
     expect(check(system, { scope: { crashes: 0 }, maxStates: 50 }).reduced).toBe(false);
   });

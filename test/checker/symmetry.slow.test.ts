@@ -68,7 +68,7 @@ describe('a canonical form', () => {
     space.begin(() => {});
     for (let index = 0; index < 3000; index++) space.expand(index, () => {});
     const canonical = space.symmetry?.canonical;
-    if (canonical === undefined) throw new Error('no symmetry');
+    if (canonical === undefined) throw new Error('expected the system to declare a symmetry');
     fc.assert(
       fc.property(fc.nat(space.size - 1), (index) => {
         const row = new Int32Array(canonical.reached.length);
@@ -411,7 +411,8 @@ describe('a crash between two messages to different nodes', () => {
       symmetry: () => [['w1', 'w2']],
     }) as AnySystem;
     const naive = naiveCheck(senderSystem, scope, 3000);
-    if (naive === undefined) throw new Error('there are too many states');
+    if (naive === undefined)
+      throw new Error('the state space exceeds the limit of the reference search');
     const expectedOrbits = naiveOrbits(instantiate(senderSystem), naive.states, ['w1', 'w2']);
     // The hub sends to w1 first, so not every permutation of a state is reachable. Every orbit must still be found.
     expect(expectedOrbits.versions).toBeGreaterThan(naive.distinct);

@@ -148,7 +148,8 @@ describe('a circuit breaker', () => {
     const { properties } = check(system('firstFailureAt'));
     expect(properties[0]?.verdict).toBe('violated');
     const file = properties[0]?.counterexample;
-    if (file === undefined || !('header' in file)) throw new Error('no run file');
+    if (file === undefined || !('header' in file))
+      throw new Error('expected a counterexample with a run file');
     // Decisions record the clock readings, so that a replay sees the same clock.
     expect(replay(system('firstFailureAt'), file).violated).toEqual([
       'no trial before the open time',

@@ -116,7 +116,7 @@ describe('a disagreement with Spin', () => {
   const system = builtInSystem('calibration/increment');
   const checkResult = check(system, { stopAtViolation: false });
   const model = exportPromela(system);
-  if (model === undefined) throw new Error('there is no model');
+  if (model === undefined) throw new Error('expected an exported Promela model');
   const [property] = model.properties;
   const finishedSearch = { kind: 'done', transitions: 0, seconds: 0 } as const;
   const violated = new Set([property?.assertion ?? '']);

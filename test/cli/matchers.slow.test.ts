@@ -23,7 +23,7 @@ function failureOf(assertion: () => void) {
     writtenPaths.push(...command.slice(1, 2));
     return { message, command };
   }
-  throw new Error('the assertion passed');
+  throw new Error('expected the assertion to fail, but it passed');
 }
 
 test('passes for a system that holds', () => {

@@ -300,7 +300,7 @@ const usageErrors: readonly (readonly [string, RegExp])[] = [
   ['replay %/missing.jsonl', /cannot be read: there is no such file/],
   ['replay %/sub', /cannot be read: it is a folder/],
   ['replay %/empty.jsonl', /is empty/],
-  ['replay %/note.txt', /line 1 is not a run file: it starts with "hello"/],
+  ['replay %/note.txt', /note\.txt is not a run file: it starts with "hello"/],
   ['replay %/no-header.jsonl', /is not a run file: its first line is not a header/],
   [
     'replay %/old.jsonl',

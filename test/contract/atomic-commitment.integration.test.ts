@@ -113,7 +113,7 @@ describe.each(protocolCases)('%s', (_, protocol) => {
 
   describe.each(Object.keys(protocol.underFaults) as MatrixFault[])('%s', (fault) => {
     const cell = protocol.underFaults[fault];
-    if (cell === undefined) throw new Error(`${fault} has no cell`);
+    if (cell === undefined) throw new Error(`the fault matrix has no cell for ${fault}`);
     const { outcomes, mayAbort = false, scenarios = matrixFaults[fault].scenarios } = cell;
     test(outcomes.join(' or '), () => {
       for (const scenario of scenarios)

@@ -51,7 +51,7 @@ function errorMessageOf(action: () => void): string {
     expect(isUserError(error), String(error)).toBe(true);
     return (error as Error).message;
   }
-  throw new Error('nothing was rejected');
+  throw new Error('expected an error, but nothing was thrown');
 }
 
 /** A machine that does the action on GO, in a state called `ready`. */
@@ -471,7 +471,7 @@ test('a guard that mutates the context is rejected with that explanation', () =>
 test('a machine that reads the clock during startup is rejected instead of silently failing', () => {
   const machine = createMachine({ id: 'naughty', context: () => ({ at: Date.now() }) });
   expect(errorMessageOf(() => startAndSend(defineProcess({ machine })))).toMatch(
-    /^p \(machine "naughty"\) starting could not handle its start: .*clock/,
+    /^p \(machine "naughty"\) failed to start: .*clock/,
   );
 });
 

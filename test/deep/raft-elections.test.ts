@@ -52,7 +52,7 @@ describe('figure 16', () => {
       const slower = { latency: uniform(1, 6), force: uniform(1, 14) };
       const missed = (id: string): readonly string[] => {
         const crashCase = figure16.find((row) => `${row.minTimeoutMs}-${row.maxTimeoutMs}` === id);
-        if (crashCase === undefined) throw new Error(`no row ${id}`);
+        if (crashCase === undefined) throw new Error(`the calibration data have no row ${id}`);
         const { rows } = measureCrash(crashCase, 1000, 1, {
           ...crashElection(crashCase),
           ...slower,

@@ -37,7 +37,7 @@ function pageOn(system: AnySystem, session: Parameters<typeof openFile>[1] | obj
   const take = (label: string) => {
     const offers = controller.state().offers.flatMap((group) => group.offers);
     const offer = offers.find((offer) => offer.label === label);
-    if (offer === undefined) throw new Error(`not offered: ${label}`);
+    if (offer === undefined) throw new Error(`expected an enabled decision labelled ${label}`);
     postAction('apply', { offer: offer.index });
   };
   const search = async (action: string, body = {}) => {

@@ -40,7 +40,7 @@ function walkSession(session: ExplorerSession, fractions: readonly number[]): Ex
 
 function take(session: ExplorerSession, matches: (offer: Offer) => boolean): ExplorerSession {
   const chosen = offersOf(session).find(matches);
-  if (chosen === undefined) throw new Error('no such decision is offered');
+  if (chosen === undefined) throw new Error('expected a matching enabled decision');
   return applyDecision(session, chosen.decision);
 }
 
@@ -132,7 +132,7 @@ describe('undo and redo', () => {
     const afterInvoke = take(openSession(twoPhaseCommit), ({ kind }) => kind === 'invoke');
     const afterDelivery = take(afterInvoke, ({ kind }) => kind === 'deliver');
     const decision = afterDelivery.path[2]?.entry?.decision;
-    if (decision === undefined) throw new Error('no decision');
+    if (decision === undefined) throw new Error('expected an enabled decision');
     expect(applyDecision(stepBack(afterDelivery), decision).path).toHaveLength(3);
     const rewound = jumpTo(afterDelivery, 0);
     expect(take(rewound, ({ kind }) => kind === 'invoke').path).toHaveLength(3);
@@ -216,7 +216,7 @@ describe('a run file', () => {
       ({ name }) => name === 'non-blocking',
     )?.counterexample;
     if (counterexample === undefined || !('header' in counterexample))
-      throw new Error('no counterexample');
+      throw new Error('expected a counterexample');
     const session = openFile(nonBlockingQuestion, counterexample);
     const { shown } = present(jumpTo(session, session.path.length - 1));
     expect(shown.origin).toMatchObject({ kind: 'counterexample', property: 'non-blocking' });

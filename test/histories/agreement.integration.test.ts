@@ -47,7 +47,7 @@ describe.each(Object.entries(subjects))('random histories of a %s', (name, subje
           );
           return;
         }
-        if (explanation === undefined) throw new Error('a violation without an explanation');
+        if (explanation === undefined) throw new Error('expected an explanation of the violation');
         const { blocked, key, prefix } = explanation;
         const keyOperations = operations.filter((operation) => model.key?.(operation) === key);
         const end = blocked.returned as number;

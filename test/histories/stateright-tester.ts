@@ -48,7 +48,8 @@ function applyMark(
     return { ...client, open: { operation: data as Operation, snapshot } };
   }
   // Clients ignore replies that they do not await, so every response has a matching invocation.
-  if (client.open === null) throw new Error(`invariant broken: ${process} has nothing in flight`);
+  if (client.open === null)
+    throw new Error(`invariant broken: ${process} returned without a pending operation`);
   const { result = null } = (data ?? {}) as { readonly result?: string | null };
   return { completed: [...client.completed, { ...client.open, result }], open: null };
 }

@@ -208,7 +208,7 @@ describe('a failed write', () => {
     const recorded = readHistory(history(...failed));
     const { verdict, explanation } = checkHistory(recorded.operations, register);
     expect(verdict).toBe('violated');
-    if (explanation === undefined) throw new Error('a violation without an explanation');
+    if (explanation === undefined) throw new Error('expected an explanation of the violation');
     const observed = seenDespiteFailure(
       recorded.operations,
       recorded.failed,

@@ -211,7 +211,7 @@ describe('a failed write with a failure event', () => {
   test('needs a completion event too, since a blocked node cannot receive an event', () => {
     const failureOnlySystem = diskSystem([emit(write('f', 'forced', undefined, 'FAILED'))]);
     expect(() => runOf(failureOnlySystem, choose)).toThrow(
-      'a gives a write the failure event "FAILED" but no completion event',
+      'a write of a has the failure event "FAILED" but no completion event',
     );
   });
 });

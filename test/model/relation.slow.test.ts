@@ -171,7 +171,7 @@ for (const [decision, message] of impossible)
       expect((error as Error).message).toMatch(message);
       return;
     }
-    throw new Error('it was applied');
+    throw new Error('expected the decision to be rejected, but it was applied');
   });
 
 test('a crash after more effects than the step has is rejected', () => {

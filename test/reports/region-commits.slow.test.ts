@@ -37,7 +37,7 @@ describe('a commit between regions', () => {
 
   test('does not depend on the seed', () => {
     const [placement] = placements;
-    if (placement === undefined) throw new Error('no placement');
+    if (placement === undefined) throw new Error('expected a placement of the replicas');
     const { minMs, maxMs } = measureCommits(placement, 2, 'another');
     expect({ minMs, maxMs }).toEqual({ minMs: 10.59, maxMs: 10.59 });
   });

@@ -123,7 +123,7 @@ describe('a story', () => {
   it('of a counterexample numbers its steps, since the checker has no time', () => {
     const { properties } = check(nonBlockingQuestion, { parameters: { participants: 2 } });
     const path = properties.find(({ verdict }) => verdict === 'violated')?.counterexample;
-    if (path === undefined || !('decisions' in path)) throw new Error('no counterexample');
+    if (path === undefined || !('decisions' in path)) throw new Error('expected a counterexample');
     const text = story(replay(nonBlockingQuestion, path));
     expect(text).toMatch(/^ +1\. {2}coordinator invokes BEGIN/m);
     expect(text).not.toContain(' ms');

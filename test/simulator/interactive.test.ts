@@ -49,7 +49,7 @@ test('a message that is dropped by hand never arrives', () => {
   const steps = stepsOf(simulation, 10);
   const index = steps.findIndex(({ decision }) => decision.type === 'deliver');
   const { decision, atUs } = steps[index] as (typeof steps)[number];
-  if (decision.type !== 'deliver') throw new Error('no delivery');
+  if (decision.type !== 'deliver') throw new Error('expected a pending delivery');
   const forked = simulation.fork(index, atUs - 1, { ...decision, type: 'drop' });
   const instance = instantiate(system, system.scenarios?.['fault-free']?.parameters);
   let { state } = initialState(instance);

@@ -82,7 +82,7 @@ describe('an invalid workload', () => {
         loop: 'open',
         arrivals: { ...poisson, kind: 'bursts', on: zeroDelay, off: zeroDelay },
       }),
-    ).toContain('nothing arrives in 100000 phases of the bursts of loop 1 c1');
+    ).toContain('loop 1 c1 had no arrivals in 100000 consecutive on and off periods');
   });
 
   test('cannot be combined with a list of operations', () => {

@@ -65,5 +65,5 @@ function messageOf(action: () => unknown): string {
     expect(error).toBeInstanceOf(UserError);
     return (error as Error).message;
   }
-  throw new Error('it was accepted');
+  throw new Error('expected a UserError, but nothing was thrown');
 }

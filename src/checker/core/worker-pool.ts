@@ -9,8 +9,7 @@ interface PoolSizes {
   /** The number of consecutive rows that one thread expands at a time. */
   readonly batch: number;
   /**
-   * The workers start once this many rows are queued. A search of that size usually runs longer than they take to
-   * start.
+   * The workers start once this many states are queued. A smaller search would usually end before they are ready.
    */
   readonly waiting: number;
 }

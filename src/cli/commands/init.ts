@@ -9,7 +9,7 @@ import { wrapText } from '../output/layout.ts';
 /** The examples to copy. The published package includes `docs/`, so this path also exists there. */
 const examplesFolder = new URL('../../../docs/examples/', import.meta.url);
 
-/** The example program for each name, and the name of its system. Other names get the default. */
+/** Maps the name that is passed to `init` to its template and system. Any other name gets `defaultProgram`. */
 const examplePrograms: Readonly<Record<string, ExampleProgram>> = {
   order: { file: 'order-saga', system: 'order-saga' },
   saga: { file: 'saga', system: 'saga', hasLongRuns: true },

@@ -75,7 +75,7 @@ function parseLine({ text, what }: Line): unknown {
 function parseHeader(line: Line, source: string): RunFile['header'] {
   if (!/^[\s\uFEFF]*\{/.test(line.text))
     throw new UserError(
-      `${line.what} is not a run file: it starts with ${JSON.stringify(line.text.slice(0, 30))}`,
+      `${source} is not a run file: it starts with ${JSON.stringify(line.text.slice(0, 30))}`,
     );
   const rawHeader = parseLine(line);
   if (!isRecord(rawHeader) || rawHeader.counterpoint !== 'run')

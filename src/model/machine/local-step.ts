@@ -117,15 +117,16 @@ export function createStepper(process: Process, address: string): Stepper {
   };
 
   const stepError = (from: AnyMachineSnapshot | undefined, type: string, error: unknown) => {
-    const state = from === undefined ? ' starting' : describeInState(from.value);
+    const failure =
+      from === undefined
+        ? ' failed to start'
+        : `${describeInState(from.value)} could not handle ${type}`;
     const reason = isMutationError(error)
       ? mutationMessage()
       : error instanceof Error
         ? error.message
         : String(error);
-    return new StateError(
-      `${address} (machine "${machine.id}")${state} could not handle ${type}: ${reason}`,
-    );
+    return new StateError(`${address} (machine "${machine.id}")${failure}: ${reason}`);
   };
 
   const runGuarded = <T>(

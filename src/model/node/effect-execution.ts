@@ -93,7 +93,7 @@ function executeWrite(
 ): void {
   if (effect.failure !== undefined && effect.completion === undefined)
     throw new UserError(
-      `${process} gives a write the failure event "${effect.failure}" but no completion event, so the write blocks the node and the failure cannot be received; name both events or neither`,
+      `a write of ${process} has the failure event "${effect.failure}" but no completion event, so it blocks the node and the failure cannot be received; name both events or neither`,
     );
   if (effect.type === 'replace') {
     const { records } = effect;

@@ -55,8 +55,8 @@ export function unfinishedWorkflows(
   flows: Table<FlowAt>,
 ): UnfinishedWork {
   const reasons = new Map<string, string>();
-  // Only a central engine's pending write is a reason to wait: a local disk always completes it; a replicated log may
-  // not.
+  // A pending write explains unfinished work only in a central engine. A write to a local disk always completes, but a
+  // write to a replicated log may not.
   const engine = liveProcesses(view).find(
     (process) => process.node === node && isCentralEngine(process),
   );

@@ -100,7 +100,7 @@ function burstArrivals(
       phaseEndUs = at + streams.duration('phases', owner, isOn ? on : off);
       if (idlePhases > maxIdlePhases)
         throw new UserError(
-          `nothing arrives in ${maxIdlePhases} phases of the bursts of loop ${owner}; lengthen the bursts or raise the rate`,
+          `loop ${owner} had no arrivals in ${maxIdlePhases} consecutive on and off periods; lengthen the bursts or raise the rate`,
         );
     }
     return undefined;

@@ -7,7 +7,7 @@ import { machineProgram } from '../../../src/code/xstate/program.ts';
 
 /** A promise actor whose body must never run. */
 export const call = fromPromise(() => {
-  throw new Error('the body of a promise ran');
+  throw new Error('a promise actor was executed, which a check must never do');
 });
 
 export const end = { type: 'final' } as const;

@@ -17,7 +17,7 @@ import {
 
 const workedExample = (id: string) => {
   const row = oracle.models.find((model) => model.id === id)?.worked;
-  if (row === undefined) throw new Error(`no row ${id}`);
+  if (row === undefined) throw new Error(`the calibration data have no row ${id}`);
   return row as unknown as {
     readonly given: Readonly<Record<string, number>>;
     readonly result: Readonly<Record<string, number>>;

@@ -12,7 +12,7 @@ import oracle from '../../calibration/paxos-costs.json' with { type: 'json' };
 
 function cost(id: string) {
   const formulas = oracle.costs.find((cost) => cost.id === id);
-  if (formulas === undefined) throw new Error(`no cost ${id}`);
+  if (formulas === undefined) throw new Error(`the calibration data have no cost formula ${id}`);
   return formulas;
 }
 

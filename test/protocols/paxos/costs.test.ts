@@ -43,7 +43,7 @@ function delaysOf(parameters: PaxosParameters): Readonly<Record<string, number>>
 
 function cost(id: string) {
   const formulas = oracle.costs.find((cost) => cost.id === id);
-  if (formulas === undefined) throw new Error(`no cost ${id}`);
+  if (formulas === undefined) throw new Error(`the calibration data have no cost formula ${id}`);
   return formulas;
 }
 

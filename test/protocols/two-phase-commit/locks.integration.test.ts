@@ -153,7 +153,7 @@ describe('within a scope everything is proved', () => {
 
 test('without two-phase locking some executions are not serializable: a cycle of committed transactions', () => {
   const bug = bugs.find(({ name }) => name === 'lock-released-after-each-step');
-  if (bug === undefined) throw new Error('the bug has another name now');
+  if (bug === undefined) throw new Error('the planted bug was not found; it may have been renamed');
   const broken = variant(system, bug.name, {
     ...bug.variation,
     properties: [serializability] as never,

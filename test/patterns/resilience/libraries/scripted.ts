@@ -66,7 +66,7 @@ export async function runWithLibrary(
 
 /** Schedules on the fake clock; nothing here waits in real time. */
 export function schedule(ms: number, action: () => void): void {
-  if (!vi.isFakeTimers()) throw new Error('invariant broken: scripts run under fake time');
+  if (!vi.isFakeTimers()) throw new Error('invariant broken: expected fake timers to be active');
   const { setTimeout: arm } = globalThis;
   arm(action, ms);
 }
