@@ -38,5 +38,5 @@ for (const [participants, id] of [3, 4, 5].map((n) => [n, `two-phase-orbits-rm${
 test('the formulas are read as arithmetic', () => {
   expect(evaluate('2 * N + 1', { N: 3 })).toBe(7);
   expect(evaluate('2 + 3 * (n - 1) ** 2 ** 2 - 1', { n: 3 })).toBe(49);
-  expect(() => evaluate('2 * M', { N: 1 })).toThrow('there is no M');
+  expect(() => evaluate('2 * M', { N: 1 })).toThrow('unknown variable M');
 });

@@ -53,7 +53,7 @@ describe('cells', () => {
   });
 
   test('that are written wrongly are rejected with their line', () => {
-    expect(() => cellsOf('x\n```ts\nconst a = 1;')).toThrow('the fence of line 2 is not closed');
+    expect(() => cellsOf('x\n```ts\nconst a = 1;')).toThrow('line 2: the code fence is not closed');
     expect(() => cellsOf('```ts hid\n```')).toThrow(
       'line 1: a ts fence may say hide, folded, worker or static',
     );
