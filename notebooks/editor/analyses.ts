@@ -29,7 +29,7 @@ import {
 import { unhandledWarning } from '../../src/cli/output/unhandled.ts';
 import type { Lab, Rules } from '../../src/labs/index.ts';
 import { configurationsOf } from '../../src/model/system/configurations.ts';
-import { decodeRunLink } from '../../src/reports/page/run-link.ts';
+import { linkedRun } from '../../src/reports/page/run-link.ts';
 import { story } from '../../src/reports/story/story.ts';
 import type { Exports } from './module.ts';
 import { type Finding, type Job, pairsOf, type Report, type Settings } from './protocol.ts';
@@ -232,7 +232,7 @@ async function fuzzSystem(
 
 async function replayLink(system: AnySystem, link: string): Promise<Analysis> {
   try {
-    const file = await decodeRunLink(link, system.name);
+    const file = await linkedRun(link, system.name);
     const { violated, same } = replay(system, file);
     if (!same) throw new Error('it ends in a different state');
     return analysisFor(system, {

@@ -1,6 +1,6 @@
 /** The explorer as a standalone page, which holds the session itself and needs no server. */
 import { type AnySystem, isUserError, type RunFile } from '../model/index.ts';
-import { decodeRunLink, linkOf } from '../reports/page/run-link.ts';
+import { linkedRun, linkOf } from '../reports/page/run-link.ts';
 import type { ExplorerApi } from './api.ts';
 import { withComparison } from './comparison.ts';
 import { RequestError, SessionController } from './controller.ts';
@@ -37,7 +37,7 @@ export function inPage(
   );
   const openLink = async (link: string) => {
     try {
-      const session = open(await decodeRunLink(link, options.named ?? system.name));
+      const session = open(await linkedRun(link, options.named ?? system.name));
       return controller.setSession({ ...session, position: session.path.length - 1 });
     } catch (error) {
       if (isUserError(error)) throw new RequestError(400, error.message);

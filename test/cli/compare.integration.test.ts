@@ -4,7 +4,7 @@ import { compile } from 'vega-lite';
 import { afterAll, describe, expect, test, vi } from 'vitest';
 import { replay } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
-import { decodeRunLink } from '../../src/reports/page/run-link.ts';
+import { linkedRun } from '../../src/reports/page/run-link.ts';
 import type { compare } from '../../src/studies/compare.ts';
 import { counterpoint, folderWith, modules } from './terminal.ts';
 
@@ -80,7 +80,7 @@ describe('compare', () => {
     for (const [, file = ''] of links) expect(existsSync(folder.file(`fine/${file}`))).toBe(true);
     const [, file, link = ''] = links[0] ?? [];
     expect(file).toBe('explorer/two-phase-commit.html');
-    const run = await decodeRunLink(link, 'two-phase-commit');
+    const run = await linkedRun(link, 'two-phase-commit');
     expect(replay(twoPhaseCommit, run).same).toBe(true);
   });
 

@@ -14,7 +14,7 @@ import { type AnySystem, type RunFile, run, runFileOf } from '../../src/index.ts
 import { failsChecksum, sealRunFile } from '../../src/model/relation/run-checksum.ts';
 import { release } from '../../src/model/release.ts';
 import { builtInSystem } from '../../src/patterns/registry.ts';
-import { decodeRunLink, linkOf } from '../../src/reports/page/run-link.ts';
+import { linkedRun, linkOf } from '../../src/reports/page/run-link.ts';
 import { counterpoint, folderWith, modules, root, splitArguments } from './terminal.ts';
 
 const folder = folderWith({});
@@ -174,7 +174,7 @@ describe('an edited file does not pass as corrected', () => {
 
 test('the checksum survives the file format, a link and reordered keys', async () => {
   const header = Object.fromEntries(Object.entries(fresh.header).reverse()) as RunFile['header'];
-  const linked = await decodeRunLink(await linkOf(fresh), 'multi-paxos');
+  const linked = await linkedRun(await linkOf(fresh), 'multi-paxos');
   for (const file of [parseRunFile(runFileText(fresh), ''), linked, { ...fresh, header }])
     expect(failsChecksum(file)).toBe(false);
 });

@@ -163,7 +163,10 @@ const usageErrors: readonly (readonly [string, RegExp])[] = [
   ['check %/unimported.ts', /defineProcess is not defined; write import \{ defineProcess \} from/],
   ['check %/text.ts', /sends "CHARGED" to "shop"; a message is an object with a type/],
   ['run %/text.ts --seed 1', /sends "CHARGED" to "shop"; a message is an object with a type/],
-  ['check %/first-message.ts', /its start: it sends .*an object with a type.*no step comes before/],
+  [
+    'check %/first-message.ts',
+    /failed to start: it sends .*an object with a type.*no step comes before/,
+  ],
   ['check %/truth.ts', /property "paid" returns "no"; it must return true or false/],
   ['check %/number.ts', /property "charged once" returns 1; .* compare the number/],
   ['run %/number.ts --seed 1', /property "charged once" returns 1; it must return true or/],

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type AnySystem, replay } from '../../src/index.ts';
 import { builtInSystem } from '../../src/patterns/index.ts';
-import { decodeRunLink } from '../../src/reports/page/run-link.ts';
+import { linkedRun } from '../../src/reports/page/run-link.ts';
 import { type ComparisonData, startPagesOf } from '../../src/studies/index.ts';
 import { hasBrowser, inspectPage } from '../reports/browser.ts';
 import { expectHeadline, expectOneFactor, headlines, onlyRow } from '../reports/headlines.ts';
@@ -110,7 +110,7 @@ describe('the pages', () => {
     const links = [...table.matchAll(/href="explorer\/([^"]+)\.html#run=([^"]+)">(.*?)<\/a>/g)];
     expect(links).toHaveLength(6 * 10);
     for (const [, name = '', link = '', text = ''] of links) {
-      const result = replay(builtInSystem(name) as AnySystem, await decodeRunLink(link, name));
+      const result = replay(builtInSystem(name) as AnySystem, await linkedRun(link, name));
       expect(result.same, `${name}: ${text}`).toBe(true);
       expect(result.violated.includes('AC1 agreement')).toBe(/split\sbrain/.test(text));
       if (/blocks|stalls/.test(text)) expect(result.ending?.outcome).toBe('blocked');

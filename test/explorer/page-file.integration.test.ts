@@ -10,7 +10,7 @@ import { runFileText } from '../../src/cli/files/run-file.ts';
 import { replay, run, runFileOf } from '../../src/index.ts';
 import { builtInSystem, builtInSystems } from '../../src/patterns/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
-import { decodeRunLink, linkOf } from '../../src/reports/page/run-link.ts';
+import { linkedRun, linkOf } from '../../src/reports/page/run-link.ts';
 import { launchBrowser, newPage, pollOptions } from '../browser.ts';
 import { counterpoint, folderWith, modules, root } from '../cli/terminal.ts';
 import { hasTool } from '../prerequisites.ts';
@@ -30,12 +30,12 @@ describe('a link', () => {
     expect(link).toMatch(/^[\w-]+$/);
     expect(link.length).toBeLessThan(2000);
     const { module: _, ...header } = file.header;
-    expect(await decodeRunLink(link, 'two-phase-commit')).toEqual({ ...file, header });
-    expect(replay(twoPhaseCommit, await decodeRunLink(link, 'two-phase-commit')).same).toBe(true);
+    expect(await linkedRun(link, 'two-phase-commit')).toEqual({ ...file, header });
+    expect(replay(twoPhaseCommit, await linkedRun(link, 'two-phase-commit')).same).toBe(true);
   });
 
   test.each(['', 'abcd', 'Ü'])('that is damaged (%j) is rejected', async (link) => {
-    await expect(decodeRunLink(link, 'x')).rejects.toThrow('the link is damaged');
+    await expect(linkedRun(link, 'x')).rejects.toThrow('the link is damaged');
   });
 });
 

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type AnySystem, replay, run } from '../../src/index.ts';
 import { builtInSystem } from '../../src/patterns/index.ts';
-import { decodeRunLink } from '../../src/reports/page/run-link.ts';
+import { linkedRun } from '../../src/reports/page/run-link.ts';
 import { findingsOf } from '../../src/studies/front/topics.ts';
 import type { ComparisonData } from '../../src/studies/index.ts';
 import { studyExamples } from '../../src/studies/study-examples.ts';
@@ -46,9 +46,7 @@ test.each(['latency', 'orders', 'alerts', 'elections', 'duels', 'etcd'])(
     const [, name = '', link = ''] =
       /href="explorer\/([^"]+)\.html#run=([^"]+)"/.exec(read(`${page}.html`)) ?? [];
     expect(existsSync(join(folder, `explorer/${name}.html`))).toBe(true);
-    expect(replay(builtInSystem(name) as AnySystem, await decodeRunLink(link, name)).same).toBe(
-      true,
-    );
+    expect(replay(builtInSystem(name) as AnySystem, await linkedRun(link, name)).same).toBe(true);
   },
 );
 

@@ -29,7 +29,7 @@ export async function linkOf(file: RunFile): Promise<string> {
 }
 
 /** Decodes a link into a run of the named system. Throws a {@link UserError} if the link is invalid. */
-export async function decodeRunLink(text: string, system: string): Promise<RunFile> {
+export async function linkedRun(text: string, system: string): Promise<RunFile> {
   const { header, ...rest } = JSON.parse(await unpack(text)) as LinkedRun;
   return { header: { ...header, system }, ...rest };
 }
