@@ -8,8 +8,8 @@ const machine = createMachine({
   states: { waiting: { after: { 10: 'done' } }, done: {} },
 });
 
-/** Only a timeout reaches the goal, so exactly the first `restricted` properties are violated. */
-const systemWith = (count: number, restricted: number) =>
+/** The first `restricted` properties have `without`. The goal needs a step, so those that forbid steps are violated. */
+const systemWith = (count: number, restricted: number, forbids = (_index: number) => true) =>
   defineSystem({
     name: 'many',
     nodes: () => ({ p: defineProcess({ machine }) }),
@@ -18,7 +18,7 @@ const systemWith = (count: number, restricted: number) =>
         alwaysPossible(
           `goal ${index}`,
           ({ processes }) => processes.p.in('done'),
-          index < restricted ? { without: () => true } : {},
+          index < restricted ? { without: () => forbids(index) } : {},
         ),
       ),
   });
@@ -31,9 +31,22 @@ test('the 33rd property does not inherit the restriction of the first', () => {
   ]);
 });
 
-test('more restricted properties than a step has bits for are rejected', () => {
-  expect(check(systemWith(30, 30)).properties.every(({ verdict }) => verdict === 'violated')).toBe(
-    true,
-  );
-  expect(() => check(systemWith(31, 31))).toThrow('31 always-possible properties have `without`');
+const isEven = (index: number): boolean => index % 2 === 0;
+
+test.each([32, 40])('%d restricted properties have their own verdicts', (count) => {
+  for (const forbids of [isEven, (index: number) => !isEven(index)]) {
+    const { properties } = check(systemWith(count, count, forbids));
+    expect(properties.map(({ verdict }) => verdict === 'violated')).toEqual(
+      Array.from({ length: count }, (_, index) => forbids(index)),
+    );
+  }
 });
+
+test.each([0, 32])(
+  'two properties that share a bit are rejected if only number %d forbids a step',
+  (only) => {
+    expect(() => check(systemWith(33, 33, (index) => index === only))).toThrow(
+      '"goal 0" and "goal 32" forbid different steps',
+    );
+  },
+);

@@ -1,8 +1,6 @@
 /** Evaluates the properties on the states and steps of a search. */
-import { UserError } from '../../model/data/errors.ts';
 import { hasResponses } from '../../model/system/client-history.ts';
 import {
-  type AlwaysPossible,
   type HistoryExplanation,
   isExercisedIn,
   isTemporal,
@@ -100,8 +98,8 @@ export function createPropertyEvaluator<L, V>(
 
   return {
     possible: alwaysPossible,
-    /** The always-possible properties with `without`. Each has one bit in every step. */
-    restricted: restrictedOf(alwaysPossible),
+    /** The always-possible properties with `without`. Every step has a bit for each. */
+    restricted: alwaysPossible.filter(({ without }) => without !== undefined),
     temporal,
     /**
      * Whether {@link step} must be called: true if there is a transition property, or if several counterexamples are
@@ -248,15 +246,4 @@ function inconclusiveResult<V>(property: Property<V>): WatchedPredicates<V>['sta
     default:
       return [];
   }
-}
-
-const maxRestricted = 30;
-
-function restrictedOf<V>(properties: readonly AlwaysPossible<V>[]): readonly AlwaysPossible<V>[] {
-  const restricted = properties.filter(({ without }) => without !== undefined);
-  if (restricted.length > maxRestricted)
-    throw new UserError(
-      `${restricted.length} always-possible properties have \`without\`, and one check supports ${maxRestricted}; check them in groups`,
-    );
-  return restricted;
 }

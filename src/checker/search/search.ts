@@ -278,14 +278,22 @@ export function search<L, V>(
   return { complete, ...counts, bounds: [...bounds], trail, keyOrder, verdicts };
 }
 
+/** A step has 32 bits, and shifts wrap around. Properties that share a bit must therefore agree on every step. */
 function forbiddenBitsOf<L, V>(
   restricted: readonly AlwaysPossible<V>[],
   label: L,
   { forbids }: SearchOptions<L, V>,
 ): number {
   let bits = 0;
-  for (let i = 0; i < restricted.length; i++)
-    if (forbids(restricted[i] as AlwaysPossible<V>, label)) bits |= 1 << i;
+  for (let i = 0; i < restricted.length; i++) {
+    const property = restricted[i] as AlwaysPossible<V>;
+    const bit = forbids(property, label) ? 1 << i : 0;
+    if (i >= 32 && bit !== (bits & (1 << i)))
+      throw new UserError(
+        `"${restricted[i % 32]?.name}" and "${property.name}" forbid different steps, and more than 32 always-possible properties have \`without\`; check them in groups of up to 32`,
+      );
+    bits |= bit;
+  }
   return bits;
 }
 

@@ -70,7 +70,7 @@ export interface AlwaysPossible<V> extends PropertyBase<V> {
   readonly kind: 'alwaysPossible';
   readonly goal: (view: V) => boolean;
   readonly from?: (view: V) => boolean;
-  /** One check supports 30 properties with this option. */
+  /** A check of more than 32 properties with this option is rejected if it cannot keep them apart. */
   readonly without?: (decision: Decision) => boolean;
 }
 
