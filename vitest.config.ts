@@ -18,18 +18,23 @@ function tierOf(file: string): string {
   return /\.(slow|integration)\.test\.ts$/.exec(file)?.[1] ?? 'unit';
 }
 
-/** Whether the file, or a test helper that it loads, imports one of these names from test/sizes.ts. */
-function importsSize(file: string, names: RegExp, seen = new Set<string>()): boolean {
+/** The source of the file and of each test helper that it loads. */
+function sourcesOf(file: string, seen = new Set<string>()): string[] {
   if (seen.has(file) || !file.startsWith('test/') || !existsSync(new URL(file, import.meta.url)))
-    return false;
+    return [];
   seen.add(file);
-  return [...read(file).matchAll(/^import \{([^}]*)\} from '(\.[^']*)'/gm)].some(
-    ([, imported = '', path = '']) =>
-      path.endsWith('/sizes.ts')
-        ? names.test(imported)
-        : importsSize(posix.join(posix.dirname(file), path), names, seen),
+  const source = read(file);
+  const helpers = [...source.matchAll(/^import \{[^}]*\} from '(\.[^']*)'/gm)].flatMap(
+    ([, path = '']) => sourcesOf(posix.join(posix.dirname(file), path), seen),
   );
+  return [source, ...helpers];
 }
+
+/** Whether the file or a helper imports one of these names from test/sizes.ts. */
+const importsSize = (file: string, names: RegExp): boolean =>
+  sourcesOf(file).some((source) =>
+    names.test(/^import \{([^}]*)\} from '\.[^']*\/sizes\.ts'/m.exec(source)?.[1] ?? ''),
+  );
 
 const inTier = (tier: string, sizes?: RegExp): string[] =>
   files.filter((file) => {
@@ -47,10 +52,15 @@ function tiersOf(mode: string): Record<string, string[]> {
   return mode === 'quick' ? quick : { ...quick, integration: inTier('integration') };
 }
 
-/** Files share their worker's modules, which saves a third of the time, unless they change modules or globals. */
+/**
+ * Files share their worker's modules, which saves a third of the time, unless they or their helpers change modules or
+ * the process. Temporal's worker does: it installs an `unhandledRejection` listener that throws.
+ */
 const needsIsolation = (file: string): boolean =>
   /^test\/(deep|explorer|notebooks)\//.test(file) ||
-  /vi\.(mock|stub)|process\.(on\(|env\.\w+ = )/.test(read(file));
+  sourcesOf(file).some((source) =>
+    /vi\.(mock|stub)|process\.(on\(|env\.\w+ = )|sdk\.Worker\./.test(source),
+  );
 
 const timeoutsMs: Record<string, number> = { integration: 1_800_000, deep: 7_200_000 };
 
@@ -65,6 +75,7 @@ export default defineConfig(({ mode }) => ({
           name: isolate ? `${tier}, isolated` : tier,
           include: tierFiles.filter((file) => needsIsolation(file) === isolate),
           isolate,
+          setupFiles: isolate ? [] : ['test/shared-process.ts'],
           pool: 'forks' as const,
           env: { COUNTERPOINT_TIER: tier },
           testTimeout: timeoutsMs[tier] ?? 180_000,
