@@ -2,6 +2,7 @@
 import type { Finding } from '../rules/finding.ts';
 import { type BpmnNode, downstreamOf, enclosingHandlers, isScope } from './graph.ts';
 import { listNodes, report } from './reports.ts';
+import * as severity from './severity.ts';
 
 export const errorHandlingFindings = (nodes: readonly BpmnNode[]): readonly Finding[] => [
   ...nodes.flatMap(uncaughtRaises),
@@ -26,7 +27,7 @@ function uncaughtRaises(task: BpmnNode): readonly Finding[] {
     report('uncaught-error', [task], {
       what: `${task.name} can throw the error ${codes.join(' or ')}, and nothing in the process catches it`,
       fix: `attach an error boundary event with that code to ${task.name}`,
-      severity: 'error',
+      severity: severity.ofUncaughtError(task),
     }),
   ];
 }
@@ -86,11 +87,11 @@ function missingBoundaries(scope: BpmnNode): readonly Finding[] {
       report('missing-catch', [task], {
         what: `${task.name} has no error boundary event, although ${listNodes(handledPeers)} send their errors to ${handler.name}`,
         fix: `attach an error boundary event to ${task.name} that leads to ${handler.name}`,
-        // An error with a code can be specific to the tasks that catch it.
-        severity:
-          compensates || (referenceBoundary.code === undefined && handledPeers.length > 2)
-            ? 'error'
-            : 'warning',
+        severity: severity.ofMissingCatch({
+          compensates,
+          code: referenceBoundary.code,
+          taskCount: handledPeers.length,
+        }),
       }),
     ];
   });
@@ -116,15 +117,11 @@ function skippedCompensations(scope: BpmnNode): readonly Finding[] {
     const earlier = new Set([host]);
     for (const { incoming } of earlier) for (const { source } of incoming) earlier.add(source);
     const completed = [...earlier].filter((node) => node !== host && node.compensation).reverse();
-    const isFallback = [...downstreamOf([event])].some(
-      ({ kind, type, name }) =>
-        kind === 'task' && type !== 'SendTask' && !/notif|inform|mail|log|fail|error/i.test(name),
-    );
     return [
       report('missing-compensation', [event, host, ...completed], {
         what: `if ${host.name} fails, the process ends without compensating ${listNodes(completed)}, although it compensates on the path to ${throwing[0]?.name}`,
         fix: `throw a compensation event on the path from ${event.name}`,
-        severity: isFallback ? 'warning' : 'error',
+        severity: severity.ofSkippedCompensation(event),
       }),
     ];
   });

@@ -1,19 +1,12 @@
-/** The message, fix and severity of each finding in a BPMN process. */
+/** The message and fix of each finding in a BPMN process. */
 import { type Finding, findingOf } from '../rules/finding.ts';
 import type { RuleId } from '../rules/rules.ts';
 import { needsOtherInstance } from './causes.ts';
 import { splitsOnUnrelatedConditions } from './conditions.ts';
 import { isForCaller } from './defects.ts';
-import {
-  ancestorsOf,
-  awaitedBy,
-  type BpmnNode,
-  downstreamOf,
-  type Flow,
-  lacksIncoming,
-  processOf,
-} from './graph.ts';
+import { awaitedBy, type BpmnNode, downstreamOf, type Flow } from './graph.ts';
 import type { Move } from './move.ts';
+import * as severity from './severity.ts';
 
 type FindingText = Pick<Finding, 'what'> & Partial<Pick<Finding, 'fix' | 'severity'>>;
 
@@ -80,21 +73,6 @@ export function messageDeadlock(
   const channels = awaitedBy(first).flatMap(({ receives }) => receives);
   const senders = listNodes(channels.map(({ source }) => source));
   const isDrawn = channels.some((channel) => channel.isDrawn);
-  if (choices.length > 0)
-    return report(
-      'deadlock',
-      [...waiting, ...choices],
-      {
-        what: `${listNodes(waiting)} can wait forever if ${listNodes(choices)}, which are in different pools, do not decide alike`,
-        fix: 'make sure that they decide on the same data, or receive the alternatives with an event-based gateway',
-        severity: 'note',
-      },
-      path,
-    );
-  const what =
-    waiting.length > 1
-      ? `${listNodes(waiting)} wait for each other's messages forever`
-      : `${first.name} waits forever: on this path, nothing more comes from ${senders}`;
   const otherSender = !isDrawn
     ? 'a process outside this file'
     : needsOtherInstance(
@@ -103,14 +81,32 @@ export function messageDeadlock(
         )
       ? 'an instance that begins at another start event'
       : undefined;
+  const cause = {
+    needsChoiceInEachPool: choices.length > 0,
+    mayHaveOtherSender: otherSender !== undefined,
+  };
+  if (cause.needsChoiceInEachPool)
+    return report(
+      'deadlock',
+      [...waiting, ...choices],
+      {
+        what: `${listNodes(waiting)} can wait forever if ${listNodes(choices)}, which are in different pools, do not decide alike`,
+        fix: 'make sure that they decide on the same data, or receive the alternatives with an event-based gateway',
+        severity: severity.ofMessageDeadlock(waiting, cause),
+      },
+      path,
+    );
+  const what =
+    waiting.length > 1
+      ? `${listNodes(waiting)} wait for each other's messages forever`
+      : `${first.name} waits forever: on this path, nothing more comes from ${senders}`;
   return report(
     'deadlock',
     waiting,
     {
       what: otherSender === undefined ? what : `${what}, unless ${otherSender} sends it`,
       fix: 'send a message on every path of the sender and receive the alternatives with an event-based gateway, or add a timer',
-      // A receiver without an incoming flow may be meant as an optional entry point.
-      severity: otherSender === undefined && !waiting.every(lacksIncoming) ? 'error' : 'warning',
+      severity: severity.ofMessageDeadlock(waiting, cause),
     },
     path,
   );
@@ -123,7 +119,7 @@ export function unboundedWait(node: BpmnNode, path: readonly Move[]): Finding {
     return report('unbounded-wait', [node], {
       what: `${node.name} has no timeout, and no message flow says whether its message comes from one of ${listNodes(senders)}`,
       fix: 'draw a message flow from its sender, or give both the same message',
-      severity: 'note',
+      severity: severity.ofUnboundedWait(node),
     });
   const isMessage = events.some(({ trigger }) => trigger === 'message');
   const cause =
@@ -145,29 +141,9 @@ export function unboundedWait(node: BpmnNode, path: readonly Move[]): Finding {
     {
       what: `${node.name} waits forever if ${cause}: ${reminder === undefined ? 'no timer ends the wait' : `${reminder.name} does not interrupt it`}`,
       fix,
-      severity: mayBeIntended(node) ? 'warning' : 'error',
+      severity: severity.ofUnboundedWait(node),
     },
     path,
-  );
-}
-
-/** Whether a wait without a timeout may be deliberate. */
-function mayBeIntended(node: BpmnNode): boolean {
-  const events = awaitedBy(node);
-  const handlers = [node, ...ancestorsOf(node)].flatMap((scope) => scope.handlers);
-  // A timer, such as a reminder, may cause someone to send the message that cancels the wait.
-  const mayBeCancelled =
-    handlers.some(({ trigger }) => trigger === 'timer') &&
-    handlers.some(
-      ({ trigger, interrupts }) => interrupts && (trigger === 'message' || trigger === 'signal'),
-    );
-  return (
-    mayBeCancelled ||
-    // A diagram that only documents a process often leaves timeouts out.
-    processOf(node).isDraft ||
-    events.every(({ trigger }) => trigger === 'conditional') ||
-    // A wait for manual intervention is a last resort, like an engine incident, and needs no timeout.
-    events.some(({ name, code }) => /operator|manual|\badmin|intervention/i.test(`${name} ${code}`))
   );
 }
 
@@ -187,7 +163,7 @@ export function missingJoin(merge: BpmnNode, fork: BpmnNode, path: readonly Move
     [merge, repeated, fork.kind === 'process' ? undefined : fork],
     {
       what: `${repeated.name} can happen twice: two branches that begin at ${fork.name} reach ${mergeName} without being joined${dependsOnData ? ', if two of its conditions hold at once' : ''}`,
-      severity: dependsOnData ? 'warning' : 'error',
+      severity: severity.ofMissingJoin({ dependsOnData }),
       fix:
         fork.kind === 'parallel' || fork.kind === 'inclusive'
           ? `join the branches with ${fork.kind === 'parallel' ? 'a parallel' : 'an inclusive'} gateway, or split them with an exclusive one if only one should run`
@@ -202,15 +178,13 @@ export function missingJoin(merge: BpmnNode, fork: BpmnNode, path: readonly Move
 export function infiniteLoop(nodes: readonly BpmnNode[], path: readonly Move[]): Finding {
   const steps = nodes.filter(({ kind }) => ['task', 'subprocess', 'catch'].includes(kind));
   const [first] = nodes as [BpmnNode];
-  const hasEnd = first.parent?.children.some(({ kind }) => kind === 'end') === true;
   return report(
     'infinite-loop',
     nodes,
     {
       what: `the process can never end once it is at ${first.name}: no path leaves the loop of ${listNodes(steps.length > 0 ? steps : nodes)}`,
       fix: 'add an exclusive gateway with a flow that leaves the loop',
-      // A process without an end event may be meant to run forever.
-      severity: hasEnd ? 'error' : 'warning',
+      severity: severity.ofInfiniteLoop(first),
     },
     path,
   );
@@ -231,12 +205,12 @@ export function uncaughtError(event: BpmnNode, path: readonly Move[]): Finding {
       ? {
           what: `${event.name} ends the process with ${error}, which only a calling process can catch`,
           fix: 'catch it on the call activity, or in an event subprocess',
-          severity: 'note',
+          severity: severity.ofUncaughtError(event),
         }
       : {
           what: `${event.name} throws ${error}, and nothing in the process catches it`,
           fix: `attach ${event.trigger === 'cancel' ? 'a cancel boundary event' : 'an error boundary event with that code'} to ${scope.name}`,
-          severity: 'error',
+          severity: severity.ofUncaughtError(event),
         },
     path,
   );

@@ -1,31 +1,21 @@
 /** Findings about elements that are not connected, or that no execution has reached. */
+import type { Severity } from '../../findings/finding.ts';
 import type { Finding } from '../rules/finding.ts';
-import {
-  type BpmnNode,
-  downstreamOf,
-  type Flow,
-  isJoin,
-  lacksIncoming,
-  processOf,
-} from './graph.ts';
+import { type BpmnNode, downstreamOf, type Flow, isJoin, lacksIncoming } from './graph.ts';
 import { startsOf } from './move.ts';
 import type { Net } from './net.ts';
 import { listNodes, report } from './reports.ts';
+import * as severity from './severity.ts';
 
 /** The findings that follow from the diagram alone, without a search. */
 export function structureFindings(net: Net): readonly Finding[] {
   const handlers = new Set(net.nodes.map(({ compensation }) => compensation));
-  // If the file uses compensation, a task without flows is probably a compensation handler that lacks its association.
-  const compensates = net.nodes.some(({ trigger }) => trigger === 'compensate');
+  const usesCompensation = net.nodes.some(({ trigger }) => trigger === 'compensate');
   const scopesWithStart = new Set(net.nodes.filter((scope) => startsOf(scope).length > 0));
   return net.nodes.flatMap((node): readonly Finding[] => {
     const { name, parent, host, trigger, kind, outgoing } = node;
-    const disconnected = (what: string, fix: string, isHarmless = false) => [
-      report('disconnected', [node, host], {
-        what,
-        fix,
-        severity: isHarmless ? 'warning' : 'error',
-      }),
+    const disconnected = (what: string, fix: string, override?: Severity) => [
+      report('disconnected', [node, host], { what, fix, ...(override && { severity: override }) }),
     ];
     if (
       lacksIncoming(node) &&
@@ -38,8 +28,7 @@ export function structureFindings(net: Net): readonly Finding[] {
           ? `no link event jumps to ${name}, so it is never reached`
           : `${name} has no incoming sequence flow, so no path from a start event reaches it`,
         'connect it, or remove it',
-        (outgoing.length === 0 && kind !== 'end' && !(kind === 'task' && compensates)) ||
-          isInformalStart(node),
+        severity.ofMissingIncomingFlow(node, { usesCompensation }),
       );
     if (kind === 'throw' && trigger === 'link' && outgoing.length === 0)
       return disconnected(
@@ -50,7 +39,7 @@ export function structureFindings(net: Net): readonly Finding[] {
       return disconnected(
         `${name} is marked as a compensation handler, but a sequence flow leads to it, which the specification forbids`,
         'remove isForCompensation, or remove its sequence flows',
-        true,
+        severity.ofHandlerInSequenceFlow,
       );
     if (node.isForCompensation && !node.isEventSubprocess && !handlers.has(node))
       return disconnected(
@@ -75,12 +64,6 @@ export function structureFindings(net: Net): readonly Finding[] {
     ];
   });
 }
-
-/** Whether a draft uses an event, or a task that receives a message, as a further start event. */
-const isInformalStart = (node: BpmnNode): boolean =>
-  processOf(node).isDraft &&
-  node.trigger !== 'link' &&
-  (node.kind === 'catch' || node.receives.length > 0 || node.hasOutsideSender);
 
 /** Whether a flow has a condition, or two flows are labelled like the outcomes of a decision. */
 function looksLikeDecision(flows: readonly Flow[]): boolean {
@@ -146,7 +129,7 @@ export function unreachedFindings(
       report('unreachable', [node, ...downstream], {
         what: `${node.name} ${problem}${consequence}`,
         ...(isHandler && { fix: 'throw what it catches, with the same code, or remove it' }),
-        severity: isJoin(node) || isInClosedLoop ? 'error' : 'warning',
+        severity: severity.ofUnreachable(node, { isInClosedLoop }),
       }),
     ];
   });
