@@ -63,6 +63,51 @@ describe('a written file', () => {
   });
 });
 
+describe.skipIf(process.platform === 'win32')('a write that fails midway', () => {
+  const sourceUrl = (path: string) =>
+    JSON.stringify(new URL(`../../src/${path}`, import.meta.url).href);
+
+  /** Runs the module in a process that cannot write files over 1 MiB, and returns its output. */
+  function runWithSizeLimit(code: string): string {
+    const node = `'${process.execPath}' --conditions=counterpoint-source --import ${import.meta.resolve('tsx')}`;
+    return spawnSync('bash', ['-c', `ulimit -f 1024; ${node} --input-type=module`], {
+      cwd: limited.path,
+      input: `process.on('SIGXFSZ', () => {}); ${code}`,
+      encoding: 'utf8',
+    }).stdout;
+  }
+  const limited = folderWith({});
+  afterAll(limited.remove);
+
+  test.each([
+    ['a page', 'page', `['index.html', new Uint8Array(2e6)]`],
+    [
+      'the manifest',
+      'manifest',
+      `['index.html', 'new'], ...Array.from({ length: 6000 }, (_, i) => [String(i).padEnd(200, 'x'), ''])`,
+    ],
+  ])('leaves %s of the site unchanged', (_, out, entries) => {
+    const stdout =
+      runWithSizeLimit(`import { writeSite } from ${sourceUrl('cli/files/site-files.ts')};
+      await writeSite(new Map([['index.html', 'old']]), '${out}', '.');
+      await writeSite(new Map([${entries}]), '${out}', '.').catch((error) => console.log(error.message));`);
+    expect(stdout).toBe(`--out ${out} cannot be written: the file would be too large\n`);
+    const names = readdirSync(limited.file(out)).sort();
+    expect(names).toEqual(['counterpoint-site.json', 'index.html']);
+    const contents = names.map((name) => readFileSync(limited.file(join(out, name)), 'utf8'));
+    expect(contents.map((text) => text.slice(0, 50))).toEqual(['["index.html"]\n', 'old']);
+  });
+
+  test('leaves no truncated run file of a failing matcher', () => {
+    const stdout =
+      runWithSizeLimit(`import { replayText } from ${sourceUrl('cli/vitest/replay-file.ts')};
+      const file = { header: {}, decisions: ['x'.repeat(2e6)], footer: {} };
+      console.log(replayText({ name: 'large', variations: [] }, file, undefined));`);
+    expect(stdout).toContain('The run file could not be written: EFBIG');
+    expect(readdirSync(limited.file('violations'))).toEqual([]);
+  });
+});
+
 test.each([
   ['check own.mjs --trace own.mjs', '--trace own.mjs would overwrite own.mjs'],
   ['run two-phase-commit --seed 1 --faults f.json --trace ./f.json', 'would overwrite --faults'],

@@ -1,12 +1,13 @@
 /**
  * The files of the static site: the compressed archive in which the package ships them, and writing them to a folder.
  */
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { dirname, join, relative, resolve } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { UserError } from '../../index.ts';
 import { exists, fileReason } from './reading.ts';
 import { makeFolder } from './report-folder.ts';
+import { replaceFile } from './writing.ts';
 
 /** File contents by their path in the site, with forward slashes. */
 export type SiteFiles = ReadonlyMap<string, string | Uint8Array>;
@@ -64,7 +65,7 @@ export async function withReport(site: SiteFiles, folder: string, cwd: string): 
 export async function writeFiles(files: SiteFiles, folder: string): Promise<void> {
   for (const parent of new Set([...files.keys()].map((path) => dirname(path))))
     await mkdir(join(folder, parent), { recursive: true });
-  for (const [path, content] of files) await writeFile(join(folder, path), content);
+  for (const [path, content] of files) await replaceFile(join(folder, path), content);
 }
 
 /** Lists the files that the last `site` wrote, so that the next one replaces or removes only those. */
@@ -87,7 +88,7 @@ export async function writeSite(files: SiteFiles, out: string, cwd: string): Pro
     for (const path of previous)
       if (!files.has(path)) await rm(join(folder, path), { force: true });
     // The manifest is written first, so that an interrupted command can be repeated.
-    await writeFile(join(folder, manifest), `${JSON.stringify([...files.keys()])}\n`);
+    await replaceFile(join(folder, manifest), `${JSON.stringify([...files.keys()])}\n`);
     await writeFiles(files, folder);
   } catch (error) {
     throw new UserError(`--out ${out} cannot be written: ${fileReason(error)}`);

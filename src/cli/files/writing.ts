@@ -1,5 +1,6 @@
 /** Writes output files atomically, and never overwrites an input of the running command. */
 import { randomUUID } from 'node:crypto';
+import { renameSync, rmSync, writeFileSync } from 'node:fs';
 import { access, constants, open, realpath, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { UserError } from '../../model/data/errors.ts';
@@ -26,27 +27,44 @@ export async function assertNotInput(path: string, name: string): Promise<void> 
     throw new UserError(`${name} would overwrite ${input}; choose another name`);
 }
 
-async function replaceFile(path: string, text: string): Promise<void> {
+/** The atomic write of {@link writeText}, for callers that check the path and report errors themselves. */
+export async function replaceFile(path: string, content: string | Uint8Array): Promise<void> {
   const existing = await stat(path).catch(() => undefined);
   // Terminals, pipes and /dev/null are written to directly.
-  if (existing !== undefined && !existing.isFile()) return writeFile(path, text);
+  if (existing !== undefined && !existing.isFile()) return writeFile(path, content);
   // For a link, its target is replaced and the link is kept.
   const target = existing === undefined ? path : await realpath(path);
-  // Uses a random suffix, since processes in different containers that share the folder can have the same pid.
-  const temporaryPath = `${target}.${randomUUID().slice(0, 8)}.part`;
+  const temporaryPath = temporaryPathOf(target);
   const file = await open(temporaryPath, 'wx', existing?.mode).catch((error: unknown) => {
     // The user may be allowed to write the file but not its folder.
     if (existing !== undefined && ['EACCES', 'EPERM'].includes(errorCode(error))) return undefined;
     throw error;
   });
-  if (file === undefined) return writeFile(target, text);
+  if (file === undefined) return writeFile(target, content);
   try {
-    await file.writeFile(text).finally(() => file.close());
+    await file.writeFile(content).finally(() => file.close());
     await rename(temporaryPath, target);
   } catch (error) {
     await rm(temporaryPath, { force: true });
     throw error;
   }
+}
+
+/** A synchronous atomic write for files with generated names. It keeps neither an existing link nor a file's mode. */
+export function replaceFileSync(path: string, text: string): void {
+  const temporaryPath = temporaryPathOf(path);
+  try {
+    writeFileSync(temporaryPath, text);
+    renameSync(temporaryPath, path);
+  } catch (error) {
+    rmSync(temporaryPath, { force: true });
+    throw error;
+  }
+}
+
+/** Uses a random suffix, since processes in different containers that share the folder can have the same pid. */
+function temporaryPathOf(path: string): string {
+  return `${path}.${randomUUID().slice(0, 8)}.part`;
 }
 
 /**

@@ -1,10 +1,11 @@
 /** The run file of a failing test, and the command that replays it. */
 import { createHash } from 'node:crypto';
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
 import type { AnySystem, RunFile } from '../../index.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { runFileText } from '../files/run-file.ts';
+import { replaceFileSync } from '../files/writing.ts';
 
 const violationsFolder = 'violations';
 
@@ -26,7 +27,8 @@ export function replayText(system: AnySystem, file: RunFile, testPath: string | 
   const path = `${violationsFolder}/${system.name.replaceAll(/[^\w-]+/g, '-')}-${hash}.jsonl`;
   try {
     mkdirSync(violationsFolder, { recursive: true });
-    writeFileSync(path, text);
+    // Vitest builds the message of a matcher synchronously.
+    replaceFileSync(path, text);
   } catch (error) {
     return `The run file could not be written: ${(error as Error).message}`;
   }
