@@ -44,6 +44,8 @@ table{border-collapse:collapse;font-size:.92rem;font-variant-numeric:tabular-num
 th,td{text-align:left;vertical-align:top;padding:.3em .9em .3em 0;border-bottom:1px solid var(--cp-line)}
 th{font-weight:600}
 td.number,th.number{text-align:right}
+.counts td:first-child{overflow-wrap:anywhere}
+@media (max-width:56rem){.counts th,.counts td{padding-right:.4em}.counts th{vertical-align:bottom}.counts th.number{writing-mode:vertical-rl;vertical-align:top;white-space:nowrap;line-height:1.2}}
 .story{display:grid;grid-template-columns:max-content minmax(0,1fr);gap:.25rem .9rem;margin:.6rem 0;max-width:46rem;font-size:.95rem}
 .story .when{text-align:right}
 .story p{margin:0 0 .25rem}

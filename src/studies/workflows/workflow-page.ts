@@ -57,20 +57,24 @@ export function workflowPage({
       `<ul>${summaryOf(reports)
         .map((sentence) => `<li>${escapeHtml(sentence)}.</li>`)
         .join('')}</ul>`,
-      scrolling(
-        table(withFindings, [
-          {
-            head: 'workflow',
-            cell: (report) =>
-              element('a', { href: `#${anchorOf(report)}` }, escapeHtml(nameOf(report))),
-          },
-          ...visibleKinds.map(({ kind }) => ({
-            head: kind,
-            isNumber: true,
-            cell: (report: WorkflowReport) => String(countOf(report, kind) || '–'),
-          })),
-        ]),
-        'Findings by workflow',
+      element(
+        'div',
+        { class: 'counts' },
+        scrolling(
+          table(withFindings, [
+            {
+              head: 'workflow',
+              cell: (report) =>
+                element('a', { href: `#${anchorOf(report)}` }, escapeHtml(nameOf(report))),
+            },
+            ...visibleKinds.map(({ kind }) => ({
+              head: kind,
+              isNumber: true,
+              cell: (report: WorkflowReport) => String(countOf(report, kind) || '–'),
+            })),
+          ]),
+          'Findings by workflow',
+        ),
       ),
       withFindings.length < reports.length
         ? paragraph(
