@@ -26,151 +26,151 @@ const style = [
 ].join('\n');
 
 export const steppingScript = `(() => {
-const sheet = document.createElement('style');
-sheet.textContent = ${JSON.stringify(style)};
-document.head.append(sheet);
+const styleElement = document.createElement('style');
+styleElement.textContent = ${JSON.stringify(style)};
+document.head.append(styleElement);
 
-/** An element with properties and children; strings stay text. */
-const make = (name, given, ...children) => {
-  const made = Object.assign(document.createElement(name), given);
-  made.append(...children);
-  return made;
+/** Creates an element. String children become text nodes, so they need no escaping. */
+const createElement = (tagName, properties, ...children) => {
+  const element = Object.assign(document.createElement(tagName), properties);
+  element.append(...children);
+  return element;
 };
 
-const stepping = (svg) => {
+const addControls = (svg) => {
   const moments = [...svg.querySelectorAll('.moment')];
-  const heads = svg.querySelector('.heads');
-  const nodes = [...heads.querySelectorAll('text')].map((one) => one.textContent);
+  const header = svg.querySelector('.heads');
+  const nodeNames = [...header.querySelectorAll('text')].map((label) => label.textContent);
   const { width, height } = svg.viewBox.baseVal;
-  const headY = Number(heads.querySelector('rect').getAttribute('y'));
+  const headerY = Number(header.querySelector('rect').getAttribute('y'));
   const yOf = (index) => Number(moments[index]?.getAttribute('y') ?? height);
-  const last = moments.length - 1;
+  const lastIndex = moments.length - 1;
   let zoom = 0;
   let isFitted = true;
 
-  const slider = make('input', { type: 'range', min: 0, max: last, value: last });
+  const slider = createElement('input', { type: 'range', min: 0, max: lastIndex, value: lastIndex });
   slider.setAttribute('aria-label', 'Moment of the run');
-  const back = make('button', { type: 'button', title: 'Previous moment' }, '◀');
-  const on = make('button', { type: 'button', title: 'Next moment' }, '▶');
-  const smaller = make('button', { type: 'button', title: 'Smaller (−)' }, '−');
-  const larger = make('button', { type: 'button', title: 'Larger (+)' }, '+');
-  const whole = make('button', { type: 'button', title: 'As wide as the page (0)' }, 'Fit');
-  const now = make('div', { className: 'now', tabIndex: 0 });
-  now.setAttribute('aria-live', 'polite');
-  const later = make('div', { className: 'later', hidden: true });
-  const paper = make('div', { className: 'sheet' }, later);
-  const bar = make('div', { className: 'bar' }, back, slider, on, smaller, larger, whole);
-  const controls = make('div', { className: 'controls' }, bar, now);
-  const frame = make('div', { className: 'stepping' }, controls);
+  const previousButton = createElement('button', { type: 'button', title: 'Previous moment' }, '◀');
+  const nextButton = createElement('button', { type: 'button', title: 'Next moment' }, '▶');
+  const zoomOutButton = createElement('button', { type: 'button', title: 'Smaller (−)' }, '−');
+  const zoomInButton = createElement('button', { type: 'button', title: 'Larger (+)' }, '+');
+  const fitButton = createElement('button', { type: 'button', title: 'As wide as the page (0)' }, 'Fit');
+  const statusPanel = createElement('div', { className: 'now', tabIndex: 0 });
+  statusPanel.setAttribute('aria-live', 'polite');
+  const futureOverlay = createElement('div', { className: 'later', hidden: true });
+  const wrapper = createElement('div', { className: 'sheet' }, futureOverlay);
+  const toolbar = createElement('div', { className: 'bar' }, previousButton, slider, nextButton, zoomOutButton, zoomInButton, fitButton);
+  const controls = createElement('div', { className: 'controls' }, toolbar, statusPanel);
+  const container = createElement('div', { className: 'stepping' }, controls);
 
-  const region = svg.closest('.scroll') ?? make('div', { className: 'scroll', tabIndex: 0 });
-  (region.isConnected ? region : svg).replaceWith(frame);
-  paper.prepend(svg);
-  region.replaceChildren(paper);
-  frame.append(region);
+  const scrollRegion = svg.closest('.scroll') ?? createElement('div', { className: 'scroll', tabIndex: 0 });
+  (scrollRegion.isConnected ? scrollRegion : svg).replaceWith(container);
+  wrapper.prepend(svg);
+  scrollRegion.replaceChildren(wrapper);
+  container.append(scrollRegion);
 
   const statesAt = (index) => {
     while (index > 0 && moments[index].dataset.states === undefined) index--;
     return JSON.parse(moments[index].dataset.states ?? '[]');
   };
-  const show = (isMoved) => {
-    const at = Number(slider.value);
-    const { when, end } = moments[at].dataset;
-    const words = moments[at].querySelector('title')?.textContent ?? (at === 0 ? 'The initial states.' : '');
-    const states = statesAt(at).map((state, index) =>
-      make('span', {}, nodes[index] + ': ', make('i', {}, state === '' ? 'up' : state)));
-    now.replaceChildren(
-      make('b', {}, when === undefined || when === '' ? '' : when + ' '), words,
-      make('span', { className: 'states' }, ...states));
-    now.scrollTop = 0;
-    slider.setAttribute('aria-valuetext', (when ?? '') + ' ' + words);
-    back.disabled = at === 0;
-    on.disabled = at === last;
-    const until = Math.max(yOf(at) + 4, Math.min(Number(end) + 3, yOf(at + 1) - 18));
-    later.hidden = at === last;
-    later.style.top = until * zoom + 'px';
-    if (!isMoved) return;
-    const place = paper.getBoundingClientRect().top + yOf(at) * zoom;
-    const covered = controls.getBoundingClientRect().bottom;
-    // Scrolling moves the slider unless the controls already stick to the top.
+  const render = (shouldScroll) => {
+    const currentIndex = Number(slider.value);
+    const { when, end } = moments[currentIndex].dataset;
+    const description = moments[currentIndex].querySelector('title')?.textContent ?? (currentIndex === 0 ? 'The initial states.' : '');
+    const states = statesAt(currentIndex).map((state, index) =>
+      createElement('span', {}, nodeNames[index] + ': ', createElement('i', {}, state === '' ? 'up' : state)));
+    statusPanel.replaceChildren(
+      createElement('b', {}, when === undefined || when === '' ? '' : when + ' '), description,
+      createElement('span', { className: 'states' }, ...states));
+    statusPanel.scrollTop = 0;
+    slider.setAttribute('aria-valuetext', (when ?? '') + ' ' + description);
+    previousButton.disabled = currentIndex === 0;
+    nextButton.disabled = currentIndex === lastIndex;
+    const overlayTop = Math.max(yOf(currentIndex) + 4, Math.min(Number(end) + 3, yOf(currentIndex + 1) - 18));
+    futureOverlay.hidden = currentIndex === lastIndex;
+    futureOverlay.style.top = overlayTop * zoom + 'px';
+    if (!shouldScroll) return;
+    const momentTop = wrapper.getBoundingClientRect().top + yOf(currentIndex) * zoom;
+    const controlsBottom = controls.getBoundingClientRect().bottom;
+    // Scroll only if the controls are stuck to the top; otherwise the slider would move under the pointer.
     const isStuck = controls.getBoundingClientRect().top <= 1;
-    if (isStuck && (place < covered + 30 || place > innerHeight - 60))
-      scrollBy(0, Math.max(frame.getBoundingClientRect().top, place - (covered + innerHeight) / 2));
+    if (isStuck && (momentTop < controlsBottom + 30 || momentTop > innerHeight - 60))
+      scrollBy(0, Math.max(container.getBoundingClientRect().top, momentTop - (controlsBottom + innerHeight) / 2));
   };
-  /** The names of the nodes stay below the controls while the page scrolls. */
-  const moveHeads = () => {
-    const hidden = controls.getBoundingClientRect().bottom - paper.getBoundingClientRect().top;
-    const moved = Math.max(0, hidden / zoom - headY);
-    if (moved > 0) heads.setAttribute('transform', 'translate(0 ' + moved + ')');
-    else heads.removeAttribute('transform');
+  /** Keeps the node names below the controls while the page scrolls. */
+  const positionHeader = () => {
+    const scrolledHeight = controls.getBoundingClientRect().bottom - wrapper.getBoundingClientRect().top;
+    const offsetY = Math.max(0, scrolledHeight / zoom - headerY);
+    if (offsetY > 0) header.setAttribute('transform', 'translate(0 ' + offsetY + ')');
+    else header.removeAttribute('transform');
   };
-  const size = (next, fits = false) => {
-    isFitted = fits;
-    zoom = Math.min(4, Math.max(0.1, next));
-    paper.style.width = width * zoom + 'px';
-    show(false);
-    moveHeads();
+  const setZoom = (nextZoom, shouldFit = false) => {
+    isFitted = shouldFit;
+    zoom = Math.min(4, Math.max(0.1, nextZoom));
+    wrapper.style.width = width * zoom + 'px';
+    render(false);
+    positionHeader();
   };
-  const fitting = () => region.clientWidth / width;
-  /** All nodes are visible until the reader zooms. */
+  const fitZoom = () => scrollRegion.clientWidth / width;
+  // The diagram fits the available width until the user zooms.
   new ResizeObserver(() => {
-    if (region.clientWidth > 0 && isFitted) requestAnimationFrame(() => isFitted && size(Math.min(1, fitting()), true));
-  }).observe(frame);
-  paper.style.width = 'min(100%,' + width + 'px)';
-  zoom = Math.min(1, fitting() || 1);
-  show(false);
+    if (scrollRegion.clientWidth > 0 && isFitted) requestAnimationFrame(() => isFitted && setZoom(Math.min(1, fitZoom()), true));
+  }).observe(container);
+  wrapper.style.width = 'min(100%,' + width + 'px)';
+  zoom = Math.min(1, fitZoom() || 1);
+  render(false);
 
-  const go = (step) => { slider.value = Number(slider.value) + step; show(true); };
-  slider.addEventListener('input', () => show(true));
-  back.addEventListener('click', () => go(-1));
-  on.addEventListener('click', () => go(1));
-  smaller.addEventListener('click', () => size(zoom / 1.25));
-  larger.addEventListener('click', () => size(zoom * 1.25));
-  whole.addEventListener('click', () => size(fitting()));
-  region.addEventListener('keydown', (event) => {
-    const next = { '+': zoom * 1.25, '=': zoom * 1.25, '-': zoom / 1.25, 0: fitting() }[event.key];
-    if (next === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
-    size(next);
+  const stepBy = (step) => { slider.value = Number(slider.value) + step; render(true); };
+  slider.addEventListener('input', () => render(true));
+  previousButton.addEventListener('click', () => stepBy(-1));
+  nextButton.addEventListener('click', () => stepBy(1));
+  zoomOutButton.addEventListener('click', () => setZoom(zoom / 1.25));
+  zoomInButton.addEventListener('click', () => setZoom(zoom * 1.25));
+  fitButton.addEventListener('click', () => setZoom(fitZoom()));
+  scrollRegion.addEventListener('keydown', (event) => {
+    const nextZoom = { '+': zoom * 1.25, '=': zoom * 1.25, '-': zoom / 1.25, 0: fitZoom() }[event.key];
+    if (nextZoom === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
+    setZoom(nextZoom);
     event.preventDefault();
   });
-  region.addEventListener('wheel', (event) => {
+  scrollRegion.addEventListener('wheel', (event) => {
     if (!event.ctrlKey) return;
-    size(zoom * (event.deltaY < 0 ? 1.1 : 1 / 1.1));
+    setZoom(zoom * (event.deltaY < 0 ? 1.1 : 1 / 1.1));
     event.preventDefault();
   }, { passive: false });
-  addEventListener('scroll', () => frame.isConnected && moveHeads(), { passive: true });
-  // A mouse drags the picture; a finger scrolls it anyway. A click goes to the moment under it.
-  let held;
-  region.addEventListener('pointerdown', (event) => {
-    held = event.button === 0 ? { x: event.clientX, y: event.clientY, isDragged: false } : undefined;
+  addEventListener('scroll', () => container.isConnected && positionHeader(), { passive: true });
+  // Dragging with a mouse pans the diagram; touch input scrolls natively. A click selects the moment under it.
+  let drag;
+  scrollRegion.addEventListener('pointerdown', (event) => {
+    drag = event.button === 0 ? { x: event.clientX, y: event.clientY, isDragged: false } : undefined;
   });
-  region.addEventListener('pointermove', (event) => {
-    if (held === undefined || event.pointerType !== 'mouse' || event.buttons !== 1) return;
-    const [x, y] = [event.clientX - held.x, event.clientY - held.y];
-    if (!held.isDragged && Math.hypot(x, y) < 5) return;
-    region.scrollBy(-x, 0);
+  scrollRegion.addEventListener('pointermove', (event) => {
+    if (drag === undefined || event.pointerType !== 'mouse' || event.buttons !== 1) return;
+    const [x, y] = [event.clientX - drag.x, event.clientY - drag.y];
+    if (!drag.isDragged && Math.hypot(x, y) < 5) return;
+    scrollRegion.scrollBy(-x, 0);
     scrollBy(0, -y);
-    held = { x: event.clientX, y: event.clientY, isDragged: true };
+    drag = { x: event.clientX, y: event.clientY, isDragged: true };
     event.preventDefault();
   });
-  region.addEventListener('click', (event) => {
-    const moment = moments.indexOf(event.target);
-    if (moment < 0 || held?.isDragged === true) return;
-    slider.value = moment;
-    show(false);
+  scrollRegion.addEventListener('click', (event) => {
+    const momentIndex = moments.indexOf(event.target);
+    if (momentIndex < 0 || drag?.isDragged === true) return;
+    slider.value = momentIndex;
+    render(false);
   });
 };
 
-const known = new WeakSet();
-const look = () => {
+const initialized = new WeakSet();
+const initializeDiagrams = () => {
   for (const svg of document.querySelectorAll('svg.space-time'))
-    // A time line of alerts has the colours of such a picture, and no moments.
-    if (!known.has(svg) && svg.querySelector('.heads')) {
-      known.add(svg);
-      stepping(svg);
+    // An alert timeline shares this class for its colours, but has no header or moments.
+    if (!initialized.has(svg) && svg.querySelector('.heads')) {
+      initialized.add(svg);
+      addControls(svg);
     }
 };
-look();
-new MutationObserver(look).observe(document.body, { childList: true, subtree: true });
+initializeDiagrams();
+new MutationObserver(initializeDiagrams).observe(document.body, { childList: true, subtree: true });
 })();
 `;
