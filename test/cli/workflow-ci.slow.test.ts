@@ -324,3 +324,19 @@ test('what Ctrl-C would print has the findings so far, and never says that nothi
   ]);
   expect(JSON.parse(partialReports.at(-1) as string).workflows[0].findings).not.toEqual([]);
 });
+
+test('waits that share a finding have a SARIF result and a fingerprint each', async () => {
+  const Review = { ...callback, End: undefined, Next: 'Approve' };
+  const definition = { StartAt: 'Review', States: { Review, Approve: callback } };
+  const folder = folderWith({ 'a.json': JSON.stringify(definition) });
+  onTestFinished(() => folder.remove());
+  const { out } = await counterpoint(['workflow', 'a.json', '--json', '--sarif', 'a.sarif'], {
+    cwd: folder.file('.'),
+  });
+  expect(JSON.parse(out).findings).toMatchObject([{ states: ['Review', 'Approve'] }]);
+  expect(JSON.parse(readFileSync(folder.file('a.sarif'), 'utf8')).runs[0].results).toMatchObject(
+    ['Review', 'Approve'].map((name) => ({
+      partialFingerprints: { 'subjectRuleStates/v1': `a.json|unbounded-wait|${name}` },
+    })),
+  );
+});

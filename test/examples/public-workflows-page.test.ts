@@ -102,7 +102,9 @@ test.runIf(hasSharedData('workflows'))('the findings are those of the page', asy
   for (const { title, impact, source, file, last } of workflows) {
     const [report] = await reportsOf(readFileSync(join(shared, file), 'utf8'), file);
     const { findings = [] } = report ?? {};
-    const finding = findings.find(({ story }) => story.at(-1) === last);
+    const finding = findings
+      .flatMap((merged) => merged.occurrences ?? merged)
+      .find(({ story }) => story.at(-1) === last);
     if (finding === undefined) throw new Error(`no story of ${file} ends with "${last}"`);
     const link = `[${title}](https://github.com/${source})`;
     rows.push([link, impact, finding.story.join(' → '), String(findings.length)]);

@@ -192,3 +192,34 @@ test('a notification inside a Parallel reports the error too', () => {
     { severity: 'note', what: expect.stringContaining('only Publish reports it') },
   ]);
 });
+
+describe('an error that the Catch of an item keeps, and that the output of the item omits', () => {
+  const hiddenAfter = (name: string, state: object) => {
+    const ItemProcessor = machine({
+      Charge: task(charge, { End: true, ...catchTo(name, { ResultPath: '$.Error' }) }),
+      [name]: { ...state, ...discardsResult, OutputPath: '$.id', End: true },
+    });
+    return hiddenIn({ StartAt: 'All', States: { All: { Type: 'Map', ItemProcessor, End: true } } });
+  };
+  const callbacks = {
+    Type: 'Map',
+    ItemsPath: '$.callbacks',
+    ItemSelector: { 'Error.$': '$.Error' },
+    ItemProcessor: {
+      StartAt: 'SendErrorCallback',
+      States: { SendErrorCallback: task(charge, { End: true }) },
+    },
+  };
+
+  test.each([
+    ['Callbacks', callbacks],
+    ['CancelOrder', task(publish, { Parameters: { 'Message.$': '$.Error' } })],
+    ['CleanUpAndNotify', task(charge, {})],
+  ])('is reported by %s', (name, state) => {
+    expect(hiddenAfter(name, state)).toEqual([]);
+  });
+
+  test.each(['CleanUpOnError', 'DeleteMessage'])('is not reported by %s', (name) => {
+    expect(hiddenAfter(name, task(charge, {}))).toMatchObject([{ severity: 'warning' }]);
+  });
+});

@@ -178,3 +178,39 @@ describe('tasks with the same name in one list', () => {
     );
   });
 });
+
+describe('several waits, and timeouts that only some engines know', () => {
+  const listen = (name: string, fields = '') => `{ ${name}: { listen: { to: {} }${fields} } }`;
+  const findingsIn = async (tasks: string, start = head) =>
+    (await reportsOf(`${start}do: [${tasks}]`, 'a.yaml'))[0]?.findings;
+  const first = '{ order: { call: http } }, ';
+  const metadata = 'metadata: { timeout: 30s }';
+
+  test.each([
+    ['the task', listen('paid', `, ${metadata}`), head],
+    ['an enclosing task', `{ pay: { ${metadata}, do: [${listen('paid')}] } }`, head],
+    ['the document', listen('paid'), head.replace('name:', `${metadata}, name:`)],
+  ])('a timeout in the metadata of %s gives a conditional warning', async (_, tasks, start) => {
+    expect(await findingsIn(first + tasks, start)).toMatchObject([
+      {
+        rule: 'unbounded-wait',
+        severity: 'warning',
+        what: 'unless the engine enforces metadata.timeout, which the specification does not define, paid waits forever if its response is lost',
+      },
+    ]);
+  });
+
+  test('only waits with the same cause share a finding', async () => {
+    const tasks = [
+      listen('begun'),
+      listen('paid', ', metadata: { owner: sales, timeout: null }'),
+      listen('packed', `, ${metadata}`),
+      listen('sent'),
+    ];
+    expect(await findingsIn(tasks.join())).toMatchObject([
+      { severity: 'error', states: ['paid', 'sent'], fix: expect.stringContaining('"timeout"') },
+      { severity: 'warning', states: ['begun'] },
+      { severity: 'warning', states: ['packed'] },
+    ]);
+  });
+});

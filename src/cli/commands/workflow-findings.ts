@@ -227,8 +227,11 @@ const sarifOf = ({ reports, refused, skipped }: WorkflowResults): object =>
   sarifLog({
     version: release,
     rules: workflowRules,
+    // Code scanning annotates and dismisses results one by one, so each occurrence needs its own.
     results: reports.flatMap(({ file, findings, suppressed }) =>
-      [...findings, ...suppressed].map((finding) => ({ subject: file, finding })),
+      [...findings.flatMap((finding) => finding.occurrences ?? finding), ...suppressed].map(
+        (finding) => ({ subject: file, finding }),
+      ),
     ),
     notifications: [
       ...refused.map((text) => ({ level: 'error', text }) as const),

@@ -3,6 +3,7 @@ import { applyPolicy, type Policy, type Suppressed } from '../../findings/policy
 import { bpmnChart } from '../../workflows/bpmn/chart.ts';
 import { bpmnPicture } from '../../workflows/bpmn/picture.ts';
 import { workflowChart } from '../../workflows/chart.ts';
+import { mergeWaits } from '../../workflows/checks/waits.ts';
 import {
   bpmnFindings,
   type Finding,
@@ -90,15 +91,17 @@ export async function readWorkflowsOf(text: string, file: string): Promise<reado
 
 /** Builds a workflow's report and applies the policy. `name` is the path that the policy's file patterns must match. */
 export function reportOf(
-  { file, locate }: Workflow,
+  { file, definition, locate }: Workflow,
   result: WorkflowAnswer,
   policy: Policy = {},
   name = file,
 ): WorkflowReport {
+  const { findings, suppressed } = applyPolicy(result.findings.map(locate), name, policy);
   return {
     file,
     ...result,
-    ...applyPolicy(result.findings.map(locate), name, policy),
+    findings: definition === undefined ? findings : mergeWaits(findings, definition),
+    suppressed,
     undoing: Object.fromEntries(result.undoing),
   };
 }

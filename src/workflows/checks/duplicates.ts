@@ -8,7 +8,7 @@ import { findingOf } from '../rules/finding.ts';
 import { handlerFor, isAmbiguous } from '../semantics/errors.ts';
 import { isRetried, type Node, taskNodes } from '../semantics/graph.ts';
 import { type Candidate, countOf, formatList, namesOf, type RuleContext } from './context.ts';
-import { harmsIfRepeated, isNotification } from './effects.ts';
+import { harmsIfRepeated, isNotification, mayOnlyCompute } from './effects.ts';
 import { PendingEffects } from './pending-effects.ts';
 
 export function duplicateEffects(context: RuleContext): readonly Candidate[] {
@@ -46,12 +46,14 @@ export function duplicateEffects(context: RuleContext): readonly Candidate[] {
     const bit = tasks.bit(task);
     const edge = group.find((candidate) => (repeatedBy(candidate) & bit) !== 0n) as Edge;
     const isTaskRetry = node === task;
-    const names = formatList(namesOf(repeated));
     const finding = findingOf('duplicate-effect', {
       states: namesOf(new Set([node, ...repeated])),
-      what: isTaskRetry
-        ? `${names} can take effect twice: it is retried after ${edge.fault === 'timeout' ? 'a timeout' : edge.failure?.error}, when the first attempt may have worked`
-        : `${names} can take effect twice: a retry of ${node.name} runs all of its ${node.type === 'Map' ? 'items' : 'branches'} again from the start`,
+      what: describeRepetition(
+        repeated,
+        isTaskRetry
+          ? `it is retried after ${edge.fault === 'timeout' ? 'a timeout' : edge.failure?.error}, when the first attempt may have worked`
+          : `a retry of ${node.name} runs all of its ${node.type === 'Map' ? 'items' : 'branches'} again from the start`,
+      ),
       fix: `${isTaskRetry ? 'do not retry this error' : `move the Retry from ${node.name} to the tasks in it`}, or pass an idempotency key and list ${task.name} under "idempotent" in the config file`,
       severity:
         harmful.length > 0
@@ -84,14 +86,30 @@ export function duplicateEffects(context: RuleContext): readonly Candidate[] {
     .filter((task) => !groups.has(task) && retriesFunctionTimeout(task));
   return [
     ...retryFindings,
-    ...functionTimeoutTasks.map(({ name }) => ({
+    ...functionTimeoutTasks.map((task) => ({
       finding: findingOf('duplicate-effect', {
-        states: [name],
-        what: `${name} can take effect twice: its Retry also matches a timeout of the function (Sandbox.Timedout)`,
-        fix: `retry only named errors, or pass an idempotency key and list ${name} under "idempotent" in the config file`,
+        states: [task.name],
+        what: describeRepetition(
+          [task],
+          'its Retry also matches a timeout of the function (Sandbox.Timedout)',
+        ),
+        fix: `retry only named errors, or pass an idempotency key and list ${task.name} under "idempotent" in the config file`,
       }),
     })),
   ];
+}
+
+/** Says that the tasks are repeated, without claiming an effect for those that may have none. */
+function describeRepetition(tasks: readonly Node[], cause: string): string {
+  const counters = tasks.filter(mayOnlyCompute);
+  const others = tasks.filter((task) => !mayOnlyCompute(task));
+  const claim =
+    others.length > 0
+      ? `${formatList(others)} can take effect twice: ${cause}`
+      : `${formatList(counters)} can run twice: ${cause}`;
+  if (counters.length === 0) return claim;
+  const subject = `${counters.length > 1 ? 'one of ' : ''}${formatList(counters)}`;
+  return `${claim}; if ${subject} changes a stored value, it counts twice`;
 }
 
 /**

@@ -77,6 +77,15 @@ export const isCleanup = memoized(
     !isReadingVerb(wordsOf(node.name)[0]),
 );
 
+/**
+ * Whether the task tells someone about a failure. A cleanup does so only if its API action or the verb "notify" says so:
+ * `CleanUpOnError` and `DeleteMessage` tell nobody.
+ */
+export const reportsFailure = (node: Node): boolean =>
+  isCleanup(node)
+    ? isNotification(node) && (callOf(node) !== undefined || /\bnotify\b/.test(textOf(node)))
+    : isReport(node);
+
 /** Whether the state, or a task in it, does more than clean up or report. */
 export const doesWork: (node: Node) => boolean = memoized((node) =>
   node.type === 'Task'
@@ -149,6 +158,13 @@ export const isIdempotent = memoized((node) => {
   if (verb === 'update') return !/\bADD |list_append| [+-] /.test(requestOf(node));
   return /^(put|write|copy|delete|tag|untag|set|modify|stop|terminate|enable|disable)$/.test(verb);
 });
+
+/**
+ * Whether only its name says that the task counts. Its code may update a stored counter, or just return its input plus
+ * one; both can return the count for a Choice to test.
+ */
+export const mayOnlyCompute = (node: Node): boolean =>
+  callOf(node) === undefined && /^(increment|decrement)\b/.test(textOf(node));
 
 /** Whether a second call is known to do harm, and not merely to repeat work. */
 export const harmsIfRepeated = (node: Node): boolean =>

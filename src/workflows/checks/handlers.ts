@@ -8,6 +8,7 @@ import { type Failure, handlerFor } from '../semantics/errors.ts';
 import { handlerLevels, lineage, type Node, nodeOf, targetsOf } from '../semantics/graph.ts';
 import { type Candidate, formatList, namesOf, type RuleContext } from './context.ts';
 import { reachableStates } from './reachability.ts';
+import { unboundedWait } from './waits.ts';
 
 /** Returns a function that finds a path from the start that ends with this edge. */
 export const pathThrough =
@@ -42,25 +43,15 @@ const hasNoTimeout = ({ timeout, heartbeat }: Node): boolean =>
 
 const timeoutNames = ['States.Timeout', 'States.HeartbeatTimeout'];
 
-/** Whether the task is the initial `listen` of an Open Workflow. No work is in progress while it waits. */
-const isTrigger = ({ graph }: RuleContext, { name, resource }: Node): boolean =>
-  name === graph.start && resource?.service === 'open';
-
 export function unboundedWaits(context: RuleContext): readonly Candidate[] {
   const calls = firstEdges(context, ({ to, node }) => to.phase === 'call' && hasNoTimeout(node));
   return calls.flatMap((edge): readonly Candidate[] => {
     const { node } = edge;
     const { name, waitsForWorker, resource } = node;
     if (waitsForWorker && context.graph.deadline === undefined) {
-      const finding = findingOf('unbounded-wait', {
-        states: [name],
-        what: `${name} waits forever if its response is lost: neither it nor the workflow has a timeout`,
-        fix: `set TimeoutSeconds or HeartbeatSeconds on ${name}, and catch States.Timeout`,
-        ...(isTrigger(context, node) && { severity: 'warning' }),
-      });
       return [
         {
-          finding,
+          finding: unboundedWait(context.graph, node),
           witness: pathThrough(context, edge),
           isReproducedBy: ({ status }) => status === 'WAITING',
         },

@@ -23,7 +23,7 @@ import {
   isGeneral,
 } from './error-handlers.ts';
 import { firstEdges, isCaught, isContained, pathThrough } from './handlers.ts';
-import { statesBefore } from './reachability.ts';
+import { statesBefore, statesFrom } from './reachability.ts';
 
 /**
  * The maximum ratio of steps without a Catch to steps with one. Above it, the handler is assumed not to be meant for
@@ -96,8 +96,10 @@ function unhandledSteps(
       : ['times out', 'States.Timeout', 'TimedOut'];
   return unhandled.flatMap((edge) => {
     const { name } = edge.node;
-    const severity = severityOf(edge.node);
-    if (severity === undefined) return [];
+    const rating = severityOf(edge.node);
+    if (rating === undefined) return [];
+    // The branch's handler would report finished work as failed, so leaving the error to the outer Catch is plausible.
+    const severity = isCovered(edge.node) && followsWork(context, edge.node) ? 'warning' : rating;
     const finding = findingOf('missing-catch', {
       states: [name],
       what:
@@ -141,6 +143,13 @@ function severityRater(
     return unhandled.length <= handled.length ? 'warning' : undefined;
   };
 }
+
+/** Whether the step only reports, and no work remains in its own branch or item. */
+const followsWork = ({ graph }: RuleContext, node: Node): boolean =>
+  onlyReports(node) &&
+  [...statesFrom(graph, [node], successorsOf)].every(
+    (state) => state.type !== 'Task' || (!state.waitsForWorker && onlyReports(state)),
+  );
 
 /** Whether a task, or every task in a Parallel or Map, only notifies or records the outcome. */
 function onlyReports(node: Node): boolean {

@@ -7,7 +7,7 @@ import { reachableFrom } from '../semantics/cycles.ts';
 import type { Catcher } from '../semantics/errors.ts';
 import { type Node, nodeOf, nodesWithin, successorsOf } from '../semantics/graph.ts';
 import { type Candidate, countOf, type RuleContext } from './context.ts';
-import { doesWork, isCleanup, isReport } from './effects.ts';
+import { doesWork, reportsFailure } from './effects.ts';
 import { afterCatcher, afterState, type Locations } from './error-locations.ts';
 import { pathThrough } from './handlers.ts';
 
@@ -40,7 +40,7 @@ export function swallowedErrors(context: RuleContext): readonly Candidate[] {
       const locations = afterState(node.definition, inputLocations, !normal.has(node));
       const reporter =
         [node, ...node.machines.flatMap(nodesWithin)].find(
-          (inner) => inner.type === 'Task' && isReport(inner) && !isCleanup(inner),
+          (inner) => inner.type === 'Task' && reportsFailure(inner),
         ) ?? earlierReporter;
       const isReported = node.parent !== undefined && reporter !== undefined;
       if (isLast(node) && locations.length === 0 && !isReported) return { end: node, reporter };

@@ -8,6 +8,7 @@ import { isObject, type Json, type JsonObject } from '../data/json.ts';
 import type { MachineDefinition, StateDefinition } from '../definition/types.ts';
 import type { Finding } from '../rules/finding.ts';
 import { durationOf } from './durations.ts';
+import { engineTimeoutComment, engineTimeoutIn } from './engine-timeouts.ts';
 import { errorNames, raisedIn, raisedName } from './errors.ts';
 import { listFindings, unlimitedRetry } from './findings.ts';
 import { hasLimit, policyOf, retryOf } from './retries.ts';
@@ -23,6 +24,8 @@ interface Block {
   readonly after: Next;
   /** Whether the list is inside a nested branch, which `then: end` would have to leave. */
   readonly isInner: boolean;
+  /** The engine-specific timeout of an enclosing task or of the document. */
+  readonly outerTimeout: string | undefined;
   readonly states: Record<string, StateDefinition>;
 }
 
@@ -81,7 +84,10 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
   };
 
   /** Adds the states of a task list, and returns the first of them. */
-  const addStates = (tasks: Tasks, { location, after, isInner, states }: Block): Next => {
+  const addStates = (
+    tasks: Tasks,
+    { location, after, isInner, outerTimeout, states }: Block,
+  ): Next => {
     const ids = new Map(tasks.map(([name]) => [name, uniqueName(name, location)]));
     const list = tasks.map(([name]) => ids.get(name) as string);
     findings.push(...listFindings(document, tasks, ids));
@@ -117,6 +123,7 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
       const next = target(task.then);
       const id = list[index] as string;
       const transition = next === null ? { End: true } : { Next: next };
+      const engineTimeout = engineTimeoutIn(task) ?? outerTimeout;
       const addNested = (
         value: Json | undefined,
         part: string,
@@ -126,6 +133,7 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
           location: `${taskLocation}.${part}`,
           after: next,
           isInner,
+          outerTimeout: engineTimeout,
           states,
           ...overrides,
         });
@@ -150,6 +158,7 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
       const taskState = (resource: string): StateDefinition => ({
         Type: 'Task',
         Resource: `arn:aws:states:::${resource}`,
+        ...engineTimeoutComment(engineTimeout),
         ...timeout,
         ...transition,
       });
@@ -292,7 +301,13 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
   const states: Record<string, StateDefinition> = {};
   usedNames.add('the end');
   const tasks = tasksOf(document.do, 'do', reject);
-  const start = addStates(tasks, { location: 'do', after: null, isInner: false, states });
+  const start = addStates(tasks, {
+    location: 'do',
+    after: null,
+    isInner: false,
+    outerTimeout: engineTimeoutIn(document.document as JsonObject),
+    states,
+  });
   return {
     StartAt: start as string,
     States: states,

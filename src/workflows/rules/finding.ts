@@ -12,6 +12,8 @@ export interface Finding extends SourceFinding {
   readonly path?: readonly string[];
   /** The contents of the files for `--mocks` and `--input` with which an execution shows the defect. */
   readonly reproduction?: { readonly mocks: Json; readonly input?: Json };
+  /** In a report, the findings of single states that this one merges. Its counterexample is that of the first. */
+  readonly occurrences?: readonly Finding[];
 }
 
 type Details = Pick<Finding, 'states' | 'what'> & Partial<Omit<Finding, 'rule' | 'kind'>>;

@@ -1,13 +1,16 @@
 /** When a step without a Catch is an error. */
 import { describe, expect, test } from 'vitest';
+import { workflowFindings } from '../../../src/workflows/index.ts';
 import {
   api,
+  callback,
   caught,
   choice,
   errorsIn,
   Failed,
   machine,
   parallel,
+  read,
   type States,
   task,
 } from './definitions.ts';
@@ -124,4 +127,46 @@ test('a final Parallel needs no Catch if it only sends notifications', () => {
     ).map(({ rule, states }) => `${rule} ${states[0]}`);
   expect(errorsEndingWith('SendResultCallback')).toEqual([]);
   expect(errorsEndingWith('Upload')).toEqual(['missing-catch Finish']);
+});
+
+describe('the last step of an item, when work follows the Map', () => {
+  const severitiesOf = (last: States, mapFields: object) => {
+    const itemError = caught('SendItemError');
+    const ItemProcessor = machine({
+      Fetch: task('Convert', itemError),
+      Convert: task('Measure', itemError),
+      Measure: task('Store', itemError),
+      Store: task(Object.keys(last)[0] as string, itemError),
+      ...last,
+      SendItemError: task(null),
+    });
+    const definition = machine({
+      Each: { Type: 'Map', ItemProcessor, Next: 'Merge', ...mapFields },
+      Merge: task(null, caught('NotifyFailure')),
+      NotifyFailure: task(null),
+    });
+    return workflowFindings(read(definition))
+      .findings.filter(({ rule, states }) => rule === 'missing-catch' && states[0] !== 'Each')
+      .map(({ severity, states }) => `${severity} ${states[0]}`);
+  };
+  const handled = caught('NotifyFailure');
+  const notification = { SendResultCallback: task(null) };
+
+  test('is a warning if it only notifies and the Map catches its error', () => {
+    expect(severitiesOf(notification, handled)).toEqual(['warning SendResultCallback']);
+    const Tell = parallel([notification], { End: true });
+    expect(severitiesOf({ Tell }, handled)).toEqual(['warning Tell']);
+  });
+
+  test('is an error if nothing catches its error, or if it does or precedes work', () => {
+    expect(severitiesOf(notification, {})).toEqual(['error SendResultCallback']);
+    expect(severitiesOf({ Upload: task(null) }, handled)).toEqual(['error Upload']);
+    const Upload = task(null, caught('SendItemError'));
+    expect(severitiesOf({ SendResultCallback: task('Upload'), Upload }, handled)).toEqual([
+      'error SendResultCallback',
+    ]);
+    expect(severitiesOf({ SendResultCallback: task(null, callback) }, handled)).toEqual([
+      'error SendResultCallback',
+    ]);
+  });
 });

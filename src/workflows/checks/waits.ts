@@ -1,0 +1,54 @@
+/** The findings for waits without a timeout: one for each wait, and one for all that share a fix. */
+import { groupBy } from '../../model/data/group-by.ts';
+import type { MachineDefinition } from '../definition/types.ts';
+import { engineTimeoutOf } from '../open/engine-timeouts.ts';
+import { type Finding, findingOf } from '../rules/finding.ts';
+import type { Graph, Node } from '../semantics/graph.ts';
+import { formatList } from './context.ts';
+
+export function unboundedWait(graph: Graph, { name, resource, definition }: Node): Finding {
+  const isOpenWorkflow = resource?.service === 'open';
+  // No work is in progress while the initial `listen` of an Open Workflow waits.
+  const isTrigger = isOpenWorkflow && name === graph.start;
+  const engineTimeout = isOpenWorkflow ? engineTimeoutOf(definition) : undefined;
+  return findingOf('unbounded-wait', {
+    states: [name],
+    what:
+      engineTimeout === undefined
+        ? withoutTimeout(name)
+        : `unless the engine enforces ${engineTimeout}, which the specification does not define, ${name} waits forever if its response is lost`,
+    fix: `set TimeoutSeconds or HeartbeatSeconds on ${name}, and catch States.Timeout`,
+    ...((isTrigger || engineTimeout !== undefined) && { severity: 'warning' }),
+  });
+}
+
+/**
+ * Merges the waits of one severity that have no timeout at all, since one timeout of the workflow bounds them all.
+ * Apply suppressions first: they match a finding's first state, so one of them would hide every merged wait.
+ */
+export function mergeWaits(
+  findings: readonly Finding[],
+  definition: MachineDefinition,
+): readonly Finding[] {
+  const groups = groupBy(findings, (finding) =>
+    finding.what === withoutTimeout(finding.states[0] ?? '') ? finding.severity : finding,
+  );
+  return [...groups.values()].map((occurrences) => {
+    const first = occurrences[0] as Finding;
+    if (occurrences.length === 1) return first;
+    const states = occurrences.flatMap((occurrence) => occurrence.states);
+    return {
+      ...first,
+      states,
+      what: `${formatList(states, states.length)} each wait forever if their response is lost: neither they nor the workflow have a timeout`,
+      fix:
+        definition.Findings === undefined
+          ? 'set TimeoutSeconds on the workflow, which no Catch sees; or set TimeoutSeconds or HeartbeatSeconds on each task, and catch States.Timeout'
+          : 'give the workflow a "timeout"; or give each task one, and catch the timeout error with a "try"',
+      occurrences,
+    };
+  });
+}
+
+const withoutTimeout = (name: string): string =>
+  `${name} waits forever if its response is lost: neither it nor the workflow has a timeout`;
