@@ -4,7 +4,7 @@
  */
 import { groupBy } from '../../model/data/group-by.ts';
 import { comparisonsIn, evaluate, type Formula, parseFormula, type Value } from './formula.ts';
-import { type BpmnNode, type Flow, processOf } from './graph.ts';
+import { type BpmnNode, descendantsOf, type Flow, processOf } from './graph.ts';
 
 /** The maximum number of conditional flows for which all combinations are explored. Above it, only some are. */
 export const maxConditions = 8;
@@ -22,16 +22,10 @@ export function branchingOf(node: BpmnNode): Branching {
   if (kind === 'parallel' || kind === 'event gateway' || outgoing.length === 0) return plain;
   const defaults = outgoing.filter(({ isDefault }) => isDefault);
   const nonDefaults = outgoing.filter(({ isDefault }) => !isDefault);
-  // A non-executable diagram often has labels instead of conditions on a gateway's flows. An engine, in contrast, takes
-  // every flow that has no condition.
-  const isLabelled =
-    kind === 'inclusive' &&
-    nonDefaults.every(({ condition }) => !condition) &&
-    (!processOf(node).isExecutable ||
-      outgoing.some(({ label, isDefault }) => label !== '' || isDefault));
+  const isFree = kind === 'inclusive' && outgoing.length > 1 && isFreeChoice(node);
   const conditional = nonDefaults.filter(
     ({ condition }) =>
-      isLabelled || (condition !== undefined && !isAlwaysTrue(parseFormula(condition))),
+      isFree || (condition !== undefined && !isAlwaysTrue(parseFormula(condition))),
   );
   const unconditional = nonDefaults.filter((flow) => !conditional.includes(flow));
   const tests = conditional.map(({ condition, id }) => parseFormula(condition || `flow ${id}`));
@@ -42,12 +36,21 @@ export function branchingOf(node: BpmnNode): Branching {
     isSatisfiable([]);
   if (kind === 'exclusive')
     return { choices: outgoing.map((flow) => [flow]), canMatchNothing, isPartial: false };
-  if (conditional.length === 0) return plain;
+  // At a gateway, a flow without a condition counts as true. Out of an activity, only conditions rule out the default.
+  const canTakeDefault = unconditional.every(
+    ({ condition }) => kind !== 'inclusive' && condition === undefined,
+  );
+  const fallback = canTakeDefault ? defaults : [];
+  if (conditional.length === 0)
+    return {
+      ...plain,
+      choices: [outgoing.filter(({ isDefault }) => canTakeDefault || !isDefault)],
+    };
   const choices = subsetsOf(conditional.length)
     .filter((subset) => isSatisfiable(subset))
     .map((subset) => [
       ...unconditional,
-      ...(subset.length === 0 ? defaults : subset.map((index) => conditional[index] as Flow)),
+      ...(subset.length === 0 ? fallback : subset.map((index) => conditional[index] as Flow)),
     ])
     .filter((flows) => flows.length > 0);
   const isExclusive =
@@ -57,6 +60,21 @@ export function branchingOf(node: BpmnNode): Branching {
     canMatchNothing,
     isPartial: conditional.length > maxConditions && !isExclusive,
   };
+}
+
+/**
+ * Whether the author of an inclusive split has left its conditions out, and means that any of its flows can be taken.
+ * An engine, in contrast, takes every flow that has no condition.
+ */
+function isFreeChoice(split: BpmnNode): boolean {
+  const flows = split.outgoing.filter(({ isDefault }) => !isDefault);
+  if (flows.some(({ condition }) => condition)) return false;
+  const process = processOf(split);
+  const hasConditions = (): boolean =>
+    descendantsOf(process).some(({ outgoing }) => outgoing.some(({ condition }) => condition));
+  if (flows.some(({ label }) => label !== '')) return process.isDraft || !hasConditions();
+  const hasDefault = flows.length < split.outgoing.length;
+  return hasDefault ? process.isDraft && !hasConditions() : !process.isExecutable;
 }
 
 /** All subsets of `size` indices. Above `maxConditions`, only those with 0, 1, `size - 1` or `size` members. */

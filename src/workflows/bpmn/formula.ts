@@ -24,6 +24,26 @@ export function parseFormula(condition: string): Formula {
   return text.length > maxLength ? isTrue(text) : parse(text);
 }
 
+/**
+ * Whether no engine can evaluate the condition because of a stray or missing bracket. Outside `${...}` only braces
+ * count, since a FEEL range such as `[1..5)` is unbalanced, and not even those if a comment or a regular expression
+ * may contain them.
+ */
+export function hasUnbalancedBrackets(condition: string): boolean {
+  const code = condition.replace(/"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'/gs, '');
+  const isJuel = /^[$#]\{/.test(code);
+  if (!isJuel && /[/#]/.test(code)) return false;
+  const expected: string[] = [];
+  for (const [bracket] of code.matchAll(isJuel ? /[()[\]{}]/g : /[{}]/g)) {
+    const closing = closingBrackets[bracket];
+    if (closing !== undefined) expected.push(closing);
+    else if (expected.pop() !== bracket) return true;
+  }
+  return expected.length > 0;
+}
+
+const closingBrackets: Readonly<Record<string, string>> = { '(': ')', '[': ']', '{': '}' };
+
 export const comparisonsIn = (formula: Formula): readonly Comparison[] =>
   'operands' in formula ? formula.operands.flatMap(comparisonsIn) : [formula];
 

@@ -51,6 +51,11 @@ export function nodeOf(element: Element, parent: BpmnNode | undefined, xml: Bpmn
   const declared =
     nodeKinds[type] ??
     xml.reject(element, `is ${/^[AEIOU]/.test(type) ? 'an' : 'a'} ${type}, which is not supported`);
+  if (isImixsElement(element, xml.root))
+    xml.reject(
+      element,
+      'belongs to an Imixs-Workflow model, which is not supported: its tasks are states and its events are user actions',
+    );
   if (definitionsOf(element).length > 1)
     xml.reject(
       element,
@@ -101,6 +106,15 @@ export function nodeOf(element: Element, parent: BpmnNode | undefined, xml: Bpmn
     hasOutsideSender: false,
   };
 }
+
+/** Whether the element has the number by which Imixs-Workflow identifies a state or an action. */
+const isImixsElement = ({ $attrs = {} }: Element, definitions: Element): boolean =>
+  Object.keys($attrs).some((name) => {
+    const [, prefix] = /^(.+):(?:processid|activityid)$/.exec(name) ?? [];
+    const declaration = `xmlns:${prefix}`;
+    const namespace = $attrs[declaration] ?? definitions.$attrs?.[declaration];
+    return namespace?.includes('imixs.org') === true;
+  });
 
 function codeOf(definition: Element): string | undefined {
   const { errorRef, escalationRef, messageRef, signalRef } = definition;

@@ -3,6 +3,7 @@ import { suggestion, UserError } from '../../model/data/errors.ts';
 import { connectChannels } from './channels.ts';
 import { diagramsOf } from './diagram.ts';
 import { isDraft } from './drafts.ts';
+import { hasUnbalancedBrackets } from './formula.ts';
 import { awaitedBy, type BpmnNode, type Flow, isScope, lacksIncoming } from './graph.ts';
 import { nameNodes } from './names.ts';
 import { definitionOf, isFlowNode, nodeOf } from './nodes.ts';
@@ -111,6 +112,11 @@ function connectFlow(element: Element, nodes: Nodes, { reject }: BpmnXml): void 
       'follows an event-based gateway, so it must be a catch event or a receive task',
     );
   const condition = conditionExpression && (conditionExpression.body ?? '').trim();
+  if (condition !== undefined && hasUnbalancedBrackets(condition))
+    reject(
+      element,
+      `has unbalanced brackets in its condition ${condition.replace(/\s+/g, ' ').slice(0, 200)}; remove the stray one or add the missing one`,
+    );
   connect({
     id,
     source,

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { readBpmn } from '../../../src/workflows/index.ts';
 import { compensable } from './sagas.ts';
-import { definitions, event, flows, found, node, processOf, tasks } from './xml.ts';
+import { analyseBpmn, definitions, event, flows, found, node, processOf, tasks } from './xml.ts';
 
 const errorBoundary = (task: string, next: string, error = ''): string =>
   event(
@@ -153,6 +153,17 @@ test('a wait is a warning if it is for a condition, or if a timer may get the pr
   ]);
   expect(await waiting('message', timer)).toEqual(['error unbounded-wait: wait']);
   expect(await waiting('message', handler('message'))).toEqual(['error unbounded-wait: wait']);
+});
+
+test('a loop with several cycles is described without claiming that each step repeats', async () => {
+  const text = processOf(
+    ...['first', 'next'].map((id) => node('exclusiveGateway', id)),
+    tasks('a', 'b', 'c'),
+    flows('s>first>e', 'first>next>a>next', 'next>b>c>next'),
+  );
+  expect((await analyseBpmn(text)).findings.map(({ what }) => what)).toEqual([
+    'the process can never end once it is at next: no path leaves the loop of a, b and c',
+  ]);
 });
 
 test('a loop whose exit is blocked only by the token limit is not infinite', async () => {

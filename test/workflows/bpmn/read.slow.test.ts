@@ -73,6 +73,21 @@ test.each([
   await expect(readBpmn(text, 'a.bpmn')).rejects.toThrow(reason);
 });
 
+test.each(['imixs', 'ns1'])(
+  'an Imixs model with the prefix %s is rejected, but not a file that only declares the namespace',
+  async (prefix) => {
+    const model = (attributes: string): string =>
+      processOf(
+        event('intermediateCatchEvent', 'submit', 'message', attributes),
+        flows('s>submit>e'),
+      ).replace('<definitions', `<definitions xmlns:${prefix}="http://www.imixs.org/bpmn2"`);
+    await expect(analyseBpmn(model(`${prefix}:activityid="10"`))).rejects.toThrow(
+      'line 6: submit belongs to an Imixs-Workflow model, which is not supported',
+    );
+    expect(await found(model(''))).toEqual(['error unbounded-wait: submit']);
+  },
+);
+
 test('BPMN is recognised by its content or by its name', () => {
   expect([
     isBpmn(deadlocking),
