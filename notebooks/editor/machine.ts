@@ -19,7 +19,7 @@ export async function machineSubject(machine: AnyStateMachine, input: unknown): 
   const samples = { ...resolved, bounds: { ...resolved.bounds, states } };
   const program = machineProgram(machine, samples);
   const explain = (): readonly string[] => {
-    const { gaps, assumptions } = analyse(program, samples).answer;
+    const { gaps, assumptions } = analyse(program, samples).result;
     const hint = gaps.length === 0 ? [] : ['Samples go in `export const samples = { ... }`.'];
     return [...gaps.map((gap) => `Unknown: ${gap}`), ...hint, ...assumptions];
   };

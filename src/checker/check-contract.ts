@@ -225,7 +225,7 @@ export function searchOptions<L>(
   shapeOf: (label: L) => string,
   describeLabel: (label: L) => string,
 ) {
-  const distinct = { most: counterexamples, shapeOf };
+  const distinct = { maxCounterexamples: counterexamples, shapeOf };
   return { maxStates, pulse, order, stopAtViolation, stopAtGrowth, distinct, describeLabel };
 }
 

@@ -92,7 +92,7 @@ function checkInMode(
 ): CheckResult {
   const config = resolveConfig(system, options);
   if (options.keeping !== undefined) validateSavable(options, config.timing);
-  const { asked: properties, lost } = trackLostContexts(config, saved.resumed?.lost);
+  const { applicable: properties, lost } = trackLostContexts(config, saved.resumed?.lost);
   const symmetry = options.symmetry === true ? symmetryOf(config, options) : undefined;
   const openSpaces: SystemSpace[] = [];
   const checkpoint = () => saved.checkpoint({ mode, lost }, hasWholeBudget);
@@ -114,13 +114,13 @@ function resultOf(
   { space, result, isReduced: reduced }: SearchedSystem,
   lostContexts: readonly LostContext[],
 ): CheckResult {
-  const { instance, timing, scope, bounds, asked, notAsked, beginning } = config;
+  const { instance, timing, scope, bounds, applicable, inapplicable, startingPoint } = config;
   const counterexampleOf = (name: string, rawWitness: Witness<Decisions>) => {
     const witness = { ...rawWitness, from: space.startOf(rawWitness.from) };
-    const property = asked.find((candidate) => candidate.name === name);
+    const property = applicable.find((candidate) => candidate.name === name);
     if (result.keyOrder === 'sampled' && property !== undefined)
       confirmWitness(config, property, witness);
-    const prefixDecisions = beginning?.past.decisions ?? [];
+    const prefixDecisions = startingPoint?.past.decisions ?? [];
     const settings = {
       ...options,
       scope,
@@ -159,11 +159,13 @@ function resultOf(
         counterexampleOf(verdict.name, witness),
       ),
     ),
-    notAsked: notAsked.map(({ name }) => name),
+    notAsked: inapplicable.map(({ name }) => name),
     ...(lostContexts.length === 0 ? {} : { lostContexts }),
     ...(unhandled.length === 0 ? {} : { unheard: unhandled }),
     ...(growth === undefined ? {} : { growth }),
-    ...(asked.some(isTemporal) ? { fairness: describeFairness(fairnessSettings(config)) } : {}),
+    ...(applicable.some(isTemporal)
+      ? { fairness: describeFairness(fairnessSettings(config)) }
+      : {}),
   };
 }
 

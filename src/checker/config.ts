@@ -28,11 +28,11 @@ export interface CheckConfig {
   readonly scope: FullScope;
   /** The time bounds; set only under timed timing. */
   readonly bounds: TimedBounds | undefined;
-  /** The properties to check under this timing and these faults (`asked`), and those that are skipped (`notAsked`). */
-  readonly asked: readonly Property[];
-  readonly notAsked: readonly Property[];
+  /** The properties to check under this timing and these faults, and those that are skipped. */
+  readonly applicable: readonly Property[];
+  readonly inapplicable: readonly Property[];
   /** Where the check begins, if not in the initial states. */
-  readonly beginning: StartingPoint | undefined;
+  readonly startingPoint: StartingPoint | undefined;
 }
 
 /**
@@ -49,7 +49,7 @@ export function resolveConfig(system: AnySystem, options: ConfigOptions): CheckC
       'a timed check must start in the initial state, because decisions do not record the ages of messages and timers; use asynchronous or synchronous timing',
     );
   const { copies } = scope;
-  const beginning =
+  const startingPoint =
     options.after && replayToStartingPoint(instance, options.after, { copies, timing });
   const isFaultFree = scope.crashes === 0 && scope.partitions === 0 && !scope.loss;
   const selected = selectProperties(system.name, instance.properties, options);
@@ -58,10 +58,10 @@ export function resolveConfig(system: AnySystem, options: ConfigOptions): CheckC
       (options.safetyOnly !== true || isSafety(kind)) &&
       (claimedUnder?.timing ?? timing) === timing &&
       (claimedUnder?.faults === undefined || isFaultFree) &&
-      (beginning?.isClaimed(claimedUnder) ?? true),
+      (startingPoint?.isClaimed(claimedUnder) ?? true),
   );
-  const notAsked = selected.filter((property) => !applicable.includes(property));
-  return { instance, timing, scope, bounds, asked: applicable, notAsked, beginning };
+  const inapplicable = selected.filter((property) => !applicable.includes(property));
+  return { instance, timing, scope, bounds, applicable, inapplicable, startingPoint };
 }
 
 /** Whether a finite path decides the property. A `reachable` property is the negation of an invariant. */

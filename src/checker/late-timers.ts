@@ -65,11 +65,11 @@ function mayCycle(moves: Moves): boolean {
     const edges: LocalEdge[] = [];
     for (let source = 0; source < moves.stateCountOf(index); source++) {
       const { local, deliveries } = moves.cachedMoves(index, source);
-      for (const { whole } of local?.steps ?? [])
-        edges.push({ source, target: whole.next, sends: whole.sends });
+      for (const { uninterrupted } of local?.steps ?? [])
+        edges.push({ source, target: uninterrupted.next, sends: uninterrupted.sends });
       deliveries.forEach((actingMoves = [], needs) => {
-        for (const { whole } of actingMoves)
-          edges.push({ source, target: whole.next, sends: whole.sends, needs });
+        for (const { uninterrupted } of actingMoves)
+          edges.push({ source, target: uninterrupted.next, sends: uninterrupted.sends, needs });
       });
     }
     return edges;
@@ -130,7 +130,7 @@ function dueTimers(space: SystemSpace, state: number): readonly string[] {
     space.moves
       .local(index, space.value(state, index))
       .expirations.flatMap(({ move, suspects }) => {
-        const [decision] = move.whole.label;
+        const [decision] = move.uninterrupted.label;
         return suspects === undefined && decision.type === 'fire'
           ? [timerKey(decision.process, decision.timer)]
           : [];

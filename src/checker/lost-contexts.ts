@@ -21,10 +21,10 @@ const maxWatchedStates = 10_000;
  * reads that a resumed search has already recorded.
  */
 export function trackLostContexts(
-  { instance, scope, asked }: CheckConfig,
+  { instance, scope, applicable }: CheckConfig,
   previous: readonly LostContext[] = [],
 ): {
-  readonly asked: readonly Property[];
+  readonly applicable: readonly Property[];
   readonly lost: readonly LostContext[];
 } {
   const lost = [...previous];
@@ -33,8 +33,11 @@ export function trackLostContexts(
     for (const { address, process } of processes)
       if (process.recover === undefined) volatileProcesses.add(address);
   const mayErase = scope.restarts > 0 && scope.crashes + scope.failedWrites > 0;
-  if (!mayErase || volatileProcesses.size === 0) return { asked, lost };
-  return { asked: asked.map((property) => trackProperty(property, volatileProcesses, lost)), lost };
+  if (!mayErase || volatileProcesses.size === 0) return { applicable, lost };
+  return {
+    applicable: applicable.map((property) => trackProperty(property, volatileProcesses, lost)),
+    lost,
+  };
 }
 
 function trackProperty(

@@ -90,7 +90,7 @@ function searchSaturated({ config, properties, options }: SystemSearch): Searche
 
 function searchOnce(request: SystemSearch, interruptions: InterruptedSteps): SearchedSystem {
   const { config, properties, options, mode } = request;
-  const { instance, beginning } = config;
+  const { instance, startingPoint } = config;
   // The reduction is unsound for liveness: on an infinite execution, losing a message differs from never delivering it.
   const isReduced =
     mode.mayReduce && !properties.some(isTemporal) && hasDominatedSteps(instance, config);
@@ -120,16 +120,16 @@ function searchOnce(request: SystemSearch, interruptions: InterruptedSteps): Sea
     fairness: decisionClasses({
       ...fairnessSettings(config),
       endedBy: timersEndedBy,
-      heldIn: blockedDecisions(space),
+      blockedIn: blockedDecisions(space),
     }),
-    isGoalOpen: beginning?.hasOpenGoal,
+    isGoalOpen: startingPoint?.hasOpenGoal,
   });
   if (isReductionVisible()) throw new ReductionIsVisible();
   return { space, result, isReduced, hasAddedPrefixes: space.symmetry?.hasAddedPrefixes ?? false };
 }
 
 function spaceOf({ config, options, mode, symmetry }: SystemSearch, reduce: boolean): SystemSpace {
-  const { instance, timing, scope, bounds, beginning } = config;
+  const { instance, timing, scope, bounds, startingPoint } = config;
   const { order, threads = 1 } = options;
   const store = mode.mayDropStates ? options.store : 'exact';
   if (bounds !== undefined) {
@@ -146,7 +146,7 @@ function spaceOf({ config, options, mode, symmetry }: SystemSearch, reduce: bool
     store,
     order,
     threads,
-    beginning,
+    startingPoint,
     ...(names && { names }),
   };
   return mode.mayUseCore ? systemSpace(instance, settings) : new SystemSpace(instance, settings);

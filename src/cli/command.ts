@@ -33,7 +33,7 @@ export async function main(argv: readonly string[], io: Io): Promise<ExitCode> {
 function reportError(error: unknown, program: Command, argv: readonly string[], io: Io): ExitCode {
   if (error instanceof CommanderError) {
     if (error.exitCode === 0) return 0;
-    io.err(`${usageError(error, program, argv, io.calledAs)}\n`);
+    io.err(`${usageError(error, program, argv, io.commandName)}\n`);
     return 2;
   }
   if (isUserError(error)) {

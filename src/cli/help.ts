@@ -29,8 +29,11 @@ Exit codes: 0 holds, 1 violated, 2 invalid usage or input, 3 unknown.
 `;
 
 /** The text below the options of a command. Blocks with indented lines are not wrapped. */
-export function epilogue(command: keyof typeof commandSummaries, { calledAs, width }: Io): string {
-  const blocks = epilogues[command](calledAs).split('\n\n');
+export function epilogue(
+  command: keyof typeof commandSummaries,
+  { commandName, width }: Io,
+): string {
+  const blocks = epilogues[command](commandName).split('\n\n');
   return `\n${blocks.map((block) => wrapHelpBlock(block, width)).join('\n')}`;
 }
 
@@ -41,8 +44,9 @@ function wrapHelpBlock(block: string, width: number): string {
 }
 
 /** The examples can be pasted as they are; a test runs each of them. */
-const epilogues: Readonly<Record<keyof typeof commandSummaries, (calledAs: string) => string>> = {
-  counterpoint: (command) => `
+const epilogues: Readonly<Record<keyof typeof commandSummaries, (commandName: string) => string>> =
+  {
+    counterpoint: (command) => `
 SYSTEM is a built-in name, the path of a module (.ts, .mts, .js, .mjs) that exports \`system\`, a workflow
 file (.json, .yaml, .bpmn), or your own code as FILE.ts#NAME.
 
@@ -51,24 +55,24 @@ Examples:
   ${command} run two-phase-commit --seed 1 --scenario coordinator-crash --story
   ${command} check two-phase-commit --set participants=2
 ${exitCodesHelp}`,
-  demo: (command) => `
+    demo: (command) => `
 Example:
   ${command} demo
 `,
-  init: (command) => `
+    init: (command) => `
 Existing files are not replaced.
 
 Example:
   ${command} init my-system
 `,
-  site: (command) => `
+    site: (command) => `
 The pages open from the disk or from any static host, and load nothing from a network.
 
 Examples:
   ${command} site
   ${command} site --out public --report report
 `,
-  lab: (command) => `
+    lab: (command) => `
 The exit code is 0 whatever the points. Submitted code runs with your permissions.
 
 Examples:
@@ -76,7 +80,7 @@ Examples:
   ${command} lab 3
   ${command} lab 3 submissions --json
 `,
-  list: (command) => `
+    list: (command) => `
 \`list SYSTEM\` prints variants, parameters, scenarios and properties; \`list presets\` prints the named faults.
 
 Examples:
@@ -84,7 +88,7 @@ Examples:
   ${command} list two-phase-commit
   ${command} list --json
 `,
-  run: (command) => `
+    run: (command) => `
 Without --scenario, a run uses the first scenario that the system declares. The faults of --faults and
 --crash are added to those of the scenario. \`holds\` means: not violated in this run.
 
@@ -114,7 +118,7 @@ Examples:
   ${command} run service --seed 1 --scenario burst
   ${command} run two-phase-commit --seed 7 --set participants=5 votes=any --faults chaos
 ${exitCodesHelp}`,
-  merge: (command) => `
+    merge: (command) => `
 The verdict is \`unknown\` until all parts are there, unless a run violates a property. The output is the same
 however the runs were divided; docs/many-runs.md shows how to start them on many machines.
 
@@ -123,13 +127,13 @@ Examples:
   ${command} run two-phase-commit --seed 1 --runs 2000 --faults swarm --parts parts --shard 2/2
   ${command} merge parts
 ${exitCodesHelp}`,
-  fuzz: (command) =>
-    '\nEvery run has its own seed, faults and operations. A run that fails is reduced to few faults, operations ' +
-    'and\ndecisions, written as a run file, and printed with a regression test. `holds` means: not violated in ' +
-    `these\nruns. The same seed gives the same runs. Ctrl-C prints the results so far.\n\nExamples:\n  ${command} fuzz ` +
-    `two-phase-commit --runs 50\n  ${command} fuzz two-phase-commit --runs 20 --seed 7 --faults chaos ` +
-    `--json\n${exitCodesHelp}`,
-  check: (command) => `
+    fuzz: (command) =>
+      '\nEvery run has its own seed, faults and operations. A run that fails is reduced to few faults, operations ' +
+      'and\ndecisions, written as a run file, and printed with a regression test. `holds` means: not violated in ' +
+      `these\nruns. The same seed gives the same runs. Ctrl-C prints the results so far.\n\nExamples:\n  ${command} fuzz ` +
+      `two-phase-commit --runs 50\n  ${command} fuzz two-phase-commit --runs 20 --seed 7 --faults chaos ` +
+      `--json\n${exitCodesHelp}`,
+    check: (command) => `
 The verdict is about the scope that is printed with it. If the budget runs out, the verdict is \`unknown\`.
 Ctrl-C ends a check in the same way; a second Ctrl-C ends it at once.
 
@@ -156,7 +160,7 @@ Examples:
   ${command} check two-phase-commit --set participants=2 --symmetry
   ${command} check two-phase-commit --set participants=1 --export promela
 ${exitCodesHelp}`,
-  explore: (command) => `
+    explore: (command) => `
 The page is served on 127.0.0.1 only, until Ctrl-C. It steps through a run file decision by decision. At each
 step you can take another decision, and save the new run as a run file. With --out the page is a file: it
 opens from the disk, and a link to it can hold a run.
@@ -167,7 +171,7 @@ Examples:
   ${command} explore run.jsonl other.jsonl
   ${command} explore two-phase-commit --out two-phase-commit.html
 `,
-  replay: (command) => `
+    replay: (command) => `
 \`run --trace FILE\` and \`check --trace FILE\` write run files. A replay applies the
 decisions in the file. If an upgrade has changed the run, it prints all recorded decisions and the recorded
 verdict, and marks where the current code diverges. If the run diverges because your module has changed or the
@@ -178,7 +182,7 @@ Examples:
   ${command} replay run.jsonl --against other.jsonl
   ${command} replay - --json < run.jsonl
 ${exitCodesHelp}`,
-  history: (command) => `
+    history: (command) => `
 FILE is a history of maps, in EDN or JSON, as Jepsen and Elle write them, or Jepsen's history.txt or
 jepsen.log, or porcupine's operations in JSON; the format is detected. The model is a name, such as
 \`register\` (read, write, cas) or \`kv\` (get, put, append), or the path of a module that exports
@@ -191,7 +195,7 @@ Examples:
   ${command} history history.edn --model register
   ${command} history - --model register --json < history.edn
 ${exitCodesHelp}`,
-  workflow: (command) => `
+    workflow: (command) => `
 Checks every execution in which tasks succeed, fail, time out or never respond. Each finding has a rule, a severity, a
 line, a counterexample and a fix. A folder is searched for workflows, and what is skipped is listed. With --input or
 --mocks, a definition in Amazon States Language is executed once in virtual time instead.
@@ -213,7 +217,7 @@ Examples:
 Exit codes: 1 a finding is at least as severe as --fail-on, or the execution failed; otherwise 2 a workflow could not be
 read, 3 the analysis is incomplete, 0 none of these.
 `,
-  alerts: (command) => `
+    alerts: (command) => `
 The incident runs in virtual time, after a healthy history, while a simulated Prometheus scrapes every node. Requests
 are exported under the metric names, labels and buckets that the rules select; the mapping is printed. Rule files can
 be PrometheusRule resources, and globs.
@@ -226,14 +230,14 @@ Examples:
 
 Exit codes: 0 the rules were evaluated, 1 an expectation or a promtool test failed, 3 an expectation is unknown.
 `,
-  compare: (command) =>
-    '\nWithout names, it writes the protocol table and the findings of all studies as index.html, and a page for ' +
-    `each\nstudy; with --quick, only the table and the commit protocols. \`${command} compare deployment\` makes the ` +
-    'table\nfor your settings: nodes, regions (or p50Ms and p99Ms), lossPercent, fsyncMs, perSecond and ' +
-    `timeoutMs.\nExit code 0 means that no number or verdict contradicts its claim. \`${command} compare\nbefore.ts ` +
-    'after.ts` runs your own systems under the same faults and checks them; exit code 1 means that one\nviolates a ' +
-    `property. The page is one self-contained file.\n\nExamples:\n  ${command} compare --quick\n  ${command} compare ` +
-    `deployment --set regions=us-east-1,us-west-2,eu-west-1 fsyncMs=1\n  ${command} compare three-phase-commit ` +
-    `--out report\n  ${command} compare raft --quick\n  ${command} compare latency --quick\n  ${command} compare ` +
-    `paxos\n  ${command} compare resilience --quick\n${exitCodesHelp}`,
-};
+    compare: (command) =>
+      '\nWithout names, it writes the protocol table and the findings of all studies as index.html, and a page for ' +
+      `each\nstudy; with --quick, only the table and the commit protocols. \`${command} compare deployment\` makes the ` +
+      'table\nfor your settings: nodes, regions (or p50Ms and p99Ms), lossPercent, fsyncMs, perSecond and ' +
+      `timeoutMs.\nExit code 0 means that no number or verdict contradicts its claim. \`${command} compare\nbefore.ts ` +
+      'after.ts` runs your own systems under the same faults and checks them; exit code 1 means that one\nviolates a ' +
+      `property. The page is one self-contained file.\n\nExamples:\n  ${command} compare --quick\n  ${command} compare ` +
+      `deployment --set regions=us-east-1,us-west-2,eu-west-1 fsyncMs=1\n  ${command} compare three-phase-commit ` +
+      `--out report\n  ${command} compare raft --quick\n  ${command} compare latency --quick\n  ${command} compare ` +
+      `paxos\n  ${command} compare resilience --quick\n${exitCodesHelp}`,
+  };

@@ -9,7 +9,7 @@ export interface Io {
    * Sets the partial result that is printed if Ctrl-C ends the command. Present only if the command runs in a
    * worker.
    */
-  soFar?(text: string): void;
+  setPartialResult?(text: string): void;
   /** Reads all of standard input. */
   readInput(): Promise<string | Uint8Array>;
   /** The folder that relative paths start from. */
@@ -21,7 +21,7 @@ export interface Io {
   /** Whether standard error is a terminal, on which a line can be rewritten. */
   readonly isLive: boolean;
   /** The command as the user types it, for printed commands: `npx counterpoint`. */
-  readonly calledAs: string;
+  readonly commandName: string;
   /** Whether long work runs in worker threads, so that Ctrl-C can end it. */
   readonly hasThreads: boolean;
   /** Calls `stop` on Ctrl-C or SIGTERM, until the returned function is called. */

@@ -18,7 +18,7 @@ export function processIo(): Io {
     width: widthOf(stdout, env),
     hasColour: showsColour(stdout, env),
     isLive: stderr.isTTY === true && env.TERM !== 'dumb',
-    calledAs,
+    commandName: calledAs,
     hasThreads: true,
     onInterrupt,
   };

@@ -40,33 +40,33 @@ export function usageError(
   error: CommanderError,
   program: Command,
   argv: readonly string[],
-  calledAs: string,
+  commandName: string,
 ): string {
   const commands = program.commands.map((command) => command.name());
-  const commandName = argv.find((argument) => !argument.startsWith('-')) ?? '';
-  const command = commands.includes(commandName) ? `${commandName} ` : '';
+  const subcommand = argv.find((argument) => !argument.startsWith('-')) ?? '';
+  const command = commands.includes(subcommand) ? `${subcommand} ` : '';
   const message = error.message
     .replace(/^error: /, '')
     .replace(/\s*\(Did you mean (one of )?([^?)]*)\?\)/, '; did you mean $2?')
     .replaceAll('\n', ' ')
     .trim();
   const option = /^unknown option '([^']+)'/.exec(message)?.[1] ?? '';
-  const hint = optionHints[commandName]?.[option];
-  if (hint !== undefined) return `\`${commandName}\` has no ${option}: ${hint}`;
+  const hint = optionHints[subcommand]?.[option];
+  if (hint !== undefined) return `\`${subcommand}\` has no ${option}: ${hint}`;
   switch (error.code) {
     case 'commander.help':
-      return `name a command: ${commands.join(', ')}; \`${calledAs} --help\` describes them`;
+      return `name a command: ${commands.join(', ')}; \`${commandName} --help\` describes them`;
     case 'commander.unknownCommand':
-      return `there is no command "${commandName}"${suggestion(commandName, commands)}`;
+      return `there is no command "${subcommand}"${suggestion(subcommand, commands)}`;
     case 'commander.missingArgument':
-      return `\`${commandName}\` needs ${requiredArguments[commandName] ?? requiredArguments.run}; \`${calledAs} ${command}--help\` shows examples`;
+      return `\`${subcommand}\` needs ${requiredArguments[subcommand] ?? requiredArguments.run}; \`${commandName} ${command}--help\` shows examples`;
     case 'commander.excessArguments':
-      return `\`${commandName}\` takes one SYSTEM or FILE but was given more; options start with two dashes, as in --json`;
+      return `\`${subcommand}\` takes one SYSTEM or FILE but was given more; options start with two dashes, as in --json`;
     case 'commander.optionMissingArgument':
-      return `${message.replace(/ argument missing$/, '')} needs a value; \`${calledAs} ${command}--help\` shows examples`;
+      return `${message.replace(/ argument missing$/, '')} needs a value; \`${commandName} ${command}--help\` shows examples`;
     default:
       return message.includes('did you mean')
         ? message
-        : `${message}; \`${calledAs} ${command}--help\` lists the options`;
+        : `${message}; \`${commandName} ${command}--help\` lists the options`;
   }
 }

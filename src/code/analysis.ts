@@ -24,7 +24,7 @@ export interface CodeResult extends WorkflowAnswer {
 }
 
 export interface Analysis {
-  readonly answer: CodeResult;
+  readonly result: CodeResult;
   readonly counterexamples: readonly Counterexample[];
   readonly skeleton: Skeleton;
 }
@@ -98,7 +98,7 @@ export function analyse(
   );
   const { listed, ignore, invariants } = samples;
   return {
-    answer: {
+    result: {
       findings: [
         ...counterexamples.map(({ defect, story }) => findingFrom(defect, story)),
         ...summaryDefects.map((defect) => findingFrom(defect, [])),

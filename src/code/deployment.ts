@@ -24,7 +24,7 @@ export function analyseDeployment(
     throw new UserError(
       `${next.name} has no persisted state for new code to resume from, so there is no deployment to check`,
     );
-  const baseline = analyse(next, samples, options).answer;
+  const baseline = analyse(next, samples, options).result;
   const baselineKeys = baseline.findings.map(({ rule, states }) =>
     defectKey({ rule, subject: states[0] ?? '' }),
   );
@@ -33,7 +33,7 @@ export function analyseDeployment(
     { ...samples, ignore: [...samples.ignore, ...baselineKeys, ...restartRules] },
     options,
   );
-  const { answer } = result;
+  const { result: answer } = result;
   const findings = answer.findings.map((finding) =>
     finding.rule === rule
       ? finding
@@ -48,7 +48,7 @@ export function analyseDeployment(
   const baselineFindingCount = baseline.findings.length;
   return {
     ...result,
-    answer: {
+    result: {
       ...answer,
       findings,
       checked: [`that the new version resumes every persisted state of the old one`],

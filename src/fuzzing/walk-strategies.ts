@@ -109,17 +109,17 @@ function takeWalk(
   coverage: CoverageRecorder,
   onStep?: (step: WalkStep) => void,
 ): RunResult {
-  const { judge, verdicts } = createPropertyEvaluator(instance);
+  const { evaluateState, verdicts } = createPropertyEvaluator(instance);
   const steps: WalkStep[] = [];
   const isSettled = (currentState: State, currentWalk: RandomWalk): boolean =>
     !currentWalk.hasOperations &&
     instance.system.settled?.(viewOf(instance, currentState)) === true;
   const extend = (): void => {
-    if (!judge(state)) return;
+    if (!evaluateState(state)) return;
     for (let settledCount = 0; steps.length < maxSteps && settledCount < settledSteps; ) {
       const step = walk.step();
       if (step === undefined || !isWithinBoundary(instance, step.state)) return;
-      const holds = judge(step.state);
+      const holds = evaluateState(step.state);
       steps.push(step);
       decisions.push(...step.decisions);
       if (!holds) return;

@@ -79,10 +79,10 @@ export function followDecisions(
   { start = 0, decisions }: GeneratedWalk,
   applied: Decision[],
 ): readonly PropertyVerdict[] {
-  const { judge, verdicts } = createPropertyEvaluator(instance);
+  const { evaluateState, verdicts } = createPropertyEvaluator(instance);
   return withoutClockOrRandom(() => {
     let { state } = initialState(instance, { start });
-    let holds = judge(state);
+    let holds = evaluateState(state);
     const step: Decision[] = [];
     for (const decision of decisions) {
       const next = holds ? applyIfEnabled(instance, state, decision) : undefined;
@@ -91,7 +91,7 @@ export function followDecisions(
       step.push(decision);
       if (openImmediateChoices(instance, state).length > 0) continue;
       if (!isWithinBoundary(instance, state)) break;
-      holds = judge(state);
+      holds = evaluateState(state);
       applied.push(...step.splice(0));
     }
     return verdicts();

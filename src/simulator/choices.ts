@@ -13,7 +13,7 @@ export interface ScheduledChoice {
   readonly process: Address;
   readonly event: EventObject;
   /** The alternatives from which this choice was drawn and that are still enabled, including this choice. */
-  among: readonly EventObject[];
+  alternatives: readonly EventObject[];
 }
 
 /** The scheduled choices of one node. A crash clears them. */
@@ -52,14 +52,19 @@ export class ScheduledChoices {
       enabled.some((choice) => choice.event === event);
     const scheduled = (this.#scheduled.get(process) ?? []).filter(({ event }) => isEnabled(event));
     for (const pending of scheduled)
-      if (!pending.among.every(isEnabled)) pending.among = pending.among.filter(isEnabled);
+      if (!pending.alternatives.every(isEnabled))
+        pending.alternatives = pending.alternatives.filter(isEnabled);
     const undrawn = enabled.filter(
-      ({ event }) => !scheduled.some(({ among }) => among.includes(event)),
+      ({ event }) => !scheduled.some(({ alternatives }) => alternatives.includes(event)),
     );
     this.#scheduled.set(process, scheduled);
     if (undrawn.length === 0) return undefined;
     const { event, after } = drawByWeight(process, undrawn, streams);
-    const choice = { process, event, among: undrawn.map((alternative) => alternative.event) };
+    const choice = {
+      process,
+      event,
+      alternatives: undrawn.map((alternative) => alternative.event),
+    };
     scheduled.push(choice);
     return { choice, after };
   }

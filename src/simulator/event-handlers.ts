@@ -64,7 +64,7 @@ export class EventHandlers {
       case 'durable':
         return this.#execution.scheduleOf(pending.node).writing !== pending;
       case 'operation':
-        return pending.life !== this.#execution.scheduleOf(pending.node).life;
+        return pending.incarnation !== this.#execution.scheduleOf(pending.node).incarnation;
     }
   }
 

@@ -26,7 +26,7 @@ interface Link {
   readonly capacity: number;
   readonly fifo: boolean;
   /** The departure times of the queued messages, in microseconds. */
-  readonly leaving: number[];
+  readonly departuresUs: number[];
   lastArrival: number;
 }
 
@@ -63,8 +63,9 @@ export class Links {
     const { network } = this.#instance;
     const link = this.#link(source, target);
     if (link.msPerByte > 0) {
-      while (link.leaving[0] !== undefined && link.leaving[0] <= now) link.leaving.shift();
-      if (link.leaving.length >= link.capacity && mayBeLost(network, envelope))
+      while (link.departuresUs[0] !== undefined && link.departuresUs[0] <= now)
+        link.departuresUs.shift();
+      if (link.departuresUs.length >= link.capacity && mayBeLost(network, envelope))
         return { at: this.#orderedArrival(envelope, link, now), overflows: true };
     }
     const departure = link.msPerByte > 0 ? this.#departureTime(envelope, link, now) : now;
@@ -97,9 +98,9 @@ export class Links {
 
   #departureTime({ message }: RoutedEnvelope, link: Link, now: number): number {
     const bytes = bytesOf(message, this.#settings);
-    const idleAt = Math.max(now, link.leaving.at(-1) ?? 0);
+    const idleAt = Math.max(now, link.departuresUs.at(-1) ?? 0);
     const departure = idleAt + Math.round(bytes * link.msPerByte * 1000);
-    link.leaving.push(departure);
+    link.departuresUs.push(departure);
     return departure;
   }
 
@@ -167,7 +168,7 @@ function linkBetween(
     msPerByte: rule.msPerByte ?? 0,
     capacity: rule.capacity ?? Number.POSITIVE_INFINITY,
     fifo: rule.fifo ?? false,
-    leaving: [],
+    departuresUs: [],
     lastArrival: 0,
   };
 }

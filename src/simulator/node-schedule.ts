@@ -9,7 +9,7 @@ import type { NodeFacts } from './prepared.ts';
 
 export interface NodeSchedule extends NodeFacts {
   /** The incarnation number: it counts crashes. Events of an earlier incarnation are ignored. */
-  life: number;
+  incarnation: number;
   /** The armed timers, by process and timer id. */
   readonly timers: Map<Address, Map<string, PendingTimer>>;
   /** Events that are deferred until the node is free. */
@@ -39,7 +39,7 @@ export function newSchedule(facts: NodeFacts): NodeSchedule {
     hasOperations,
     hasClock,
     start,
-    life: 0,
+    incarnation: 0,
     timers: new Map(),
     waiting: [],
     writing: undefined,
@@ -59,7 +59,7 @@ export function newSchedule(facts: NodeFacts): NodeSchedule {
  */
 export function clearAfterCrash(schedule: NodeSchedule): PendingEvent | undefined {
   const { handling } = schedule;
-  schedule.life++;
+  schedule.incarnation++;
   schedule.timers.clear();
   schedule.choices.clear();
   schedule.operating.clear();

@@ -81,7 +81,7 @@ export function needsSlowNodes(instance: Instance, end: State, slow: readonly No
 /** What the simulation observed at the end of a run. */
 export interface RunEnd {
   /** Whether the event queue ran empty. */
-  readonly isOver: boolean;
+  readonly isDrained: boolean;
   readonly isSuspended: boolean;
   /** Virtual time of the end, and of the last fault, loss or operation, in microseconds. */
   readonly now: number;
@@ -89,7 +89,7 @@ export interface RunEnd {
   /** Whether the run was stopped early by a violation. */
   readonly isCutShort: boolean;
   /** The planned events beyond the horizon. */
-  readonly beyond: PendingAtHorizon | undefined;
+  readonly beyondHorizon: PendingAtHorizon | undefined;
 }
 
 /**
@@ -110,9 +110,12 @@ export function classifyRunEnd(
       ? { outcome: 'unknown', reason: 'the run ends at its first violation' }
       : ending;
   if (ending.outcome === 'blocked') return ending;
-  if (run.beyond?.isPaused === true) return { outcome: 'blocked', reason: suspendedReason };
-  if (run.beyond !== undefined)
-    return { outcome: 'unknown', reason: `${describeHorizon(run)}, before ${run.beyond.what}` };
+  if (run.beyondHorizon?.isPaused === true) return { outcome: 'blocked', reason: suspendedReason };
+  if (run.beyondHorizon !== undefined)
+    return {
+      outcome: 'unknown',
+      reason: `${describeHorizon(run)}, before ${run.beyondHorizon.what}`,
+    };
   const reason =
     ending.outcome === 'stuck'
       ? recentDisturbance(instance, run)
@@ -128,7 +131,7 @@ export function classifyRunEnd(
  */
 function recentDisturbance(instance: Instance, run: RunEnd): string | undefined {
   const undisturbedMs = (run.now - run.disturbedAt) / 1000;
-  if (run.isOver || undisturbedMs >= quietMs(instance)) return undefined;
+  if (run.isDrained || undisturbedMs >= quietMs(instance)) return undefined;
   return `${describeHorizon(run)}, only ${undisturbedMs} ms after the last fault or operation; a later horizon would decide it`;
 }
 
@@ -139,7 +142,7 @@ function describeUnfinishedWork(
   run: RunEnd,
   { operations, messages }: Metrics,
 ): string | undefined {
-  const endText = run.isOver ? 'nothing more can happen' : describeHorizon(run);
+  const endText = run.isDrained ? 'nothing more can happen' : describeHorizon(run);
   const endedCount = operations.returned + operations.errors;
   const openCount = operations.arrived - endedCount;
   // Count pending operations only if some operation has ended: otherwise the machines may not emit end marks at all.
@@ -158,7 +161,7 @@ function describeUnfinishedWork(
   if (endedCount > 0 && livenessOf(instance).length > 0) return undefined;
   // Without a goal, it is unknown whether a lost message or a crashed node has left work unfinished.
   const isDisturbed = messages.dropped > 0 || end.all.some(({ up }) => !up);
-  return run.isOver && (goals.length > 0 || !isDisturbed)
+  return run.isDrained && (goals.length > 0 || !isDisturbed)
     ? undefined
     : `${endText}, and the system does not say when it has settled`;
 }

@@ -40,13 +40,13 @@ export type PendingEvent =
   | (TimedEvent &
       (
         | { readonly kind: 'arrival'; readonly envelope: RoutedEnvelope }
-        | { readonly kind: 'durable'; readonly node: number; readonly life: number }
+        | { readonly kind: 'durable'; readonly node: number; readonly incarnation: number }
         | { readonly kind: 'choice'; readonly node: number; readonly choice: ScheduledChoice }
         | {
             readonly kind: 'operation';
             readonly node: number;
             readonly position: number;
-            readonly life: number;
+            readonly incarnation: number;
           }
       ));
 

@@ -13,7 +13,7 @@ import { allParts, PropertyMonitor } from './property-monitor.ts';
 
 export interface PropertyEvaluator {
   /** Evaluates the next state. Returns false once an invariant or a transition property is violated. */
-  readonly judge: (state: State) => boolean;
+  readonly evaluateState: (state: State) => boolean;
   /** The verdicts so far. Linearizability is checked only on the final history, since a violation is permanent. */
   readonly verdicts: () => readonly PropertyVerdict[];
   /** The verdicts of the temporal properties, assuming that the run has terminated. Empty if a fault occurred. */
@@ -37,7 +37,7 @@ export function createPropertyEvaluator(instance: Instance): PropertyEvaluator {
   let stateCount = 0;
 
   return {
-    judge(state) {
+    evaluateState(state) {
       // A predicate that mutates the state would change the run. Freezing the 1st, 2nd, 4th, 8th, ... state is enough
       // to catch that.
       if ((++stateCount & (stateCount - 1)) === 0) {

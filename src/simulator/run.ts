@@ -61,8 +61,8 @@ export function run(system: AnySystem, options: RunOptions): Run {
   const { simulation, judged } = withoutClockOrRandom(() => {
     const newSimulation = new Simulation(prepared, settings, faults, seed, recording);
     try {
-      if (evaluator.judge(newSimulation.state))
-        newSimulation.run(settings.horizonMs, evaluator.judge);
+      if (evaluator.evaluateState(newSimulation.state))
+        newSimulation.run(settings.horizonMs, evaluator.evaluateState);
     } catch (error) {
       throw withPathToState(
         error,
@@ -76,10 +76,10 @@ export function run(system: AnySystem, options: RunOptions): Run {
   const metrics = simulation.metrics();
   // Linearizability is checked when the run is over. Any other violation ends the run.
   const isCutShort = judged.some((result) => isViolated(result) && result.kind !== 'linearizable');
-  const { isOver, now, disturbedAt } = simulation;
+  const { isDrained, now, disturbedAt } = simulation;
   // Unreachable goals are reported only for a fault-free run that ran out of events. A system with `settled` is
   // reported as stuck instead, and a run with overridden operations may legitimately miss its goal.
-  const endedNaturally = isOver && !isCutShort && isFaultFree(metrics);
+  const endedNaturally = isDrained && !isCutShort && isFaultFree(metrics);
   const checksReachability =
     endedNaturally && system.settled === undefined && !operations && !workload;
   const missedGoals = checksReachability ? unreachableGoals(instance, simulation.state) : [];
@@ -91,10 +91,17 @@ export function run(system: AnySystem, options: RunOptions): Run {
   const properties = [...judged, ...missedGoals.map(unreachableGoalVerdict), ...livenessVerdicts];
   const isSuspended =
     simulation.isSuspended || needsSlowNodes(instance, simulation.state, simulation.slowNodes);
-  const pastHorizon = isOver
+  const pastHorizon = isDrained
     ? undefined
     : beyondHorizon(settings, instance, simulation.state, simulation.pausedNodes);
-  const ending = { isOver, isSuspended, isCutShort, now, disturbedAt, beyond: pastHorizon };
+  const ending = {
+    isDrained,
+    isSuspended,
+    isCutShort,
+    now,
+    disturbedAt,
+    beyondHorizon: pastHorizon,
+  };
   const { outcome, reason } = classifyRunEnd(instance, end, ending, metrics);
   // An unreached `reachable` property does not affect the verdict, but an exhausted budget does.
   const isInconclusive =

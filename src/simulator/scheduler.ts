@@ -99,7 +99,7 @@ export class Scheduler {
     const duration =
       this.#drawDuration(schedule, 'disk', id, this.#settings.forceLatency) * slowness;
     const at = this.#timeline.now + Math.round(duration);
-    schedule.writing = { at, kind: 'durable', node, life: schedule.life };
+    schedule.writing = { at, kind: 'durable', node, incarnation: schedule.incarnation };
     this.#timeline.schedule(schedule.writing);
   }
 
@@ -122,7 +122,7 @@ export class Scheduler {
   }
 
   #scheduleOperations(node: number, schedule: NodeSchedule, state: NodeState): void {
-    const { definition, life } = schedule;
+    const { definition, incarnation } = schedule;
     for (let position = 0; position < definition.processes.length; position++) {
       const { address, stepper } = definition.processes[position] as ProcessDefinition;
       const running = findProcess(state, address);
@@ -140,7 +140,7 @@ export class Scheduler {
           kind: 'operation',
           node,
           position,
-          life,
+          incarnation,
         });
         continue;
       }
@@ -155,7 +155,7 @@ export class Scheduler {
         kind: 'operation',
         node,
         position,
-        life,
+        incarnation,
       });
     }
   }

@@ -65,7 +65,7 @@ export class Simulation {
   readonly digest = new Digest();
   readonly start: readonly Executed[];
   /** Whether the run ended because no event was left. */
-  isOver = false;
+  isDrained = false;
   readonly #timeline: Timeline;
   readonly #faults: ActiveFaults;
   readonly #recorder: MetricsRecorder;
@@ -167,8 +167,8 @@ export class Simulation {
     for (let events = 1; ; events++) {
       if (events > nextCheck) {
         nextCheck *= 2;
-        this.isOver = this.#isQuiescent();
-        if (this.isOver) return;
+        this.isDrained = this.#isQuiescent();
+        if (this.isDrained) return;
       }
       const before = execution.state;
       if (!this.#handleNext(horizon)) return;
@@ -183,7 +183,7 @@ export class Simulation {
     if (pending === undefined) {
       // The run ends with its last decision: ignored events do not advance time.
       timeline.now = this.#execution.decidedAt;
-      this.isOver = true;
+      this.isDrained = true;
       return false;
     }
     this.#busy.beginEvent(pending);
@@ -221,7 +221,7 @@ export class Simulation {
   /** The metrics of the run. Call it once, when the run has ended. */
   metrics(): Metrics {
     const { ratios = {} } = this.instance.system;
-    return withRatios(this.#recorder.metrics(this.now, this.isOver), ratios);
+    return withRatios(this.#recorder.metrics(this.now, this.isDrained), ratios);
   }
 
   /** The planned crashes at points that their node never reached. */

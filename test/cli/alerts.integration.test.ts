@@ -136,10 +136,10 @@ test('stores after each run the partial result that Ctrl-C would print', async (
     partialReports.push(text);
   };
   const argv = splitArguments(`alerts rules.yml ${shortRun} --act Down=failover`);
-  await counterpoint(argv, { cwd: folder.path, soFar: onPartialReport });
+  await counterpoint(argv, { cwd: folder.path, setPartialResult: onPartialReport });
   expect(partialReports[0]).toMatch(/Down +0s +1 of 1 [\s\S]*Stopped after 1 of 2 runs\./);
   expect(partialReports[1]).toMatch(/Down +0s +2 of 2 [\s\S]*its\s+effect\s+is\s+unknown/);
-  await counterpoint([...argv, '--json'], { cwd: folder.path, soFar: onPartialReport });
+  await counterpoint([...argv, '--json'], { cwd: folder.path, setPartialResult: onPartialReport });
   expect(JSON.parse(partialReports[2] ?? '')).toMatchObject({
     complete: false,
     alerts: [{ runs: 1 }, {}, {}],

@@ -35,7 +35,7 @@ export async function counterpoint(
     width: 100,
     hasColour: false,
     isLive: false,
-    calledAs: 'counterpoint',
+    commandName: 'counterpoint',
     hasThreads: false,
     onInterrupt: () => () => {},
     ...io,

@@ -308,13 +308,13 @@ test('what Ctrl-C would print has the findings so far, and never says that nothi
   await main(['workflow', '.', '--json'], {
     out: noop,
     err: noop,
-    soFar: (text) => partialReports.push(text),
+    setPartialResult: (text) => partialReports.push(text),
     readInput: async () => '',
     cwd: folder.path,
     width: 100,
     hasColour: false,
     isLive: false,
-    calledAs: 'counterpoint',
+    commandName: 'counterpoint',
     hasThreads: false,
     onInterrupt: () => noop,
   });

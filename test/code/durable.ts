@@ -33,11 +33,11 @@ export async function analyseWorkflow(
 }
 
 /** `rule:subject` of each finding, or else `holds` or `unknown`. */
-export const verdictOf = ({ answer }: Analysis): string =>
-  answer.findings
+export const verdictOf = ({ result }: Analysis): string =>
+  result.findings
     .map(({ rule, states }) => `${rule}:${states[0]}`)
     .sort()
-    .join() || (answer.isComplete ? 'holds' : 'unknown');
+    .join() || (result.isComplete ? 'holds' : 'unknown');
 
 function temporaryFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'counterpoint-code-'));

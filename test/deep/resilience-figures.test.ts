@@ -57,7 +57,9 @@ describe('an overload that retries keep alive', () => {
           horizonSeconds: 40,
         };
         const actual = runOverload(overload, 'deep');
-        expect(actual.answeredUs).toEqual(timelyResponsesUs(overload, actual.arrivalsUs, 'done'));
+        expect(actual.responseTimesUs).toEqual(
+          timelyResponsesUs(overload, actual.arrivalsUs, 'done'),
+        );
       }
     },
   );

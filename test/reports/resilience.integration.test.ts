@@ -171,12 +171,14 @@ describe('an overload that retries keep alive', () => {
         horizonSeconds: 60,
       };
       const actual = runOverload(overload, 1);
-      expect(actual.answeredUs).toEqual(timelyResponsesUs(overload, actual.arrivalsUs, 'done'));
-      expect(actual.answeredUs.length).toBeGreaterThan(25);
+      expect(actual.responseTimesUs).toEqual(
+        timelyResponsesUs(overload, actual.arrivalsUs, 'done'),
+      );
+      expect(actual.responseTimesUs.length).toBeGreaterThan(25);
       // Negative control: without the freeze, the response times differ.
       const withoutFreeze = { ...overload, freezeSeconds: 0 };
       expect(timelyResponsesUs(withoutFreeze, actual.arrivalsUs, 'done')).not.toEqual(
-        actual.answeredUs,
+        actual.responseTimesUs,
       );
     }
   });
@@ -208,7 +210,7 @@ describe('an overload that retries keep alive', () => {
 
   test('ends with a breaker that sees each attempt', () => {
     const breaker = mitigationCases.find(
-      ({ cure }) => cure?.hasBreaker,
+      ({ mitigation }) => mitigation?.hasBreaker,
     ) as (typeof mitigationCases)[number];
     expect(measureMitigation(breaker, 60, 100, 1)).toMatchObject({ recovers: true });
   });

@@ -109,8 +109,8 @@ describe('a story', () => {
       return { atUs: 0, decision: { type: 'choose', process, event }, effects: [step] };
     };
     const describeActs = (...entries: readonly TraceEntry[]): readonly string[] =>
-      actsOf(entries, timersAndDisks([])).map(({ actors, opening }) =>
-        opening.kind === 'choose' ? `${actors.join('+')} ${opening.event}` : opening.kind,
+      actsOf(entries, timersAndDisks([])).map(({ actors, trigger }) =>
+        trigger.kind === 'choose' ? `${actors.join('+')} ${trigger.event}` : trigger.kind,
       );
     expect(
       describeActs(choiceEntry('p1', 'X'), choiceEntry('p2', 'Y'), choiceEntry('p2', 'X')),

@@ -64,14 +64,14 @@ export class CoreReader
     this.#callbacks = callbacks;
     this.#options = options;
     const { core, tables } = options;
-    const { kept } = callbacks;
-    this.#forbiddenOf = kept?.forbidden ?? (() => 0);
+    const { stepData } = callbacks;
+    this.#forbiddenOf = stepData?.forbidden ?? (() => 0);
     const registerLabelFunction = (part: ((label: Decisions) => number) | undefined): number =>
       part === undefined ? 0 : tables.function((label) => part(tables.label(label)));
     core.keepSteps(
-      kept === undefined ? 0 : 1,
-      registerLabelFunction(kept?.forbidden),
-      registerLabelFunction(kept?.fairness),
+      stepData === undefined ? 0 : 1,
+      registerLabelFunction(stepData?.forbidden),
+      registerLabelFunction(stepData?.fairness),
     );
   }
 
@@ -184,9 +184,9 @@ export class CoreReader
     if (watched !== this.#watched) {
       this.#watched = watched;
       const states = [
-        ...watched.states.map(({ predicate, usual }) => ({
+        ...watched.states.map(({ predicate, undecidedResult }) => ({
           tree: this.#treeOf(predicate),
-          usual: usual ? resultCodes.yes : resultCodes.no,
+          usual: undecidedResult ? resultCodes.yes : resultCodes.no,
           mark: 0,
         })),
         ...this.#callbacks.marked.map(({ predicate, mark }) => ({

@@ -413,12 +413,12 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   /** The steps for a move: the complete move, and each variant that a crash interrupts, if the scope allows a crash. */
   #actingSteps(
     node: number,
-    { whole, interrupted }: ActingMove,
+    { uninterrupted, interrupted }: ActingMove,
     needs = 0,
     initialEdits: readonly number[] = [],
   ): readonly Step[] {
     return [
-      this.#step(node, whole, needs, initialEdits),
+      this.#step(node, uninterrupted, needs, initialEdits),
       ...interrupted.map((move) => {
         const { edits, ...step } = this.#step(node, move, needs | bitOf('crashes'), initialEdits);
         return {

@@ -111,7 +111,7 @@ export class Inboxes {
     const { crash } = this.#local(state);
     const stutters = moves
       .filter((move) => isStutter(move, state, crash))
-      .map(({ whole }) => whole);
+      .map(({ uninterrupted }) => uninterrupted);
     const live = inbox.filter((envelope) => !this.#obsolete.isObsolete(state, envelope));
     const key = `${state}:${live}`;
     let id = this.#ids.get(key);
@@ -131,8 +131,8 @@ export class Inboxes {
       ...restarts,
     ];
     return [
-      ...actingMoves.flatMap(({ whole, interrupted }) => [
-        stepOf(whole),
+      ...actingMoves.flatMap(({ uninterrupted, interrupted }) => [
+        stepOf(uninterrupted),
         ...interrupted.map((move) => stepOf(move, 'crashes')),
       ]),
       ...[crash, loseDisk].flatMap((move) => (move === undefined ? [] : stepOf(move))),

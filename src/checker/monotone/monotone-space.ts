@@ -17,14 +17,18 @@ import { type Assumptions, assumeObsolete, type Budget } from './fixpoint.ts';
 import { SaturatedStates } from './saturated-states.ts';
 
 /** Whether a message, once sent, can be delivered at any later time, any number of times, or never. */
-export function isMonotone({ instance, scope, timing, beginning }: CheckConfig): boolean {
+export function isMonotone({ instance, scope, timing, startingPoint }: CheckConfig): boolean {
   const { network, system } = instance;
   const keepsMessages =
     network.order === 'set' || (network.order === 'unordered' && scope.duplication);
   // A constraint or boundary may depend on the messages in flight.
   const isBounded = system.constraint !== undefined || system.boundary !== undefined;
   return (
-    keepsMessages && timing === 'asynchronous' && scope.partitions === 0 && !isBounded && !beginning
+    keepsMessages &&
+    timing === 'asynchronous' &&
+    scope.partitions === 0 &&
+    !isBounded &&
+    !startingPoint
   );
 }
 

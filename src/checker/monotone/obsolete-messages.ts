@@ -22,13 +22,13 @@ const noResponses: Responses = [];
  * equal that of an ordinary crash.
  */
 export function isStutter(
-  { whole, interrupted }: ActingMove,
+  { uninterrupted, interrupted }: ActingMove,
   state: number,
   crash?: Move,
 ): boolean {
   const leadsTo = (next: number | undefined) => (move: Move) =>
     move.next === next && move.marks === 0 && move.fault === undefined;
-  return leadsTo(state)(whole) && interrupted.every(leadsTo(crash?.next));
+  return leadsTo(state)(uninterrupted) && interrupted.every(leadsTo(crash?.next));
 }
 
 /** Tracks the messages that can no longer change one node. States and envelopes are ids from {@link Moves}. */
@@ -84,7 +84,7 @@ export class ObsoleteMessages {
     if (!ready) return noResponses;
     const deliveries = this.#moves.deliveries(this.#node, state, envelope);
     if (!deliveries.every((move) => isStutter(move, state, crash))) return undefined;
-    return deliveries.flatMap(({ whole }) => whole.sends);
+    return deliveries.flatMap(({ uninterrupted }) => uninterrupted.sends);
   }
 
   /**

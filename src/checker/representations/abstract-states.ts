@@ -38,7 +38,7 @@ interface StatePredicate {
    * The predicate result that leaves the property undecided, such as true for an invariant. If the search saw the
    * opposite result, that is already a real witness, so other representations need not agree with it.
    */
-  readonly usual: boolean | undefined;
+  readonly undecidedResult: boolean | undefined;
 }
 
 export function abstractRepresentations(
@@ -64,9 +64,10 @@ export function abstractRepresentations(
 
   const test = (id: number, state: unknown, hasSteps: boolean): void => {
     deepFreeze(state);
-    for (const { holds, usual } of ofStates) {
+    for (const { holds, undecidedResult } of ofStates) {
       const result = holds(state);
-      if (result !== usual && result !== holds(table.state(id))) throw new RepresentationMismatch();
+      if (result !== undecidedResult && result !== holds(table.state(id)))
+        throw new RepresentationMismatch();
     }
     if (!hasSteps) return;
     const expected = table.steps(id);
@@ -99,7 +100,7 @@ function predicatesOf(properties: readonly Property<unknown>[]) {
         const isSafety = 'holds' in property && property.holds === holds;
         statePredicates.push({
           holds,
-          usual: isSafety ? property.kind === 'invariant' : undefined,
+          undecidedResult: isSafety ? property.kind === 'invariant' : undefined,
         });
         return holds;
       },

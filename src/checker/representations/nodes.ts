@@ -63,7 +63,7 @@ export class MoveComparison {
     a.loseDisk?.next === b.loseDisk?.next;
 
   readonly #isSameActing = (a: ActingMove, b: ActingMove): boolean =>
-    this.#isSameMove(a.whole, b.whole) &&
+    this.#isSameMove(a.uninterrupted, b.uninterrupted) &&
     areListsEqual(a.interrupted, b.interrupted, this.#isSameMove);
 
   readonly #isSameMove = (a: Move, b: Move): boolean =>

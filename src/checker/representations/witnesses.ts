@@ -15,12 +15,12 @@ import { RepresentationMismatch, runOnAlternative } from './audit.ts';
  * the same result at its end as in the search.
  */
 export function confirmWitness(
-  { instance, scope: { copies }, beginning }: CheckConfig,
+  { instance, scope: { copies }, startingPoint }: CheckConfig,
   property: Property,
   { path, from: start }: Witness<Decisions>,
 ): void {
   runOnAlternative(() => {
-    let state = beginning?.state ?? initialState(instance, { copies, start }).state;
+    let state = startingPoint?.state ?? initialState(instance, { copies, start }).state;
     let before = state;
     for (const step of path) {
       before = state;

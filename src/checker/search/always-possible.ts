@@ -26,14 +26,14 @@ export function stepsIntoDeadEnds<L, V>(
   isGoal: (state: number) => boolean,
   isTriggered: (state: number) => boolean,
   propertyIndex: number,
-  { most, shapeOf }: DistinctOptions<L>,
+  { maxCounterexamples, shapeOf }: DistinctOptions<L>,
 ): readonly LastStep<L>[] {
   const deadEnd = deadEnds(steps, isGoal, isTriggered, propertyIndex);
   const lastSteps = new Map<string, LastStep<L>>();
-  for (let source = 0; source < steps.sources && lastSteps.size < most; source++) {
+  for (let source = 0; source < steps.sources && lastSteps.size < maxCounterexamples; source++) {
     if (deadEnd[source] === 1 || !leadsInto(steps, source, deadEnd)) continue;
     space.expand(source, (target, _isNew, label) => {
-      if (target < 0 || deadEnd[target] !== 1 || lastSteps.size >= most) return;
+      if (target < 0 || deadEnd[target] !== 1 || lastSteps.size >= maxCounterexamples) return;
       const shape = shapeOf(label);
       if (!lastSteps.has(shape)) lastSteps.set(shape, { source, label });
     });

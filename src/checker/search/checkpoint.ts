@@ -49,7 +49,7 @@ export function saveSearch<L, V>(parts: SearchParts<L, V>, queue: Queue, to: Sin
     properties: propertiesSignature(properties),
     queue: queue.state,
     learnt: evaluator.learnt(),
-    fairness: fairness.numbers?.told(),
+    fairness: fairness.numbers?.classNumbers(),
   };
   writeData(to, header);
   findings.writeTo(to);

@@ -65,7 +65,7 @@ function classifyComponent<L>(
       if (fairnessClass !== 0) enabledHere.add(fairnessClass);
       const target = steps.target(step);
       if (members.has(target) && region[target] === 1)
-        for (const discharged of classes.settledBy(kind)) taken.add(discharged);
+        for (const discharged of classes.dischargedBy(kind)) taken.add(discharged);
     }
     for (const fairnessClass of enabledHere)
       enabledCounts.set(fairnessClass, (enabledCounts.get(fairnessClass) ?? 0) + 1);

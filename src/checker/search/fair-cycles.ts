@@ -131,7 +131,7 @@ export class FairCycles<L> {
           const target = steps.target(step);
           if (!members.has(target)) continue;
           let takenBits = 0;
-          for (const fairnessClass of this.#classes.settledBy(steps.kind(step)))
+          for (const fairnessClass of this.#classes.dischargedBy(steps.kind(step)))
             takenBits |= bits.get(fairnessClass) ?? 0;
           const reached = searchNodeAt(target, node.settled | takenBits, node.met, node);
           if (target === entry && isFair(reached)) return statesTo(reached);
@@ -208,7 +208,7 @@ export class FairCycles<L> {
       for (let step = steps.first(source); step < steps.endOf(source); step++) {
         const state = steps.target(step);
         if (!members.has(state)) continue;
-        const settled = this.#classes.settledBy(steps.kind(step));
+        const settled = this.#classes.dischargedBy(steps.kind(step));
         const taken: Step = { state, settled, before };
         if (isTarget(state, settled)) {
           const stem: Step[] = [];

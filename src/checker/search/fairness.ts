@@ -30,7 +30,7 @@ export interface FairnessClasses<L> {
   /** The fairness class of the steps of a kind. */
   actionOf(kind: number): number;
   /** The classes whose obligation a step of that kind discharges. */
-  settledBy(kind: number): readonly number[];
+  dischargedBy(kind: number): readonly number[];
   isStrong(fairness: number): boolean;
   /**
    * Whether the class is disabled in the state only because of a forced write. That does not count as disabled for weak
@@ -39,7 +39,7 @@ export interface FairnessClasses<L> {
   isSuspended?(fairness: number, state: number): boolean;
   /** Exports and imports the numbering of classes and kinds, for saving and resuming a search. */
   readonly numbers?: {
-    told(): ClassNumbers;
+    classNumbers(): ClassNumbers;
     learn(numbers: ClassNumbers): void;
   };
 }
@@ -57,19 +57,21 @@ interface FairnessSettings {
   /** The timers that a step fires, cancels or restarts, as `process|timer`. */
   readonly endedBy: (label: Decisions) => readonly string[];
   /** The decisions that wait for a forced write in the state of that index. */
-  readonly heldIn: (state: number) => readonly Decision[];
+  readonly blockedIn: (state: number) => readonly Decision[];
 }
 
 /** Whether deliveries are strongly fair: a message that is deliverable infinitely often is delivered. */
 function isDeliveryStrong({
   network,
   isLossy,
-}: Omit<FairnessSettings, 'endedBy' | 'heldIn'>): boolean {
+}: Omit<FairnessSettings, 'endedBy' | 'blockedIn'>): boolean {
   return isLossy || network.idle === 'consume';
 }
 
 /** The description that is printed with a verdict that depends on fairness. */
-export function describeFairness(settings: Omit<FairnessSettings, 'endedBy' | 'heldIn'>): string {
+export function describeFairness(
+  settings: Omit<FairnessSettings, 'endedBy' | 'blockedIn'>,
+): string {
   const delivery = isDeliveryStrong(settings)
     ? `strong for each delivery${settings.isLossy ? ' (the network may lose messages)' : ''}`
     : 'weak for each delivery';
@@ -82,7 +84,7 @@ export function describeFairness(settings: Omit<FairnessSettings, 'endedBy' | 'h
 
 /** The fairness classes of a system's decisions. Under timed timing, class 1 is the tick. */
 export function decisionClasses(settings: FairnessSettings): FairnessClasses<Decisions> {
-  const { network, isTimed, endedBy, heldIn } = settings;
+  const { network, isTimed, endedBy, blockedIn } = settings;
   const isStrongDelivery = isDeliveryStrong(settings);
   const classIds = new Map<string, number>();
   const isStrongByClass: boolean[] = isTimed ? [false, true] : [false];
@@ -145,18 +147,18 @@ export function decisionClasses(settings: FairnessSettings): FairnessClasses<Dec
       return kindId;
     },
     actionOf: (kindId) => actions[kindId] as number,
-    settledBy: (kindId) => settled[kindId] as readonly number[],
+    dischargedBy: (kindId) => settled[kindId] as readonly number[],
     isStrong: (fairnessClass) => isStrongByClass[fairnessClass] === true,
     isSuspended(fairnessClass, state) {
       if (blockedCache?.state !== state)
         blockedCache = {
           state,
-          classes: heldIn(state).map((decision) => classIds.get(className(decision) ?? '')),
+          classes: blockedIn(state).map((decision) => classIds.get(className(decision) ?? '')),
         };
       return blockedCache.classes.includes(fairnessClass);
     },
     numbers: {
-      told: () => ({
+      classNumbers: () => ({
         classes: [...classIds.keys()],
         kinds: actions.map((action, kindId) => [action, settled[kindId] as readonly number[]]),
       }),
@@ -194,11 +196,11 @@ export function progressClass<L>(): FairnessClasses<L> {
 }
 
 /** The trivial mapping from step kinds to fairness classes: kind n is class n, and discharges no other class. */
-function singletonKinds(): Pick<FairnessClasses<unknown>, 'actionOf' | 'settledBy'> {
+function singletonKinds(): Pick<FairnessClasses<unknown>, 'actionOf' | 'dischargedBy'> {
   const settled: (readonly number[])[] = [[]];
   return {
     actionOf: (kind) => kind,
-    settledBy(kind) {
+    dischargedBy(kind) {
       settled[kind] ??= [kind];
       return settled[kind];
     },

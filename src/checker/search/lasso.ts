@@ -23,7 +23,7 @@ export interface Violation<L> {
   /** The depth of each state. */
   readonly depths: Int32Array;
   /** Whether a violating execution can pass through the state. */
-  readonly isIn: (state: number) => boolean;
+  readonly includesState: (state: number) => boolean;
   /** Whether all successors of the state are known. Only such states may be on the cycle. */
   readonly isKnown: (state: number) => boolean;
   /** States that the cycle must visit. Default: none. */
@@ -34,10 +34,10 @@ export interface Violation<L> {
 /** Returns a violating execution, or `unknown` if one may exist through states whose steps are not all known. */
 export function findLasso<L>(
   steps: Steps,
-  { starts, depths, isIn, isKnown, mustVisit, classes }: Violation<L>,
+  { starts, depths, includesState, isKnown, mustVisit, classes }: Violation<L>,
 ): Lasso | 'unknown' | undefined {
   const region = new Uint8Array(steps.sources);
-  const { order, distances, parents } = reachableByDepth(steps, starts, depths, isIn);
+  const { order, distances, parents } = reachableByDepth(steps, starts, depths, includesState);
   let isComplete = true;
   for (const state of order)
     if (isKnown(state)) region[state] = 1;

@@ -34,7 +34,7 @@ export interface LastStep<L> {
 
 export interface DistinctOptions<L> {
   /** The maximum number of counterexamples for each property. */
-  readonly most: number;
+  readonly maxCounterexamples: number;
   /** A key that groups counterexamples: it is equal for two last steps that show the same bug. */
   readonly shapeOf: (label: L) => string;
 }
@@ -43,7 +43,7 @@ export interface DistinctOptions<L> {
 export function createPropertyEvaluator<L, V>(
   space: Space<L, V>,
   properties: readonly Property<V>[],
-  { most, shapeOf }: DistinctOptions<L>,
+  { maxCounterexamples, shapeOf }: DistinctOptions<L>,
 ) {
   const alwaysPossible = properties.filter((property) => property.kind === 'alwaysPossible');
   const temporal = properties.filter(isTemporal);
@@ -60,7 +60,7 @@ export function createPropertyEvaluator<L, V>(
   const violationFlags = new Map<Property<V>, Int32List>();
   const lastSteps = new Map<Property<V>, Map<string, LastStep<L>>>();
   const isDecided = (property: Property<V>): boolean =>
-    decided.has(property) && (most === 1 || property.kind === 'reachable');
+    decided.has(property) && (maxCounterexamples === 1 || property.kind === 'reachable');
 
   const isExercised = (property: Property<V>, view: V): boolean =>
     isExercisedIn(property, view) &&
@@ -69,7 +69,7 @@ export function createPropertyEvaluator<L, V>(
   const recordResult = (property: Property<V>, index: number, isViolated: boolean): void => {
     if (isViolated && !decided.has(property)) decided.set(property, { state: index });
     if (isViolated) hasViolation = true;
-    if (most === 1) return;
+    if (maxCounterexamples === 1) return;
     let flags = violationFlags.get(property);
     if (flags === undefined) {
       flags = new Int32List();
@@ -83,7 +83,7 @@ export function createPropertyEvaluator<L, V>(
       byShape = new Map();
       lastSteps.set(property, byShape);
     }
-    if (byShape.size >= most) return;
+    if (byShape.size >= maxCounterexamples) return;
     const shape = shapeOf(label);
     if (!byShape.has(shape)) byShape.set(shape, { source, label });
   };
@@ -105,7 +105,7 @@ export function createPropertyEvaluator<L, V>(
      * Whether {@link step} must be called: true if there is a transition property, or if several counterexamples are
      * requested.
      */
-    evaluatesSteps: transitions.length > 0 || most > 1,
+    evaluatesSteps: transitions.length > 0 || maxCounterexamples > 1,
     hasViolation: () => hasViolation,
     found: (property: Property<V>) => decided.get(property),
     wasExercised: (property: Property<V>) => !unexercised.has(property),
@@ -124,7 +124,7 @@ export function createPropertyEvaluator<L, V>(
      * Whether the search can take the fast path: skip the evaluator for states and steps that change no verdict, and
      * store only their label bits.
      */
-    hasFastPath: most === 1 && marks.marked !== undefined,
+    hasFastPath: maxCounterexamples === 1 && marks.marked !== undefined,
     /**
      * A snapshot of the progress so far, as plain data. Available only if one counterexample per property is requested.
      */
@@ -204,7 +204,7 @@ export function createPropertyEvaluator<L, V>(
         if (isDecided(property)) continue;
         if (property.allows(space.view(source), space.reached?.() ?? space.view(target))) continue;
         if (!decided.has(property)) decided.set(property, { state: source, last: target });
-        if (most > 1) recordLastStep(property, source, label);
+        if (maxCounterexamples > 1) recordLastStep(property, source, label);
         hasViolation = true;
       }
       for (const [property, flags] of violationFlags)
@@ -224,22 +224,22 @@ function premiseOf<V>(property: Property<V>): WatchedPredicates<V>['states'] {
   const from =
     property.kind === 'alwaysPossible' || property.kind === 'leadsTo' ? property.from : undefined;
   const premise = from ?? property.premise;
-  if (premise !== undefined) return [{ usual: false, predicate: premise }];
+  if (premise !== undefined) return [{ undecidedResult: false, predicate: premise }];
   if (property.kind !== 'linearizable') return [];
-  return [{ usual: false, predicate: (view) => hasResponses(historyOf(view)) }];
+  return [{ undecidedResult: false, predicate: (view) => hasResponses(historyOf(view)) }];
 }
 
 /** A property's predicate, with the result that leaves the property undecided: true for an invariant, for example. */
 function inconclusiveResult<V>(property: Property<V>): WatchedPredicates<V>['states'] {
   switch (property.kind) {
     case 'invariant':
-      return [{ usual: true, predicate: property.holds }];
+      return [{ undecidedResult: true, predicate: property.holds }];
     case 'reachable':
-      return [{ usual: false, predicate: property.holds }];
+      return [{ undecidedResult: false, predicate: property.holds }];
     case 'linearizable':
       return [
         {
-          usual: true,
+          undecidedResult: true,
           predicate: (view) => property.judge({ history: historyOf(view) }).verdict === 'holds',
         },
       ];

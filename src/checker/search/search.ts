@@ -137,7 +137,7 @@ export function search<L, V>(
   const callbacks: ReaderCallbacks<L, V> = {
     watched: evaluator.watched,
     marked: evaluator.marks.marked ?? [],
-    kept: steps && {
+    stepData: steps && {
       forbidden: hasForbidden ? (label) => forbiddenBitsOf(restricted, label, options) : undefined,
       fairness: temporal.length > 0 ? (label) => fairness.kindOf(label) : undefined,
     },

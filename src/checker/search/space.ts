@@ -102,7 +102,7 @@ export interface ReaderCallbacks<L, V> {
   /** The predicates whose results are stored for every state, each as one label bit. */
   readonly marked: readonly { readonly mark: number; readonly predicate: (state: V) => boolean }[];
   /** The data stored for each step in addition to its target; undefined if steps are not stored. */
-  readonly kept:
+  readonly stepData:
     | {
         readonly forbidden: ((label: L) => number) | undefined;
         readonly fairness: ((label: L) => number) | undefined;
@@ -119,7 +119,7 @@ export interface ReaderCallbacks<L, V> {
 
 export interface WatchedPredicates<V> {
   readonly states: readonly {
-    readonly usual: boolean;
+    readonly undecidedResult: boolean;
     readonly predicate: (state: V) => boolean;
   }[];
   readonly steps: readonly ((before: V, after: V) => boolean)[];

@@ -81,7 +81,9 @@ export function computeVerdicts<L, V>(
     lastSteps: readonly LastStep<L>[],
   ): Pick<VerdictWithWitness<L>, 'others'> => {
     const rest =
-      witness.path.length === 0 ? lastSteps.slice(0, distinct.most - 1) : lastSteps.slice(1);
+      witness.path.length === 0
+        ? lastSteps.slice(0, distinct.maxCounterexamples - 1)
+        : lastSteps.slice(1);
     if (rest.length === 0) return {};
     return {
       others: rest.map(({ source: from, label }) => {
@@ -100,7 +102,7 @@ export function computeVerdicts<L, V>(
     if (state !== undefined) {
       const witness = path(state);
       const lastSteps =
-        distinct.most === 1 || !complete
+        distinct.maxCounterexamples === 1 || !complete
           ? []
           : stepsIntoDeadEnds(space, graph, mayReachGoal, isTriggered, propertyIndex, distinct);
       return { verdict: 'violated', witness, ...otherCounterexamples(witness, lastSteps) };
@@ -130,7 +132,7 @@ export function computeVerdicts<L, V>(
     const violation = {
       starts: [...evaluator.starts(property, parents, isGoalPending)],
       depths,
-      isIn: (state: number) =>
+      includesState: (state: number) =>
         (complete || state < expanded) && (isEventuallyAlways || missesGoal(state)),
       isKnown,
       ...(isEventuallyAlways ? { mustVisit: missesGoal } : {}),
@@ -140,9 +142,11 @@ export function computeVerdicts<L, V>(
     if (!complete && typeof lasso !== 'object') return unknown('unfinished');
     if (lasso === 'unknown' && space.again !== undefined) {
       allSteps ??= withExits(space.again, graph, cut, fairness);
-      const isInRegion = (state: number): boolean => state < graph.sources && violation.isIn(state);
+      const isInRegion = (state: number): boolean =>
+        state < graph.sources && violation.includesState(state);
       lasso =
-        findLasso(allSteps, { ...violation, isIn: isInRegion, isKnown: () => true }) ?? 'unknown';
+        findLasso(allSteps, { ...violation, includesState: isInRegion, isKnown: () => true }) ??
+        'unknown';
     }
     if (lasso === 'unknown') return unknown('bounds');
     // A goal that holds infinitely often within the bounds may not do so beyond them, so the verdict is then unknown.

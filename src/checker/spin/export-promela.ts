@@ -64,7 +64,7 @@ export function exportPromela(
 }
 
 function exportSystem(system: AnySystem, options: ExportOptions): PromelaModel | undefined {
-  const { instance, scope, timing, asked } = resolveConfig(system, options);
+  const { instance, scope, timing, applicable } = resolveConfig(system, options);
   if (timing === 'timed')
     throw new UserError(
       'the Promela model has no clocks, so it does not support timed timing; use asynchronous or synchronous timing',
@@ -93,7 +93,7 @@ function exportSystem(system: AnySystem, options: ExportOptions): PromelaModel |
   const boundTrees = bounds.map(
     ({ which, admits }) => new DecisionTree(`the ${which}`, admits, queries),
   );
-  const exported = exportedProperties(asked);
+  const exported = exportedProperties(applicable);
   const trees = exported.told.map(
     ({ property, predicate }) =>
       new DecisionTree(property.name, (view) => Boolean(predicate(view)), queries),

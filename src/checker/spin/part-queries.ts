@@ -47,7 +47,7 @@ interface StatePart {
 }
 
 export class PartQueries extends Queries {
-  override readonly hasStandIns = true;
+  override readonly usesProxies = true;
   readonly #columns: Columns;
   readonly #results = new Interner<string>();
 

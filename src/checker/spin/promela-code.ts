@@ -8,14 +8,14 @@ export interface CodeOptions {
   /** Whether messages are kept in FIFO queues. */
   readonly queue: boolean;
   /** Whether the last delivered message is part of the state. */
-  readonly remembers: boolean;
+  readonly tracksLastMessage: boolean;
   readonly hasHistory: boolean;
   /** Whether the model's first step chooses among several initial states. */
-  readonly manyStarts: boolean;
+  readonly hasSeveralInitialStates: boolean;
 }
 
 /** The code for the network and its partitions. */
-export function networkCode({ queue, remembers }: CodeOptions): readonly string[] {
+export function networkCode({ queue, tracksLastMessage }: CodeOptions): readonly string[] {
   return [
     '/* Spin reached a state that the checker never reached, so the tables have no entry for it. */',
     'static void end_search(const char *why) { printf("pan: %s\\n", why); exit(3); }',
@@ -46,7 +46,7 @@ export function networkCode({ queue, remembers }: CodeOptions): readonly string[
     '  return is_cut(ENVELOPE(message).source, ENVELOPE(message).target)',
     '    || !here(ENVELOPE(message).target)->up || (LOSS && ENVELOPE(message).losable);',
     '}',
-    ...(remembers
+    ...(tracksLastMessage
       ? ['static void remember(int message) { now.last_delivered = message + 1; }']
       : ['static void remember(int message) { }']),
   ];
@@ -54,7 +54,7 @@ export function networkCode({ queue, remembers }: CodeOptions): readonly string[
 
 /** The code for moves, steps, and the predicates of properties and bounds. */
 export function stepCode(
-  { queue, hasHistory, manyStarts }: CodeOptions,
+  { queue, hasHistory, hasSeveralInitialStates }: CodeOptions,
   bounds: readonly number[],
 ): readonly string[] {
   return [
@@ -77,7 +77,7 @@ export function stepCode(
           '#define AFTER if (!is_within()) now = before_step;',
         ]),
     ...stepFunctions,
-    ...(manyStarts
+    ...(hasSeveralInitialStates
       ? [
           'static void choose_start(int k) {',
           `  int i, at = k * (NODES + ${queue ? 'CELLS' : 'ENVELOPES'} + 2);`,

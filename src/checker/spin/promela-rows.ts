@@ -49,8 +49,8 @@ export function nodeTables(layout: Layout): readonly string[] {
   );
   const nodeRows = instance.nodes.flatMap(({ id, index }) =>
     (nodes[index] ?? []).map(
-      ({ up, ready, urgent, asked, own }, state): Row => ({
-        value: `{ ${[up, ready, urgent, asked, own.first, own.count].map(Number).join(', ')} }`,
+      ({ up, ready, urgent, canStartOperation, own }, state): Row => ({
+        value: `{ ${[up, ready, urgent, canStartOperation, own.first, own.count].map(Number).join(', ')} }`,
         ...(state === 0 ? { meaning: id } : {}),
       }),
     ),

@@ -13,16 +13,16 @@ import { declareVariables, legend } from './promela-variables.ts';
 /** The lines of the model after its header, and the maximum size of a state in bytes. */
 export function systemModel(model: SystemModel): { lines: readonly string[]; bytes: number } {
   const layout = new Layout(model);
-  const { queue, hasHistory, hasManyStarts: manyStarts } = layout;
+  const { queue, hasHistory, hasManyStarts: hasSeveralInitialStates } = layout;
   const { instance, space, assertions, bounds } = model;
   const predicates = new PredicateTables(space.columns);
   const roots = assertions.map(({ tree }) => predicates.numberOf(tree));
   const boundRoots = bounds.map((tree) => predicates.numberOf(tree));
   const { declared, bytes } = declareVariables(layout);
   const keepsLastMessage = instance.network.order === 'duplicating';
-  const code = { queue, remembers: keepsLastMessage, hasHistory, manyStarts };
+  const code = { queue, tracksLastMessage: keepsLastMessage, hasHistory, hasSeveralInitialStates };
   // The assertions hold trivially until an initial state has been chosen.
-  const guard = manyStarts ? '!now.has_started ? 1 : ' : '';
+  const guard = hasSeveralInitialStates ? '!now.has_started ? 1 : ' : '';
   const lines = [
     ...legend(layout),
     '',

@@ -36,7 +36,7 @@ export interface NodeStateTable {
   /** Whether a step is enabled that has priority over timeouts under synchronous timing. */
   readonly urgent: boolean;
   /** Whether a client operation can be started. */
-  readonly asked: boolean;
+  readonly canStartOperation: boolean;
   readonly own: Alternatives;
   /** The moves for delivering each envelope, by envelope id; absent if that delivery is not enabled. */
   readonly deliveries: ReadonlyMap<number, Alternatives>;
@@ -65,8 +65,8 @@ export function stepTables(instance: Instance, moves: Moves): StepTables {
       meaning: describeMove(move),
     });
   };
-  const addActingRows = ({ whole, interrupted }: ActingMove, timeout = 0): void => {
-    addRow(whole, { timeout });
+  const addActingRows = ({ uninterrupted, interrupted }: ActingMove, timeout = 0): void => {
+    addRow(uninterrupted, { timeout });
     for (const move of interrupted) addRow(move, { timeout, isCutShort: true });
   };
   const timeoutCodeOf = (peers: readonly number[] | undefined): number => {
@@ -105,7 +105,7 @@ export function stepTables(instance: Instance, moves: Moves): StepTables {
         up: local?.up ?? false,
         ready: local?.ready ?? false,
         urgent: (local?.steps.length ?? 0) > 0,
-        asked: (local?.operations.length ?? 0) > 0,
+        canStartOperation: (local?.operations.length ?? 0) > 0,
         own: localMoves,
         deliveries: delivered,
       };

@@ -47,7 +47,7 @@ export function declareVariables(layout: Layout): { declared: readonly string[];
   };
   const initial = singleStart ?? {
     nodes: instance.nodes.map(() => 0),
-    flight: (layout.queue ? Array(layout.cells) : Array(layout.envelopes.length)).fill(
+    inFlight: (layout.queue ? Array(layout.cells) : Array(layout.envelopes.length)).fill(
       0,
     ) as number[],
     observation: 0,
@@ -57,11 +57,11 @@ export function declareVariables(layout: Layout): { declared: readonly string[];
   const flight = layout.queue
     ? [
         '/* The queues, concatenated, each starting at its head: the message id plus 1, or 0 for an empty cell. */',
-        array('queue_cell', layout.envelopes.length, initial.flight),
+        array('queue_cell', layout.envelopes.length, initial.inFlight),
       ]
     : [
         '/* How many copies of each message are in flight. */',
-        array('in_flight', scope.copies, initial.flight),
+        array('in_flight', scope.copies, initial.inFlight),
       ];
   const declared = [
     ...(layout.hasManyStarts
@@ -97,7 +97,7 @@ export function declareVariables(layout: Layout): { declared: readonly string[];
       : []),
   ];
   if (layout.hasManyStarts) {
-    const rows = starts.flatMap(({ nodes, flight: inFlight, observation, history }) =>
+    const rows = starts.flatMap(({ nodes, inFlight, observation, history }) =>
       [...nodes, ...inFlight, observation, history].map(numberRow),
     );
     declared.push(
@@ -116,7 +116,7 @@ function initialValues(layout: Layout): readonly InitialValues[] {
     const { state } = initialState(instance, { ...scope, start });
     return {
       nodes: state.nodes.map((node, index) => moves.numberOfNode(index, node)),
-      flight: layout.queue ? queueCells(layout, state) : messageCounts(layout, state),
+      inFlight: layout.queue ? queueCells(layout, state) : messageCounts(layout, state),
       observation: moves.observedStates.numberOfObservation(state.observed),
       history:
         state.history === undefined ? 0 : moves.observedStates.numberOfHistory(state.history),
@@ -143,7 +143,7 @@ function queueCells(layout: Layout, state: State): readonly number[] {
 
 interface InitialValues {
   readonly nodes: readonly number[];
-  readonly flight: readonly number[];
+  readonly inFlight: readonly number[];
   readonly observation: number;
   readonly history: number;
 }

@@ -135,7 +135,7 @@ export class DecisionTree {
   #verify(cached: boolean, before: Cursor, after: Cursor): boolean {
     const result = this.#callPredicate(before, after, true);
     if (result === cached) return result;
-    if (!this.#queries.hasStandIns) throw impurePredicateError(this.#description, cached);
+    if (!this.#queries.usesProxies) throw impurePredicateError(this.#description, cached);
     return this.#disable('it compares objects by identity', result);
   }
 
@@ -167,7 +167,7 @@ export class DecisionTree {
       result = this.#predicate(beforeView, afterView);
     } catch (error) {
       // The error already has a message for the user, and a nondeterministic predicate might pass on a second call.
-      if (isUserError(error) && !this.#queries.hasStandIns) throw error;
+      if (isUserError(error) && !this.#queries.usesProxies) throw error;
       // The recording view can fail where the real state does not, for example in structuredClone. If the
       // predicate itself throws, it does so again on the real states.
       return this.#disable(
@@ -175,7 +175,7 @@ export class DecisionTree {
         this.#callPredicate(before, after),
       );
     }
-    if (this.#queries.hasStandIns) result = this.#verify(result, before, after);
+    if (this.#queries.usesProxies) result = this.#verify(result, before, after);
     if (this.reason !== undefined) return result;
     this.#missCount++;
     const isUseless = this.#lookupCount > trialLookups && this.#missCount > this.#lookupCount / 2;

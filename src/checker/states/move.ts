@@ -23,7 +23,7 @@ export interface Move {
 
 /** The outcomes of a decision that runs a node's code: the complete move, and the variants that a crash interrupts. */
 export interface ActingMove {
-  readonly whole: Move;
+  readonly uninterrupted: Move;
   readonly interrupted: readonly Move[];
 }
 
@@ -78,7 +78,10 @@ export function withDuplicate(move: ActingMove): ActingMove {
       ];
       return { ...fields, label: recordEndedTimers(duplicateLabel, timersEndedBy(label)) };
     };
-    copy = { whole: duplicate(move.whole), interrupted: move.interrupted.map(duplicate) };
+    copy = {
+      uninterrupted: duplicate(move.uninterrupted),
+      interrupted: move.interrupted.map(duplicate),
+    };
     duplicateMoveCache.set(move, copy);
   }
   return copy;

@@ -287,10 +287,10 @@ export class Moves {
     const last = this.#scope.crashes > 0 ? points : 0;
     for (let crashAfter = 0; crashAfter < last; crashAfter++)
       interrupted.push(this.#move(index, before, { ...decision, crashAfter }).move);
-    if (!this.instance.hasImmediateChoices) return [{ whole: move, interrupted }];
+    if (!this.instance.hasImmediateChoices) return [{ uninterrupted: move, interrupted }];
     const choices = immediateChoices(this.instance.nodes[index] as NodeDefinition, node);
     const [first] = choices;
-    if (first === undefined) return [{ whole: move, interrupted }];
+    if (first === undefined) return [{ uninterrupted: move, interrupted }];
     validateChoiceCount(choiceCount, first);
     const { now } = decision;
     const continuations = choices.flatMap((choice) => {
@@ -298,7 +298,7 @@ export class Moves {
       return this.acting(index, node, next, choiceCount + 1);
     });
     return continuations.map((next, position) => ({
-      whole: this.#concat(move, next.whole),
+      uninterrupted: this.#concat(move, next.uninterrupted),
       interrupted: [
         // A crash within the first decision precedes every choice, so list it only for the first outcome.
         ...(position === 0 ? interrupted : []),

@@ -42,7 +42,7 @@ export class Queries {
   /** Whether a predicate has read messages in flight. */
   sawMessages = false;
   /** Whether predicates receive proxies instead of the real values, so that comparisons by identity are unreliable. */
-  readonly hasStandIns: boolean = false;
+  readonly usesProxies: boolean = false;
   readonly #columns: QueriedColumns;
   readonly #queriesByKey = new Map<string, Query>();
   /**
@@ -94,7 +94,7 @@ export class Queries {
   /** Adds the evaluations of a predicate to those that the audit tests. */
   register(evaluations: Evaluations): void {
     // Predicates that read proxies use different queries than the audit does, so they are not audited.
-    if (!this.hasStandIns) this.#columns.evaluations.push(evaluations);
+    if (!this.usesProxies) this.#columns.evaluations.push(evaluations);
   }
 
   /** The query that returns the column's value. */

@@ -18,8 +18,8 @@ export function digestOfMoves(moves: Moves): string {
   const digest = new Digest();
   const moveKey = ({ next, sends, marks, armed }: Move): string =>
     `${next} ${sends} ${marks} ${armed}`;
-  const actingKey = ({ whole, interrupted }: ActingMove): string =>
-    [whole, ...interrupted].map(moveKey).join(';');
+  const actingKey = ({ uninterrupted, interrupted }: ActingMove): string =>
+    [uninterrupted, ...interrupted].map(moveKey).join(';');
   for (const { index } of moves.instance.nodes)
     for (let state = 0; state < moves.stateCountOf(index); state++) {
       digest.text(nodeKey(moves.node(index, state)));

@@ -50,8 +50,8 @@ export class StepWriter {
   }
 
   /** Writes a move, and also each variant that a crash interrupts if the scope allows a crash. */
-  writeWithCrashes(node: number, { whole, interrupted }: ActingMove): void {
-    this.writeMove(node, whole);
+  writeWithCrashes(node: number, { uninterrupted, interrupted }: ActingMove): void {
+    this.writeMove(node, uninterrupted);
     if (!this.mayCrash) return;
     for (const interruptedMove of interrupted) this.writeMove(node, interruptedMove, true);
   }

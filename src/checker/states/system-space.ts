@@ -45,7 +45,7 @@ export interface SpaceOptions {
   /** For symmetry reduction: states that differ only by a permutation of nodes count as one. */
   readonly names?: NameSwapper;
   /** Where the search starts, if not in the initial states. */
-  readonly beginning?: StartingPoint | undefined;
+  readonly startingPoint?: StartingPoint | undefined;
   /** The store of visited states, used if symmetry reduction is off. Default: a new one. */
   readonly rows?: Rows;
   /** The model of ages and ticks; only under timed timing. */
@@ -77,17 +77,17 @@ export class SystemSpace implements Space<Decisions, Cursor> {
   readonly again: Space<Decisions, Cursor>['again'];
 
   constructor(instance: Instance, options: SpaceOptions) {
-    const { scope, timing, reduce, store, order, names, beginning, times } = options;
+    const { scope, timing, reduce, store, order, names, startingPoint, times } = options;
     this.#instance = instance;
     this.#scope = scope;
-    this.#startingPoint = beginning;
+    this.#startingPoint = startingPoint;
     const symmetric = names && new SymmetricMoves(instance, scope, names);
     this.moves = symmetric ?? times?.moves ?? new Moves(instance, scope);
     this.moves.limitsQueues = timing === 'asynchronous';
     const columns = fixedColumns(instance) + (times?.columns ?? 0);
     const rows = options.rows ?? new PackedRows(columns, store, order);
     this.#rows = rows;
-    this.columns = new Columns(this.moves, scope, rows, { begun: beginning?.state, times });
+    this.columns = new Columns(this.moves, scope, rows, { begun: startingPoint?.state, times });
     this.queries = new Queries(this.columns);
     if (symmetric !== undefined && names !== undefined && rows instanceof PackedRows)
       this.symmetry = new SpaceSymmetry(this.columns, symmetric, rows, names.symmetry);

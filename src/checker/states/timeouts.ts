@@ -34,14 +34,15 @@ export class Timeouts {
       for (const { move, suspects } of expirations)
         (this.#isDue(state, node, suspects) ? due : falseSuspicions).push([node, move]);
     if (hasOperations || falseSuspicions.length === 0) return due;
-    if (due.some(([node, { whole }]) => this.#hasEffect(state, node, whole))) return due;
+    if (due.some(([node, { uninterrupted }]) => this.#hasEffect(state, node, uninterrupted)))
+      return due;
     const restartedTimers = new Set(
-      due.flatMap(([, { whole }]) =>
-        this.#deliveriesOf(state, whole.sends).flatMap(({ move }) => move.armed),
+      due.flatMap(([, { uninterrupted }]) =>
+        this.#deliveriesOf(state, uninterrupted.sends).flatMap(({ move }) => move.armed),
       ),
     );
-    const late = falseSuspicions.filter(([, { whole }]) => {
-      const { process, timer } = whole.label[0] as Fire;
+    const late = falseSuspicions.filter(([, { uninterrupted }]) => {
+      const { process, timer } = uninterrupted.label[0] as Fire;
       return !restartedTimers.has(timerKey(process, timer));
     });
     return [...due, ...late];
@@ -52,7 +53,7 @@ export class Timeouts {
     return locals.some(({ expirations }, node) =>
       expirations.some(
         ({ move, suspects }) =>
-          suspects?.includes(crashedNode) === true && move.whole.next !== now[node],
+          suspects?.includes(crashedNode) === true && move.uninterrupted.next !== now[node],
       ),
     );
   }
@@ -89,7 +90,7 @@ export class Timeouts {
       const before = now[target] as number;
       return moves
         .deliveries(target, before, envelope)
-        .map(({ whole }) => ({ before, move: whole }));
+        .map(({ uninterrupted }) => ({ before, move: uninterrupted }));
     });
   }
 }

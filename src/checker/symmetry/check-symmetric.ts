@@ -11,7 +11,7 @@ import { type SymmetricSets, symmetricSets } from './symmetric-sets.ts';
 
 /** The symmetric sets of a check. Throws a {@link UserError} if it does not support symmetry reduction. */
 export function symmetryOf(
-  { instance, timing, asked, beginning }: CheckConfig,
+  { instance, timing, applicable, startingPoint }: CheckConfig,
   { counterexamples }: ValidatedOptions,
 ): SymmetricSets {
   const { system, parameters } = instance;
@@ -24,7 +24,7 @@ export function symmetryOf(
     throw reject(
       'it declares none; add `symmetry: () => [[...]]` with the sets of interchangeable nodes',
     );
-  if (beginning !== undefined)
+  if (startingPoint !== undefined)
     throw reject(
       'it starts after decisions that distinguish its nodes; start from the initial state',
     );
@@ -32,7 +32,7 @@ export function symmetryOf(
     throw reject(
       'under timed timing the ages of timers and messages cannot be permuted; use another timing',
     );
-  const temporal = asked.find(isTemporal);
+  const temporal = applicable.find(isTemporal);
   if (temporal !== undefined)
     throw reject(
       `property "${temporal.name}" is a liveness property, and fairness distinguishes the nodes; check only the other properties`,

@@ -35,7 +35,7 @@ interface MoveSource {
 interface MoveGroup {
   readonly decision: Decision;
   /** The moves that no crash interrupts, keyed by their effect. There are several if immediate choices follow. */
-  readonly wholes: ReadonlyMap<string, Move>;
+  readonly uninterrupted: ReadonlyMap<string, Move>;
   readonly interrupted: Map<string, Move>;
 }
 
@@ -220,16 +220,16 @@ export class SymmetricMoves extends Moves {
   }
 
   #groupByDecision(moves: readonly ActingMove[]): MoveGroups {
-    const groups = new Map<string, MoveGroup & { readonly wholes: Map<string, Move> }>();
-    for (const { whole, interrupted } of moves) {
-      const [decision] = whole.label;
+    const groups = new Map<string, MoveGroup & { readonly uninterrupted: Map<string, Move> }>();
+    for (const { uninterrupted, interrupted } of moves) {
+      const [decision] = uninterrupted.label;
       const key = canonical(decision);
       let group = groups.get(key);
       if (group === undefined) {
-        group = { decision, wholes: new Map(), interrupted: new Map() };
+        group = { decision, uninterrupted: new Map(), interrupted: new Map() };
         groups.set(key, group);
       }
-      group.wholes.set(this.#key(whole), whole);
+      group.uninterrupted.set(this.#key(uninterrupted), uninterrupted);
       for (const crashMove of interrupted) group.interrupted.set(this.#key(crashMove), crashMove);
     }
     return groups;
@@ -261,11 +261,11 @@ export class SymmetricMoves extends Moves {
       );
     };
     let lacksCrashes = false;
-    for (const { decision, wholes, interrupted } of sourceGroups.values()) {
+    for (const { decision, uninterrupted, interrupted } of sourceGroups.values()) {
       const renamed = (this.renamings[renaming] as NodeRenaming).decision(decision);
       const imageGroup = imageGroups.get(canonical(renamed));
-      const expected = this.#images(renaming, source.index, wholes);
-      const mismatch = firstDifference(expected, imageGroup?.wholes ?? noMovesByKey);
+      const expected = this.#images(renaming, source.index, uninterrupted);
+      const mismatch = firstDifference(expected, imageGroup?.uninterrupted ?? noMovesByKey);
       if (mismatch !== undefined) throw mismatchError(renamed, mismatch.expected, mismatch.found);
       const crashImages = this.#images(renaming, source.index, interrupted);
       const missing = firstDifference(crashImages, imageGroup?.interrupted ?? noMovesByKey);
@@ -284,8 +284,9 @@ export class SymmetricMoves extends Moves {
           canonical((this.renamings[renaming] as NodeRenaming).decision(decision)),
         ),
       );
-      for (const [key, { decision, wholes }] of imageGroups)
-        if (!imageKeys.has(key)) throw mismatchError(decision, undefined, [...wholes.values()][0]);
+      for (const [key, { decision, uninterrupted }] of imageGroups)
+        if (!imageKeys.has(key))
+          throw mismatchError(decision, undefined, [...uninterrupted.values()][0]);
     }
     return lacksCrashes;
   }
@@ -364,11 +365,11 @@ export class SymmetricMoves extends Moves {
   #withCrashes(moves: readonly ActingMove[], groups: MoveGroups): readonly ActingMove[] {
     if (!this.hasAddedPrefixes) return moves;
     const seen = new Set<MoveGroup>();
-    return moves.map(({ whole }) => {
-      const group = groups.get(canonical(whole.label[0])) as MoveGroup;
+    return moves.map(({ uninterrupted }) => {
+      const group = groups.get(canonical(uninterrupted.label[0])) as MoveGroup;
       const interrupted = seen.has(group) ? [] : [...group.interrupted.values()];
       seen.add(group);
-      return { whole, interrupted };
+      return { uninterrupted, interrupted };
     });
   }
 
@@ -398,7 +399,7 @@ function actingMoves(local: LocalMoves): readonly ActingMove[] {
     ...local.lostForces,
     ...local.failedWrites,
     ...local.restarts,
-    ...faultMoves.map((whole) => ({ whole, interrupted: [] })),
+    ...faultMoves.map((uninterrupted) => ({ uninterrupted, interrupted: [] })),
   ];
 }
 

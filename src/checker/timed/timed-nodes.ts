@@ -368,7 +368,7 @@ function drawIndexes(
       (candidate, at) =>
         candidate.kind === 'choice' &&
         candidate.process === slot.process &&
-        (slot.isTimeless || drawOf(at) === drawOf(slotIndex)),
+        (slot.isOrderIndependent || drawOf(at) === drawOf(slotIndex)),
     );
   });
 }

@@ -32,7 +32,7 @@ export type Slot = {
       readonly process: Address;
       readonly decision: Choose;
       /** Whether it makes no difference which of the process's choices became enabled together. */
-      readonly isTimeless: boolean;
+      readonly isOrderIndependent: boolean;
     }
 );
 
@@ -85,14 +85,16 @@ function choiceSlots(definition: NodeDefinition, running: RunningProcess, tickMs
     toTickRange(after, tickMs, `the choice ${event.type} of ${process}`),
   );
   const longest = Math.max(...ranges.map(({ max }) => max));
-  const isTimeless = ranges.every((ticks) => saturationAge(ticks) === 0 && ticks.max === longest);
+  const isOrderIndependent = ranges.every(
+    (ticks) => saturationAge(ticks) === 0 && ticks.max === longest,
+  );
   return choices.map((choice, index) => ({
     key: `${process}?${declared.includes(choice) ? declared.indexOf(choice) : canonical(choice.event)}`,
     kind: 'choice',
     ticks: ranges[index] as TickRange,
     saturates: maxChoiceAge(ranges[index] as TickRange, longest),
     process,
-    isTimeless,
+    isOrderIndependent,
     decision: { type: 'choose', process, event: choice.event },
   }));
 }

@@ -67,14 +67,14 @@ export function systemWalkable(
   config: CheckConfig,
   { operations, workload }: Pick<CheckOptions, 'operations' | 'workload'>,
 ): Walkable<State, Decisions, View> {
-  const { instance, scope, beginning } = config;
+  const { instance, scope, startingPoint } = config;
   const timing = config.timing === 'synchronous' ? 'synchronous' : 'asynchronous';
   const { copies } = scope;
   return {
-    starts: beginning
-      ? [beginning.state]
+    starts: startingPoint
+      ? [startingPoint.state]
       : instance.starts.map((_, start) => initialState(instance, { copies, start }).state),
-    properties: config.asked,
+    properties: config.applicable,
     walker(start, length, random) {
       const minCrash = scope.crashes / (length * instance.nodes.length);
       const walk = new RandomWalk(instance, start, { scope, timing, copies, minCrash }, random);
@@ -86,9 +86,12 @@ export function systemWalkable(
     view: (state) => viewOf(instance, state),
     isWithinBounds: (view) => outOfBoundsTarget(instance.system, view) === undefined,
     counterexample(property, from, path) {
-      const before = beginning?.past.decisions ?? [];
+      const before = startingPoint?.past.decisions ?? [];
       const settings = { operations, workload, scope, reduced: false, tickMs: undefined, before };
-      return toRunFile(instance, property, settings, { path, from: beginning?.past.start ?? from });
+      return toRunFile(instance, property, settings, {
+        path,
+        from: startingPoint?.past.start ?? from,
+      });
     },
   };
 }

@@ -62,7 +62,7 @@ export async function checkRequestOf(
     cwd: io.cwd,
     undo: flags.undo,
     parameters: withEngine(subject, flags.set ?? {}, flags.scope ?? {}),
-    asked: {
+    overrides: {
       ...(await workloadArgument(flags.workload, io)),
       ...(flags.safetyOnly === true && { safetyOnly: true }),
       ...(flags.skip !== undefined && { properties: propertiesWithout(subject, flags.skip) }),
@@ -159,5 +159,5 @@ export function reproduceCommand({ typed }: NamedSystem, flags: CheckArguments, 
   if (flags.skip !== undefined) args.push('--skip', ...flags.skip);
   if (flags.exactKeyOrder === true) args.push('--exact-key-order');
   if (flags.symmetry === true) args.push('--symmetry');
-  return `${io.calledAs} ${shellCommand(args)}`;
+  return `${io.commandName} ${shellCommand(args)}`;
 }

@@ -29,7 +29,7 @@ export interface CheckRequest {
   readonly cwd: string;
   readonly parameters: Readonly<Record<string, unknown>>;
   /** Overrides: the client operations, the start state, and the properties to check. */
-  readonly asked: Pick<
+  readonly overrides: Pick<
     CheckOptions,
     'operations' | 'workload' | 'after' | 'properties' | 'safetyOnly'
   >;
@@ -99,7 +99,7 @@ export async function executeCheck(
   const seconds = (): number => Math.round(performance.now() - startedAt) / 1000;
   let stop: StopReason | undefined;
   const options = {
-    ...request.asked,
+    ...request.overrides,
     parameters,
     scope,
     ...(timing === undefined ? {} : { timing }),

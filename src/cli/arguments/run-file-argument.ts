@@ -78,6 +78,6 @@ export function withPath<T>(path: string, io: Io, open: () => T): T {
   }
 }
 
-function recordedHint(path: string, { calledAs }: Io): string {
-  return ` (\`${calledAs} ${shellCommand(['replay', path, '--recorded'])}\` shows the run as it was recorded)`;
+function recordedHint(path: string, { commandName }: Io): string {
+  return ` (\`${commandName} ${shellCommand(['replay', path, '--recorded'])}\` shows the run as it was recorded)`;
 }

@@ -19,7 +19,7 @@ import type { NamedSystem } from './system-argument.ts';
 interface CheckIdentityOptions {
   readonly cwd: string;
   readonly parameters: Readonly<Record<string, unknown>>;
-  readonly asked: Pick<CheckOptions, 'operations' | 'workload' | 'after' | 'properties'>;
+  readonly overrides: Pick<CheckOptions, 'operations' | 'workload' | 'after' | 'properties'>;
   readonly timing: Timing | undefined;
   readonly scope: Readonly<Record<string, unknown>>;
   readonly isToBeConfirmed: boolean;
@@ -80,7 +80,7 @@ function rejectMismatch(
 
 /** Everything that the states and verdicts depend on. */
 function checkIdentity(request: CheckIdentityOptions, { system }: NamedSystem): CheckIdentity {
-  const { parameters, asked, scope, isToBeConfirmed } = request;
+  const { parameters, overrides, scope, isToBeConfirmed } = request;
   const metadata = { system: system.name, release };
   // The checker rejects checkpoints of transition systems later, with its own error message.
   if (system.kind === 'transition-system') return metadata;
@@ -94,7 +94,7 @@ function checkIdentity(request: CheckIdentityOptions, { system }: NamedSystem): 
     parameters: serialize(instance.parameters),
     timing,
     scope: serialize(scopeUnder(timing, scope, instance).scope),
-    operations: serialize(asked),
+    operations: serialize(overrides),
     confirmation: String(isToBeConfirmed),
     code: code.digest('hex'),
   };

@@ -78,10 +78,10 @@ export async function namedSystem(
     const { programSystem } = await import('../../code/system.ts');
     const { analyse } = await import('../../code/analysis.ts');
     const explain = (): readonly string[] => {
-      const { answer } = analyse(program, samples);
+      const { result } = analyse(program, samples);
       return [
-        ...answer.gaps.map((gap) => `Unknown: ${gap}`),
-        ...answer.assumptions,
+        ...result.gaps.map((gap) => `Unknown: ${gap}`),
+        ...result.assumptions,
         ...assumptions,
       ];
     };

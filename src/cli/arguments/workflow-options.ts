@@ -53,5 +53,5 @@ export function commandOf(files: readonly string[], flags: WorkflowArguments, io
   );
   const pairs = Object.entries(undo).map(([task, compensation]) => `${task}=${compensation}`);
   const undoArguments = pairs.length === 0 ? [] : ['--undo', ...pairs];
-  return `${io.calledAs} ${shellCommand(['workflow', ...files, ...options, ...undoArguments])}`;
+  return `${io.commandName} ${shellCommand(['workflow', ...files, ...options, ...undoArguments])}`;
 }

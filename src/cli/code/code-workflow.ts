@@ -64,19 +64,19 @@ export async function codeWorkflow(
         oldCode === undefined
           ? analyse(program, samples, options)
           : analyseDeployment(oldCode.program, program, samples, options);
-      const { answer } = analysis;
-      return { ...answer, assumptions: [...answer.assumptions, ...code.assumptions] };
+      const { result } = analysis;
+      return { ...result, assumptions: [...result.assumptions, ...code.assumptions] };
     },
     locate: (finding) => locateInSource(finding, code, io.cwd),
     draw: async () => '',
     async finish() {
-      const { skeleton, counterexamples, answer } = analysis as Analysis;
+      const { skeleton, counterexamples, result } = analysis as Analysis;
       const remarks: string[] = [];
       if (initSamples) {
         const module = importPath(file, skeletonFile);
         await writeText(skeletonFile, skeletonSource(skeleton, { module, name }), io);
         remarks.push(`The samples to fill in: ${skeletonFile}`);
-      } else if (code.samplesFile === undefined && answer.gaps.length > 0)
+      } else if (code.samplesFile === undefined && result.gaps.length > 0)
         remarks.push(`--init-samples writes the skeleton of ${skeletonFile}.`);
       if (test !== undefined && counterexamples.length === 0)
         remarks.push(`There is no counterexample, so ${test} was not written.`);

@@ -20,11 +20,11 @@ const importsTemporal = ({ texts }: CodeModule): boolean =>
  * Whether the requested export is an XState machine. Such a machine may import Temporal's signals because it runs
  * inside a workflow, but is still checked as a machine.
  */
-function selectsMachine({ texts: [text = ''], wanted }: CodeModule): boolean {
+function selectsMachine({ texts: [text = ''], exportName }: CodeModule): boolean {
   const machines = Array.from(text.matchAll(machineDeclaration), ([, name]) => name);
-  return wanted === undefined
+  return exportName === undefined
     ? machines.length > 0 && !/^export\b.*\basync\b/m.test(text)
-    : machines.includes(wanted);
+    : machines.includes(exportName);
 }
 
 export const temporalFrontEnd: FrontEnd = {
@@ -47,11 +47,11 @@ export const asyncFunction: FrontEnd = {
   description: 'async function',
   options: boundOptions,
   async exportsOf(module) {
-    const { texts, wanted } = module;
+    const { texts, exportName } = module;
     // If the module also has a machine, an async function is selected only by name.
     if (
       importsTemporal(module) ||
-      (wanted === undefined && texts.some((text) => /['"]xstate['"]/.test(text)))
+      (exportName === undefined && texts.some((text) => /['"]xstate['"]/.test(text)))
     )
       return [];
     const declared = texts.flatMap((text, index) =>
@@ -63,7 +63,7 @@ export const asyncFunction: FrontEnd = {
     return [
       ...new Set(
         declared
-          .filter((declaration) => declaration.isOwnExport || declaration.name === wanted)
+          .filter((declaration) => declaration.isOwnExport || declaration.name === exportName)
           .map(({ name }) => name),
       ),
     ];

@@ -7,7 +7,7 @@ export interface CodeModule {
   /** An absolute path. */
   readonly path: string;
   /** The export name after `#` in the argument, if any. */
-  readonly wanted: string | undefined;
+  readonly exportName: string | undefined;
   /** The text of the module, then of the local files that it imports. */
   readonly texts: readonly string[];
   /** Evaluates the module once, with actors, timers and `fetch` stubbed out. */

@@ -73,7 +73,7 @@ export async function loadCode(
   let evaluated: Promise<EvaluatedModule> | undefined;
   const module: CodeModule = {
     path,
-    wanted: exportName,
+    exportName,
     texts: [...texts.values()],
     async evaluate() {
       evaluated ??= evaluateModule(path, file, exportName);
@@ -117,7 +117,7 @@ async function selectExport(
   module: CodeModule,
   file: string,
 ): Promise<{ frontEnd: FrontEnd; name: string }> {
-  const { wanted, texts } = module;
+  const { exportName: wanted, texts } = module;
   const allNames: string[] = [];
   for (const frontEnd of frontEnds) {
     const names = await frontEnd.exportsOf(module);

@@ -73,10 +73,10 @@ export async function alertsCommand(
     );
   const command = reproduceCommand(patterns, flags, io);
   const reportPartial = (partial: AlertFigures): void =>
-    io.soFar?.(
+    io.setPartialResult?.(
       flags.json === true
-        ? jsonDocument(alertJson(partial, { isActing: hasRemediation }))
-        : alertText(partial, { command, isActing: hasRemediation }, io),
+        ? jsonDocument(alertJson(partial, { hasRemediation }))
+        : alertText(partial, { command, hasRemediation }, io),
     );
   let figures: AlertFigures;
   let remediated: ActingFigures | undefined;
@@ -108,7 +108,7 @@ export async function alertsCommand(
       io,
     );
   const confirmation = promtool === undefined ? undefined : confirmAlerts(promtool, rules, figures);
-  const details = { isActing: hasRemediation, acted: remediated, confirmation, expectations };
+  const details = { hasRemediation, acted: remediated, confirmation, expectations };
   if (flags.json === true) io.out(jsonDocument(alertJson(figures, details)));
   else io.out(alertText(figures, { command, page: flags.out, ...details }, io));
   if (confirmation?.isEqual === false) return 70;
@@ -138,7 +138,7 @@ function reproduceCommand(patterns: readonly string[], flags: AlertArguments, io
       return [flag, ...Object.entries(value).map((pair) => pair.join('='))];
     return value === true ? [flag] : [flag, String(value)];
   });
-  return `${io.calledAs} ${shellCommand(['alerts', ...patterns, ...args])}`;
+  return `${io.commandName} ${shellCommand(['alerts', ...patterns, ...args])}`;
 }
 
 /** Runs test files of `promtool test rules`. */

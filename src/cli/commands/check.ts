@@ -78,10 +78,10 @@ export async function checkCommand(
             ? undefined
             : counterexampleTrace(subject, firstCounterexample, flags.story === true, io),
         system: subject.system,
-        isWhole: flags.story === true,
+        showsAllSteps: flags.story === true,
         trace,
         saved: checked.isSaved === true ? flags.save : undefined,
-        canGoOn: isPlainSearch(flags) && checked.stage === undefined,
+        canContinue: isPlainSearch(flags) && checked.stage === undefined,
         skipped: flags.skip ?? [],
         hasStages: !request.isDefault && (await stagesOf(subject)) !== undefined,
         confirmation: spinResult,

@@ -58,10 +58,10 @@ export async function compareOwn(
   const page = join(out, 'index.html');
   const data = join(out, 'data.json');
   await prepareReport(out, data, [page], { version: 1 }, io);
-  io.soFar?.(unfinishedReport(out, json, io));
+  io.setPartialResult?.(unfinishedReport(out, json, io));
   const { cells, checks } = measure(subjects, userSystems, flags, io);
   const args = ['compare', ...specifiers, '--out', flags.out, ...(quick ? ['--quick'] : [])];
-  const command = `${io.calledAs} ${shellCommand(args)}`;
+  const command = `${io.commandName} ${shellCommand(args)}`;
   const explored = await writeExplorers(subjects, out, io);
   await writeText(
     page,

@@ -48,7 +48,7 @@ export async function compareCommand(
     const study = systems.find((name) => standaloneStudies.includes(name));
     if (study !== undefined)
       throw new UserError(
-        `"${study}" is a study, not a system, and cannot be compared with one; run it alone: ${io.calledAs} compare ${study}`,
+        `"${study}" is a study, not a system, and cannot be compared with one; run it alone: ${io.commandName} compare ${study}`,
       );
     const { compareOwn } = await import('./compare-own.ts');
     return compareOwn(systems, flags, io);
@@ -61,7 +61,7 @@ export async function compareCommand(
   const data = join(out, 'data.json');
   const markdownFiles = pages.map((page) => page.replace(/html$/, 'md'));
   await prepareReport(out, data, [...pages, ...markdownFiles], { version: 2, systems }, io);
-  io.soFar?.(unfinishedReport(out, json, io));
+  io.setPartialResult?.(unfinishedReport(out, json, io));
   const write = async (finishedPages: Comparison['pages']): Promise<void> => {
     for (const { file, html } of finishedPages) await writeText(join(out, file), html, io);
   };
@@ -103,7 +103,7 @@ export async function compareCommand(
       ...(full ? ['--full'] : []),
       ...setArguments(set),
     ];
-    const command = `${io.calledAs} ${shellCommand(args)}`;
+    const command = `${io.commandName} ${shellCommand(args)}`;
     io.out(compareText(comparison, { command, pages, data }, io));
     if (out !== flags.out) io.out(wrapText(otherReportNote(flags.out), io.width));
   }

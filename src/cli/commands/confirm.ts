@@ -62,7 +62,7 @@ export function compareWithSpin(
     .filter((property) => !dependsOnLateTimers(property))
     .map((property) => ({ name: property.name, verdict: verdictOf(property, outcome) }));
   const differences: string[] = [];
-  if (outcome.gaveUp !== undefined) differences.push(outcome.gaveUp);
+  if (outcome.overflowError !== undefined) differences.push(outcome.overflowError);
   if (distinct !== result.distinct)
     differences.push(
       `it stores ${formatCount(distinct)} states, but this check counts ${formatCount(result.distinct)}`,

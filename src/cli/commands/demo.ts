@@ -43,7 +43,7 @@ export async function demoCommand({ out }: DemoArguments, io: Io): Promise<ExitC
   const result = run(twoPhaseCommit, { seed: 1, scenario: 'coordinator-crash', trace: true });
   const picture = scrolling(spaceTimeSvg(result, { hues: commitmentHues }), title);
   const suggestions = nextCommands.map(
-    ([label, command]) => `<li>${escapeHtml(label)}: ${code(`${io.calledAs} ${command}`)}</li>`,
+    ([label, command]) => `<li>${escapeHtml(label)}: ${code(`${io.commandName} ${command}`)}</li>`,
   );
   const html = page(
     title,
@@ -67,7 +67,7 @@ export async function demoCommand({ out }: DemoArguments, io: Io): Promise<ExitC
       wrapText(explanationText, width),
       `\n${wrapText(`The picture: ${paint('bold', out, hasColour)}`, width)}`,
       '\nNext:\n',
-      ...nextCommands.map(([label, command]) => `  ${label}\n    ${io.calledAs} ${command}\n`),
+      ...nextCommands.map(([label, command]) => `  ${label}\n    ${io.commandName} ${command}\n`),
     ].join(''),
   );
   return 0;

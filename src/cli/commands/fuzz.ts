@@ -55,7 +55,7 @@ export async function fuzzCommand(
       saved.push({
         ...violation,
         file,
-        story: story(replay(system, violation.runFile), { width: io.width }),
+        traceText: story(replay(system, violation.runFile), { width: io.width }),
       });
     }
     const command = commandOf(subject, flags, io);
@@ -151,5 +151,5 @@ function commandOf({ typed }: NamedSystem, flags: FuzzArguments, io: Io): string
   if (flags.faults !== undefined) args.push('--faults', flags.faults);
   if (flags.strategies !== undefined) args.push('--strategies', flags.strategies);
   if (flags.out !== undefined) args.push('--out', flags.out);
-  return `${io.calledAs} ${shellCommand(args)}`;
+  return `${io.commandName} ${shellCommand(args)}`;
 }

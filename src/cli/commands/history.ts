@@ -106,14 +106,14 @@ function historyText(
   flags: HistoryArguments,
   io: Io,
 ): string {
-  const { width, hasColour, calledAs } = io;
+  const { width, hasColour, commandName } = io;
   const args = ['history', path, '--model', flags.model as string];
   if (flags.keyed !== undefined) args.push(flags.keyed ? '--keyed' : '--no-keyed');
   if (flags.maxSteps !== undefined) args.push('--max-steps', String(flags.maxSteps));
   const lineByOperation = new Map(operations.map((operation, index) => [operation, lines[index]]));
   const lineOf = (operation: Operation): string => String(lineByOperation.get(operation) ?? '');
   return [
-    `${paint('dim', `${calledAs} ${shellCommand(args)}`, hasColour)}\n\n`,
+    `${paint('dim', `${commandName} ${shellCommand(args)}`, hasColour)}\n\n`,
     wrapText(describeCounts(result, operations, failed.length), width, 0, 2),
     wrapText(paintVerdict(result.verdict, describeVerdict(result), hasColour), width, 0, 2),
     result.explanation === undefined ? '' : explanationText(result.explanation, lineOf, io),

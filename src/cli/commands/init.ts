@@ -33,7 +33,7 @@ export async function initCommand(name: string, io: Io): Promise<ExitCode> {
   for (const file of files)
     if (await exists(file, io))
       throw new UserError(
-        `${file} already exists; choose another name, as in \`${io.calledAs} init my-system\``,
+        `${file} already exists; choose another name, as in \`${io.commandName} init my-system\``,
       );
   const program = Object.hasOwn(examplePrograms, name) ? examplePrograms[name] : undefined;
   const { file, system: systemName } = program ?? defaultProgram;
@@ -47,9 +47,9 @@ export async function initCommand(name: string, io: Io): Promise<ExitCode> {
   io.out(
     [
       wrapText(`Wrote ${files.join(' and ')}. Next steps:`, io.width),
-      `  ${io.calledAs} check ${name}.ts\n`,
-      `  ${io.calledAs} run ${name}.ts --seed 1${program?.hasLongRuns ? '' : ' --story'}\n`,
-      `  ${io.calledAs} explore ${name}.ts\n`,
+      `  ${io.commandName} check ${name}.ts\n`,
+      `  ${io.commandName} run ${name}.ts --seed 1${program?.hasLongRuns ? '' : ' --story'}\n`,
+      `  ${io.commandName} explore ${name}.ts\n`,
       wrapText('The test needs Vitest: npm install vitest, then npx vitest run', io.width),
     ].join(''),
   );

@@ -71,7 +71,7 @@ async function writeStarter(name: string, { json }: LabArguments, io: Io): Promi
   io.out(
     json
       ? jsonDocument({ lab: name, file, task })
-      : `${wrapText(text, io.width)}  ${io.calledAs} lab ${numberOf(name)}\n`,
+      : `${wrapText(text, io.width)}  ${io.commandName} lab ${numberOf(name)}\n`,
   );
   return 0;
 }
@@ -92,7 +92,7 @@ async function defaultFile(name: string, { solution }: LabArguments, io: Io): Pr
   if (await exists(starterName(name), io)) return starterName(name);
   if (isCheckout) return relative(io.cwd, packageFile(`labs/${name}/rules.ts`));
   throw new UserError(
-    `there is no ${starterName(name)} here; name a file, or write it with \`${io.calledAs} lab ${numberOf(name)} --init\``,
+    `there is no ${starterName(name)} here; name a file, or write it with \`${io.commandName} lab ${numberOf(name)} --init\``,
   );
 }
 

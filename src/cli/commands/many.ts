@@ -168,7 +168,7 @@ function reproduceCommand({ typed }: NamedSystem, flags: ManyArguments, io: Io):
   const args = ['run', typed, '--seed', String(flags.seed), '--runs', String(flags.runs)];
   if (flags.against !== undefined) args.push('--against', flags.against);
   args.push(...runOptionArguments(flags));
-  return `${io.calledAs} ${shellCommand(args)}`;
+  return `${io.commandName} ${shellCommand(args)}`;
 }
 
 /** The command that replays the run with this seed and prints its trace. */
@@ -179,5 +179,5 @@ function singleRunCommand(
   io: Io,
 ): string {
   const args = ['run', typed, '--seed', seed, ...runOptionArguments(flags), '--story'];
-  return `${io.calledAs} ${shellCommand(args)}`;
+  return `${io.commandName} ${shellCommand(args)}`;
 }

@@ -31,7 +31,7 @@ export async function mergeCommand(
   );
   if (missing.length > 0) io.err(`${describeMissingBlocks(missing, blockCount, folder)}\n`);
   const commandFor = (seed: string, extraArguments: readonly string[]): string =>
-    `${io.calledAs} ${shellCommand(['run', typed, '--seed', seed, ...extraArguments, ...situation])}`;
+    `${io.commandName} ${shellCommand(['run', typed, '--seed', seed, ...extraArguments, ...situation])}`;
   io.out(
     json
       ? jsonDocument(manyJson(summary, undefined, undefined))

@@ -191,7 +191,7 @@ async function singleRun(
           settings,
           trace,
           alerts,
-          told: flags.story === true ? story(result, { width: io.width }) : undefined,
+          traceText: flags.story === true ? story(result, { width: io.width }) : undefined,
         },
         io,
       ) +
@@ -345,5 +345,5 @@ function reproduceCommand(
 ): string {
   const args = ['run', typed, '--seed', String(flags.seed)];
   args.push(...runOptionArguments({ ...flags, scenario }));
-  return `${io.calledAs} ${shellCommand(args)}`;
+  return `${io.commandName} ${shellCommand(args)}`;
 }

@@ -20,7 +20,7 @@ export interface SpinResult {
   /** The verification time that Spin reports, excluding compilation. */
   readonly seconds: number;
   /** The error message, if the search overflowed the fixed-size tables of the exported model. */
-  readonly gaveUp?: string;
+  readonly overflowError?: string;
 }
 
 export interface SpinLimits {
@@ -126,7 +126,7 @@ async function runVerifier(
   if (signal.aborted) throw signal.reason;
   if (overflowMessage === undefined && stored === undefined && reason === undefined)
     throw new Error(`invariant broken: Spin reported no state count: ${errors}`);
-  const overflowField = overflowMessage === undefined ? {} : { gaveUp: overflowMessage };
+  const overflowField = overflowMessage === undefined ? {} : { overflowError: overflowMessage };
   return {
     kind: 'done',
     stored: stored ?? 0,

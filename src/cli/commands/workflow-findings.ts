@@ -81,7 +81,7 @@ export async function findingsCommand(
     });
   };
   const reports = analyseWorkflows(workflows, config, flags, io, (partial) =>
-    io.soFar?.(formatOutput(partial, ['Interrupted: these are the findings so far.'])),
+    io.setPartialResult?.(formatOutput(partial, ['Interrupted: these are the findings so far.'])),
   );
   const results = { reports: sortWorstFirst(reports), refused, skipped };
   const remarks =
@@ -143,7 +143,8 @@ function analyseWorkflows(
         const progressPrefix =
           workflows.length > 1 ? `${progressBar(index / workflows.length)} ` : '';
         line.show(() => `${progressPrefix}${formatCount(states)} states: ${workflow.file}`);
-        if (io.soFar === undefined || performance.now() - reportedAt < partialIntervalMs) return;
+        if (io.setPartialResult === undefined || performance.now() - reportedAt < partialIntervalMs)
+          return;
         const emptyResult = {
           findings: [],
           undoing: new Map(),

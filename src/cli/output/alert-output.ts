@@ -20,7 +20,7 @@ import { remediationJson, remediationText } from './remediation-output.ts';
 
 interface AlertDetails {
   /** Whether --act was given. */
-  readonly isActing: boolean;
+  readonly hasRemediation: boolean;
   /** The results of `--act`; undefined if Ctrl-C interrupted the command before they were computed. */
   readonly acted?: ActingFigures | undefined;
   readonly confirmation?: AlertConfirmation | undefined;
@@ -54,11 +54,11 @@ export function alertJson(figures: AlertFigures, details: AlertDetails) {
 /** Says how many runs had finished before Ctrl-C; undefined if the command finished normally. */
 function interruptionNote(
   { results, analysis }: AlertFigures,
-  { isActing, acted }: AlertDetails,
+  { hasRemediation, acted }: AlertDetails,
 ): string | undefined {
   if (results.length < analysis.runs)
     return `Stopped after ${results.length} of ${pluralize(analysis.runs, 'run')}.`;
-  if (isActing && acted === undefined)
+  if (hasRemediation && acted === undefined)
     return 'Stopped before the runs with remediation finished, so its effect is unknown.';
   return undefined;
 }

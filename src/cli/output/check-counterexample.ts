@@ -18,7 +18,7 @@ export function counterexampleText(
 ): readonly string[] {
   const isSampled = result.randomWalks?.violated !== undefined || sampling?.foundBy !== undefined;
   const isShortest = result.order === 'breadth-first' && !isSampled && result.saturated !== true;
-  const { io, isWhole, trace, command } = details;
+  const { io, showsAllSteps, trace, command } = details;
   const property = result.properties.find(
     ({ verdict, counterexample: path }) => verdict === 'violated' && path !== undefined,
   );
@@ -36,7 +36,7 @@ export function counterexampleText(
       : property.counterexample.steps.length;
   const hasStory = details.story !== undefined;
   const visible =
-    hasStory || isWhole || lines.length <= maxShortTraceLines ? lines : elideMiddle(lines);
+    hasStory || showsAllSteps || lines.length <= maxShortTraceLines ? lines : elideMiddle(lines);
   const parts = [
     '\n',
     wrapText(

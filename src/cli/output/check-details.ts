@@ -12,7 +12,7 @@ export interface CheckDetails {
   /** The checked system. A transition system can supply descriptions of its states. */
   readonly system: AnySystem | AnyTransitionSystem;
   /** Whether to print every step of a counterexample. */
-  readonly isWhole: boolean;
+  readonly showsAllSteps: boolean;
   /** Where a counterexample was written, if there was one. */
   readonly trace: string | undefined;
   /** The checkpoint file from which the same command resumes, if the check ended early. */
@@ -22,7 +22,7 @@ export interface CheckDetails {
   /** Whether `check` without options would proceed in stages. */
   readonly hasStages: boolean;
   /** Whether the check can be repeated with `--counterexamples`, to continue past the first violation. */
-  readonly canGoOn: boolean;
+  readonly canContinue: boolean;
   /** The result of cross-checking the same model with Spin. */
   readonly confirmation: Confirmation | undefined;
   readonly io: Io;

@@ -148,10 +148,10 @@ function describeOtherConfigurations({
 /** Explains how to check the properties that are still undecided, since the search stops at the first violation. */
 function undecidedNote(
   { verdict, complete, properties, distinct }: CheckResult,
-  { canGoOn, io }: CheckDetails,
+  { canContinue, io }: CheckDetails,
 ): readonly string[] {
   const unknownCount = properties.filter((property) => property.verdict === 'unknown').length;
-  if (verdict !== 'violated' || complete || unknownCount === 0 || !canGoOn) return [];
+  if (verdict !== 'violated' || complete || unknownCount === 0 || !canContinue) return [];
   const propertyPhrase = unknownCount === 1 ? 'the property that is' : 'the properties that are';
   // The state space beyond a violation is often infinite, so the suggested command has a budget.
   const budget = 10 ** Math.max(4, Math.ceil(Math.log10(distinct)) + 1);

@@ -19,7 +19,7 @@ import {
 export interface SavedViolation extends Violation {
   readonly file: string;
   /** The run's trace as text. */
-  readonly story: string;
+  readonly traceText: string;
 }
 
 /** The JSON output of `fuzz --json`. */
@@ -149,7 +149,7 @@ function violationText(
       width,
     ),
     ...violation.faults.map((fault) => wrapText(`- ${faultClause(fault)}`, width, 2, 2)),
-    `${violation.story.trimEnd()}\n`,
+    `${violation.traceText.trimEnd()}\n`,
     ...(violation.error === undefined
       ? []
       : [wrapText(`Then it throws: ${violation.error}`, width)]),

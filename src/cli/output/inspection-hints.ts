@@ -11,14 +11,14 @@ interface RunLocation {
 
 export function inspectionHints(
   { file, command }: RunLocation,
-  { calledAs }: Pick<Io, 'calledAs'>,
+  { commandName }: Pick<Io, 'commandName'>,
 ): string {
   const isWritten = file !== undefined;
   const path = shellCommand([file ?? 'run.jsonl']);
   return [
     isWritten ? `Written to ${file}. Read it, or step` : 'Step',
     ' through it on a page:\n',
-    isWritten ? `  ${calledAs} replay ${path} --story\n` : `  ${command} --trace ${path}\n`,
-    `  ${calledAs} explore ${path}\n`,
+    isWritten ? `  ${commandName} replay ${path} --story\n` : `  ${command} --trace ${path}\n`,
+    `  ${commandName} explore ${path}\n`,
   ].join('');
 }

@@ -13,7 +13,7 @@ export interface CompletedBlocks {
   readonly blocks: number;
   /** The number of blocks that an earlier invocation had already computed. */
   readonly found: number;
-  readonly made: number;
+  readonly runCount: number;
 }
 
 export function partsJson(summary: ManyRuns, { shard, folder, ...blocks }: CompletedBlocks) {
@@ -30,18 +30,18 @@ export function partsJson(summary: ManyRuns, { shard, folder, ...blocks }: Compl
 }
 
 export function partsText(summary: ManyRuns, completed: CompletedBlocks, io: Io): string {
-  const { shard, folder, blocks, found, made } = completed;
-  const { width, hasColour, calledAs } = io;
-  const missingCount = blocks - found - made;
+  const { shard, folder, blocks, found, runCount } = completed;
+  const { width, hasColour, commandName } = io;
+  const missingCount = blocks - found - runCount;
   return [
     wrapText(
-      `Shard ${shard.index}/${shard.of}: ${pluralize(blocks, 'block')} of runs, ${formatCount(made)} computed, ` +
+      `Shard ${shard.index}/${shard.of}: ${pluralize(blocks, 'block')} of runs, ${formatCount(runCount)} computed, ` +
         `${formatCount(found)} already in ` +
         `${folder}${missingCount === 0 ? '' : `, ${formatCount(missingCount)} missing; run the same command again to compute them`}.`,
       width,
     ),
     wrapText(paintVerdict(summary.verdict, describeManyVerdict(summary), hasColour), width),
-    wrapText(`When all shards are done: ${calledAs} ${shellCommand(['merge', folder])}`, width),
+    wrapText(`When all shards are done: ${commandName} ${shellCommand(['merge', folder])}`, width),
   ].join('');
 }
 

@@ -56,13 +56,13 @@ export function replayText(
   flags: { readonly against?: string; readonly story?: boolean },
   io: Io,
 ): string {
-  const { width, hasColour, calledAs } = io;
+  const { width, hasColour, commandName } = io;
   const args = ['replay', path];
   if (flags.against !== undefined) args.push('--against', flags.against);
   const decisionCountText = pluralize(file.decisions.length, 'decision');
   const divergesAt = corrected?.divergesAt ?? null;
   const parts = [
-    `${paint('dim', `${calledAs} ${shellCommand(args)}`, hasColour)}\n\n`,
+    `${paint('dim', `${commandName} ${shellCommand(args)}`, hasColour)}\n\n`,
     titleText(system, file, width),
     note === undefined
       ? wrapText(`${decisionCountText} replayed; the final state matches the recording`, width)

@@ -53,14 +53,14 @@ interface OutputOptions {
   readonly system: AnySystem;
   readonly command: string;
   readonly settings: PresetSettings | undefined;
-  readonly told: string | undefined;
+  readonly traceText: string | undefined;
   readonly trace: string | undefined;
   /** The alerts that fired; undefined for a system without a monitor. */
   readonly alerts?: readonly FiredAlert[] | undefined;
 }
 
 export function runText(result: Run, output: OutputOptions, io: Io): string {
-  const { system, command, settings, told, trace } = output;
+  const { system, command, settings, traceText, trace } = output;
   const { width, hasColour } = io;
   const isViolated = violatedNames(result.properties).length > 0;
   const unstarted = isViolated ? undefined : describeUnstarted(result);
@@ -80,7 +80,7 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
         ),
     unstarted === undefined ? '' : wrapText(unstarted, width),
     '\n',
-    told === undefined ? '' : `${told}\n`,
+    traceText === undefined ? '' : `${traceText}\n`,
     propertyTable(result.properties, io),
     notEvaluatedNote(system, result.properties, width),
     '\n',

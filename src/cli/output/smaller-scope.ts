@@ -12,13 +12,13 @@ export function ranOutOfBudget({ verdict, complete }: CheckResult): boolean {
 export function smallerScopeHint(
   result: CheckResult,
   { typed, hasStages }: { readonly typed: string; readonly hasStages: boolean },
-  { width, calledAs }: Pick<Io, 'width' | 'calledAs'>,
+  { width, commandName }: Pick<Io, 'width' | 'commandName'>,
 ): string {
   if (!ranOutOfBudget(result)) return '';
   const { scope } = result;
   if (hasStages)
     return (
-      `\nWithout options, the check uses a series of smaller bounds that it can complete:\n  ${calledAs} ` +
+      `\nWithout options, the check uses a series of smaller bounds that it can complete:\n  ${commandName} ` +
       `${shellCommand(['check', typed])}\n`
     );
   const faults = Object.entries(scope ?? {}).flatMap(([name, value]) => {

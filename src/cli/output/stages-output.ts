@@ -51,7 +51,7 @@ export function stagesText(
   io: Io,
 ): string {
   const lines = stages.flatMap((stage, index) => {
-    const command = `${io.calledAs} ${shellCommand(['check', specifier, ...stageArguments(stage)])}`;
+    const command = `${io.commandName} ${shellCommand(['check', specifier, ...stageArguments(stage)])}`;
     return [
       wrapText(`${index + 1}. ${stageSummary(stage, io.hasColour)}`, io.width, 2, 5),
       `     ${paint('dim', command, io.hasColour)}\n`,

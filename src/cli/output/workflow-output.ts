@@ -116,7 +116,7 @@ function findingText(finding: Finding, file: string, io: Io): string {
 /** Formats the results of several workflows: the findings that fail the command, and a table of finding counts. */
 export function folderText(results: WorkflowResults, details: FindingsDetails, io: Io): string {
   const { reports } = results;
-  const { width, hasColour, calledAs } = io;
+  const { width, hasColour, commandName } = io;
   const withFindings = reports.filter(({ findings }) => findings.length > 0);
   const visible = findingKinds.filter(({ kind }) =>
     reports.some((report) => countOf(report, kind) > 0),
@@ -155,7 +155,7 @@ export function folderText(results: WorkflowResults, details: FindingsDetails, i
     closingText(results, details, io),
     reports[0] === undefined
       ? ''
-      : `Counterexamples, fixes and what was checked, for one file:\n  ${calledAs} ${shellCommand(['workflow', reports[0].file])}\n`,
+      : `Counterexamples, fixes and what was checked, for one file:\n  ${commandName} ${shellCommand(['workflow', reports[0].file])}\n`,
   ].join('');
 }
 

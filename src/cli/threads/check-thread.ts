@@ -15,7 +15,7 @@ import { threadEntry } from './thread-entry.ts';
 export type WorkerMessage =
   | { readonly kind: 'progress'; readonly progress: Progress }
   | { readonly kind: 'stage'; readonly stage: StageResult }
-  | { readonly kind: 'done'; readonly answer: CheckResponse }
+  | { readonly kind: 'done'; readonly response: CheckResponse }
   | SerializedError;
 
 /** A serialized error, since errors lose their class when they are sent between threads. */
@@ -82,7 +82,7 @@ export async function checkInThread(
           lastProgress = message.progress;
           hooks.progress(lastProgress);
         } else if (message.kind === 'stage') hooks.stage?.(message.stage);
-        else if (message.kind === 'done') resolve(message.answer);
+        else if (message.kind === 'done') resolve(message.response);
         else if (isOutOfMemory(message.error)) resolve({ memorySpentAt: lastProgress });
         else reject(message.isUsageError ? new UserError(message.error.message) : message.error);
       });

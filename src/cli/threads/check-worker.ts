@@ -29,6 +29,6 @@ executeCheck(request, onProgress, {
   threads,
   onStage: (stage) => post({ kind: 'stage', stage }),
 }).then(
-  (response) => post({ kind: 'done', answer: response }),
+  (response) => post({ kind: 'done', response }),
   (error: unknown) => post(serializeError(error)),
 );

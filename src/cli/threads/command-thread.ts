@@ -8,7 +8,7 @@ import { stopReasonText } from '../output/formatting.ts';
 import { isOutOfMemory } from './out-of-memory.ts';
 import { threadEntry } from './thread-entry.ts';
 
-type TerminalSettings = Pick<Io, 'cwd' | 'width' | 'hasColour' | 'isLive' | 'calledAs'>;
+type TerminalSettings = Pick<Io, 'cwd' | 'width' | 'hasColour' | 'isLive' | 'commandName'>;
 
 /** The data passed to the worker thread. */
 export interface CommandWorkerData {
@@ -18,15 +18,15 @@ export interface CommandWorkerData {
 
 /** Messages from the worker; `done` is the last. */
 export type CommandMessage =
-  | { readonly kind: 'out' | 'err' | 'soFar'; readonly text: string }
+  | { readonly kind: 'out' | 'err' | 'partialResult'; readonly text: string }
   | { readonly kind: 'done'; readonly code: ExitCode };
 
 /** Returns the command's exit code, or 3 (unknown) after Ctrl-C or when it runs out of memory. */
 export async function commandInThread(argv: readonly string[], io: Io): Promise<ExitCode> {
-  const { cwd, width, hasColour, isLive, calledAs } = io;
+  const { cwd, width, hasColour, isLive, commandName } = io;
   const threadData: CommandWorkerData = {
     argv,
-    screen: { cwd, width, hasColour, isLive, calledAs },
+    screen: { cwd, width, hasColour, isLive, commandName: commandName },
   };
   const readsInput = argv.includes('-');
   const worker = new Worker(threadEntry('command-worker'), {
@@ -40,7 +40,7 @@ export async function commandInThread(argv: readonly string[], io: Io): Promise<
       unsubscribe = io.onInterrupt(() => resolve('interrupt'));
       worker.on('message', (message: CommandMessage) => {
         if (message.kind === 'done') resolve(message.code);
-        else if (message.kind === 'soFar') partialResult = message.text;
+        else if (message.kind === 'partialResult') partialResult = message.text;
         else io[message.kind](message.text);
       });
       worker.on('error', (error: Error) => {

@@ -11,7 +11,7 @@ const exitCode = await main(argv, {
   ...screen,
   out: (text) => post({ kind: 'out', text }),
   err: (text) => post({ kind: 'err', text }),
-  soFar: (text) => post({ kind: 'soFar', text }),
+  setPartialResult: (text) => post({ kind: 'partialResult', text }),
   readInput: readStandardInput,
   hasThreads: false,
   // No Ctrl-C handler is needed here: the main thread terminates this worker.

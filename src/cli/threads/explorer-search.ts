@@ -42,7 +42,7 @@ function checkRequestOf(
     undo: undefined,
     cwd,
     parameters,
-    asked: overrides,
+    overrides,
     timing,
     scope,
     maxStates,

@@ -25,9 +25,9 @@ export async function verifyWorkflow(
 ): Promise<CodeResult>;
 export async function verifyWorkflow(subject: unknown, config?: unknown): Promise<CodeResult> {
   const { program, samples } = await loadSubject(subject, config);
-  const { answer } = analyse(program, samples);
-  const failing = answer.findings.filter(({ severity }) => severity !== 'note');
-  if (failing.length === 0 && answer.isComplete) return answer;
+  const { result } = analyse(program, samples);
+  const failing = result.findings.filter(({ severity }) => severity !== 'note');
+  if (failing.length === 0 && result.isComplete) return result;
   const lines = [
     `${program.name}: ${failing.length > 0 ? 'violated' : 'unknown'}`,
     ...failing.flatMap((finding) => [
@@ -35,7 +35,7 @@ export async function verifyWorkflow(subject: unknown, config?: unknown): Promis
       ...finding.story.map((step, index) => `  ${index + 1}. ${step}`),
       `  Fix: ${finding.fix}.`,
     ]),
-    ...answer.gaps.map((gap) => `\nUnknown: ${gap}.`),
+    ...result.gaps.map((gap) => `\nUnknown: ${gap}.`),
   ];
   throw new Error(lines.join('\n'));
 }

@@ -70,9 +70,9 @@ export function machineProgram(
     from: Checkpoint | undefined,
     previousGhost: Ghost,
     step: string,
-    move: Pick<Move, 'act' | 'changes' | 'settles'>,
+    move: Pick<Move, 'apply' | 'changes' | 'settles'>,
   ): ProgramState {
-    const transition = transitions.take(from, step, move.act);
+    const transition = transitions.take(from, step, move.apply);
     const { at, gaps, moved, defects = [] } = transition;
     const { defects: effectDefects = [], ...changes } = move.changes ?? {};
     const { effective = previousGhost.effective } = changes;
@@ -200,7 +200,7 @@ export function machineProgram(
       (samples.input ?? [undefined]).map((input, index) => ({
         text: input === undefined ? '' : `the machine starts with the input ${formatValue(input)}`,
         state: takeStep(undefined, initialGhost, `start ${index}`, {
-          act() {
+          apply() {
             if (samples.input === undefined) runtime.startWithoutInput(machine);
             else runtime.tree.start(machine, { input: deepCopy(input) });
             return { defects: structure.machines.flatMap(definitionDefects) };
@@ -210,7 +210,7 @@ export function machineProgram(
     resume(stored) {
       const persisted = stored as Persisted;
       return takeStep(undefined, persisted.ghost, `resume ${persisted.id}`, {
-        act: () => resume(env, persisted),
+        apply: () => resume(env, persisted),
       });
     },
     summary: (isComplete) => summaryOf(env, isComplete),

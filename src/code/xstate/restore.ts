@@ -70,7 +70,7 @@ const contextsOf = ({ context, children = {} }: PersistedSnapshot): readonly unk
 ];
 
 export function crashMove(env: Environment, checkpoint: Checkpoint, ghost: Ghost): Move {
-  const act = (): Outcome => {
+  const apply = (): Outcome => {
     let persisted: Persisted;
     try {
       persisted = persist(checkpoint, ghost);
@@ -103,7 +103,7 @@ export function crashMove(env: Environment, checkpoint: Checkpoint, ghost: Ghost
     text,
     kind: 'crash',
     changes: { crashes: ghost.crashes + 1 },
-    act,
+    apply,
   };
 }
 

@@ -51,7 +51,7 @@ export interface Move extends Omit<ProgramStep, 'next'> {
   /** The index among the live actors of the call that resolves or rejects. */
   readonly settles?: number | undefined;
   /** Runs on the restored tree. Absent if only the ghost state changes. */
-  readonly act?: () => Outcome;
+  readonly apply?: () => Outcome;
 }
 
 type Ordinal = { readonly nth?: number };
@@ -106,7 +106,7 @@ function failureMoves(
     changes,
     settles,
     kind: 'fault',
-    act() {
+    apply() {
       const error = errors ? deepCopy(sample) : env.runtime.defaultError(name, actor.id);
       actor.send({ type, data: error });
       return { rejected: { name, error } };
@@ -145,7 +145,7 @@ function promiseMoves(
     settles: index,
     text: `${subject} resolves${output === undefined ? '' : ` with ${formatValue(output)}`}`,
     data: output,
-    act() {
+    apply() {
       if (outputs === undefined)
         runtime.watch(`xstate.done.actor.${actor.id}`, 'output', () =>
           runtime.requestSample('outputs', name, `the output of ${name} is read`),
@@ -211,7 +211,7 @@ function sourceMoves(
         event: { type: 'next', call: name, ...ordinal, ...sampleAt(index) },
         text: `${subject} emits ${formatValue(value)}`,
         data: value,
-        act() {
+        apply() {
           if (values === undefined)
             runtime.watch(`xstate.snapshot.${actor.id}`, 'snapshot', () =>
               runtime.requestSample('outputs', name, `the values of ${name} are read`),
@@ -224,7 +224,7 @@ function sourceMoves(
     moves.push({
       event: { type: 'complete', call: name, ...ordinal },
       text: `${subject} completes`,
-      act() {
+      apply() {
         actor.send({ type: 'xstate.observable.complete' });
         return {};
       },
@@ -322,12 +322,12 @@ export function movesAt(
     const count = ghost.sent[type] ?? 0;
     isBounded ||= limit !== undefined && count >= limit;
     if (limit !== undefined && count >= limit) return [];
-    const act = (): Outcome => {
+    const apply = (): Outcome => {
       to.send(payload());
       return {};
     };
     const changes = limit === undefined ? {} : { sent: { ...ghost.sent, [type]: count + 1 } };
-    return [{ event, text, data, changes, act }];
+    return [{ event, text, data, changes, apply }];
   };
   const moves = live.flatMap((liveActor, position): readonly Move[] => {
     const { kind, actor, name, snapshot } = liveActor;
@@ -365,7 +365,7 @@ export function movesAt(
       // While a call is pending, a timeout counts as a fault, so that runs choose it less often than the response.
       ...(live.some(({ kind }) => kind === 'promise') && { kind: 'fault' }),
       afterMs: Number.isFinite(timer.delay) ? Math.max(0, timer.delay) : 0,
-      act() {
+      apply() {
         runtime.tree.fire(timer);
         return {};
       },

@@ -27,8 +27,8 @@ export function writeHistory(operations: readonly Operation[], options: WriteOpt
   validateOptions('writeHistory', options, { format: true });
   const { format = 'jepsen' } = options;
   return entriesOf(operations)
-    .map(({ map, beside, time }, index) => {
-      const allFields = { ...map, ...beside, time: toEdn(time), index: String(index) };
+    .map(({ map, jepsenFields, time }, index) => {
+      const allFields = { ...map, ...jepsenFields, time: toEdn(time), index: String(index) };
       const pairs = Object.entries(format === 'jepsen' ? allFields : map);
       return `{${pairs.map(([name, text]) => `:${name} ${text}`).join(', ')}}\n`;
     })
@@ -43,7 +43,7 @@ interface Entry {
   readonly rank: 0 | 1;
   readonly map: Fields;
   /** The fields that only Jepsen's format has, and porcupine's lacks. */
-  readonly beside: Fields;
+  readonly jepsenFields: Fields;
 }
 
 function entriesOf(operations: readonly Operation[]): readonly Entry[] {
@@ -76,9 +76,14 @@ function entriesOf(operations: readonly Operation[]): readonly Entry[] {
         time: invoked,
         rank: 0,
         map: entry('invoke', toEdn(operation.input)),
-        beside: jepsenFields,
+        jepsenFields,
       },
-      { time: returned, rank: 1, map: entry(type, value), beside: { ...jepsenFields, ...error } },
+      {
+        time: returned,
+        rank: 1,
+        map: entry(type, value),
+        jepsenFields: { ...jepsenFields, ...error },
+      },
     ];
   });
   return entries.sort((a, b) => a.time - b.time || a.rank - b.rank);

@@ -58,8 +58,8 @@ export class Search<State> {
   readonly points: readonly number[];
   readonly returns: number;
   /** Whether the search prunes an order because of later operations. */
-  readonly looksAhead: boolean;
-  readonly #restartWith: (points: readonly number[], looksAhead: boolean) => Search<State>;
+  readonly usesLookahead: boolean;
+  readonly #restartWith: (points: readonly number[], usesLookahead: boolean) => Search<State>;
   readonly #requiredStates: RequiredStates | undefined;
   readonly #entries: EntryList;
   readonly #configurations: Configurations;
@@ -89,10 +89,14 @@ export class Search<State> {
     model: Model<State>,
     operations: readonly Operation[],
     memory: MemoryBudget = new MemoryBudget(defaultMaxBytes),
-    prefix?: Pick<Search<State>, 'states' | 'points' | 'looksAhead'>,
+    prefix?: Pick<Search<State>, 'states' | 'points' | 'usesLookahead'>,
   ) {
-    this.#restartWith = (points, looksAhead) =>
-      new Search(model, operations, memory, { states: this.states, points, looksAhead });
+    this.#restartWith = (points, usesLookahead) =>
+      new Search(model, operations, memory, {
+        states: this.states,
+        points,
+        usesLookahead: usesLookahead,
+      });
     this.states = prefix?.states ?? new StateTable(model, operations, memory);
     this.points = prefix?.points ?? sortedEvents(operations);
     this.#entries = new EntryList(this.points, operations.length);
@@ -100,13 +104,13 @@ export class Search<State> {
     this.#configurations = new Configurations(this.#linearized.words.length, memory);
     this.#equalPendingCalls = this.#findEqualPendingCalls(operations.length);
     this.returns = this.points.reduce((count, point) => count + (point & 1), 0);
-    this.looksAhead = prefix?.looksAhead ?? this.states.outlooks.length > 0;
-    this.#requiredStates = this.looksAhead
+    this.usesLookahead = prefix?.usesLookahead ?? this.states.outlooks.length > 0;
+    this.#requiredStates = this.usesLookahead
       ? new RequiredStates(this.states, this.#entries)
       : undefined;
     this.#state = this.states.initial;
     this.#cursor = this.#entries.next[sentinel] as number;
-    this.#isScanningReads = this.looksAhead;
+    this.#isScanningReads = this.usesLookahead;
     if (this.returns === 0) this.progress = 'legal';
     else if (this.#requiredStates?.hasStaleRead(this.#entries, this.#state) === true)
       this.progress = 'illegal';
@@ -114,10 +118,10 @@ export class Search<State> {
   }
 
   /** Creates a search over the prefix of the history that ends with return number `returnNumber`, counted from 1. */
-  prefixSearch(returnNumber: number, looksAhead: boolean): Search<State> {
+  prefixSearch(returnNumber: number, usesLookahead: boolean): Search<State> {
     return this.#restartWith(
       this.points.slice(0, this.#pointOfReturn(returnNumber) + 1),
-      looksAhead,
+      usesLookahead,
     );
   }
 
@@ -167,7 +171,7 @@ export class Search<State> {
 
   #run(stepLimit: number): void {
     const { isCall, next, operation } = this.#entries;
-    const hasReads = this.looksAhead;
+    const hasReads = this.usesLookahead;
     while (this.progress === 'open') {
       if (isCall[this.#cursor] === 0) {
         if (this.#isScanningReads) {
@@ -227,7 +231,7 @@ export class Search<State> {
       this.#state = state;
       this.#cursor = this.#entries.next[sentinel] as number;
       this.#alternative = 0;
-      this.#isScanningReads = this.looksAhead;
+      this.#isScanningReads = this.usesLookahead;
       if (!isPending) this.#completed++;
       if (this.#completed === this.returns) {
         this.progress = 'legal';

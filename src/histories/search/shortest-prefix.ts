@@ -11,7 +11,7 @@ const prefixBudget = 5_000_000;
  * the first return that cannot be linearized.
  */
 export function findLongestOrder<State>(search: Search<State>): LongestOrder {
-  if (!search.looksAhead) return search.furthest;
+  if (!search.usesLookahead) return search.furthest;
   const fullSearch = search.prefixSearch(search.returns, false);
   if (fullSearch.run(wholeHistoryBudget) === 'illegal') return fullSearch.furthest;
   let legalReturns = 0;

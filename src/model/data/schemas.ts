@@ -8,7 +8,7 @@ import { suggestion, UserError } from './errors.ts';
 /** A validation error: the path of the invalid value, such as `repeat.times`, and the rest of the message. */
 export interface SchemaError {
   readonly path: string;
-  readonly says: string;
+  readonly problem: string;
 }
 
 /** Validates a value. Returns undefined if it is valid. */
@@ -18,8 +18,8 @@ export type Schema = (value: unknown) => SchemaError | undefined;
 export function validateSchema(schema: Schema, value: unknown, label: string): void {
   const error = schema(value);
   if (error === undefined) return;
-  const { path, says } = error;
-  throw new UserError(path === '' ? `${label}${says}` : `${label}: ${path}${says}`);
+  const { path, problem } = error;
+  throw new UserError(path === '' ? `${label}${problem}` : `${label}: ${path}${problem}`);
 }
 
 /** Formats a value for a message, truncated if it is long. */
@@ -36,7 +36,7 @@ function valueSchema(expected: string, isValid: (value: unknown) => boolean): Sc
   return (value) =>
     isValid(value)
       ? undefined
-      : { path: '', says: ` is ${previewValue(value)}; it must be ${expected}` };
+      : { path: '', problem: ` is ${previewValue(value)}; it must be ${expected}` };
 }
 
 function numberSchema(expected: string, isValid: (value: number) => boolean): Schema {
@@ -75,7 +75,7 @@ export function oneOf(choices: readonly string[]): Schema {
     if (typeof value === 'string' && choices.includes(value)) return undefined;
     const hint = suggestion(String(value), choices);
     const end = hint.includes('did you mean') ? hint : `; it must be one of ${choices.join(', ')}`;
-    return { path: '', says: ` is ${previewValue(value)}${end}` };
+    return { path: '', problem: ` is ${previewValue(value)}${end}` };
   };
 }
 
@@ -83,7 +83,7 @@ export function oneOf(choices: readonly string[]): Schema {
 export function listOf(item: Schema, expected: string): Schema {
   return (value) => {
     if (!Array.isArray(value))
-      return { path: '', says: ` is ${previewValue(value)}; it must be ${expected}` };
+      return { path: '', problem: ` is ${previewValue(value)}; it must be ${expected}` };
     for (const [index, element] of value.entries()) {
       const error = item(element);
       if (error !== undefined) return prefixErrorPath(`[${index}]`, error);
@@ -127,7 +127,7 @@ export function objectSchema<T extends object>(
     const unknownError = unknownFieldError(value, validKeys);
     if (unknownError !== undefined) return unknownError;
     for (const [key, schema] of requiredFields) {
-      if (value[key] === undefined) return { path: key, says: ' is missing' };
+      if (value[key] === undefined) return { path: key, problem: ' is missing' };
       const error = schema(value[key]);
       if (error !== undefined) return prefixErrorPath(key, error);
     }
@@ -144,7 +144,7 @@ export function unionSchema(key: string, variants: Readonly<Record<string, Schem
   const tagSchema = oneOf(Object.keys(variants));
   return (value) => {
     if (!isRecord(value)) return notAnObjectError(value);
-    if (value[key] === undefined) return { path: key, says: ' is missing' };
+    if (value[key] === undefined) return { path: key, problem: ' is missing' };
     const error = tagSchema(value[key]);
     return error === undefined
       ? variants[value[key] as string]?.(value)
@@ -158,7 +158,7 @@ export const distributionSchema: Schema = (value) => {
   if (error !== undefined) return error;
   const distribution = value as Distribution;
   const message = distributionError(distribution);
-  if (message !== undefined) return { path: '', says: message };
+  if (message !== undefined) return { path: '', problem: message };
   return unknownFieldError(distribution, ['kind', ...distributionFields[distribution.kind]]);
 };
 const distributionKindSchema = unionSchema(
@@ -170,15 +170,15 @@ const distributionKindSchema = unionSchema(
 function unknownFieldError(value: object, validKeys: readonly string[]): SchemaError | undefined {
   for (const key of Object.keys(value))
     if (!validKeys.includes(key) && value[key as keyof object] !== undefined)
-      return { path: key, says: ` is not a known field${suggestion(key, validKeys)}` };
+      return { path: key, problem: ` is not a known field${suggestion(key, validKeys)}` };
   return undefined;
 }
 
 function notAnObjectError(value: unknown): SchemaError {
-  return { path: '', says: ` is ${previewValue(value)}; it must be an object` };
+  return { path: '', problem: ` is ${previewValue(value)}; it must be an object` };
 }
 
-function prefixErrorPath(key: string, { path, says }: SchemaError): SchemaError {
+function prefixErrorPath(key: string, { path, problem }: SchemaError): SchemaError {
   const omitsDot = path === '' || path.startsWith('[');
-  return { path: omitsDot ? `${key}${path}` : `${key}.${path}`, says };
+  return { path: omitsDot ? `${key}${path}` : `${key}.${path}`, problem };
 }

@@ -112,7 +112,7 @@ export function createStepper(process: Process, address: string): Stepper {
 
   const begin = (timers: readonly Timer[]): void => {
     if (currentCoverage !== undefined) currentCoverage = { transitions: [], nodes: [] };
-    binding.given = processDelays;
+    binding.bindings = processDelays;
     outcome.begin(timers);
   };
 
@@ -315,7 +315,7 @@ const namedDelaySentinel = -(2 ** 40);
  * the delay that was evaluated last (output).
  */
 interface DelayBinding {
-  given: NonNullable<Process['delays']>;
+  bindings: NonNullable<Process['delays']>;
   delay: string;
   distribution: Distribution;
 }
@@ -357,11 +357,15 @@ function prepareMachine(
   machineDelays: Readonly<Record<string, unknown>>,
   names: readonly string[],
 ): PreparedMachine {
-  const binding: DelayBinding = { given: {}, delay: '', distribution: { kind: 'constant', ms: 0 } };
+  const binding: DelayBinding = {
+    bindings: {},
+    delay: '',
+    distribution: { kind: 'constant', ms: 0 },
+  };
   const delays: Record<string, unknown> = {};
   for (const name of names) {
     const evaluate = (args: { readonly context: never }): Distribution => {
-      const delay: Delay<AnyStateMachine> | undefined = binding.given[name];
+      const delay: Delay<AnyStateMachine> | undefined = binding.bindings[name];
       if (typeof delay === 'function') return delay(args);
       if (delay !== undefined) return delay;
       const value = machineDelays[name];

@@ -20,7 +20,7 @@ const parameterHint = 'give the value to the system as a parameter, or to the pr
 interface ForbiddenGlobal {
   readonly owner: object;
   readonly name: string;
-  readonly instead: string;
+  readonly alternative: string;
   readonly called: string;
 }
 
@@ -53,7 +53,7 @@ function forbiddenGlobals(): readonly [
         targetList.push({
           owner: owner as object,
           name,
-          instead: alternative,
+          alternative,
           called: `${label}${name}`,
         });
   };
@@ -115,11 +115,11 @@ function patchedGlobals(): NonNullable<typeof patches> {
 }
 
 function createPatch(forbidden: ForbiddenGlobal): GlobalPatch {
-  const { owner, name, called, instead } = forbidden;
+  const { owner, name, called, alternative } = forbidden;
   const original = (owner as GlobalOwner)[name] as (...args: readonly unknown[]) => unknown;
   const reject = function (this: unknown, ...args: readonly unknown[]): unknown {
     if (isCalledByNode()) return Reflect.apply(original, this, args);
-    throw new UserError(`it called ${called}(); ${instead}`);
+    throw new UserError(`it called ${called}(); ${alternative}`);
   };
   // Block `process.hrtime.bigint` too.
   return {

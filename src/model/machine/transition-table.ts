@@ -45,7 +45,7 @@ export interface Microstep {
 /** A cache of the microsteps that take several transitions at once, as a trie keyed by transition. */
 interface MicrostepTrie {
   microstep?: Microstep;
-  readonly more: Map<AnyTransitionDefinition, MicrostepTrie>;
+  readonly children: Map<AnyTransitionDefinition, MicrostepTrie>;
 }
 
 /** The size at which a machine's transition table is cleared. Parallel regions multiply its configurations. */
@@ -130,7 +130,7 @@ export class Configuration {
   /** For each active leaf state that has any, the `always` transitions of itself and its ancestors. */
   eventless: readonly (readonly Candidate[])[];
   readonly #selectors = new Map<string, Selector | null>();
-  readonly #combined: MicrostepTrie = { more: new Map() };
+  readonly #combined: MicrostepTrie = { children: new Map() };
 
   constructor(table: TransitionTable, template: AnyMachineSnapshot) {
     this.table = table;
@@ -160,8 +160,8 @@ export class Configuration {
     }
     let entry = this.#combined;
     for (const { transition } of enabled) {
-      const next = entry.more.get(transition) ?? { more: new Map() };
-      entry.more.set(transition, next);
+      const next = entry.children.get(transition) ?? { children: new Map() };
+      entry.children.set(transition, next);
       entry = next;
     }
     entry.microstep ??= this.#record(enabled);
@@ -171,7 +171,7 @@ export class Configuration {
   /** Drops the entries of this row. They are computed again on demand. */
   clear(): void {
     this.#selectors.clear();
-    this.#combined.more.clear();
+    this.#combined.children.clear();
     this.eventless = this.#eventless();
   }
 

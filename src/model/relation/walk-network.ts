@@ -38,7 +38,7 @@ export class WalkNetwork {
     const isFrozen = this.#isFrozen?.(envelope.source, envelope.target) === true;
     let dueAt = this.#dueAt.get(envelope);
     if (dueAt === undefined) {
-      const faultProbability = this.#profile.troubleOf(envelope.message.type);
+      const faultProbability = this.#profile.faultProbabilityOf(envelope.message.type);
       const loss = this.#profile.loss + faultProbability / 3;
       const delayProbability = this.#profile.late + (2 * faultProbability) / 3;
       const isBlocked = (isFrozen && this.#dropsFrozen) || !isTargetUp;

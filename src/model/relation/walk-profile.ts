@@ -23,7 +23,7 @@ export interface WalkProfile {
   readonly diskFault: number;
   readonly newPhase: number;
   /** The extra probability that a message of this type is delayed or lost, on top of the rates for all messages. */
-  readonly troubleOf: (type: string) => number;
+  readonly faultProbabilityOf: (type: string) => number;
   /**
    * The targeted fault, if any, that may hit a node right after it emits the mark or enters the state with this name.
    */
@@ -51,7 +51,9 @@ export function drawProfile(random: Random): WalkProfile {
     crash: pick([0, 0, 0, 0.002, 0.006, 0.02], random),
     diskFault: pick([0, 0, 0.05], random),
     newPhase: pick([0, 0, 0.015, 0.04], random),
-    troubleOf: memoizedDraw(() => (random() < faultyTypeFraction ? pick([0.4, 0.7], random) : 0)),
+    faultProbabilityOf: memoizedDraw(() =>
+      random() < faultyTypeFraction ? pick([0.4, 0.7], random) : 0,
+    ),
     reactionTo: memoizedDraw(() => (random() < 0.3 ? pick(reactions, random) : undefined)),
     reaction: pick([0, 0.2, 0.5, 0.8], random),
   };

@@ -18,14 +18,14 @@ interface InFlightSpan {
  * For one message, the version ranges in which its copies are in flight. The ranges before index `first` have ended.
  */
 interface MessageSpans {
-  readonly stays: InFlightSpan[];
+  readonly spans: InFlightSpan[];
   first: number;
 }
 
 interface SharedSpans {
-  readonly stays: InFlightSpan[];
+  readonly spans: InFlightSpan[];
   /** The version ranges of the messages that are currently in flight, by message object. */
-  readonly there: Map<object, MessageSpans>;
+  readonly inFlight: Map<object, MessageSpans>;
   /** The newest version number. */
   last: number;
 }
@@ -52,10 +52,10 @@ export function withoutMessage(link: Link, envelope: RoutedEnvelope): Link {
   if (removed === undefined) throw new Error('invariant broken: the envelope is not in flight');
   shared.last++;
   removed.until = shared.last;
-  if (shared.there.get(message)?.stays.length === 1) shared.there.delete(message);
+  if (shared.inFlight.get(message)?.spans.length === 1) shared.inFlight.delete(message);
   const after = new SharedLink(shared, length - 1);
   // Compact the shared array before the entries of removed messages become the majority.
-  return shared.stays.length > 2 * length ? toSharedLink(after.messages()).list : after.list;
+  return shared.spans.length > 2 * length ? toSharedLink(after.messages()).list : after.list;
 }
 
 /** The first envelope with this identical message object and these addresses. */
@@ -72,20 +72,20 @@ export function findEnvelope(
 
 /** The oldest span of the message that has not ended and has a matching envelope. */
 function findSpan(
-  { there }: SharedSpans,
+  { inFlight }: SharedSpans,
   message: object,
   matches: (envelope: RoutedEnvelope) => boolean,
 ): InFlightSpan | undefined {
-  const messageSpans = there.get(message);
+  const messageSpans = inFlight.get(message);
   if (messageSpans === undefined) return undefined;
-  const { stays } = messageSpans;
+  const { spans } = messageSpans;
   while (
-    stays[messageSpans.first] !== undefined &&
-    hasEnded(stays[messageSpans.first] as InFlightSpan)
+    spans[messageSpans.first] !== undefined &&
+    hasEnded(spans[messageSpans.first] as InFlightSpan)
   )
     messageSpans.first++;
-  for (let index = messageSpans.first; index < stays.length; index++) {
-    const span = stays[index] as InFlightSpan;
+  for (let index = messageSpans.first; index < spans.length; index++) {
+    const span = spans[index] as InFlightSpan;
     if (!hasEnded(span) && matches(span.envelope)) return span;
   }
   return undefined;
@@ -106,17 +106,17 @@ function newestVersion(link: Link): SharedLink {
 }
 
 function toSharedLink(link: Link): SharedLink {
-  const shared: SharedSpans = { stays: [], there: new Map(), last: 0 };
+  const shared: SharedSpans = { spans: [], inFlight: new Map(), last: 0 };
   for (const envelope of link) addSpan(shared, envelope);
   return new SharedLink(shared, link.length);
 }
 
-function addSpan({ stays, there, last }: SharedSpans, envelope: RoutedEnvelope): void {
+function addSpan({ spans, inFlight, last }: SharedSpans, envelope: RoutedEnvelope): void {
   const span = { envelope, from: last, until: Number.POSITIVE_INFINITY };
-  stays.push(span);
-  const messageSpans = there.get(envelope.message);
-  if (messageSpans === undefined) there.set(envelope.message, { stays: [span], first: 0 });
-  else messageSpans.stays.push(span);
+  spans.push(span);
+  const messageSpans = inFlight.get(envelope.message);
+  if (messageSpans === undefined) inFlight.set(envelope.message, { spans: [span], first: 0 });
+  else messageSpans.spans.push(span);
 }
 
 const sharedLinkKey = Symbol('the shared link behind a list');
@@ -147,7 +147,7 @@ class SharedLink implements ProxyHandler<RoutedEnvelope[]> {
 
   messages(): Link {
     const version = this.#version;
-    return this.shared.stays.flatMap(({ envelope, from, until }) =>
+    return this.shared.spans.flatMap(({ envelope, from, until }) =>
       from <= version && version < until ? [envelope] : [],
     );
   }

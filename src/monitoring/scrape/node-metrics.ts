@@ -77,7 +77,7 @@ export class NodeMetrics {
         break;
       case 'end': {
         this.inFlight -= event.count;
-        const seconds = (event.atUs - event.request.beganUs) / 1e6;
+        const seconds = (event.atUs - event.request.startedUs) / 1e6;
         for (const table of [this.responses, this.proxied])
           this.#responsesOf(table, event.code).add(atUs, seconds, event.count * times);
         break;

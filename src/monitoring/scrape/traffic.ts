@@ -29,7 +29,7 @@ export type TrafficEvent = { readonly node: NodeId; readonly atUs: number } & (
 
 /** Identifies a request: its `begin` and `end` events share this object. */
 export interface Request {
-  readonly beganUs: number;
+  readonly startedUs: number;
 }
 
 /** Whether the code counts as a success. This includes degraded responses, such as those from a fallback. */
@@ -57,7 +57,7 @@ export function trafficListener(emit: (event: TrafficEvent) => void): Required<R
       const existing = requests.get(role.call);
       // A second start of the same operation counts as the same request.
       if (role.type === 'begins' && existing === undefined) {
-        const request = { beganUs: atUs };
+        const request = { startedUs: atUs };
         requests.set(role.call, request);
         emit({ type: 'begin', node, atUs, count: 1, request });
       } else if (role.type === 'ends' && existing !== undefined) {
@@ -113,8 +113,8 @@ export function eventsFrom(
   return events.flatMap((event): readonly TrafficEvent[] => {
     const atUs = event.atUs - fromUs;
     if (!('request' in event)) return atUs < 0 ? [] : [{ ...event, atUs }];
-    const beganUs = event.request.beganUs - fromUs;
-    return beganUs < 0 ? [] : [{ ...event, atUs, request: { beganUs } }];
+    const startedUs = event.request.startedUs - fromUs;
+    return startedUs < 0 ? [] : [{ ...event, atUs, request: { startedUs } }];
   });
 }
 

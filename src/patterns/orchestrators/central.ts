@@ -90,7 +90,7 @@ export function workflowEngine(
     policies,
     isOwnStep: (from) => nodes.some((node) => from.startsWith(`${node}/step/`)),
     executesDuplicates: (service) => directory.effects?.(service) === 'every',
-    isForgetful: options.remembers !== undefined,
+    expiresOutcomes: options.remembers !== undefined,
   };
   const suspicion = suspects && {
     suspects: {

@@ -109,7 +109,7 @@ const hasOutcomes = ({ outcomes, older }: Recovered): boolean => outcomes.size +
 const scheduleExpiry = [{ type: 'FORGET' }, { delay: 'memory' }] as const;
 
 export function engineMachine(engine: EngineSetup, log: EventLog) {
-  const { catalog, isForgetful } = engine;
+  const { catalog, expiresOutcomes } = engine;
   type Runs = ReturnType<typeof workflowRuns>;
   /** Creates an XState action whose body collects its context changes and effects in one `Transaction`. */
   const action = <E>(body: (event: E, runs: Runs, transaction: Transaction) => void) =>
@@ -118,7 +118,7 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
       body(event as E, workflowRuns(engine, transaction), transaction);
       for (const effect of transaction.effects) enqueue.emit(effect as never);
       if (transaction.context !== context) enqueue.assign(transaction.context);
-      if (isForgetful && !hasOutcomes(context) && hasOutcomes(transaction.context))
+      if (expiresOutcomes && !hasOutcomes(context) && hasOutcomes(transaction.context))
         enqueue.raise(...(scheduleExpiry as unknown as [never]));
       for (const flow of transaction.toReplay) {
         enqueue.cancel(`replay ${flow}`);
@@ -214,7 +214,7 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
         transaction.assign(withRecord(transaction.context, { record: 'forgotten' }));
       }),
       forgetLater: enqueueActions(({ context, enqueue }) => {
-        if (isForgetful && hasOutcomes(context)) enqueue.raise(...scheduleExpiry);
+        if (expiresOutcomes && hasOutcomes(context)) enqueue.raise(...scheduleExpiry);
       }),
       compact: enqueueActions(({ context, enqueue }) => {
         if (context.log === undefined) return;

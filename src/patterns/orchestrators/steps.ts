@@ -19,7 +19,7 @@ export interface EngineSetup {
   /** Whether the service executes duplicate requests again, that is, whether it is not idempotent. */
   executesDuplicates(service: string): boolean;
   /** Whether stored outcomes expire. They are then kept for at least the delay `memory`, and at most twice that. */
-  readonly isForgetful: boolean;
+  readonly expiresOutcomes: boolean;
 }
 
 /**
@@ -64,7 +64,7 @@ export function startStep(
   const family = hasPolicies ? policyStepFamily : 'step';
   const instance = stepInstance(step.key, hasPolicies ? undefined : epoch);
   // A cancelled step may still be running from an earlier workflow with this key, whose outcome has expired.
-  if (setup.isForgetful) transaction.emit(stop(family, instance));
+  if (setup.expiresOutcomes) transaction.emit(stop(family, instance));
   transaction.emit(start(family, instance, input));
   if (flowState !== undefined && step.law !== undefined)
     logTimer(setup, transaction, flowState, requested);

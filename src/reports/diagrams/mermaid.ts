@@ -84,7 +84,7 @@ function entryLines(
     if (notes.length === 0) continue;
     const [actor] = act.actors;
     const noteLanes = actor === undefined ? lanes.all : lanes.one(nodeOfAddress(actor));
-    const isArrow = act.opening.kind === 'deliver' || act.opening.kind === 'drop';
+    const isArrow = act.trigger.kind === 'deliver' || act.trigger.kind === 'drop';
     const [first = '', ...remainingNotes] = notes;
     const noteLines = [isArrow ? first : `${time}: ${first}`, ...remainingNotes];
     lines.push(`Note over ${noteLanes}: ${noteLines.map(escapeMermaid).join('<br/>')}`);
@@ -99,29 +99,29 @@ const dropCauses = {
 } as const;
 
 /** The note for an act: its trigger, the state changes, and the effects other than sends. */
-function actNote({ opening, change, actions, crashAfter }: Act): readonly string[] {
+function actNote({ trigger, change, actions, crashAfter }: Act): readonly string[] {
   const notes: string[] = [];
-  switch (opening.kind) {
+  switch (trigger.kind) {
     case 'deliver':
     case 'drop':
       break;
     case 'fire':
-      notes.push(`${formatTimer(opening.delay)} fires`);
+      notes.push(`${formatTimer(trigger.delay)} fires`);
       break;
     case 'choose':
-      notes.push(`chooses ${opening.event}`);
+      notes.push(`chooses ${trigger.event}`);
       break;
     case 'invoke':
-      notes.push(`invokes ${opening.event}`);
+      notes.push(`invokes ${trigger.event}`);
       break;
     case 'durable':
-      notes.push(`${opening.record} on disk`);
+      notes.push(`${trigger.record} on disk`);
       break;
     case 'loseForce':
-      notes.push(`${opening.record} acknowledged but not on disk`);
+      notes.push(`${trigger.record} acknowledged but not on disk`);
       break;
     case 'failWrite':
-      notes.push(`cannot write ${opening.record}`, ...(opening.stops ? ['stops'] : []));
+      notes.push(`cannot write ${trigger.record}`, ...(trigger.stops ? ['stops'] : []));
       break;
     case 'crash':
       notes.push('crashes');
@@ -130,13 +130,13 @@ function actNote({ opening, change, actions, crashAfter }: Act): readonly string
       notes.push('loses its disk');
       break;
     case 'restart':
-      notes.push(`restarts and finds ${joinWithAnd(opening.found) || 'nothing'}`);
+      notes.push(`restarts and finds ${joinWithAnd(trigger.found) || 'nothing'}`);
       break;
     case 'cut':
     case 'mend': {
-      const links = opening.links.map(([from, to]) => `${from} to ${to}`);
+      const links = trigger.links.map(([from, to]) => `${from} to ${to}`);
       notes.push(
-        `${opening.kind === 'cut' ? 'cut' : 'healed'}: ${joinWithAnd(links) || 'all links'}`,
+        `${trigger.kind === 'cut' ? 'cut' : 'healed'}: ${joinWithAnd(links) || 'all links'}`,
       );
     }
   }

@@ -195,8 +195,8 @@ export class PictureDrawer {
       (segment) => segment.kind === 'timer' && segment.lane === lane && segment.toRow > fromRow,
     );
     const slot =
-      [0, 1].find((candidate) => overlapping.every((segment) => segment.place !== candidate)) ?? 2;
-    this.#segments.push({ lane, fromRow, toRow: row, kind: 'timer', place: slot });
+      [0, 1].find((candidate) => overlapping.every((segment) => segment.slot !== candidate)) ?? 2;
+    this.#segments.push({ lane, fromRow, toRow: row, kind: 'timer', slot });
   }
 
   #updateLinks({ type, links }: Cut | Heal, { row, isShown }: Position): void {

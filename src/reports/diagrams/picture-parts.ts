@@ -57,7 +57,7 @@ export interface Segment {
   readonly kind: 'state' | 'down' | 'writing' | 'timer';
   readonly state?: string | undefined;
   /** For a timer: its horizontal slot, so that concurrent timers are drawn side by side. */
-  readonly place?: number;
+  readonly slot?: number;
 }
 
 /** The rows during which links were cut. */

@@ -16,7 +16,7 @@ import { round, svgText } from './svg-text.ts';
 import { boxHeight, labelsHeight, lineHeight, stackHeight } from './vertical-layout.ts';
 
 export function segmentOf(
-  { lane, fromRow, toRow, kind, state, place = 0 }: Segment,
+  { lane, fromRow, toRow, kind, state, slot = 0 }: Segment,
   { laneX, rowY }: Layout,
   hueOf: HueOf,
 ): string {
@@ -40,7 +40,7 @@ export function segmentOf(
         'stroke-dasharray': '2 2',
       });
     case 'timer': {
-      const timerX = x + 11 + 5 * place;
+      const timerX = x + 11 + 5 * slot;
       const points = `${x + 3},${y1 + 2} ${timerX},${y1 + 2} ${timerX},${y2} ${x + 3},${y2}`;
       return element('polyline', { points, fill: 'none', stroke: colour('faint') });
     }

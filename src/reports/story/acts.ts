@@ -41,7 +41,7 @@ function actOf(entry: TraceEntry, tracker: TimersAndDisks, format: DataFormat): 
   );
   return {
     actors: actor === undefined ? [] : [actor],
-    opening: openingOf(entry, tracker, format),
+    trigger: openingOf(entry, tracker, format),
     change: actorStep && changeOf(actorStep.before, actorStep.after),
     actions: actionsOf(
       effects.filter((effect) => effect !== actorStep),
@@ -115,7 +115,12 @@ function openingOf(
       const { node, tail } = decision;
       const recovered = tracker.found(node, tail).map(format.record);
       const lost = tracker.unforced(node) - tail;
-      return { kind: 'restart', found: recovered, lost, forgotten: tracker.forgotten(node, tail) };
+      return {
+        kind: 'restart',
+        found: recovered,
+        lost,
+        lostDurableRecords: tracker.lostDurableRecords(node, tail),
+      };
     }
     case 'crash':
     case 'loseDisk':

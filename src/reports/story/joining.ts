@@ -45,13 +45,13 @@ export type ActTrigger =
       readonly found: readonly string[];
       readonly lost: number;
       /** How many of the lost records the disk had reported as durable. */
-      readonly forgotten: number;
+      readonly lostDurableRecords: number;
     }
   | { readonly kind: 'cut' | 'mend'; readonly links: readonly (readonly [string, string])[] };
 
 export interface Act {
   readonly actors: readonly Address[];
-  readonly opening: ActTrigger;
+  readonly trigger: ActTrigger;
   readonly change: Change | undefined;
   readonly actions: readonly Action[];
   /** The node crashes during the act, after this number of its sends and writes. */
@@ -65,31 +65,31 @@ export interface Act {
 export function mergeSenders(acts: Act[], act: Act): boolean {
   const last = acts.at(-1);
   if (last === undefined) return false;
-  const { opening } = act;
-  if (opening.kind === 'drop') {
-    const index = acts.findIndex(({ opening: candidate }) => isSameLoss(candidate, opening));
-    const earlierLoss = acts[index]?.opening;
+  const { trigger } = act;
+  if (trigger.kind === 'drop') {
+    const index = acts.findIndex(({ trigger: candidate }) => isSameLoss(candidate, trigger));
+    const earlierLoss = acts[index]?.trigger;
     if (earlierLoss?.kind !== 'drop') return false;
-    const from = [...new Set([...earlierLoss.from, ...opening.from])];
-    const to = [...new Set([...earlierLoss.to, ...opening.to])];
-    acts[index] = { ...act, opening: { ...earlierLoss, from, to } };
+    const from = [...new Set([...earlierLoss.from, ...trigger.from])];
+    const to = [...new Set([...earlierLoss.to, ...trigger.to])];
+    acts[index] = { ...act, trigger: { ...earlierLoss, from, to } };
     return true;
   }
-  const previousTrigger = last.opening;
-  if (opening.kind !== 'deliver' || previousTrigger.kind !== 'deliver') return false;
+  const previousTrigger = last.trigger;
+  if (trigger.kind !== 'deliver' || previousTrigger.kind !== 'deliver') return false;
   const hasNoEffect =
     last.actions.length === 0 &&
     last.crashAfter === undefined &&
     last.change?.before === last.change?.after;
   const canMerge =
     last.actors.join() === act.actors.join() &&
-    !opening.from.some((sender) => previousTrigger.from.includes(sender)) &&
-    previousTrigger.message === opening.message &&
-    previousTrigger.duplicate === opening.duplicate;
+    !trigger.from.some((sender) => previousTrigger.from.includes(sender)) &&
+    previousTrigger.message === trigger.message &&
+    previousTrigger.duplicate === trigger.duplicate;
   if (!hasNoEffect || !canMerge) return false;
   acts[acts.length - 1] = {
     ...act,
-    opening: { ...opening, from: [...previousTrigger.from, ...opening.from] },
+    trigger: { ...trigger, from: [...previousTrigger.from, ...trigger.from] },
   };
   return true;
 }
@@ -104,7 +104,7 @@ function isSameLoss(a: ActTrigger, b: Extract<ActTrigger, { readonly kind: 'drop
 
 /** Merges the same act by another process, unless that would reorder that process's own acts. */
 export function mergeActors(acts: Act[], act: Act): boolean {
-  if (act.actors.length === 0 || act.opening.kind === 'drop') return false;
+  if (act.actors.length === 0 || act.trigger.kind === 'drop') return false;
   const key = mergeKey(act);
   const index = acts.findIndex((candidate) => mergeKey(candidate) === key);
   const earlierAct = acts[index];

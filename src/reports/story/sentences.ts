@@ -17,7 +17,7 @@ import { formatTimer, ms } from './words.ts';
 
 /** Describes one act in a sentence, without its time. */
 export function actSentence(act: Act): string {
-  const { opening, actors, change, actions } = act;
+  const { trigger, actors, change, actions } = act;
   const isPlural = actors.length > 1;
   const verbs = verbsOf(actions, isPlural);
   const stateChange = stateChangeArrow(change);
@@ -29,17 +29,17 @@ export function actSentence(act: Act): string {
       : hasOtherProcessStep(actions)
         ? `; ${nodesOf(actors)} ${crash}`
         : `, and ${crash}`;
-  const start = describeTrigger(opening, actors);
-  if (hasOtherSubject(opening)) {
+  const start = describeTrigger(trigger, actors);
+  if (hasOtherSubject(trigger)) {
     const rest = joinVerbs([
       ...(stateChange === '' ? [] : [`${isPlural ? 'go' : 'goes'} ${describeTransition(change)}`]),
       ...verbs,
     ]);
     // If the first action is another process's step, it names its own subject, so none is added.
     const isOtherProcess = stateChange === '' && actions[0]?.kind === 'follow';
-    const subject = isPlural ? 'they' : opening.kind === 'restart' ? 'it' : joinWithAnd(actors);
+    const subject = isPlural ? 'they' : trigger.kind === 'restart' ? 'it' : joinWithAnd(actors);
     // The subject of the crash must be the process, not the timer or the record.
-    if (rest === '' && end !== '' && opening.kind !== 'restart')
+    if (rest === '' && end !== '' && trigger.kind !== 'restart')
       return `${start}; ${subject} then ${crash}.`;
     return `${start}${rest === '' ? '' : `; ${isOtherProcess ? '' : `${subject} `}${rest}`}${end}.`;
   }
@@ -133,15 +133,15 @@ function describeTrigger(trigger: ActTrigger, actors: readonly string[]): string
       return `${subject} ${isPlural ? 'lose their disks' : 'loses its disk'}`;
     case 'restart': {
       const disk = isPlural ? 'on each disk' : 'on its disk';
-      const { found, lost: totalLost, forgotten } = trigger;
-      const lost = totalLost - forgotten;
+      const { found, lost: totalLost, lostDurableRecords } = trigger;
+      const lost = totalLost - lostDurableRecords;
       const records = found.length === 1 ? 'the record' : 'the records';
       const recovered =
         found.length === 0 ? `nothing ${disk}` : `${records} ${joinWithAnd(found)} ${disk}`;
       const unpersisted =
-        forgotten === 0
+        lostDurableRecords === 0
           ? ''
-          : `; ${forgotten} ${forgotten === 1 ? 'record' : 'records'} that the disk had acknowledged ${forgotten === 1 ? 'is' : 'are'} gone`;
+          : `; ${lostDurableRecords} ${lostDurableRecords === 1 ? 'record' : 'records'} that the disk had acknowledged ${lostDurableRecords === 1 ? 'is' : 'are'} gone`;
       const lostNote =
         lost === 0
           ? ''

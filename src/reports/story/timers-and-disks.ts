@@ -42,7 +42,7 @@ export interface TimersAndDisks {
   /** How many of the node's records a crash may still lose. */
   unforced(node: NodeId): number;
   /** How many records reported as durable would be lost, if `tail` of the unforced ones survive. */
-  forgotten(node: NodeId, tail: number): number;
+  lostDurableRecords(node: NodeId, tail: number): number;
 }
 
 /** Creates the tracker of timers and disks. `start` holds the effects with which the nodes started. */
@@ -132,7 +132,7 @@ export function timersAndDisks(start: readonly Executed[]): TimersAndDisks {
       return writers.flatMap((process) => recordsOf(disk, process));
     },
     unforced: (node) => tailLength(diskOf(node)),
-    forgotten: (node, tail) =>
+    lostDurableRecords: (node, tail) =>
       Math.max(0, (falselyAcknowledged.get(node) ?? 0) - diskOf(node).durable - tail),
   };
 }

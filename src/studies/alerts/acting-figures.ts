@@ -65,8 +65,8 @@ export function actingFigures(
     const unmonitored = run(system, { ...options, listener: without });
     const watched = watchRun(monitored, { ...options, listener: requests }, [], { everyMs });
     pairs.push([without.measures(unmonitored), requests.measures(watched.run)]);
-    actionCounts.push(requests.acted.filter(({ isBack }) => !isBack).length);
-    first ??= { run: watched, acted: requests.acted };
+    actionCounts.push(requests.actionEvents.filter(({ isReverted }) => !isReverted).length);
+    first ??= { run: watched, acted: requests.actionEvents };
     progress?.(index, runs);
   }
   const changes = (['failed', 'meanMs', 'badMs'] as const).map((metric): MetricChange => {

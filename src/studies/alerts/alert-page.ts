@@ -207,8 +207,8 @@ function remediationSection(remediation: ActingFigures): readonly string[] {
 function actionRows({ acts, first: { acted } }: ActingFigures): Timeline['rows'] {
   return Object.entries(acts).map(([alert, act]) => {
     const actions = acted.filter((action) => action.alert === alert);
-    const periods = actions.flatMap(({ atMs, isBack }, index) =>
-      isBack ? [] : [{ fromMs: atMs, firingMs: atMs, endMs: actions[index + 1]?.atMs }],
+    const periods = actions.flatMap(({ atMs, isReverted }, index) =>
+      isReverted ? [] : [{ fromMs: atMs, firingMs: atMs, endMs: actions[index + 1]?.atMs }],
     );
     return { name: `${act} (${alert})`, periods, hue: 'green' };
   });

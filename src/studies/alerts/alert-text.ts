@@ -192,7 +192,7 @@ export function describeSetup({
       sum + (event.type === 'begin' || event.type === 'unreachable' ? event.count : 0),
     0,
   );
-  const history = `${describeDuration(Math.ceil(historyMs / 60_000) * 60_000)} of ${incident.steady ? 'healthy' : 'idle'} history`;
+  const history = `${describeDuration(Math.ceil(historyMs / 60_000) * 60_000)} of ${incident.steadyPeriod ? 'healthy' : 'idle'} history`;
   const phase =
     results.length === 1
       ? ', just after a scrape, which is the best case'

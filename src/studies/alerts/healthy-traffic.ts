@@ -56,8 +56,8 @@ export function drawTraffic(
   for (let index = 0; index < sampleCount; index++) {
     const template = responses[Math.floor(draw() * responses.length)] as Response;
     const startUs = Math.floor(draw() * lengthMs * 1000);
-    const [request, { node }] = [{ beganUs: startUs }, template];
-    const atUs = startUs + template.atUs - template.request.beganUs;
+    const [request, { node }] = [{ startedUs: startUs }, template];
+    const atUs = startUs + template.atUs - template.request.startedUs;
     events.push({ type: 'begin', node, atUs: startUs, count: 1, request });
     events.push({ type: 'end', node, atUs, count: 1, request, code: code ?? template.code });
     const second = Math.floor(startUs / 1e6);

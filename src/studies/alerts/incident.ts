@@ -24,7 +24,7 @@ export interface Incident {
   /**
    * The healthy run's period of steady load, which is repeated to build the metric history. Undefined: no prior load.
    */
-  readonly steady: { readonly fromMs: number; readonly untilMs: number } | undefined;
+  readonly steadyPeriod: { readonly fromMs: number; readonly untilMs: number } | undefined;
   run(seed: string): IncidentRun;
 }
 

@@ -39,7 +39,7 @@ export interface Alerts {
   /**
    * Rules that fire on a healthy system only because a metric is missing, as with `absent`. Their alerts are dropped.
    */
-  readonly unfounded: ReadonlySet<Rule>;
+  readonly firingOnMissingMetric: ReadonlySet<Rule>;
 }
 
 export const firingPeriods = (periods: readonly AlertPeriod[]): readonly FiringPeriod[] =>
@@ -61,7 +61,7 @@ export class MonitoredRun {
 
   /** `runNumber` counts from 1. `rules` determine how much metric history is generated. */
   constructor(
-    { nodes, horizonMs, steady }: Incident,
+    { nodes, horizonMs, steadyPeriod }: Incident,
     traffic: IncidentRun,
     { seed, number }: { readonly seed: string; readonly number: number },
     monitor: Monitor,
@@ -87,8 +87,8 @@ export class MonitoredRun {
       offsetMs,
       exporter: mappedExporter(mapping),
     };
-    const { fromMs, untilMs } = steady ?? { fromMs: 0, untilMs: horizonMs };
-    const events = steady === undefined ? [] : eventsFrom(traffic.healthy, fromMs);
+    const { fromMs, untilMs } = steadyPeriod ?? { fromMs: 0, untilMs: horizonMs };
+    const events = steadyPeriod === undefined ? [] : eventsFrom(traffic.healthy, fromMs);
     const history = new HealthyHistory(
       { events, lengthMs: untilMs - fromMs },
       scraping,
@@ -153,7 +153,7 @@ export class MonitoredRun {
           ({ rule }) => !withIncident.mistakes.some((error) => error.rule === rule),
         ),
       ],
-      unfounded: spuriousRules,
+      firingOnMissingMetric: spuriousRules,
     };
   }
 }

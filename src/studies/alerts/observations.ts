@@ -58,7 +58,7 @@ export function observeRules(
       firingPeriods(periods).filter(({ firingMs }) => firingMs < traffic.startMs).length,
     );
     const explain = (): readonly Reason[] => {
-      if (caused.length > 0 || alerts.unfounded.has(rule))
+      if (caused.length > 0 || alerts.firingOnMissingMetric.has(rule))
         return [
           ...errorsOf(rule, { rules, errors }),
           ...missingInputs(rule.expression, rules, store),

@@ -10,7 +10,7 @@ export interface ActionEvent {
   readonly atMs: number;
   readonly alert: string;
   readonly act: Remediation;
-  readonly isBack: boolean;
+  readonly isReverted: boolean;
 }
 
 export interface RequestMeasures {
@@ -24,7 +24,7 @@ export interface RequestMeasures {
 
 /** Counts the requests of each minute, and records the monitor's actions. */
 export class RequestCounter implements RunListener {
-  readonly acted: ActionEvent[] = [];
+  readonly actionEvents: ActionEvent[] = [];
   /** The requests that started in each minute, and how many of them got a response. */
   readonly #requests: number[] = [];
   readonly #responses: number[] = [];
@@ -37,7 +37,7 @@ export class RequestCounter implements RunListener {
     const { name, data } = effect;
     if (name === 'acted' || name === 'taken back') {
       const { alert, act } = data as Pick<ActionEvent, 'alert' | 'act'>;
-      this.acted.push({ atMs: atUs / 1000, alert, act, isBack: name === 'taken back' });
+      this.actionEvents.push({ atMs: atUs / 1000, alert, act, isReverted: name === 'taken back' });
     }
     const call = callOf(data);
     if (call === undefined) return;

@@ -32,7 +32,7 @@ export function scenarioIncident(name: string, setup: Setup): Incident {
     nodes: nodesOf(setup),
     horizonMs,
     isOwnSystem: true,
-    steady:
+    steadyPeriod:
       baseLoops.length === 0
         ? undefined
         : {

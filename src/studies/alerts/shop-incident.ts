@@ -79,7 +79,7 @@ export function shopIncident(name: string, options: ShopOptions): Incident {
     nodes: nodesOf(setup),
     horizonMs,
     isOwnSystem: false,
-    steady: { fromMs: 0, untilMs: horizonMs },
+    steadyPeriod: { fromMs: 0, untilMs: horizonMs },
     run: (seed) => {
       sample ??= healthySample(setup, steady, `${options.seed}/healthy`);
       const draw = seedrandom.alea(`${seed}/healthy`);
@@ -168,7 +168,7 @@ function simulateIncident(setup: Setup, seed: string, endMs: number, sample: Tra
   const isLate = (atUs: number): boolean => atUs >= (short.untilMs - recoveryMs / 2) * 1000;
   const lateStarts = short.events.filter(({ type, atUs }) => type === 'begin' && isLate(atUs));
   const lateResponses = responseEvents(short.events).filter(({ request }) =>
-    isLate(request.beganUs),
+    isLate(request.startedUs),
   );
   const hasRecovered =
     lateResponses.length >= Math.max(20, lateStarts.length) &&
@@ -181,12 +181,13 @@ const failedShare = (responses: readonly Response[]): number =>
   responses.filter(({ code }) => !isSuccess(code)).length / responses.length;
 
 const meanUs = (responses: readonly Response[]): number =>
-  responses.reduce((sum, { atUs, request }) => sum + atUs - request.beganUs, 0) / responses.length;
+  responses.reduce((sum, { atUs, request }) => sum + atUs - request.startedUs, 0) /
+  responses.length;
 
 function withShopDown(healthy: readonly TrafficEvent[], endMs: number): readonly TrafficEvent[] {
   const [node, fromUs, untilUs] = ['shop', startMs * 1000, endMs * 1000];
   const remaining = healthy.flatMap((event): readonly TrafficEvent[] => {
-    const beganUs = 'request' in event ? event.request.beganUs : event.atUs;
+    const beganUs = 'request' in event ? event.request.startedUs : event.atUs;
     if (event.atUs < fromUs || beganUs >= untilUs) return [event];
     return event.type === 'begin'
       ? [{ type: 'unreachable', node, atUs: event.atUs, count: event.count }]

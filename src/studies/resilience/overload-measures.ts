@@ -107,7 +107,7 @@ interface MitigationCase {
   readonly name: string;
   readonly resends: number;
   readonly rate: number;
-  readonly cure?: Mitigation;
+  readonly mitigation?: Mitigation;
   readonly recovers: boolean;
 }
 
@@ -123,41 +123,41 @@ export const mitigationCases: readonly MitigationCase[] = [
     name: 'one resend, budget of 1 %',
     resends: 1,
     rate: 280,
-    cure: { budget: { kind: 'tokens', capacity: 5, callsPerRetry: 100 } },
+    mitigation: { budget: { kind: 'tokens', capacity: 5, callsPerRetry: 100 } },
     recovers: true,
   },
   {
     name: 'one resend, circuit breaker',
     resends: 1,
     rate: 280,
-    cure: { hasBreaker: true },
+    mitigation: { hasBreaker: true },
     recovers: true,
   },
 ];
 
 export function measureMitigation(
-  { name, resends, rate, cure, recovers: expected }: MitigationCase,
+  { name, resends, rate, mitigation, recovers: expected }: MitigationCase,
   scale: number,
   horizonSeconds: number,
   seed: Seed,
 ): MitigationRow {
   const overload = scaleSettings(scale, resends, rate, horizonSeconds);
-  const simulated = runOverload(overload, seed, cure);
+  const simulated = runOverload(overload, seed, mitigation);
   const modelResponsesUs = timelyResponsesUs(overload, simulated.arrivalsUs, 'done');
   const lastQuarter = Math.floor((3 * horizonSeconds) / 4);
-  const finalGoodput = goodput(simulated.answeredUs, lastQuarter, horizonSeconds);
+  const finalGoodput = goodput(simulated.responseTimesUs, lastQuarter, horizonSeconds);
   const windows = Array.from({ length: horizonSeconds / windowSeconds }, (_, index) =>
-    goodput(simulated.answeredUs, windowSeconds * index, windowSeconds * (index + 1)),
+    goodput(simulated.responseTimesUs, windowSeconds * index, windowSeconds * (index + 1)),
   );
   return {
     name,
     overload,
     goodput: windows,
     expected,
-    ...(cure === undefined && {
+    ...(mitigation === undefined && {
       equalsModel:
-        modelResponsesUs.length === simulated.answeredUs.length &&
-        modelResponsesUs.every((atUs, index) => atUs === simulated.answeredUs[index]),
+        modelResponsesUs.length === simulated.responseTimesUs.length &&
+        modelResponsesUs.every((atUs, index) => atUs === simulated.responseTimesUs[index]),
     }),
     // Recovered if goodput in the last quarter exceeds 90 % of the arrival rate, far above that of an overloaded
     // system.

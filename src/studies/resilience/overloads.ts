@@ -21,7 +21,7 @@ export interface Mitigation {
 /** The times of the calls and of the timely responses, in µs. */
 export interface OverloadRun {
   readonly arrivalsUs: readonly number[];
-  readonly answeredUs: readonly number[];
+  readonly responseTimesUs: readonly number[];
 }
 
 function policiesOf(
@@ -80,5 +80,5 @@ export function runOverload(
     for (const effect of effects)
       if (effect.type === 'mark' && effect.name === 'returned') responses.push(atUs);
   }
-  return { arrivalsUs: calls, answeredUs: responses };
+  return { arrivalsUs: calls, responseTimesUs: responses };
 }

@@ -17,7 +17,7 @@ describe('compensation', () => {
     const samples = { input: ['pen'], errors: { reserve: [], charge: [], release: [] } };
     const result = await analyseWorkflow(orders, 'hasty', samples);
     expect(verdictOf(result)).toBe('missing-compensation:charge');
-    expect(result.answer.findings[0]?.story.join('\n')).toMatch(
+    expect(result.result.findings[0]?.story.join('\n')).toMatch(
       /charge\("pen"\) takes effect.*\n.*100 ms fires/,
     );
   });
@@ -41,12 +41,12 @@ test('a retry after a timeout can duplicate an effect', async () => {
 test('an error sample is an instance of the class with its name', async () => {
   class Declined extends Error {}
   const body = 'try { await s.bill(); } catch (e) { if (e instanceof Declined) return null.x; }';
-  const { answer } = await analyseBody(
+  const { result } = await analyseBody(
     body,
     { errors: { bill: [new Declined('no')] } },
     'class Declined extends Error {}',
   );
-  expect(answer.findings[0]?.what).toMatch(/throws TypeError: .* \(workflow\.ts:3\)/);
+  expect(result.findings[0]?.what).toMatch(/throws TypeError: .* \(workflow\.ts:3\)/);
 });
 
 test('a promise that nothing resolves is a deadlock', async () =>
@@ -78,8 +78,8 @@ describe('nondeterminism is reported although the workflow catches the error', (
     ['(await import("node:os")).hostname()', 'calls os.hostname()'],
   ])('%s', async (code, subject) => {
     const prelude = 'import fs, { readFileSync } from "node:fs";';
-    const { answer } = await analyseBody(`try { s.log(${code}); } catch {}`, {}, prelude);
-    expect(answer.findings).toMatchObject([
+    const { result } = await analyseBody(`try { s.log(${code}); } catch {}`, {}, prelude);
+    expect(result.findings).toMatchObject([
       { rule: 'nondeterminism', what: `the workflow ${subject} (workflow.ts:3)` },
     ]);
   });
@@ -111,11 +111,11 @@ describe('the verdict is unknown, with the reason', () => {
   ])('%s', async (body, reason) => {
     const result = await analyseBody(body, { bounds: { states: 300 }, maxFailures: 0 });
     expect(verdictOf(result)).toBe('unknown');
-    expect(result.answer.gaps.join()).toMatch(reason);
+    expect(result.result.gaps.join()).toMatch(reason);
   });
 
   test('without an input', async () =>
-    expect((await analyseWorkflow(orders, 'careful')).answer.gaps).toEqual([
+    expect((await analyseWorkflow(orders, 'careful')).result.gaps).toEqual([
       'careful has parameters; add input to the samples',
     ]));
 });
@@ -137,7 +137,7 @@ test('a deployment is safe if the new version makes the calls of every history',
   expect(verdictOf(await deploymentOf(file, 'old', 'otherInput'))).toBe(
     'incompatible-deployment:order',
   );
-  const [finding] = (await deploymentOf(file, 'old', 'inserted')).answer.findings;
+  const [finding] = (await deploymentOf(file, 'old', 'inserted')).result.findings;
   expect(finding?.what).toMatch(/history has ship .* where the new code has check/);
   expect(finding?.story).toHaveLength(3);
 });

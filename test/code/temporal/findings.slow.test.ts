@@ -19,8 +19,8 @@ const host = temporalHost(pathOf('workflows.ts'));
 const edgeCases = temporalHost(pathOf('edge-cases.ts'));
 
 test.each(findings)('$name has the defect $rule', async ({ name, rule, samples }) => {
-  const { answer } = await analyseWorkflow(host, name, samples);
-  expect([...new Set(answer.findings.map((finding) => finding.rule))]).toEqual([rule]);
+  const { result } = await analyseWorkflow(host, name, samples);
+  expect([...new Set(result.findings.map((finding) => finding.rule))]).toEqual([rule]);
 });
 
 test('fickleTrip needs both signals in one workflow task', async () => {
@@ -136,7 +136,7 @@ describe('the verdict is unknown, with the reason', () => {
   ])('%s', async (name, reason) => {
     const result = await analyseWorkflow(edgeCases, name, { maxFailures: 0 });
     expect(verdictOf(result)).toBe('unknown');
-    expect(result.answer.gaps.join()).toMatch(reason);
+    expect(result.result.gaps.join()).toMatch(reason);
   });
 
   test('unless the samples say how many signals arrive', async () =>
@@ -148,13 +148,13 @@ describe('the verdict is unknown, with the reason', () => {
 });
 
 test('a defect beyond the bound of states is found in the executions with fewer faults', async () => {
-  const { answer } = await analyseWorkflow(edgeCases, 'longChain', {
+  const { result } = await analyseWorkflow(edgeCases, 'longChain', {
     cancellation: false,
     bounds: { states: 800 },
   });
-  expect(answer.findings.map(({ rule }) => rule)).toEqual(['exception']);
-  expect(answer.isComplete).toBe(false);
-  expect(answer.assumptions.join()).toMatch(/all executions with at most one fault/);
+  expect(result.findings.map(({ rule }) => rule)).toEqual(['exception']);
+  expect(result.isComplete).toBe(false);
+  expect(result.assumptions.join()).toMatch(/all executions with at most one fault/);
 });
 
 test('a patch makes a change safe, and can be removed only after its deprecation', async () => {

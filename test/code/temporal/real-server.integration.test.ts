@@ -242,7 +242,7 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
     for (const old of oldVersions)
       for (const next of versionNames)
         if (
-          (await deploymentOf(pathOf('versions.ts'), old, next, { maxFailures: 0 })).answer.findings
+          (await deploymentOf(pathOf('versions.ts'), old, next, { maxFailures: 0 })).result.findings
             .length > 0
         )
           incompatible.push(`${old} -> ${next}`);

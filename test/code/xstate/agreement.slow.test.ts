@@ -82,7 +82,7 @@ const persistedSnapshot = (state: ProgramState): unknown =>
 
 test('every execution of a plain actor is a path of the search, and its defects are found', async () => {
   let steps = 0;
-  for (const [seed, { spec, program, answer }] of searches.entries())
+  for (const [seed, { spec, program, result }] of searches.entries())
     for (const picks of fc.sample(fc.array(fc.nat(999), { minLength: 20, maxLength: 20 }), {
       seed,
       numRuns: 10,
@@ -107,18 +107,18 @@ test('every execution of a plain actor is a path of the search, and its defects 
         expect(persistedSnapshot(state), JSON.stringify([spec, event])).toEqual(run.persisted());
         steps++;
         const snapshot = run.actor.getSnapshot();
-        const rules = answer.findings.map(({ rule }) => rule);
-        if (answer.isComplete && snapshot.status === 'error')
+        const rules = result.findings.map(({ rule }) => rule);
+        if (result.isComplete && snapshot.status === 'error')
           expect(rules).toContain(
             snapshot.error.message === 'risky' ? 'exception' : 'unhandled-rejection',
           );
-        else if (answer.isComplete && !samples.invariants.small(snapshot))
+        else if (result.isComplete && !samples.invariants.small(snapshot))
           expect(rules).toContain('invariant');
         if (snapshot.status !== 'active') break;
       }
     }
   expect(steps).toBeGreaterThan(searches.length * 50);
-  expect(searches.filter(({ answer }) => answer.isComplete).length).toBeGreaterThan(
+  expect(searches.filter(({ result }) => result.isComplete).length).toBeGreaterThan(
     searches.length * 0.8,
   );
 });

@@ -361,7 +361,7 @@ describe('a deployment', () => {
       items: [],
     });
     expect(
-      analyseDeployment(before.program, after.program, after.samples).answer.findings,
+      analyseDeployment(before.program, after.program, after.samples).result.findings,
     ).toHaveLength(1);
   });
 
@@ -423,7 +423,7 @@ describe('a deployment', () => {
       before.program,
       after.program,
       after.samples,
-    ).answer;
+    ).result;
     expect(isComplete).toBe(true);
     expect(findings.map((finding) => [finding.rule, finding.what, finding.story.length])).toEqual(
       message === undefined

@@ -29,7 +29,7 @@ export const machineWith = (
 export async function analyseSamples(machine: AnyStateMachine, input: MachineSamples = {}) {
   const samples = await resolveSamples(input, machineOptions);
   const program = machineProgram(machine, samples);
-  const { answer, counterexamples } = analyse(program, samples);
-  const found = answer.findings.map(({ rule, states }) => `${rule} ${states[0]}`);
-  return { ...answer, found, program, samples, counterexamples };
+  const { result, counterexamples } = analyse(program, samples);
+  const found = result.findings.map(({ rule, states }) => `${rule} ${states[0]}`);
+  return { ...result, found, program, samples, counterexamples };
 }

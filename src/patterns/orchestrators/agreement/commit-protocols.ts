@@ -48,7 +48,7 @@ export interface CommitProtocol {
     isRecovering: boolean,
   ): unknown;
   /** Whether the remaining orchestrators can continue when one is unresponsive. */
-  readonly goesOnWithoutSilent: boolean;
+  readonly toleratesUnresponsive: boolean;
 }
 
 type PendingCall = { readonly context: { readonly awaiting?: readonly Address[] } };
@@ -89,7 +89,7 @@ const unresponsiveParticipants = ({ context }: { readonly context: twoPhase.Coor
 
 /** Every orchestrator takes part in every transaction. */
 export const twoPhaseCommit: CommitProtocol = {
-  goesOnWithoutSilent: false,
+  toleratesUnresponsive: false,
   families: () => ({
     coordinator: defineFamily({
       machine: twoPhase.coordinator.provide({
@@ -135,7 +135,7 @@ export const twoPhaseCommit: CommitProtocol = {
 
 /** An unresponsive node is treated as crashed, and is excluded until it rejoins. */
 export const threePhaseCommit: CommitProtocol = {
-  goesOnWithoutSilent: true,
+  toleratesUnresponsive: true,
   families: ({ electionMinMs }) => ({
     coordinator: defineFamily({
       machine: threePhase.coordinator.provide({

@@ -212,13 +212,13 @@ export function groupRules(protocol: CommitProtocol) {
        */
       leadsAtOnce: ({ context }) =>
         context.nodes[0] === context.self &&
-        (!protocol.goesOnWithoutSilent || (nextEpoch(context) === 1 && !context.isBack)),
+        (!protocol.toleratesUnresponsive || (nextEpoch(context) === 1 && !context.isBack)),
       leadsNever: ({ context: { self, nodes } }) =>
-        !protocol.goesOnWithoutSilent && nodes[0] !== self,
+        !protocol.toleratesUnresponsive && nodes[0] !== self,
       mayLead: ({ context }) =>
         context.known.doubt === null &&
         nextEpoch(context) <= context.epochs &&
-        (!protocol.goesOnWithoutSilent || !mayLagBehind(context) || hasLongestLog(context)),
+        (!protocol.toleratesUnresponsive || !mayLagBehind(context) || hasLongestLog(context)),
       isBack: ({ context }) => mayLagBehind(context),
       isCopy: ({ context: { known }, event }) =>
         known.doubt !== null && keyOf(preparedTransaction({ event })) === keyOf(known.doubt),
@@ -241,7 +241,7 @@ export function groupRules(protocol: CommitProtocol) {
         waiting.length > 0 && (known.latest?.attempt ?? 0) < epochs,
       hasJoining: ({ context }) => context.joining.length > 0,
       isSomebodySilent: ({ event }) =>
-        protocol.goesOnWithoutSilent && (event as DecidedMessage).silent.length > 0,
+        protocol.toleratesUnresponsive && (event as DecidedMessage).silent.length > 0,
     },
     actions: {
       /** After a crash the whole log is replayed to the journal. */
@@ -259,7 +259,7 @@ export function groupRules(protocol: CommitProtocol) {
         // that.
         const [previousLeader, ...rest] = context.members;
         const remaining =
-          previousLeader === self || !protocol.goesOnWithoutSilent ? context.members : rest;
+          previousLeader === self || !protocol.toleratesUnresponsive ? context.members : rest;
         const members = [self, ...remaining.filter((node) => node !== self)];
         enqueue.assign({ own: epoch, known: { ...known, epoch }, members, isBack: false });
         enqueue.emit(write({ record: 'leads', epoch }, 'forced'));
@@ -321,7 +321,7 @@ export function groupRules(protocol: CommitProtocol) {
         const { known, members } = context;
         enqueue.emit(write({ record: 'decided', decision }, 'unforced'));
         enqueue.assign({ known: applyDecision(known, decision) });
-        if (protocol.goesOnWithoutSilent)
+        if (protocol.toleratesUnresponsive)
           enqueue.assign({ members: members.filter((node) => !silent.includes(node)) });
         if (decision === 'commit') notifyJournal(enqueue, [known.doubt as Transaction]);
       }),
