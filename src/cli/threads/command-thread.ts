@@ -26,7 +26,7 @@ export async function commandInThread(argv: readonly string[], io: Io): Promise<
   const { cwd, width, hasColour, isLive, commandName } = io;
   const threadData: CommandWorkerData = {
     argv,
-    screen: { cwd, width, hasColour, isLive, commandName: commandName },
+    screen: { cwd, width, hasColour, isLive, commandName },
   };
   const readsInput = argv.includes('-');
   const worker = new Worker(threadEntry('command-worker'), {

@@ -95,7 +95,7 @@ export class Search<State> {
       new Search(model, operations, memory, {
         states: this.states,
         points,
-        usesLookahead: usesLookahead,
+        usesLookahead,
       });
     this.states = prefix?.states ?? new StateTable(model, operations, memory);
     this.points = prefix?.points ?? sortedEvents(operations);
