@@ -81,6 +81,34 @@ test.each([
   });
 });
 
+test('a list or an object that serverless.yml defines under custom is inserted', () => {
+  const catcher = { ErrorEquals: ['States.ALL'], Next: 'Done' };
+  const retriers = [{ ErrorEquals: ['States.Timeout'] }];
+  const read = (Retry: string) => {
+    const Work = { Type: 'Task', Resource: 'work', Next: 'Done', Retry };
+    const States = { Work: { ...Work, Catch: [`\${self:custom.catcher}`] }, ...definition.States };
+    const config = {
+      custom: { catcher, retriers, cycle: [`\${self:custom.cycle}`] },
+      stepFunctions: { stateMachines: { order: { definition: { StartAt: 'Work', States } } } },
+    };
+    return readWorkflow(JSON.stringify(config), 'serverless.json').States.Work;
+  };
+  expect(read(`\${self:custom.retriers}`)).toMatchObject({ Retry: retriers, Catch: [catcher] });
+  for (const name of ['cycle', 'missing', '__proto__'])
+    expect(() => read(`\${self:custom.${name}}`)).toThrow('States.Work.Retry');
+});
+
+test('a definition in a JSON string, as the AWS CLI prints it, is read', () => {
+  const text = JSON.stringify(JSON.stringify(definition));
+  expect(detect(text, 'current.json')).toEqual({ is: 'workflow' });
+  expect(readWorkflow(text, 'current.json')).toEqual(definition);
+});
+
+test.each(['Done', '"Done"', 'Step:1'])('the repeated YAML key %s is named', (key) => {
+  const text = `StartAt: ${key}\nStates:\n${`  ${key}:\n    Type: Succeed\n`.repeat(2)}`;
+  expect(() => readWorkflow(text, 'a.yaml')).toThrow(`a.yaml, line 5: ${key} is given twice`);
+});
+
 test('a placeholder for all Retriers is rejected with the fix', () => {
   const Work = { Type: 'Task', Resource: 'work', Retry: `\${retries}`, End: true };
   expect(() =>

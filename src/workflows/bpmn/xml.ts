@@ -98,7 +98,9 @@ export async function parseBpmn(original: string, file: string): Promise<BpmnXml
   // The parser drops an element that it cannot read, and only warns.
   const dropWarning = warnings.find(({ message }) => droppedElementPattern.test(message));
   if (dropWarning !== undefined)
-    throw new UserError(`${file}: ${parserMessage(dropWarning.message)}`);
+    throw new UserError(
+      `${file}: ${parserMessage(dropWarning.message)}${/\sxmlns=(""|'')/.test(text) ? '; remove xmlns="", which takes an element out of the BPMN namespace' : ''}`,
+    );
   const offsets = new Map<string, number>();
   for (const match of original.matchAll(/<[\w:.-]+\s(?:[^<]*?\s)??id\s*=\s*["']([^"']*)/g))
     offsets.set(asciiId(match[1] ?? ''), match.index);

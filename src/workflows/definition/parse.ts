@@ -21,10 +21,15 @@ export function parseJsonOrYaml(text: string, file: string): Json {
     const withQuotedPlaceholders = isJson
       ? text.replace(/(:\s*|[[,]\s*)(\$\{[^}"]*\})(?=\s*[,}\]])/g, '$1"$2"')
       : text;
-    const { document } = parseYaml(withQuotedPlaceholders, { uniqueKeys: true, merge: true });
+    const parsed = parseYaml(withQuotedPlaceholders, { uniqueKeys: true, merge: true });
+    const { document } = parsed;
     const [error] = document.errors;
     if (error !== undefined) {
       const { line, col } = error.linePos?.[0] ?? { line: 1, col: 1 };
+      if (error.code === 'DUPLICATE_KEY') {
+        const [key] = parsed.text.slice(error.pos[0]).split(/(?<=["'])\s*:|:\s/, 1);
+        throw new UserError(`${file}, line ${line}: ${key} is given twice; keep one of them`);
+      }
       const [summary = ''] = error.message.split(/ at line |\n/);
       if (/call stack/.test(summary))
         throw new UserError(`${file}: the definition is nested too deeply to be read`);
@@ -39,6 +44,10 @@ export function parseJsonOrYaml(text: string, file: string): Json {
     return value;
   }
 }
+
+/** Whether the value is a JSON object in a string, as `describe-state-machine --query definition` prints it. */
+export const isQuotedDefinition = (value: Json): value is string =>
+  typeof value === 'string' && /^\s*\{/.test(value);
 
 /** Rejects JSON that follows a title or a comment, which a YAML parser would read as a key. */
 function rejectTitle(text: string, file: string): void {

@@ -3,7 +3,7 @@ import { formatValue } from '../../model/data/fields.ts';
 import { isObject } from '../data/json.ts';
 import { withoutTerraformSyntax } from '../sources/terraform.ts';
 import { type EnclosedDefinition, enclosedDefinitions, resolveIncluded } from './enclosing.ts';
-import { parseJsonOrYaml } from './parse.ts';
+import { isQuotedDefinition, parseJsonOrYaml } from './parse.ts';
 import { withReferences } from './references.ts';
 import type { MachineDefinition } from './types.ts';
 import { validateDefinition } from './validate.ts';
@@ -61,7 +61,8 @@ interface Definitions {
 }
 
 function readDefinitions(text: string, file: string): Definitions {
-  const value = parseJsonOrYaml(withoutTerraformSyntax(text.replace(/^\uFEFF/, ''), file), file);
+  const content = parseJsonOrYaml(withoutTerraformSyntax(text.replace(/^\uFEFF/, ''), file), file);
+  const value = isQuotedDefinition(content) ? parseJsonOrYaml(content, file) : content;
   if (!isObject(value))
     throw new UserError(`${file}: not a state machine; expected an object with StartAt and States`);
   const enclosed = value.States === undefined ? enclosedDefinitions(value) : undefined;

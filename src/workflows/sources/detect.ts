@@ -5,6 +5,7 @@
 import { isBpmn } from '../bpmn/read.ts';
 import { isObject, type Json } from '../data/json.ts';
 import { type EnclosedDefinition, enclosedDefinitions } from '../definition/enclosing.ts';
+import { isQuotedDefinition } from '../definition/parse.ts';
 import { hasInlineDefinition, isTerraformSource, unknownUntilApply } from './terraform.ts';
 import { parseYaml } from './yaml.ts';
 
@@ -66,6 +67,7 @@ export function detect(text: string, path: string): Detection {
     return hasStates || isOpenWorkflowFormat
       ? { is: 'workflow' }
       : { is: 'skipped', reason: 'it contains no definition, and is not valid JSON or YAML' };
+  if (hasStates && isQuotedDefinition(value)) return { is: 'workflow' };
   if (!isObject(value)) return mention;
   const isDefinition = ['States', 'StartAt', 'specVersion'].some((key) => value[key] !== undefined);
   if (isDefinition || (isObject(value.document) && value.document.dsl !== undefined))

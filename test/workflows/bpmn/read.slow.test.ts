@@ -63,6 +63,7 @@ test.each([
     /x has a timer event definition, which BPMN forbids/,
   ],
   [processOf(flows('s>nowhere')), /s-nowhere is a sequence flow without a target/],
+  [processOf(tasks('a')).replace('<process ', '<process xmlns="" '), /remove xmlns=""/],
   [processOf(tasks('a', 'a')), /duplicate ID <a>/],
   [processOf(node('serviseTask', 'a')), /unparsable content <serviseTask> at line 6/],
   [
