@@ -71,7 +71,7 @@ export async function analyse(job: Job, exports: Exports, progress: OnProgress):
   }
   if (system.kind !== 'system')
     throw new Error(
-      `"${system.name}" is an abstract system, which has no machines to run; use Check`,
+      `"${system.name}" is a transition system, which has no machines to run; use Check`,
     );
   if (job.action === 'replay') return replayLink(system, job.link);
   return job.action === 'run'

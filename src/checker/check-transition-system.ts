@@ -54,9 +54,10 @@ function runCheck(declared: AnyTransitionSystem, options: ValidatedOptions): Che
     );
   if (options.store === 'fingerprints')
     throw new UserError(
-      `"${system.name}" is a transition system, whose states are always stored in full; leave out the fingerprints`,
+      `"${system.name}" is a transition system, whose states are always stored in full; remove --fingerprints, or the option store`,
     );
-  if (options.keeping !== undefined) throw unsavableError(`"${system.name}" is an abstract system`);
+  if (options.keeping !== undefined)
+    throw unsavableError(`"${system.name}" is a transition system`);
   const symmetry = options.symmetry === true ? symmetryOf(system, parameters, options) : undefined;
   const orbits = symmetry && new KeyedSymmetry(system, parameters, symmetry);
   const requested = selectProperties(

@@ -134,7 +134,9 @@ function spaceOf({ config, options, mode, symmetry }: SystemSearch, reduce: bool
   const store = mode.mayDropStates ? options.store : 'exact';
   if (bounds !== undefined) {
     if (store === 'fingerprints')
-      throw new UserError('timed timing does not support fingerprints; leave out the fingerprints');
+      throw new UserError(
+        'timed timing does not support fingerprints; remove --fingerprints, or the option store',
+      );
     return timedSpace(instance, scope, bounds);
   }
   const names =

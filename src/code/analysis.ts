@@ -39,7 +39,7 @@ const maxDeadlocks = 10;
 const maxStatesWithoutInput = 2000;
 
 /** Looks up one particular defect in a node; undefined if the node does not have it. */
-type DefectAt = (node: GraphNode) => Defect | undefined;
+type DefectDetector = (node: GraphNode) => Defect | undefined;
 
 export function analyse(
   program: Program,
@@ -68,7 +68,7 @@ export function analyse(
     coveredFaults = maxFaults;
   }
 
-  const defects = new Map<string, DefectAt>();
+  const defects = new Map<string, DefectDetector>();
   for (const key of new Set([...graph.nodes()].flatMap((node) => node.defects.map(defectKey))))
     defects.set(key, (node) => node.defects.find((defect) => defectKey(defect) === key));
   for (const [stuck, defect] of complete ? stuckStates(program, search, samples.ignore) : [])
@@ -79,7 +79,7 @@ export function analyse(
       ([key, defectAt]) => [key, (node: GraphNode) => defectAt(node) !== undefined] as const,
     );
     return [...search.shortestPaths(new Map(targets), scope)].map(([key, path]) => {
-      const defectAt = defects.get(key) as DefectAt;
+      const defectAt = defects.get(key) as DefectDetector;
       defects.delete(key);
       return counterexampleOf(graph, path, defectAt);
     });
@@ -162,7 +162,7 @@ function stuckStates(
   return stuckNodes;
 }
 
-function counterexampleOf(graph: StateGraph, { start, edges }: Path, defectAt: DefectAt) {
+function counterexampleOf(graph: StateGraph, { start, edges }: Path, defectAt: DefectDetector) {
   let { text, node } = graph.starts[start] as StateGraph['starts'][number];
   const story = text === '' ? [] : [text];
   for (const { step, target } of edges) {

@@ -97,7 +97,7 @@ export function readInMachine<T>(spec: ChangingData<T>, timeMode?: 'timed' | 'cl
   return resultsRead(check(system, { ...timingOptions, stopAtViolation: false }));
 }
 
-/** The results that a check of an equivalent abstract system finds. */
+/** The results that a check of an equivalent transition system finds. */
 export function readInAbstractSystem<T>(spec: ChangingData<T>): string[] {
   const { initial, changes, read, mostChanges } = spec;
   const system = defineTransitionSystem({

@@ -118,7 +118,7 @@ describe('an exception names its source', () => {
     );
   });
 
-  test('a property of an abstract system', () => {
+  test('a property of a transition system', () => {
     const system = defineTransitionSystem({
       name: 'list',
       initial: () => [[1, 2]],
@@ -165,7 +165,7 @@ describe('a value that grows without bound is reported', () => {
     expect(growth?.value).toBe('the length of the armed timers of f');
   });
 
-  test('in an abstract system, where it is a list', () => {
+  test('in a transition system, where it is a list', () => {
     type Log = { readonly log: readonly number[]; readonly turn: number };
     const system = defineTransitionSystem<Record<never, never>, Log>({
       name: 'log',

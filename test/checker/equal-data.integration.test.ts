@@ -156,7 +156,7 @@ test.each([
   ['a machine', readInMachine<Data>],
   ['a machine under timed timing', (spec: ChangingData<Data>) => readInMachine(spec, 'timed')],
   ['a machine that reads its clock', (spec: ChangingData<Data>) => readInMachine(spec, 'clock')],
-  ['an abstract system', readInAbstractSystem<Data>],
+  ['a transition system', readInAbstractSystem<Data>],
 ])('exactly the outcomes that random changes can cause in %s are found', (_, findResults) => {
   let differingCount = 0;
   fc.assert(

@@ -203,7 +203,7 @@ describe('a model that does not depend on key order', () => {
   });
 
   test.each([
-    ['an abstract system', votes('abcde', () => true)],
+    ['a transition system', votes('abcde', () => true)],
     ['a machine', queues([queueProcess('abcd')], (queue) => queue.order().length <= 4)],
   ])('holds without an assumption if all orders were tested: %s', (_, system) => {
     const { verdict, keyOrder, assumptions } = check(system);

@@ -29,7 +29,7 @@ const counter = (limit: number) =>
     ],
   });
 
-test('a random walk refutes a wrong `holds` verdict on an abstract system', () => {
+test('a random walk refutes a wrong `holds` verdict on a transition system', () => {
   const { verdict, properties, randomWalks } = withRandomWalks(counter(3), {}, check(counter(5)));
   expect([verdict, randomWalks?.violated]).toEqual(['violated', 'small']);
   expect(properties[0]?.counterexample).toMatchObject({ initial: 0, steps: { length: 4 } });

@@ -53,7 +53,7 @@ test.each([
   ['a machine', readInMachine<Jobs>],
   ['a machine under timed timing', (spec: ChangingData<Jobs>) => readInMachine(spec, 'timed')],
   ['a machine that reads its clock', (spec: ChangingData<Jobs>) => readInMachine(spec, 'clock')],
-  ['an abstract system', readInAbstractSystem<Jobs>],
+  ['a transition system', readInAbstractSystem<Jobs>],
 ])('exactly the behaviours that %s gets from shared objects are found', (_, findResults) => {
   let varyingCount = 0;
   fc.assert(

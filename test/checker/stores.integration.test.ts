@@ -83,7 +83,7 @@ describe('fingerprints', () => {
     expect(omission).toBeCloseTo(8832 ** 2 / 2 ** 65, 20);
   });
 
-  it('are rejected for abstract systems, and with several counterexamples', () => {
+  it('are rejected for transition systems, and with several counterexamples', () => {
     expect(() => check(tcommit, { store: 'fingerprints' })).toThrow(UserError);
     expect(() => check(twoPhaseCommit, { store: 'fingerprints', counterexamples: 2 })).toThrow(
       /several counterexamples/,

@@ -152,7 +152,7 @@ function abstractSystem(
 }
 
 describe('symmetry reduction gives the verdict of the unreduced check, or rejects the system', () => {
-  it('of abstract systems', () => {
+  it('of transition systems', () => {
     const outcomes = { same: 0, refused: 0 };
     fc.assert(
       fc.property(rules, claims, (moves, claim) => {

@@ -453,7 +453,7 @@ describe('a predicate', () => {
   });
 });
 
-describe('abstract systems', () => {
+describe('transition systems', () => {
   it('are counted by orbits of their own permutations', () => {
     for (const participants of [2, 3, 5]) {
       const options = { parameters: { participants } };

@@ -132,7 +132,7 @@ describe('check --json', () => {
     expect(property?.counterexample.decisions.length).toBeGreaterThan(3);
   });
 
-  test('of an abstract system has neither timing nor scope, and states for a counterexample', async () => {
+  test('of a transition system has neither timing nor scope, and states for a counterexample', async () => {
     const { code, out } = await counterpoint(['check', folder.file('counter.mjs'), '--json']);
     expect(code).toBe(1);
     expect(JSON.parse(out)).toMatchObject({

@@ -181,7 +181,7 @@ describe('fuzz', () => {
   });
 
   test.each([
-    ['fuzz counter.mjs', /"counter" is an abstract system/],
+    ['fuzz counter.mjs', /"counter" is a transition system/],
     ['fuzz two-phase-commit --runs 0', /--runs/],
     ['fuzz two-phase-commit --faults nonesuch', /nonesuch/],
     ['fuzz two-phase-commit --scenario nonesuch', /nonesuch/],

@@ -228,7 +228,7 @@ describe('run --runs', () => {
     ['--runs 5 --export shiviz', '--export applies to a single run'],
     ['--runs 5 --crash p1', '--crash NODE or all makes a table'],
     ['--runs 5 --faults no-such', 'there is no fault preset "no-such"'],
-    [`--runs 5 --against ${folder.file('counter.mjs')}`, 'abstract system'],
+    [`--runs 5 --against ${folder.file('counter.mjs')}`, 'transition system'],
     ['--runs 5 --set participants=0', 'participants'],
   ])('%s gives a one-line error', async (options, message) => {
     const argv = splitArguments(`run two-phase-commit --seed 1 ${options}`);

@@ -121,7 +121,7 @@ test.each([
   ['two-phase-commit --fingerprints', 'it keeps fingerprints instead of states'],
   ['two-phase-commit --depth-first', 'it searches depth-first'],
   ['two-phase-commit --counterexamples 2', 'it looks for several counterexamples'],
-  [folder.file('counter.mjs'), '"counter" is an abstract system'],
+  [folder.file('counter.mjs'), '"counter" is a transition system'],
 ])('names the option that prevents resuming: %s', async (line, reason) => {
   const { code, err } = await resultOf(`check ${line} --json --save ${folder.file('never')}`);
   expect(err).toContain(`this check cannot be saved and resumed, because ${reason}`);

@@ -175,7 +175,7 @@ const usageErrors: readonly (readonly [string, RegExp])[] = [
   ['check %/odd.mjs', /exports a `system` that is not a system/],
   ['run %/thrower.ts --seed 1', /^property "wrong" threw "Cannot read properties of undefined/],
   ['check %/thrower.ts', /^property "wrong" threw "Cannot/],
-  ['run %/counter.mjs --seed 1', /"counter" is an abstract system.*use `check/],
+  ['run %/counter.mjs --seed 1', /"counter" is a transition system.*use `check/],
   ['list two-phase', /unknown system "two-phase"; did you mean/],
   // Options of run.
   ['run two-phase-commit', /needs a seed.*try --seed 1/],

@@ -96,7 +96,7 @@ describe('check --workload', () => {
   test('is rejected for a system without clients', async () => {
     const { code, err } = await runCommand('check calibration/tcommit --workload two.json');
     expect(code).toBe(2);
-    expect(err).toContain('is an abstract system, which has none; leave it out');
+    expect(err).toContain('is a transition system, which has none; leave it out');
   });
 });
 

@@ -187,7 +187,7 @@ check(system, { timing: 'timed', scope: { tickMs: 10, latency: '1..3', ticks: 20
 // @ts-expect-error a timing that there is not
 check(system, { timing: 'timely' });
 
-// Abstract systems.
+// Transition systems.
 
 defineTransitionSystem({
   name: 'counter',

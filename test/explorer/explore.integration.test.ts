@@ -93,7 +93,7 @@ describe('explore', () => {
 
   test.each([
     ['two-phase-comit', /^unknown system "two-phase-comit"; did you mean "two-phase-commit"\?$/],
-    ['counter.ts', /is an abstract system, which has no decisions.*use `check`$/],
+    ['counter.ts', /is a transition system, which has no decisions.*use `check`$/],
     ['no.txt', /^no\.txt is not a run file/],
     ['none.jsonl', /^none\.jsonl cannot be read: there is no such file or folder$/],
     ['two-phase-commit --port x', /^--port is "x"; it must be a whole number from 0/],

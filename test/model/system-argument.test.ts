@@ -27,9 +27,9 @@ test.each(Object.entries(invalidSystems))('%s is rejected as a system', (_, [inp
     expect(call).toThrow(text);
 });
 
-test('an abstract system has no runs', () => {
+test('a transition system has no runs', () => {
   const system = builtInSystem('calibration/tcommit') as unknown as typeof twoPhaseCommit;
-  expect(() => run(system, { seed: 1 })).toThrow('is an abstract system');
+  expect(() => run(system, { seed: 1 })).toThrow('is a transition system');
   expect(check(system).verdict).toBe('holds');
 });
 

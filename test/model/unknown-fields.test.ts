@@ -118,7 +118,7 @@ const invalidDefinitions: Readonly<Record<string, readonly [() => unknown, RegEx
     () => variant(system({}), 'lossy', asUntyped({ netwrok: { loss: true } })),
     /variant "payment\/lossy" has no field "netwrok"; did you mean "network"\?/,
   ],
-  'a field of an abstract system': [
+  'a field of a transition system': [
     () => abstractSystem({ boundry: () => true }),
     /system "counter" has no field "boundry"; did you mean "boundary"\?/,
   ],

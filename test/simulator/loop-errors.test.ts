@@ -33,7 +33,7 @@ describe('an invalid workload', () => {
       'loop 1: mix[0].weight is -1; it must be a number, zero or more',
     );
     expect(errorMessage(open({ mix: [{ operation: { type: 'READ' }, weight: 0 }] }))).toBe(
-      'loop 1 has no operation with a positive weight; give one in its mix the weight 1',
+      'loop 1 has no operation with a positive weight; set at least one weight in its mix above 0',
     );
     expect(errorMessage(open({ operations: 0 }))).toBe(
       'loop 1: operations is 0; it must be a whole number, 1 or more',

@@ -1,4 +1,4 @@
-/** Many runs: their summary depends only on the runs, and each run can be reproduced. */
+/** Summaries of many runs do not depend on how the runs are batched, and each run is reproducible from its seed. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { invariant, run, UserError, variant } from '../../src/index.ts';

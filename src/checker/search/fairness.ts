@@ -170,7 +170,7 @@ export function decisionClasses(settings: FairnessSettings): FairnessClasses<Dec
   };
 }
 
-/** Whether a crash interrupts the decision. Such a step is a fault, and has no fairness. */
+/** Whether a crash interrupts the step. It is then a fault, to which no fairness constraint applies. */
 function isInterrupted(decision: Decision): boolean {
   return 'crashAfter' in decision && decision.crashAfter !== undefined;
 }

@@ -38,12 +38,12 @@ export function validateCheckArguments(subject: NamedSystem, flags: CheckArgumen
   const { trace } = flags;
   if (subject.system.kind === 'transition-system' && trace !== undefined)
     throw new UserError(
-      `--trace ${trace} writes a run file, but "${subject.system.name}" is an abstract system, which has no runs; ` +
+      `--trace ${trace} writes a run file, but "${subject.system.name}" is a transition system, which has no runs; ` +
         'use --json to get its counterexamples',
     );
   if (subject.system.kind === 'transition-system' && flags.workload !== undefined)
     throw new UserError(
-      `--workload ${flags.workload} needs clients, but "${subject.system.name}" is an abstract system, which has ` +
+      `--workload ${flags.workload} needs clients, but "${subject.system.name}" is a transition system, which has ` +
         'none; leave it out',
     );
   if (subject.isCode && flags.save !== undefined)

@@ -42,11 +42,11 @@ export function requireMachines({ typed, system }: NamedSystem): AnySystem {
   if (system.kind !== 'transition-system') return system;
   rejectBpmn(typed);
   throw new UserError(
-    `"${system.name}" is an abstract system, which has no machines to run; use \`check ${typed}\``,
+    `"${system.name}" is a transition system, which has no machines to run; use \`check ${typed}\``,
   );
 }
 
-/** Throws the BPMN-specific error if this abstract system was read from a workflow file. */
+/** Throws the BPMN-specific error if this transition system was read from a workflow file. */
 export function rejectBpmn(specifier: string): void {
   if (!isWorkflowFile(specifier)) return;
   throw new UserError(

@@ -166,7 +166,7 @@ function startSession(
   if (system.kind === 'transition-system') {
     rejectBpmn(typed);
     throw new UserError(
-      `"${typed}" is an abstract system, which has no decisions to step through; use \`check\``,
+      `"${typed}" is a transition system, which has no decisions to step through; use \`check\``,
     );
   }
   try {

@@ -58,7 +58,7 @@ export async function replayCommand(
   const { system } = subject;
   if (system.kind === 'transition-system')
     throw new UserError(
-      `${path} is a run of "${system.name}", an abstract system, which has no decisions to replay; use \`check\``,
+      `${path} is a run of "${system.name}", a transition system, which has no decisions to replay; use \`check\``,
     );
   warnOfChange(file, subject, io);
   const source = { named: subject.typed, module: subject.module };

@@ -129,7 +129,7 @@ function operationMixOf(
   }
   if (resolved.length === 0)
     throw new UserError(
-      `${label} has no operation with a positive weight; give one in its mix the weight 1`,
+      `${label} has no operation with a positive weight; set at least one weight in its mix above 0`,
     );
   return resolved;
 }

@@ -35,7 +35,7 @@ export function withStructuralEquality<V>(
   };
 }
 
-/** Interns the states of an abstract system, which are plain data. */
+/** Interns the states of a transition system, which are plain data. */
 export function internedDataView<S>(table: HashConsTable): (state: S) => S {
   return (state) => table.of(state);
 }

@@ -18,7 +18,7 @@ export interface Successor<S> {
   readonly state: S;
 }
 
-/** The symmetry of an abstract system: which names are interchangeable, and how to permute them. */
+/** The symmetry of a transition system: which names are interchangeable, and how to permute them. */
 export interface StateSymmetry<P extends ParameterSpecs, S> {
   /** Sets of interchangeable names. */
   readonly sets: (parameters: ParameterValues<P>) => readonly (readonly string[])[];
@@ -64,7 +64,7 @@ export interface TransitionSystem<P extends ParameterSpecs = ParameterSpecs, S =
 export type AnyTransitionSystem = TransitionSystem<any, any>;
 
 /**
- * Defines an abstract system.
+ * Defines a transition system.
  *
  *     defineTransitionSystem({ name: 'counter', initial: () => [0],
  *       next: (n) => n < 3 ? [{ label: 'increment', state: n + 1 }] : [],

@@ -8,7 +8,7 @@ export function validateSystem(value: unknown, canBeAbstract = false): void {
   if (kind === 'system' || (canBeAbstract && kind === 'transition-system')) return;
   if (kind === 'transition-system')
     throw new UserError(
-      `"${name}" is an abstract system, which has no nodes, runs or run files; use \`check\` instead`,
+      `"${name}" is a transition system, which has no nodes, runs or run files; use \`check\` instead`,
     );
   if (typeof value === 'string')
     throw new UserError(

@@ -94,7 +94,7 @@ function conflictingDecisions({ trace }: TraceSource): readonly Mark[] {
   return byValue.size === 2 ? [...byValue.values()] : [];
 }
 
-/** The index of the moment that contains the decision with this index. */
+/** The index of the group of simultaneous trace entries that contains the step with this index. */
 function momentWith(moments: readonly Moment[], decision: number | undefined): number | undefined {
   if (decision === undefined) return undefined;
   let decisionCount = 0;

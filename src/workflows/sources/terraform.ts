@@ -20,8 +20,8 @@ export function terraformDefinitions(value: JsonObject) {
   if (value.terraform_version === undefined && value.planned_values === undefined) return undefined;
   const values = value.planned_values ?? value.values;
   const modules = isObject(values) ? objectsOf([values.root_module ?? null]) : [];
-  const pending = [...modules];
-  for (const module of pending) pending.push(...objectsOf(module.child_modules));
+  const allModules = [...modules];
+  for (const module of allModules) allModules.push(...objectsOf(module.child_modules));
   const stored = objectsOf(value.resources).flatMap(({ module, mode, type, name, instances }) =>
     objectsOf(instances).map(
       ({ index_key: key, attributes }): JsonObject => ({
@@ -32,7 +32,7 @@ export function terraformDefinitions(value: JsonObject) {
       }),
     ),
   );
-  return [...pending.flatMap(({ resources }) => objectsOf(resources)), ...stored]
+  return [...allModules.flatMap(({ resources }) => objectsOf(resources)), ...stored]
     .filter(({ type, mode }) => type === 'aws_sfn_state_machine' && mode !== 'data')
     .map(({ address, values: resourceValues }) => {
       const name = String(address).replace(/[/\\#]/g, '_');

@@ -8,7 +8,7 @@ export interface HedgeCase {
   readonly afterMs: number;
   /** The outcome of each copy, relative to when it is sent. */
   readonly outcomes: readonly { readonly takesMs: number; readonly fails: boolean }[];
-  /** Whether another copy may still succeed after this failure. */
+  /** Whether hedging continues after a copy fails. If not, the first failure ends the call. */
   readonly isHandled: boolean;
 }
 

@@ -150,8 +150,8 @@ export function generated(seed: number, blocks: readonly Block[], mutationRate =
             `${block}Ref="${block}B"`,
           ) + flow(`${z}o`, y);
         const handler = event('boundaryEvent', z, block, `attachedToRef="${x}"`, reference);
-        // Only escalations get a handler for the other code, because a failing task in the subprocess could trigger an
-        // error handler.
+        // Only an escalation gets a boundary event with a non-matching code. An error boundary event could also be
+        // triggered by a failing task in the subprocess.
         const xml =
           withConditionalEnd(block, reference) +
           b.xml +
