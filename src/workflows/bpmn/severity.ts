@@ -30,13 +30,14 @@ export function ofUnboundedWait(node: BpmnNode): Severity {
 const awaitsOperator = ({ name, code }: BpmnNode): boolean =>
   /operator|manual|\badmin|intervention/i.test(`${name} ${code}`);
 
-/** A timer, such as a reminder, may cause someone to send the message that cancels the wait. */
+/** A timer, such as a reminder, may cause someone to send the message, or meet the condition, that cancels the wait. */
 function mayBeCancelled(node: BpmnNode): boolean {
   const handlers = [node, ...ancestorsOf(node)].flatMap((scope) => scope.handlers);
   return (
     handlers.some(({ trigger }) => trigger === 'timer') &&
     handlers.some(
-      ({ trigger, interrupts }) => interrupts && (trigger === 'message' || trigger === 'signal'),
+      ({ trigger, interrupts }) =>
+        interrupts && ['message', 'signal', 'conditional'].includes(trigger ?? ''),
     )
   );
 }

@@ -23,7 +23,7 @@ import {
   startsCompute,
 } from './effects.ts';
 import { pathThrough } from './handlers.ts';
-import { causeOf, fixFor, type Leak } from './leak.ts';
+import { causeOf, fixFor, furtherFixes, type Leak } from './leak.ts';
 import { phraseOf } from './pairs.ts';
 import { type Outcome, outcomeOf, PendingEffects } from './pending-effects.ts';
 import { leadsTo, statesAfterCatch } from './reachability.ts';
@@ -217,9 +217,7 @@ export class CompensationRule {
       ...new Set(tasks.slice(-maxNamed).map((task) => compensations.of.get(task)?.[0] as Node)),
     ];
     const [task, compensation] = [tasks.at(-1) as Node, compensators.at(-1) as Node];
-    const otherSites = [...new Set(leaks.map((entry) => entry.site))].filter(
-      (entry) => entry !== site,
-    );
+    const otherLeaks = leaks.filter((entry) => entry.site !== site);
     const causes = new Set([
       site,
       ...[...new Set(leaks.map((entry) => entry.edge.node))].slice(0, maxNamed),
@@ -243,7 +241,7 @@ export class CompensationRule {
           })
         : findingOf('missing-compensation', {
             ...details,
-            fix: `${fixFor(leak, compensation)}${otherSites.length > 0 ? `; ${formatList(otherSites)} ${otherSites.length > 1 ? 'need' : 'needs'} one too` : ''}`,
+            fix: `${fixFor(leak, compensation)}${furtherFixes(otherLeaks, compensation)}`,
             severity: this.#severity(leak, tasks),
           }),
       witness: () => effects.witness(task, edge, outcome),

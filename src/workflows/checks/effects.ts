@@ -144,6 +144,10 @@ export const holdsResource = (node: Node): boolean =>
     actionOf(node) === 'create cluster' &&
     !/AutoTermination|WhenNoSteps":false/.test(requestOf(node)));
 
+/** Whether EMR terminates the cluster if this task's step fails. The cluster stays if the step is never added. */
+export const terminatesClusterOnFailure = (node: Node): boolean =>
+  actionOf(node) === 'add step' && /"ActionOnFailure":"TERMINATE_/.test(requestOf(node));
+
 const idempotencyKey =
   /"(ClientToken|ClientRequestToken|Idempotenc[ey][\w-]*|MessageDeduplicationId|ConditionExpression)(\.\$)?":(?!"States\.UUID|"\{% *\$uuid)/i;
 

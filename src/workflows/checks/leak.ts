@@ -1,6 +1,8 @@
 /** A path that leaves effects uncompensated, with its cause and its fix in words. */
 import type { Edge } from '../analysis/paths.ts';
 import type { Node } from '../semantics/graph.ts';
+import { formatList } from './context.ts';
+import { terminatesClusterOnFailure } from './effects.ts';
 import type { Outcome } from './pending-effects.ts';
 
 /** An edge after which the effects of `tasks` are never compensated. */
@@ -22,7 +24,11 @@ export function causeOf({ edge, site, needsLoop }: Leak): string {
   if (fault === 'abort')
     return `if another ${node.type === 'Map' ? 'item' : 'branch'} of ${node.name} fails`;
   if (fault === undefined) return `on a path without errors to ${node.name}`;
-  return `if ${move?.label(node.name)}${site === node ? '' : ` in ${site.name}`}`;
+  const event =
+    fault === 'error' && terminatesClusterOnFailure(node)
+      ? `${node.name} fails to add its step`
+      : move?.label(node.name);
+  return `if ${event}${site === node ? '' : ` in ${site.name}`}`;
 }
 
 export function fixFor({ edge, site, needsLoop }: Leak, { name: compensation }: Node): string {
@@ -36,4 +42,18 @@ export function fixFor({ edge, site, needsLoop }: Leak, { name: compensation }: 
   if (target !== undefined)
     return `make the Catch of ${node.name} that leads to ${target} run ${compensation}`;
   return `add a Catch for States.ALL to ${site.name} that leads to ${compensation}`;
+}
+
+/** The fixes for further leaks with the same cause, to append to that of the first. Only a fault needs a Catch. */
+export function furtherFixes(leaks: readonly Leak[], { name: compensation }: Node): string {
+  const sitesOf = (isFault: boolean) => [
+    ...new Set(
+      leaks.filter(({ edge }) => (edge.fault !== undefined) === isFault).map(({ site }) => site),
+    ),
+  ];
+  const [failing, ends] = [sitesOf(true), sitesOf(false)];
+  return [
+    failing.length > 0 ? `; also add a Catch to ${formatList(failing)}` : '',
+    ends.length > 0 ? `; also run ${compensation} before ${formatList(ends)}` : '',
+  ].join('');
 }

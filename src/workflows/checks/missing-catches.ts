@@ -4,7 +4,7 @@ import { groupBy } from '../../model/data/group-by.ts';
 import type { Edge } from '../analysis/paths.ts';
 import { findingOf } from '../rules/finding.ts';
 import type { Failure } from '../semantics/errors.ts';
-import { type Node, nodesWithin, successorsOf } from '../semantics/graph.ts';
+import { lineage, type Node, nodesWithin, successorsOf } from '../semantics/graph.ts';
 import { type Candidate, countOf, formatList, type RuleContext } from './context.ts';
 import {
   callOf,
@@ -73,6 +73,7 @@ function unhandledSteps(
   if (convention === undefined) return [];
   const { handler, users, reports, states } = convention;
   const isCovered = (node: Node): boolean => isCaught(node, failure) || isContained(node);
+  const isPremature = prematureFor(context, handler);
   const unhandled = edges.filter(
     ({ node }, index) =>
       node.catchers.length === 0 &&
@@ -80,8 +81,8 @@ function unhandledSteps(
       !handlesErrorsInside(context, node) &&
       // Once the work is complete, a failed notification or status update is not a failure of the workflow's job.
       (beforeWork.has(node) || node.waitsForWorker || !onlyReports(node)) &&
-      // A handler that only cleans up has nothing to do for the first step, or once the cleanup has begun.
-      (reports || (index > 0 && (doesWork(node) || beforeWork.has(node)))) &&
+      // A handler that only cleans up has nothing to do before there is an effect, or once the cleanup has begun.
+      (reports || (index > 0 && !isPremature(node) && (doesWork(node) || beforeWork.has(node)))) &&
       // An enclosing Catch does not run this handler, but may be meant for the steps that have no Catch.
       (users.length > 1 || !isCovered(node)),
   );
@@ -115,6 +116,19 @@ function unhandledSteps(
       isReproducedBy: (execution) => countOf(execution, edge.node, event) > 0,
     };
   });
+}
+
+/** Returns whether a step precedes every task that the handler compensates. False if it is not known to compensate any. */
+function prematureFor(
+  { graph, compensations }: RuleContext,
+  handler: Node | undefined,
+): (step: Node) => boolean {
+  const tasks = [...compensations.of]
+    .filter(([, alternatives]) => alternatives.some((alternative) => alternative === handler))
+    .map(([task]) => task);
+  const later = statesFrom(graph, tasks.flatMap(lineage));
+  const isGuess = tasks.some((task) => compensations.guessed.has(task));
+  return (step) => tasks.length > 0 && !isGuess && !later.has(step);
 }
 
 /**

@@ -426,3 +426,20 @@ test('a task in the normal flow that is marked for compensation is only a warnin
   const text = processOf(node('task', 'a', '', 'isForCompensation="true"'), flows('s>a>e'));
   expect(await found(text)).toEqual(['warning disconnected: a']);
 });
+
+test.each([
+  ['conditional', 'warning'],
+  ['signal', 'warning'],
+  ['escalation', 'error'],
+])('a wait with a reminder and an interrupting %s event gives a %s', async (trigger, severity) => {
+  const { findings } = await analyseBpmn(
+    processOf(
+      node('receiveTask', 'a'),
+      tasks('remind', 'close'),
+      event('boundaryEvent', 'x', 'timer', 'attachedToRef="a" cancelActivity="false"'),
+      event('boundaryEvent', 'y', trigger, 'attachedToRef="a"'),
+      flows('s>a>e', 'x>remind', 'y>close'),
+    ),
+  );
+  expect(findings.find(({ rule }) => rule === 'unbounded-wait')).toMatchObject({ severity });
+});

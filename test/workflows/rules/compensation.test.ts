@@ -181,3 +181,37 @@ test.each([
     });
   },
 );
+
+describe('a cleanup that runs only on success', () => {
+  test('needs a Catch on the tasks, but not on a Fail state', () => {
+    const [finding] = errorsIn(
+      machine({
+        CreateStack: task('Deploy'),
+        Deploy: task('Test'),
+        Test: task('Passed'),
+        Passed: choice(isTrue('$.passed'), 'DeleteStack', 'Failed'),
+        DeleteStack: task(null),
+        Failed,
+      }),
+    );
+    expect(finding?.fix).toBe(
+      'add a Catch for States.ALL to Deploy that leads to DeleteStack; also add a Catch to Test; also run DeleteStack before Failed',
+    );
+  });
+
+  test.each([
+    ['CONTINUE', 'if Train fails,'],
+    ['TERMINATE_CLUSTER', 'if Train fails to add its step,'],
+  ])('is missed by an EMR step with ActionOnFailure %s', (ActionOnFailure, cause) => {
+    const [finding] = errorsIn(
+      machine({
+        Create: task('Train', api('elasticmapreduce:createCluster.sync')),
+        Train: task('Terminate', api('elasticmapreduce:addStep.sync'), {
+          Parameters: { Step: { ActionOnFailure } },
+        }),
+        Terminate: task(null, api('elasticmapreduce:terminateCluster')),
+      }),
+    );
+    expect(finding?.what).toContain(cause);
+  });
+});

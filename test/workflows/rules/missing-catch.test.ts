@@ -170,3 +170,32 @@ describe('the last step of an item, when work follows the Map', () => {
     ]);
   });
 });
+
+test('a step needs no Catch for a compensation of a later step', () => {
+  const reported = (states: States) =>
+    workflowFindings(read(machine({ ...states, RestorePoints: task('Failed'), Failed })))
+      .findings.filter(({ rule }) => rule !== 'failing-compensation')
+      .map(({ states: [name] }) => name);
+  const rest = {
+    Pack: task('Dispatch', caught('RestorePoints')),
+    Dispatch: task(null, caught('RestorePoints')),
+  };
+  const RedeemPoints = (next: string) => task(next, caught('Failed'));
+  const Validate = (next: string) => task(next, caught('Failed'));
+  expect(
+    reported({
+      Validate: Validate('Total'),
+      Total: task('RedeemPoints'),
+      RedeemPoints: RedeemPoints('Pack'),
+      ...rest,
+    }),
+  ).not.toContain('Total');
+  expect(
+    reported({
+      Validate: Validate('RedeemPoints'),
+      RedeemPoints: RedeemPoints('Total'),
+      Total: task('Pack'),
+      ...rest,
+    }),
+  ).toContain('Total');
+});
