@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { stringify } from 'yaml';
 import { main } from '../../src/cli/command.ts';
-import { flows, node, processOf, tasks } from '../workflows/bpmn/xml.ts';
+import { event, flows, node, processOf, tasks } from '../workflows/bpmn/xml.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 
 const callback = {
@@ -148,6 +148,20 @@ describe('a folder', () => {
       code: 0,
       out: expect.stringContaining('Skipped: sam.yaml#Shop: its definition is in s3://shop/a.json'),
     });
+  });
+
+  test('applies the timeout of a BPMN call activity to the called process in another file', async () => {
+    const call = node('callActivity', 'call', '', 'calledElement="called"');
+    const timer = event('boundaryEvent', 'timer', 'timer', 'attachedToRef="call"');
+    const { run } = project({
+      'caller.bpmn': processOf(call, timer, flows('s>call>e', 'timer>e')),
+      'called.bpmn': processOf(node('receiveTask', 'wait'), flows('s>wait>e')).replace(
+        'id="p"',
+        'id="called"',
+      ),
+    });
+    expect((await run('called.bpmn')).code).toBe(1);
+    expect((await run('.')).code).toBe(0);
   });
 
   test('follows symbolic links, also one that leads back', async () => {

@@ -10,6 +10,7 @@ import {
   type WorkflowReport,
 } from '../../studies/workflows/workflow-reports.ts';
 import { sortWorstFirst, type WorkflowResults } from '../../studies/workflows/workflow-summary.ts';
+import { connectCallers } from '../../workflows/bpmn/callers.ts';
 import { longestTime, type WorkflowAnswer, type WorkflowQuestion } from '../../workflows/index.ts';
 import { workflowRules } from '../../workflows/rules/rules.ts';
 import { graphOf, taskNodes } from '../../workflows/semantics/graph.ts';
@@ -39,6 +40,7 @@ export async function findingsCommand(
     io,
     flags,
   );
+  connectCallers(workflows.flatMap(({ graph }) => graph ?? []));
   const singleWorkflow = isSingle && out === undefined ? workflows[0] : undefined;
   const option = (['undo', 'picture'] as const).find((flag) => flags[flag] !== undefined);
   if (singleWorkflow === undefined && option !== undefined)

@@ -1,6 +1,7 @@
 /** Reads the workflows of a file in any supported format, and builds a report for each. */
 import { applyPolicy, type Policy, type Suppressed } from '../../findings/policy.ts';
 import { bpmnChart } from '../../workflows/bpmn/chart.ts';
+import type { BpmnGraph } from '../../workflows/bpmn/graph.ts';
 import { bpmnPicture } from '../../workflows/bpmn/picture.ts';
 import { workflowChart } from '../../workflows/chart.ts';
 import { mergeWaits } from '../../workflows/checks/waits.ts';
@@ -25,6 +26,8 @@ export interface Workflow {
   readonly file: string;
   /** The Amazon States Language definition; undefined for BPMN and compositions. */
   readonly definition?: MachineDefinition;
+  /** The processes of a BPMN file. */
+  readonly graph?: BpmnGraph;
   readonly analyse: (options: WorkflowQuestion) => WorkflowAnswer;
   /** Adds the source location to a finding, and rephrases its fix for the file's format. */
   readonly locate: (finding: Finding) => Finding;
@@ -60,6 +63,7 @@ export async function readWorkflowsOf(text: string, file: string): Promise<reado
     return [
       {
         file,
+        graph: process.graph,
         analyse: (options) => bpmnFindings(process, options),
         locate: (finding) => finding,
         draw,

@@ -1,5 +1,12 @@
 /** Finds the split in a counterexample that causes the defect at a later gateway. */
-import { ancestorsOf, type BpmnNode, downstreamOf, type Flow, processOf } from './graph.ts';
+import {
+  ancestorsOf,
+  type BpmnNode,
+  descendantsOf,
+  downstreamOf,
+  type Flow,
+  processOf,
+} from './graph.ts';
 import { type Move, startsOf } from './move.ts';
 import { isToken, type Place } from './net.ts';
 
@@ -134,4 +141,24 @@ export function needsOtherInstance(path: readonly Move[], senders: readonly Bpmn
     const canOccur = (start: BpmnNode): boolean => taken.length > 0 || start.receives.length === 0;
     return !taken.some(leadsToSender) && starts.filter(canOccur).some(leadsToSender);
   });
+}
+
+/** The event on the path that interrupts a scope with a timer, on a message that the process itself sends. */
+export function timerCancelledByOwnMessage(path: readonly Move[]): BpmnNode | undefined {
+  return path
+    .flatMap(({ nature, clears, passes }) =>
+      nature === 'optional' &&
+      clears !== undefined &&
+      descendantsOf(clears).some(({ trigger }) => trigger === 'timer')
+        ? clears.handlers.filter((handler) => passes.includes(handler))
+        : [],
+    )
+    .find(
+      (handler) =>
+        handler.code !== undefined &&
+        descendantsOf(processOf(handler)).some(
+          ({ kind, trigger, code }) =>
+            (kind === 'end' || kind === 'throw') && trigger === 'message' && code === handler.code,
+        ),
+    );
 }

@@ -155,7 +155,7 @@ export function throwMoves(view: View, token: Place): readonly Move[] {
         takes: [net.at('active', process)],
         puts: [net.at('failed', event)],
       };
-      return [move(`throws ${description}, and ${process.name} fails`, endEffect, failure)];
+      return [move(`throws ${description}, which nothing catches`, endEffect, failure)];
     }
   }
   const verb =

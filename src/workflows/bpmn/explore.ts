@@ -1,5 +1,6 @@
 /** Builds the graph of reachable markings, breadth first. */
 import { bottomComponents } from './components.ts';
+import { type PathStep, withEventsInTime } from './late-events.ts';
 import { type Move, markingAfter, type View, viewOf } from './move.ts';
 import { allMoves } from './moves.ts';
 import type { Marking, Net } from './net.ts';
@@ -134,10 +135,10 @@ const keyOf = (marking: Marking): string =>
 
 /** The moves from the initial marking to a state. */
 export function pathTo(net: Net, last: State): readonly Move[] {
-  const moves: Move[] = [];
+  const steps: PathStep[] = [];
   for (let state = last; state.parent !== undefined; state = state.parent)
-    moves.push(moveBetween(net, state.parent, state));
-  return moves.reverse();
+    steps.push({ move: moveBetween(net, state.parent, state), before: state.parent.marking });
+  return withEventsInTime(net, steps.reverse());
 }
 
 export function moveBetween(net: Net, from: State, to: State): Move {

@@ -72,6 +72,10 @@ export interface BpmnNode {
   compensates?: BpmnNode;
   /** For a task: the error codes that it can raise according to the file. */
   raises?: readonly string[];
+  /** For a call activity: the id of the process that it calls. */
+  calls?: string | undefined;
+  /** For a process: one of the call activities that start it, if all of them have a timeout. */
+  timedCaller?: BpmnNode | undefined;
   readonly sends: Channel[];
   readonly receives: Channel[];
   /** Whether it receives messages from a participant that the file does not model. */

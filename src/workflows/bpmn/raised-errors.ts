@@ -15,7 +15,7 @@ const flattenExtensions = (extensions: readonly Extension[] = []): readonly Exte
 /** Matches `bpmnError("CODE")` in a Camunda 8 error expression, and `new BpmnError("CODE")` in a script. */
 const literalError = /\bbpmnError\s*\(\s*["']([^"']+)["']\s*[,)]/gi;
 
-/** Sets `raises` on each task. `roots` are the file's root elements, and `processes` the processes that were read. */
+/** Sets `raises` and `calls` on each task. `roots` are the file's root elements, and `processes` the processes that were read. */
 export function connectRaisedErrors(
   nodes: ReadonlyMap<Element, BpmnNode>,
   processes: readonly BpmnNode[],
@@ -39,6 +39,7 @@ export function connectRaisedErrors(
         .map((extension) => `${extension[name]}`);
     const scriptText = [element.script ?? '', ...attribute('header', 'value')].join('\n');
     const called = [element.calledElement ?? '', ...attribute('calledElement', 'processId')];
+    node.calls = called.find(Boolean);
     const raised = [
       ...[...scriptText.matchAll(literalError)].map(([, literal]) => literal),
       ...attribute('errorEventDefinition', 'errorRef').map((id) => codes.get(id)),

@@ -1,5 +1,6 @@
 /** Reads a BPMN 2.0 file into a graph. An unsupported element is rejected with an error that names it. */
 import { suggestion, UserError } from '../../model/data/errors.ts';
+import { connectCallers } from './callers.ts';
 import { connectChannels } from './channels.ts';
 import { diagramsOf } from './diagram.ts';
 import { isDraft } from './drafts.ts';
@@ -81,11 +82,13 @@ export async function readBpmn(text: string, file: string): Promise<BpmnProcess>
   for (const process of processes) inferStart(process);
   connectRaisedErrors(nodes, processes, roots);
   nameNodes([...nodes.values()]);
-  return withOutline({
+  const graph = {
     processes,
     nodes: new Map([...nodes.values()].map((node) => [node.id, node])),
     diagrams: diagramsOf(xml.root),
-  });
+  };
+  connectCallers([graph]);
+  return withOutline(graph);
 }
 
 type Nodes = ReadonlyMap<Element | undefined, BpmnNode>;

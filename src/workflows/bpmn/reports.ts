@@ -1,10 +1,10 @@
 /** The message and fix of each finding in a BPMN process. */
 import { type Finding, findingOf } from '../rules/finding.ts';
 import type { RuleId } from '../rules/rules.ts';
-import { needsOtherInstance } from './causes.ts';
+import { needsOtherInstance, timerCancelledByOwnMessage } from './causes.ts';
 import { splitsOnUnrelatedConditions } from './conditions.ts';
 import { isForCaller } from './defects.ts';
-import { awaitedBy, type BpmnNode, downstreamOf, type Flow } from './graph.ts';
+import { awaitedBy, type BpmnNode, downstreamOf, type Flow, processOf } from './graph.ts';
 import type { Move } from './move.ts';
 import * as severity from './severity.ts';
 
@@ -119,7 +119,7 @@ export function unboundedWait(node: BpmnNode, path: readonly Move[]): Finding {
     return report('unbounded-wait', [node], {
       what: `${node.name} has no timeout, and no message flow says whether its message comes from one of ${listNodes(senders)}`,
       fix: 'draw a message flow from its sender, or give both the same message',
-      severity: severity.ofUnboundedWait(node),
+      severity: severity.ofUnboundedWait(node, { needsOwnMessage: false }),
     });
   const isMessage = events.some(({ trigger }) => trigger === 'message');
   const cause =
@@ -128,7 +128,7 @@ export function unboundedWait(node: BpmnNode, path: readonly Move[]): Finding {
       : isMessage
         ? 'its message does not come'
         : 'its event does not occur';
-  const reminder = node.handlers.find(({ trigger }) => trigger === 'timer');
+  const cancellation = timerCancelledByOwnMessage(path);
   const fix =
     node.kind === 'event gateway'
       ? 'add a timer event to the gateway'
@@ -139,12 +139,24 @@ export function unboundedWait(node: BpmnNode, path: readonly Move[]): Finding {
     'unbounded-wait',
     [node, ...events],
     {
-      what: `${node.name} waits forever if ${cause}: ${reminder === undefined ? 'no timer ends the wait' : `${reminder.name} does not interrupt it`}`,
+      what: `${node.name} waits forever if ${cause}${whyUnbounded(node, cancellation)}`,
       fix,
-      severity: severity.ofUnboundedWait(node),
+      severity: severity.ofUnboundedWait(node, { needsOwnMessage: cancellation !== undefined }),
     },
     path,
   );
+}
+
+function whyUnbounded(node: BpmnNode, cancellation: BpmnNode | undefined): string {
+  const { timedCaller } = processOf(node);
+  if (timedCaller !== undefined)
+    return `, unless its process was started by a call with a timeout, such as ${timedCaller.name}`;
+  if (cancellation !== undefined)
+    return `, and another instance sends ${cancellation.code}, which stops the timer in ${cancellation.host?.name}`;
+  const reminder = node.handlers.find(({ trigger }) => trigger === 'timer');
+  return reminder === undefined
+    ? ': no timer of its process interrupts the wait'
+    : `: ${reminder.name} does not interrupt it`;
 }
 
 export function missingJoin(merge: BpmnNode, fork: BpmnNode, path: readonly Move[]): Finding {

@@ -14,7 +14,10 @@ import {
   processOf,
 } from './graph.ts';
 
-export function ofUnboundedWait(node: BpmnNode): Severity {
+export function ofUnboundedWait(
+  node: BpmnNode,
+  cause: { readonly needsOwnMessage: boolean },
+): Severity {
   const events = awaitedBy(node);
   if (events.some(({ possibleSenders = [] }) => possibleSenders.length > 0)) return 'note';
   const mayBeIntended =
@@ -23,7 +26,8 @@ export function ofUnboundedWait(node: BpmnNode): Severity {
     events.every(({ trigger }) => trigger === 'conditional') ||
     events.some(awaitsOperator) ||
     mayBeCancelled(node);
-  return mayBeIntended ? 'warning' : 'error';
+  const mayBeBounded = cause.needsOwnMessage || processOf(node).timedCaller !== undefined;
+  return mayBeIntended || mayBeBounded ? 'warning' : 'error';
 }
 
 /** A wait for manual intervention is a last resort, like an engine incident, and needs no timeout. */

@@ -73,6 +73,9 @@ function unhandledSteps(
   if (convention === undefined) return [];
   const { handler, users, reports, states } = convention;
   const isCovered = (node: Node): boolean => isCaught(node, failure) || isContained(node);
+  // The states before the handler may prepare its input.
+  const targets = new Set(users.flatMap(({ catchers }) => catchers.map(({ next }) => next)));
+  const [sharedTarget] = targets.size === 1 && users.length > 1 ? targets : [];
   const isPremature = prematureFor(context, handler);
   const unhandled = edges.filter(
     ({ node }, index) =>
@@ -107,7 +110,7 @@ function unhandledSteps(
         handler === undefined
           ? `if ${name} ${verb}, no error handler runs, although ${formatList(users, 3)} each have one`
           : `if ${name} ${verb}, ${handler.name} does not run, although it handles the errors of ${formatList(users, 3)}`,
-      fix: `add a Catch for ${error} to ${name}${handler === undefined ? '' : ` that leads to ${handler.name}`}`,
+      fix: `add a Catch for ${error} to ${name}${handler === undefined ? '' : ` that leads to ${sharedTarget ?? handler.name}`}`,
       severity,
     });
     return {

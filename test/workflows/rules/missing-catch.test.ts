@@ -199,3 +199,17 @@ test('a step needs no Catch for a compensation of a later step', () => {
     }),
   ).toContain('Total');
 });
+
+test('the fix leads to the state that the other Catchers lead to, which may prepare the handler', () => {
+  const [finding] = errorsIn(
+    machine({
+      Extract: task('Convert', caught('FormatError')),
+      Convert: task('Index', caught('FormatError')),
+      Index: task(null),
+      FormatError: { Type: 'Pass', Next: 'NotifyFailure' },
+      NotifyFailure: task('Failed'),
+      Failed,
+    }),
+  );
+  expect(finding?.fix).toBe('add a Catch for States.ALL to Index that leads to FormatError');
+});

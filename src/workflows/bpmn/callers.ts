@@ -1,0 +1,31 @@
+/** Finds the processes whose waits are bounded by the timers of the call activities that start them. */
+import { groupBy } from '../../model/data/group-by.ts';
+import { type BpmnGraph, type BpmnNode, processOf } from './graph.ts';
+import { hasTimeout } from './net.ts';
+
+/**
+ * Sets `timedCaller` on each process that these files call, if every such call has a timeout, of its own or from a
+ * further caller. An id that several processes share identifies none of them.
+ */
+export function connectCallers(graphs: readonly BpmnGraph[]): void {
+  const callsById = groupBy(
+    graphs.flatMap(({ nodes }) => [...nodes.values()].filter(({ calls }) => calls !== undefined)),
+    ({ calls }) => calls,
+  );
+  const processes = graphs.flatMap((graph) => graph.processes);
+  const processesById = groupBy(processes, ({ id }) => id);
+  for (const process of processes) process.timedCaller = undefined;
+  const isTimed = (call: BpmnNode): boolean =>
+    hasTimeout(call) || processOf(call).timedCaller !== undefined;
+  const callsByProcess = groupBy([...callsById.values()].flat(), processOf);
+  const pendingIds = [...callsById.keys()];
+  for (const id of pendingIds) {
+    const [process, namesake] = processesById.get(id as string) ?? [];
+    const calls = callsById.get(id) ?? [];
+    if (process === undefined || namesake !== undefined || process.timedCaller !== undefined)
+      continue;
+    if (!calls.every(isTimed)) continue;
+    process.timedCaller = calls[0];
+    for (const call of callsByProcess.get(process) ?? []) pendingIds.push(call.calls);
+  }
+}
