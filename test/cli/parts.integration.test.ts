@@ -187,3 +187,9 @@ test('a folder of 0.1.0 is continued only if its blocks can be reproduced', asyn
   await runParts('old');
   expect(JSON.parse(await merged('old'))).toMatchObject({ runs: 2010, verdict: 'violated' });
 });
+
+test('--json counts the blocks that were found and computed, under the released keys', async () => {
+  const counts = async () => JSON.parse((await runParts('counted', '--json')).out);
+  expect(await counts()).toMatchObject({ blocks: 3, found: 0, made: 3 });
+  expect(await counts()).toMatchObject({ blocks: 3, found: 3, made: 0 });
+});

@@ -99,7 +99,7 @@ export async function partsCommand(
     folder: flags.parts,
     blocks: blocks.length,
     found: blocks.length - missing.length,
-    runCount: missing.filter((block) => storedBlocks.has(block)).length,
+    computed: missing.filter((block) => storedBlocks.has(block)).length,
   };
   io.out(json ? jsonDocument(partsJson(summary, completed)) : partsText(summary, completed, io));
   return exitCodeByVerdict[summary.verdict];

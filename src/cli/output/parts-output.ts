@@ -13,15 +13,20 @@ export interface CompletedBlocks {
   readonly blocks: number;
   /** The number of blocks that an earlier invocation had already computed. */
   readonly found: number;
-  readonly runCount: number;
+  readonly computed: number;
 }
 
-export function partsJson(summary: ManyRuns, { shard, folder, ...blocks }: CompletedBlocks) {
+export function partsJson(
+  summary: ManyRuns,
+  { shard, folder, blocks, found, computed }: CompletedBlocks,
+) {
   const { verdict, runs, asked, violations } = summary;
   return {
     shard: `${shard.index}/${shard.of}`,
     folder,
-    ...blocks,
+    blocks,
+    found,
+    made: computed,
     runs,
     asked,
     verdict,
@@ -30,12 +35,12 @@ export function partsJson(summary: ManyRuns, { shard, folder, ...blocks }: Compl
 }
 
 export function partsText(summary: ManyRuns, completed: CompletedBlocks, io: Io): string {
-  const { shard, folder, blocks, found, runCount } = completed;
+  const { shard, folder, blocks, found, computed } = completed;
   const { width, hasColour, commandName } = io;
-  const missingCount = blocks - found - runCount;
+  const missingCount = blocks - found - computed;
   return [
     wrapText(
-      `Shard ${shard.index}/${shard.of}: ${pluralize(blocks, 'block')} of runs, ${formatCount(runCount)} computed, ` +
+      `Shard ${shard.index}/${shard.of}: ${pluralize(blocks, 'block')} of runs, ${formatCount(computed)} computed, ` +
         `${formatCount(found)} already in ` +
         `${folder}${missingCount === 0 ? '' : `, ${formatCount(missingCount)} missing; run the same command again to compute them`}.`,
       width,
