@@ -171,7 +171,7 @@ function testInstalled(projectDir, args) {
   return output;
 }
 
-/** The first system of the README. */
+/** The source of `first.ts`, the README's introductory example. */
 function firstSystem() {
   const readme = readFileSync(join(root, 'README.md'), 'utf8');
   const code = /```ts first\.ts\n(.*?)```/s.exec(readme)?.[1];
@@ -179,7 +179,7 @@ function firstSystem() {
   return code;
 }
 
-/** Emits declarations, like a project whose packages depend on one another. */
+/** Type-checks a user's code with `--declaration`, as a project does whose packages depend on one another. */
 function checkTypes(projectDir) {
   const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
   const options =

@@ -244,7 +244,10 @@ function compileBody({ parameters, body, type }, { constants, globals, functions
       emit(op.const, ...encodeSigned(constants.get(name.text)));
     else throw compileError(name);
   };
-  /** Puts the address of a word on the stack; returns the offset that the instruction adds. */
+  /**
+   * Emits code that pushes the byte address of a word. Returns the constant offset that the load or store instruction
+   * must add.
+   */
   const compileAddress = (node) => {
     const isSum =
       ts.isBinaryExpression(node) &&

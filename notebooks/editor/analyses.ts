@@ -48,7 +48,10 @@ export type OnProgress = (text: () => string) => void;
 /** The state limit of a check, because a worker that runs out of memory crashes the page. */
 const maxStates = 1_000_000;
 
-/** For a machine, the samples bound the host's crashes, so the summary omits the check's scope. */
+/**
+ * The summaries for an XState machine. They omit the check's scope, because the bounds in `samples` limit the machine's
+ * crashes instead.
+ */
 const machineSummaries = {
   holds: 'holds in every reachable state, with the samples and bounds below',
   violated: 'violated, with the samples and bounds below',
@@ -56,7 +59,7 @@ const machineSummaries = {
 };
 
 const width = 88;
-/** The page wraps paragraphs itself. */
+/** A width that disables line wrapping, because the page wraps paragraphs itself. */
 const noWrapWidth = 10_000;
 
 export async function analyse(job: Job, exports: Exports, progress: OnProgress): Promise<Analysis> {
@@ -137,7 +140,8 @@ function checkSystem(
         return true;
       },
     });
-  // Some built-in systems have several default sizes. The first result that is not `holds` is reported.
+  // Some built-in systems have several default configurations. Report the first violation, or else the first `unknown`
+  // result.
   const [first = input, ...others] =
     system.kind === 'system' ? configurationsOf(system, input) : [];
   let result = checkWith(first);

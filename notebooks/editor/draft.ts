@@ -2,7 +2,10 @@
 import type { Settings } from './protocol.ts';
 
 export interface Draft {
-  /** Absent while the code is unchanged, so that a newer site shows its own version. */
+  /**
+   * The edited code. Absent if the reader has not changed it, so that a newer release of the site shows its updated
+   * example.
+   */
   readonly source?: string;
   readonly settings?: Partial<Settings>;
 }

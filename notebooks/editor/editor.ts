@@ -51,7 +51,7 @@ export function createEditor(example: Example, link?: string): Editor {
     );
     if (!isSaved)
       footer.textContent = 'This browser does not save your edits: download the file to keep them.';
-    // An old verdict must not be mistaken for that of the edited code.
+    // Mark the previous verdict as stale, since it does not apply to the edited code.
     element.classList.toggle('is-stale', status.textContent !== '');
   }
 

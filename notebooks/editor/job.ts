@@ -16,8 +16,8 @@ export async function runJob(job: Job, progress: OnProgress): Promise<Analysis |
 }
 
 /**
- * Repeats the job with instrumented code, to find the exception that the message quotes. Verdicts never come from
- * instrumented code, because the model's validation reads the source of functions.
+ * Repeats the job with instrumented code, to find the line of the exception that `message` quotes. Verdicts never come
+ * from instrumented code, because instrumentation changes the function source that the model's validation reads.
  */
 async function locate(job: Job, message: string, progress: OnProgress): Promise<Problem> {
   let line: number | undefined;

@@ -19,7 +19,8 @@ const modules: Readonly<Record<string, () => Promise<Exports>>> = {
   'fast-check': () => import('fast-check'),
   xstate: async () => {
     const xstate = await import('xstate');
-    // As in the command: a module that starts its machine at the top level must not run its promises and timers.
+    // Stub out `createActor`, as the CLI does, so that a module that starts its machine at the top level runs no
+    // promises or timers.
     const createActor = () => {
       const actor = xstate.createActor(xstate.createMachine({}));
       return Object.assign(actor, { start: () => actor, stop: () => actor, send() {} });
@@ -152,7 +153,8 @@ export function problemOf(error: unknown, source: string): Problem {
   if (!(error instanceof Error)) return { message: String(error) };
   const { message } = error;
   const stackLine = error instanceof SourceError ? error.line : lineInStack(error);
-  // XState rejects an unknown state in createMachine, many lines above the transition that names it.
+  // For an unknown state, the stack points to the createMachine call, so search the source for the line that names the
+  // state.
   const state = /(?:Child state(?: node)?|Initial state node) ['"]([^'"]+)['"]/.exec(message)?.[1];
   const mentionsState = (text: string): boolean =>
     [`'`, `"`, `.`].some(

@@ -1,4 +1,4 @@
-/** Two doors of a museum increment one counter: each reads it, adds one and writes the result. */
+/** Two museum doors count visitors in one shared counter: each door reads it, adds one and writes the result. */
 import { defineProcess, defineSystem, type Received, replicate, send } from 'counterpoint';
 import { assign, createMachine, emit } from 'xstate';
 
@@ -56,7 +56,7 @@ export const system = defineSystem({
     counter: defineProcess({ machine: counter }),
     ...replicate('door', 2, () => defineProcess({ machine: door })),
   }),
-  // Later, try the scope loss=true.
+  // The default scope below disables message loss. Later, enter loss=true as the scope to enable it.
   network: { loss: true },
   scope: { crashes: 0, loss: false },
   properties: ({ invariant, alwaysPossible }) => [

@@ -66,7 +66,8 @@ async function bundleEntry(modules: Readonly<Record<string, string>>) {
         loader: path.endsWith('.css') ? 'css' : 'ts',
         resolveDir: notebooks,
       }));
-      // `counterpoint/reports` also has functions for Node, which no page calls.
+      // Stub out Node's built-in modules. `counterpoint/reports` imports them, but only for functions that no page
+      // calls.
       onResolve({ filter: /^node:/ }, () => ({ path: 'node', namespace: 'virtual' }));
       onResolve({ filter: /^observable:runtime$/ }, () => ({
         path: join(notebooks, 'kit/runtime.ts'),

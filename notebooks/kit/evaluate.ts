@@ -22,7 +22,7 @@ const firstChoice = (
   { value = choices[0] }: { readonly value?: unknown },
 ) => ({ value });
 
-/** Runs the cells that pictures and values need, each once. */
+/** Computes the lesson's figures and inline values. Each cell that they depend on runs once. */
 export async function evaluate(markdown: string): Promise<Evaluation> {
   // Charts measure text with a canvas if there is one, and otherwise estimate its width.
   const { window } = new JSDOM('', { virtualConsole: new VirtualConsole() });

@@ -5,7 +5,7 @@ import { titleOf } from './cells.ts';
 import { labNames, labPage, lessonNames, textOf } from './course.ts';
 import { navigation, navigationCss } from './navigation.ts';
 
-/** The question of each lesson, by its number. */
+/** The question that introduces each lesson on the home page, by lesson number. */
 const questions: Readonly<Record<string, string>> = {
   '01': 'Two machines and a network that loses messages: what can they still be sure of?',
   '02': 'Three databases have voted to commit, and the coordinator crashes. Who may proceed?',
@@ -121,7 +121,7 @@ export function landingPage(): string {
   );
 }
 
-/** The `site` command replaces this page if it is given a report. */
+/** The placeholder for the report page. The `site` command replaces it if the user supplies a report. */
 export function missingReportPage(): string {
   return plainPage(
     'The report',

@@ -30,7 +30,7 @@ const css = `
 @media (min-width:770px){#tsd-sidebar-links{display:none}}
 @media (prefers-reduced-motion:reduce){*{animation-duration:0s!important;transition:none!important;scroll-behavior:auto!important}}`;
 
-/** Other pages of the site link to `#search`. */
+/** Opens the search dialog if the URL ends in `#search`, which other pages of the site link to. */
 const script = `addEventListener('load', () => {
   if (location.hash === '#search') document.getElementById('tsd-search-trigger').click();
 });`;
@@ -126,7 +126,7 @@ function shortenType(reflection: Reflection): void {
     delete reflection.type.typeArguments;
 }
 
-/** A document keeps the path of its Markdown file. */
+/** A router that derives each document's URL from the path of its Markdown file. */
 class SiteRouter extends KindRouter {
   protected override getIdealBaseName(reflection: Reflection): string {
     const path = (reflection as Partial<DocumentReflection>).frontmatter?.path;
@@ -140,7 +140,7 @@ const withoutExtension = (file: string): string => file.slice(0, -'.md'.length);
 function writeChapters(linkedFiles: Set<string>, write: (text: string) => string): string[] {
   const course = [...coursePages().values()];
   const textByFile = new Map(course.map((file) => [file, searchableText(textOf(file))]));
-  // The loop also visits the files that it adds.
+  // `withSiteLinks` adds link targets to `linkedFiles`, so this loop visits those too.
   for (const file of linkedFiles)
     if (file.endsWith('.md') && file !== 'README.md' && !textByFile.has(file))
       textByFile.set(file, withSiteLinks(textOf(file), file, scheme, linkedFiles));
@@ -164,7 +164,10 @@ const searchableText = (markdown: string): string =>
     .replace(/^ *```[\s\S]*?^ *```|<!--[\s\S]*?-->|^!\[.*$/gm, '')
     .replace(/\]\([^)]*\)/g, ']');
 
-/** The chapters follow the README's table of documentation: a row with a bold title starts one. */
+/**
+ * Groups the files into chapters, following the README's documentation table. Each row with a bold title starts a
+ * chapter.
+ */
 function chaptersOf(
   files: readonly string[],
   course: readonly string[],

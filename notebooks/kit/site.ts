@@ -37,7 +37,7 @@ export async function buildSite(): Promise<SiteFiles> {
   ]);
 }
 
-/** The named lessons, labs or playground, with their script. */
+/** Builds the named pages (lessons, labs or the playground) and their script bundle. */
 export async function buildCourse(
   names: readonly string[],
   linkedFiles = new Set<string>(),

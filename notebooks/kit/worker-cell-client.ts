@@ -24,7 +24,8 @@ export async function evaluateInWorker(
   const { worker, stop } = startWorker(lesson);
   try {
     return await new Promise((resolve, reject) => {
-      // The runtime starts the next evaluation only after this one has settled.
+      // Reject as soon as an input changes, because the runtime starts the next evaluation only after this promise has
+      // settled.
       invalidation.then(() => reject(new Error('the inputs have changed')));
       worker.onerror = ({ message }) => reject(new Error(message));
       worker.onmessage = ({ data }: MessageEvent<CellMessage>) => {

@@ -1,9 +1,12 @@
-/** The statechart of a machine, with the active states of one of its processes at a moment of a run. */
+/** Draws a machine's statechart, with the states that are active in one of its processes at a given time in a run. */
 import type { Run } from 'counterpoint';
 import { type Chart, type ChartState, machineChart, statechart } from 'counterpoint/reports';
 import type { AnyStateMachine, StateValue } from 'xstate';
 
-/** One moment of a run: the states of the process, as paths from its machine, such as `order.all.branch1.stock`. */
+/**
+ * The active states of a process at one time in a run. Each is a path that begins with the machine's id, such as
+ * `order.all.branch1.stock`.
+ */
 export interface Moment {
   readonly ms: number;
   readonly states: readonly string[];

@@ -42,7 +42,7 @@ function scrolling(content: HTMLElement, label: string): HTMLElement {
 interface DiagramOptions {
   readonly title: string;
   readonly hues?: Readonly<Record<string, Hue>>;
-  /** The maximum number of moments drawn. */
+  /** The maximum number of rows in the diagram. */
   readonly rows?: number;
   /** The system of the run, unless it is built in. It lets the run open in the explorer. */
   readonly system?: unknown;
@@ -76,7 +76,10 @@ export function storyOf(source: TraceSource, summary = 'The same run as text'): 
   return folded(summary, text);
 }
 
-/** The decisions at the end of a run: `commit`, `abort`, a proposed value, several of these, or none. */
+/**
+ * The values that the nodes have decided by the end of a run, as text: `commit`, `abort`, a proposed value, several of
+ * these, or `nothing yet`.
+ */
 export function decisionsOf({ end }: { readonly end: Run['end'] }): string {
   const { decided } = end.observed as { readonly decided: Readonly<Record<string, string>> };
   const values = Object.values(decided).map((value) => value.replaceAll('"', ''));
@@ -128,7 +131,7 @@ function contentOf(content: Content): string | Node {
   return typeof content === 'number' ? content.toLocaleString('en') : content;
 }
 
-/** A verdict in its colour. */
+/** An element that shows a verdict's name, coloured by verdict. */
 export function verdict(verdictName: string): HTMLElement {
   const element = document.createElement('span');
   element.className = verdictName;

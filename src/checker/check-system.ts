@@ -47,7 +47,8 @@ export function checkSystem(system: AnySystem, options: ValidatedOptions): Check
     });
   const baseline = checkWith(options);
   const hasExplicitCopyLimit = (options.scope?.copies ?? system.scope?.copies) !== undefined;
-  // On a reliable network, dropping a message because an equal one is in flight would amount to a loss.
+  // A higher copy limit is needed only on a reliable network, where dropping a message because an equal one is in
+  // flight would amount to a loss.
   if (hasExplicitCopyLimit || !baseline.merged || baseline.scope?.loss === true) return baseline;
   const { stopAtViolation = options.counterexamples === 1 } = options;
   const isLarge = baseline.distinct > smallCheckStates;
@@ -56,8 +57,8 @@ export function checkSystem(system: AnySystem, options: ValidatedOptions): Check
   for (const copies of isLarge ? [2, 64] : [2, 3, 4, 16, 64]) {
     const scope = { ...options.scope, copies };
     const widened = checkWith({ ...options, scope, maxStates: budget });
-    // If the search continued after a violation, other properties are still undecided. An unfinished search may have
-    // missed the shortest liveness counterexample, so it does not replace the first result.
+    // Accept an incomplete search only if it was meant to stop at a safety violation. Otherwise it may have left
+    // properties undecided or missed the shortest liveness counterexample.
     const isUnsafe = widened.properties.some(
       ({ kind, verdict }) => verdict === 'violated' && isSafety(kind),
     );
@@ -65,10 +66,10 @@ export function checkSystem(system: AnySystem, options: ValidatedOptions): Check
     if ((isDecided && !widened.merged) || !haveSameVerdicts(baseline, widened)) return widened;
     // In a large check, the searches for all copy limits share one state budget.
     if (isLarge) budget -= widened.distinct;
-    // A higher copy limit never gives fewer states.
+    // A higher copy limit never gives fewer states, so the next search would exceed the budget.
     if (widened.distinct >= budget) return baseline;
   }
-  // Every copy limit was reached, as happens with a machine that retransmits forever.
+  // Even the highest copy limit was reached, as happens with a machine that retransmits forever.
   return baseline;
 }
 

@@ -124,7 +124,8 @@ function isReplayable(
     replay(decisions);
     return true;
   } catch (error) {
-    // A rejected decision needed the removed copy. Any other error is a real failure.
+    // A UserError means that a decision is no longer enabled because it needed the removed copy. Rethrow any other
+    // error.
     if (error instanceof UserError) return false;
     throw error;
   }

@@ -16,7 +16,10 @@ export interface Growth {
 /** The minimum number of distinct values that counts as growth. With fewer, it may be a counter with a small limit. */
 const minDistinctValues = 8;
 
-/** Among the values that never decrease and are still increasing at the end, the one with the most distinct values. */
+/**
+ * Finds a value that never decreases along these states and is still increasing at the end. Of several, it picks the
+ * one that takes the most distinct values.
+ */
 export function growthAlong(states: readonly unknown[]): Growth | undefined {
   const numbersByState = states.map((state) => new Map(collectNumbers(state, '')));
   let found: Growth | undefined;
@@ -41,8 +44,8 @@ export function growthAlong(states: readonly unknown[]): Growth | undefined {
 }
 
 /**
- * Whether the search should give up, since the cost of a state rises with the length of its lists. `depth` is the
- * search depth.
+ * Whether the search should give up: a list has grown so long that each state is expensive, or a number is still rising
+ * at a very large search `depth`.
  */
 export function isRunaway({ value, from, to }: Growth, depth: number): boolean {
   return value.startsWith(lengthPrefix) ? to - from >= 500 : depth >= 100_000;

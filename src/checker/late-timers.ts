@@ -32,7 +32,10 @@ export function downgradeStarvedVerdicts(
   });
 }
 
-/** Whether more executions could not change the verdict: it has a witness, or is already unknown. */
+/**
+ * Whether the verdict would stay the same if more executions were explored: it has a finite witness, or is already
+ * unknown.
+ */
 function isFinal({ kind, verdict }: VerdictWithWitness<unknown>): boolean {
   if (verdict === 'unknown') return true;
   if (kind === 'reachable') return verdict === 'holds';

@@ -1,6 +1,6 @@
 /**
  * Detects invariants that read a context which a crash erases. A process without `recover` restarts with its initial
- * context, so "charged once" on a counter in the context holds although the customer has paid twice.
+ * context. So if it counts charges there, the invariant "charged once" can hold although the customer has paid twice.
  */
 import type { Address } from '../model/machine/effects.ts';
 import type { Property } from '../model/system/property.ts';
@@ -94,9 +94,9 @@ function watchedView(view: View, watch: (process: ProcessView) => ProcessView): 
 }
 
 /**
- * The process, with a hook on each read of its context. The proxy's target is an empty object, because the process may
- * be a proxy too: the engine checks invariants against the target after each trap, which would count as a read of the
- * whole process.
+ * Wraps the process in a proxy that reports each read of its context. The target is an empty object, because `process`
+ * may be a recording proxy too: the JavaScript engine inspects the target after each trap, which would be recorded as a
+ * read of the whole process.
  */
 function watchedProcess(
   process: ProcessView,

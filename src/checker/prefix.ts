@@ -19,7 +19,7 @@ export interface DecisionPrefix {
   readonly start?: number;
 }
 
-/** The state in which a check begins, and what it needs to know about the prefix. */
+/** The state in which a check begins, and the facts about the prefix that the check needs. */
 export interface StartingPoint {
   readonly past: Required<DecisionPrefix>;
   readonly state: State;

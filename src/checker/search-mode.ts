@@ -18,11 +18,14 @@ export interface SearchMode {
   readonly mayUseCore: boolean;
   /** Whether fingerprints may replace the states, if the options request that. */
   readonly mayDropStates: boolean;
-  /** Under symmetry reduction: the paths of the arrays that are sequences. All others are sets. */
+  /**
+   * Under symmetry reduction: the paths of the arrays whose order matters (sequences). All other arrays are treated as
+   * sets.
+   */
   readonly sequences: readonly string[];
 }
 
-/** Thrown by a reduced search if a predicate could observe the difference that the skipped steps make. */
+/** Thrown by a reduced search if skipping steps could change the result of a predicate. */
 export class ReductionIsVisible extends Error {}
 
 interface Options {

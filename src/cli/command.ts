@@ -48,7 +48,7 @@ function reportError(error: unknown, program: Command, argv: readonly string[], 
 function rejectEmptyArgument(argv: readonly string[]): void {
   const emptyIndex = argv.indexOf('');
   const previous = argv[emptyIndex - 1];
-  // These two options have their own error message.
+  // `--seed` and `--crash` report an empty value with their own error messages.
   if (previous === undefined || previous === '--seed' || previous === '--crash') return;
   throw new UserError(
     `the argument after "${previous}" is empty; if it is a shell variable, the variable is not set`,

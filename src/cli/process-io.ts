@@ -52,8 +52,8 @@ function showsColour(stdout: NodeJS.WriteStream, env: NodeJS.ProcessEnv): boolea
 }
 
 /**
- * The user's working directory. npm runs a script in the package folder and puts the user's folder in INIT_CWD. That is
- * used only in a git checkout, since a user's package may have its own script named `counterpoint`.
+ * The user's working directory. npm runs a script in the package folder and puts the user's folder in INIT_CWD.
+ * INIT_CWD is used only in a git checkout, since a user's package may have its own script named `counterpoint`.
  */
 function workingDirectory(env: NodeJS.ProcessEnv): string {
   const isScript = isCheckout && env.npm_lifecycle_event === 'counterpoint';

@@ -11,8 +11,8 @@ const rule = 'incompatible-deployment';
 const restartRules: readonly string[] = ['timer-lost', 'duplicate-effect'];
 
 /**
- * Deploys the new version in every state of the old one, and continues the search. A defect that the new version also
- * has on its own is not a finding of the deployment.
+ * Deploys the new version in every state of the old version, and continues the search from there. Defects that the new
+ * version also has without a deployment are not reported.
  */
 export function analyseDeployment(
   previous: Program,

@@ -44,8 +44,9 @@ export class EffectRules {
   }
 
   /**
-   * Whether losing the response of this call, after it takes effect, can affect a check. One unconfirmed call per
-   * execution is enough to find every duplicate, so further ones would only multiply the states.
+   * Whether the search should try losing this call's response after the call takes effect: only if that can affect a
+   * check. One unconfirmed call per execution is enough to find every duplicate effect, so further ones would only
+   * multiply the states.
    */
   mayLoseResponse(ledger: Ledger, name: string): boolean {
     if (this.compensations.has(name) || this.#samples.effects.includes(name)) return true;

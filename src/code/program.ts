@@ -30,9 +30,15 @@ export interface Program {
 export interface ProgramState {
   /** Identifies the state: states with equal keys behave identically. It is stable across OS processes. */
   readonly key: string;
-  /** A short label for the current point in the code, such as `billing`. If it can never change, that is a deadlock. */
+  /**
+   * A short label for the current point in the code, such as `billing`. A waiting state from which the location can
+   * never change is a deadlock.
+   */
   readonly location: string;
-  /** `idle`: not finished, but it may stay here forever. `waiting`: it must be able to make progress. */
+  /**
+   * `idle`: the program has not finished, but may remain in this state forever. `waiting`: it must be able to make
+   * progress.
+   */
   readonly status: 'waiting' | 'idle' | 'ended';
   /**
    * The regions that must be able to make progress, each with the defect to report if it cannot. The defect's subject
@@ -53,7 +59,10 @@ export interface ProgramStep {
   readonly event: StepEvent;
   /** A line of a counterexample: `bill rejects`. */
   readonly text: string;
-  /** Marks a step that simulated runs take rarely. A crash also does not count as an exit from a deadlock. */
+  /**
+   * Marks the step as a fault or a crash, which simulated runs choose rarely. Deadlock detection does not count a crash
+   * as progress.
+   */
   readonly kind?: 'fault' | 'crash';
   /** The virtual duration of the step in simulated runs. Default 10. */
   readonly afterMs?: number;
@@ -65,7 +74,10 @@ export type StepEvent = { readonly type: string } & Readonly<Record<string, Plai
 /** A rule violation in a state or step. One finding, with a shortest path, is reported for each rule and subject. */
 export interface Defect {
   readonly rule: RuleId;
-  /** The call, state or invariant. Its first occurrence in the source text is the location of the finding. */
+  /**
+   * The name of the call, state or invariant concerned. The finding is located at the name's first occurrence in the
+   * source text.
+   */
   readonly subject: string;
   /** One sentence, without the full stop. */
   readonly what: string;

@@ -44,10 +44,12 @@ export interface Samples<TState = any> {
   readonly effects?: readonly string[];
   /** Calls that can safely take effect more than once. */
   readonly idempotent?: readonly string[];
-  /** For a call, the call that compensates it, in addition to the pairs that are recognised by name. */
+  /** Maps a call to the call that compensates it. These pairs are added to those inferred from call names. */
   readonly compensations?: ByName<string | readonly string[]>;
   readonly bounds?: Bounds;
-  /** Rules that are not checked: `timer-lost`, or `unbounded-wait:bill` for one subject. */
+  /**
+   * The rules to skip: a whole rule, such as `timer-lost`, or a rule for one subject, such as `unbounded-wait:bill`.
+   */
   readonly ignore?: readonly string[];
 }
 

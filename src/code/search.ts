@@ -34,7 +34,7 @@ export class GraphSearch {
     return this.#check([invariant('visited', () => true)], scope);
   }
 
-  /** For each target that the scope reaches, a shortest path to it. */
+  /** Finds a shortest path to each target that is reachable within the scope. */
   shortestPaths(targets: ReadonlyMap<string, Predicate>, scope: SearchScope): Map<string, Path> {
     const paths = new Map<string, Path>();
     if (targets.size === 0) return paths;

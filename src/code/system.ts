@@ -143,8 +143,8 @@ export function programSystem(program: Program, samples: ResolvedSamples): AnySy
           without: isCrashDecision,
         }),
       ),
-      // Reports `unknown` if and only if a state has unexplored successors: the goal is never true within the
-      // constraint, but the checker cannot rule it out beyond the constraint.
+      // This property makes the verdict `unknown` if and only if a state has unexplored successors. Its goal is never
+      // true within the constraint, but the checker cannot rule the goal out beyond the constraint.
       alwaysPossible('search is complete', () => false, {
         from: viewPredicate(isTruncated),
         premise: () => true,

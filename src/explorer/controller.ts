@@ -30,7 +30,8 @@ const diagramRows = 300;
 export class SessionController {
   #session: ExplorerSession;
   /**
-   * The cached view model. It is computed lazily, because the cluster view changes the session without displaying it.
+   * The cached view model. It is computed lazily, because the cluster view often changes the session without needing
+   * the view model.
    */
   #viewModel: ReturnType<typeof present> | undefined;
   #version = 0;

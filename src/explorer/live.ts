@@ -177,7 +177,8 @@ export function reproduceLoadedRun(session: ExplorerSession): void {
   const { seed, origin, faults, parameters, copies } = loaded.file.header;
   if (seed === undefined || copies !== undefined || loaded.path.length < 2) return;
   const definition = scenario === undefined ? undefined : scenarioOf(system, scenario)?.scenario;
-  // A saved explorer session's operations include manual requests, so the scenario's own workload is used instead.
+  // The operations in a file saved by the explorer include the user's manual requests, so re-simulate with the
+  // scenario's workload instead.
   const requests = origin === 'explorer' ? (definition ?? {}) : session.requests;
   try {
     const instance = withWorkload(instantiate(system, parameters), requests);

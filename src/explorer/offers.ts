@@ -29,8 +29,8 @@ export interface Offer {
 export function offersOf(session: ExplorerSession): readonly Offer[] {
   const { instance, settings } = session;
   const { state } = currentVisit(session);
-  // Manual steps have no clock readings. If the machines of a timed run read the clock, offer only the recorded next
-  // decision.
+  // A manually chosen step has no time, so it cannot be offered if the run is timed and its machines read the clock.
+  // Offer only the recorded next decision then.
   const hasTimes = session.loaded !== undefined || session.path[1]?.entry?.atUs !== undefined;
   if (hasTimes && instance.nodes.some(readsClock)) {
     const next = session.path[session.position + 1]?.entry?.decision;

@@ -43,7 +43,7 @@ export function evaluateProperties(session: ExplorerSession): readonly PropertyS
     );
     const last = evaluated.at(-1);
     const isGoalMet = last === undefined ? undefined : goalOf(property, last.after);
-    // A check wrote this counterexample, so the property's `claimedUnder` conditions are known to be met.
+    // If the path is the checker's counterexample for this property, its `claimedUnder` conditions are known to be met.
     const isClaimed = name === recordedProperty || isClaimedHere(claimedUnder);
     const isDecidable =
       kind === 'invariant' ||

@@ -60,7 +60,8 @@ export class SearchTask {
       this.#text = `Searching: ${describeProgress(progress)}.`;
       if (this.#hasWalked || progress.distinct < statesBeforeWalks) return;
       this.#hasWalked = true;
-      // If a machine throws, the exhaustive search reports it with its path.
+      // Exceptions are ignored here: if a machine throws, the exhaustive search reports the error with the path that
+      // leads to it.
       this.#walk(property, onResult).catch(() => {});
     });
     this.#search.found.then(

@@ -71,7 +71,8 @@ function requiredCopiesBound(session: ExplorerSession): number | undefined {
     try {
       for (const decision of decisionsOf(session)) ({ state } = apply(instance, state, decision));
     } catch {
-      // With an extra copy in a FIFO queue, a different message would be delivered first.
+      // The path cannot be replayed without the bound: an extra copy in a FIFO queue changes which message is delivered
+      // next.
       return copies;
     }
     if (stateDigest(instance, state) !== stateDigest(instance, current)) return copies;

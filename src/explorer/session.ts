@@ -104,7 +104,7 @@ export interface SessionOptions {
   /** A scenario of the system, with its parameters, workload and faults. */
   readonly scenario?: string | undefined;
   readonly seed?: number | string | undefined;
-  /** Bounds of the scope. If given, faults are limited to it from the start. */
+  /** Scope bounds. If given, the session starts with the offered faults limited to these bounds. */
   readonly scope?: Readonly<Record<string, unknown>>;
   readonly timing?: Timing | undefined;
   readonly named?: string;

@@ -62,7 +62,10 @@ export interface AnalysisControl<F extends SourceFinding = SourceFinding> {
   readonly signal?: { readonly aborted: boolean };
 }
 
-/** Formats `what` as a sentence. A name at its beginning keeps its case. */
+/**
+ * Formats `what` as a sentence. The first letter is capitalized unless the text begins with one of the names in
+ * `states`.
+ */
 export function sentenceOf({ what, states }: SourceFinding): string {
   const startsWithName = !what.startsWith('the ') && states.some((name) => what.startsWith(name));
   return `${startsWithName ? what : what.charAt(0).toUpperCase() + what.slice(1)}.`;

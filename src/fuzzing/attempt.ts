@@ -28,7 +28,7 @@ export interface Attempt {
   readonly isStorm?: boolean;
 }
 
-/** A failing run with its trace. After an exception, the run ends immediately before it. */
+/** A failing run with its trace. A run that threw is cut off immediately before the exception. */
 export interface TracedAttempt {
   readonly generated: GeneratedRun;
   readonly done: Run;
@@ -67,7 +67,10 @@ export function attempt(
   }
 }
 
-/** The factor by which recovery time is extended after many faults, when backed-off timeouts can be long. */
+/**
+ * The factor by which the horizon is extended for a stuck run with many faults, since backoff can have made its
+ * timeouts long.
+ */
 export const horizonFactor = 4;
 
 /** Like {@link attempt}, but retries a stuck run with a much later horizon. Meant for runs with many faults. */

@@ -74,7 +74,10 @@ const defaultBudget = {
   steps: 500_000,
   runs: 10_000,
   runsOfFaultsAlone: 200,
-  /** After a violation, the initial runs continue in order to find other causes, but only up to this many steps. */
+  /**
+   * After a violation, the campaign still finishes its first `simpleRuns` runs to find other causes, but only up to
+   * this many steps.
+   */
   stepsIfFailed: 20_000,
   /** The step limit for a batch of timed runs, because their length depends on the system. */
   stepsPerTimedBatch: 10_000,

@@ -24,8 +24,8 @@ export interface Configuration {
 /** Each configuration picks one of these as the probability of varying each declared parameter. */
 const variationProbabilities = [0.25, 0.5, 0.75];
 /**
- * The fraction of configurations that also check lemmas. The others run without lemmas, so that a bug can go on to
- * violate a declared property.
+ * The fraction of configurations that also check lemmas. The others omit them, so that a bug is not stopped at a lemma
+ * and can go on to violate a declared property.
  */
 const lemmaProbability = 0.75;
 const maxCached = 64;
@@ -107,7 +107,8 @@ function configurationOf(
     crashing: failingNodes(instance).filter((id) => hasCrashes || recovering.includes(id)),
     drawRun(random) {
       const seed = Math.floor(random() * 2 ** 31);
-      // Takes the largest of a few sampled workloads, since a random subset is often tiny and observes little.
+      // Takes the largest of a few sampled workloads, since a random subset of the operations is often too small to
+      // expose a bug.
       const runs = fc.sample(arbitrary, { seed, numRuns: order === 'any' ? 3 : 1, unbiased: true });
       const sizeOf = ({ operations = [] }: GeneratedRun): number => operations.length;
       const run = runs.reduce((best, next) => (sizeOf(next) > sizeOf(best) ? next : best));
@@ -119,7 +120,7 @@ function configurationOf(
 
 /**
  * Restricts some clients to one type of operation. A stale read, for example, needs a client that only reads, because a
- * write would redirect it to the new leader. In some runs all clients get the same type.
+ * write would redirect the client to the new leader. In some runs all clients get the same type.
  */
 function specializeClients(operations: Workload, random: Random): Workload {
   if (operations.length > 0 && random() < 0.25) {

@@ -38,7 +38,7 @@ export function faultArbitrary(
     if (key === 'loseDisk' && !bounds.diskLosses) continue;
     const value = fieldArbitrary(field, instance, kind);
     if (value === undefined) continue;
-    // A slow node has at least one kind of slowdown.
+    // `factor` is always generated, so that a slow-node fault has at least one kind of slowdown.
     const isRequired = field.required === true || key === 'factor';
     arbitraries[key] = isRequired ? value : rarely(value, key === 'loseDisk' ? 1 : 5);
   }
@@ -46,7 +46,8 @@ export function faultArbitrary(
   return fc
     .tuple(fc.record(arbitraries, recordOptions), linkChoice, timesArbitrary(kind, fields, bounds))
     .map(([data, links, times]) => {
-      // Partial partitions always heal, because few systems can classify a run under a permanent one as blocked.
+      // Partial partitions always heal. Few systems recognise a permanent partial partition as a reason to be
+      // `blocked`, so the run would be reported as stuck.
       const isPartial = 'direction' in links || 'shape' in links;
       const end = isPartial && 'forMs' in fields ? { forMs: bounds.lastsAtMostMs } : {};
       return withoutUndefined({ ...data, ...links, ...end, ...times }) as unknown as Fault;

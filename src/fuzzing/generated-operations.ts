@@ -37,7 +37,7 @@ export function operationsArbitrary(
   { gapsUpToMs, operationsAtMost }: Bounds,
 ): fc.Arbitrary<Workload> {
   const loopsByClient = clientLoops(instance, loops);
-  // If some operations of a client have arrival times, all of them need one.
+  // If any operation of a client has an arrival time (open loop), every operation of that client needs one.
   const openLoopProcesses = new Set(
     loopsByClient
       .filter(({ loop }) => loop.loop === 'open')

@@ -190,7 +190,7 @@ const drawPoint = (nth: number, random: Random) => ({
 
 /**
  * Generates a correlated failure of most or all servers: at once, as in a power failure, or as a cascade in which each
- * fails at one of its first writes or sends. Only then must a system recover from its disks alone.
+ * fails at one of its first writes or sends. Only such an outage forces a system to recover from its disks alone.
  */
 function drawOutage(
   { crashing, servers, timeoutMs, random }: Context,
@@ -210,7 +210,10 @@ function drawOutage(
   });
 }
 
-/** Generates clock drift: the maximum that a timed system's scope allows, or one third under asynchronous timing. */
+/**
+ * Generates clock drift: the maximum that a timed system's scope allows, or 33 % fast or slow under asynchronous
+ * timing.
+ */
 function drawDrift({ instance, servers, random }: Context): Schedule {
   if (instance.timing === 'synchronous' || isExcluded(instance, 'clock-drift')) return [];
   const isTimed = instance.timing === 'timed';

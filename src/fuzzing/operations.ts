@@ -106,8 +106,8 @@ function operationsByProcess(
 }
 
 /**
- * An arbitrary for a prefix of the list. It is usually the whole list, because late events need all earlier ones.
- * Shrinks towards the empty list.
+ * An arbitrary for a prefix of the list. It usually yields the whole list, because the last operations run only if all
+ * earlier ones are included. Shrinks towards the empty list.
  */
 function prefixOf(list: readonly UntimedOperation[]): fc.Arbitrary<readonly UntimedOperation[]> {
   const prefixLength = fc.integer({ min: 0, max: list.length });

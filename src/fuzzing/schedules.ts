@@ -209,7 +209,10 @@ function sampleCrashPoints(
   });
 }
 
-/** The number of occurrences of a message that count as early. Generated runs have only a few operations. */
+/**
+ * Only this many of a message's first occurrences serve as crash points during accepted work, since generated runs have
+ * only a few operations.
+ */
 const earlyOccurrences = 5;
 
 /**

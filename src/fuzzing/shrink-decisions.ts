@@ -60,7 +60,7 @@ export function shrinkDecisions(
 
 interface Walk {
   readonly decisions: readonly Decision[];
-  /** The state before each decision, and the last one. */
+  /** The state before each decision, followed by the final state. */
   readonly states: readonly State[];
 }
 

@@ -98,7 +98,10 @@ function withoutRedundant(
   return smallest;
 }
 
-/** A process starts its operations in order, so only its last one can be removed. */
+/**
+ * Whether the operation at `index` is the last of its process. A process starts its operations in order, so only the
+ * last can be removed.
+ */
 function isLastOfProcess({ operations = [] }: GeneratedRun, index: number): boolean {
   return operations.slice(index + 1).every(({ process }) => process !== operations[index]?.process);
 }

@@ -28,7 +28,8 @@ export interface WatchedRun {
 }
 
 export function runUntilStorm(system: AnySystem, options: RunOptions): WatchedRun {
-  // Without duplication, exponential growth may be a broadcast that ends by itself, before a later violation.
+  // Exponential growth ends a run only if messages are duplicated. Otherwise it may be a finite broadcast, and stopping
+  // could miss a later violation.
   const { faults } = options;
   const hasDuplicates =
     Array.isArray(faults) && faults.some(({ fault }) => fault === 'duplication');
@@ -42,7 +43,8 @@ export function runUntilStorm(system: AnySystem, options: RunOptions): WatchedRu
     const { atMs, messages, isExponential } = watch.storm;
     const done = run(system, { ...options, horizonMs: atMs });
     if (done.verdict === 'violated' || isExponential) return { done, stormAtMs: atMs };
-    // A run that has settled or is blocked can still violate a property later.
+    // Retry with a higher threshold, or with none if the outcome is known: a settled or blocked run can still violate a
+    // property later.
     threshold = done.outcome === 'unknown' ? 2 * messages : Infinity;
   }
 }

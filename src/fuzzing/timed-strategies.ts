@@ -19,7 +19,8 @@ export function faultsStrategy(
   return function* (seed, runs, coverage) {
     for (const generated of fc.sample(arbitrary, { seed, numRuns: runs })) {
       const result = runWithCoverage(coverage, () => attempt(system, instance, generated, true));
-      // Reports the run as generated, without an extended horizon, because shrinking starts from it.
+      // Report the run with its generated horizon, even if `attempt` extended it, because shrinking starts from the
+      // generated run.
       yield result.failure ? { ...result, failure: { ...result.failure, generated } } : result;
     }
   };

@@ -36,11 +36,14 @@ export interface Violation {
    * a machine or a property throws.
    */
   readonly property: string;
-  /** The message of the exception. The run file ends immediately before it. */
+  /** The message of the exception, if one was thrown. The run file ends immediately before the step that threw. */
   readonly error?: string;
-  /** The strategy that found it. */
+  /** The strategy that found the violation. */
   readonly strategy: StrategyName;
-  /** The smallest walk, for `runWalk`, if a walk found it. A walk has no times, so `run` cannot repeat it. */
+  /**
+   * The smallest failing walk, if a walk found the violation. Replay it with `runWalk`; a walk has no times, so `run`
+   * cannot repeat it.
+   */
   readonly walk?: GeneratedWalk;
   /** The seed of the smallest run; 0 for a walk. */
   readonly seed: number;
@@ -52,7 +55,7 @@ export interface Violation {
   readonly weather: PresetSettings;
   /** The operations of the smallest run; undefined if no process declares any. */
   readonly operations: Workload | undefined;
-  /** The loops, if the workload has retries. */
+  /** The workload loops of the smallest run, if the workload has retries. */
   readonly workload: Loops | undefined;
   /** The shrunk list of decisions, as written to the run file. */
   readonly decisions: readonly Decision[];

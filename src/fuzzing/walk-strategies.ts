@@ -45,13 +45,16 @@ interface Prefix {
 /** The corpus entry of one coverage feature, with a path prefix that reaches it. */
 interface CorpusEntry {
   prefix: Prefix;
-  /** The number of walks that reached it or branched from it. */
+  /** The number of walks that reached this feature or branched from its prefix. */
   visits: number;
   lastWalk: number;
   weight: number;
 }
 
-/** The maximum length of a prefix in the corpus. Longer ones have long logs, which slow down every step. */
+/**
+ * The maximum length of a prefix in the corpus. Longer prefixes lead to states with long logs, which slow down every
+ * step.
+ */
 const maxPrefixLength = 400;
 /** The share of guided walks that start in the initial state, with new operations. */
 const freshWalkProbability = 0.1;

@@ -187,8 +187,8 @@ function boundsOf(instance: Instance): Scope {
 export function startWalk(configuration: Configuration, random: Random): WalkStart {
   const { parameters, starts } = configuration.instance;
   const assumptions = drawAssumptions(configuration.instance, random);
-  // Conditional properties assume the declared operations, so none are drawn: if the request were left out, a commit
-  // protocol would correctly abort.
+  // Conditional properties assume the declared operations, so no random workload is drawn for them. Such a workload
+  // could omit the commit request, and a correct abort would then look like a violation.
   const { operations, workload }: WorkloadOptions =
     assumptions === undefined ? configuration.drawRun(random) : {};
   const start = Math.floor(random() * starts.length);

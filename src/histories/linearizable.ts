@@ -41,7 +41,7 @@ export interface LinearizableOptions<V, State> extends PropertyOptions<V> {
    * that exists, or else the data itself. A mark without data is a response without a value, as for a write.
    */
   readonly answer?: (answer: unknown, call: Omit<Call, 'output'>) => ParsedResponse;
-  /** Which processes are clients. Default: all that emit such marks. */
+  /** Selects the processes that are clients. Default: all that emit `invoked` or `returned` marks. */
   readonly clients?: (process: Address) => boolean;
   /**
    * Budget for one history, in steps of the model. If it runs out, the property is `unknown`. Default: ten

@@ -67,8 +67,9 @@ const faultFree = {
 };
 
 /**
- * Figure 8 of the paper with three servers. s1 and s3 start with one entry each, of terms 1 and 2. s1 leads in term 3
- * without reaching s3, and s3 is the candidate of term 4. The search ends after that election.
+ * The scenario of Figure 8 in the Raft paper, with three servers. s1 starts with one entry of term 1, and s3 with one
+ * of term 2. s1 leads in term 3 without reaching s3, and s3 is the candidate of term 4. The search ends after that
+ * election.
  */
 function figure8(system: AnySystem): AnySystem {
   const boundary = ({ processes: { s2, s3 } }: ClusterView): boolean => {

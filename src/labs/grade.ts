@@ -22,7 +22,7 @@ export interface RequirementResult {
 interface GradedFailure extends Failure {
   /** The index of the test that failed. */
   readonly test: number;
-  /** Absent if the rule threw or returned an invalid value. */
+  /** The requirement's hint for the student. Absent if the rule threw or returned an invalid value. */
   readonly hint?: string;
 }
 
@@ -66,7 +66,7 @@ function firstFailure(
       const failure = run();
       if (failure !== undefined) return { ...failure, test, hint };
     } catch (error) {
-      // XState wraps what a guard throws, so the original error comes from the monitor.
+      // XState wraps errors that a guard throws, so use the original error that `monitorRules` recorded.
       const reason = takeError() ?? (isUserError(error) ? error.message : undefined);
       if (reason === undefined) throw error;
       return { reason, test };

@@ -89,8 +89,8 @@ const majorityDecides = ({ decide }: Rules): LabTest =>
   );
 
 /**
- * Tests that two disjoint groups of sites never decide differently. If no site is committable, the first site (the
- * original coordinator) must be in neither group.
+ * Tests that two disjoint groups of sites never decide differently. If neither group has a committable site, only
+ * groups that exclude the first site (the original coordinator) are considered.
  */
 const sidesAgreeTest = ({ decide }: Rules): LabTest =>
   forAll(allInputs, (committing) => {

@@ -96,7 +96,7 @@ function coordinatorWhere(
     const records = log as readonly CoordinatorRecord[];
     if (!isCase(records)) return original(log);
     const input = original(log) as { readonly participants: readonly string[] };
-    // The rule gets copies, since it may sort or pop them.
+    // Pass copies of the records and participants, since the student's rule may mutate them.
     const { decision, notify, tell } = restartCoordinator(structuredClone(records), [
       ...input.participants,
     ]);

@@ -59,7 +59,7 @@ interface Context {
   /** The coordinator that this site follows, as an index into the list. */
   readonly leader: number;
   readonly state: State;
-  /** As coordinator: the reported states. */
+  /** The states that the sites have reported to this site while it is the coordinator. */
   readonly responses: Readonly<Record<Address, State>>;
 }
 

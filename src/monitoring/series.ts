@@ -56,7 +56,7 @@ export class SeriesStore implements SeriesSource {
     series.values.push(value);
   }
 
-  /** Adds a whole series, or its samples that are later than those already stored. */
+  /** Adds a series. If the store already has it, only the samples later than the stored ones are appended. */
   put({ labels, timesMs, values }: Series): void {
     const series = this.#seriesOf(labels);
     if (series.timesMs.length > 0)
@@ -112,7 +112,10 @@ export class SeriesStore implements SeriesSource {
   }
 }
 
-/** A key that two sets of labels share exactly if they are equal. An empty value is the same as no label. */
+/**
+ * A key that is the same for two label sets if and only if they are equal. A label with an empty value counts as
+ * absent.
+ */
 export function labelsKey(labels: Labels): string {
   let key = '';
   for (const name of Object.keys(labels).sort()) {

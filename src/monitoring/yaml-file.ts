@@ -62,7 +62,7 @@ function anchorsOf(document: Document): ReadonlyMap<unknown, Node> {
   return targets;
 }
 
-/** A value of a document. A missing field is an empty value. */
+/** A value in a YAML document. A missing field is represented by an empty node. */
 export class YamlNode {
   readonly #node: Node | undefined;
   readonly #name: string;
@@ -88,7 +88,7 @@ export class YamlNode {
     return isScalar(this.#node);
   }
 
-  /** The fields of a map, with those of its merge keys. */
+  /** The fields of a map, including those inherited through merge keys (`<<`). */
   entries(): ReadonlyMap<string, YamlNode> {
     if (this.isEmpty) return new Map();
     if (!isMap(this.#node)) this.reject(`${this.#name} is not a map`);

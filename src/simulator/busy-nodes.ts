@@ -1,4 +1,7 @@
-/** Defers the events of a node while it writes to its disk, is paused, or is slow and busy with another event. */
+/**
+ * Defers a node's events while the node is writing to its disk, is paused, or is still processing another event because
+ * of a `slow` fault.
+ */
 import { isNodeBlocked } from '../model/node/node.ts';
 import type { Execution } from './execution.ts';
 import type { ActiveFaults } from './faults/active-faults.ts';
@@ -15,7 +18,7 @@ export class BusyNodes {
   readonly #faults: ActiveFaults;
   readonly #streams: Streams;
   readonly #timeline: Timeline;
-  /** Whether the current event has already taken its processing time at a slow node. */
+  /** Whether a slow node has already deferred the current event by its processing time. */
   #isProcessed = false;
   /** The slow node that has finished processing the current event. */
   #freedNode: NodeSchedule | undefined;

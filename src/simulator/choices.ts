@@ -36,8 +36,9 @@ export class ScheduledChoices {
   }
 
   /**
-   * Draws one of the process's enabled choices that were not alternatives in an earlier draw; undefined if there are
-   * none. Scheduled choices that are now disabled are cancelled first, so their alternatives take part in this draw.
+   * Draws one of the process's enabled choices, excluding the alternatives of choices that are already scheduled;
+   * undefined if none is left. Scheduled choices that are now disabled are cancelled first, so their alternatives take
+   * part in this draw.
    */
   next(
     process: Address,

@@ -1,10 +1,10 @@
 /**
- * A node's clock, relative to virtual time, in whole microseconds. Timers use the elapsed time, which jumps and
- * drift affect. A reading also includes the offset.
+ * A node's local clock, in whole microseconds, derived from virtual time. Timers use `elapsed`, which clock jumps and
+ * drift affect. A process that reads the clock gets `elapsed` plus `offset`.
  */
 export class NodeClock {
   readonly #time: () => number;
-  /** The difference between a reading and the elapsed time. */
+  /** The clock offset, which is added to readings but does not affect timers. */
   offset = 0;
   #baseTime = 0;
   #elapsedBase = 0;

@@ -32,7 +32,7 @@ export class Deliveries {
     this.#parts = parts;
   }
 
-  /** `sent` is the message that the arrival `pending` was scheduled for. */
+  /** Handles the arrival event `pending`, which was scheduled for the message `sent`. */
   arrive(pending: PendingEvent, sent: RoutedEnvelope): void {
     const execution = this.#execution;
     const { faults, scheduler, recorder, streams } = this.#parts;

@@ -195,8 +195,8 @@ export class EventHandlers {
       : nextOperation(definition, execution.node(node), position);
     if (operation === undefined) return;
     const running = findProcess(execution.node(node), address);
-    // The state may have changed since the operation was scheduled. It is scheduled again once the machine accepts
-    // it.
+    // The machine may have changed state since the operation was scheduled, and no longer accept it. The operation is
+    // then scheduled again once the machine does.
     if (running === undefined || !stepper.handles(running.state, operation)) return;
     const decision: ActingDecision = { type: 'invoke', process: address, operation };
     const begun = driver?.begin(address);

@@ -24,7 +24,7 @@ export class EventQueue<T extends TimedEvent> {
     let hole = times.length;
     while (hole > 0) {
       const parent = (hole - 1) >> 1;
-      // The new event has the highest sequence number, so it stays below events with the same time.
+      // Stop at a parent with the same time too: ties go to the event that was inserted first.
       if ((times[parent] as number) <= at) break;
       this.#move(parent, hole);
       hole = parent;

@@ -53,7 +53,10 @@ export class Execution {
   state: State;
   /** Virtual time of the last decision, in microseconds. */
   decidedAt = 0;
-  /** Virtual time of the last fault, loss, operation or progress of accepted work, in microseconds. */
+  /**
+   * Virtual time, in microseconds, of the last fault, message loss, new operation, or event that a process declares as
+   * progress.
+   */
   disturbedAt = 0;
   readonly schedules: readonly NodeSchedule[];
   /**
@@ -146,7 +149,10 @@ export class Execution {
     return true;
   }
 
-  /** `step` is the decision's step without the crash. Returns false if the node crashes before it. */
+  /**
+   * Applies a decision in which a planned crash is due. `step` is the result of the decision without the crash. Returns
+   * false if the node crashes before the step.
+   */
   #actAndCrash(node: number, decision: ActingDecision, step: Step, due: DueCrash): boolean {
     const { position, fault } = due;
     if (position.when === 'within') {
@@ -229,7 +235,7 @@ export class Execution {
     return due;
   }
 
-  /** Takes one immediate choice, drawn by weight, of the first process that has any enabled. */
+  /** Finds the node's first process with enabled immediate choices, and takes one of them, drawn by weight. */
   #chooseImmediate(node: number, { running }: NodeState): void {
     const { definition } = this.scheduleOf(node);
     for (const runningProcess of running) {

@@ -85,7 +85,10 @@ function lastPlanned({
   );
 }
 
-/** The start time of the last occurrence of a fault. Crashes at points have no time. */
+/**
+ * The start time of the last occurrence of a fault. Empty for a crash that is triggered by a crash point instead of a
+ * time.
+ */
 function lastStartOf(fault: Fault): readonly PlannedEvent[] {
   if (fault.fault === 'crash' && fault.point !== undefined) return [];
   const { everyMs = 0, times = 1 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};

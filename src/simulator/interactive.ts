@@ -125,7 +125,8 @@ export class InteractiveSimulation {
   #intervene({ afterSteps, atUs, intervention }: TimedIntervention): void {
     const timeline = this.#timeline;
     this.#runTo(afterSteps);
-    // Events that make no decision, such as the start of a slowdown, may be due before the intervention.
+    // First handle the events that are due before the intervention and add no step to the trace, such as the start of a
+    // slowdown.
     timeline.limitUs = atUs;
     this.#runTo(Number.POSITIVE_INFINITY);
     timeline.limitUs = Number.POSITIVE_INFINITY;

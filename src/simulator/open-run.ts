@@ -20,7 +20,7 @@ export interface OpenedRun {
    * state that the header names.
    */
   readonly replay: Replay | undefined;
-  /** Why the replay is not the recorded run; undefined if it is. */
+  /** Why the replay differs from the recorded run; undefined if they match. */
   readonly note: string | undefined;
   /** Details of the difference, if a change in this package caused it. */
   readonly corrected: Correction | undefined;
@@ -41,7 +41,10 @@ export interface SystemSource {
   readonly module: string | undefined;
 }
 
-/** Throws a {@link UserError} if the file was edited or the user's module has changed, and the run diverges. */
+/**
+ * Replays a run file. Throws a {@link UserError} if the run diverges because the file was edited or the user's module
+ * has changed.
+ */
 export function openRun(system: AnySystem, file: RunFile, source: SystemSource): OpenedRun {
   const prefix = attemptReplay(system, file);
   const { replay, divergence } = prefix;
@@ -68,8 +71,8 @@ export function openRun(system: AnySystem, file: RunFile, source: SystemSource):
 }
 
 /**
- * The outcome for a replay that has not settled where the recording ends. The current code may have more to do there,
- * so the run does not count as stuck.
+ * The outcome of a replay that has unfinished work at the end of the recording. The current code may need more steps
+ * than were recorded, so the run does not count as stuck.
  */
 export const withUnknownEnding: Ending = {
   outcome: 'unknown',
@@ -129,8 +132,8 @@ function describeSymptom(
 }
 
 /**
- * Built-in systems whose runs are the same in every release. Files from version 0.1.0 have no checksum, but a diverging
- * run of one of these systems must have been edited. Remove a system from this pattern when its behaviour changes.
+ * Built-in systems whose runs are the same in every release. If a replay of one diverges, its file was edited, even if
+ * it has no checksum to prove that (version 0.1.0). Remove a system from this pattern when its behaviour changes.
  */
 const stableSystems = /^((two|three)-phase-commit|paxos|paxos-commit|primary-backup)(\/|$)/;
 
@@ -188,8 +191,8 @@ function upgradeCause({ header }: RunFile, { named, module }: SystemSource): str
 }
 
 /**
- * Opens the run of an unchanged module or workflow file that an earlier version accepted and this one rejects.
- * Undefined if anything else may be the cause.
+ * Opens a run file whose module or workflow file is unchanged, but is rejected by this version of the package although
+ * an earlier version accepted it. Undefined if the rejection may have a cause other than the upgrade.
  */
 export function openRejectedRun(
   file: RunFile,

@@ -83,12 +83,15 @@ export interface RunEnd {
   /** Whether the event queue ran empty. */
   readonly isDrained: boolean;
   readonly isSuspended: boolean;
-  /** Virtual time of the end, and of the last fault, loss or operation, in microseconds. */
+  /**
+   * The virtual times, in microseconds, at which the run ended (`now`) and of its last fault, message loss, new
+   * operation or progress event (`disturbedAt`).
+   */
   readonly now: number;
   readonly disturbedAt: number;
   /** Whether the run was stopped early by a violation. */
   readonly isCutShort: boolean;
-  /** The planned events beyond the horizon. */
+  /** A fault or operation that was still pending at the horizon, if any. */
   readonly beyondHorizon: PendingAtHorizon | undefined;
 }
 
@@ -145,7 +148,8 @@ function describeUnfinishedWork(
   const endText = run.isDrained ? 'nothing more can happen' : describeHorizon(run);
   const endedCount = operations.returned + operations.errors;
   const openCount = operations.arrived - endedCount;
-  // Count pending operations only if some operation has ended: otherwise the machines may not emit end marks at all.
+  // Report pending operations only if some operation has ended. If none has, the machines may simply never emit
+  // `returned` or `failed` marks.
   if (endedCount > 0 && openCount > 0)
     return `${endText}, and ${openCount} operation${openCount === 1 ? ' has' : 's have'} no response`;
   const goals = (instance.properties as readonly Property[]).filter(

@@ -8,13 +8,13 @@ export class PausableTimeline extends Timeline {
   /** Events at this time or later are not returned. */
   limitUs = Number.POSITIVE_INFINITY;
   /**
-   * Events already removed from the queue when the timeline paused, in order. They win ties, since they were first in
-   * the queue.
+   * Events that were already removed from the queue when the timeline paused, in order. They come before queued events
+   * with the same time.
    */
   readonly #lookahead: PendingEvent[] = [];
   readonly #cancelled: Envelope[] = [];
 
-  /** Cancels the earliest arrival of an equal message. */
+  /** Cancels the earliest scheduled arrival of a message equal to `envelope`. */
   cancelArrival(envelope: Envelope): void {
     this.#cancelled.push(envelope);
   }

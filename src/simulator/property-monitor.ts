@@ -43,7 +43,8 @@ export class PropertyMonitor {
    * `before`.
    */
   update(before: StateView | undefined, view: StateView, changed: number): void {
-    // A transition property reads two states, so a change affects it in two steps.
+    // A transition property reads both the previous and the current state, so the changes of the previous step affect
+    // it too.
     const affecting = this.#kind === 'transition' ? changed | this.#changedBefore : changed;
     this.#changedBefore = changed;
     if (this.#partsRead !== undefined && (this.#partsRead & affecting) === 0) return;

@@ -52,7 +52,8 @@ export function reproduce(system: AnySystem, { header, footer }: RunFile): Run |
     // The file's faults begin with those of the scenario. Skip them, since `run` adds them again.
     const scenarioFaultCount = scenarioOf(system, scenario)?.scenario.faults?.length ?? 0;
     const situation = { parameters, ...(scenario === undefined ? {} : { scenario }) };
-    // The swarm preset also draws latencies from the seed, and the file does not say which preset was used.
+    // The swarm preset also draws latencies from the seed. The file does not say which preset was used, so try both
+    // without and with those latencies.
     const swarm = presetSettings(situationOf(system, situation).instance, 'swarm', seed);
     for (const settings of [{}, swarm]) {
       const rerun = run(system, {

@@ -156,7 +156,9 @@ function endsInQuiescence({ origin, property }: RunFile['header']): boolean {
   return origin === 'run' || (origin === 'fuzz' && property === undefined);
 }
 
-/** The liveness or reachability property that the file is about, which no single state shows. */
+/**
+ * The liveness or reachability property that the file's header names. Its verdict cannot be read from a single state.
+ */
 function targetProperty(
   properties: readonly Property[],
   { property: name, loopsFrom }: RunFile['header'],

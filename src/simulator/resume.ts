@@ -45,7 +45,10 @@ export function resumeEffects(
   return { ...prepared, first: { state, effects: [], points: 0 }, nodes };
 }
 
-/** Draws until the delay exceeds the elapsed time. A timer that is overdue fires at once. */
+/**
+ * Draws the remaining delay of a running timer by rejection sampling: delays shorter than the elapsed time are
+ * discarded. If every draw is shorter, the timer fires at once.
+ */
 function drawRemainingDelay(
   delay: Distribution,
   elapsedUs: number,

@@ -93,7 +93,8 @@ export function settingsOf(scenario: Scenario | undefined, options: RunOptions):
     horizonMs,
     endsAtRest: scenario?.endsAtRest === true,
     answerWithinMs,
-    // If the caller gives `operations` or `workload`, both of the scenario's are replaced.
+    // If the caller gives either `operations` or `workload`, the scenario's `operations` and `workload` are both
+    // ignored.
     ...(options.operations === undefined && options.workload === undefined
       ? { operations: scenario?.operations, workload: scenario?.workload }
       : { operations: options.operations, workload: options.workload }),

@@ -103,7 +103,8 @@ export function run(system: AnySystem, options: RunOptions): Run {
     beyondHorizon: pastHorizon,
   };
   const { outcome, reason } = classifyRunEnd(instance, end, ending, metrics);
-  // An unreached `reachable` property does not affect the verdict, but an exhausted budget does.
+  // An unreached `reachable` property does not make the verdict unknown, but a linearizability check that exhausts its
+  // budget does.
   const isInconclusive =
     (outcome === 'unknown' && isWaiting(instance, end)) ||
     properties.some(({ kind, verdict }) => kind === 'linearizable' && verdict === 'unknown');

@@ -73,7 +73,7 @@ export class Simulation {
   readonly #busy: BusyNodes;
   readonly #handlers: EventHandlers;
   readonly #endsAtRest: boolean;
-  /** The number of events since time last advanced, and of each choice and timer among them. */
+  /** The number of events since time last advanced: in total, and for each choice and timer. */
   #eventsAtInstant = 0;
   readonly #repeatsAtInstant = new Map<string, number>();
 
@@ -153,7 +153,10 @@ export class Simulation {
     return this.#execution.trace;
   }
 
-  /** Virtual time of the last fault, loss or operation, in microseconds. */
+  /**
+   * Virtual time, in microseconds, of the last fault, message loss, new operation, or event that a process declares as
+   * progress.
+   */
   get disturbedAt(): number {
     return this.#execution.disturbedAt;
   }
@@ -181,7 +184,7 @@ export class Simulation {
     const timeline = this.#timeline;
     const pending = timeline.takeNext();
     if (pending === undefined) {
-      // The run ends with its last decision: ignored events do not advance time.
+      // The run's end time is that of its last decision, not that of any obsolete events dequeued after it.
       timeline.now = this.#execution.decidedAt;
       this.isDrained = true;
       return false;
@@ -224,7 +227,7 @@ export class Simulation {
     return withRatios(this.#recorder.metrics(this.now, this.isDrained), ratios);
   }
 
-  /** The planned crashes at points that their node never reached. */
+  /** The planned crashes whose crash point was never reached. */
   unreachedCrashes(): readonly CrashFault[] {
     return this.#execution.schedules.flatMap(({ crashes }) => crashes.map(({ fault }) => fault));
   }
@@ -240,7 +243,7 @@ export class Simulation {
     return this.#faults.all().flatMap(({ fault }) => (fault.fault === 'pause' ? [fault.node] : []));
   }
 
-  /** The nodes that are slow at the end, or whose disks are. */
+  /** The nodes with an active `slow` or `slow-disk` fault. */
   get slowNodes(): readonly NodeId[] {
     return this.#faults
       .all()
@@ -281,7 +284,10 @@ export class Simulation {
 const readsClock = ({ processes, families }: NodeDefinition): boolean =>
   [...processes, ...families.values()].some(({ process }) => process.clock === true);
 
-/** The name of a process's own choice or timer; undefined for other events. */
+/**
+ * A name for a timer or choice event, made of the process address and the timer id or event type; undefined for other
+ * events.
+ */
 function spontaneousEventName(pending: PendingEvent): string | undefined {
   if (pending.kind === 'timer') return `${pending.process} ${pending.timer.id}`;
   if (pending.kind !== 'choice') return undefined;

@@ -1,4 +1,4 @@
-/** Finds work that processes have accepted but not finished, using their option `liveness`. */
+/** Finds work that processes have accepted but not finished, as declared by each process's `liveness` option. */
 import { memoize } from '../model/data/memoize.ts';
 import type { Liveness, UnfinishedWork } from '../model/machine/process.ts';
 import type { Instance } from '../model/system/instance.ts';

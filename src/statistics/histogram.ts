@@ -55,17 +55,20 @@ export function hdrHistograms(): Histograms {
   };
 }
 
-/** The durations of one name as plain data, to send to another thread. */
+/** The durations of one metric as plain data, to send to another thread. */
 export interface DistributionData extends DurationCounts {
   /** HdrHistogram's own encoding (version 2, compressed, base64). */
   readonly histogram: string;
 }
 
-/** The durations of many runs by name. They can be added in any order. */
+/** The durations of many runs, by metric name. Runs can be added in any order. */
 export class Distributions {
   readonly #byName = new Map<string, { hdr: HdrHistogram; recorder: DurationRecorder }>();
 
-  /** The histograms to pass to a run. They record its durations here, so the run itself reports no percentiles. */
+  /**
+   * The histograms to pass to a run. They add the run's durations to this object and have no `percentile` function, so
+   * the run itself reports no percentiles.
+   */
   readonly histograms: Histograms = (name) => {
     const { recorder } = this.#getOrCreate(name);
     return { record: (us) => recorder.record(us) };
@@ -84,7 +87,7 @@ export class Distributions {
     for (const [name, { histogram, ...counts }] of Object.entries(data)) {
       const { hdr, recorder } = this.#getOrCreate(name);
       hdr.add(decodeFromCompressedBase64(histogram, countBits) as HdrHistogram);
-      // Without durations the minimum is infinite, which JSON cannot hold.
+      // Skip empty distributions: their minimum is infinite, which JSON cannot represent.
       if (counts.count > 0) recorder.add(counts);
     }
   }

@@ -25,7 +25,7 @@ export function binomialRange(trials: number, probability: number, confidence: n
   };
 }
 
-/** The smallest count whose lower tail has more than `tail` probability. */
+/** The smallest count whose cumulative binomial probability exceeds `tail`. */
 function firstCountBeyond(trials: number, probability: number, tail: number): number {
   if (probability <= 0) return 0;
   if (probability >= 1) return trials;

@@ -19,7 +19,10 @@ export function summaryOf(
   return total.summary();
 }
 
-/** The configuration that the options specify, for a {@link Total} that does not need the system itself. */
+/**
+ * Extracts the batch configuration and the property names as plain data, so that a {@link Total} can be built without
+ * the system.
+ */
 export function manyConfigOf(
   system: AnySystem,
   options: ManyOptions,

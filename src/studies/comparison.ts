@@ -27,14 +27,17 @@ export interface CompareOptions {
    * orchestrators, alerts, resilience, etcd or deployment. Default: all commit protocols.
    */
   readonly systems?: readonly string[];
-  /** Fewer points of the sweeps, fewer seeds, and no checks of the protocols' claims. Default false. */
+  /**
+   * Uses fewer points in parameter sweeps and fewer seeds, and skips model checking the protocols' claims. Default
+   * false.
+   */
   readonly quick?: boolean;
   /**
    * Uses large samples, and also checks with more in-flight copies of a message. With `frontPage`, it adds the
    * resilience study. Default false.
    */
   readonly full?: boolean;
-  /** Default 1. */
+  /** The base seed. Default 1. */
   readonly seed?: Seed;
   /** The number of participants when two-phase commit is model-checked. Default 2; with 3 it takes minutes. */
   readonly participants?: number;
@@ -65,8 +68,8 @@ export interface CompareOptions {
    */
   readonly whenIdle?: (onProgress: (message: string) => void) => Promise<void>;
   /**
-   * Links runs to pages of the explorer, which the caller writes for the systems in `explored`.
-   * Default false: the pages hold the run files.
+   * Whether runs link to explorer pages, which the caller must write for the systems in `explored`. Default false: the
+   * report's pages include the run files instead.
    */
   readonly explorer?: boolean;
   /** Receives a preliminary front page, with the protocol table, before the studies finish. It is replaced later. */

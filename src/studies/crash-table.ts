@@ -46,7 +46,7 @@ export interface CrashRow {
   readonly states: Readonly<Record<string, string>>;
   /** For each span that the system declares, its longest duration in ms. An open span counts until the run ends. */
   readonly longestMs: Readonly<Record<string, number>>;
-  /** Spans that were still open at the end of the run. */
+  /** For each span name, the number of spans that were still open at the end of the run. */
   readonly openSpans: Readonly<Record<string, number>>;
 }
 

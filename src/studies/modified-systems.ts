@@ -1,4 +1,7 @@
-/** Systems that are modified for one experiment. They keep their names, so their runs open in the explorer. */
+/**
+ * Systems that are modified for one experiment. Each keeps the name of the original system, so that the explorer can
+ * open its runs.
+ */
 import { memoize } from '../model/data/memoize.ts';
 import type { Node, Process } from '../model/machine/process.ts';
 import type { AnySystem } from '../model/system/system.ts';

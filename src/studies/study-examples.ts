@@ -1,4 +1,4 @@
-/** One run for each study that its page opens in the explorer. */
+/** An example run for each study, which the study's page links to in the explorer. */
 import type { AnySystem } from '../model/system/system.ts';
 import { incidentSystem } from '../patterns/incidents/system.ts';
 import { distributedOrchestrator } from '../patterns/orchestrators/distributed-system.ts';

@@ -11,7 +11,7 @@ export interface StudyOptions {
   readonly seed: Seed;
   /** Runs for each point, instead of the study's own sample sizes. */
   readonly runs?: number;
-  /** Called before each part of the work (`isNew`), and during it. */
+  /** Called before each part of the work with `isNew` true, and during that part with `isNew` false. */
   readonly progress: (message: string, isNew: boolean) => void;
   /** The settings of `--set`. */
   readonly assumptions?: Readonly<Record<string, unknown>>;
@@ -27,7 +27,7 @@ export interface Study<TData> {
   readonly cells: readonly Cell[];
   /** Further files that the page links to. */
   readonly files?: readonly WrittenFile[];
-  /** The systems whose explorer pages it links to. */
+  /** The systems whose explorer pages the study's page links to. */
   readonly explored?: readonly string[];
 }
 

@@ -18,7 +18,7 @@ import { tenSteps } from './workflows.ts';
 
 type Message = { readonly type: 'NUMBER'; readonly number: number };
 
-/** Every millisecond it writes a record, and sends a unique message. */
+/** A machine that writes a record and sends a unique message every millisecond. */
 const writer = setup({
   types: {
     context: {} as { readonly number: number },

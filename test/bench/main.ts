@@ -61,7 +61,7 @@ function baselineCommits(): number {
 }
 
 interface Comparison {
-  /** CPU seconds, as medians over the rounds. */
+  /** The median CPU seconds of the code under test (`own`) and of the baseline (`peer`). */
   readonly own: number;
   readonly peer: number;
   /** The median of the per-round ratios. The two measurements of a round run back to back, under similar load. */

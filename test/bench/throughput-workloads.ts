@@ -7,7 +7,7 @@ import { builtInSystem } from 'counterpoint/patterns';
 import { optionsOfRun } from 'counterpoint/statistics';
 
 export interface Workload {
-  /** Each run has its own seed. */
+  /** The number of runs, each with its own seed, before the benchmark switches to the other commit. */
   readonly runsPerTurn: number;
   readonly run: (seed: string) => Run;
 }

@@ -89,7 +89,9 @@ function paxosInRecords(count: number) {
   });
 }
 
-/** Every worker starts as the same object, so equal states differ in which objects they share. */
+/**
+ * All array entries start as the same object, so states with equal contents can differ in which entries are aliased.
+ */
 const workersInArray = defineTransitionSystem({
   name: 'workers-in-an-array',
   initial: () => [Array.from<{ readonly phase: number }>({ length: 7 }).fill({ phase: 0 })],

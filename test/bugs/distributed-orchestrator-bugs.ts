@@ -7,7 +7,7 @@ import type { PlantedBug } from './planted-bug.ts';
 
 const checkConfig = { parameters: {}, scope: { crashes: 0 } } as const;
 
-/** Replaces the first action of recovery. */
+/** Discards the logged events that recovery should replay. It replaces `noteRecovery`, the first action of recovery. */
 const forgetEvents = assign(({ context }: { readonly context: OrchestratorContext }) => ({
   flows: tableOf(
     entriesOf(context.flows).map(([flow, flowState]) => [flow, { ...flowState, unheard: [] }]),

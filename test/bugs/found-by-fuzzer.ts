@@ -79,7 +79,7 @@ export function describeFoundByFuzzer(part: string, protocols: readonly FuzzedPr
             ...(scenario === undefined ? {} : { scenario }),
           });
           expect(violation?.foundInRun).toBeLessThanOrEqual(options.runs);
-          // A stuck run lasts until the horizon.
+          // A stuck run lasts until the horizon, so its length is checked only for protocols whose `longer` is 2.
           if (violation?.property !== 'stuck' || longer === 2)
             expect(violation?.decisions.length).toBeLessThanOrEqual(longer * shortest);
           const replayed = replay(broken, violation?.runFile as RunFile);

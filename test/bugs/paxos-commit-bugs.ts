@@ -10,7 +10,8 @@ import { type Config, type PlantedBug, withState } from './planted-bug.ts';
 
 export const overMessageSet = variant(paxosCommit as AnySystem, 'over-a-set', {
   network: { order: 'set' },
-  // Most configurations have one acceptor, and then Paxos Commit blocks like two-phase commit.
+  // Leave out `non-blocking`: most configurations have one acceptor, and then Paxos Commit blocks like two-phase
+  // commit.
   properties: paxosCommit.properties.filter(({ name }) => name !== 'non-blocking') as never,
 }) as AnySystem;
 

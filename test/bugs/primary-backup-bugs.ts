@@ -282,7 +282,7 @@ export const bugs: readonly ReplicationBug[] = [
   },
 ];
 
-/** The next view, with any idle server as primary if no other is left. */
+/** Like `nextView`, but if the primary is dead and has no backup, any idle server becomes the primary. */
 function viewWithAnyPrimary({
   view,
   servers,

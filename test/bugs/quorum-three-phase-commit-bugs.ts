@@ -1,7 +1,7 @@
 /**
  * Planted bugs in quorum three-phase commit, each a small change of one rule. All are checked under asynchronous
- * timing, with loss and duplication, where the correct protocol is safe. Withdrawing a promise is harmless as long as
- * the site rejects lower epochs, so `promise-taken-back` removes both guards.
+ * timing, with loss and duplication, where the correct protocol is safe. `promise-taken-back` removes two guards,
+ * `mayPreCommit` and `isCurrent`, because removing the first is harmless while the second still rejects lower epochs.
  */
 import { assign, emit } from 'xstate';
 import { send } from '../../src/index.ts';

@@ -17,7 +17,7 @@ const rules = (
 ) => ({ provide: { server: { guards, actions } as Rules } }) as const;
 
 const noCrash = { crashes: 0 };
-/** s3 lacks an entry that s1 and s2 have. It is sent once as a log entry and once in a snapshot. */
+/** s3 lacks an entry that s1 and s2 have. The entry is sent to s3 twice: as a log entry, and in a snapshot. */
 const laggingFollower = {
   servers: 3,
   snapshotEvery: 2,

@@ -1,4 +1,4 @@
-/** Planted bugs with read-only participants, which forget more than a READ vote allows. */
+/** Planted bugs in the handling of read-only participants, which vote READ and write no log record. */
 import { assign } from 'xstate';
 import { type PlantedBug, withState } from './planted-bug.ts';
 

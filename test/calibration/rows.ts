@@ -71,7 +71,7 @@ export const rows: readonly Row[] = [
   { id: 'paxos-actors-3s2c', system: paxosActors, parameters: { servers: 3, clients: 2 } },
   { id: 'ping-pong-lossy-1', system: pingPong, parameters: { maxNat: 1 } },
   { id: 'ping-pong-lossy-5', system: pingPong, parameters: { maxNat: 5 } },
-  // The figures hold for either kind of network.
+  // This row is checked twice, because its counts hold for both kinds of network.
   { id: 'ping-pong-lossless-5', system: losslessPingPong, parameters: { maxNat: 5 } },
   { id: 'ping-pong-lossless-5', system: exactPingPong, parameters: { maxNat: 5 } },
   {

@@ -118,7 +118,7 @@ describe('a model with a broken rule is caught', () => {
       },
     });
     const file = counterexample(check(votesTwice), 'election safety');
-    // Two timeouts, two granted votes for each candidate's majority, and two elections.
+    // Each of the two candidates takes four steps: its timeout, two granted votes for a majority, and becoming leader.
     expect(file.decisions).toHaveLength(8);
     expect(replay(votesTwice, file)).toMatchObject({ same: true, violated: ['election safety'] });
   });

@@ -119,7 +119,7 @@ describe('a check that starts after a prefix', () => {
             expect([name, steps.length]).toEqual([name, expected]);
             expect(replay(system, file).same).toBe(true);
           }
-          // The reduction changes no verdict here either.
+          // The check with the reduction must give the same verdicts from this start state.
           const reduced = check(system, { scope, stopAtViolation: false, after: prefix });
           expect(reduced.properties.map(({ verdict }) => verdict)).toEqual(
             fast.properties.map(({ verdict }) => verdict),

@@ -71,7 +71,7 @@ describe('the fast search and the naive one agree', () => {
           if (counterexample === undefined || kind === 'alwaysPossible') continue;
           const file = counterexample as RunFile;
           const expected = (naive.found[name] ?? -1) + (kind === 'transition' ? 1 : 0);
-          // An immediate choice belongs to the step that opened it.
+          // An immediate choice is part of the step that enabled it, so it is not counted separately.
           const steps = file.decisions.filter(
             ({ decision }) => !(recipe.immediate && decision.type === 'choose'),
           );

@@ -145,7 +145,7 @@ describe('bounds', () => {
       );
     };
     expect(verdicts([])).toEqual(['violated']);
-    // Fairness forces the choice, so only a crash could prevent it.
+    // Fairness forces SPEAK unless the oracle crashes. That crash leaves the boundary, so the verdict is unknown.
     expect(verdicts([{ event: { type: 'SPEAK' } }])).toEqual(['unknown']);
   });
 });

@@ -242,7 +242,7 @@ test.each(['asynchronous', 'synchronous', 'timed'] as const)(
       }),
       timing,
       properties: (kinds) => [
-        // The predicate has read the state before the link exists.
+        // This invariant makes the check read the initial state before any message has created the link to the bank.
         kinds.invariant('up', ({ processes }) => processes.shop.up),
         kinds.transition('none', (before, after) => {
           return after.inFlight.length <= before.inFlight.length;

@@ -136,7 +136,7 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
   ] as const)('with several threads on large random systems %s', (_, input, properties) => {
     const savedSizes = { ...defaultSizes };
     Object.assign(defaultSizes, { batch: 64, waiting: 200 });
-    // The constraint excludes some steps of one node, whatever the others do.
+    // The constraint excludes some steps of one node, regardless of the other nodes' states.
     const isInBounds = ({ all }: View): boolean => all[0]?.in('c') !== true;
     const livenessProperty = eventually('n1 in b', ({ all }) => all[0]?.in('b') === true);
     let largeCount = 0;
@@ -145,7 +145,8 @@ describe('the WebAssembly search agrees with the JavaScript search', () => {
         fc.property(largeRecipes, fc.nat(), (baseRecipe, choice) => {
           const { bound, ...recipe } = normalizeRecipe({ ...baseRecipe, reliable: [], ...input });
           const fullSystem = systemOf({ ...recipe, bound: 'none' });
-          // Predicates that read messages are called for each state.
+          // Leave out the property on messages in flight, because a predicate that reads messages is called for every
+          // state.
           const randomSystem = {
             ...fullSystem,
             properties: fullSystem.properties.filter(({ name }) => name !== 'no two in flight'),

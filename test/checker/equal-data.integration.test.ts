@@ -124,7 +124,10 @@ describe('a machine that reads', () => {
   });
 });
 
-/** Changes to an object, followed by readers of details that its canonical form omits. */
+/**
+ * Changes that affect an object's key order or the sign of a zero. The canonical form omits these details, but
+ * `readers` can observe them.
+ */
 const changes: readonly ((data: Data) => Data)[] = [
   (data) => ({ ...data, a: 1 }),
   (data) => ({ b: 1, ...data }),

@@ -54,7 +54,8 @@ function fairStates({ edges, fairness }: Recipe, region: ReadonlySet<number>): S
   const strong = labels.filter((label) => fairness[label] === 'strong');
   const fair = new Set<number>();
   for (let guess = 0; guess < 2 ** strong.length; guess++) {
-    // The guessed strong classes are never enabled again; the others, and the weak ones, are Büchi goals.
+    // `guess` selects the strong classes that are never enabled again. The remaining strong classes and the weak ones
+    // are Büchi acceptance conditions.
     const disabled = strong.filter((_, bit) => (guess >> bit) & 1);
     const inside = new Set(
       [...region].filter((s) => !disabled.some((label) => isEnabled(s, label))),
@@ -93,8 +94,8 @@ function fairStates({ edges, fairness }: Recipe, region: ReadonlySet<number>): S
       if (next.size === fixpoint.size) break;
       fixpoint = next;
     }
-    // These states are fair. The loop below adds the states of the region that can reach them before the guess takes
-    // effect.
+    // A fair execution exists from these states. The loop below adds the states of the region that can reach them,
+    // since a guessed class may be enabled on a finite prefix.
     for (const state of fixpoint) fair.add(state);
   }
   for (let hasGrown = true; hasGrown; ) {
@@ -107,7 +108,7 @@ function fairStates({ edges, fairness }: Recipe, region: ReadonlySet<number>): S
   }
   return fair;
 
-  // A strong class that is never enabled in the region needs no step; the guess covers it.
+  // A strong class that is never enabled in `inside` is satisfied without being taken.
   function isNeverEnabled(_state: number, inside: ReadonlySet<number>, label: string): boolean {
     return ![...inside].some((state) => isEnabled(state, label));
   }

@@ -100,6 +100,7 @@ test('tracking reads accesses no more of a state than the invariant does', () =>
   const { verdict, distinct } = check(system, { scope: { crashes: 1, loss: false } });
   expect(verdict).toBe('holds');
   expect(distinct).toBeGreaterThan(2000);
-  // The first cached results are all verified against the predicate, and later ones are sampled.
+  // Results are cached, so there are far fewer calls than states. Only the first cached results and a sample of later
+  // ones are verified by a call.
   expect(calls).toBeLessThan(300);
 });

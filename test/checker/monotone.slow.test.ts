@@ -213,8 +213,8 @@ test('liveness properties are listed as skipped, and an exhausted budget gives u
     complete: false,
   });
   let progressCalls = 0;
-  // Returning false only once interrupts just the rounds that determine which messages are obsolete, not the rest of
-  // the search.
+  // `pulse` returns false only once, while the check is still determining which messages are obsolete. The verdict must
+  // be unknown even though the later search is not interrupted.
   expect(
     check(paxosOverSet, {
       ...options,

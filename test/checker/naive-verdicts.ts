@@ -81,7 +81,8 @@ function fairFixpoint(
     const steps = edges.filter(({ from, to }) => fixpoint.has(from) && fixpoint.has(to));
     let next = fixpoint;
     for (const label of obligations) {
-      // Whether a strong class stays disabled is guessed; a weak one only needs to be disabled infinitely often.
+      // A weak class is discharged in any state where it is disabled. A strong class must be taken, since the caller
+      // has already guessed which strong classes stay disabled.
       const discharged = new Set(
         fairness[label] === 'weak' ? [...fixpoint].filter((state) => !isEnabled(state, label)) : [],
       );

@@ -199,7 +199,8 @@ describe('a predicate becomes a decision tree of queries', () => {
     const impure = ({ all, faults }: View): boolean =>
       callCount++ % 2 === 0 ? all.length > 0 : faults.crashes > 0;
     const decisionTree = createTree(impure);
-    // The error comes from the real state, on which the predicate is called after the proxies.
+    // The predicate is called on proxies and then on the real state. The results differ, and the one for the real state
+    // is returned.
     expect(decisionTree.evaluate(state, state)).toBe(false);
     expect(decisionTree.reason).toBe('it compares objects by identity');
   });

@@ -133,7 +133,8 @@ function actionOf(action: Action, hasHub: boolean) {
         const { from } = args.event;
         const to =
           action.to === 'hub' ? (hasHub ? 'hub' : peers) : action.to === 'peers' ? peers : from;
-        // A node never sends to itself: no node is among its own peers, and the hub is not a peer of the workers.
+        // The send below never goes to the node itself: no node is among its own peers, and the hub is not a peer of
+        // the workers.
         const about = from === undefined ? {} : { about: from };
         return send(to ?? peers, { type: action.message, ...about });
       });

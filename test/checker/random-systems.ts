@@ -50,8 +50,8 @@ export interface SystemRecipe {
   readonly duplication: boolean;
   readonly idle: IdleDelivery;
   /**
-   * Whether the choice is immediate. An immediate choice is made to leave its state, since it would otherwise loop
-   * forever.
+   * Whether the choice is immediate. The transition of an immediate choice always leaves its state, since the choice
+   * would otherwise repeat forever.
    */
   readonly immediate: boolean;
   readonly timing: 'asynchronous' | 'synchronous';
@@ -229,7 +229,7 @@ function machineOf(rules: readonly Rule[], self: number, nodes: number) {
   } as never);
 }
 
-/** Immediate choices lead from b to c, which has none, so that they terminate. */
+/** Makes every choice lead from state b to state c, which has no choice, so that immediate choices cannot loop. */
 function withoutChoiceCycles(rules: readonly Rule[]): readonly Rule[] {
   return rules.map((rule) => (rule.on === 'CHOICE' ? { ...rule, from: 1, target: 2 } : rule));
 }

@@ -75,7 +75,7 @@ test('is not used if a `without` filter treats duplicating and plain deliveries 
   expect({ reduced, verdict }).toEqual({ reduced: false, verdict: 'holds' });
 });
 
-// The need for a second search is discovered during the first.
+// During the reduced search of Paxos, the check discovers that it needs a second search without the reduction.
 test('a check that exhausts its budget reports all states found, also in a second search', () => {
   let isBudgetExhausted = false;
   const result = check(paxos, {

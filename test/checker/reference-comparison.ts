@@ -32,7 +32,7 @@ function unlessRejected<T>(explore: () => T): T | undefined {
     return explore();
   } catch (error) {
     if (isUserError(error) && /its clock at startup/.test(error.message)) return undefined;
-    // Immediate choices can go on forever, too.
+    // Both errors indicate an infinite loop, of events within a node or of immediate choices.
     if (error instanceof EndlessLoopError || error instanceof RangeError) return undefined;
     throw error;
   }
@@ -89,7 +89,8 @@ export function compareWithReference(recipe: ReferenceRecipe): Comparison | unde
       const file = counterexample as RunFile;
       compare(`${name} is replayed`, replay(system, file).same, true);
       if (verdict !== 'violated' || expected[propertyIndex]?.steps === undefined) continue;
-      // A run file does not end with a tick.
+      // A run file omits trailing ticks, so under timed timing the lengths are compared only for invariants and
+      // linearizability.
       if (!isTimed || kind === 'invariant' || kind === 'linearizable')
         compare(`steps of ${name}`, countSteps(file, recipe), expected[propertyIndex]?.steps);
     }

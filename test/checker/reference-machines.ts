@@ -207,7 +207,10 @@ const storePending = assign({
 /** The choices of a process; only the first can be immediate. */
 export const choices = ['GO', 'TRY', 'LEAVE'] as const;
 
-/** Immediate choices and eventless transitions always advance, so that they terminate. */
+/**
+ * Whether the rule must lead to a later state. Immediate choices and eventless transitions must, so that they cannot
+ * loop.
+ */
 function alwaysAdvances({ isImmediate }: Role, { on }: Rule): boolean {
   return on === 'always' || (on === 'GO' && isImmediate);
 }

@@ -38,7 +38,10 @@ import {
   withNode,
 } from './reference-worlds.ts';
 
-/** Whether a decision of that age is enabled. It also records whether the decision must happen before the next tick. */
+/**
+ * Tests whether a delivery, timer or other step is enabled at this age. As a side effect, it records whether the step
+ * must happen before the next tick.
+ */
 type IsReady = (age: number, distribution: Range, isRequired?: boolean) => boolean;
 
 /** All moves, and whether one of them must happen before the next tick. */

@@ -59,7 +59,7 @@ export interface Timer {
   readonly age: number;
 }
 
-/** An event for the process of that index. */
+/** An event for the process whose index is `to`. */
 export interface ProcessEvent {
   readonly to: number;
   readonly event: Any;
@@ -155,7 +155,8 @@ function applyTransition(
   for (const { type, params } of actions)
     if (type === 'xstate.raise') {
       const { id, delay, event } = params;
-      // A choice without a delay was taken in the same step.
+      // Only a delayed `raise` starts a timer. XState has already processed an undelayed one within the same
+      // transition.
       if (delay !== undefined)
         timers.push({ id, delay, delayRange: rangeOf(delay), event, age: 0 });
     } else if (type === 'xstate.cancel') {

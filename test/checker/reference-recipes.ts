@@ -148,7 +148,8 @@ export const referenceRecipes: fc.Arbitrary<ReferenceRecipe> = fc
       idle: keepsMessages && idle === 'consume' ? 'wait' : idle,
       loses: order === 'fifo' || order === 'mailbox' ? loses : 'head',
     };
-    // If a compaction replaces records of two processes, the log has several possible orders.
+    // Give each process its own node if there is compaction. If a compaction replaced records in a log that two
+    // processes share, the log would have several possible orders.
     const hasCompaction = JSON.stringify(recipe.roles).includes('"replace"');
     const layout = hasCompaction ? 'apart' : recipe.layout;
     const isTimed = recipe.timing === 'timed';

@@ -38,7 +38,7 @@ export interface Visited {
   readonly steps: Step[];
   /** The enabled actions that are subject to fairness. */
   readonly possible: Set<string>;
-  /** Actions that only wait for a forced write. */
+  /** The actions that are disabled only because a forced write blocks their node. */
   readonly suspended: () => ReadonlySet<string>;
   /** Whether a step leads out of bounds. */
   cut: boolean;
@@ -87,7 +87,7 @@ export function exploreReference(config: CheckConfig, limit: number) {
       if (to === undefined) from.cut = true;
       else from.steps.push({ to, settles, type });
     };
-    /** A state with an immediate choice belongs to the step that led there. */
+    /** Records a move. If it enables immediate choices, they are taken as part of the same step. */
     const follow = ({ world: next, action, settles, type }: Move): void => {
       if (action !== undefined) from.possible.add(action);
       const immediateChoices = enabledChoices(config, next, true);

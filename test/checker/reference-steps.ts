@@ -212,7 +212,10 @@ export function outcomesOf(
   );
 }
 
-/** The idle rule of the network: whether a message can be delivered. */
+/**
+ * Whether a message can be delivered, according to the network's `idle` setting for messages that the receiver does not
+ * handle.
+ */
 export function isDeliverable(
   config: CheckConfig,
   index: number,

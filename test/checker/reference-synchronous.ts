@@ -117,7 +117,7 @@ function hasEffect(config: CheckConfig, world: World, armed: ArmedTimer): boolea
   );
 }
 
-/** The outcomes of delivering an outcome's messages immediately. */
+/** The results of immediately delivering each message that a step has sent. */
 function arrivals(config: CheckConfig, world: World, { done }: Outcome) {
   return done.flatMap(({ mark, from, to, message }) => {
     if (mark !== undefined) return [];

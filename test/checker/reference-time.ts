@@ -45,8 +45,8 @@ function ageNode(config: CheckConfig, node: Node, index: number, advance: number
     draws: node.draws.map((groups, process) =>
       groups.map((group) => {
         const choices = processes[process]?.choices ?? [];
-        // A choice whose upper bound has passed was not the selected one. This does not apply while the node is
-        // blocked.
+        // Drop each choice whose maximum delay has passed: it cannot be the one that happens. While the node is
+        // blocked, all choices are kept.
         const left = group.left
           .filter(({ choice, age }) => isBlocked(node) || age < delayOf(choices, choice)[1])
           .map(({ choice, age }) => ({ choice, age: nextAge(age, delayOf(choices, choice)) }));

@@ -26,7 +26,7 @@ export interface CheckConfig {
   /** The view for properties, if it is not {@link PropertyView}. */
   readonly viewOf?: (world: World) => Any;
   readonly rangeOf: (delay: number) => Range;
-  /** Inputs of processes by address, for each start. */
+  /** For each initial state, the inputs of the processes by address. */
   readonly starts: readonly Readonly<Record<string, Any>>[];
   readonly timing: 'asynchronous' | 'synchronous' | 'timed';
   readonly time: TimeBounds;

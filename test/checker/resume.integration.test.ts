@@ -40,7 +40,8 @@ function checkInParts(system: AnySystem, options: CheckOptions, polls: number, t
       },
       keeping: { from: previous && (() => previous.source()), to: () => next },
     });
-    // A resumed check does not start over. Without a copy limit there may be several searches.
+    // A resumed check must continue from the states already reached. This is asserted only with a copy limit, since
+    // without one the check may run several searches.
     if (options.scope?.copies !== undefined)
       expect(firstDistinct ?? reached).toBeGreaterThanOrEqual(reached);
     // A check that has exhausted its state budget will not get further.
@@ -133,7 +134,8 @@ describe('a resumed check', () => {
   });
 
   it("restores the timers' fairness obligations", () => {
-    // Under synchronous timing a timer is known before it fires, since it waits for other steps.
+    // Under synchronous timing a timer waits for other steps, so the search encounters the timer before any step that
+    // fires it.
     const clientMachine = createMachine({
       initial: 'asks',
       states: {

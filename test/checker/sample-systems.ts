@@ -270,7 +270,7 @@ const oddNames = sampleSystem(
   { 'a b': 'holds', 'the wildcard': 'holds', 名前: 'holds' },
 );
 
-/** Two of three votes are yes, and a single no decides if it comes before the second yes. */
+/** Two voters vote yes and one votes no. The vote fails if the no arrives before the second yes. */
 const judge = sampleSystem(
   'judge',
   {

@@ -31,7 +31,10 @@ const asymmetricSpec: fc.Arbitrary<PredicateSpec> = fc.record({
   who: fc.constantFrom('first' as const, 'last' as const),
   state,
 });
-/** Usually only one predicate breaks the symmetry, so that the comparison of each predicate is tested. */
+/**
+ * At most one of a property's predicates breaks the symmetry, so that the symmetry check of each predicate is tested in
+ * isolation.
+ */
 const predicateSpecs = fc
   .record({
     fair: fc.tuple(symmetricSpec, symmetricSpec, symmetricSpec),

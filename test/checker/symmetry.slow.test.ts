@@ -1,4 +1,4 @@
-/** Symmetry: true orbits, verdicts and shortest counterexamples. */
+/** Symmetry reduction counts orbits exactly, and preserves verdicts and shortest counterexamples. */
 import fc from 'fast-check';
 import { describe, expect, it, vi } from 'vitest';
 import { assign, emit, setup } from 'xstate';
@@ -165,7 +165,7 @@ describe('names are permuted', () => {
     }));
     const system = greetings({ hub: { actions: { hear: recordSender } } });
     const sequences = orbits(system).distinct;
-    // All arrival orders form one orbit, with six states in which every greeting was received.
+    // The six orders in which the three greetings can arrive give six states, which form one orbit.
     expect(check(system, { reduce: false }).distinct).toBeGreaterThan(3 * sequences);
     expect(sequences).toBeGreaterThan(baselineOrbits);
   });

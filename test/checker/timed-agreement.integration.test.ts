@@ -63,7 +63,8 @@ const timedCases: fc.Arbitrary<TimedCase> = fc
   })
   .map((timedCase) => ({
     ...timedCase,
-    // With `idle: 'disabled'`, the transition relation lists decisions by evaluating the machines without a clock.
+    // Machines must not read the clock with `idle: 'disabled'`, because the transition relation then evaluates them
+    // without a clock to list the enabled steps.
     laws: {
       ...timedCase.laws,
       clock: timedCase.laws.clock && timedCase.recipe.idle !== 'disabled',

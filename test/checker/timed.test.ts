@@ -244,7 +244,8 @@ describe('a clock that drifts', () => {
   });
 
   test('may be fast again soon, if it has been slow while no timer ran', () => {
-    // The first 2-tick timer fires after one tick, the choice takes one tick, and the second timer takes one too.
+    // If the clock runs fast, each 2-tick timer can fire after one tick. The choice between the two timers also takes
+    // one tick.
     const twoTimers = setup({}).createMachine({
       initial: 'first',
       states: {

@@ -52,7 +52,7 @@ type Size = { readonly initial: number; readonly maximum?: number };
 
 /** Runs the callback with a different memory size for new cores. */
 export function withMemory(sizeOf: (requested: Size) => Size, callback: () => void): void {
-  // Use up the memory of a released core, which would otherwise be reused.
+  // Start a dummy core to take the memory of any released core, which the callback would otherwise reuse.
   startCore(unusedHost);
   const { Memory: OriginalMemory } = WebAssembly;
   const SmallerMemory = class extends OriginalMemory {

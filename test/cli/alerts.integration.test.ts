@@ -105,8 +105,8 @@ describe('the built-in shop', () => {
     JSON.parse((await alerts(`service.yml --runs 1 --minutes 3 --json ${options}`)).out).alerts;
 
   test('is healthy by default, and has the load, errors, latency and severity that are set', async () => {
-    // 2% of an hour is 72 s. With 1% baseline errors and 50% severity, the remaining 1% (36 s) is reached after 36 s /
-    // 0.495.
+    // The threshold of 2% over an hour equals 72 s of total outage. Baseline errors of 1% use up half of that. Severity
+    // 50% adds an error rate of 0.495, so the other half takes 36 s / 0.495.
     const [burn, many, , , mean] = await figuresWith('');
     expect(burn).toMatchObject({ falseAlarms: 0, delaysMs: [after72s] });
     expect(many.reasons[0].peak).toBeGreaterThan(4);

@@ -52,7 +52,7 @@ test('a verdict that rests on a sample of key orders says so, and the exact chec
   });
   expect(sampled.randomWalks.steps).toBeGreaterThan(50);
   const exact = JSON.parse((await counterpoint([...line, '--json', '--exact-key-order'])).out);
-  // The arrangements of up to seven of seven keys: OEIS A000522.
+  // One state for each ordered selection of zero to seven of the seven keys: OEIS A000522.
   expect(exact).toMatchObject({ verdict: 'holds', distinct: 13_700, keyOrder: 'exact' });
   expect(exact.assumptions).toBeUndefined();
 });

@@ -17,11 +17,12 @@ const folder = folderWith({
 });
 afterAll(folder.remove);
 
-/** In order: later commands read what earlier ones wrote. */
+/** The order matters: later commands read files that earlier ones wrote. */
 const cases: readonly (readonly [line: string, code: number, output: RegExp, file?: string])[] = [
   ['list paxos', 0, /acceptors/],
   ['init mine', 0, /mine\.ts/, 'mine.ts'],
-  // Building the site takes a minute: `check:package` runs test/deep/site.test.ts.
+  // Only a usage error is tested, since building the site takes a minute. `check:package` builds it in
+  // test/deep/site.test.ts.
   ['site --report missing', 2, /^$/],
   ['lab 3 --init', 0, /lab3\.ts/, 'lab3.ts'],
   ['demo --out demo.html', 0, /crash/, 'demo.html'],

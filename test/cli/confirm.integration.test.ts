@@ -73,7 +73,8 @@ describe.concurrent('Spin agrees on', () => {
       });
       const violations =
         results?.spin.properties.filter(({ verdict }) => verdict === 'violated') ?? [];
-      // State assertions cannot express a bug that only blocks, or that shows only in a transition.
+      // The export has only state assertions, so Spin misses a bug that only blocks or that shows only in a transition.
+      // The violated property must then be listed as left out.
       if (violations.length === 0)
         expect(results?.spin.leftOut.map((item) => item.name)).toContain(breaks[0]);
       else expect(breaks).toContain(violations[0]?.name);

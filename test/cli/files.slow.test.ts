@@ -30,7 +30,10 @@ const chaos = [
   { fault: 'partition', groups: [['p2']], atMs: 30, forMs: 100 },
 ] as const;
 
-/** Odd seeds get all faults; even seeds survive long enough to write records. */
+/**
+ * Records a run. Odd seeds get all faults; even seeds get only the first two, so that nodes stay up long enough to
+ * write records.
+ */
 const recorded = (seed: number): RunFile => {
   const faults = seed % 2 === 1 ? chaos : chaos.slice(0, 2);
   return runFileOf(run(twoPhaseCommit, { seed, faults, trace: true }), 'a hash');
@@ -110,7 +113,8 @@ describe('the schemas of files', () => {
     : never;
 
   test('cover every field of every decision', () => {
-    // A compile-time check: `replay` must not reject a decision that has a new field.
+    // A compile-time check that the schema has every field of `Decision`. Otherwise `replay` would reject a run file
+    // that uses a new field.
     type Read = Fields<InferOutput<typeof decisionLineSchema>['decision']>;
     expectTypeOf<Fields<Decision>>().toExtend<Read>();
   });

@@ -1,4 +1,4 @@
-/** `run --parts` and `merge`: the same bytes however the runs are divided, in any order, with interruptions. */
+/** `run --parts` and `merge`: the output is byte-identical however the runs are divided, ordered or interrupted. */
 import { createHash } from 'node:crypto';
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -12,7 +12,7 @@ import { builtInSystem } from '../../src/patterns/registry.ts';
 import { deepSized } from '../sizes.ts';
 import { counterpoint, splitArguments } from './terminal.ts';
 
-/** These repeat the longest stages of their base system. */
+/** Systems that only the deep tier checks, because they repeat the longest stages of their base system. */
 const repeated = ['multi-paxos/set', 'paxos-commit/faster'];
 const names = Object.keys(checkStages).filter(
   (name) => deepSized(1, 0) === 1 || !repeated.includes(name),

@@ -34,7 +34,7 @@ const multiPaxos = run(systemNamed('multi-paxos'), {
 });
 const fresh = runFileOf(multiPaxos);
 
-/** The file as 0.1.0 wrote it. */
+/** Converts a run file to the format of release 0.1.0. */
 function toLegacyFormat({ header, decisions, footer }: RunFile): RunFile {
   const { release: _release, ...oldHeader } = header;
   const { result: _result, checksum: _checksum, ...oldFooter } = footer;
@@ -124,7 +124,7 @@ test('a run that ends earlier than the corrected code does is not reported as st
 
 test('a run that was cut off while busy is not reported as stuck by newer rules', async () => {
   const busy = run(systemNamed('multi-paxos'), { seed: 1, horizonMs: 15, trace: 'decisions' });
-  // Rules that classify this state as blocked record the outcome `blocked`, not `unknown`.
+  // Build the file as if earlier rules had classified the final state as `blocked` instead of `unknown`.
   const { header, decisions, footer } = runFileOf(busy);
   const file = sealRunFile(
     { header, decisions, footer: { state: footer.state } },

@@ -12,7 +12,7 @@ export interface CommandResult {
   readonly err: string;
 }
 
-/** Progress lines: whether a command prints them depends on the speed of the computer. */
+/** Matches progress lines, which a command prints or not depending on the speed of the computer. */
 const progressLines = /^[\d,]+ (states, .* to expand, .*|of .* runs?, .* s left)\n/gm;
 
 /** Runs the command in this process, on the simulated terminal that `ioOverrides` describes. */

@@ -17,8 +17,8 @@ const lines = (...values: readonly unknown[]): string =>
   values.map((value) => `${typeof value === 'string' ? value : JSON.stringify(value)}\n`).join('');
 
 /**
- * The source of the README's first system. `withTypo` adds one typo and, as the copies are outside the repository,
- * imports by path.
+ * The source of the README's first system. `withTypo` returns a copy with one typo. The copies import by path, because
+ * they are outside the repository.
  */
 const firstExample = readFileSync(join(root, 'docs/examples/first.ts'), 'utf8').replace(
   "'xstate'",

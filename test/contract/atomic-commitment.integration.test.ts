@@ -132,7 +132,7 @@ describe.each(protocolCases)('%s', (_, protocol) => {
   });
 });
 
-/** The columns of the literature (test/calibration/fault-matrix.json), by the title of the protocol. */
+/** Maps each protocol's title to its column of published results in test/calibration/fault-matrix.json. */
 const columns = {
   'Two-phase commit': 'twoPhaseCommit',
   'Two-phase commit, cooperative': 'twoPhaseCommitCooperative',

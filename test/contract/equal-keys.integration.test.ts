@@ -131,7 +131,8 @@ test('two states with the same key behave alike for every event', () => {
     }),
     { seed: 7, numRuns: 150 },
   );
-  // Entry orders share a key exactly if no step can distinguish them.
+  // Both cases must be common: entry orders that share a key, and entry orders that get different keys because a step
+  // can distinguish them.
   expect(keyCollisions).toBeGreaterThan(100);
   expect(distinguished).toBeGreaterThan(20);
 });

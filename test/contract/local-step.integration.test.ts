@@ -186,7 +186,8 @@ function walk(machine: AnyStateMachine, choices: readonly number[]): void {
       () => interpretActions(transition(machine, snapshot, event) as never, scheduler),
     );
     if (next === undefined) continue;
-    // A guard that enqueueActions checks may count as a transition for `can`, so only one implication holds.
+    // An unhandled event has no effects. The converse does not hold: a guard that enqueueActions checks may count as a
+    // transition for `can`.
     if (!stepper.handles(before, event)) deepStrictEqual(next.step.effects, []);
     expect(stepper.handles(before, event)).toBe(snapshot.can(event));
     expect(next.step.state.snapshot === before.snapshot).toBe(next.reference.snapshot === snapshot);
@@ -214,7 +215,7 @@ test('the table-driven step equals the documented transition() on random machine
 });
 
 afterAll(() => {
-  // Without these the property could pass on machines that never do anything.
+  // Without these minimum counts, the property could pass on machines that never do anything.
   expect(seen.steps).toBeGreaterThan(6 * machines);
   for (const [subject, times] of Object.entries(seen))
     expect(times, subject).toBeGreaterThan(machines / 30);

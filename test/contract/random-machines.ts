@@ -157,7 +157,7 @@ export function machineOf({ root, provided }: MachineSpec): AnyStateMachine {
     return id;
   };
   const buildRoot = configOf(root, undefined, nextId);
-  // A target is an index into the list of states, which is complete only now.
+  // A target is an index into the list of states, so targets are resolved only after every state has its id.
   const targets = ids.slice(1);
   const config = {
     id: 's0',

@@ -40,7 +40,7 @@ function listedForm(decision: Decision): string {
 }
 
 function simulateRun(system: AnySystem, seed: number, preset: string) {
-  // A run that names no scenario takes the first, with its parameters.
+  // Without a `scenario` option, `run` uses the system's first scenario and its parameters.
   const [firstScenario] = Object.values(system.scenarios ?? {});
   const instance = instantiate(system, { ...firstScenario?.parameters });
   try {

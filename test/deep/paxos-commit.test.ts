@@ -83,7 +83,7 @@ describe('with arbitrary timeouts it is safe and makes progress', () => {
       console.log(system.name, parameters, crashes, result.distinct);
       expect(result.complete).toBe(true);
       const notHolding = result.properties.filter(({ verdict }) => verdict !== 'holds');
-      // With its only leader or acceptor down permanently, it must block.
+      // Only `non-blocking` may fail: the protocol blocks if its only leader or only acceptor is permanently down.
       expect(notHolding.filter(({ name }) => name !== 'non-blocking')).toEqual([]);
     },
     1_800_000,

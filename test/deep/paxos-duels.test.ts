@@ -1,4 +1,7 @@
-/** Duelling proposers over many runs: every moment, mean and livelock rate is within its 99.9 % interval. */
+/**
+ * Duelling proposers over many runs: the number of undecided runs at each sampled time, the means and the livelock rate
+ * are all within their 99.9 % intervals.
+ */
 import { expect, test } from 'vitest';
 import { duelCells, duelPoints, measureDuel } from '../../src/studies/paxos/duel-measures.ts';
 

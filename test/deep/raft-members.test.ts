@@ -37,7 +37,8 @@ test.each(largeBugs)(
     const { counterexample } = violated as { readonly counterexample: RunFile };
     expect(replay(broken, counterexample).violated).toContain(violated?.name);
     console.log(name, buggyResult.distinct);
-    // Search twice as many states as the bug needed, to show that the rule is what prevents it.
+    // Check the correct protocol on twice as many states as it took to find the bug, to show that the intact rule
+    // prevents the violation.
     const maxStates = 2 * buggyResult.distinct;
     const correctResult = check(raftMembersOverSet as AnySystem, { parameters, scope, maxStates });
     expect(correctResult.properties.filter(({ verdict }) => verdict === 'violated')).toEqual([]);

@@ -59,7 +59,7 @@ describe('the figures', () => {
       return [{ cell, excess: Math.abs(Number.parseFloat(cell.found) - Number(claim)) - allowed }];
     });
     expect(claims.length).toBeGreaterThan(60);
-    // Both numbers are rounded to a tenth.
+    // Allow an excess of 0.1, because the published and the measured value are both rounded to a tenth.
     expect(claims.filter(({ excess }) => excess > 0.1)).toEqual([]);
   });
 

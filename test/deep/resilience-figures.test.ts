@@ -1,4 +1,4 @@
-/** Back-off, overload and tails in many runs, within the published tolerances. */
+/** Over many runs, the results for backoff, overload and tail latency are within the published tolerances. */
 import { describe, expect, test } from 'vitest';
 import { backoffCells, measureBackoff } from '../../src/studies/resilience/backoff-trials.ts';
 import { algorithmNames } from '../../src/studies/resilience/contended-row.ts';

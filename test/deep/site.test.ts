@@ -40,7 +40,7 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const filesOfSite = (): readonly string[] =>
   readdirSync(site, { recursive: true, encoding: 'utf8' });
 
-/** The markup without scripts and the text of code, which may look like links. */
+/** A page's markup without the contents of `script`, `pre` and `code` elements, which may look like links. */
 const markupOf = (path: string): string =>
   readFileSync(path, 'utf8').replace(/(<(script|pre|code)\b[^>]*>)[\s\S]*?<\/\2>/g, '$1');
 
@@ -102,7 +102,7 @@ describe.runIf(hasTool('chromium'))('in a browser', () => {
     return { page, problems };
   }
 
-  // lessons.integration.test.ts opens every lesson.
+  // One lesson is enough here, because lessons.integration.test.ts opens all of them.
   test.each([
     'index.html',
     '12-your-own-system.html',

@@ -21,7 +21,7 @@ export function checksOf(
   return markdownTable(['parameters', 'faults', 'verdict', 'states, or what is violated'], rows);
 }
 
-/** A described scope without the faults that it excludes and without the default of one copy. */
+/** Shortens the description of a scope by removing the faults that are turned off and the default `copies <= 1`. */
 function faultsOf(scope: string): string {
   const parts = scope.replace(/crashes <= 0, restarts <= \d+, /, '').split(', ');
   return parts.filter((part) => !/^no |<= 0$|^copies <= 1$/.test(part)).join(', ') || 'none';

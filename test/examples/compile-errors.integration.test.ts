@@ -25,7 +25,7 @@ const errorCases = readdirSync(folder)
 
 const pathOf = (name: string): string => join(root, 'docs/examples', `mistake-${name}.ts`);
 
-/** One program for all of them, since checking the types of xstate takes the most time. */
+/** Compiles all cases as one TypeScript program, because most of the time goes into checking xstate's types. */
 function errorsOf(programs: readonly ErrorCase[]): Map<string, string> {
   const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), ts.sys.readFile);
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, root);

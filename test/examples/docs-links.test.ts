@@ -96,7 +96,7 @@ test('the map links every folder of src, and their subfolders', () => {
       .map((name) => join(path, name))
       .filter(isFolder);
   const modules = foldersIn('src');
-  // Protocols and patterns each have their own subfolder, which their index lists.
+  // The map need not link the subfolders of `histories` and `patterns`.
   const inner = modules.filter((folder) => !/histories|patterns/.test(folder)).flatMap(foldersIn);
   expect([...modules, ...inner].filter((folder) => !linked.includes(folder))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-// The tables of docs/faults.md are the catalogue and the presets; its schedule is a fault file.
+// docs/faults.md: its tables match the fault catalogue and the presets, and its example schedule is a valid fault file.
 import { catalogue, presets, run, type Schedule, swarm } from 'counterpoint';
 import { twoPhaseCommit } from 'counterpoint/protocols';
 import { expect, test } from 'vitest';

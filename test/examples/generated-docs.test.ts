@@ -1,4 +1,4 @@
-// docs/systems.md lists the built-in systems that the program has.
+// The list in docs/systems.md matches the built-in systems.
 import type { AnySystem, AnyTransitionSystem } from 'counterpoint';
 import { builtInSystems } from 'counterpoint/patterns';
 import { describe, expect, test } from 'vitest';

@@ -25,7 +25,7 @@ async function printed(program: string): Promise<string> {
 test('define and run: two machines commit in one round of votes', async () => {
   expect((await printed('1-define-and-run.ts')).split('\n')).toEqual([
     'verdict holds, outcome recovered',
-    // 3 messages and 1 force for each of two participants, 1 force of the coordinator.
+    // 3 messages and 1 forced write for each of two participants, plus 1 forced write by the coordinator.
     '6 messages, 3 forced writes',
     expect.stringMatching(/^\d+\.\d ms of virtual time$/),
     '',

@@ -1,4 +1,5 @@
-// The Chinese README has the same commands as the English one and all terms, and names only studies that exist.
+// The Chinese README has the same commands as the English one, lists every term of docs/terms.md, and names only
+// studies that exist.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';

@@ -17,7 +17,8 @@ test("the first system matches the example file, and its output matches the comm
 });
 
 describe('the commands of the page', () => {
-  // The others have tests of their own; `init` and `demo` write files.
+  // Skip the commands on first.ts and checkout.ts, which are tested separately, and `init` and `demo`, which write
+  // files.
   const commands = commandsOf(page).filter(
     (line) => !/first\.ts|checkout\.ts|^init|^demo/.test(line),
   );
@@ -25,7 +26,7 @@ describe('the commands of the page', () => {
   test('are not empty', () => expect(commands.length).toBeGreaterThanOrEqual(1));
 
   test.each(commands)('%s', async (line) => {
-    // A blocked run is not a violation.
+    // A blocked run is not a violation, so it also exits with code 0.
     const { code, printed } = await runProgram(line.split(' '));
     expect(code).toBe(0);
     expect(printed).not.toBe('');

@@ -74,7 +74,7 @@ setup({
   ],
 });
 
-// Input, delays, choices and recovery are those of the machine.
+// A process's input, delays, choices and recovery function must match the types of its machine.
 
 defineProcess({ machine: participant, input: first });
 // @ts-expect-error a wrong input
@@ -202,7 +202,7 @@ defineTransitionSystem({
   ],
 });
 
-// Parameters of the system, for those who run and check it.
+// `run` and `check` accept only the system's parameters, with their declared types.
 
 run(system, { seed: 1, parameters: { participants: 2, votes: 'yes' } });
 // @ts-expect-error a parameter of another type

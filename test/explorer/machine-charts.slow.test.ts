@@ -1,4 +1,4 @@
-/** The live states of a process, as the statechart of its machine names them. */
+/** The active states of a process have the same names as in its machine's statechart. */
 import { describe, expect, test } from 'vitest';
 import { createMachine } from 'xstate';
 import { drawCharts, parameterVariants } from '../../src/explorer/drawn-charts.ts';

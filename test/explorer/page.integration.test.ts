@@ -48,7 +48,8 @@ async function choose(page: Page, label: string | RegExp): Promise<void> {
     .locator('.group:not(.fault) .offer, .fault[open] .offer', { hasText: label })
     .first()
     .click();
-  // waitForFunction evaluates strings in the page, which its content security policy forbids.
+  // Wait with a locator, because waitForFunction evaluates a string in the page, which the content security policy
+  // forbids.
   const step = Number(/^step (\d+)/.exec(before ?? '')?.[1]) + 1;
   await waitForPosition(page, `step ${step} of ${step}`);
 }

@@ -72,7 +72,7 @@ describe('the server', () => {
   test('serves a script without syntax errors that builds no HTML from strings', async () => {
     const { text } = await sendRequest('GET', '/explorer.js');
     expect(() => new Function(text)).not.toThrow();
-    // The name of the SVG namespace is not an address that is loaded.
+    // Remove the SVG namespace first: it looks like a URL, but is never fetched.
     const code = text.replace('http://www.w3.org/2000/svg', '');
     expect(code).not.toMatch(/innerHTML|insertAdjacentHTML|document\.write|https?:/);
   });

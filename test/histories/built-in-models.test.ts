@@ -1,4 +1,4 @@
-/** The objects of Jepsen's workloads, in histories as Jepsen, knossos and Elle write them. */
+/** Tests the built-in models for Jepsen's workloads, on histories in the formats of Jepsen, knossos and Elle. */
 import { describe, expect, test } from 'vitest';
 import { builtInModel, checkHistory, readHistory } from '../../src/histories/index.ts';
 

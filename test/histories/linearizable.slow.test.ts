@@ -117,7 +117,8 @@ describe('a history without times', () => {
         const { history, operations } = recorded(list);
         const timed = timedCalls(history);
         expect(timed.length).toBe(operations.length);
-        // Both are in invocation order; calls between the same two responses may be swapped.
+        // Compare sorted row counts: both lists are in invocation order, but calls invoked between the same two
+        // responses may be swapped.
         const rowCounts = (table: readonly (readonly boolean[])[]) =>
           table.map((row) => row.filter(Boolean).length).sort();
         expect(rowCounts(precedes(timed))).toEqual(rowCounts(precedes(operations)));

@@ -74,7 +74,7 @@ export function mutantsOf(lab: string): readonly Mutant[] {
   };
   for (const statement of file.statements.filter(ts.isFunctionDeclaration)) {
     const rule = statement.name?.text ?? '';
-    // Many partitions break three-phase commit, and the grader runs the one that it is given.
+    // `splitNetwork` is not mutated: many partitions break three-phase commit, and the grader accepts any that does.
     if (rule !== 'splitNetwork' && statement.body && labs[lab]?.returns[rule])
       visit(statement.body, rule);
   }

@@ -120,7 +120,7 @@ describe('synchronous timing', () => {
       'p1',
       'p2',
     ]);
-    // Before BEGIN, the operation is still enabled.
+    // In the initial state no timer may fire, because the BEGIN operation can still make progress.
     expect(timers(enabledIn(stateAfter(), 'synchronous'))).toEqual([]);
     // An in-doubt participant keeps inquiring and gets no response, so its inquiries do not count as progress.
     const inDoubt = stateAfter(

@@ -48,7 +48,8 @@ test('the digest of a long list matches that in stored runs', () => {
 });
 
 test('a string has the same digest whichever strings shared its cache slot before', () => {
-  // These agree in their length and in their first, middle and last characters.
+  // Includes groups of strings that share a cache slot, since they have the same length and the same first, middle and
+  // last characters.
   const similar = ['abcde', 'aXcde', 'abcXe', 'x'.repeat(201), `xy${'x'.repeat(199)}`, ''];
   const expected = similar.map((text) => digestOf(text));
   expect(new Set(expected).size).toBe(similar.length);

@@ -52,7 +52,7 @@ describe('a mark', () => {
   });
 
   test('is not delivered to the process that emits it', () => {
-    // Otherwise the mark `ears heard` would trigger itself forever.
+    // If a process received its own marks, the subscriber's mark `ears heard` would trigger itself forever.
     expect(
       lines([emit(mark('x'))], 'all').filter((line) => line === 'mark ears heard'),
     ).toHaveLength(1);

@@ -62,7 +62,8 @@ test('a synthesized history gives the same values as a simulated one, also throu
     return { delaysMs: alerts[0]?.delaysMs, values };
   });
   expect(short?.delaysMs).toEqual(long?.delaysMs);
-  // The first request comes after 5 s, so that the repeated half hour has 359 requests, not 360.
+  // The values match only approximately: the first request comes after 5 s, so the half hour that the synthetic history
+  // repeats has 359 requests, not 360.
   for (const [index, value] of (long?.values ?? []).entries())
     expect((short?.values[index] ?? 0) / value).toBeCloseTo(1, 2);
   expect(long?.values.slice(1).map(Math.round)).toEqual([1440, 960]);

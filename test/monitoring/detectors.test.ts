@@ -67,7 +67,8 @@ test('a seasonal pattern is normal, and its absence is an anomaly', () => {
   const detector = holtWinters({ period: 24 });
   const outputs = Array.from({ length: 24 * 10 }, (_, hour) => detector(load(hour)));
   expect(outputs.slice(24 * 5).filter((output) => output === 'alarm')).toEqual([]);
-  // Report the mean load at peak time, which a detector without seasonality considers normal.
+  // Advance to the daily peak and report the mean load there. A detector without seasonality would consider that
+  // normal.
   for (let hour = 0; hour < 6; hour++) detector(load(hour));
   expect(detector(100)).toBe('alarm');
 });

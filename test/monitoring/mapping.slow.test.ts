@@ -89,7 +89,8 @@ test('rules in the shape that Pyrra generates have their four weeks of history',
   - { record: 'api:burnrate1h', expr: '${slowRatio('1h')}', labels: { slo: a } }`;
   const [absent, burn, month] = analyse(rules).alerts;
   expect(absent).toMatchObject({ status: 'did-not-fire', falseAlarms: 0 });
-  // 7% of an hour is 252 s. The rule is next recorded at 270 s, after the alert's group has been evaluated.
+  // The threshold is crossed after 7% of an hour, 252 s. The burn rate is next recorded at 270 s, just after the
+  // alert's group is evaluated, so the alert fires at 285 s.
   expect(burn?.delaysMs).toEqual([285_001]);
   // A request every 2 s for 28 days.
   expect(month?.reasons).toMatchObject([{ peak: expect.closeTo(1_209_600, -4) }]);

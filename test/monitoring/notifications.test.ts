@@ -12,7 +12,7 @@ import { figuresOf, loadEvery, minute, siteIncident } from './site.ts';
 const [rule] =
   readRules('groups: [{ name: g, rules: [{ alert: A, expr: up }] }]', 'f')[0]?.rules ?? [];
 
-/** Times in seconds. */
+/** An alert that fires from `from` to `until`, both in seconds. */
 const firingPeriod = (labels: Record<string, string>, from: number, until?: number) =>
   ({
     alert: { rule, labels },

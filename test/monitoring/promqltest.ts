@@ -61,7 +61,8 @@ function runEval(
   const times: number[] = [];
   for (let ms = timeOf(from as string); ms <= timeOf(to as string); ms += timeOf(step))
     times.push(ms);
-  // The evaluator has instant queries only: the bounds of a range query are filled in here.
+  // The evaluator supports only instant queries, so replace `@ start()` and `@ end()` with the bounds of the range
+  // query.
   const text =
     at !== undefined
       ? query

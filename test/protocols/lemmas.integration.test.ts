@@ -156,6 +156,6 @@ test.for(leaseBugs)('$name lets a deposed leader use its lease', (bug) => {
   expect(violatedIn(run({ ...system, lemmas }, options))).toEqual([
     'a deposed leader has no lease',
   ]);
-  // Another lemma fails before the next leader is even elected.
+  // With all lemmas enabled, a different lemma fails first, before the next leader is elected.
   expect(violatedIn(run(system, options))).toEqual([expect.stringMatching(/bound|majority/)]);
 });

@@ -20,6 +20,6 @@ test.each([
 
 test('a client that stays cut off does not keep the servers of kv-multi-paxos busy forever', () => {
   expect(swarmRunOfStore(kvMultiPaxos as AnySystem, 43).outcome).toBe('blocked');
-  // A client that reaches only a follower.
+  // With seed 71, a client can reach only a follower.
   expect(swarmRunOfStore(kvMultiPaxos as AnySystem, 71).outcome).toBe('blocked');
 });

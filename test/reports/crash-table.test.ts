@@ -6,8 +6,8 @@ const rows = crashTable(twoPhaseCommit, { seed: 1, scenario: 'fault-free' });
 
 describe('what if it crashes right here', () => {
   it('tests a crash before and after each message and record of each node, twice', () => {
-    // Coordinator: 3 PREPARE, 3 VOTE, commit, 3 COMMIT, 3 ACK, end; participant: PREPARE, prepared, VOTE, COMMIT,
-    // commit, ACK.
+    // The coordinator has 14 crash points: 3 PREPARE, 3 VOTE, commit, 3 COMMIT, 3 ACK, end. Each participant has 6:
+    // PREPARE, prepared, VOTE, COMMIT, commit, ACK.
     const points = 14 + 3 * 6;
     expect(rows).toHaveLength(points * 2 * 2);
     expect(new Set(rows.map((row) => JSON.stringify([row.node, row.point, row.forMs]))).size).toBe(

@@ -18,7 +18,7 @@ describe('two proposers', () => {
   test('stay undecided as often as the closed form predicts, at 99.9 % confidence', () => {
     expect(livelockProbability(0)).toBeCloseTo(0.45, 12);
     expect(livelockProbability(5)).toBeCloseTo(0.375, 12);
-    // A proposer that backs off for longer than its rival needs never pre-empts it.
+    // If the backoff is longer than the rival needs to finish its ballot, the rival is never pre-empted.
     expect(livelockProbability(30)).toBe(0);
     for (const backOff of ['none', 'fixed'] as const) {
       const row = measureDuel({ proposers: 2, backOff }, runs, 20 * runs, 1);

@@ -1,4 +1,7 @@
-/** Every finding varies one factor, needs a significant difference, and claims no match outside its tolerance. */
+/**
+ * Each finding of the report varies one factor, requires a significant difference, and claims a match only within
+ * tolerance.
+ */
 import { describe, expect, test } from 'vitest';
 import { comparedPolicies } from '../../src/patterns/incidents/policies.ts';
 import {

@@ -79,7 +79,7 @@ test.skipIf(!hasTool('chromium'))(
       await page.getByRole('button', { name: 'Play', exact: true }).click();
       await nodesIn('leader').first().waitFor();
       expect(await page.locator('#stepping').isVisible()).toBe(false);
-      // The column "leader crash".
+      // Column 3 is "leader crash".
       await open(3);
       await nodesIn('down').waitFor();
       expect(await nodesIn('leader').count()).toBe(1);

@@ -196,7 +196,7 @@ describe('an overload that retries keep alive', () => {
   });
 
   test('needs a freeze whose backlog cannot be served within the timeout', () => {
-    // The critical freeze is service rate x timeout / arrival rate = 3.2 s.
+    // The system collapses if the freeze is longer than service rate x timeout / arrival rate = 3.2 s.
     const collapses = (freezeSeconds: number): boolean => {
       const overload = {
         ...overloadOf({ arrivalRate: 280, resends: 1 }),

@@ -1,4 +1,6 @@
-/** Shortening a long trace omits fault-free moments from its middle, never a fault, its beginning or its end. */
+/**
+ * Shortening a long trace omits only fault-free steps from its middle. It keeps every fault, the beginning and the end.
+ */
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
@@ -45,7 +47,7 @@ describe('a shortened story', () => {
           (sum, { lines: momentLines }) => sum + momentLines.length,
           0,
         );
-        // Each gap between required moments takes one line.
+        // Each gap between the blocks that must be kept takes one line.
         expect(lines).toBeLessThanOrEqual(Math.max(maxLines, minLines + needed.length));
       }),
       { seed: 1, numRuns: 500 },

@@ -83,7 +83,7 @@ describe('failed writes', () => {
     const failedWrite = { fault: 'failed-write', node: 'p1', forMs: 60 } as const;
     const waiting = runWithFaults([failedWrite, { fault: 'crash', node: 'p1', point: after }]);
     expect(waiting.unreached).toHaveLength(1);
-    // p1's first three decisions are the delivery of PREPARE, its vote choice and the failed write.
+    // p1's first three steps are the delivery of PREPARE, the choice of its vote, and the failed write.
     const third = { moment: 'after', nth: 3, any: 'decision' } as const;
     const dead = runWithFaults([
       failedWrite,

@@ -34,7 +34,10 @@ const decisionsOf = <T extends Decision['type']>({ trace }: Run, type: T) =>
     );
 
 describe('a crash point', () => {
-  /** The moment, occurrence, name and node of a crash point, and the expected line of the trace. */
+  /**
+   * Each row is a crash point (before or after, which occurrence, the message or record, the node) and the expected
+   * line of the trace.
+   */
   const points: readonly (readonly ['before' | 'after', number, string, string, string])[] = [
     // Crash points at a send.
     ['before', 1, 'PREPARE', 'coordinator', '0 invoke coordinator BEGIN, crash after 0'],

@@ -1,4 +1,4 @@
-/** A crash can target whichever node leads. */
+/** A crash fault can target whichever node is the leader at that time. */
 import { expect, test } from 'vitest';
 import { type AnySystem, type Fault, run } from '../../src/index.ts';
 import { defineServices, task } from '../../src/patterns/index.ts';

@@ -325,7 +325,7 @@ describe('a check with a workload', () => {
   });
 
   test('counts them where they are bounded: n operations in any order', () => {
-    // The initial idle state, and then the three states for each operation, distinguished by the count.
+    // One initial idle state, plus three states for each operation, because the state includes the operation count.
     for (const operations of [1, 2, 3])
       expect(checkWith({ operations }, {}).distinct).toBe(1 + 3 * operations);
   });

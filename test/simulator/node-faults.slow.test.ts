@@ -167,7 +167,7 @@ describe('a slow node', () => {
 
   test('handles events sequentially, each for the configured time', () => {
     const result = runWithFaults([{ fault: 'slow', node: 'coordinator', handlingMs: 7 }], 1, 3);
-    // The three votes arrive at 32, since the first operation was handled at 7.
+    // The coordinator handles BEGIN at 7 ms, so all three votes arrive at 32 ms. Each then takes 7 ms to handle.
     const votes = lines(result).filter((line) => /-> coordinator VOTE/.test(line));
     expect(votes.map(Number.parseFloat)).toEqual([39, 46, 53]);
     expect(result.outcome).toBe('recovered');

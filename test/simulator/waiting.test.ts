@@ -9,7 +9,7 @@ import {
 interface Request {
   readonly client: string;
   readonly from: number;
-  /** The time of its response or of its client's next request; undefined if there is neither. */
+  /** When the request ended: at its response, or at the client's next request. Undefined if neither happened. */
   to: number | undefined;
   answered: boolean;
 }

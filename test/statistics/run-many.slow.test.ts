@@ -24,7 +24,7 @@ const swarm: ManyOptions = {
   parameters: { participants: 3, votes: 'any' },
 };
 
-/** A property that some commits violate. */
+/** A variant with an invariant that is violated only in the runs that commit. */
 const rarelyViolated = variant(twoPhaseCommit, 'rarely', {
   properties: [
     invariant('nobody commits', ({ all }) => !all.some((process) => process.in('committed'))),

@@ -174,7 +174,8 @@ describe('every folder of src', () => {
 
 describe('the pure modules', () => {
   test('the core entry point loads nothing but xstate and seedrandom', () => {
-    // The core needs only the types of xstate, but a step calls the user's machine.
+    // xstate is allowed but not required: the core needs only its types, although a step runs the user's XState
+    // machine.
     const packages = [...transitivePackages('src/index.ts')];
     expect(packages).toContain('seedrandom');
     for (const name of packages) expect(['seedrandom', 'xstate']).toContain(name);

@@ -1,4 +1,7 @@
-/** A spread of a literal, `...{ a, b }`, only hides plain fields from the formatter. Biome has no rule against it. */
+/**
+ * Forbids spreading a literal, as in `...{ a, b }`, which only hides ordinary fields from the formatter. Biome has no
+ * such rule.
+ */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';

@@ -140,7 +140,7 @@ test('a run never does what the findings exclude', () => {
       for (const key of cancelled.filter((callKey) => idOf(callKey) !== undefined))
         expect(has('under way', idOf(key)), key).toBe(true);
       if (result !== 'none' && 'output' in result) expect(has('unreachable')).toBe(false);
-      // A race fails with the list of all errors, whatever they are.
+      // Errors inside a race are not matched here, because a race fails with the list of its branches' errors.
       const error = result !== 'none' && 'error' in result ? result.error : undefined;
       if (error === 'no-choice' || error === 'too-many-rounds') expect(has('uncaught')).toBe(true);
     }),

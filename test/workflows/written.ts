@@ -480,7 +480,7 @@ export const maps: Readonly<Record<string, WorkflowCase>> = {
       { Key: 'b', Value: 2 },
     ],
   },
-  // The next five: measured on the service by the authors of the test tool sfnx.
+  // The next five cases were measured on AWS Step Functions by the authors of the test tool sfnx.
   'a failed item stands among the results': {
     ...tolerant({ ToleratedFailureCount: 1 }, [1, 2], 2),
     output: [1, { Status: 'FAILED', Error: 'Odd', Cause: null }],

@@ -257,7 +257,8 @@ export class CoreReader
       tree.setLookupCount(core.evaluatedCount(isStepPredicate ? 1 : 0));
       tree.evaluate(isStepPredicate ? view(core.sourceNow()) : target, target);
     }
-    // The tree has no root if caching was disabled for its predicate.
+    // The evaluation above may have disabled caching for the predicate. The tree then has no root, and no branch is
+    // encoded.
     return this.#encodeNode(
       tree,
       tree.root === undefined ? undefined : node.after(result),

@@ -180,7 +180,7 @@ class CoreSpace extends SystemSpace {
     this.begin(() => {});
     for (let at = 0, knownCount = 0; at < missedStates.length; at++) {
       const missedState = missedStates.at(at);
-      // Load the states that had been found before this one was expanded. Expanding it finds the later ones again.
+      // Load only the states that were found before `missedState` was expanded. Expanding it adds its successors again.
       while (knownCount < parents.length && parents.at(knownCount) < missedState) knownCount++;
       readTo(knownCount);
       this.#expand(missedState, 0, visitFrom(missedState));

@@ -78,7 +78,7 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   readonly #envelopeBySendFunction = new Map<number, number>();
   /** The ids of the registered functions, by a descriptive key, so that each is registered once. */
   readonly #functionIds = new Map<string, number>();
-  /** The labels of steps; 0 is the loss of all messages. */
+  /** The step labels, indexed by id. Id 0 is reserved for the step that drops all messages. */
   readonly #labels: Decisions[] = [[]];
   readonly #emptyList: number;
   /** The number of message bits assigned for each node (`#bitCounts`), and the bit of each envelope (`#messageBits`). */
@@ -320,8 +320,8 @@ export class StepTables implements Pick<Host, 'compute' | 'columnOf' | 'timeouts
   }
 
   /**
-   * The label bits to store for the step that drops all messages of the state being expanded: the union of `partsOf`
-   * over the links. `partsOf` must be pure.
+   * The `forbidden` bits of the step that drops all messages of the state being expanded: the union of `partsOf` over
+   * the links. `partsOf` must be pure.
    */
   partsOfLosses(partsOf: (lost: Decisions) => number): number {
     let parts = 0;

@@ -16,7 +16,9 @@ interface PoolSizes {
 
 export const defaultSizes: PoolSizes = { batch: 1024, waiting: 2048 };
 
-/** The output buffer of one batch, in words. The main thread expands the rows that do not fit. */
+/**
+ * The size of one batch's output buffer, in words. If it fills up, the main thread expands the batch's remaining rows.
+ */
 const batchWords = 1 << 16;
 /** The number of queued batches per worker: enough to keep them busy while the main thread grows the hash table. */
 const batchesPerWorker = 32;
@@ -144,7 +146,8 @@ export class WorkerPool {
    */
   at(index: number, needsVisited: number): readonly [end: number, places: number] {
     if (index >= this.#to) this.#enterBatch(index, needsVisited);
-    // An earlier row is expanded again to rebuild a path, which can need steps that the workers only counted.
+    // An earlier row is being expanded again to rebuild a path. The main thread must do that, since the path may need
+    // steps that the workers counted but did not report.
     if (index < this.#from) return [index + 1, 0];
     if (this.#resultTable === 0) return [this.#to, 0];
     if (needsVisited !== 0 && this.#reportsVisited === 0) return [index + 1, 0];

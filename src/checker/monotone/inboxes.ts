@@ -19,7 +19,7 @@ export interface SaturatedState {
 /** A move that changes the node's state or is visible to the observer. */
 export interface InboxStep {
   readonly move: Move;
-  /** The faults that the move counts against the scope. */
+  /** The kinds of faults that the move causes, each of which counts against its bound in the scope. */
   readonly faults: readonly (keyof FaultCount)[];
   /** The state after the move. It is computed on first use, because the scope may never allow the move. */
   target: SaturatedState | undefined;

@@ -21,7 +21,7 @@ export function isMonotone({ instance, scope, timing, startingPoint }: CheckConf
   const { network, system } = instance;
   const keepsMessages =
     network.order === 'set' || (network.order === 'unordered' && scope.duplication);
-  // A constraint or boundary may depend on the messages in flight.
+  // A constraint or boundary rules out the reduction, because it may depend on the messages in flight.
   const isBounded = system.constraint !== undefined || system.boundary !== undefined;
   return (
     keepsMessages &&

@@ -25,7 +25,10 @@ export class SaturatedStates {
   readonly #source: Int32Array;
   /** The envelopes that the current step has yet to send. */
   readonly #pending: number[] = [];
-  /** For each envelope, the last step that sent it. This stops two nodes from responding to each other forever. */
+  /**
+   * For each envelope, the last step that sent it. A step sends each envelope only once, so saturation terminates even
+   * if two nodes keep responding to each other.
+   */
   readonly #lastSentInStep: number[] = [];
   #step = 0;
 

@@ -29,8 +29,8 @@ export interface Alternatives<T = unknown> {
 }
 
 /**
- * The minimum budget of an audit, in steps: enough for all permutations of five keys. The first half is spent on random
- * walks.
+ * The minimum budget of an audit, in steps: enough for all permutations of five keys. Half of this minimum is spent on
+ * random walks first.
  */
 const minSteps = 1000;
 /** The audit's additional budget, as a fraction of the steps that the search took. */

@@ -41,8 +41,8 @@ export function auditPredicates(space: AuditedSpace, audit: Audit): void {
   for (const evaluations of space.columns.evaluations) {
     if (runOnAlternative(() => repeatEvaluations(space, evaluations, audit)) === 'same reads')
       continue;
-    // With another representation the predicate read more of the state, which short-circuit evaluation had hidden from
-    // the search. So a recorded evaluation does not represent all states with the same reads; scan them all.
+    // On an alternative representation, the predicate read parts of the state that short-circuit evaluation had skipped
+    // during the search. The recorded evaluations therefore no longer cover all states, so scan every state.
     if (space.scan === undefined) throw new NeedsStates();
     const { predicate, isStepPredicate } = evaluations;
     const scanned = new Evaluations(predicate, isStepPredicate);

@@ -120,7 +120,8 @@ export class Representations<T> {
       },
       isNew(representation) {
         if (domain.isIdentical(domain.first(id), representation)) return false;
-        // Fast path: most values have a single tested alternative, so no key is needed.
+        // Fast path: the first alternative to be tested cannot be a duplicate. Most values have only one, and so never
+        // need keys.
         if (alternatives.tested.length === 0) return true;
         keys ??= new Set(alternatives.tested.map(keyOf));
         return keys.size < keys.add(keyOf(representation)).size;

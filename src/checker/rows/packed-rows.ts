@@ -218,7 +218,7 @@ export class PackedRows implements Rows {
     const slotMask = (this.#table.length >> 1) - 1;
     let slot = this.#hash & slotMask;
     while (this.#table[slot << 1] !== index + 1) slot = (slot + 1) & slotMask;
-    // No later row has probed past its slot, so the slot can be cleared.
+    // No row was inserted after this one, so clearing its slot breaks no probe sequence.
     this.#table[slot << 1] = 0;
     this.#rows.removeLast();
     this.#secondHashes?.removeLast();

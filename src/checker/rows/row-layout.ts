@@ -39,7 +39,7 @@ export class RowLayout {
       for (const column of columns) {
         const width = bits.get(column) ?? 0;
         this.word[column] = word;
-        // A zero-width column may be at the end of its word, where a shift by 32 would wrap around.
+        // Use shift 0 for a zero-width column: at the end of a full word its shift would be 32, which wraps around.
         this.shift[column] = width === 0 ? 0 : shift;
         this.mask[column] = width >= 32 ? -1 : (1 << width) - 1;
         shift += width;

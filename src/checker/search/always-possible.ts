@@ -1,6 +1,6 @@
 /**
- * Always possible (AG EF goal). No fairness is needed: a violation is a state from which no path leads to the goal, and
- * the first such state in search order is the nearest.
+ * Checks always-possible properties (AG EF goal), which need no fairness. A violation is a state from which no path
+ * leads to the goal. The first such state in search order is the closest to an initial state.
  */
 
 import { pollBudget } from './budget.ts';
@@ -47,7 +47,7 @@ function leadsInto(steps: Steps, source: number, deadEnd: Uint8Array): boolean {
   return false;
 }
 
-/** For each state, 1 if it is a dead end: the goal must be reachable from it, but is not. */
+/** For each state, 1 if it is a dead end: the property requires a path from it to the goal, but there is none. */
 function deadEnds(
   steps: Steps,
   isGoal: (state: number) => boolean,

@@ -1,6 +1,6 @@
 /**
- * Finds a fair cycle within a fair component. A class that is enabled in any state of the cycle has to be taken on it.
- * For a weak class it suffices that it is disabled in some state of the cycle.
+ * Finds a fair cycle within a fair component. If a fairness class is enabled in any state of the cycle, the cycle must
+ * take a step of that class. A weakly fair class may instead be disabled in some state of the cycle.
  */
 
 import { pollBudget } from './budget.ts';
@@ -26,7 +26,10 @@ interface SearchNode {
   readonly before: SearchNode | undefined;
 }
 
-/** The limit on fairness classes, which must fit the bits of a word. With more, the cycle is not minimised. */
+/**
+ * The maximum number of fairness classes, each of which needs one bit of a word. With more classes, the cycle is not
+ * minimised.
+ */
 const maxClasses = 30;
 /** The budget of search nodes for one property. Beyond it, any fair cycle is accepted. */
 const maxSearchNodes = 200_000;

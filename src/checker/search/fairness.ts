@@ -124,7 +124,8 @@ export function decisionClasses(settings: FairnessSettings): FairnessClasses<Dec
   const kindByDecision = new WeakMap<Decision, number>();
   const kindByLabel = new WeakMap<Decisions, number>();
   const classOf = (decision: Decision): number => {
-    // Duplication has no fairness in a queue: the copy stays at the head, and would block all other messages forever.
+    // On a FIFO network, a duplicating delivery has no fairness. It leaves the copy at the head of the queue, so
+    // repeating it would block all other messages forever.
     if (decision.type === 'deliver' && decision.duplicate === true && isQueue(network)) return 0;
     const name = className(decision);
     return name === undefined ? 0 : classIdOf(name);

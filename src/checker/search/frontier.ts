@@ -8,7 +8,10 @@ export interface Frontier {
   /** Dequeues the next state. The frontier must not be empty. */
   next(): number;
   readonly queued: number;
-  /** The number of levels so far, from 1. For a stack, the number of states on the longest path. */
+  /**
+   * The number of breadth-first levels so far, counting the initial states as level 1. For a stack, the number of
+   * states on the longest path.
+   */
   readonly depth: number;
   /** The number of states at each depth; empty for a stack. */
   readonly levels: readonly number[];

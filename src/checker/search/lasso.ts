@@ -26,7 +26,7 @@ export interface Violation<L> {
   readonly includesState: (state: number) => boolean;
   /** Whether all successors of the state are known. Only such states may be on the cycle. */
   readonly isKnown: (state: number) => boolean;
-  /** States that the cycle must visit. Default: none. */
+  /** If given, the cycle must visit at least one state for which this returns true. */
   readonly mustVisit?: (state: number) => boolean;
   readonly classes: FairnessClasses<L>;
 }

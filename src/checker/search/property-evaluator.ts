@@ -98,7 +98,10 @@ export function createPropertyEvaluator<L, V>(
 
   return {
     possible: alwaysPossible,
-    /** The always-possible properties with `without`. Every step has a bit for each. */
+    /**
+     * The always-possible properties that have a `without` filter. Each step stores one `forbidden` bit for each of
+     * them.
+     */
     restricted: alwaysPossible.filter(({ without }) => without !== undefined),
     temporal,
     /**
@@ -146,8 +149,8 @@ export function createPropertyEvaluator<L, V>(
     },
     /** The predicates whose result can change a verdict. The same object until that set changes. */
     watched(): WatchedPredicates<V> {
-      // Each property is exercised at most once and decided at most once, so this count changes whenever the set of
-      // watched predicates does.
+      // A property is added to `decided` at most once and removed from `unexercised` at most once, so this number
+      // increases whenever the set of watched predicates changes.
       const version = decided.size - unexercised.size;
       if (watched === undefined || version !== watchedVersion) {
         watchedVersion = version;

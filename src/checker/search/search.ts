@@ -61,7 +61,10 @@ export interface SearchResult<L> {
   readonly complete: boolean;
   readonly distinct: number;
   readonly generated: number;
-  /** The number of levels, from 1. In depth-first order, the length of the longest path. */
+  /**
+   * The number of breadth-first levels, counting the initial states as level 1. In depth-first order, the length of the
+   * longest path.
+   */
   readonly depth: number;
   /** The number of new states at each depth; empty in depth-first order. */
   readonly levels: readonly number[];
@@ -191,7 +194,7 @@ export function search<L, V>(
   const paths = pathFinder(space, parents);
   const verdictsSoFar = (complete: boolean) => {
     const isInOrder = frontier instanceof Queue && !shouldStop();
-    // The search may have been stopped in the middle of its last state.
+    // Exclude the last state, because the search may have stopped while expanding it.
     const expanded = isInOrder && steps !== undefined ? steps.sources - 1 : 0;
     const finishedSearch = {
       space,
@@ -254,7 +257,8 @@ export function search<L, V>(
     return true;
   };
   const { representations } = space;
-  // A search that stops at a violation reports only its counterexample, which is verified by replay.
+  // A search that stopped at a violation needs no audit: it reports only its counterexample, which is verified by
+  // replay.
   const needsAudit =
     representations.hasAlternatives &&
     options.needsRestart?.() !== true &&
@@ -278,7 +282,10 @@ export function search<L, V>(
   return { complete, ...counts, bounds: [...bounds], trail, keyOrder, verdicts };
 }
 
-/** A step has 32 bits, and shifts wrap around. Properties that share a bit must therefore agree on every step. */
+/**
+ * One bit for each property whose `without` forbids the step. There are only 32 bits, so properties i and i + 32 share
+ * one; throws if they disagree on the step.
+ */
 function forbiddenBitsOf<L, V>(
   restricted: readonly AlwaysPossible<V>[],
   label: L,

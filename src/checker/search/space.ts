@@ -62,9 +62,9 @@ export interface Space<L, V> {
   /** Writes the states, so that another space of the same system can resume. Optional. */
   save?(to: Sink): void;
   /**
-   * Loads the saved states, instead of calling {@link begin}. `parents` holds the predecessor of each state. The first
-   * step with each label is reported again, in the original order. True if the transition properties were verified to
-   * give the same results on all saved steps.
+   * Loads the saved states; called instead of {@link begin}. `parents` holds the predecessor of each state. For each
+   * label, the first step with that label is reported again, in the original order. Returns true if the transition
+   * properties were verified to give the same results on all saved steps.
    */
   resume?(
     from: Source,

@@ -94,12 +94,15 @@ export class Steps {
     return this.#classes === undefined ? 0 : this.#classes.at(step);
   }
 
-  /** The bits of the always-possible properties whose path may not take the step. */
+  /** The step's `forbidden` bits: one for each always-possible property whose `without` excludes the step. */
   forbidden(step: number): number {
     return this.#forbidden?.at(step) ?? 0;
   }
 
-  /** `propertyIndex` counts the properties that have `without`; it is -1 for any other. */
+  /**
+   * Whether a property's `without` excludes the step. `propertyIndex` is the property's index among those that have
+   * `without`, or -1 if it has none.
+   */
   isForbidden(step: number, propertyIndex: number): boolean {
     return propertyIndex >= 0 && ((this.forbidden(step) >> propertyIndex) & 1) === 1;
   }

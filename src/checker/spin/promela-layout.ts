@@ -47,7 +47,7 @@ export class Layout {
   readonly model: SystemModel;
   readonly tables: StepTables;
   readonly envelopes: readonly RoutedEnvelope[];
-  /** Whether messages wait in queues, and whether a delivered one stays in flight. */
+  /** `queue`: whether messages wait in FIFO queues. `keeps`: whether a delivered message stays in flight. */
   readonly queue: boolean;
   readonly keeps: boolean;
   readonly lanes: readonly Lane[];

@@ -111,8 +111,8 @@ interface ColumnPosition {
 }
 
 /**
- * The largest fault count in the tables, chosen to be more than any search reaches. A state with more faults has an
- * unknown result.
+ * The largest fault count in the tables, chosen to be more than any search reaches. In a state with more faults, the
+ * predicate's result is unknown.
  */
 const maxFaults = 64;
 const maxInFlight = 256;

@@ -11,7 +11,7 @@ import type { Moves } from '../states/moves.ts';
 /** One transition of a node, as a row of the Promela move table. */
 export interface MoveRow {
   readonly move: Move;
-  /** 1 if the move counts as a crash (or, below, as a restart), else 0. */
+  /** 1 if the move counts as a crash, else 0. `restart` is the same flag for restarts. */
   readonly crash: number;
   readonly restart: number;
   /** Whether it counts as a disk loss, a lost force, or a failed write. */

@@ -50,8 +50,8 @@ export function searchDeviations(
   const config = { scope, timing: timing === 'synchronous' ? timing : 'asynchronous' } as const;
   const { copies } = scope;
   /**
-   * For each pair of state and timer count, the length of the shortest prefix that reached it. Earlier prefixes never
-   * have more deviations than later ones, so a later one is kept only if it is shorter.
+   * For each pair of state and number of fired timers, the length of the shortest prefix that reached it. Prefixes are
+   * explored in order of their deviation count, so a later prefix to the same pair is kept only if it is shorter.
    */
   const shortest = new Map<string, number>();
   let stepCount = 0;

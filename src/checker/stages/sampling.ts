@@ -1,4 +1,7 @@
-/** Looks for safety violations in the default configuration without visiting every state. It can only find bugs. */
+/**
+ * Looks for safety violations in the default configuration without visiting every state. Sampling can find a violation,
+ * but cannot prove that a property holds.
+ */
 import seedrandom from 'seedrandom';
 import type { Decision } from '../../model/relation/decision.ts';
 import type { Stage } from '../../model/system/stage.ts';

@@ -49,7 +49,7 @@ export function checkInStages(
   const isViolated = outcome.results.at(-1)?.verdict === 'violated';
   const stage = firstUnproved < 0 || isViolated ? outcome.results.length - 1 : firstUnproved;
   const reported = outcome.results[stage] as CheckResult;
-  // The user can interrupt the check after the last state of a stage, so test for that too.
+  // If the check was interrupted between two stages, all completed stages may hold, but the overall verdict is unknown.
   const isUnfinished = outcome.results.length < stages.length && reported.verdict === 'holds';
   const result: CheckResult = isUnfinished ? { ...reported, verdict: 'unknown' } : reported;
   const staged = { result, stage, stages: outcome.stages };

@@ -166,7 +166,8 @@ export class DecisionTree {
         before === after ? beforeView : this.#queries.view(after.view(), 1, onQuery);
       result = this.#predicate(beforeView, afterView);
     } catch (error) {
-      // The error already has a message for the user, and a nondeterministic predicate might pass on a second call.
+      // Rethrow instead of retrying: the error already has a message for the user, and a nondeterministic predicate
+      // might pass on a second call.
       if (isUserError(error) && !this.#queries.usesProxies) throw error;
       // The recording view can fail where the real state does not, for example in structuredClone. If the
       // predicate itself throws, it does so again on the real states.

@@ -1,6 +1,6 @@
 /**
- * The timers that each step fires, cancels or restarts, which discharges their fairness obligation. They are keyed by
- * step label, since the same decision may end different timers in another state.
+ * Records the timers that each step fires, cancels or restarts. Any of these discharges a timer's fairness obligation.
+ * The records are keyed by step label, since the same decision may end different timers in another state.
  */
 import type { NodeState } from '../../model/node/node.ts';
 import type { Decisions } from '../search/space.ts';

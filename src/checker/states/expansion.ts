@@ -147,8 +147,8 @@ export class Expansion {
     const isCut = cuts.isCut(cut, moves.envelopes[envelope] as RoutedEnvelope);
     if (times !== undefined)
       return isCut || !times.canArrive(age) ? noMoves : times.deliveries(target, envelope);
-    // This is computed even for a cut link, as in the WebAssembly core: the order of these calls determines the order
-    // of steps.
+    // Compute the deliveries even for a cut link, as the WebAssembly core does, because the order of these calls
+    // determines the order of steps.
     const deliveries = moves.deliveries(target, this.#values[target] as number, envelope);
     return isCut ? noMoves : deliveries;
   }

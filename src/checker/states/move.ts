@@ -33,8 +33,8 @@ export interface LocalMoves {
   readonly ready: boolean;
   readonly steps: readonly ActingMove[];
   /**
-   * Whether one of `steps` must be taken before the next tick. Absent without timed timing, where all of them precede
-   * timeouts.
+   * Under timed timing: whether one of `steps` must be taken before the next tick. Absent under other timings, where
+   * all of `steps` count as urgent.
    */
   readonly isUrgent?: boolean;
   readonly operations: readonly ActingMove[];

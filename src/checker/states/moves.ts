@@ -64,7 +64,10 @@ export class Moves {
   readonly #locals: (LocalMoves | undefined)[][];
   readonly #deliveries: (readonly ActingMove[] | undefined)[][][];
 
-  /** Faults that `scope` does not allow are never computed, since more node states would make the rows wider. */
+  /**
+   * Moves for faults that `scope` does not allow are never computed. They would add node states, whose ids would need
+   * more bits in each row.
+   */
   constructor(instance: Instance, scope: FullScope, observedStates = new ObservedStates(instance)) {
     this.instance = instance;
     this.#scope = scope;

@@ -69,7 +69,8 @@ export class ObservedStates {
     const id = this.#marks.of(canonical(marks, 'a mark'), marks);
     const first = this.marks[id] as readonly ObservedMark[];
     const isAlternative = this.#markRepresentations.note(id, marks);
-    // Histories are not audited, so a difference in key order restarts the check with exact keys. That is rare.
+    // The key order audit does not cover histories, so a difference in key order restarts the check with exact keys.
+    // Such differences are rare.
     if (isAlternative && this.#instance.hasHistory && !haveSamePayloads(first, marks))
       throw new RepresentationMismatch();
     return id;

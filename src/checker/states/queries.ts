@@ -70,8 +70,9 @@ export class Queries {
   }
 
   /**
-   * A view that reports each query of a predicate. It is safe to create new objects for each side of a step, because a
-   * transition predicate never compares them across the step; see model/system/compared-states.ts.
+   * A view that reports each query of a predicate. The states before and after a step can safely get separate objects,
+   * because a transition predicate never compares objects of the two states by identity; see
+   * model/system/compared-states.ts.
    */
   view(view: StateView, side: 0 | 1, onQuery: QueryListener): View {
     let allProcesses: readonly ProcessView[] | undefined;

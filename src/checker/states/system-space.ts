@@ -253,7 +253,7 @@ export class SystemSpace implements Space<Decisions, Cursor> {
   labels(states: readonly number[]): readonly Decisions[] {
     const [first] = states;
     if (first === undefined) return [];
-    // With fingerprints only the initial rows are stored, so the path is computed again.
+    // With fingerprints only the initial rows are stored, so recompute each row of the path from its predecessor.
     let values = this.#initialRows[first] as Int32Array;
     return states.slice(1).map((target, position) => {
       const source = states[position] as number;

@@ -76,7 +76,10 @@ export class CanonicalRows {
     return this.#form;
   }
 
-  /** Sorts the members of a set by adjacent transpositions. Returns the transpositions between equal neighbours. */
+  /**
+   * Sorts the members of a set by signature, using adjacent transpositions. Returns the transpositions that swap
+   * neighbours with equal signatures.
+   */
   #sort(first: number, memberCount: number, transposition: number): readonly number[] {
     const signatures = this.#signatures;
     for (let end = 1; end < memberCount; end++)

@@ -191,7 +191,8 @@ class ComparedPredicate {
         for (const permuted of orbit) this.#checkedKeys.add(this.#keyOfRows(permuted));
         return result;
       } else if (++retries > 1) {
-        // A cached predicate reads a whole state only on its first miss, so this predicate is not cached.
+        // A cached predicate reads the whole state only on a cache miss. This one still does so on a retry, so it must
+        // be uncached.
         this.#isUncached = true;
       }
     }

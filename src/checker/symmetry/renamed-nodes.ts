@@ -39,13 +39,16 @@ export class NodeRenaming {
     );
   }
 
-  /** Swaps the two names in a node's state. The result is a state of the node that this node maps to. */
+  /**
+   * Swaps the two names in the state of node `index`. The result is a state of that node's image under the
+   * transposition.
+   */
   node(index: number, state: NodeState): NodeState {
     const { up, running, operations, disk, agenda, inputs } = state;
     const target = this.#instance.nodes[this.nodes[index] as number] as NodeDefinition;
     const renamed = running.map((process) => this.#running(process, target));
     const declared = renamed.filter(({ parent }) => parent === undefined);
-    // As in the relation, instances are sorted by address, so that equal nodes have equal lists.
+    // Sort family instances by address, as the transition relation does, so that equal node states have equal lists.
     const instances = renamed
       .filter(({ parent }) => parent !== undefined)
       .sort((left, right) => (left.address < right.address ? -1 : 1));
@@ -187,7 +190,8 @@ export class NodeRenaming {
         ]),
       );
       const resolved = { value, context, historyValue, status, output, error };
-      // The order in which states were entered affects the next step, and is not part of the value.
+      // Preserve the order in which states were entered: it affects the next step, but the snapshot's `value` does not
+      // record it.
       const _nodes = correspondingStates(snapshot._nodes as readonly AnyStateNode[]);
       return Object.assign(machine.resolveState(resolved as never), { _nodes });
     } catch (error) {

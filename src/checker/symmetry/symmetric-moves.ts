@@ -252,7 +252,8 @@ export class SymmetricMoves extends Moves {
       expected: Move | undefined,
       actual: Move | undefined,
     ) => {
-      // A sequence may have been mistaken for a set. Renaming the move detects that, and restarts the search.
+      // The mismatch may come from a list that was treated as a set although its order matters. Renaming the move
+      // detects that case and restarts the search.
       if (actual !== undefined) this.#image(renaming, imageNode, actual);
       return asymmetryError(
         this.instance.system.name,

@@ -73,7 +73,8 @@ export class SymmetricObservedStates extends ObservedStates {
       for (const [renaming, image] of (images[position] as readonly number[]).entries()) {
         const expected = this.imageOfObservation(renaming, successors[position] as number);
         if (successors[image] === expected) continue;
-        // A sequence may have been mistaken for a set. Renaming the result detects that, and restarts the search.
+        // The mismatch may come from a list that was treated as a set although its order matters. Renaming the result
+        // detects that case and restarts the search.
         this.imageOfObservation(renaming, successors[image] as number);
         const { transposition } = this.#renamings[renaming] as NodeRenaming;
         const mark = this.marks[(members[image] as typeof member).marks];

@@ -9,7 +9,7 @@ import { joinWithAnd } from '../../model/data/join-with-and.ts';
 export interface Transposition {
   readonly a: string;
   readonly b: string;
-  /** The index of the set, and that of `a` in it; `b` follows `a`. */
+  /** `set` is the index of the symmetric set, and `place` the index of `a` within it. `b` is at `place + 1`. */
   readonly set: number;
   readonly place: number;
 }

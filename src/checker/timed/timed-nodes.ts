@@ -304,7 +304,8 @@ export class TimedNodes {
     if (cached === undefined) {
       cached = slotsOf(definition, this.#moves.node(node, state), this.#bounds);
       slots[state] = cached;
-      // Audit the slots separately: the choices of a blocked node have slots, but are not among its decisions yet.
+      // Register the slots with the key order audit. Auditing the moves is not enough: a blocked node's choices have
+      // slots, but no moves yet.
       this.#moves.compute(node, state, (nodeState) =>
         slotsOf(definition, nodeState, this.#bounds).map(({ key }) => key),
       );
@@ -382,7 +383,8 @@ function isSameChoice(choice: Choose, decision: Decision): boolean {
 }
 
 function nextChoiceAge({ ticks, saturates }: Slot, age: number, isBlocked: boolean): number {
-  // A choice that became due while the node was blocked stops ageing, so it is enabled just when the node resumes.
+  // A choice that reaches its upper bound while the node is blocked stops ageing, so that it is still enabled when the
+  // node resumes.
   const waits = age === notStartedAge || (isBlocked && age === ticks.max);
   return waits || age >= saturates ? age : age + 1;
 }

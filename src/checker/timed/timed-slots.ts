@@ -31,7 +31,7 @@ export type Slot = {
       readonly kind: 'choice';
       readonly process: Address;
       readonly decision: Choose;
-      /** Whether it makes no difference which of the process's choices became enabled together. */
+      /** Whether behaviour is the same regardless of the order in which the process's choices became enabled. */
       readonly isOrderIndependent: boolean;
     }
 );
@@ -99,7 +99,10 @@ function choiceSlots(definition: NodeDefinition, running: RunningProcess, tickMs
   }));
 }
 
-/** The maximum age of a choice. It keeps ageing while a slower alternative is pending. */
+/**
+ * The maximum stored age of a choice. If an alternative choice has a longer delay, this one can age one tick past its
+ * upper bound.
+ */
 const maxChoiceAge = (ticks: TickRange, longest: number): number =>
   ticks.max < longest ? ticks.max + 1 : saturationAge(ticks);
 

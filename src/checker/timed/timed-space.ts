@@ -82,7 +82,8 @@ class TickTimeModel implements TimeModel {
     this.#scope = scope;
     this.#bounds = bounds;
     this.#keepsDelivered = keepsDelivered(instance.network);
-    // A message that stays in flight after its delivery can be delivered again at any time.
+    // If delivered messages stay in flight, they can be delivered again at any time, so ages beyond the minimum latency
+    // are equivalent.
     this.#maxAge = this.#keepsDelivered ? bounds.latency.min : saturationAge(bounds.latency);
     this.columns = instance.nodes.length + 1;
     this.#firstAgeColumn = fixedColumns(instance);
@@ -172,7 +173,7 @@ function initialReadings(
       readings.map((reading) => [...before, reading]),
     );
   }
-  // Only differences matter, so one clock always starts at 0.
+  // Only the differences between clocks matter, so keep the combinations in which some clock starts at 0.
   const hasZeroReading = (readings: readonly number[]): boolean =>
     !isClockRead.includes(true) ||
     readings.some((reading, node) => isClockRead[node] === true && reading === 0);

@@ -10,7 +10,10 @@ import { moduleFiles, relativePath } from './module-files.ts';
 import type { NamedSystem } from './system-argument.ts';
 import { pathOf } from './workflow-argument.ts';
 
-/** No hash depends on file locations, so machines with the same files get the same fingerprint. */
+/**
+ * The hashes of the code that a result depends on. They ignore file locations, so computers with the same files get the
+ * same fingerprint.
+ */
 export interface CodeFingerprint {
   /** Hash of the user's module and of every file that it references by a relative path. */
   readonly files: string;
@@ -34,7 +37,7 @@ export function changedCode(
   before: Partial<CodeFingerprint>,
   now: CodeFingerprint,
 ): 'system' | 'counterpoint' | undefined {
-  // Ignores files that another command in the same process loaded later.
+  // Check only that the earlier files are still loaded, since another command in the same process may have loaded more.
   const loaded = new Set(now.loaded.split(' '));
   const areAllStillLoaded = (before.loaded ?? '')
     .split(' ')
@@ -59,7 +62,7 @@ function hashPackageCode(): string {
   const { version } = createRequire(import.meta.url)('xstate/package.json') as {
     readonly version: string;
   };
-  // In a checkout, another command may be rewriting the compiled files.
+  // In a checkout, hash the sources, because another command may be rewriting the compiled files.
   const [folder, extension] = isCheckout
     ? [join(packageFolder, '../src'), '.ts']
     : [packageFolder, '.js'];

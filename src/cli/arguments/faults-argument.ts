@@ -11,6 +11,6 @@ export async function faultsArgument(
 ): Promise<string | Schedule | undefined> {
   if (faults === undefined || Object.hasOwn(presets, faults)) return faults;
   if (faults === '-' || /[/\\.]/.test(faults)) return readSchedule(faults, io);
-  // The error message for an unknown name lists the presets.
+  // If no such file exists, pass the name on as a preset, so that the resulting error lists the valid presets.
   return (await exists(faults, io)) ? readSchedule(faults, io) : faults;
 }

@@ -8,7 +8,7 @@ import { UserError } from '../../model/data/errors.ts';
 import { addInput, isSameFile, statOf } from '../files/inputs.ts';
 import { assertNotInput } from '../files/writing.ts';
 
-/** The options of all commands that name a file to read, and those that name a file to write. */
+/** The options, across all commands, that name an input file. The next list has those that name an output file. */
 const inputOptions = [
   'alertmanager',
   'faults',
@@ -55,7 +55,7 @@ function pathsOf(value: unknown): readonly string[] {
 
 async function isSameOutput(firstPath: string, secondPath: string): Promise<boolean> {
   const existing = await statOf(firstPath);
-  // Several outputs may go to a terminal or to /dev/null.
+  // Only regular files conflict: several outputs may share a terminal or /dev/null.
   if (existing !== undefined)
     return existing.isFile() && isSameFile(existing, await statOf(secondPath));
   return (await canonicalNewPath(firstPath)) === (await canonicalNewPath(secondPath));

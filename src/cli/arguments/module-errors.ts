@@ -9,8 +9,8 @@ import { closestName, suggestion } from '../../model/data/errors.ts';
 export class ModuleLoadError extends counterpoint.UserError {}
 
 /**
- * The packages that the examples import, used to detect a misspelt package name. Any other name may simply not be
- * installed.
+ * The packages that the examples import, used to detect a misspelt package name. A name that resembles none of them may
+ * be a real package that is not installed.
  */
 const examplePackages = ['counterpoint', 'xstate', 'fast-check', '@fast-check/vitest', 'vitest'];
 const subpaths = [
@@ -54,7 +54,7 @@ const knownErrors: readonly (readonly [RegExp, Explanation])[] = [
     },
   ],
   [
-    // The same error in a module that is loaded as CommonJS.
+    // The error for importing a name that is not exported, as it appears when the module is loaded as CommonJS.
     /^\(0\s?, import_[\w$]+\.([\w$]+)\) is not a function$/,
     ([name = '']) => {
       const closest = closestName(name, similarExports(name));
@@ -86,7 +86,8 @@ export function describeLoadError(error: unknown, path: string, source: string):
     const [match, ...groups] = pattern.exec(message) ?? [];
     if (match !== undefined) return explain(groups, source, path);
   }
-  // esbuild puts the error on the second line, after the full path. XState continues after a colon.
+  // Picks the informative line: esbuild puts the error on the second line, after the full path, and an XState message
+  // continues on the next line if its first line ends in a colon.
   const lines = message.split('\n').filter((line) => line.trim() !== '');
   const first = lines[0]?.endsWith(':') ? lines.slice(0, 2).join(' ') : lines[0];
   const errorLine = lines.find((line) => line.includes('ERROR:')) ?? first ?? 'unknown error';

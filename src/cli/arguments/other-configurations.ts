@@ -4,7 +4,9 @@ import { configurationsOf } from '../../model/system/configurations.ts';
 import type { CheckRequest, CheckResponse, ConfigurationResult } from './check-request.ts';
 import type { NamedSystem } from './system-argument.ts';
 
-/** The default state limit for each configuration after the first, since it may be too large to finish. */
+/**
+ * The default state limit for each configuration after the first, whose state space may be too large to explore fully.
+ */
 const maxOtherStates = 500_000;
 
 /**

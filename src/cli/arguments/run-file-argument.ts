@@ -18,7 +18,10 @@ import { pathOf } from './workflow-argument.ts';
 
 /** The system of a run file cannot be loaded. */
 export class SystemUnavailable extends UserError {
-  /** The opened run, if loading failed only because this version rejects what an earlier version accepted. */
+  /**
+   * The recorded run, set if loading failed only because this version rejects a system that an earlier version
+   * accepted.
+   */
   opened: OpenedRun | undefined;
 }
 

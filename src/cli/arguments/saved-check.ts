@@ -87,7 +87,7 @@ function checkIdentity(request: CheckIdentityOptions, { system }: NamedSystem): 
   const instance = instantiate(system, parameters);
   const timing = request.timing ?? instance.timing;
   const code = createHash('sha256');
-  // In a checkout, the predicates of built-in systems can change too.
+  // Hash the code of built-in systems too, since their predicates can be edited in a git checkout.
   code.update(serialize([instance.properties, system]));
   return {
     ...metadata,

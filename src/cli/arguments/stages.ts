@@ -6,8 +6,8 @@ import { loadBuiltIn } from './built-in-system.ts';
 import type { NamedSystem } from './system-argument.ts';
 
 /**
- * The check stages of the system. Undefined if it overrides nodes, parameters, network, timing or scope, since those
- * must then be checked as given.
+ * The check stages of the built-in system that this system is based on. Undefined if a variant overrides nodes,
+ * parameters, network, timing or scope, since such a variant must be checked with its own settings.
  */
 export async function stagesOf({ system }: NamedSystem): Promise<readonly Stage[] | undefined> {
   if (system.kind !== 'system') return undefined;

@@ -32,7 +32,7 @@ export interface NamedSystem {
   /** Whether the system was built from the user's production code by a front end. */
   readonly isCode?: true;
   /**
-   * For user code: why the search is incomplete, and the assumptions behind the result. Calling it searches the code.
+   * For user code: runs a search, and returns the reasons why it is incomplete and the assumptions behind its result.
    */
   readonly explain?: () => readonly string[];
 }
@@ -46,7 +46,10 @@ export function requireMachines({ typed, system }: NamedSystem): AnySystem {
   );
 }
 
-/** Throws the BPMN-specific error if this transition system was read from a workflow file. */
+/**
+ * Throws an error saying that BPMN cannot be simulated, if the argument is a workflow file. Called for transition
+ * systems, where a workflow file means BPMN.
+ */
 export function rejectBpmn(specifier: string): void {
   if (!isWorkflowFile(specifier)) return;
   throw new UserError(
@@ -192,7 +195,8 @@ export function asUserError(
   error: unknown,
 ): unknown {
   if (module === undefined || isUserError(error) || !(error instanceof Error)) return error;
-  // A machine that is created in `nodes` fails after the module has loaded.
+  // A machine that is created inside `nodes` is built after the module has loaded, so an invalid definition is caught
+  // here.
   if (isInvalidMachineError(error))
     return new UserError(`${typed}: ${describeLoadError(error, '', '')}`);
   const frame = error.stack?.split('\n').find((line) => /^\s+at /.test(line)) ?? '';

@@ -7,9 +7,9 @@ const isStartedWithTsx =
 let tsxRegistration: Promise<void> | undefined;
 
 /**
- * Imports a TypeScript module. If this process already runs through tsx, the module shares its copy of counterpoint.
- * Otherwise `tsImport` loads a second copy, which takes longer than a small check. Tests need `tsImport` because it
- * does not affect the process's other modules.
+ * Imports a TypeScript module. If this process already runs through tsx, the module shares the process's copy of
+ * counterpoint. Otherwise `tsImport` loads a second copy, which takes longer than a small check. Tests use `tsImport`
+ * because, unlike registering tsx, it does not affect how other modules are loaded.
  */
 export async function importTypeScript(url: string): Promise<unknown> {
   if (isCompiled) {

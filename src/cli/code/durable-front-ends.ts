@@ -48,7 +48,8 @@ export const asyncFunction: FrontEnd = {
   options: boundOptions,
   async exportsOf(module) {
     const { texts, exportName } = module;
-    // If the module also has a machine, an async function is selected only by name.
+    // If the module also imports XState, an async function is selected only when the argument names it
+    // (`file.ts#name`).
     if (
       importsTemporal(module) ||
       (exportName === undefined && texts.some((text) => /['"]xstate['"]/.test(text)))

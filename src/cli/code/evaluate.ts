@@ -249,7 +249,8 @@ function packageStub(name: string): unknown {
     set: () => true,
     apply: recordUse,
     construct: recordUse as () => object,
-    // The bundler copies the exports of a package to an object with the same prototype.
+    // The bundler copies a package's exports to an object with the same prototype, so the prototype must forward reads
+    // to the stub.
     getPrototypeOf: () => new Proxy({}, { get: (_, field) => (proxy as never)[field] }),
   });
   return proxy;

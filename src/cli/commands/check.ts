@@ -37,8 +37,8 @@ export async function checkCommand(
   if (flags.export !== undefined) {
     const { file } = exportTarget(flags.export);
     validateExport(request, subject, flags);
-    // Runs the check first: it may raise the limit on identical in-flight messages, and the model must use the same
-    // limit.
+    // Runs the check before exporting: the check may raise the limit on identical in-flight messages, and the Promela
+    // model must use the same limit.
     const makeModel = async () =>
       (await runCheck({ ...request, isToBeConfirmed: true }, subject, json, io)).model;
     return exportCommand(subject, makeModel, { file, json }, io);

@@ -39,7 +39,7 @@ export function confirmAlerts(
     intervalMs: undefined,
     rules: group.rules,
   }));
-  // Drops series that have only stale markers from time 0 on, as the history of a recording rule does.
+  // Drops series that have only stale markers from time 0 on, such as the pre-run history of a recording rule.
   const scraped = first.scraped
     .copy(0)
     .all()

@@ -45,7 +45,8 @@ export function compareWithSpin(
     result.properties.find((property) => property.name === name);
   const dependsOnLateTimers = ({ name }: ExportedProperty): boolean =>
     checkedProperty(name)?.reason === 'late timers';
-  // Skip these properties: Spin searches the same states, so it also misses what follows a starved timeout.
+  // Skip properties that are `unknown` because a timer can starve: Spin searches the same states, so it also misses the
+  // states after that timer fires.
   const lateTimerProperties = model.properties.filter(dependsOnLateTimers);
   const leftOut = [
     ...model.leftOut,

@@ -43,7 +43,7 @@ export async function historyCommand(
     );
   const namedModel = await loadModel(specifier, io.cwd);
   const source = path === '-' ? 'standard input' : path;
-  // A custom model may separate keys from values itself.
+  // For a custom model, values are not split into key and value by default, since the model may do that itself.
   const keyed = flags.keyed ?? (namedModel.module === undefined ? undefined : false);
   const text = await readText(path, io);
   const history = readHistory(text, source, keyed === undefined ? {} : { keyed });

@@ -201,8 +201,8 @@ function entryText(entry: Entry, io: Io): string {
 }
 
 /**
- * Lists the check stages of a built-in system. It looks up the command-line argument, because a user's system may have
- * the same name as a built-in one.
+ * Lists the check stages of a built-in system. They are looked up by command-line argument rather than by system name,
+ * because a user's system may have the same name as a built-in one.
  */
 function stagesText(specifier: string, io: Io): string {
   const stages = Object.hasOwn(checkStages, specifier) ? (checkStages[specifier] ?? []) : [];

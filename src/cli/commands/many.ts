@@ -64,7 +64,7 @@ export async function manyCommand(
   let otherSlices: readonly Slice[] = [];
   try {
     slices = await simulate(system, subject);
-    // After Ctrl-C the other system is not run at all.
+    // If Ctrl-C interrupted the runs of the first system, the system to compare with is not run.
     const isComplete = slices.reduce((sum, slice) => sum + slice.runs.length, 0) === runs;
     if (isComplete && otherSubject && otherSystem)
       otherSlices = await simulate(otherSystem, otherSubject);

@@ -22,7 +22,8 @@ export async function runCheck(
     line.show(() => checkProgress(progress, seconds(), request));
   try {
     if (!io.hasThreads) return await checkInMainThread(request, show, io);
-    // A check with `--save` starts in a worker thread, since it must not be interrupted to move it there.
+    // A check with `--save` starts in a worker thread: a check that outgrows this thread is aborted and restarted in a
+    // worker, which must not happen to a checkpointed check.
     const isStaged = request.isDefault === true && (await stagesOf(subject)) !== undefined;
     const mayBeSmall = request.save === undefined && !isStaged;
     const quickResult = mayBeSmall ? await checkIfSmall(request, subject) : undefined;

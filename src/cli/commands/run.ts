@@ -230,7 +230,7 @@ function assertCrashPointsReached(
 ): void {
   const [missed] = result.unreached;
   if (missed?.point === undefined) return;
-  // A violation ends the run early, so the point could still have occurred.
+  // A violation ends the run early, so the crash point might have been reached had the run continued.
   if (result.properties.some(({ verdict }) => verdict === 'violated')) return;
   const { node, point } = missed;
   const requestedMessage = point.message ?? point.any ?? '';
@@ -319,7 +319,8 @@ async function rowsUntilInterrupt(
     for (const { row, of } of crashRows(system, options)) {
       rows.push(row);
       totalRows = of;
-      // Each crash point has two rows, without and with a restart. Stops only after the second.
+      // Each crash point has two rows: without and with a restart. Ctrl-C is honoured only after the second, so no pair
+      // is left incomplete.
       if (row.forMs === null) continue;
       const horizonHint = of > slowTableRows ? ', fewer with a shorter --horizon' : '';
       // Most tables finish before progress is worth showing.

@@ -87,7 +87,8 @@ export async function runSpin(model: PromelaModel, limits: SpinLimits): Promise<
       ['-n', '-c0', `-m${depth}`, `-w${log2HashSlots}`],
       signal,
     );
-    // An incomplete search still counts as a result if Spin has already stored more states than expected.
+    // An incomplete search still counts as a result if Spin has stored more states than our checker found, since that
+    // already proves a disagreement.
     const { reason, stored } = outcome;
     if (reason !== undefined && stored <= model.distinct + model.extraStates)
       return { kind: 'unknown', reason };
@@ -177,7 +178,7 @@ function execute(
 ): Promise<{ readonly code: number | null; readonly errors: string }> {
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, { cwd, stdio: ['ignore', 'pipe', 'pipe'] });
-    // Ctrl-C in a terminal already reaches child processes; this kills the child if it is still running.
+    // Ctrl-C in a terminal also signals the child process. On any abort, kill the child in case it is still running.
     const kill = (): void => {
       child.kill('SIGKILL');
     };

@@ -230,7 +230,7 @@ const sarifOf = ({ reports, refused, skipped }: WorkflowResults): object =>
   sarifLog({
     version: release,
     rules: workflowRules,
-    // Code scanning annotates and dismisses results one by one, so each occurrence needs its own.
+    // Code scanning annotates and dismisses results one by one, so each occurrence of a finding gets a separate result.
     results: reports.flatMap(({ file, findings, suppressed }) =>
       [...findings.flatMap((finding) => finding.occurrences ?? finding), ...suppressed].map(
         (finding) => ({ subject: file, finding }),

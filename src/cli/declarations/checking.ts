@@ -16,7 +16,10 @@ import {
   workloadOption,
 } from './shared.ts';
 
-/** Only one thread of a search inserts states, so more threads than this would be idle. */
+/**
+ * The maximum number of search threads. A single thread inserts all visited states, so further threads would only wait
+ * for it.
+ */
 const maxSearchThreads = 64;
 
 export function declareChecking({ add, io, finish }: Declarations): void {

@@ -50,8 +50,8 @@ function parseStrictly(
       keys?.add(key);
     },
     onLiteralValue(value: unknown, offset, length, line, character) {
-      // JSON.stringify writes the shortest digits that read back as the same number, so files written here
-      // always pass.
+      // Rejects an integer that JavaScript would print with different digits. Output of JSON.stringify always passes,
+      // since it uses the shortest digits that read back as the same number.
       if (typeof value !== 'number' || length < 16) return;
       const digits = text.slice(offset, offset + length);
       if (/^-?\d+$/.test(digits) && String(value) !== digits && value < 1e21)

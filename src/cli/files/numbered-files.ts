@@ -37,7 +37,7 @@ export async function writeNewRunFile(
       isMissing(error) ? undefined : '',
     );
     if (existingText === undefined) await writeText(path, text, context);
-    // An existing file with identical content, as the same seed produces, is reused.
+    // Reuses an existing file with identical content, such as one from an earlier run with the same seed.
     if (existingText === undefined || existingText === text) return path;
   }
 }

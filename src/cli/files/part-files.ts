@@ -27,7 +27,9 @@ import { writeText } from './writing.ts';
 
 /** The description of a folder's runs. It has everything that `merge` needs, so the system need not be loaded. */
 export interface PartsHeader {
-  /** The version of this package. Another version may produce other runs. */
+  /**
+   * The version of this package that wrote the folder. Another version may produce different runs from the same seed.
+   */
   readonly release: string;
   /** The system as named on the command line, and the hash of its module, if it has one. */
   readonly typed: string;
@@ -40,7 +42,7 @@ export interface PartsHeader {
   readonly options: ManyOptions;
   readonly question: ManyConfig;
   readonly properties: readonly Named[];
-  /** The command-line arguments after the seed and the number of runs. */
+  /** The scenario, parameter and fault arguments, for the printed commands that repeat these runs. */
   readonly situation: readonly string[];
 }
 

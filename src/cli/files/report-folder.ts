@@ -7,8 +7,8 @@ import { exists, type Place } from './reading.ts';
 
 /**
  * Creates the report folder and checks that its files are writable, before any work starts. Throws a {@link UserError}
- * if that would replace a file that `compare` did not write. The file `data` marks a folder as a report, so a stub with
- * only `kind` is written first: an interrupted command can then be repeated.
+ * if the report would replace a file that `compare` did not write. The file at `data` marks a folder as a report, so a
+ * stub with only `kind` is written there first. An interrupted command can then be repeated in the same folder.
  */
 export async function prepareReport(
   out: string,

@@ -36,7 +36,7 @@ export async function replaceFile(path: string, content: string | Uint8Array): P
   const target = existing === undefined ? path : await realpath(path);
   const temporaryPath = temporaryPathOf(target);
   const file = await open(temporaryPath, 'wx', existing?.mode).catch((error: unknown) => {
-    // The user may be allowed to write the file but not its folder.
+    // The file may be writable even though its folder is not. In that case, write to the file directly.
     if (existing !== undefined && ['EACCES', 'EPERM'].includes(errorCode(error))) return undefined;
     throw error;
   });

@@ -53,10 +53,10 @@ export function counterexampleText(
   return parts;
 }
 
-/** A liveness counterexample is a lasso: a path followed by a cycle. */
+/** Says which steps repeat forever in a liveness counterexample, which is a lasso: a path followed by a cycle. */
 function lassoText(path: Counterexample, steps: number, width: number): readonly string[] {
   const cycleStart = 'header' in path ? path.header.loopsFrom : path.loopsFrom;
-  // An execution that stops, or in which only time advances, repeats no step.
+  // There is no cycle to report if the execution stops, or if only time advances after its last step.
   if (cycleStart === undefined || cycleStart >= steps) return [];
   const cycle =
     cycleStart + 1 === steps

@@ -237,7 +237,8 @@ function lostContextsWarning({ lostContexts = [] }: CheckResult, width: number):
 
 function copyLimitNote(result: CheckResult, width: number): readonly string[] {
   const { merged, scope } = result;
-  // Does not suggest more copies if the budget was already too small.
+  // Do not suggest a higher `copies` bound if the check has already exhausted its budget, since that would add more
+  // states.
   if (!merged || scope === undefined || ranOutOfBudget(result)) return [];
   const { copies } = scope;
   return [

@@ -77,7 +77,7 @@ export function otherReportNote(out: string): string {
   return `${out} contains the report of another comparison, which was not changed.`;
 }
 
-/** How many cells of each figure match their claims. */
+/** A table that shows, for each figure, how many results match the claimed values. */
 function countsTable(cells: readonly Cell[], io: Io): string {
   const figures = new Map<string, Cell[]>();
   for (const cell of cells) figures.set(cell.figure, [...(figures.get(cell.figure) ?? []), cell]);

@@ -14,7 +14,7 @@ export interface CounterexampleTrace {
 
 export interface TraceLimits {
   readonly width: number;
-  /** The maximum number of lines, if any. Faults and the end are always included. */
+  /** The maximum number of lines; undefined for no limit. Faults and the end of the trace are always included. */
   readonly lines: number | undefined;
 }
 

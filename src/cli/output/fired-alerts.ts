@@ -6,7 +6,7 @@ import { milliseconds } from './formatting.ts';
 export interface FiredAlert {
   readonly alert: string;
   readonly firedAtMs: number;
-  /** Null if it still fires at the end. */
+  /** When the alert resolved; null if it is still firing at the end of the run. */
   readonly resolvedAtMs: number | null;
 }
 

@@ -105,7 +105,7 @@ function describeUnknownReason({ complete, properties, bounds }: CheckResult): s
     : `whether ${boundedNames.join(' and ')} ${boundedNames.length === 1 ? 'holds' : 'hold'} depends on states beyond ${describeBounds(bounds)}`;
 }
 
-/** Names the bounds that the search reached: `its constraint`. */
+/** Names the bounds that the search reached, as a phrase such as `its constraint and its boundary`. */
 export function describeBounds(bounds: CheckResult['bounds']): string {
   const labels = {
     constraint: 'its constraint',

@@ -49,7 +49,9 @@ interface OutputOptions {
   /** The command that repeats all runs. `repeat` builds the command for a single seed. */
   readonly command: string;
   readonly repeat: (seed: string) => string;
-  /** The path given to --trace. `file` is set only if it was written, because a run violated a property. */
+  /**
+   * `trace` is the path given to --trace. `file` is set only if a run violated a property and its run file was written.
+   */
   readonly trace: string | undefined;
   readonly file: string | undefined;
 }

@@ -33,7 +33,10 @@ export function statusLine(io: Io, json: boolean): StatusLine {
   };
 }
 
-/** The progress of a long task. `done` may grow after the call. */
+/**
+ * The progress of a long task. `done` is re-read periodically, so it may keep growing after the object is passed to
+ * `show`.
+ */
 interface TaskProgress {
   readonly what: string;
   readonly done: number;
@@ -57,7 +60,7 @@ export function taskProgressLine(
     shownAt = now;
     line.show(() => formatTaskProgress(task, (now - startedAt) / 1000), true);
   };
-  // Worker threads may make progress while this thread is idle.
+  // Redraw on a timer, since worker threads may make progress while this thread is idle.
   const timer = setInterval(() => lastTask !== undefined && show(lastTask), everyMs);
   timer.unref();
   return {
@@ -72,7 +75,7 @@ export function taskProgressLine(
 /** Formats a progress line: `[###-------] 31 %, about 2 min left: faults of Paxos Commit` */
 export function formatTaskProgress({ what, done, of }: TaskProgress, seconds: number): string {
   const fraction = done / of;
-  // An estimate from the first few percent is unreliable, unless they took long.
+  // Early estimates are unreliable, so wait 10 seconds, or 30 while less than 5 % is done.
   const isTooEarlyToEstimate = fraction === 0 || seconds < (fraction < 0.05 ? 30 : 10);
   const secondsLeft = isTooEarlyToEstimate ? undefined : (seconds * (1 - fraction)) / fraction;
   return `${progressBar(fraction)}${secondsLeft === undefined ? '' : `, ${formatDuration(secondsLeft)} left`}: ${what}`;

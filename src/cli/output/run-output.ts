@@ -140,7 +140,8 @@ function metricRows(
     rows.push(['error rate', percent(operations.errors / ended)]);
   if (latency.count > 0) rows.push(['latency', describeDurations(latency)]);
   if (wait !== null && (wait.maxMs ?? 0) > 0) rows.push(['wait', describeDurations(wait)]);
-  // Goodput is shown only for open-loop workloads. In a closed loop, a slow system receives fewer requests.
+  // Goodput is shown only for open-loop workloads. In a closed loop, a slow system receives fewer requests, so goodput
+  // would not be measured against a fixed load.
   if (wait !== null && virtualMs > 0) {
     const goodput = operations.inTime / (virtualMs / 1000);
     rows.push(['goodput', `${toThreeDigits(goodput)} timely responses per second`]);
@@ -149,7 +150,8 @@ function metricRows(
     if (ratio !== null) rows.push([name, toThreeDigits(ratio)]);
   const { inRequests, everyClient, answerWithinMs } = availability;
   if (inRequests !== null && everyClient !== null) {
-    // No request can be overdue in a run that is shorter than the deadline.
+    // No request can be overdue in a run that is shorter than the response deadline, so unanswered requests say nothing
+    // about availability.
     const isTooShort = returned < arrived && virtualMs <= answerWithinMs;
     const availabilityText = isTooShort
       ? 'the run ended too early to measure how long clients wait'

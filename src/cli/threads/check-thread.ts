@@ -48,7 +48,7 @@ export async function checkIfSmall(
   let isLarge = false;
   let polledAt = 0;
   const shouldStop = (): boolean => {
-    // Reading the CPU time costs as much as several steps of the search.
+    // Poll the CPU time only at intervals, since reading it costs as much as several steps of the search.
     const now = performance.now();
     if (now - polledAt < cpuPollIntervalMs) return isLarge;
     polledAt = now;

@@ -13,7 +13,10 @@ const post = (message: WorkerMessage): void => parentPort?.postMessage(message);
 const progressIntervalMs = 200;
 let lastReportAt = 0;
 
-/** The default limit on threads. One thread inserts all states, so more would only wait for it and use memory. */
+/**
+ * The default limit on search threads. A single thread inserts all visited states, so further threads would only wait
+ * for it and use memory.
+ */
 const maxDefaultThreads = 8;
 const threads = request.workers ?? Math.min(availableParallelism(), maxDefaultThreads);
 const onProgress = (progress: Progress): boolean => {

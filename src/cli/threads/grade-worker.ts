@@ -20,7 +20,7 @@ export interface GradeRequest {
 
 async function gradeFile({ name, file, cwd, calls }: GradeRequest): Promise<Grade> {
   const lab = labs[name] as Lab;
-  // Starts the TypeScript loader, so that this does not count against the submission's time limit.
+  // Starts the TypeScript loader now, so that its start-up time does not count against the submission's time limit.
   await importTypeScript('node:path');
   try {
     calls[0] = -1;

@@ -1,6 +1,6 @@
 /**
- * The URL of a worker's entry point. Node 20 does not pass `--import tsx` to workers, so in a checkout a wrapper
- * module registers tsx and re-exports the real one as its default.
+ * The URL of a worker's entry point. Node 20 does not pass `--import tsx` to workers, so in a git checkout a wrapper
+ * module registers tsx, imports the worker module and re-exports it as its default export.
  */
 export function threadEntry(module: string): URL {
   if (!import.meta.url.endsWith('.ts')) return new URL(`./${module}.js`, import.meta.url);

@@ -112,8 +112,8 @@ function callMoves(
     }
   }
 
-  // The orchestrators retry with the same idempotency key, so only services in `effects`, which ignore that key, can
-  // execute a request twice.
+  // A retry can repeat the side effect of any Temporal activity. The modelled orchestrators retry with the same
+  // idempotency key, so with them only services in `effects`, which ignore that key, can execute a request twice.
   const isRepeatable = host.kind === 'temporal' || samples.effects.includes(name);
   const maxAttempts = call.type === 'call' ? (call.maxAttempts ?? Number.POSITIVE_INFINITY) : 1;
   if (hasEffect && isRepeatable && !isCancelRequested && retries + 1 < maxAttempts) {

@@ -55,7 +55,10 @@ export interface State {
   readonly events: number;
   /** A lower bound on the time since the start. */
   readonly nowMs: number;
-  /** The code has used a value that has no sample, so an exception may not be a defect. */
+  /**
+   * Whether the code has used a value that has no sample. If so, an exception may be caused by the missing sample
+   * rather than by a defect.
+   */
   readonly lacksSample: boolean;
   /** The defects found in the step that led to this state. */
   readonly defects: readonly Defect[];

@@ -20,7 +20,8 @@ export function nextSteps(model: Model, state: State): NextSteps {
   if (bound !== undefined)
     return { status: 'waiting', moves: [], gaps: [{ kind: 'bound', what: bound }] };
   const hasFailedTask = open.some(([, { taskFailure }]) => taskFailure !== undefined);
-  // Temporal retries a failed workflow task together with newly arrived events, so the retry may succeed.
+  // A failed task normally ends the path. A Temporal workflow is searched further, because Temporal retries the task
+  // together with newly arrived events, and the retry may succeed.
   if (
     hasFailedTask &&
     (model.host.kind === 'function' || state.lacksSample || state.gaps.length > 0)
@@ -48,7 +49,7 @@ export function nextSteps(model: Model, state: State): NextSteps {
   if (!isBusy && !hasFailedTask && sendable.length === 0) {
     const awaitsCancellation = isCancellable && model.host.awaitsCancellation;
     const isStuck = handlers.length + operations.length === 0 && !awaitsCancellation;
-    // Offer no cancellation step here, because it would count as an exit from the deadlock.
+    // A stuck workflow gets no cancellation step, because that step would count as progress and hide the deadlock.
     if (isStuck) return { status: state.lacksSample ? 'idle' : 'waiting', moves: [], gaps };
     if (!awaitsCancellation && gaps.length === 0) gaps.push(...idleGaps(model, handlers));
   }

@@ -1,7 +1,7 @@
 /**
  * The orders in which timers can fire. Calls and workflow tasks can take any time, so a short timer can fire after a
- * longer one that started earlier. It can fire first only if it is shorter than the earlier timer's maximum remaining
- * time.
+ * longer timer that started earlier. The later timer can fire first only if its duration is less than the earlier
+ * timer's maximum remaining time.
  */
 import { type Pending, pendingId } from './state.ts';
 
@@ -18,7 +18,10 @@ export function withSlack(pending: readonly Pending[]): readonly Pending[] {
   });
 }
 
-/** Whether no other operation must end before this timer. Timers with the same deadline fire in start order. */
+/**
+ * Whether this timer can fire next: no other operation must end before it. Timers with the same deadline fire in start
+ * order.
+ */
 export function canFire(timer: Pending, pending: readonly Pending[]): boolean {
   const index = pending.indexOf(timer);
   return pending.every((other, otherIndex) => {

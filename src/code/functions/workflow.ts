@@ -1,4 +1,7 @@
-/** An async function as a workflow of an orchestrator. Its state is its history: the responses so far, in order. */
+/**
+ * Runs an async function as an orchestrator's workflow. The workflow's state is its history: the responses so far, in
+ * order.
+ */
 import { basename, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { enqueueActions, setup } from 'xstate';

@@ -103,7 +103,8 @@ function instrument(text: string): Pick<Bundle, 'names' | 'parameters'> & { text
   const parameters = new Map<string, Parameters>();
   const declare = (name: string, { params }: { readonly params: readonly AnyNode[] }) =>
     parameters.set(name, { count: params.length, hasRest: params.at(-1)?.type === 'RestElement' });
-  // Inner nodes are visited first, so at equal positions a later prefix must come first and a later suffix last.
+  // Inner nodes are wrapped first. At equal positions, an outer node's prefix must therefore go before the existing
+  // insertions, and its suffix after them.
   const wrap = (node: AnyNode, prefix: string, suffix: string): void => {
     insertions.unshift([node.start, prefix]);
     insertions.push([node.end, suffix]);
@@ -155,8 +156,8 @@ function instrument(text: string): Pick<Bundle, 'names' | 'parameters'> & { text
 }
 
 /**
- * Whether the code uses the value of the last AST node of `path`. Returning it does not count: the caller that awaits
- * it may use it.
+ * Whether the code uses the value of the last AST node of `path`. Returning the value does not count as a use; that
+ * depends on the caller that awaits it.
  */
 function isRead(path: readonly AnyNode[]): boolean {
   const [parent, node] = path.slice(-2);

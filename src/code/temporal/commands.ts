@@ -164,7 +164,7 @@ function callOf(body: Proto): Call {
   const isAttemptTimed = msOf(body.startToCloseTimeout) + msOf(body.heartbeatTimeout) > 0;
   const isLastAttemptTimed =
     maxAttempts !== undefined || /TemporalTimeout:/.test(body.retryPolicy?.nonRetryableErrorTypes);
-  // With unlimited retries, the timeout of an attempt only causes the next attempt.
+  // With unlimited retries, a `startToClose` timeout only triggers another attempt, so it cannot end the call.
   const timeouts: (Timeout | false)[] = [
     deadlineMs !== undefined && 'scheduleToClose',
     isAttemptTimed && isLastAttemptTimed && 'startToClose',

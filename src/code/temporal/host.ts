@@ -115,7 +115,8 @@ function createInstance(
   const begin = (): Proto => {
     activator = initialize();
     activator.addKnownFlags(sdk.flags);
-    // Record every handler when it is set: even one that is removed in the same task receives its buffered signals.
+    // Record each handler as soon as it is set, since even a handler that is removed within the same task receives the
+    // buffered signals.
     for (const type of ['signal', 'update'] as const) {
       const registered = activator[`${type}Handlers`];
       const set = registered.set.bind(registered);
@@ -214,8 +215,8 @@ function createInstance(
 }
 
 /**
- * A handler's parameter count. `length` omits optional and rest parameters, so a handler that has only such parameters
- * counts as 1.
+ * A handler's parameter count. `length` omits parameters with defaults and rest parameters, so the source text is
+ * checked too: a handler with only such parameters counts as having 1.
  */
 const arityOf = (handler: { readonly length: number }): number =>
   Math.max(handler.length, Number(/^[^(=]*\(\s*[^\s)]/.test(String(handler))));

@@ -89,7 +89,7 @@ function failureOf(operation: Operation, outcome: Unsuccessful): Proto {
     const message = 'Child Workflow execution failed';
     return { message, cause, childWorkflowExecutionFailureInfo: info };
   }
-  // The failure of a local activity is not wrapped.
+  // Unlike that of a regular activity, the failure of a local activity is not wrapped in an activity failure.
   if (operation.type !== 'call' || operation.isLocal) return cause;
   const activityId = String(seqOf(operation.id));
   const info = { activityType: { name: operation.name }, activityId, retryState };

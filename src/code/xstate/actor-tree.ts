@@ -73,9 +73,9 @@ export interface Checkpoint {
 }
 
 export interface TreeHooks {
-  /** The logic that runs in place of a machine. */
+  /** Returns the actor logic to run in place of this machine. */
   machine(machine: AnyStateMachine): AnyActorLogic;
-  /** Whether a plain action runs. */
+  /** Whether to execute this custom action (one that is not built into XState) rather than skip it. */
   runs(name: string, action: unknown): boolean;
   visited(nodes: readonly AnyStateNode[], transitions: readonly AnyTransitionDefinition[]): void;
   opaque(kind: string): void;
@@ -155,7 +155,8 @@ export class ActorTree {
       }
       // A sample can contain an actor of another tree.
       if ('mailbox' in object && 'sessionId' in object) return 'actor';
-      // `onSnapshot` can put a whole snapshot into the context.
+      // A machine is serialized by its id. One can appear here because `onSnapshot` can put a whole snapshot into the
+      // context.
       if ('__xstatenode' in object) return (object as unknown as AnyStateMachine).id;
       if ('machine' in object && 'order' in object && 'path' in object)
         return (object as AnyStateNode).id;
@@ -194,7 +195,8 @@ export class ActorTree {
 
   #inspect(event: InspectionEvent): void {
     if (event.type === '@xstate.actor') this.#adopt(event.actorRef as unknown as Actor);
-    // The error is thrown inside the sending actor, which stops. It may then propagate to the root.
+    // Breaks an endless exchange of events. The error is thrown inside the sending actor and stops it, and may then
+    // propagate to the root.
     if (event.type === '@xstate.event' && ++this.#eventCount % maxEvents === 0)
       throw new Error(`its actors exchange more than ${maxEvents} events in one step`);
     if (event.type === '@xstate.microstep' || event.type === '@xstate.snapshot')

@@ -1,6 +1,6 @@
 /**
- * Checkpoints of objects, restored in place, because production code often mutates its context and states share
- * objects.
+ * Checkpoints of objects. They are restored in place, because production code often mutates its context, and the same
+ * object can be shared by several states.
  */
 
 type Fields = Record<string, unknown>;

@@ -5,7 +5,7 @@ import { nodesOf, sourceOf, stateName, transitionsOf } from './structure.ts';
 
 export const definitionDefects = (machine: AnyStateMachine): readonly Defect[] =>
   nodesOf(machine.root).flatMap((node) => [
-    // A named delay without an implementation: XState raises its event immediately.
+    // Reports named delays without an implementation, for which XState raises the delayed event immediately.
     ...node.after
       .filter(
         ({ delay }) => typeof delay === 'string' && !(delay in machine.implementations.delays),
@@ -37,7 +37,8 @@ function staleGuard(
       (implementation as { assignment?: object } | undefined)?.assignment ?? {},
     );
   });
-  // A test for an absent value is deliberate ("only the first time"), so it does not count as a read.
+  // A guard that tests whether the field is still unset is deliberate ("only the first time"), so that test does not
+  // count as a stale read.
   const reads = (field: string): boolean =>
     new RegExp(
       String.raw`(?<!!)\bcontext\d*\.${field}\b(?!\s*===?\s*(?:null|undefined|void))`,

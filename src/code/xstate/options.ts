@@ -36,7 +36,10 @@ export interface MachineSamples<TMachine extends AnyStateMachine = AnyStateMachi
     Readonly<Record<string, Values | undefined>>;
   /** The events that each callback actor or event observable can send to its parent. */
   readonly sends?: Readonly<Record<string, readonly AnyEventObject[]>>;
-  /** Plain actions are skipped. Name one here to run it, or to confirm that the machine does not depend on it. */
+  /**
+   * Custom actions (those not built into XState) are skipped by default. Map an action's name to `run` to execute it,
+   * or to `skip` to confirm that the machine does not depend on it.
+   */
   readonly actions?: Readonly<Record<string, 'run' | 'skip'>>;
   /** As for `machine.provide`: implementations that the application adds. */
   readonly provide?: Parameters<TMachine['provide']>[0];

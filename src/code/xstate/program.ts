@@ -171,7 +171,7 @@ export function machineProgram(
           try {
             return persist(checkpoint, ghost);
           } catch {
-            // The crash step reports the serialization error.
+            // The serialization error can be ignored here, because the crash step reports it.
             return undefined;
           }
         }).result,
@@ -269,7 +269,10 @@ function locationOf({ root, snapshot, live }: Checkpoint): string {
   return `${leavesOf(activeNodes(snapshot))}${children.length === 0 ? '' : ` (${children.join(', ')})`}`;
 }
 
-/** Whether an active state has a transition to another state. If not, a machine without a final state may stay idle. */
+/**
+ * Whether an active state has a transition to another state. If none has, and the machine has no final state, it is
+ * idle rather than deadlocked.
+ */
 const hasExit = ({ live }: Checkpoint): boolean =>
   live.some(({ snapshot: { _nodes: nodes = [] } }) =>
     (nodes as readonly AnyStateNode[])

@@ -80,8 +80,8 @@ const isDone = (node: AnyStateNode, active: readonly AnyStateNode[]): boolean =>
     : active.some(({ type, parent }) => type === 'final' && parent === node);
 
 /**
- * Whether one of the states has a transition out of them. Eventless transitions do not count, since they may guard
- * against a condition that is not meant to occur.
+ * Whether any of these states has a transition to a state outside the set. Eventless transitions do not count, since
+ * they may handle a condition that is never meant to occur.
  */
 const hasExit = (nodes: readonly AnyStateNode[]): boolean =>
   nodes.some((node) =>

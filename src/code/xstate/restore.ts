@@ -32,7 +32,8 @@ const afterEvents = ({ live }: Checkpoint) =>
 
 /** Serializes a checkpoint as the host would persist it. Rethrows any error from XState or JSON serialization. */
 export function persist(checkpoint: Checkpoint, ghost: Ghost): Persisted {
-  // XState's development build throws here too; its production build persists a snapshot that cannot be restored.
+  // Rejects actors spawned from inline logic, as XState's development build does. Its production build would persist a
+  // snapshot that cannot be restored.
   for (const { snapshot } of checkpoint.live)
     if (
       Object.values<{ src: unknown } | undefined>(snapshot.children ?? {}).some(

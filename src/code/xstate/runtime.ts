@@ -131,7 +131,7 @@ export class Runtime {
             requestSample(field);
           return field in event;
         },
-        // A spread reads every field.
+        // Spreading the event (`{ ...event }`) reads every field, so it also requires a sample.
         ownKeys: (event) => {
           if (this.#transitionDepth > 0) requestSample();
           return Reflect.ownKeys(event);
@@ -252,7 +252,8 @@ export class Runtime {
 
   #watchContext(context: unknown): unknown {
     if (typeof context !== 'function') {
-      // All actors of a machine share this object, and a step may change it in place.
+      // All actors of a machine share this initial context object, and a step may mutate it, so checkpoint its
+      // contents.
       fingerprint(
         context,
         (object) => void this.#initialContextRestorers.push(checkpointOf(object)),

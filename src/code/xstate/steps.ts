@@ -50,7 +50,7 @@ export interface Move extends Omit<ProgramStep, 'next'> {
   readonly changes?: Partial<Ghost> & { readonly defects?: readonly Defect[] };
   /** The index among the live actors of the call that resolves or rejects. */
   readonly settles?: number | undefined;
-  /** Runs on the restored tree. Absent if only the ghost state changes. */
+  /** Performs the move on the restored actor tree. Absent if the move changes only the ghost state. */
   readonly apply?: () => Outcome;
 }
 
@@ -229,7 +229,8 @@ function sourceMoves(
         return {};
       },
     });
-  // A callback can fail only by throwing, which most never do. An error handler indicates that this one can.
+  // A callback actor can fail only by throwing, which most never do. An error handler in the parent indicates that this
+  // actor can.
   const hasErrorHandler = handlesEvent(
     parent.logic as AnyStateMachine,
     `xstate.error.actor.${actor.id}`,

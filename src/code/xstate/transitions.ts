@@ -29,7 +29,10 @@ export class Transitions {
     this.#runtime = runtime;
   }
 
-  /** Runs `run` from a checkpoint, memoized by the label `step`. Without `run`, the tree stays as it is. */
+  /**
+   * Calls `run` from the checkpoint `from`, and memoizes the result by checkpoint and `step` label. Without `run`, the
+   * actor tree is unchanged.
+   */
   take(from: Checkpoint | undefined, step: string, run: (() => Outcome) | undefined): Transition {
     if (run === undefined) {
       const at = from as Checkpoint;

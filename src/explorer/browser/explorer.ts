@@ -51,7 +51,7 @@ export class Explorer {
     this.#update(linkedState ?? (await this.api.state()));
   }
 
-  /** Puts the link into the address bar, and returns the whole URL. */
+  /** Puts the encoded run into the URL fragment in the address bar, and returns the whole URL. */
   setLink(link: string): string {
     this.#window.history.replaceState(null, '', `#run=${link}`);
     return this.#window.location.href;

@@ -104,7 +104,8 @@ function trafficAt(
     inFlight = inFlight.filter((sentMessage) => sentMessage !== ended);
     const envelope = ended?.envelope ?? toRoutedEnvelope(session, decision);
     if (ended === undefined) {
-      // A redelivery, on a network that keeps delivered messages.
+      // The message is no longer tracked as in flight, so this is a redelivery on a network that keeps delivered
+      // messages.
       ended = { id: `${step} again`, step: step - 1, envelope };
       sent.push(ended);
     }
@@ -117,7 +118,8 @@ function trafficAt(
     const copies = inFlight.filter((sentMessage) =>
       sameEnvelope(sentMessage.envelope, envelope),
     ).length;
-    // The checker and set networks merge equal messages.
+    // The checker, and networks with `order: 'set'`, merge a sent message with an identical one that is already in
+    // flight.
     const isMerged =
       copies > 0 &&
       linkOf(session, visit, envelope).filter((queued) => sameEnvelope(queued, envelope)).length <=

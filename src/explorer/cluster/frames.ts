@@ -72,7 +72,7 @@ function statusAt(
     return { kind: 'violated', words: `Violated: ${joinWithAnd(violated)}.` };
   const ending = endingAt(instance, path, step);
   if (claim === undefined || claim.last !== path[step]) return ending;
-  // No single state shows that a liveness property is violated.
+  // No single state shows a liveness violation, so it is taken from the counterexample and reported at its last step.
   const { property, loopsFrom = step } = claim;
   const kind = instance.properties.find(({ name }) => name === property)?.kind;
   if (kind === undefined || kind === 'reachable') return ending;

@@ -47,7 +47,10 @@ function interveneIfEnabled(
   return intervene(session, atUs, decision);
 }
 
-/** Advances past pending immediate choices, since no intervention can come between a step and such a choice. */
+/**
+ * Advances past pending immediate choices. They belong to the preceding step, so an intervention can only come after
+ * them.
+ */
 function afterImmediateChoices(session: ExplorerSession): ExplorerSession {
   let current = session;
   while (openImmediateChoices(session.instance, currentVisit(current).state).length > 0) {
@@ -70,7 +73,7 @@ function sendRequest(session: ExplorerSession, atUs: number, process: string): E
   const decision = { type: 'invoke', process, operation } as const;
   if (nextOperation(definition, node, position) !== undefined)
     return intervene(session, atUs, decision);
-  // An additional request becomes part of the run's operations, so that its run file replays.
+  // Adds the user's extra request to the run's operations, so that the saved run file can be replayed.
   const planned =
     requests.operations ??
     [...declaredOperations(instance)].flatMap(([client, list]) =>

@@ -79,7 +79,10 @@ function overflowPanel(count: number): ProcessPanel {
   return { name: `${count} more`, state: '', hue: undefined, badge: '', fields: [], lists: [] };
 }
 
-/** The operation that "Send request" would start. A generated workload sends its requests by itself. */
+/**
+ * The operation that the "Send request" button would start. Undefined under a generated workload, which sends its
+ * requests automatically.
+ */
 export function nextRequest(
   session: ExplorerSession,
   definition: NodeDefinition,

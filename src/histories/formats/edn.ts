@@ -334,7 +334,7 @@ class EdnReader {
   }
 }
 
-/** The error message for a word that is not data. */
+/** The error message for a token that is not a valid EDN value. */
 export function invalidTokenMessage(token: string): string {
   return `${abbreviate(token)} is not a valid value; it must be nil, a number, a "string", a :keyword, [...], (...) or {...}`;
 }

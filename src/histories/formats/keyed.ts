@@ -27,7 +27,10 @@ function isPair(value: PlainData): value is Pair {
   return Array.isArray(value) && value.length === 2 && !Array.isArray(value[0]);
 }
 
-/** Operations that take an input value, where nil counts as a value. */
+/**
+ * Operations that take an input value. For these, `[x nil]` may carry nil as data, so it does not prove that the
+ * history is keyed.
+ */
 const takesValue = new Set(['write', 'cas', 'put', 'append', 'add', 'enqueue', 'transfer']);
 
 function hasKeys(events: readonly Event[], source: string): boolean {

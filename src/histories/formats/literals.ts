@@ -33,7 +33,7 @@ export function parseDecimal(text: string): number | { readonly literal: string 
   return isExact ? number : { literal: stripPlusSign(text) };
 }
 
-/** BigInt does not accept a plus sign. */
+/** Removes a leading plus sign, so that `+1` and `1` have the same text. */
 function stripPlusSign(text: string): string {
   return text.startsWith('+') ? text.slice(1) : text;
 }

@@ -89,7 +89,10 @@ function parseEvent(
   return { ...event, value: first.value };
 }
 
-/** Values are printed without tabs, so the error begins after the last tab. */
+/**
+ * Extracts the error that follows the value. Values are printed without tabs, so the error begins after the first tab.
+ * Without a tab, only `precondition-failed` is recognised.
+ */
 function trailingError(valueText: string): string {
   const tab = valueText.indexOf('\t');
   return errorKeyword(

@@ -64,7 +64,7 @@ interface ParsedOperation {
   readonly isOpen: boolean;
 }
 
-/** The operation names by number, in porcupine's key-value input and in its cas register. */
+/** Operation names indexed by porcupine's numeric codes, for its key-value model and for its cas register. */
 const keyValueOperationNames = ['get', 'put', 'append'];
 const registerOperationNames = ['read', 'write', 'cas'];
 

@@ -127,7 +127,8 @@ function processNumbers(operations: readonly Operation[]): readonly number[] {
   for (const { operation, index } of order) {
     const { process, invoked, returned = 0 } = operation;
     const previous = current.get(process);
-    // At equal times calls come before returns, so a process number is reused only after its return.
+    // At equal times calls sort before returns, so a process number is free only strictly after its previous operation
+    // returned.
     const isFree = previous === undefined || previous.freeFrom < invoked;
     const processNumber = isFree
       ? (previous?.number ?? (isNumber(process) ? process : nextNumber++))

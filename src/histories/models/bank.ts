@@ -63,7 +63,7 @@ function parseTransfer(input: PlainData): Transfer | undefined {
   return { from: accountName(from), to: accountName(to), amount };
 }
 
-/** Normalises an account name like a map key. */
+/** Converts an account to the string that it would be as a key in the map of balances. */
 function accountName(account: PlainData): string {
   return typeof account === 'string' ? account : canonical(account);
 }

@@ -8,8 +8,8 @@ export interface RegisterOptions {
   /** The value before the first write. Default: null. */
   readonly initial?: PlainData;
   /**
-   * Treats a read that returned null as a read with an unknown response, as knossos does. By default null is a
-   * value; otherwise the loss of the first write would not be found.
+   * Treats a read that returned null as a read with an unknown response, as knossos does. Default false, because this
+   * hides a lost first write, after which reads still return null.
    */
   readonly nilIsUnknown?: boolean;
 }

@@ -1,7 +1,7 @@
 /**
- * The set of linearized operations, stored compactly with one bit per concurrent operation. The earliest return of an
- * operation that is not yet linearized determines all other operations: those that returned before it are linearized,
- * and those that were called after it are not.
+ * The set of linearized operations, stored compactly. Let `first` be the earliest return of an operation that is not
+ * yet linearized. Operations that returned before `first` are linearized, and those called after it are not. So only
+ * the operations in progress at `first` need a bit each.
  */
 import type { EntryList } from './entries.ts';
 
@@ -34,7 +34,8 @@ export class LinearizedSet {
   add(operation: number): void {
     this.#flip(operation);
     if (this.#entries.returnOf[operation] !== this.first) return;
-    // The slots of returned operations are reused.
+    // Advance `first` past the returns of linearized operations, and clear their bits, since later operations reuse
+    // those slots.
     let entry = this.first;
     const { operation: operations } = this.#entries;
     while (entry < operations.length && this.has(operations[entry] as number)) {
@@ -44,7 +45,7 @@ export class LinearizedSet {
     this.words[this.#lastWordIndex] = entry;
   }
 
-  /** Reverses the last `add`; `first` is the value from before it. */
+  /** Reverses the last `add`. The argument `first` is the value that `this.first` had before that `add`. */
   remove(operation: number, first: number): void {
     const end = this.first;
     const { operation: operations } = this.#entries;

@@ -95,7 +95,7 @@ export class RequiredStates {
 
   #adjustCounts(operation: number, delta: 1 | -1): void {
     const { needs, gives } = this.#outlookOf(operation);
-    // An operation without a response need not take effect.
+    // A pending operation need not take effect, so it does not count as needing a state.
     if (needs !== undefined && this.#returnOf[operation] !== 0)
       this.#consumerCounts[needs] = (this.#consumerCounts[needs] as number) + delta;
     if (gives === 'new') this.#toNewCount += delta;

@@ -57,7 +57,7 @@ export class Search<State> {
   /** Calls and returns, as {@link sortedEvents} gives them. */
   readonly points: readonly number[];
   readonly returns: number;
-  /** Whether the search prunes an order because of later operations. */
+  /** Whether the search prunes partial orders that would make a later operation impossible; see required-states.ts. */
   readonly usesLookahead: boolean;
   readonly #restartWith: (points: readonly number[], usesLookahead: boolean) => Search<State>;
   readonly #requiredStates: RequiredStates | undefined;
@@ -84,7 +84,10 @@ export class Search<State> {
   #furthestEntry = -1;
   #furthestCompleted = -1;
 
-  /** With `prefix`, only a prefix of that search's history is searched: see {@link prefixSearch}. */
+  /**
+   * If `prefix` is given, the search covers only `prefix.points` and shares the state table `prefix.states`: see
+   * {@link prefixSearch}.
+   */
   constructor(
     model: Model<State>,
     operations: readonly Operation[],

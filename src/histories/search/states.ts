@@ -122,7 +122,8 @@ export class StateTable<State> {
     );
     const stateId = this.#states.length;
     ids.set(key, stateId);
-    // A step that mutated its state would corrupt all orders that contain it.
+    // Freeze the state: all partial orders that reach it share the object, so a model step that mutated it would
+    // corrupt them.
     this.#states.push(deepFreeze(state));
     if (stateId < maxCachedStates && this.#calls.length <= maxCachedCalls)
       this.#successors.push(Array(this.#calls.length));

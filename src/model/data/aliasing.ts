@@ -81,8 +81,9 @@ function aliasPositions(value: unknown): string {
 }
 
 /**
- * Copies a message as a network would: a deep copy, unless the message has no nested objects. Copying only when the
- * receiver's state already refers to those objects would need a scan that gets slower as the run grows.
+ * Copies a message as a network would, so that the receiver shares no nested objects with the sender. A message without
+ * nested objects is returned as is. Skipping other unnecessary copies would need a scan of the receiver's state, which
+ * gets slower as the run grows.
  */
 export function copyForDelivery<T extends object>(value: T): T {
   for (const key in value) if (isObject(value[key])) return deepCopy(value);

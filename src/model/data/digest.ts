@@ -5,7 +5,10 @@ import { deepFreeze } from './plain-data.ts';
 export class Digest {
   #high = 0x9e3779b9 | 0;
   #low = 0x85ebca6b | 0;
-  /** Collects the mixed words while an element of a long array is hashed. */
+  /**
+   * While an element of a long array is hashed, collects the 32-bit words fed into the hash, so that they can be
+   * cached.
+   */
   #collectedWords: number[] | undefined;
 
   /** Hashes a number, including all bits of fractions and of integers beyond 32 bits. */
@@ -174,7 +177,7 @@ function hashSlotOf(value: string): number {
     value.charCodeAt(0) * 97 +
     value.charCodeAt(length >> 1) * 31 +
     value.charCodeAt(length - 1);
-  // Slot 0 belongs to the empty string.
+  // Avoid slot 0, which is reserved for the empty string.
   const slot = sample & (cacheSlots - 1) || 1;
   if (hashedStrings[slot] !== value) hashInto(slot, value);
   return slot;

@@ -18,7 +18,7 @@ export function isUserError(error: unknown): error is UserError {
 /** The end of an error message about an unknown name: `; did you mean "raft"?`, or the list of known names. */
 export function suggestion(unknownName: string, candidates: readonly string[]): string {
   const validNames = [...new Set(candidates)];
-  // A user's function may return a value of any type.
+  // Convert the name to a string, because it may come from a user's function, which can return any type.
   const closest = closestName(String(unknownName), validNames);
   if (closest !== undefined) return `; did you mean "${closest}"?`;
   if (validNames.length === 0) return '; there are none';

@@ -22,7 +22,7 @@ export class HashConsTable {
     const id = this.#interner.idOf(value);
     const existing = this.#objectsById.get(id);
     if (existing !== undefined) return existing;
-    // Registered before its fields are visited, since it may be cyclic.
+    // Register the object before visiting its fields, since it may be cyclic.
     this.#objectsById.set(id, value);
     if (!isPlain(value)) return value;
     let copy: Record<string, unknown> | undefined;

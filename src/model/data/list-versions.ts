@@ -3,10 +3,13 @@
  * leading elements it shares with its original, so that two versions can be compared without reading those elements.
  */
 
-/** Shorter lists are faster to compare than to track. */
+/** The minimum length at which a list's versions are tracked. Shorter lists are faster to compare directly. */
 export const minTrackedLength = 128;
 
-/** Versions that are further apart count as unrelated, which bounds the time of a comparison. */
+/**
+ * The maximum distance between two versions. Those further apart count as unrelated, which bounds the time of a
+ * comparison.
+ */
 const maxDistance = 64;
 
 /** A version holds no reference to its list, so old lists can be garbage-collected. */

@@ -21,7 +21,10 @@ export function memoizePair<A extends object, B extends object, R>(
   return (first, second) => memoizedByFirst(first)(second);
 }
 
-/** Memoises the latest call. `compute` runs again only if some element differs by identity. */
+/**
+ * Memoises the latest call. `compute` runs again only if the `inputs` array differs in length or in the identity of an
+ * element.
+ */
 export function memoizeLast<T, R>(
   compute: (inputs: readonly T[]) => R,
 ): (inputs: readonly T[]) => R {

@@ -27,7 +27,7 @@ export function canonical(value: unknown, path = 'value'): string {
   } catch (error) {
     if (!(error instanceof NotPlainError)) throw error;
     const location = error.path.reduceRight((outer, inner) => outer + inner, path);
-    // A cycle would give an infinite path.
+    // Truncate the path if it reached the depth limit, as it does for cyclic data.
     throw new UserError(
       `${error.path.length < maxDepth ? location : `${location.slice(0, 40)}...`} ${error.message}`,
     );
@@ -81,7 +81,8 @@ function encodeArray(array: readonly unknown[], depth: number): string {
   try {
     for (; index < array.length; index++) {
       if (index > 0) text += ',';
-      // A hole is encoded as nothing, since loops and Object.keys skip it.
+      // An array hole is encoded as empty text. It must differ from `undefined`, since `forEach` and `Object.keys` skip
+      // holes.
       if (array[index] !== undefined || index in array) text += encode(array[index], depth);
     }
   } catch (error) {
@@ -161,7 +162,7 @@ export function isEqualData(a: unknown, b: unknown): boolean {
 function isEqualAt(a: object, b: object, key: string | number): boolean {
   const value = (a as Record<string, unknown>)[key];
   if (!isEqualData(value, (b as Record<string, unknown>)[key])) return false;
-  // An absent key and a hole read as undefined too.
+  // Distinguish an explicit `undefined` from an absent key or an array hole, which also read as undefined.
   return value !== undefined || Object.hasOwn(a, key) === Object.hasOwn(b, key);
 }
 
@@ -177,7 +178,10 @@ export function withExactKeys<T>(callback: () => T): T {
   return withKeyMode(true, callback);
 }
 
-/** Runs `callback` with sorted keys, even within {@link withExactKeys}: a digest must be the same everywhere. */
+/**
+ * Runs `callback` with sorted keys, even within {@link withExactKeys}, so that a state's digest does not depend on the
+ * caller's encoding mode.
+ */
 export function withSortedKeys<T>(callback: () => T): T {
   return withKeyMode(false, callback);
 }

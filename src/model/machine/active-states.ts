@@ -109,7 +109,7 @@ function mayConflict(first: AnyTransitionDefinition, second: AnyTransitionDefini
 function transitionDomain({ source, target, reenter }: AnyTransitionDefinition): AnyStateNode {
   const targets = (target ?? []) as readonly AnyStateNode[];
   const { root } = source.machine;
-  // The target of a history state depends on the snapshot.
+  // The target of a history state depends on the snapshot, so conservatively assume that any state may be exited.
   if (targets.some(({ type }) => type === 'history')) return root;
   if (!reenter && targets.every((targetState) => isWithin(targetState, source))) return source;
   let ancestor = source.parent;

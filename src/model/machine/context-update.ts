@@ -50,7 +50,10 @@ export class ContextShape {
 /** What has been observed about a machine's contexts, shared by all processes that run the machine. */
 export interface ContextProfile {
   lastShape: ContextShape | undefined;
-  /** Whether the machine can compare its context by identity with an earlier one, which an event carries. */
+  /**
+   * Whether an event may have carried the context object, so that the machine can compare the current context with an
+   * earlier one by `===`.
+   */
   isIdentityVisible: boolean;
 }
 
@@ -77,7 +80,8 @@ export class ContextUpdater {
   set(key: string, value: unknown): void {
     const target = this.#draft ?? this.context;
     const previous = target[key];
-    // A key may be missing only if its value is undefined or could be inherited, as `constructor` is.
+    // Skip the `hasOwn` test unless the value read is undefined or could be inherited, as `constructor` is; otherwise
+    // the key must exist.
     const mayBeMissing =
       previous === undefined || typeof previous === 'function' || key === '__proto__';
     const isNewKey = mayBeMissing && !Object.hasOwn(target, key);

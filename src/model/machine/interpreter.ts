@@ -290,7 +290,8 @@ export class Interpreter implements GuardScope {
         const value = (assignment as Context)[key];
         updater.set(key, typeof value === 'function' ? value(args, params) : value);
       }
-    // A later action of the same `enqueueActions` may raise an event with the context from before this update.
+    // Within `enqueueActions`, always create a new context object: a later action may raise an event that carries the
+    // old context, which makes its identity observable.
     updater.commit(this.#enqueueDepth === 0);
     this.#changeCount++;
   }

@@ -47,7 +47,7 @@ export function comparedObjects({ snapshot, timers }: ProcessState): readonly un
 export interface LocalStep {
   readonly state: ProcessState;
   readonly effects: readonly Effect[];
-  /** The timers that the step armed and did not cancel, in that order. */
+  /** The timers that the step armed and did not cancel, in the order of arming. */
   readonly armed: readonly Timer[];
   /** The ids of cancelled timers. The step may have armed a new timer with the same id. */
   readonly cancelled: readonly string[];
@@ -215,7 +215,7 @@ export function createStepper(process: Process, address: string): Stepper {
       const isTaken = () => enabled(snapshot, event).length > 0;
       if (interpreter.mayHandle(snapshot, event.type) && runGuarded(snapshot, event.type, isTaken))
         return true;
-      // The guard of an `always` transition may read an event that no state handles.
+      // Even if no state handles the event, it may enable an `always` transition whose guard reads the event.
       const isEventless = ({ always = [] }: AnyStateNode) => always.length > 0;
       return (
         (snapshot._nodes as readonly AnyStateNode[]).some(isEventless) &&

@@ -28,7 +28,10 @@ interface ActionLike {
   readonly resolve?: unknown;
   /** For a raise: milliseconds, the name of a delay, or a function. */
   readonly delay?: unknown;
-  /** The functions of an `assign`, and of an `emit` or a raise. */
+  /**
+   * `assignment` is the argument of an `assign`; `event` is the argument of an `emit` or a `raise`. Both may be
+   * functions.
+   */
   readonly assignment?: unknown;
   readonly event?: unknown;
   /** The callback of `enqueueActions`, which need not return a value. */

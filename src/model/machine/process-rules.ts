@@ -11,7 +11,10 @@ import { handlesEvent } from './handled-events.ts';
  * because importing the types here would be circular.
  */
 export const knownFields = {
-  /** Includes the fields of a defined process, because users copy options from one by spreading it. */
+  /**
+   * Includes the fields of a defined process, because users may spread an existing process into the options of a new
+   * one.
+   */
   process: {
     machine: true,
     input: true,

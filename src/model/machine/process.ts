@@ -82,8 +82,8 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
   readonly recover?: Recovery<TMachine>;
   readonly choices?: readonly Choice<EventFrom<TMachine>>[];
   /**
-   * Choices that cannot be listed in advance. They are never immediate. A choice that stays enabled must be the same
-   * object in the next state.
+   * Computes the choices that depend on the context and so cannot be listed in advance. They are never immediate. While
+   * a choice stays enabled, return the same object for it in each state.
    */
   readonly dynamicChoices?: (args: {
     readonly context: ContextFrom<TMachine>;
@@ -123,9 +123,12 @@ export interface Liveness {
   /** The accepted work that is unfinished in this view of the system; undefined if there is none. */
   // biome-ignore lint/suspicious/noExplicitAny: the type of a view is built from that of processes
   unfinished(view: any, address: string): UnfinishedWork | undefined;
-  /** The event types that indicate progress. A run's drain period begins after the last such event. */
+  /**
+   * The event types that indicate progress. A run that reaches its horizon soon after such an event is not reported as
+   * stuck.
+   */
   readonly progress: readonly string[];
-  /** Whether its node is the current leader, for a system that declares no `primaries`. */
+  /** Whether the process's node is the current leader. Used if the system declares no `primaries`. */
   // biome-ignore lint/suspicious/noExplicitAny: as above
   leads(view: any, address: string): boolean;
 }
@@ -151,7 +154,10 @@ export interface Family<TMachine extends AnyStateMachine = AnyStateMachine> {
   readonly process: Process<TMachine>;
 }
 
-/** A node with several processes or with families. A node with one process is just that process. */
+/**
+ * A node with several processes or with families. For a node with a single process, the process can be used directly in
+ * place of a node.
+ */
 export interface Node<
   TProcesses extends Readonly<Record<string, Process>> = Readonly<Record<string, Process>>,
 > {

@@ -76,7 +76,10 @@ function isWritable(owner: object, name: string): boolean {
   return Object.getOwnPropertyDescriptor(owner, name)?.writable === true;
 }
 
-/** Whether the caller is Node itself, as in a `console.log` for debugging. Checked only before throwing. */
+/**
+ * Whether the caller is Node's internal code, for example during a `console.log` added for debugging. Checked only when
+ * a forbidden global is about to throw.
+ */
 function isCalledByNode(): boolean {
   const [, , , caller = ''] = new Error('who asks').stack?.split('\n') ?? [];
   return /\(?node:(?!.*\bvm\b)/.test(caller);

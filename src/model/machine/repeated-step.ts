@@ -52,8 +52,8 @@ export function sampleStep(state: object, type: string): StepHistory | undefined
 }
 
 /**
- * Computes a step twice. The first step of its history is repeated too, since an external variable may have changed. A
- * difference throws a {@link UserError}. `from` is undefined for the start.
+ * Computes a step twice, and throws a {@link UserError} if the outcomes differ. It also repeats the first step recorded
+ * in `history`, to detect an external variable that has changed since. `from` is undefined for the machine's start.
  */
 export function computePureStep<T extends Outcome>(
   history: StepHistory,
@@ -104,7 +104,8 @@ function computeTwice<T extends Outcome>(
   if (changed !== undefined) throw new UserError(mutationMessage(` (${changed})`));
   const serialized = serializeOutcome(first);
   assertSameOutcome(serialized, compute());
-  // Do this last, because it calls the guards again, and an impure guard may count its calls.
+  // Check for truthy guards last, because that calls the guards again, which could change the state of an impure guard
+  // before the comparison.
   rejectTruthyGuards(from ?? first.state.snapshot, event);
   return { outcome: first, serialized };
 }

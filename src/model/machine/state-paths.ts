@@ -31,7 +31,7 @@ const taggedStateCache = new WeakMap<
   ReadonlyMap<string, readonly (readonly string[])[]>
 >();
 
-/** For each tag of a machine the paths of the states that have it. The machine itself has an empty path. */
+/** Maps each tag of a machine to the paths of the states that have the tag. The root state has an empty path. */
 export function taggedStates(
   machine: AnyStateMachine,
 ): ReadonlyMap<string, readonly (readonly string[])[]> {

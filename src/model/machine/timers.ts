@@ -58,7 +58,10 @@ function eventName({ type, ...fields }: EventObject): string {
   return Object.keys(fields).length === 0 ? type : `${type} ${fieldsText(fields)}`;
 }
 
-/** JSON with sorted keys. Values that are not plain data are rejected where states are compared. */
+/**
+ * Serialises the fields as JSON with sorted keys. It does not reject values that are not plain data; the comparison of
+ * states does that.
+ */
 function fieldsText(fields: unknown): string {
   return JSON.stringify(fields, (_, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)
@@ -121,6 +124,7 @@ export function timerIdentity({ id, event, raisedAs, isOutOfReach }: Timer): str
   const name = shortName(id);
   if (isOutOfReach === true) return `${name}~${raisedAs}`;
   if (raisedAs === undefined || raisedAs.startsWith('xstate.after.')) return name;
-  // A raise without an id is named after its event.
+  // A timer without a cancel id is named after its event type, so a cancel id equal to that type must be spelt out to
+  // distinguish the two.
   return raisedAs === name && raisedAs !== event.type ? name : `${name}=${raisedAs}`;
 }

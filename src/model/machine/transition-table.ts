@@ -127,7 +127,9 @@ export class Configuration {
   /** The fields shared by all snapshots of this configuration. */
   readonly template: AnyMachineSnapshot;
   readonly isActive: boolean;
-  /** For each active leaf state that has any, the `always` transitions of itself and its ancestors. */
+  /**
+   * One list per active leaf state: the `always` transitions of the leaf and its ancestors. Empty lists are omitted.
+   */
   eventless: readonly (readonly Candidate[])[];
   readonly #selectors = new Map<string, Selector | null>();
   readonly #combined: MicrostepTrie = { children: new Map() };

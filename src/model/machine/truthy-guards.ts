@@ -46,8 +46,8 @@ function evaluateGuard(guard: Guard, args: object, params: unknown): unknown {
   try {
     return guard(args, params);
   } catch {
-    // The guard may throw because it was called outside its state. If it also throws in its state, the step reports
-    // that.
+    // Ignore the error: the guard may have been called while its state is inactive. If it also throws during a real
+    // step, that step reports the error.
     return undefined;
   }
 }

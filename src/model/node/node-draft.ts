@@ -7,7 +7,7 @@ export interface NodeDraft {
   readonly now: number | undefined;
   running: readonly RunningProcess[];
   disk: NodeState['disk'];
-  /** The effects to execute. They come before the events. */
+  /** The effects to execute. All of them run before the next event is handled. */
   readonly effects: BlockedWork['effects'][number][];
   /** The events to handle, in FIFO order. */
   readonly events: BlockedWork['events'][number][];

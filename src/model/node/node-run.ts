@@ -81,7 +81,7 @@ export function runNode(
   rejectLateCrash(draft, crashAfter);
   const agenda =
     outcome === 'blocked' ? { effects: draft.effects, events: draft.events } : undefined;
-  // An unchanged node stays the same object, whose key is cached.
+  // Return the same object for an unchanged node, so that its cached state key is reused.
   if (running === node.running && disk === node.disk && agenda === node.agenda)
     return { node, effects, points };
   return {
@@ -175,7 +175,7 @@ function runToCompletion(
   draft: NodeDraft,
   crashAfter: number | undefined,
 ): 'idle' | 'blocked' | 'crashed' {
-  // A completion is deferred if a later forced write still blocks the node.
+  // After a write completes, a later forced write may still block the node. The completion event then stays queued.
   if (isBlockedByWrite(draft)) return 'blocked';
   for (let handledCount = 0; ; ) {
     const next = draft.effects.shift();

@@ -48,7 +48,10 @@ interface SharedEntries {
 /** The entries of one process, in order. */
 interface ProcessEntries {
   readonly places: number[];
-  /** For each entry its record, or for a compaction its list of records. An object that is written twice is copied. */
+  /**
+   * For each entry, its record or, for a compaction, its list of records. If the same object is written twice, the
+   * second entry holds a copy.
+   */
   readonly records: unknown[];
   /** The indexes in `records` that hold compactions. */
   readonly lists: number[];
@@ -134,7 +137,7 @@ export function appendEntry(disk: Disk, entry: LogEntry): Disk {
     shared.entries.push(entry);
     return diskFromView({ shared, length: length + 1 }, durable, writes);
   }
-  // Another disk has already appended an entry here, so this one needs a copy.
+  // Another version of the disk has already appended to the shared array, so this version must copy its entries.
   const entries = shared.entries.slice(0, length);
   entries.push(entry);
   const copied: SharedEntries = { entries, written: new Map(), indexed: 0 };

@@ -13,7 +13,9 @@ export interface PathStep {
   readonly state: State;
 }
 
-/** Whether a property's `claimedUnder` conditions apply to the path, which was taken under that timing. */
+/**
+ * Returns a function that tests whether the path, taken under `timing`, meets a property's `claimedUnder` conditions.
+ */
 export function applicableClaims(
   instance: Instance,
   path: readonly PathStep[],
@@ -45,7 +47,7 @@ const faultFreeScope: FullScope = {
   duplication: false,
 };
 
-/** Whether the step is also allowed under synchronous timing. Only a timer that fires too early is not. */
+/** Whether the step is also allowed under synchronous timing, which forbids only timers that fire too early. */
 function isSynchronousStep(
   instance: Instance,
   before: PathStep | undefined,

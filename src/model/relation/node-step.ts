@@ -30,7 +30,10 @@ import {
   isWriteResult,
 } from './decision.ts';
 
-/** The node after the decision, and what it did. Throws a {@link UserError} if this is not possible. */
+/**
+ * Returns the node's state after the decision, and the effects that it executed. Throws a {@link UserError} if the
+ * decision is not enabled.
+ */
 export function nodeStep(
   instance: Instance,
   index: number,

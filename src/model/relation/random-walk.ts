@@ -39,7 +39,10 @@ interface Candidate {
   readonly envelope?: RoutedEnvelope;
 }
 
-/** A crash is this many times likelier while a write is not durable, or right after one. */
+/**
+ * The factor by which a node's crash probability grows during a forced write, or right after the node writes a record
+ * or completes a write.
+ */
 const crashDuringWriteFactor = 10;
 
 /** One walk. The caller evaluates properties and decides when to stop. */
@@ -139,7 +142,10 @@ export class RandomWalk {
     }
   }
 
-  /** Applies the decision, or sometimes only its first effects and then a crash. */
+  /**
+   * Applies the decision. At random, the node instead crashes partway through the step. Returns the decision as
+   * applied.
+   */
   #applyDecision(decision: Decision, effects: Executed[]): Decision {
     let applied = decision;
     let step = apply(this.#instance, this.#state, decision, this.#options);

@@ -232,7 +232,7 @@ function withEffects(
   effects: readonly Executed[],
   { copies = Number.POSITIVE_INFINITY }: ApplyOptions,
 ): State {
-  // Equal messages are counted only if their number is limited.
+  // Track the messages sent in this step only if `copies` limits the number of equal messages.
   const sent: RoutedEnvelope[] | undefined = copies === Number.POSITIVE_INFINITY ? undefined : [];
   for (const effect of effects) {
     const { type } = effect;

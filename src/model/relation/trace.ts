@@ -13,9 +13,9 @@ import type { Decision } from './decision.ts';
  */
 export type TraceLevel = 'off' | 'decisions' | 'full';
 
-/** A decision of a trace and its effects. The list is empty if only decisions were kept. */
+/** One decision of a trace and its effects. `effects` is empty if the trace records only decisions. */
 export interface TraceEntry {
-  /** Virtual time in microseconds. Counterexamples under untimed timing have none. */
+  /** Virtual time in microseconds. Absent in counterexamples under asynchronous or synchronous timing. */
   readonly atUs?: number;
   readonly decision: Decision;
   readonly effects: readonly Executed[];
@@ -38,7 +38,7 @@ export interface RunHeader {
   readonly workload?: Loops;
   /** The property that the run violates, if any. */
   readonly property?: string;
-  /** The index of the system's start, if it is not the first. */
+  /** The index of the initial configuration in the system's `starts`. Absent for the first. */
   readonly start?: number;
   /** The greatest number of equal messages in flight, if the scope limited it. */
   readonly copies?: number;

@@ -17,7 +17,10 @@ const toolProbeKeys = [
 
 const prototypes = new WeakMap<Instance['nodes'], object>();
 
-/** A prototype for the `processes` object that throws for an unknown name. Existing processes shadow it at no cost. */
+/**
+ * A prototype for the `processes` object that throws for an unknown name. Existing processes are own properties, so
+ * reading them never reaches the prototype.
+ */
 export function unknownProcessTrap(instance: Instance): object {
   let prototype = prototypes.get(instance.nodes);
   if (prototype === undefined) {

@@ -1,6 +1,7 @@
 /**
- * The network of a random walk: it delays single messages, and freezes some links for a phase. Under asynchronous
- * timing any message can take arbitrarily long, so this needs no fault in the scope.
+ * The network of a random walk. It delays individual messages, and for a number of steps it freezes some links, which
+ * then delay or drop their messages. Under asynchronous timing any message can take arbitrarily long, so the scope need
+ * not allow any faults for this.
  */
 import { integerBetween, pick, type Random } from '../data/random-choice.ts';
 import type { RoutedEnvelope } from '../node/node.ts';
@@ -66,7 +67,7 @@ export class WalkNetwork {
         );
   }
 
-  /** Call this after each step. */
+  /** Advances the network by one step. Call it after each step of the walk. */
   advance(): void {
     if (++this.#step >= this.#phaseEnd) this.#isFrozen = undefined;
     if (this.#random() < this.#profile.newPhase)

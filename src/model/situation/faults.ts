@@ -5,18 +5,21 @@
 import type { Distribution } from '../data/distribution.ts';
 import type { NodeId } from '../machine/effects.ts';
 
-/** A moment of a run: before or after the n-th message, record, write or decision of a node. */
+/** The point at which a node crashes: before or after its n-th message, record, write or step (`decision`). */
 export interface CrashPoint {
   readonly moment: 'before' | 'after';
   /** Counted from 1, among the node's messages and records with this name. */
   readonly nth: number;
   /** The name of the message or record that identifies the crash point. */
   readonly message?: string;
-  /** Instead of a name: any sent message, received message, written record, or decision of the node. */
+  /**
+   * Instead of matching a name, counts all of the node's sent messages, received messages, written records, or steps
+   * other than restarts (`decision`).
+   */
   readonly any?: 'send' | 'receive' | 'write' | 'decision';
 }
 
-/** A point given by the name of a message or record. */
+/** A crash point that is identified by the name of a message or record. */
 export type NamedPoint = CrashPoint & { readonly message: string };
 
 /** When a fault begins (default 0), how long it lasts (default: until the end), and how often it is repeated. */
@@ -41,7 +44,10 @@ export interface LinkChoice {
   readonly direction?: 'out' | 'in';
   readonly links?: LinkList;
   readonly shape?: PartitionShape;
-  /** The nodes of the shape, in this order. Default: all nodes, in a random order. */
+  /**
+   * The nodes to which `shape` applies, in the order in which it assigns their roles. Default: all nodes, in a random
+   * order.
+   */
   readonly nodes?: readonly NodeId[];
 }
 

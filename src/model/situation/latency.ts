@@ -103,7 +103,7 @@ function regionOf({ places, otherwise }: RegionalLatency, node: NodeId): string 
   return regionName;
 }
 
-/** The table that contains all the regions. */
+/** The latency table (AWS or Google Cloud) that contains all the named regions. */
 function tableOf({ places, otherwise }: RegionalLatency): RegionTable {
   const regionNames = [...Object.values(places), ...(otherwise === undefined ? [] : [otherwise])];
   const [first] = regionNames;

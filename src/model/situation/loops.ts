@@ -69,9 +69,9 @@ export type Arrivals =
       readonly perSecond: number;
       /** The relative amplitude of the rate: 0 is a constant rate, and with 1 the rate falls to zero. Default 0.5. */
       readonly amplitude?: number;
-      /** Default: a day. */
+      /** The length of one cycle of the arrival rate. Default: a day. */
       readonly periodMs?: number;
-      /** Default: half a period. */
+      /** The time at which the arrival rate peaks. Default: half a period. */
       readonly peakAtMs?: number;
     };
 
@@ -80,7 +80,7 @@ export type Arrivals =
  * `serial`.
  */
 export interface Retries {
-  /** All attempts, the first included. With 1, users give up after `timeoutMs`. */
+  /** The maximum number of attempts, including the first. With 1, users give up after `timeoutMs` without retrying. */
   readonly attempts: number;
   /** An attempt times out if it has no response after this time. Default: never. */
   readonly timeoutMs?: number;

@@ -24,8 +24,8 @@ export interface WorkloadOptions {
 }
 
 /**
- * The instance with the operations of the workload only. Throws a {@link UserError} for an operation that its
- * process does not declare, and if both a list and loops are given.
+ * Returns the instance with its declared operations replaced by the workload's. Throws a {@link UserError} for an
+ * operation that its process does not declare, or if both a list and loops are given.
  */
 export function withWorkload(
   instance: Instance,
@@ -137,7 +137,7 @@ function validateOperation(
     throw new UserError(
       `${label} targets "${process}", which declares no operations${suggestion(process, [...clients.keys()])}`,
     );
-  // Only the type must be declared; a workload can have other fields.
+  // Only the operation's type must be declared; its other fields may differ from those of the declared operations.
   if (!client.types.includes(operation.type)) {
     const declaredKeys = client.declared.map((declared) => canonical(declared));
     throw new UserError(

@@ -62,8 +62,8 @@ export function withMark(
   const callId = callOf(data);
   const client = callId ?? process;
   const existing = history[client];
-  // All attempts of a call form one operation, from the first attempt to the first response. As a separate operation, a
-  // retry would have to take effect again.
+  // All attempts of a call form one operation, from the first attempt to the first response. If a retry were a separate
+  // operation, linearizability would require it to take effect a second time.
   if (
     callId !== undefined &&
     existing !== undefined &&

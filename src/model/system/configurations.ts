@@ -11,7 +11,8 @@ export function configurationsOf(
   { variations }: Pick<AnySystem, 'variations'>,
   provided: Parameters,
 ): readonly Parameters[] {
-  // Apply the variations from last to first, because each one overrides those that it is based on.
+  // Apply the variations from last to first. Values that are already set take precedence, so a later variation
+  // overrides the earlier ones.
   return variations.reduceRight<readonly Parameters[]>(
     (parameterSets, { parameters, configurations }) =>
       parameterSets.flatMap((overrides) =>

@@ -284,7 +284,8 @@ function rejectMisspeltEvents(nodes: readonly NodeDefinition[]): void {
     for (const [kind, type] of declaredEvents) {
       if (definitions.some((definition) => handlesEvent(definition.process.machine, type)))
         continue;
-      // The name of another choice or operation is not a likely correction.
+      // Do not suggest an event that another choice or operation already uses, since it is unlikely to be the intended
+      // name.
       const candidates = userEvents(machine).filter(
         (name) => !declaredEvents.some(([, declaredType]) => declaredType === name),
       );

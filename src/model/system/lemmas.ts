@@ -8,7 +8,10 @@ import type { AnySystem } from './system.ts';
 
 type Parameters = Readonly<Record<string, unknown>>;
 
-/** Reads the parameter `lemmas`. In a system without lemmas it is an ordinary parameter. */
+/**
+ * Separates the parameter `lemmas` from the other parameters. If the system declares no lemmas, the name is treated as
+ * an ordinary parameter.
+ */
 export function lemmaSwitch(
   { name, lemmas }: AnySystem,
   provided: Parameters,

@@ -58,7 +58,7 @@ export function withoutMessage(link: Link, envelope: RoutedEnvelope): Link {
   return shared.spans.length > 2 * length ? toSharedLink(after.messages()).list : after.list;
 }
 
-/** The first envelope with this identical message object and these addresses. */
+/** The first envelope on the link that has the same message object (by `===`), sender and receiver. */
 export function findEnvelope(
   link: Link,
   { message, to, from }: Envelope,

@@ -114,8 +114,8 @@ export function mayBeLost({ reliable }: NetworkSemantics, { message }: Envelope)
 }
 
 /**
- * The first index of an envelope in {@link InFlightMessages}: its source. A mailbox ignores the source, so it uses the
- * otherwise empty link from the target to itself.
+ * An envelope's lane, its outer index in {@link InFlightMessages}, which is normally the source node. A mailbox has one
+ * queue for all senders, stored in the otherwise empty link from the target to itself.
  */
 export function laneOf(
   { order }: Pick<NetworkSemantics, 'order'>,

@@ -70,7 +70,10 @@ export interface AlwaysPossible<V> extends PropertyBase<V> {
   readonly kind: 'alwaysPossible';
   readonly goal: (view: V) => boolean;
   readonly from?: (view: V) => boolean;
-  /** A check of more than 32 properties with this option is rejected if it cannot keep them apart. */
+  /**
+   * Selects the decisions that the path to the goal may not use. If more than 32 properties have this option, the check
+   * may be rejected, because the checker tracks them in a 32-bit mask.
+   */
   readonly without?: (decision: Decision) => boolean;
 }
 

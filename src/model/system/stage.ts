@@ -1,4 +1,7 @@
-/** Bounds within which a system can be searched exhaustively, although its default configuration cannot. */
+/**
+ * A stage: reduced bounds within which a system can be checked exhaustively when its default configuration is too
+ * large.
+ */
 import type { Timing } from './property.ts';
 import type { View } from './view.ts';
 
@@ -9,7 +12,10 @@ export interface Stage {
   readonly scope?: Readonly<Record<string, number | boolean>>;
   readonly timing?: Timing;
   readonly safetyOnly?: boolean;
-  /** Properties to leave out: they do not apply, or they read messages and so prevent the reduction of `safetyOnly`. */
+  /**
+   * Properties to skip, either because they do not apply or because they read messages, which prevents the state-space
+   * reduction that `safetyOnly` permits.
+   */
   readonly skip?: readonly string[];
   /** Milestones that some execution must reach, so that the bounds are not vacuous. */
   readonly reaches?: Readonly<Record<string, (view: View) => boolean>>;

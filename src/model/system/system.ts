@@ -151,7 +151,7 @@ export interface Variation {
   readonly provide?: Readonly<Record<string, Parameters<AnyStateMachine['provide']>[0]>>;
   /** A changed machine config, by machine id: adds or removes transitions. */
   readonly patch?: Readonly<Record<string, (config: MachineConfigData) => MachineConfigData>>;
-  /** A replaced recovery, by machine id. */
+  /** Replacement `recover` functions, by machine id. */
   readonly recover?: Readonly<
     Record<
       string,
@@ -273,7 +273,8 @@ export function applyVariation(process: Process, variation: Variation): Process 
     machine = new Machine(patch(machine.config), machine.implementations);
   }
   const provide = variation.provide?.[id];
-  // A patch may add guards and actions that the machine did not have.
+  // Reject unknown overrides only if there is no patch, since a patch may add guards and actions that the machine did
+  // not have.
   if (provide !== undefined && patch === undefined) rejectUnknownRules(machine, provide);
   if (provide !== undefined) machine = machine.provide(provide) as AnyStateMachine;
   const recover = variation.recover?.[id];

@@ -1,11 +1,13 @@
-/** The bounds of timed timing, as part of a scope: tick length, latencies, clock drift and skew, and the time limit. */
+/**
+ * The bounds that a timed check adds to its scope: tick length, latencies, clock drift and skew, and the time limit.
+ */
 import { UserError } from '../data/errors.ts';
 import type { Instance } from './instance.ts';
 import type { Timing } from './property.ts';
 import { type FullScope, fullScope, timedKeys } from './scope.ts';
 import { longestTick, type TickRange } from './ticks.ts';
 
-/** The assumptions of timed timing about messages, disks and clocks. */
+/** The assumptions that a timed check makes about messages, disks and clocks. */
 export interface TimedBounds {
   readonly tickMs: number;
   /** The range of message latencies. */
@@ -20,13 +22,16 @@ export interface TimedBounds {
   readonly ticks: number | undefined;
 }
 
-/** The full scope of a check and, under timed timing, its time bounds. */
+/** The full scope of a check and, if the check is timed, its time bounds. */
 export interface TimingScope {
   readonly scope: FullScope;
   readonly bounds: TimedBounds | undefined;
 }
 
-/** The scope of a check. Throws a {@link UserError} for an illegal or misplaced bound. */
+/**
+ * Resolves the scope of a check. Throws a {@link UserError} for a bound that is invalid or does not apply to this
+ * timing model.
+ */
 export function scopeUnder(
   timing: Timing,
   provided: Readonly<Record<string, unknown>>,

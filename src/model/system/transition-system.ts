@@ -93,8 +93,8 @@ export function defineTransitionSystem<
 }
 
 /**
- * The system with purity checks: functions that use outside variables, read a clock or mutate a state are rejected, and
- * errors name the state.
+ * Wraps the system in purity checks, which reject functions that use outside variables, read a clock or mutate a state.
+ * Errors report the state in which they occurred.
  */
 export function withPurityChecks(system: AnyTransitionSystem): AnyTransitionSystem {
   const { name, initial, next, properties } = system;
@@ -109,7 +109,7 @@ export function withPurityChecks(system: AnyTransitionSystem): AnyTransitionSyst
       // An array is not frozen here: most successors are already known, and the search freezes the ones that it stores.
       if (Array.isArray(result)) return result as readonly Successor<unknown>[];
       const yielded: Successor<unknown>[] = [];
-      // Frozen one by one, since a generator may reuse a state that it has yielded.
+      // Freeze each successor as it is yielded, since the generator might mutate that state afterwards.
       for (const successor of result) {
         deepFreeze(successor.state);
         yielded.push(successor);

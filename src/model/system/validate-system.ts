@@ -2,7 +2,9 @@
 import { UserError } from '../data/errors.ts';
 import { formatValue } from '../data/fields.ts';
 
-/** Throws a {@link UserError} unless this is a system of machines, or, if `canBeAbstract`, an abstract one. */
+/**
+ * Throws a {@link UserError} unless the value is a system of machines or, with `canBeAbstract`, a transition system.
+ */
 export function validateSystem(value: unknown, canBeAbstract = false): void {
   const { kind, name, system, nodes } = (value ?? {}) as Readonly<Record<string, unknown>>;
   if (kind === 'system' || (canBeAbstract && kind === 'transition-system')) return;

@@ -37,7 +37,7 @@ export interface MonitorOptions extends RuleOptions {
   readonly rules: readonly RuleGroup[];
   /** The time between two scrapes. Default 15 seconds. */
   readonly everyMs?: number;
-  /** How long the monitor waits for responses. Default 10 seconds, and less than `everyMs`. */
+  /** How long the monitor waits for responses. Default: 10 seconds or two thirds of `everyMs`, whichever is less. */
   readonly timeoutMs?: number;
   /** The processes to notify, by alert name. */
   readonly receivers?: Readonly<Record<string, readonly Address[]>>;

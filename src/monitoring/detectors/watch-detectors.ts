@@ -12,11 +12,14 @@ import { type DetectorName, detectorNamed, detectors } from './detectors.ts';
 export interface AnomalyPeriod {
   readonly detector: DetectorName;
   readonly fromMs: number;
-  /** Undefined if it lasted until the end. */
+  /** When the anomaly ended; undefined if it lasted until the end of the evaluated period. */
   readonly endMs: number | undefined;
 }
 
-/** Evaluates the expression, which must have one value, from time 0 to the end. A time without a value is skipped. */
+/**
+ * Runs every detector on the expression's values from time 0 to `endMs`. The expression must yield at most one sample
+ * at a time; times without a sample are skipped.
+ */
 export function watchDetectors(
   source: SeriesSource,
   expression: string,

@@ -93,8 +93,8 @@ export class EmptyResultExplainer {
       operator === 'unless' ? [] : this.reasons(right),
     ];
     const operandReasons = [...leftReasons, ...rightReasons];
-    // Unless the operator is `or`, both operands are needed. An operand that is not simulated then explains the empty
-    // result by itself.
+    // Every operator except `or` needs both operands. So if one operand is not simulated, that alone explains the empty
+    // result.
     if (operandReasons.length > 0)
       return operator !== 'or' && operandReasons.some(isNotSimulated)
         ? operandReasons.filter(isNotSimulated)

@@ -49,7 +49,7 @@ export type Reason = { readonly text: string } & (
     }
 );
 
-/** Whether the reason is a limitation of the simulation, so that nothing is known about the alert. */
+/** Whether the reason is a limitation of the simulation, so that the run does not show whether the alert would fire. */
 export const isNotSimulated = ({ kind }: Reason): boolean =>
   kind === 'missing-metric' || kind === 'no-match' || kind === 'unused-status';
 

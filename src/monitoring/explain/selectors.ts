@@ -41,7 +41,8 @@ export function explainNoMatch(selector: Selector, store: SeriesStore): Reason |
         ? `none has the label ${label}${names.size === 0 ? '' : `, only ${joinWithAnd([...names].sort())}`}`
         : `${label} is ${values.length === 1 ? 'always' : 'one of'} ${values.slice(0, 20).join(', ')}${values.length > 20 ? ', ...' : ''}`
     }`;
-    // `code!="ok"` selects nothing because no request failed, which is a result of the simulation.
+    // `code!="ok"` selects nothing if no request failed. That is an outcome of the run, not a limitation of the
+    // simulation.
     if (label === 'code' && operator.startsWith('!') && values.length > 0)
       return { kind: 'no-data', text };
     return { kind: 'no-match', metric, matcher: describeMatcher(matcher), values, text };

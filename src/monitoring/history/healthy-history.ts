@@ -93,7 +93,7 @@ export class HealthyHistory {
     return store;
   }
 
-  /** Evaluates a recording rule during the last period, and repeats its results before that. */
+  /** Evaluates a recording rule over the last period before time 0, and repeats those results further into the past. */
   #record(
     { rule, group, ms: depthMs }: RecordedLookback,
     watch: WatchOptions & { readonly evaluateEveryMs: number },

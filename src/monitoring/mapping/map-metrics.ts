@@ -223,8 +223,8 @@ function unusedStatus(
 }
 
 /**
- * The bucket bounds to export: the defaults plus those that the rules select, in the rules' spelling. Prometheus 3
- * stores `1` as `1.0`.
+ * The bucket bounds to export: the defaults, plus those that the rules select, formatted as the rules write them. The
+ * format matters because Prometheus 3 stores `1` as `1.0`.
  */
 function boundsOf(
   selections: readonly ExportedSelection[],

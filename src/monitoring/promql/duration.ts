@@ -25,7 +25,7 @@ export function durationMs(text: string): number | undefined {
   );
 }
 
-/** Throws a {@link UserError} that names the field. */
+/** Parses a duration into milliseconds. If it is invalid, throws a {@link UserError} that names `field`. */
 export function parseDurationMs(text: unknown, field: string): number {
   const ms = typeof text === 'string' || text === 0 ? durationMs(String(text)) : undefined;
   if (ms === undefined)

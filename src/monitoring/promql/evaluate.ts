@@ -50,8 +50,8 @@ export function evaluate(
 export type Evaluator = (expression: string | Expression, atMs: number) => Value;
 
 /**
- * Creates an evaluator for many queries. With `settleMs`, the caller guarantees that samples older than that no longer
- * change.
+ * Creates an evaluator for many queries. By passing `settleMs`, the caller guarantees that samples older than
+ * `settleMs` no longer change, so subquery results can be cached.
  */
 export function createEvaluator(
   source: SeriesSource,

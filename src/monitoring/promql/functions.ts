@@ -175,7 +175,7 @@ function validateLabel(name: string, label: string, version: 2 | 3): void {
     throw new UserError(`${name}() cannot use "${label}" as the name of a label`);
 }
 
-/** The labels of `absent(...)`: those that the selector states with `=`. */
+/** The labels of the result of `absent(...)`, which come from the selector's `=` matchers. */
 export function absentLabels(
   matchers: readonly {
     readonly label: string;

@@ -83,7 +83,7 @@ function applyToNumbers(
   return isTrue ? valueIfTrue : undefined;
 }
 
-/** A key that two series share exactly if they match. */
+/** Returns a function that computes a series' matching key. Two series match if and only if their keys are equal. */
 function signatureOf({ on, labels }: VectorMatching): (source: Labels) => string {
   return on
     ? (source) => labelsKey(pickLabels(source, labels))

@@ -7,7 +7,7 @@ import type { parser } from '@prometheus-io/lezer-promql';
 
 export type SyntaxNode = ReturnType<typeof parser.parse>['topNode'];
 
-/** Builds the values of the tree. `node` is the syntax node of the operator, with its modifiers. */
+/** Callbacks that build the resulting tree. `node` is the syntax node of the operator, with its modifiers. */
 export interface TreeBuilder<T> {
   operand(node: SyntaxNode): T;
   prefix(node: SyntaxNode, operand: T): T;

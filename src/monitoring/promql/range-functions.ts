@@ -131,7 +131,7 @@ export function mean(values: readonly number[]): number {
   const total = kahanSum(values);
   if (Number.isFinite(total) || values.some((value) => !Number.isFinite(value)))
     return total / values.length;
-  // The sum overflows, but the mean does not.
+  // The sum has overflowed, so divide each value by the count before adding.
   return kahanSum(values.map((value) => value / values.length));
 }
 

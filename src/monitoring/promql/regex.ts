@@ -40,7 +40,10 @@ export function matcherOf(
   return { label, operator, value, matches: (labelValue) => test(labelValue) === shouldMatch };
 }
 
-/** Tests whole strings. Results are cached, since every evaluation tests the same label values. */
+/**
+ * Returns a function that tests whether the pattern matches an entire string. Results are cached, since every
+ * evaluation tests the same label values.
+ */
 function fullMatcher(source: string, dotAll: boolean): (text: string) => boolean {
   const regex = compileRegex(source, dotAll);
   const results = new Map<string, boolean>();

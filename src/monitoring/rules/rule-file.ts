@@ -79,7 +79,8 @@ function groupListsIn(document: YamlNode, file: string): readonly YamlNode[] {
       return readYaml(text, `${file}, ${key}`).flatMap((inner) => groupListsIn(inner, file));
     });
   if (kind === 'PrometheusRule') return [spec.fields('`spec`', ['groups']).groups];
-  // VMRule and the rules of managed services have the same shape; other resources have no rules.
+  // VMRule and the rule resources of managed services have the same structure as PrometheusRule. Other resources
+  // contain no rules.
   return /Rules?$/.test(kind) && spec.isMap && !spec.get('groups').isEmpty
     ? [spec.get('groups')]
     : [];

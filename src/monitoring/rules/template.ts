@@ -48,7 +48,8 @@ const keywords = 'true false nil define template block break continue';
 
 /** Rejects what Prometheus rejects when it loads a rule: bad syntax, unknown functions and unknown variables. */
 export function validateTemplate(template: string): void {
-  // Named templates are not implemented, and their `end` would look like an error.
+  // Skip templates that use `define` or `block`. These are not implemented, so their `end` would be reported as a
+  // syntax error.
   if (!template.includes('{{') || /\{\{-?\s*(define|block)\b/.test(template)) return;
   const tokensOf = (nodes: readonly Node[]): readonly string[] =>
     nodes.flatMap((node) => {

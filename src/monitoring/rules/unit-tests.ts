@@ -25,8 +25,8 @@ export function ruleFilesOf(text: string, file = 'the test file'): readonly stri
 }
 
 /**
- * Runs each test with its own series, as that major version of Prometheus does. `rules` are the groups of the files
- * that {@link ruleFilesOf} names.
+ * Runs each test on its own input series, with the semantics of the Prometheus major version `version`. `rules` are the
+ * groups of the files that {@link ruleFilesOf} names.
  */
 export function runUnitTests(
   text: string,

@@ -40,7 +40,7 @@ export class Scraper implements RunListener {
   }
 }
 
-/** Exports the traffic under further metric names. */
+/** Exports a node's traffic under additional metric names. */
 export interface MetricExporter {
   /** The bounds of its histograms, in seconds. */
   readonly bounds: readonly number[];

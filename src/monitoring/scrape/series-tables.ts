@@ -22,8 +22,8 @@ export function seriesCsv(store: SeriesStore): string {
 }
 
 /**
- * The CSV column names. A label whose name is already used gets the prefix `label_`. Spreadsheets and SQL ignore case
- * in column names.
+ * The CSV column names. A label whose name is already used gets the prefix `label_`. Names are compared
+ * case-insensitively, as in spreadsheets and SQL.
  */
 function headersOf(labels: readonly string[]): readonly string[] {
   const usedNames = new Set(['metric', 'time_ms', 'value']);

@@ -71,7 +71,7 @@ const recordRejection = compute(({ error, input }: Caught<Undecided>): Rejected 
 const inputOf = ({ input }: Task, data: unknown): unknown =>
   input === undefined ? data : input(data as never);
 
-/** A call of the task in that phase, whose output is appended to the earlier outputs. */
+/** Builds the call of a task for the given phase. The call's output is appended to the outputs collected so far. */
 function collectingCall(part: Task & WithId, phase?: Phase): Task {
   const { service, output, id } = part;
   const call = task(
@@ -85,7 +85,7 @@ function collectingCall(part: Task & WithId, phase?: Phase): Task {
   return { ...call, ...(phase !== undefined && { phase }), ...(id !== undefined && { id }) };
 }
 
-/** Sends the decision to the service. */
+/** Builds the call that sends the decision (commit, abort or undo) to the task's service. */
 function decisionCall(phase: Phase, part: Task & WithId): Task {
   const sendDecision = task(
     part.service,
@@ -180,8 +180,8 @@ export function atomic(parts: readonly Task[], options: AtomicOptions = {}): Seq
       ),
     ),
   );
-  // Services identify the atomic step by its key, so its id is derived from a task's id and stays the same when a new
-  // release moves the task.
+  // Services identify an atomic step by its key. Deriving the step's id from a task's id keeps that key stable when a
+  // new release moves the task.
   const firstWithId = (tasks as readonly WithId[]).find(({ id }) => id !== undefined);
   return {
     ...composition,

@@ -5,7 +5,7 @@ import type { Failed, ServiceMessage } from '../services/messages.ts';
 import type { ServiceEffects } from '../services/options.ts';
 import { builtInErrors, type CompositionError } from './plan.ts';
 
-/** How to call services and cancel calls: a registry, as from `defineServices`. */
+/** A service registry, such as the result of `defineServices`, through which a flow makes and cancels calls. */
 export interface Directory {
   readonly ids?: readonly string[];
   call(id: string, key: string, input?: unknown): Send;
@@ -31,7 +31,7 @@ export interface CancelFlow {
 export type FlowEvent = Received<ServiceMessage> | Received<CancelFlow> | Finished;
 export type FlowEffect = Effect<Message>;
 
-/** The single name for an error or a list of errors. */
+/** The name of an error. A list of errors has the name `all-failed`. */
 export const errorName = (error: CompositionError): string =>
   typeof error === 'string' ? error : builtInErrors.allFailed;
 

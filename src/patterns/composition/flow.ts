@@ -40,7 +40,9 @@ export interface ForEachProgress {
 
 export interface FlowContext {
   readonly key: string;
-  /** The data of each thread. For a finished branch, its output, or in a race its error. */
+  /**
+   * The current data of each thread. For a finished branch this is its output or, if it failed in a race, its error.
+   */
   readonly data: Readonly<Record<Position, unknown>>;
   /** The input of each `attempt` in progress, which is passed to its error handler. */
   readonly inputs: Readonly<Record<Position, unknown>>;

@@ -21,7 +21,10 @@ export interface Params {
   readonly number: number;
   readonly branches: readonly Position[];
   readonly branch: Position;
-  /** Where a failure is caught: the thread whose data becomes the error, and the scope that is cancelled. */
+  /**
+   * Where a failure is caught: the thread that receives the error as its data (`caughtBy`), and the scope that is
+   * cancelled (`inside`).
+   */
   readonly caughtBy: Position;
   readonly inside: Position;
   readonly family: string;
@@ -55,7 +58,7 @@ export const contextAction = (change: ContextChange) =>
     },
   ) as never;
 
-/** Leaves the failed part, and continues the thread that catches the error. */
+/** Clears the state of the failed part, and resumes the thread that catches the error, with the error as its data. */
 export const failPart = (
   context: FlowContext,
   { caughtBy, inside }: Params,

@@ -139,7 +139,10 @@ export function flowRules(parts: Parts, directory: Directory, delays: WaitDelays
         enqueue.emit(mark('call-abandoned', { service, key }));
         return withAbandoned(context, { [key]: { service, ended: 'unknown' } });
       }),
-      /** The orchestrator runs the timer, and replies when it expires. */
+      /**
+       * Requests a timer from the orchestrator, and suspends the thread until the orchestrator replies that it has
+       * expired.
+       */
       askForTime: contextAction(({ context, enqueue }, { at, thread }) => {
         const { delay } = part<Wait>(at);
         const distribution =

@@ -70,8 +70,8 @@ const asRootSequence = (composition: Composition): Composition =>
   composition.kind === 'sequence' ? composition : { kind: 'sequence', steps: [composition] };
 
 /**
- * The states of a composition in the machine with that id, whose family names have that prefix. If the orchestrator
- * runs the timers, a wait ends with a reply, as a call does.
+ * Builds the states of a composition for the machine `id`. `family` is the prefix of its family names. If the
+ * orchestrator runs the timers, a wait ends with a reply, as a call does.
  */
 export function statechart(
   composition: Composition,

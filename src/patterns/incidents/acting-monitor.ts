@@ -35,7 +35,7 @@ export type Evaluation =
   | { readonly type: 'NO_DATA' };
 
 export interface ActingMonitorOptions {
-  /** `for` and `keep_firing_for` of the rule, in evaluations. */
+  /** The rule's `for` and `keep_firing_for` durations, as numbers of evaluations. */
   readonly forSteps: number;
   readonly keepSteps: number;
   /** Whether the result of each evaluation is a nondeterministic choice. Otherwise the shop is queried. */
@@ -90,7 +90,7 @@ export function actingMonitorMachine(
     actions: {
       ask: emit(send('shop/requests', { type: 'SCRAPE' })),
       evaluate: enqueueActions(({ context, event, enqueue }) => {
-        // If the scrape gets no response, the previous value is used, as a range over several scrapes would.
+        // If the scrape gets no response, reuse the previous value, as a range query that spans several scrapes would.
         const fail = event.type === 'SCRAPED' ? event.fail : context.fail;
         const alert = nextAlertState(context.alert, isAny ? event.type === 'TRUE' : fail, machine);
         enqueue.assign({ alert, fail });

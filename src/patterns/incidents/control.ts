@@ -26,7 +26,10 @@ export interface ControlOptions {
   readonly acts: Readonly<Record<string, Remediation>>;
   /** Whether an action stays in effect after its alert resolves. */
   readonly stays: boolean;
-  /** The replicas that receive calls: normally, after a failover, and those added by scaling. */
+  /**
+   * The replicas that receive calls in normal operation (`usual`), after a failover (`standby`), and additionally after
+   * scaling out (`extra`).
+   */
   readonly sites: {
     readonly usual: readonly string[];
     readonly standby: readonly string[];

@@ -26,8 +26,8 @@ export interface Settings {
 }
 
 /**
- * The policies that `--set policy=` accepts. Each is a row of the report, where all but the timeouts are combined with
- * a timeout.
+ * The policies that `--set policy=` accepts. The report has one row for each, in which any policy that is not itself a
+ * timeout is combined with a timeout.
  */
 export const policyTable = {
   timeout: ({ timeoutMs }) => timeout({ after: constant(timeoutMs), tells: false }),
@@ -63,7 +63,10 @@ export const policyTable = {
     hedge({ after: constant(hedgeMs), replicas: targets.length > 1 ? targets : [] }),
 } satisfies Readonly<Record<string, (settings: Settings) => Policy>>;
 
-/** The breaker's window: it opens when half of the last results failed or, if `slowMs` is set, were slow. */
+/**
+ * The breaker's sliding window. The breaker opens when half of the results in it are failures or, if `slowMs` is set,
+ * slow calls.
+ */
 function windowOf({ window, slowMs }: Settings): Window {
   return {
     kind: 'count',

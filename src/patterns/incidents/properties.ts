@@ -23,15 +23,15 @@ import {
 } from '../services/table.ts';
 import { namedPolicies, type Settings } from './policies.ts';
 
-/** The numbers of attempts, responses and retries of a request. */
+/** How many times a request has been invoked, responded to and retried. */
 type Request = readonly [asked: number, answered: number, retries: number];
 
 export interface Observed extends Pick<ObservedCalls, 'effects' | 'doubled'> {
-  /** Requests with fewer responses than attempts. */
+  /** The requests that have fewer responses than invocations. */
   readonly requests: Table<Request>;
   /** Whether a response came without a request, or a request got too many responses. */
   readonly tooMany: boolean;
-  /** The largest number of retries of one request, counted up to one above the limit. */
+  /** The largest number of retries of any one request, capped at `maxCountedRetries`. */
   readonly mostRetries: number;
 }
 
@@ -83,7 +83,7 @@ export const observer: Observer<Observed> = {
   }),
 };
 
-/** The running processes of a policy of the shop; `breaker2` is the second of its kind. */
+/** The shop's running processes for this kind of policy, including numbered ones such as `breaker2`. */
 const policyProcesses = (view: IncidentView, kind: string): readonly ProcessView[] =>
   (view.all as readonly ProcessView[]).filter(
     ({ up, address }) =>

@@ -100,7 +100,7 @@ export const incidentSystem = defineSystem({
   display: patternDisplay,
 });
 
-/** A process inserted between the client and the policies, and additional nodes. */
+/** Optional additions to the shop: a control process between the client and the policies, and extra nodes. */
 export interface ShopExtensions {
   readonly control?: Policy;
   /** Additional replicas of payments, which get calls only when a remediation action routes to them. */

@@ -12,8 +12,8 @@ const quantileCount = 64;
 const goldenRatio = (Math.sqrt(5) - 1) / 2;
 
 /**
- * The remaining time of a wait that began `elapsedMs` ago. Machines do not see the sampled duration, so it is drawn
- * again and counted from the original start.
+ * The remaining time of a wait that began `elapsedMs` ago. Machines cannot see the duration that was originally
+ * sampled, so a new one is sampled and counted from the original start.
  */
 export function remainingDelay(delay: Distribution, elapsedMs: number): Distribution {
   const remainingMs = (ms: number): number => Math.max(0, ms - Math.max(0, elapsedMs));

@@ -24,7 +24,10 @@ export const liveProcessesNamed = <TContext>(view: View, name: string): readonly
       isOrchestrator(node),
   ) as unknown as readonly Live<TContext>[];
 
-/** The journal of the node that leads in the newest epoch that any journal knows. */
+/**
+ * The journal of the leader of the newest epoch known to any live journal; undefined if that epoch has no active
+ * leader.
+ */
 export function leadingJournal(view: View): Live<JournalContext> | undefined {
   const journals = liveProcessesNamed<JournalContext>(view, 'journal');
   const newestEpoch = Math.max(0, ...journals.map(({ context }) => context.epoch));
@@ -125,7 +128,7 @@ interface Terms extends Partial<Pick<GroupContext, 'known' | 'epochs'>> {
   readonly ballots?: number;
 }
 
-/** False if the bound on epochs allows no further leader. */
+/** Whether the bound on epochs still allows a new leader to be elected. */
 export function hasEpochLeft(view: View): boolean {
   return liveProcessesNamed<Terms>(view, 'server').every(({ context }) => {
     const { term, maxBal, known, lastTerm, ballots, epochs } = context;

@@ -58,8 +58,8 @@ const coordinationOf = ({ parameters }: OrchestratorsView) =>
   (parameters as { readonly coordination: keyof typeof replicationProtocols }).coordination;
 
 /**
- * Whether every pair of orchestrators agrees on the last event that both have. Earlier events were compared in earlier
- * states.
+ * Whether the last entry of each orchestrator's committed log equals the entry at that index in the longest log.
+ * Earlier entries were already compared in earlier states.
  */
 export function haveConsistentLogs(view: OrchestratorsView): boolean {
   const { logOf }: Coordination = replicationProtocols[coordinationOf(view)];

@@ -1,4 +1,4 @@
-/** The scenarios of the central orchestrator, plus those that only replicated ones can survive. */
+/** The scenarios of the central orchestrator, plus failures that only replicated orchestrators can survive. */
 import type { Loop } from '../../model/situation/loops.ts';
 import type { Scenario } from '../../model/situation/scenario.ts';
 import { scenarios as central, deployment } from './scenarios.ts';

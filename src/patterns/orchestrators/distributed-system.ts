@@ -22,7 +22,7 @@ import { distributedLemmas, withCompletedOrder } from './lemmas.ts';
 import { orderingClients } from './ordering-clients.ts';
 import { parcelReleases } from './system.ts';
 
-/** The carrier whose timer expires first. No service is called, so a check has fewer states. */
+/** A race that selects the carrier whose timer expires first. It calls no service, which reduces the state space. */
 const fasterCarrier = race(
   ...['post', 'courier'].map((carrier) =>
     sequence(
@@ -119,8 +119,8 @@ export const distributedOrchestrator = defineSystem({
 });
 
 /**
- * A small configuration for model checking: two orchestrators, either of which can take over while the other is only
- * slow.
+ * A small configuration for model checking: two orchestrators, each of which can take over even if the current leader
+ * is merely slow.
  */
 export const distributedOrchestratorSmall: typeof distributedOrchestrator = variant(
   distributedOrchestrator,

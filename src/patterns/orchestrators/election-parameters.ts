@@ -1,4 +1,7 @@
-/** Election parameters of systems with several orchestrators: when a node starts an election, and how often it may. */
+/**
+ * Election parameters of systems with several orchestrators: election timeouts, the heartbeat interval and the bound on
+ * epochs.
+ */
 import { integer } from '../../model/data/parameters.ts';
 
 export const electionParameters = {

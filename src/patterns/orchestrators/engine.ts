@@ -250,7 +250,7 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
         else if (isReplaying(rowOf(transaction.context.flows, flow) ?? flowState))
           transaction.toReplay.add(flow);
       }),
-      /** A skip that arrives during a recovery is logged when the recovery has ended. */
+      /** Defers a skip command that arrives during recovery, so that it is logged once recovery has ended. */
       logSkip: action<Deferred>((command, _, transaction) => {
         const { deferred = [] } = transaction.context;
         transaction.assign({ deferred: [...deferred, withoutClock(command)] });
@@ -322,7 +322,8 @@ export function engineMachine(engine: EngineSetup, log: EventLog) {
           ASK: { actions: 'hold' },
           GIVE_UP: { actions: 'holdGivenUp' },
           LOGGED: { actions: 'holdLogged' },
-          // Every request without a response is repeated when the recovery ends.
+          // A retry command only needs an acknowledgement here, since every request without a response is resent when
+          // recovery ends.
           RETRY_STEP: { actions: 'noteAct' },
           SKIP_STEP: { guard: 'isStepOfOpen', actions: 'logSkip' },
         },

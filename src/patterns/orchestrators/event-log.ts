@@ -29,8 +29,8 @@ export const localDisk: EventLog = {
 };
 
 /**
- * A forced log write that is not durable yet. If only `flow` is set, it records the start of that workflow; without
- * `flow`, a deployment.
+ * A forced log write that is not durable yet. If only `flow` is set, the write records the start of that workflow. If
+ * `flow` is absent, it records a deployment.
  */
 export interface PendingWrite {
   readonly flow?: string;
@@ -72,7 +72,7 @@ export class Transaction {
   readonly effects: EngineEffect[] = [];
   /** The workflows whose replay continues after the delay `replay`. */
   readonly toReplay = new Set<string>();
-  /** The node's clock, in runs of workflows that have timers. */
+  /** The current time on the node's clock. Set only in simulations whose workflows have timers. */
   readonly nowMs: number | undefined;
   readonly #log: EventLog;
 

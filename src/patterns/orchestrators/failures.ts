@@ -24,7 +24,7 @@ export interface RequestHistory {
   readonly policies: readonly Policy[];
   /** Whether some request got no response, or succeeded too late. */
   readonly isAnyOpen: boolean;
-  /** Whether a crashed orchestrator may have sent requests. */
+  /** Whether the step was resumed after a crash, so that requests may have been sent before the crash. */
   readonly isResumed: boolean;
   /** Whether a request may have arrived twice at a service that is not idempotent. */
   readonly isAnyDuplicated: boolean;
@@ -40,7 +40,7 @@ export function reportedError(error: string, requests: RequestHistory): string {
 
 function isDefinite(error: string, requests: RequestHistory): boolean {
   const { policies, isAnyOpen, isResumed, isAnyDuplicated } = requests;
-  // The service rejects this input itself, so every request with the same input fails too.
+  // If the service rejects the input as invalid, every other request with the same input fails too.
   const isRejectedInput = isCalleeFailure(error) && !transientErrors.includes(error);
   if (isRejectedInput && !policies.some(callsOtherServices)) return true;
   if (isAnyOpen || isAnyDuplicated) return false;

@@ -20,7 +20,10 @@ interface FenceRecord {
 }
 
 export interface FenceContext extends FenceRecord {
-  /** The callers that wait for the response to each attempt. Of several orchestrators, only the latest one is kept. */
+  /**
+   * The callers that wait for the response to each attempt. If several orchestrators send the same attempt, only the
+   * latest sender is kept.
+   */
   readonly askers: Table<readonly Pick<PendingCall, 'from' | 'epoch'>[]>;
 }
 

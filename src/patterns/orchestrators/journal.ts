@@ -27,7 +27,7 @@ export type Command =
   | { readonly epoch: number; readonly claimedBy: NodeId }
   | { readonly epoch: number; readonly flow: string; readonly event: FlowRecord };
 
-/** This node's server has become leader, in a term that has no other leader. */
+/** Reports that this node's server has become leader. No other server leads in the same term. */
 export interface BecameLeader {
   readonly type: 'LEADS';
   readonly epoch: number;

@@ -18,7 +18,7 @@ export interface Started {
   readonly key: string;
   readonly from: string;
   readonly input: unknown;
-  /** The orchestrator's clock, in runs of workflows that have timers. */
+  /** The start time on the orchestrator's clock. Set only in simulations whose workflows have timers. */
   readonly atMs?: number;
 }
 
@@ -56,7 +56,7 @@ export interface Step {
   readonly input?: unknown;
   /** The duration of a timer. */
   readonly law?: Distribution;
-  /** The time of the event after which the workflow requested the timer. */
+  /** The start time of a timer: the time of the last event before the workflow requested the timer. */
   readonly startedAtMs?: number;
   /** Set if the workflow has cancelled the step. */
   readonly isTakenBack?: true;
@@ -64,7 +64,7 @@ export interface Step {
   readonly isStarted?: true;
   /** Set if the step's request may already have been sent before a crash. */
   readonly isResumed?: true;
-  /** The fencing token, where there are several orchestrators. */
+  /** The fencing token. Set only if there are several orchestrators. */
   readonly epoch?: number;
 }
 

@@ -1,4 +1,7 @@
-/** The clients of both orchestrators. Each places a number of orders under its own keys. */
+/**
+ * The clients of the central and the replicated orchestrator systems. Each client places a number of orders with unique
+ * keys.
+ */
 import { replicate } from '../../model/machine/process.ts';
 import { defineClient, type Request } from '../services/client.ts';
 import type { Services } from '../services/services.ts';

@@ -130,8 +130,8 @@ function unknownTarget(
 }
 
 /**
- * Rejects policies that would break an atomic step. Such a step decides by the responses of its services, so no policy
- * may replace or redirect a response, or leave it unknown.
+ * Rejects policies that would break an atomic step. The step commits or aborts based on its services' responses, so no
+ * policy may replace or redirect a response, or leave a call's outcome unknown.
  */
 function validateAtomic(service: string, stack: PolicyStack | undefined): void {
   const unsafePolicy = stack?.policies.find((policy) => !isPlainRetry(policy));

@@ -55,7 +55,7 @@ export function unfinishedWorkflows(
   flows: Table<FlowAt>,
 ): UnfinishedWork {
   const reasons = new Map<string, string>();
-  // A pending write explains unfinished work only in a central engine. A write to a local disk always completes, but a
+  // Only a central engine's pending write is a valid reason to wait: a write to a local disk always completes, but a
   // write to a replicated log may not.
   const engine = liveProcesses(view).find(
     (process) => process.node === node && isCentralEngine(process),

@@ -10,8 +10,8 @@ import { unfinishedAtCentral } from './progress.ts';
 export type OrchestratorView = View<Nodes, Observed>;
 
 /**
- * The purpose of a call: the service, the order, and the parcel, which is the iteration of the loop. Two steps that do
- * the same for one parcel have different keys, but the same purpose.
+ * Identifies a call by its purpose: the service, the order and the parcel (the loop iteration). Two steps that call the
+ * same service for the same parcel have different keys but the same purpose.
  */
 export function purposeOf(service: string, key: string): string {
   const end = key.lastIndexOf(':');

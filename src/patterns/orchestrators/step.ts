@@ -1,6 +1,6 @@
 /**
- * A step of a workflow, from the request to a service until its response. It repeats a request without a response under
- * the same key (at-least-once delivery). A timer is a step without a service.
+ * A step of a workflow, from the request to a service until its response. If no response arrives, the request is resent
+ * with the same key (at-least-once delivery). A timer is a step without a service.
  */
 
 import { and, assign, emit, enqueueActions, setup } from 'xstate';
@@ -44,7 +44,7 @@ export function skippedResult({ key }: Step, command: unknown): Partial<StepCont
   return { heard: { type: 'reply', key, output }, isSkipped: true };
 }
 
-/** Adds the fencing token, where there are several orchestrators. */
+/** Adds the fencing token to the request if there are several orchestrators. */
 const withEpoch = <M extends Message>(request: Send<M>, epoch: number | undefined): Send<M> =>
   epoch === undefined ? request : { ...request, message: mergeFields(request.message, { epoch }) };
 

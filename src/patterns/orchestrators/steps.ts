@@ -39,7 +39,10 @@ export function notifyStep(
   if (policies.isInUse) transaction.emit(send(`${policyStepFamily}/${instanceName(key)}`, message));
 }
 
-/** Whether the failure of a call depends on what an earlier orchestrator may have sent. */
+/**
+ * Whether requests sent before a crash can make a failure of this step ambiguous. They can if the service is not
+ * idempotent or the step has policies.
+ */
 const dependsOnEarlierRequests = (setup: EngineSetup, { service, key }: Step): boolean =>
   service !== undefined &&
   (setup.executesDuplicates(service) || setup.policies.stackOf(service, key) !== undefined);

@@ -149,7 +149,7 @@ export const withoutKeys: typeof centralOrchestrator = {
     properties: properties.filter((property) => property !== everyStepOnce),
     scenarios: withoutKeysScenarios,
   }),
-  // Each booking is one forced write of its service.
+  // The `bookings` service makes one forced write per booking, so its forced writes count the bookings.
   ratios: {
     'bookings an order': { of: 'nodes.bookings.writes.forced', per: 'operations.returned' },
   },

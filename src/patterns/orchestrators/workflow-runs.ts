@@ -138,7 +138,10 @@ export function workflowRuns(setup: EngineSetup, transaction: Transaction) {
     return true;
   }
 
-  /** Starts the steps that the log has no result for, under the keys that they may have had before a crash. */
+  /**
+   * Starts the steps that have no result in the log. Their keys are unchanged, since their requests may already have
+   * been sent before a crash.
+   */
   function resume(flows: readonly (readonly [string, FlowAt])[], isRecovering: boolean): void {
     const steps = flows.flatMap(([flow, flowState]) => {
       const move = nextMove(flowState, transaction.context.release, catalog);
@@ -176,8 +179,8 @@ export function workflowRuns(setup: EngineSetup, transaction: Transaction) {
     for (const step of flowState.held.filter(({ isStarted }) => !isStarted))
       startStep(setup, transaction, flowState, { ...step, isTakenBack: true }, false);
     cancelChildren(flow, flowState);
-    // With one release, a replay reproduces the outcome. Another release might not, so the outcome is then logged
-    // before the response.
+    // With a single release, replay reproduces the outcome. With several, a later release might compute a different
+    // outcome, so the outcome is logged before the response is sent.
     if (!catalog.isVersioned(flowState.workflow)) return respond(flowState, outcome);
     update(flow, () => ({ outcome, held: [], unheard: [] }));
     transaction.force({ record: 'decided', flow, outcome }, { flow, kind: 'decided' });

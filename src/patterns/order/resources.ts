@@ -1,6 +1,6 @@
 /**
- * Resources: services that can take part in an atomic step. They hold units, which can be taken and returned, or locked
- * until the decision. Each resource is a dispatcher in front of the order flow's service machine.
+ * Resource managers: services that can take part in a distributed transaction. Their stock can be reserved and
+ * released, or locked until commit or abort. Each is a dispatcher in front of the order workflow's service machine.
  */
 
 import { emit, setup } from 'xstate';
@@ -88,7 +88,7 @@ function resourceDispatcher(id: string, { row, refuses }: ResourceOptions) {
     on: {
       call: { actions: 'ask' },
       probe: { actions: 'answerProbe' },
-      // The caller commits or aborts a unit with a further call, not by cancellation.
+      // Cancellations are ignored: the caller sends a separate commit or abort call instead.
       cancel: {},
       DONE: { actions: 'agree' },
       HELD: { actions: 'agree' },

@@ -41,8 +41,8 @@ export interface Row {
 export interface Step {
   readonly status: 'held' | 'taken' | 'compensation-failed' | 'void';
   /**
-   * The row's counters at the time the unit was taken or held. Their increase since then counts the orders that read
-   * this change.
+   * The row's counters when the unit was taken or held. The amount by which they have grown since is the number of
+   * orders that read this change.
    */
   readonly reads: number;
   readonly soldOut: number;
@@ -82,7 +82,7 @@ export function applyChange(
     soldOut: before.soldOut + (record === 'sold-out' ? 1 : 0),
   };
   const status = statusAfter[record];
-  // A confirmed unit keeps the counters of the time when it was held.
+  // On confirmation, keep the counters that were recorded when the unit was first held.
   const { reads, soldOut } = (record === 'confirmed' ? rowOf(steps, call) : undefined) ?? after;
   const step = status === 'void' ? { status, reads: 0, soldOut: 0 } : { status, reads, soldOut };
   return { rows: withRow(rows, row, after), steps: withRow(steps, call, step) };

@@ -17,7 +17,10 @@ const executeTransitions = <const A extends string>(reply: A) =>
     { actions: [apply('taken'), reply] },
   ] as const;
 
-/** Compensates the step. If it was never executed, the record `refused` rejects a request that arrives later. */
+/**
+ * Compensates the step. If the step was never executed, a `refused` record is written, so that a late request to
+ * execute it is rejected.
+ */
 const compensateTransitions = <const A extends string>(reply: A) =>
   [
     { guard: 'cannotUndo', actions: [apply('compensation-failed'), reply] },

@@ -188,7 +188,10 @@ const rules = setup({
     publishAgain: enqueueActions(({ context, enqueue }) => {
       for (const pending of context.outbox) enqueue.emit(publish(pending));
     }),
-    /** A crash between a durable record and its mark loses the mark, so a restart reports all data. */
+    /**
+     * Reports all of the service's data after a restart, because a crash between writing a record and emitting its mark
+     * loses the mark.
+     */
     markRecovered: emit(({ context }) => {
       const orders = sortedEntries(context.steps).map(([order, { status }]) => ({ order, status }));
       const rows = sortedEntries(context.rows).map(([row, { free }]) => ({

@@ -135,7 +135,10 @@ export function usesChoice(backoff: Backoff): boolean {
   return typeof backoff.jitter === 'object' && backoff.jitter.kind === 'within';
 }
 
-/** The wait without jitter. For an exponent of 1,024 and more it is the cap. */
+/**
+ * The backoff before retry `n`, without jitter. If exponential growth overflows, as 2 ** 1024 does, the result is the
+ * cap.
+ */
 function delayWithoutJitter(backoff: Backoff, n: number): number {
   if (backoff.ms === 0) return 0;
   switch (backoff.kind) {

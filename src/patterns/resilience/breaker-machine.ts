@@ -119,7 +119,10 @@ export function breakerMachine(options: ResolvedBreakerOptions, layer: Place) {
       /** Whether no call is waiting for this response. Such a response is ignored. */
       isUnknown: (args) => findCall(args) === undefined,
       isOfAnotherEpoch: (args) => !isCounted(args, findCall(args)),
-      /** An error that is not a failure of the callee frees the permit and is not counted. */
+      /**
+       * Whether the response is an error that is not in `on`. Such an error frees the permit and is not counted as a
+       * failure.
+       */
       isUnhandled: ({ event }) =>
         event.type === 'failed' && !includesError(on, (event as Failed).error),
       opensClosed: (args) =>

@@ -30,7 +30,7 @@ export function validateBudget(policy: string, budget: Budget): Budget {
   return budget;
 }
 
-/** The capacity of the token bucket, scaled so that it is a whole number. */
+/** The capacity of the token bucket, in units of `1 / callsPerRetry` tokens, so that its level is always an integer. */
 export function fullBucket(budget: Budget | undefined): number {
   return budget?.kind === 'tokens' ? budget.capacity * budget.callsPerRetry : 0;
 }

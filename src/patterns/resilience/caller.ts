@@ -57,7 +57,7 @@ export function guarded(services: Services<string>, policies: readonly Policy[])
   };
 }
 
-/** The location of a policy stack. */
+/** How a policy stack names its processes and reaches the services. */
 interface StackLocation extends Pick<Place, 'effects'> {
   /** The prefix of the names of the stack's processes. */
   readonly prefix: string;

@@ -86,7 +86,7 @@ export function failover(options: FailoverOptions): Policy {
     options: resolved,
     parts(layer) {
       const { targets, eject, forgive, probes, window } = resolved;
-      // This lookup throws for an unknown service, so it is rejected before any call.
+      // Look up each target now, so that an unknown service throws before any call is made.
       for (const target of targets) layer.effects(target);
       const ejection = defineFamily({
         machine: variableTimerMachine,

@@ -59,7 +59,7 @@ export type Given =
   /** The last non-degraded response to an equal call, if it is not too old (`stale-if-error` of RFC 5861). */
   | {
       readonly kind: 'cached';
-      /** How long a response can be used. Null: without a limit. */
+      /** How long a cached response stays valid. Null: no limit. */
       readonly maxAge: Distribution | null;
       /** Computes the cache key of a call. Default: its service and input. */
       readonly by?: (service: string, input: unknown) => unknown;
@@ -81,7 +81,7 @@ export type Given =
 
 export interface FallbackOptions {
   readonly give: Given;
-  /** The failures that are replaced; never `cancelled`. Default: all. */
+  /** The errors that trigger the fallback. `cancelled` never does. Default: all others. */
   readonly on?: Errors;
   /** Whether rejections by other policies are replaced too. Default true. */
   readonly onRejection?: boolean;

@@ -72,7 +72,7 @@ export function fallback(options: FallbackOptions): Policy {
     options: resolved,
     parts(layer) {
       const { give } = resolved;
-      // This lookup throws for an unknown service, so it is rejected before any call.
+      // Look up the fallback service now, so that an unknown service throws before any call is made.
       if (give.kind === 'service') layer.effects(give.service);
       return {
         process: defineProcess({ machine: fallbackMachine(resolved, layer) }),

@@ -116,7 +116,10 @@ export function hedgeMachine(options: ResolvedHedgeOptions, layer: Place) {
       serviceIndex < 0 ? undefined : replicas[(serviceIndex + number - 1) % replicas.length];
     return { ...copyOf(call, number), service: replica ?? call.service };
   };
-  /** Idempotency keys are per service, so a call with an effect is not hedged to a replica. */
+  /**
+   * Whether the call may be hedged. Replicas do not share idempotency keys, so by default a call is hedged across
+   * replicas only if it has no side effect.
+   */
   const isSafe = (call: PendingCall): boolean => {
     if (hedgedCalls === 'all') return true;
     if (hedgedCalls !== 'idempotent') return hedgedCalls(call.service, call.input);

@@ -58,7 +58,7 @@ export function hedge(options: HedgeOptions): Policy {
     options: resolved,
     parts(layer) {
       const { after, replicas } = resolved;
-      // This lookup throws for an unknown service, so it is rejected before any call.
+      // Look up each replica now, so that an unknown service throws before any call is made.
       for (const replica of replicas) layer.effects(replica);
       const machine = hedgeMachine(resolved, layer);
       if (!('percentile' in after))

@@ -24,7 +24,7 @@ export interface Placed extends PendingCall {
   readonly place: number;
 }
 
-/** The lowest free slot, so that slots are reused. It takes one pass, since many calls may be open. */
+/** Returns the lowest free slot, so that slots are reused. It runs in linear time, since many calls may be open. */
 export function lowestFreeSlot(usedSlots: readonly number[]): number {
   const isUsed: boolean[] = [];
   for (const slot of usedSlots) isUsed[slot] = true;
@@ -46,7 +46,7 @@ export function findHeldCall<T extends Placed>(
   return event.type === 'FINISHED' ? callAt(calls, event.key) : findCallOfMessage(calls, event);
 }
 
-/** The call of a message, by its key and attempt. */
+/** Finds the call that a message refers to, by its key and attempt id. */
 export function findCallOfMessage<T extends ListedCall & { readonly attempt?: string }>(
   calls: readonly T[],
   message: { readonly key: string; readonly attempt?: string },

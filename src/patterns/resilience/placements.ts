@@ -44,7 +44,10 @@ export interface FailoverOptions {
    * on, up to 300 s.
    */
   readonly eject?: Distribution | ((times: number) => Distribution);
-  /** After this time without an ejection, the next ejection is one step shorter. Null: never. Default 10 s. */
+  /**
+   * After this time without an ejection, the ejection count is decremented, which shortens the next ejection. Null:
+   * never. Default 10 s.
+   */
   readonly forgive?: Distribution | null;
   /**
    * The maximum fraction of targets that can be ejected because of failures or outlier detection. Ejecting a single

@@ -29,7 +29,10 @@ interface WaitInput {
 /** Computes the backoff before retry `n` from the chosen jitter level and the previous backoff. */
 export type DelayFunction = (n: number, level: number, previous: Drawn | undefined) => Drawn;
 
-/** The backoff before a retry. If its jitter is a choice, the choice is made first and takes no time. */
+/**
+ * The timer machine for the backoff before a retry. If the jitter is a nondeterministic choice, the machine first makes
+ * that choice, which takes no time.
+ */
 export function backoffMachine(delayOf: DelayFunction, isChoice: boolean) {
   return setup({
     types: {

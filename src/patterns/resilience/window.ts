@@ -133,8 +133,8 @@ export function exceedsThreshold(
   const { total, failed, slow } = sumSlices(slices);
   if (window.kind === 'consecutive') return failed >= window.failures;
   if (total === 0 || total < (window.minimum ?? 1)) return false;
-  // Compare ratios by division: a quotient of counts equals the user's decimal, such as 0.1, while a product may be
-  // rounded differently.
+  // Divide the counts instead of multiplying the limit. A quotient such as 3 / 30 equals the configured 0.1 exactly,
+  // whereas a product can have a rounding error.
   const exceeds = (share: number, limit: number) => (isStrict ? share > limit : share >= limit);
   return (
     exceeds(failed / total, window.ratio) ||

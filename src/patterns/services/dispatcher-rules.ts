@@ -77,7 +77,10 @@ export function dispatcherRules(id: string, options: ResolvedOptions) {
       hasFailedBefore: ({ context, event }) =>
         earlierError(context, event as Received<Call>) !== undefined,
       isOfFailureLog: ({ event }) => (event as Finished).family === 'failures',
-      /** A key that is already in service is not served twice. */
+      /**
+       * Whether the service is idempotent and already has a queued or running call with this key, which must not be
+       * served twice.
+       */
       isUnderWay: ({ context, event }) =>
         effects === 'once' &&
         (hasCallWithKey(context.waiting, event) || hasCallWithKey(context.working, event)),

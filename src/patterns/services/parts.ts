@@ -23,7 +23,8 @@ export const workMachine = setup({
     working: {
       after: { service: [{ guard: 'cannotFail', target: 'over' }, { target: 'worked' }] },
     },
-    // Success or failure is a choice: drawn by weight in a run, both explored in a check.
+    // Success or failure is a nondeterministic choice: a simulation samples it by weight, and the model checker
+    // explores both.
     worked: { on: { SUCCEED: 'over', FAIL: { target: 'over', actions: 'fail' } } },
     over: { type: 'final' },
   },
@@ -51,7 +52,7 @@ export const controlledWaitMachine = setup({
   states: { waiting: { after: { patience: 'over' } }, over: { type: 'final' } },
 });
 
-/** Alternates between failure and repair. */
+/** Makes a service alternate between working and being down for repair. */
 export const healthMachine = setup({
   types: {
     events: {} as Received<{ type: 'NONE' }>,

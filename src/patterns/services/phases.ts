@@ -6,7 +6,7 @@
  */
 export type Phase = 'take' | 'undo' | 'prepare' | 'commit' | 'abort';
 
-/** The input of such a call. */
+/** The input of a call in an atomic step. */
 export interface PhasedInput {
   readonly phase: Phase;
   /** The key of the atomic step (its transaction id), which is the same in all phases. */

@@ -18,7 +18,9 @@ export interface Observed {
   readonly doubled: Table<true>;
 }
 
-/** The observed effects after one more effect of this key. */
+/**
+ * Records an effect for this key in the observer's state. A second effect for the same key is recorded as a duplicate.
+ */
 export function withEffect<T extends Pick<Observed, 'effects' | 'doubled'>>(
   observed: T,
   key: string,

@@ -76,8 +76,8 @@ function updateTrie<T>(
       ? { size: newSize, rows: subtables }
       : { size: newSize, rows: mergeLeaves(subtables) };
   }
-  // An object without a prototype is stored as a hash table. An ordinary one would need new hidden classes for each set
-  // of keys.
+  // The JavaScript engine stores an object without a prototype as a hash table. An ordinary object would need new
+  // hidden classes for each set of keys.
   const leaf: Record<string, T> = Object.create(null);
   let rowCount = 0;
   for (const existingKey of Object.keys(rows))

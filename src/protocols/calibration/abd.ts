@@ -29,7 +29,7 @@ interface PendingOperation {
   readonly request: number;
   readonly client: string;
   readonly write: string | null;
-  /** Phase 1: the responses by server, including its own. */
+  /** Phase 1: the responses by server, including this server's own response. */
   readonly responses: Readonly<Record<string, VersionedValue>>;
   /** Phase 2: the value that a read returns, and the servers that have acknowledged, sorted. */
   readonly read: string | null;
@@ -63,8 +63,8 @@ function withResponse(
 }
 
 /**
- * What phase 2 records after the last response: the newest response for a read, or the new value with a higher sequence
- * number for a write.
+ * The value that phase 2 writes, once the last phase 1 response has arrived. A read writes back the newest value that
+ * it received; a write stores its new value with a higher sequence number.
  */
 function valueToRecord({ id, task }: Server, last: AckQuery): VersionedValue {
   const { write, responses } = withResponse(task, last);

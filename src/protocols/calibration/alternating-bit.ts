@@ -80,7 +80,7 @@ export const bitReceiver = setup({
   },
 });
 
-/** Neither process ever stops, so each step must take time in a simulation. */
+/** The duration of a step. Neither process ever stops, so without a delay simulated time would never advance. */
 const stepDelay = constant(20);
 
 export const alternatingBit = defineSystem({

@@ -70,7 +70,9 @@ const thread = setup({
 
 const tickMs = 10;
 
-/** A thread requests and leaves the critical section at any time. */
+/**
+ * The delay before a thread requests or leaves the critical section. It is unbounded, so either can happen at any time.
+ */
 const thinkTime = exponential(100);
 
 export const fischer = defineSystem({

@@ -23,11 +23,13 @@ interface State {
   readonly acceptors: readonly (readonly [maxBal: number, maxVBal: number, maxVal: number])[];
   /** By ballot: whether 1a was sent. */
   readonly prepares: readonly boolean[];
-  /** By ballot and acceptor: the vote that its 1b reports, or null while there is no 1b. */
+  /** Indexed by ballot and acceptor: the vote reported in the acceptor's 1b, or null if it has sent no 1b. */
   readonly promises: readonly (readonly (Vote | null)[])[];
-  /** By ballot: the value of its 2a, or none. The guard of phase 2a allows one at most. */
+  /**
+   * Indexed by ballot: the value proposed in its 2a, or `noValue`. The guard of phase 2a allows at most one per ballot.
+   */
   readonly proposals: readonly number[];
-  /** By ballot: the acceptors that have sent a 2b for its 2a. */
+  /** Indexed by ballot and acceptor: whether the acceptor has sent a 2b in that ballot. */
   readonly votes: readonly (readonly boolean[])[];
 }
 

@@ -110,5 +110,8 @@ export function registerClients(clients: number, servers: readonly string[]) {
 /** A lossless multiset. A delivery that changes nothing is not a transition, and the message stays in flight. */
 export const registerNetwork: NetworkOptions = { order: 'unordered', idle: 'disabled' };
 
-/** The scope of the register models. Identical messages are counted, and this limit is never reached. */
+/**
+ * The scope of the register models. `copies` limits the identical messages in flight, and is high enough never to be
+ * reached.
+ */
 export const registerScope: Scope = { copies: 9 };

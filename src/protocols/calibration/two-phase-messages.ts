@@ -28,7 +28,7 @@ export const votingParticipant = setup({
   id: 'voting-participant',
   initial: 'beforeVote',
   states: {
-    // This state has no transition for a decision, so one that follows PREPARE waits in the queue.
+    // This state does not handle the commit or abort decision, so a decision sent after PREPARE waits in the queue.
     beforeVote: { on: { PREPARE: 'choosing' } },
     choosing: {
       on: {

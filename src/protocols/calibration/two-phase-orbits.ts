@@ -40,7 +40,7 @@ function* steps({ tm, rms }: State): Generator<Successor<State>> {
       yield successor('rmPrepare', { state: 'prepared', sent: true });
       yield successor('rmChooseToAbort', { state: 'aborted' });
     }
-    // The message Commit or Abort is in the set exactly when the transaction manager has decided so.
+    // Commit and Abort messages need no variable: each has been sent exactly when `tm` is in the corresponding state.
     if (tm === 'committed') yield successor('rmReceiveCommit', { state: 'committed' });
     if (tm === 'aborted') yield successor('rmReceiveAbort', { state: 'aborted' });
   }

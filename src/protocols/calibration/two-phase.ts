@@ -10,8 +10,8 @@ import { abstractTwoPhaseCommit } from '../commit/two-phase-commit/abstract.ts';
 import { noneAbortedWhileOneCommitted, type RmState, tcommitSteps } from './tcommit.ts';
 
 /**
- * The states of the resource managers. It reads no other process, so the checker can reuse a cached result while they
- * are unchanged.
+ * The states of the resource managers. The function reads no other process, so the checker can reuse a cached result
+ * until a resource manager changes.
  */
 function resourceManagers({ processes }: Pick<View, 'processes'>): readonly RmState[] {
   return Object.keys(processes)

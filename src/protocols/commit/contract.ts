@@ -13,15 +13,16 @@ export interface Claim {
   /** Default: the timing and the scope that the system declares. */
   readonly timing?: Timing;
   readonly scope?: Readonly<Record<string, number | boolean>>;
-  /** Exactly these properties are violated. Empty: all hold, including `non-blocking`. */
+  /** The exact set of properties expected to be violated. If empty, all must hold, including `non-blocking`. */
   readonly violated: readonly string[];
   /** The state budget, if the claim only looks for a violation. */
   readonly maxStates?: number;
 }
 
 /**
- * A protocol's outcome under a fault. `ok`: it is safe, and every live process decides. `blocks`: some process waits
- * until a failure is repaired.
+ * A protocol's outcome under a fault. `ok`: every live process decides, and the decision is commit. `abort`: the same,
+ * but the decision is abort. `blocks`: some process waits until a failure is repaired. `violates`: a property is
+ * violated.
  */
 export type FaultOutcome = 'ok' | 'abort' | 'blocks' | 'violates';
 
@@ -74,9 +75,9 @@ export type MatrixFault = keyof typeof matrixFaults;
 export interface FaultCell {
   /** The allowed outcomes, according to the literature. */
   readonly outcomes: readonly FaultOutcome[];
-  /** The scenarios that show it. Default: those of {@link matrixFaults}. */
+  /** The scenarios that inject this fault. Default: those of {@link matrixFaults}. */
   readonly scenarios?: readonly string[];
-  /** Whether an `ok` outcome may be an abort. Otherwise the decision must be commit, because all voted yes. */
+  /** Whether `abort` is allowed in addition to `outcomes`, although all participants vote yes. */
   readonly mayAbort?: boolean;
 }
 

@@ -18,7 +18,7 @@ export type Decision = 'commit' | 'abort';
 /** A vote: yes, no, or `read` from a read-only participant, which agrees and needs no decision. */
 export type Vote = boolean | 'read';
 
-/** The observer's state: each process's vote and its decision, or that it reversed one. */
+/** The observer's state: each process's vote and decision. The decision is `reversed` if the process has changed it. */
 export interface Observed {
   readonly decided: Readonly<Record<Address, Decision | 'reversed'>>;
   readonly votes: Readonly<Record<Address, Vote>>;

@@ -92,7 +92,7 @@ interface RecoveryArgs {
 
 export const participantGuards = {
   foundCommit: ({ context }: RecoveryArgs) => context.found === 'commit',
-  /** No `prepared` record means that no yes was ever sent, so it aborts. */
+  /** A participant without a `prepared` record has never sent a yes vote, so it can safely abort. */
   foundAbortOrNothing: ({ context }: RecoveryArgs) =>
     context.found === 'abort' || context.found === 'nothing',
   foundDoubt: ({ context }: RecoveryArgs) => context.found === 'doubt',

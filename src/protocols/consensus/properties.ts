@@ -15,7 +15,7 @@ import type { View } from '../../model/system/view.ts';
 export interface ObservedConsensus {
   /** Every value that was ever proposed, sorted. */
   readonly proposed: readonly string[];
-  /** What each process has decided, or that it has changed its decision. */
+  /** The value that each process has decided, or `changedDecision` if it has decided two different values. */
   readonly decided: Readonly<Record<Address, string>>;
 }
 

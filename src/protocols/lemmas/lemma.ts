@@ -3,7 +3,7 @@ import { markReadOnly } from '../../model/data/user-functions.ts';
 import { invariant, transition } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
 
-/** The part of the view that the building blocks read. */
+/** The part of the view that the lemma helpers in this folder read. */
 export type LemmaView = Pick<View, 'faults' | 'inFlight' | 'records'>;
 
 const hasIntactDisks = ({ faults }: LemmaView): boolean =>

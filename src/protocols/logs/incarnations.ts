@@ -22,7 +22,10 @@ export const withIncarnations = <Input extends object>(input: Input) => ({
 /** The range of serial numbers per incarnation. It exceeds the number of requests that a client can make. */
 const serialsPerIncarnation = 1_000_000_000;
 
-/** The serial number before an incarnation's first request, for clients that identify requests by one number. */
+/**
+ * The base of an incarnation's serial numbers: its first request uses the next number. For clients that identify a
+ * request by its serial number alone.
+ */
 export function serialBefore(incarnation: number): number {
   return (incarnation - 1) * serialsPerIncarnation;
 }

@@ -162,8 +162,8 @@ const areProposed = incrementalInvariant<ObservedLog>(
 );
 
 /**
- * Whether every string of `subset` is in `superset`. Both lists must be sorted. A later version of a list only adds
- * strings, so it needs no scan.
+ * Whether every string of `subset` is in `superset`. Both lists must be sorted. The scan is skipped if `superset` is
+ * known to have been built from `subset` by adding strings.
  */
 function isSubset(subset: readonly string[], superset: readonly string[]): boolean {
   if (subset === superset || isLaterVersion(subset, superset)) return true;

@@ -11,7 +11,7 @@ import { type TimersAndDisks, timersAndDisks } from '../story/timers-and-disks.t
 import { formatMessage, formatTimer, ms } from '../story/words.ts';
 
 export interface MermaidOptions {
-  /** The maximum number of decisions drawn. A final note counts the omitted ones. Default: 200. */
+  /** The maximum number of steps drawn. A final note counts the omitted ones. Default: 200. */
   readonly decisions?: number;
 }
 
@@ -50,7 +50,7 @@ interface Lanes {
   readonly all: string;
 }
 
-/** Generated participant names, because node names can be Mermaid keywords. */
+/** Names the Mermaid participants n1, n2, ..., because a node's name could be a Mermaid keyword. */
 function lanesOf(nodes: readonly NodeId[]): Lanes {
   const laneOf = (node: NodeId): string => `n${nodes.indexOf(node) + 1}`;
   return { one: laneOf, all: nodes.length > 1 ? `n1,n${nodes.length}` : 'n1' };
@@ -98,7 +98,10 @@ const dropCauses = {
   overflow: 'the queue is full',
 } as const;
 
-/** The note for an act: its trigger, the state changes, and the effects other than sends. */
+/**
+ * The note for an {@link Act} (one step, or several merged ones): its trigger, the state changes, and the effects other
+ * than sends.
+ */
 function actNote({ trigger, change, actions, crashAfter }: Act): readonly string[] {
   const notes: string[] = [];
   switch (trigger.kind) {

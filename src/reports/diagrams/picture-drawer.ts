@@ -25,7 +25,7 @@ interface Lane {
    * informative than its state.
    */
   isConstant: boolean;
-  /** The latest durable record of each name. */
+  /** The node's latest durable log record of each type. */
   readonly records: Map<string, unknown>;
   /** The rows in which its forced writes started. */
   readonly writes: number[];
@@ -167,7 +167,10 @@ export class PictureDrawer {
     this.box(lane.node, at, { kind: 'force', lines: wrapLabel(`forces ${shortName(record)}`) });
   }
 
-  /** In a timed trace, removes the box `forces prepared` if `prepared on disk` follows with nothing in between. */
+  /**
+   * In a timed trace, removes a box such as `forces prepared` if the next box in the lane is its completion,
+   * `prepared on disk`.
+   */
   #removeForceBox(lane: Lane, row: number): void {
     const [startRow] = lane.writes;
     if (startRow === undefined || startRow === row || this.#rows[row]?.atUs === undefined) return;

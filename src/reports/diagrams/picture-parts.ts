@@ -12,7 +12,7 @@ export interface Row {
   readonly sentences: readonly string[];
   /** The state of each node after this row. */
   readonly states: string[];
-  /** The number of decisions up to and including this row. */
+  /** The number of steps up to and including this row. */
   readonly decisions: number;
 }
 
@@ -34,7 +34,7 @@ export interface Box {
   /** `force`: a forced write starts. `conflict`: one of the conflicting decided values in a violating run. */
   readonly kind: 'state' | 'note' | 'disk' | 'force' | 'crash' | 'restart' | 'conflict';
   readonly lines: readonly string[];
-  /** For a state: its process and its full name. */
+  /** For a state box: the process, and the state's full name. */
   readonly process?: string;
   readonly state?: string;
 }
@@ -66,7 +66,10 @@ export interface CutRange {
   readonly toRow: number;
 }
 
-/** The row of a moment, and whether its events are drawn. Events of folded (collapsed) moments are not. */
+/**
+ * The row of a `Moment` (the trace entries at one time), and whether its events are drawn. They are not drawn if the
+ * row is collapsed.
+ */
 export interface Position {
   readonly row: number;
   readonly isShown: boolean;

@@ -164,7 +164,7 @@ function withRetriesFolded(parts: readonly Folded[], isRetry: readonly boolean[]
 }
 
 /**
- * Shortens a long run by omitting its middle, since the last moments show how it ended. If the last moments only repeat
+ * Shortens a long run by omitting its middle, since the last rows show how the run ended. If those rows only repeat
  * earlier ones, the end is omitted instead.
  */
 function withoutMiddle(parts: readonly Part[], maxRows: number): readonly Part[] {

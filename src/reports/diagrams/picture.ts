@@ -1,5 +1,5 @@
 /**
- * A space-time picture as data: a row for each moment, a lane for each node, and the events in each cell.
+ * A space-time picture as data: a row for each point in time, a lane for each node, and the events in each cell.
  * space-time.ts adds the geometry.
  */
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
@@ -20,13 +20,16 @@ export interface Picture {
   readonly cuts: readonly CutRange[];
   /** The violated property. It is shown above the lanes, so that it is visible without scrolling. */
   readonly violation: string | undefined;
-  /** The row of the decision that was given as `split`. */
+  /** The row that contains the step at index `split`, as passed to {@link pictureOf}. */
   readonly split: number | undefined;
 }
 
 type Mark = Extract<Executed, { readonly type: 'mark' }>;
 
-/** Builds the picture of a trace with at most `maxRows` rows. The decision at index `split` gets its own row. */
+/**
+ * Builds the picture of a trace with at most `maxRows` rows. Repetitions are never collapsed across the step at index
+ * `split`.
+ */
 export function pictureOf(source: TraceSource, maxRows: number, split?: number): Picture {
   const moments = momentsOf(source);
   const splitAt = momentWith(moments, split);

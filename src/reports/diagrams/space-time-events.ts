@@ -50,8 +50,8 @@ export function segmentOf(
 }
 
 /**
- * The y coordinate at which a message leaves. In a timed diagram it is that of its row. Otherwise it is below the
- * sender's other effects in that row, but above a crash of the sender.
+ * The y coordinate at which a message leaves its sender. A timed diagram uses the y of the row. In an untimed one, the
+ * arrow starts below the sender's boxes in that row, but above a crash box.
  */
 function departureY({ lane, row }: Arrow['from'], { rows }: Picture, layout: Layout): number {
   const { rowY, boxesY, isToScale } = layout;
@@ -102,7 +102,7 @@ export function arrowOf(arrow: Arrow, picture: Picture, layout: Layout): readonl
   ];
 }
 
-/** Leader lines connect displaced labels to their moment. */
+/** Callout lines that connect labels which were moved down to their actual position on the time axis. */
 export function leaderLines({ laneX, rowY, boxesY }: Layout): readonly string[] {
   return boxesY.flatMap((cells, row) =>
     cells.flatMap((y2, lane) => {

@@ -92,8 +92,8 @@ export function legendOf(picture: Picture, layout: Layout): readonly string[] {
 }
 
 /**
- * The hit area of a moment, with its description. SVG viewers show it as a tooltip, and the page's slider steps through
- * these areas.
+ * The hit area of a row, with the description of its events. SVG viewers show the description as a tooltip, and the
+ * page's slider steps through these areas.
  */
 export function momentOf({ rows }: Picture, index: number, layout: Layout): string {
   const { rowY, rowEnd, width, bottom } = layout;

@@ -145,7 +145,7 @@ export function legendLines(
   { rowY, boxesY }: VerticalLayout,
   width: number,
 ): readonly string[] {
-  /** Whether a write's segment extends below the boxes of its row, which hide a short write. */
+  /** Whether a write's segment is visible. The boxes of its row cover it unless it extends below them. */
   const isVisible = ({ lane, fromRow, toRow }: Segment): boolean => {
     const boxes = rows[fromRow]?.cells[lane]?.boxes ?? [];
     return (rowY[toRow] ?? 0) > (boxesY[fromRow]?.[lane] ?? 0) + stackHeight(boxes) + 6;

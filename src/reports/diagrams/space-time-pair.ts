@@ -1,4 +1,4 @@
-/** Two space-time diagrams of runs with a common prefix, aligned at the first decision that differs. */
+/** Two space-time diagrams of runs with a common prefix, aligned at the first step that differs. */
 import { element } from '../page/markup.ts';
 import { colour } from '../page/palette.ts';
 import type { TraceSource } from '../story/story.ts';
@@ -6,7 +6,7 @@ import { pictureOf } from './picture.ts';
 import { renderPicture, type SpaceTimeOptions } from './space-time.ts';
 import { axisWidth, type Layout, layoutOf } from './space-time-layout.ts';
 
-/** Draws two runs as aligned SVG diagrams. `commonLength` is the number of decisions in their common prefix. */
+/** Draws two runs as aligned SVG diagrams. `commonLength` is the number of steps in their common prefix. */
 export function spaceTimePair(
   runs: readonly [TraceSource, TraceSource],
   commonLength: number,

@@ -27,7 +27,7 @@ export interface SpaceTimeOptions {
   /** The colours of states by name. Other states get colours in the order in which they appear. */
   readonly hues?: Readonly<Record<string, Hue>>;
   /**
-   * The maximum number of moments drawn, after repetitions are folded. The diagram counts the omitted ones. Default:
+   * The maximum number of rows drawn, after repetitions are collapsed. The diagram notes how much is omitted. Default:
    * 40.
    */
   readonly rows?: number;
@@ -46,8 +46,8 @@ export function spaceTimeSvg(source: TraceSource, options: SpaceTimeOptions = {}
 }
 
 /**
- * The vertical position of each moment in the diagram from {@link spaceTimeSvg}, with the number of decisions made up
- * to that moment.
+ * The y coordinate of each row in the diagram from {@link spaceTimeSvg}, with the number of steps up to and including
+ * that row.
  */
 export function momentPositions(
   source: TraceSource,

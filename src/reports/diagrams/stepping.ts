@@ -1,5 +1,5 @@
 /**
- * The script for pages with space-time diagrams. It adds zoom, sticky node names, and a slider that shows each moment's
+ * The script for pages with space-time diagrams. It adds zoom, sticky node names, and a slider that shows each row's
  * events and node states. It finds diagrams automatically, including those added later, and does not modify them.
  */
 

@@ -45,7 +45,7 @@ export interface RowStart extends Pick<VerticalLayout, 'scale'> {
   readonly y: number;
 }
 
-/** Whether every moment has a time. Counterexamples of the checker have steps only. */
+/** Whether the event rows have timestamps. A counterexample from the model checker has only step numbers. */
 export function isTimed(rows: readonly Row[]): boolean {
   const moments = rows.filter(({ kind }) => kind === 'moment');
   return moments.length > 0 && moments.every(({ atUs }) => atUs !== undefined);
@@ -64,7 +64,10 @@ export function layoutRows(
   return candidates.reduce((best, next) => (next.cost < best.cost ? next : best));
 }
 
-/** Candidate scales, in px per ms, at which the gaps between moments are tall enough for a row. */
+/**
+ * Candidate scales, in px per ms. Each makes one of the time gaps between consecutive rows tall enough for a row's
+ * labels.
+ */
 function scalesFor(rows: readonly Row[]): readonly number[] {
   const times = rows.flatMap(({ atUs }) => atUs ?? []);
   const gapsMs = times

@@ -17,7 +17,10 @@ export interface Cell {
   readonly found: string;
   /** Whether the measured value is within the stated tolerance. */
   readonly isEqual: boolean;
-  /** The value is outside the tolerance, but its confidence interval is not: more runs are needed. */
+  /**
+   * Whether the value is outside the tolerance although its confidence interval overlaps it, so that more runs are
+   * needed.
+   */
   readonly isInconclusive?: boolean;
   readonly basis: Basis;
 }

@@ -1,4 +1,4 @@
-/** Writes SVG and HTML as text. All escaping happens here, so that no name becomes markup. */
+/** Writes SVG and HTML as text. All escaping happens here, so that user-supplied names cannot inject markup. */
 
 export type Attributes = Readonly<Record<string, string | number | undefined>>;
 

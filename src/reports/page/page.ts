@@ -1,6 +1,6 @@
 /**
- * The frame of a report page: one file that loads nothing and works in light, dark, narrow
- * and print.
+ * The frame of a report page: a self-contained HTML file that supports light and dark themes, narrow screens and
+ * printing.
  */
 
 import { createHash } from 'node:crypto';

@@ -29,6 +29,6 @@ function quote(word: string, isWindows: boolean): string {
   if (!isWindows) return `'${word.replaceAll("'", "'\\''")}'`;
   // No quoting of these characters works in both cmd and PowerShell, so quote for PowerShell, the default shell.
   if (/[$`\u201c-\u201e]/.test(word)) return `'${word.replace(/['\u2018-\u201b]/g, '$&$&')}'`;
-  // Programs read backslashes before a quote as escapes.
+  // Double the backslashes that precede a quote, because Windows programs parse them as escapes.
   return `"${word.replace(/\\+(?="|$)/g, '$&$&').replaceAll('"', '""')}"`;
 }

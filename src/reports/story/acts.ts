@@ -14,7 +14,7 @@ import { mergeActors, mergeSenders } from './joining.ts';
 import type { TimersAndDisks } from './timers-and-disks.ts';
 import { type DataFormat, formatMark, truncatedFormat } from './words.ts';
 
-/** The acts of one moment's entries, merged where that loses no information. */
+/** Converts simultaneous trace entries to acts, and merges acts where that loses no information. */
 export function actsOf(
   entries: readonly TraceEntry[],
   tracker: TimersAndDisks,
@@ -184,7 +184,7 @@ function actionOf(
     case 'replace':
       return { kind: 'replace', record: format.record(tracker.persisted(effect)) };
     case 'mark':
-      // The invocation of an operation is already described as the decision's trigger.
+      // Skip the `invoked` mark, because the invocation is already described as the step's trigger.
       return effect.name === 'invoked'
         ? undefined
         : { kind: 'mark', marks: [formatMark(effect.name, effect.data)] };

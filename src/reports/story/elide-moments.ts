@@ -1,5 +1,6 @@
 /**
- * Shortens a trace's text by omitting fault-free moments from its middle. Faults and the first and last moments stay.
+ * Shortens a trace's text by omitting fault-free moments (groups of simultaneous steps) from its middle. Faults, the
+ * beginning and the end are always kept.
  */
 
 /** The lines of one moment, or of several merged ones. */
@@ -70,7 +71,7 @@ function keptBlocks(blocks: readonly Block[], kept: ReadonlySet<number>): readon
     let end = index;
     while (end < blocks.length && !kept.has(end)) end++;
     const omitted = blocks.slice(index, end);
-    // Keep a single line, since the note about omitting it would take a line too.
+    // Do not omit a block of one line, since the note that replaces it would take a line too.
     if (omitted.length === 0 || (omitted.length === 1 && block.lines.length === 1))
       result.push(block);
     else {

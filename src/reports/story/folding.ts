@@ -1,6 +1,6 @@
 /**
- * Folds repetitions, such as retransmissions that get no response. A block of moments that repeats several times in a
- * row is shown once, followed by a count.
+ * Collapses repetitions in a trace, such as retransmissions that get no response. A block of moments (groups of
+ * simultaneous trace entries) that repeats several times in a row is shown once, followed by a count.
  */
 
 /** An item of the folded list: a moment, or a note that the preceding block repeats. */
@@ -17,14 +17,16 @@ export type Folded =
     };
 
 /**
- * Two retransmission timers with different periods produce blocks of up to a dozen moments. Longer blocks are not
- * folded.
+ * The maximum length of a block that is folded. Two retransmission timers with different periods produce blocks of up
+ * to a dozen moments.
  */
 const maxBlockLength = 12;
 /** The minimum number of repeats to fold. A single repeat is shown in full, since that is shorter than a note. */
 const minRepeatsToFold = 2;
 
-/** Folds a list of moments, each given by its description without the time. */
+/**
+ * Collapses the repeated blocks in a list of moments. Moments are compared by their descriptions, which omit the time.
+ */
 export function foldRepetitions(descriptions: readonly string[]): readonly Folded[] {
   const folded: Folded[] = [];
   let index = 0;

@@ -1,4 +1,7 @@
-/** Merges simultaneous acts (described trace entries) that differ only in the acting process or the sender. */
+/**
+ * Merges simultaneous trace entries (`Act`s) that differ only in the acting process or the sender, so that one sentence
+ * describes them all.
+ */
 
 import type { Address, Durability } from '../../model/machine/effects.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
@@ -20,7 +23,7 @@ export interface Change {
   readonly after: string;
 }
 
-/** The trigger of an act. */
+/** The event that causes a step, such as a delivery, a timeout or a crash. */
 export type ActTrigger =
   | {
       readonly kind: 'deliver';
@@ -54,7 +57,7 @@ export interface Act {
   readonly trigger: ActTrigger;
   readonly change: Change | undefined;
   readonly actions: readonly Action[];
-  /** The node crashes during the act, after this number of its sends and writes. */
+  /** If the node crashes during the step: the number of sends and writes that it completes first. */
   readonly crashAfter: number | undefined;
 }
 
@@ -96,13 +99,17 @@ export function mergeSenders(acts: Act[], act: Act): boolean {
 
 function isSameLoss(a: ActTrigger, b: Extract<ActTrigger, { readonly kind: 'drop' }>): boolean {
   if (a.kind !== 'drop' || a.message !== b.message || a.cause !== b.cause) return false;
-  // Merging both senders and receivers would imply losses on links that lost nothing.
+  // Merge only if the senders or the receivers are the same. Otherwise the sentence would imply losses on links that
+  // lost nothing.
   const sameTo = a.to.join() === b.to.join();
   const sameFrom = a.from.join() === b.from.join();
   return sameTo || sameFrom;
 }
 
-/** Merges the same act by another process, unless that would reorder that process's own acts. */
+/**
+ * Merges `act` into an earlier, identical act of another process, unless that would reorder the steps of a node.
+ * Returns whether it was merged.
+ */
 export function mergeActors(acts: Act[], act: Act): boolean {
   if (act.actors.length === 0 || act.trigger.kind === 'drop') return false;
   const key = mergeKey(act);

@@ -15,7 +15,7 @@ import { describeCrashPoint, faultClause } from './fault-text.ts';
 import type { Act, Action, ActTrigger, Change } from './joining.ts';
 import { formatTimer, ms } from './words.ts';
 
-/** Describes one act in a sentence, without its time. */
+/** Describes one step of a trace in a sentence, without its time. */
 export function actSentence(act: Act): string {
   const { trigger, actors, change, actions } = act;
   const isPlural = actors.length > 1;
@@ -35,10 +35,10 @@ export function actSentence(act: Act): string {
       ...(stateChange === '' ? [] : [`${isPlural ? 'go' : 'goes'} ${describeTransition(change)}`]),
       ...verbs,
     ]);
-    // If the first action is another process's step, it names its own subject, so none is added.
+    // If the first action is another process's step, its phrase already names that process, so no subject is added.
     const isOtherProcess = stateChange === '' && actions[0]?.kind === 'follow';
     const subject = isPlural ? 'they' : trigger.kind === 'restart' ? 'it' : joinWithAnd(actors);
-    // The subject of the crash must be the process, not the timer or the record.
+    // Name the process again, or the sentence would say that the timer or the record crashes.
     if (rest === '' && end !== '' && trigger.kind !== 'restart')
       return `${start}; ${subject} then ${crash}.`;
     return `${start}${rest === '' ? '' : `; ${isOtherProcess ? '' : `${subject} `}${rest}`}${end}.`;
@@ -76,7 +76,10 @@ const hasOtherProcessStep = (actions: readonly Action[]): boolean =>
 const nodesOf = (actors: readonly Address[]): string =>
   joinWithAnd([...new Set(actors.map(nodeOfAddress))]);
 
-/** Whether the trigger's grammatical subject is not the process, which must then be named again. */
+/**
+ * Whether the sentence for this trigger starts with a subject other than the process, such as a timer. The process must
+ * then be named before its actions.
+ */
 function hasOtherSubject({ kind }: ActTrigger): boolean {
   return (
     kind === 'fire' ||
@@ -360,7 +363,7 @@ export function historySentence({ sentence, order, blocked }: HistoryExplanation
   return `${sentence}. ${longest}`;
 }
 
-/** The closing sentence of a replay, which states the result of the recorded decisions. */
+/** The closing sentence of a replay, which states what the trace shows, such as a violated property. */
 export function replaySentence({
   violated,
   about,
@@ -382,12 +385,12 @@ export function replaySentence({
   return 'No state on this path violates an invariant.';
 }
 
-/** The note for a repeated block of moments. */
+/** The note that replaces the repeats of a block of steps. */
 export function repeatedSentence(times: number, until: string): string {
   return `… the same ${times} more times, until ${until}.`;
 }
 
-/** The note for moments omitted from the middle of a trace. */
+/** The note that replaces the fault-free steps omitted from the middle of a trace. */
 export function omittedSentence(moments: number): string {
   return `… ${moments} ${moments === 1 ? 'moment' : 'moments'} without a fault …`;
 }

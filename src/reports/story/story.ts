@@ -1,4 +1,4 @@
-/** Describes a trace in sentences (a "story"), with one paragraph per moment. */
+/** Describes a trace in sentences (a "story"), with one paragraph for each point in virtual time. */
 
 import { UserError } from '../../model/data/errors.ts';
 import { validateOptions } from '../../model/data/fields.ts';
@@ -63,7 +63,9 @@ export interface Moment {
 export interface StoryOptions {
   /** The line width in columns. Default: 100. */
   readonly width?: number;
-  /** The maximum number of lines. Fault-free moments are omitted from the middle to fit. Default: no limit. */
+  /**
+   * The maximum number of lines. Fault-free steps are omitted from the middle of the trace to fit. Default: no limit.
+   */
   readonly lines?: number;
   /** Whether message and record payloads in the steps are truncated to 72 characters. Default: true. */
   readonly truncate?: boolean;
@@ -171,7 +173,7 @@ function isFault({ decision }: TraceEntry): boolean {
   }
 }
 
-/** The moments of a trace, each with its description. Throws a UserError for a run without a trace. */
+/** Groups the entries of a trace by time, and describes each group. Throws a UserError for a run without a trace. */
 export function momentsOf(source: TraceSource, format = truncatedFormat): readonly Moment[] {
   requireTrace(source);
   const { trace, start } = source;
@@ -205,7 +207,8 @@ export function requireTrace(source: TraceSource): void {
  * violation.
  */
 export function describeEnd(source: TraceSource): string | undefined {
-  // The first violation ends a run, so a process that is still waiting might have made progress later.
+  // Report a violation instead of the outcome. The run stops at its first violation, so a process that is still waiting
+  // may not be stuck.
   const violated =
     'outcome' in source
       ? source.properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name)
@@ -243,7 +246,8 @@ function endingOf(source: TraceSource): readonly string[] {
     inFlightSentence(messagesInFlight(end)),
   ];
   if ('outcome' in source) {
-    // The first violation ends a run, so a process that is still waiting might have made progress later.
+    // Do not report the outcome after a violation. The run stops there, so a process that is still waiting may not be
+    // stuck.
     const endsAtViolation = source.properties.some(({ verdict }) => verdict === 'violated');
     sentences.push(
       ...source.unreached.map(unreachedSentence),

@@ -31,8 +31,8 @@ export interface TimersAndDisks {
   /** The name of a timer's delay, and how long it has been running if that is known. */
   timer(process: Address, id: string, atUs: number | undefined): { delay: string; ranMs?: number };
   /**
-   * The record to display when a process replaces its stored records: the first new one. Raft persists each term and
-   * vote by such a replacement, which leaves its log unchanged.
+   * The record to display when a process replaces its stored records: the first that was not stored before. For
+   * example, Raft persists its term and vote by a replacement that leaves its log entries unchanged.
    */
   persisted(replacement: Extract<Executed, { readonly type: 'replace' }>): unknown;
   /** The record whose forced write completes next on the node. */

@@ -27,7 +27,9 @@ export interface Field {
   readonly required?: true;
   readonly words?: readonly string[];
   readonly meaning: string;
-  /** The range from which random faults draw this field. Without it, an optional field is usually omitted. */
+  /**
+   * The range from which this field is drawn for a random fault. An optional field without a range is usually omitted.
+   */
   readonly draws?: DrawRange;
 }
 

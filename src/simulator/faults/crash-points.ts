@@ -44,7 +44,7 @@ export type CrashPosition =
 export interface DryRun {
   /** The type of the message that the step handles, if it handles one. */
   readonly received: string | undefined;
-  /** Whether the step is a decision of the node. A restart is not. */
+  /** Whether the step counts towards a crash point with `any: 'decision'`. Every step except a restart does. */
   readonly isDecision: boolean;
   /** Whether the step is an immediate choice, which no crash can precede. */
   readonly isImmediate?: boolean;

@@ -4,7 +4,9 @@ import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { Instance } from '../../model/system/instance.ts';
 
-/** The nodes whose crash stays within the system's `boundary`. No property is checked outside it. */
+/**
+ * The nodes whose crash leaves the initial state within the system's `boundary`, outside which no property is checked.
+ */
 export function failingNodes(instance: Instance): readonly NodeId[] {
   const ids = instance.nodes.map(({ id }) => id);
   const { boundary } = instance.system;
@@ -15,8 +17,8 @@ export function failingNodes(instance: Instance): readonly NodeId[] {
     try {
       return boundary(crashed);
     } catch {
-      // The predicate threw because it reads the context of a crashed process, so it does not restrict which nodes may
-      // fail.
+      // The predicate throws if it reads the context of the crashed process. Such a predicate is not meant to exclude
+      // crashes, so the node may fail.
       return true;
     }
   };

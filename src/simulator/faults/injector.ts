@@ -93,7 +93,7 @@ export class Injector {
     return pointCrashes;
   }
 
-  /** Handles a mark that a process has emitted. */
+  /** Schedules the restarts that this mark triggers. */
   onMark(name: string): void {
     for (const fault of this.#restartsOnMark) {
       if (fault.mark !== name) continue;

@@ -57,7 +57,7 @@ export function swarm(
   seed: Seed,
   options: { readonly parameters?: object; readonly scenario?: string } = {},
 ): Profile {
-  // Callers pass the options of the run that the profile is for.
+  // Accept all options of `run`, so that callers can pass the same object to both functions.
   validateOptions<object>('swarm', options, runOptionFields);
   return profileOf(situationOf(system, options).instance, seed);
 }
@@ -244,8 +244,8 @@ function drawLinks(instance: Instance, random: ProfileRandom, feature: string) {
 }
 
 /**
- * Draws a crash point. Like TigerBeetle's VOPR, it prefers sends and writes, where unfinished broadcasts and writes are
- * lost.
+ * Draws a crash point. Like TigerBeetle's VOPR, it prefers points at sends and writes, where a crash interrupts a
+ * broadcast or loses a write.
  */
 function drawCrashPoint(
   node: string,

@@ -7,7 +7,7 @@
 export interface Histogram {
   /** Records a duration, in whole microseconds of virtual time. */
   record(us: number): void;
-  /** A percentile in µs. Without it, durations are only counted. */
+  /** Returns a percentile in µs. If this function is absent, the metrics have no percentiles. */
   readonly percentile?: (percent: number) => number;
 }
 
@@ -85,7 +85,10 @@ export class DurationRecorder {
   }
 }
 
-/** Clamps percentiles to the exact maximum, because a histogram bucket ends above its largest value. */
+/**
+ * Computes the percentiles, capped at the exact maximum, because a histogram reports the upper bound of a bucket, which
+ * can exceed every recorded value.
+ */
 function percentilesOf(
   percentile: NonNullable<Histogram['percentile']>,
   maxUs: number,

@@ -109,7 +109,7 @@ export interface Metrics {
   readonly availability: Availability;
   readonly clients: Readonly<Record<Address, ClientMetrics>>;
   readonly nodes: Readonly<Record<NodeId, NodeMetrics>>;
-  /** How often each mark was emitted. A missing mark shows what the run never reached. */
+  /** How often each mark was emitted. Marks that the run never emitted are absent. */
   readonly marks: Readonly<Record<string, number>>;
   /** Spans by the name that the system gives them. */
   readonly spans: Readonly<Record<string, SpanMetrics>>;

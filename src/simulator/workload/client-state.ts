@@ -15,7 +15,8 @@ export interface QueuedOperation {
   /** The call that tracks the operation's result; undefined if no user waits for it. */
   readonly call: OpenCall | undefined;
   /**
-   * The waiting user, for an operation without a call id, whose end is detected from the state of the client's machine.
+   * The user that waits for the operation, if the operation has no call id. Its completion is then detected from the
+   * state of the client's machine.
    */
   readonly watcher: User | undefined;
   /** Whether this is a retry. */

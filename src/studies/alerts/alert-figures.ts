@@ -48,8 +48,8 @@ export interface AlertFigure {
   /** The overall result. `fired` means that the incident triggered the alert in at least one run. */
   readonly status: 'fired' | 'did-not-fire' | 'fires-when-healthy' | 'not-simulated' | 'error';
   /**
-   * Why the alert stayed silent, taken from the first run in which it did. If it fired in every run: its evaluation
-   * errors and missing inputs.
+   * Why the alert did not fire, taken from the first run in which it did not. If it fired in every run, this lists its
+   * evaluation errors and missing inputs.
    */
   readonly reasons: readonly Reason[];
   readonly runs: number;
@@ -62,7 +62,7 @@ export interface AlertFigure {
   /** For each run: how often an alert of the rule started firing, and how many of these were repeat firings. */
   readonly firings: readonly number[];
   readonly flaps: readonly number[];
-  /** Alerts that fired in the runs without the incident. */
+  /** The number of alerts that fired in the runs without the incident. */
   readonly falseAlarms: number;
   /** The total length of the runs without the incident. */
   readonly calmHours: number;

@@ -1,4 +1,7 @@
-/** An incident on one timeline: load, failures, what each alert and detector did, and who was notified. */
+/**
+ * The page that shows an incident on one timeline: load, failures, what each alert and detector did, and who was
+ * notified.
+ */
 import { describeDuration, evaluate, SeriesStore } from '../../monitoring/index.ts';
 import { TrafficScraper } from '../../monitoring/scrape/scraper.ts';
 import { describeLabels } from '../../monitoring/series.ts';
@@ -98,7 +101,7 @@ function timelineOf(figures: AlertFigures, remediation: ActingFigures | undefine
     hue,
     points: pointsOf(series, expression, analysis.scrapeMs, horizonMs),
   });
-  // The mapping can replace the simulator's own metrics, so the curves are scraped separately.
+  // The metric mapping can overwrite the simulator's built-in metrics, so the curves are scraped into a separate store.
   const store = new SeriesStore();
   const scraper = new TrafficScraper(analysis.incident.nodes, store, {
     everyMs: analysis.scrapeMs,

@@ -19,8 +19,9 @@ export interface Monitor {
   /** The major version of Prometheus. Default 2. */
   readonly version?: 2 | 3 | undefined;
   /**
-   * The offset between scrapes and evaluations, which differs in each run. By default the first run evaluates just
-   * after each scrape and the second just before, so that a few runs cover the range. The others are random.
+   * How the offset between scrapes and rule evaluations is chosen for each run. By default, the first run evaluates
+   * just after each scrape and the second just before, so that a few runs cover both extremes. Later runs use random
+   * offsets.
    */
   readonly phases?: 'extremes-first' | 'random';
 }
@@ -33,7 +34,7 @@ export interface Alerts {
   readonly healthySeries: SeriesStore;
   readonly periods: readonly AlertPeriod[];
   readonly healthyPeriods: readonly AlertPeriod[];
-  /** The periods that fired because of the incident. */
+  /** The firing periods that the incident caused. */
   readonly caused: readonly FiringPeriod[];
   readonly errors: readonly RuleError[];
   /**
@@ -109,8 +110,8 @@ export class MonitoredRun {
     const rules = groups.flatMap((group) => group.rules);
     const keyOf = ({ alert }: AlertPeriod): string =>
       `${rules.indexOf(alert.rule)} ${labelsKey(alert.labels)}`;
-    // A condition that holds throughout the healthy run also held throughout the history, so its `for` has already
-    // elapsed.
+    // Assume that a condition that holds throughout the healthy run also held throughout the metric history, so that
+    // its `for` duration has already elapsed.
     const settledMs =
       2 * Math.max(...groups.map(({ intervalMs = watch.evaluateEveryMs }) => intervalMs));
     const isEarly = ({ pendingMs }: AlertPeriod): boolean =>

@@ -23,7 +23,7 @@ export interface Observation {
   /** Undefined for a detector. */
   readonly rule: AlertRule | undefined;
   readonly periods: readonly ObservedPeriod[];
-  /** The periods that fired because of the incident. */
+  /** The firing periods that the incident caused. */
   readonly caused: readonly (ObservedPeriod & { readonly firingMs: number })[];
   /** How often an alert with the same labels fired again after it had resolved. */
   readonly flaps: number;

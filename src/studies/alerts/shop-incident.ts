@@ -98,7 +98,8 @@ export function shopIncident(name: string, options: ShopOptions): Incident {
       if (name === serviceDown)
         return { events: withShopDown(healthy, endMs), healthy, startMs, endMs };
       const { events, untilMs } = simulateIncident(setup, seed, endMs, sample);
-      // The share `severity` of the usual requests is replaced by the simulated ones. Baseline errors continue.
+      // During the incident, simulated requests replace the fraction `severity` of the healthy traffic. Baseline errors
+      // continue.
       const simulated = scaleTraffic(events, () => loadFactor * severity * (1 - baselineErrors));
       const unaffected = scaleTraffic(baseTraffic, (atMs) =>
         atMs >= startMs - warmUpMs && atMs < untilMs ? 1 - severity : 1,
@@ -137,8 +138,8 @@ const rateOf = (loop: Loop): number =>
   loop.loop === 'open' && 'perSecond' in loop.arrivals ? loop.arrivals.perSecond : 0;
 
 /**
- * Samples the traffic of a healthy shop. The sample is larger if requests fail, since the error rate shifts every
- * threshold.
+ * Samples the traffic of a healthy shop. If some requests fail, a larger sample is taken, since the estimated error
+ * rate affects when every alert threshold is crossed.
  */
 function healthySample(setup: Setup, steady: Loop, seed: string): TrafficSample {
   const takeSample = (requests: number): TrafficSample => {

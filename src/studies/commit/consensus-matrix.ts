@@ -1,4 +1,7 @@
-/** The fault matrix of the consensus protocols. Their faults are about replicas, so it has its own columns. */
+/**
+ * The fault matrix of the consensus protocols. It is separate from that of the commit protocols, because its faults
+ * affect replicas instead of a coordinator and participants.
+ */
 import type { AnySystem } from '../../model/system/system.ts';
 import type { FaultOutcome } from '../../protocols/commit/contract.ts';
 import { paxos } from '../../protocols/consensus/paxos/system.ts';
@@ -16,7 +19,10 @@ export const consensusProtocols: readonly { readonly title: string; readonly sys
 
 interface ConsensusFaultSpec {
   readonly says: string;
-  /** Consensus is safe without timing assumptions and live with a majority, as long as disks keep what was synced. */
+  /**
+   * The expected outcome. Consensus is safe without timing assumptions and live with a majority, as long as disks do
+   * not lose fsynced writes.
+   */
   readonly expected: FaultOutcome;
   /** The scenarios that inject this fault: one list for each consensus protocol, in the order of the protocols. */
   readonly scenarios: readonly (readonly string[])[];

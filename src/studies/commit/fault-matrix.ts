@@ -20,7 +20,7 @@ export interface MatrixCell<TFault extends string = MatrixFault> {
   readonly system: string;
   /** The outcomes that the literature predicts; empty if the fault cannot occur. */
   readonly claimed: readonly FaultOutcome[];
-  /** Whether the decision may be abort. */
+  /** Whether the transaction is allowed to abort. */
   readonly mayAbort: boolean;
   /** The number of runs with each outcome. */
   readonly found: Readonly<Record<string, number>>;

@@ -6,7 +6,7 @@ import type { Estimate } from '../../statistics/estimate.ts';
 import { signOf } from '../interval-text.ts';
 
 export interface Finding {
-  /** A stable name: `retries`. */
+  /** A stable identifier, such as `retries`. */
   readonly id: string;
   /** The finding's short headline. */
   readonly title: string;

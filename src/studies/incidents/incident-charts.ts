@@ -5,7 +5,7 @@ import { intervalChart } from '../interval-chart.ts';
 import { headlinePolicies, type IncidentRow } from './incident-data.ts';
 import { incidentLabel } from './incident-labels.ts';
 
-/** What adding one policy to a timeout does to availability, in each incident. */
+/** The chart of the change in availability, in each incident, when one more policy is added to the `timeout` policy. */
 export function policiesChart(rows: readonly IncidentRow[]): TopLevelSpec {
   const points = rows.flatMap(({ scenario, policy, effect }) => {
     const series = headlinePolicies[policy];

@@ -127,7 +127,10 @@ function rowOf(
   };
 }
 
-/** For each run, the share of requests with a full response in time. A fallback responds after 300 ms at the latest. */
+/**
+ * For each run, the share of requests with a timely, non-degraded response. A fallback responds within 300 ms, so all
+ * degraded responses are timely and can be subtracted.
+ */
 function fullShares(slice: Slice | undefined): readonly number[] {
   return (slice?.runs ?? []).map(({ figures }) => {
     const metric = (name: string): number => figures[name] ?? 0;

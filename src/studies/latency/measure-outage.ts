@@ -37,7 +37,10 @@ interface Service {
   /** The clients whose requests are measured. No fault is injected at them. */
   readonly clients: readonly NodeId[];
   readonly request: (client: NodeId, nth: number) => PlannedOperation['operation'];
-  /** Background requests that are not measured. Without them the failure would have no effect. */
+  /**
+   * Unmeasured background requests, which the failure interrupts. Without them it would not affect the measured
+   * clients.
+   */
   readonly others?: readonly PlannedOperation[];
   readonly faults: Readonly<Record<Outage, readonly Fault[]>>;
 }
@@ -123,7 +126,10 @@ export interface OutageRow {
   readonly answered: readonly { readonly fromMs: number; readonly share: Estimate }[];
   /** The time from the failure until the first response to a request that was sent after it. */
   readonly returnsMs: Estimate;
-  /** From the failure until another server acts as leader; null if none does. Clients notice it later. */
+  /**
+   * The time from the failure until another server acts as leader; null if none does. Clients find the new leader later
+   * than this.
+   */
   readonly electedMs: Estimate | null;
 }
 

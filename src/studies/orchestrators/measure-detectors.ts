@@ -156,7 +156,8 @@ export function measureDetector(
   const system = detectorSystem(detector);
   const lossFaults: readonly Fault[] = loss === 0 ? [] : [{ fault: 'loss', probability: loss }];
   const faultFree = run(system, { seed, latency, faults: lossFaults, horizonMs: hours * hourMs });
-  // The crashes are spread evenly over the heartbeat interval, whose phase restarts at each restart.
+  // Spread the crashes evenly over the heartbeat interval. Each crash time is relative to the previous one, because a
+  // restart resets the phase of the heartbeats.
   let crashMs = 0;
   const crashFaults = Array.from({ length: crashes }, (_, index): Fault => {
     crashMs += crashIntervalMs + ((index + 0.5) * heartbeatMs) / crashes;

@@ -14,7 +14,7 @@ export interface Totals {
   readonly failed: number;
   /** Time for which rows were locked. */
   readonly lockedMs: number;
-  /** Row locks that were released. */
+  /** The number of row locks that were released. */
   readonly locks: number;
   /** Time from the first step of an order until none of its steps can be compensated any more. */
   readonly inDoubtMs: number;
@@ -34,7 +34,7 @@ export interface OrderRun {
   readonly verdict: string;
 }
 
-/** How long orders arrive before the crash, and again after the restart. */
+/** The length of the periods with arriving orders before the crash and after the restart. */
 const marginMs = 1500;
 /** The time allowed for the last orders to finish. */
 const drainMs = 60_000;
@@ -53,7 +53,7 @@ export function measureOrders(
     seed,
     scenario: 'busy',
     parameters: { coordination, units: 1_000_000, timeoutMs: Math.max(500, 2 * p99Ms) },
-    // The request carries the latency of the call. Responses to the shop are fast.
+    // The whole latency of a call is assigned to its request; responses to the shop take almost no time.
     latency: callLatency,
     links: [{ to: 'shop', latency: { kind: 'constant', ms: 0.5 } }],
     workload: [

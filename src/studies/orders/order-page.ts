@@ -143,7 +143,7 @@ function comparison({ rows, quietOrders }: OrderPageData): readonly Block[] {
 function measureText({ perOrder, difference }: OrderRow, { key, scale, digits }: Measure): Text {
   const { mean, low } = perOrder[key];
   const isZero = (value: number): boolean => Number((scale * value).toFixed(digits)) === 0;
-  // Student's t interval is invalid for rare events. A negative lower bound is the sign of that.
+  // A negative lower bound means that the events are too rare for Student's t interval to be valid.
   if (low !== null && low < 0 && !isZero(low))
     return withNote((scale * mean).toFixed(digits), 'too few events');
   const text = plusMinus(perOrder[key], digits, scale);

@@ -1,6 +1,6 @@
 /**
- * Compares the user's systems: how each behaves under the same faults, and what the checker finds. The expected
- * results are their own properties.
+ * Compares the user's systems: how each behaves under the same faults, and what the checker finds. Each system is
+ * judged against the properties that it declares.
  */
 import { check } from '../../checker/check.ts';
 import type { CheckOptions } from '../../checker/check-contract.ts';
@@ -108,7 +108,7 @@ export function measureFaults(
  */
 const statesAfterViolation = 20_000;
 
-/** Checks the system in its own scope. */
+/** Model-checks the system within the scope (bounds) that it declares. */
 export function checkUserSystem(
   { typed, system }: UserSystem,
   maxStates: number,

@@ -17,13 +17,16 @@ export interface DuelPoint {
   readonly backOff: BackOff;
 }
 
-/** Runs that are still undecided at this time after the start. */
+/** The runs that have not chosen a value `afterMs` after the start. */
 export interface UndecidedRuns {
   readonly afterMs: number;
   readonly found: Share;
   /** The share of undecided runs in the reference model. */
   readonly expected: Share;
-  /** The model's 99.9 % prediction interval for the count; wider where the model itself is sampled. */
+  /**
+   * The reference model's 99.9 % prediction interval for the count, widened to allow for the sampling error of
+   * `expected`.
+   */
   readonly allowed: CountRange;
 }
 
@@ -52,7 +55,10 @@ export const duelPoints: readonly DuelPoint[] = backOffs.flatMap((backOff) =>
 /** The times at which undecided runs are counted. A run still undecided at the last one counts as never decided. */
 export const sampleTimesMs = [90, 120, 160, 200, 250, 300, 400, 500, 600, 800] as const;
 
-/** Simulates duels and compares them with the reference model. Run `i` has the seed `seed/i`; the model has its own. */
+/**
+ * Simulates duels and compares them with the reference model. Run `i` has the seed `seed/i`; the reference model uses
+ * separate seeds.
+ */
 export function measureDuel(
   point: DuelPoint,
   runs: number,

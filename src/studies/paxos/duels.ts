@@ -1,8 +1,7 @@
 /**
- * Duelling proposers: the real Paxos machines in the simulator, for measurements.
- *
- * Values are long, so a 2a takes longer than a 1a. A proposer that begins while another's 2a is in flight
- * pre-empts it, is pre-empted in turn, and so on (Lamport, Paxos Made Simple, 2.4).
+ * Simulates duelling proposers with the real Paxos machines. Values are large, so an accept request (2a) takes longer
+ * to send than a prepare request (1a). A proposer that starts while a rival's 2a is in flight pre-empts the rival, is
+ * pre-empted in turn, and so on (Lamport, Paxos Made Simple, 2.4).
  */
 import { Digest } from '../../model/data/digest.ts';
 import { constant, uniform } from '../../model/data/distribution.ts';

@@ -33,8 +33,8 @@ export interface Candidate {
   /** The nodes of each site. A site has one region, and fails as a whole. */
   readonly sites: (nodes: number) => readonly (readonly NodeId[])[];
   /**
-   * The system's default timeout for suspecting the leader. All its timers are scaled to match the deployment's
-   * timeout.
+   * The system's default timeout for suspecting the leader. All the system's timers are scaled by the factor that makes
+   * this equal to the deployment's timeout.
    */
   readonly ownTimeoutMs: number;
   /** The clients and operations for a workload of many requests. Absent if the model runs only one transaction. */
@@ -105,7 +105,8 @@ function replicatedLog(name: string, system: AnySystem, leaderMessages: readonly
     isEnd: (effect) => isMark(effect, 'returned'),
     safety: logAgreement.name,
     finished: () => (effect, atMs) => (isMark(effect, 'returned') ? atMs : undefined),
-    // Detect a new leader by its first message, since the client's response also depends on the client's retry timer.
+    // Detect a new leader by its first message. The response to the client would be a worse signal, since its time also
+    // depends on the client's retry timer.
     replaced: (effect, atMs) =>
       effect.type === 'send' &&
       effect.envelope.from !== 's1' &&

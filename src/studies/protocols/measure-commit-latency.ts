@@ -41,7 +41,8 @@ export function measureLatency(
 ): CommitLatency {
   const { candidate, deployment } = experiment;
   const isLoaded = candidate.requests !== undefined && deployment.perSecond > 0;
-  // Queues need a long run to build up; otherwise short runs are easier to read in the explorer.
+  // Under load, use long runs so that queues can build up. Without load, use short runs, which are easier to read in
+  // the explorer.
   const requestsPerRun =
     candidate.requests === undefined ? 1 : Math.min(requests, isLoaded ? 250 : 20);
   const runs = seedsOf(seed, Math.ceil(requests / requestsPerRun)).map((runSeed) => {

@@ -64,7 +64,8 @@ function countedRun(candidate: Candidate, nodes: number, fsyncMs: number, seed: 
     };
   };
   const { run, effects, messages } = effectsOf([experiment.readyMs]);
-  // Raft's heartbeats have the same message type as its entries, so subtract the counts of an idle run.
+  // Raft uses the same message type for heartbeats and for log entries, so subtract the counts of an idle run to
+  // exclude heartbeats.
   const idleRun = candidate.requests && effectsOf([experiment.readyMs + 2 * windowMs]);
   const start = effects.find(({ effect }) => candidate.isStart(effect));
   const end = effects.find(({ effect }) => candidate.isEnd(effect));

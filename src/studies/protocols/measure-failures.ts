@@ -82,7 +82,8 @@ function faultTimesOf(experiment: Experiment, seed: Seed): readonly number[] {
   const candidatesMs = [...sendsMs]
     .filter((atMs) => atMs < endMs)
     .map((atMs) => atMs + microsecondInMs);
-  // Keep the times that precede the longest gaps. They include the leader's broadcasts, which start each round.
+  // Keep the times that are followed by the longest gaps before the next send. These include the leader's broadcasts,
+  // which start each round.
   const gapAfter = (index: number): number =>
     (candidatesMs[index + 1] ?? endMs) - (candidatesMs[index] as number);
   const selected = candidatesMs

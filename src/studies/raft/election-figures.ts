@@ -19,7 +19,10 @@ import { measureSplits, splitCells, splitPoints } from './split-votes.ts';
 export const electionParts =
   splitPoints.length + wideArea.length + figure16.length + placements.length + 1;
 
-/** The number of commits per placement. Latencies are fixed, so several commits show that all take the same time. */
+/**
+ * The number of commits per placement. Latencies are fixed, so a few commits are enough to show that all take the same
+ * time.
+ */
 const commitsPerPlacement = 5;
 
 const dissertationSource = 'Ongaro 2014, chapter 9';

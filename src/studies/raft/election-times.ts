@@ -101,10 +101,10 @@ export function measureWideArea(
 }
 
 /**
- * Figure 16, with a fitted model: the paper gives a broadcast time of about 15 ms, not its parts.
- *
- * A run begins with the last heartbeat, which restarts all timers at almost the same time. The leader, which has
- * the longest log, is down from then on. So of the other four servers the two with the shorter logs cannot win.
+ * The election of figure 16 of the Raft paper. The delays are fitted, because the paper gives only the total broadcast
+ * time, about 15 ms. A run begins with the last heartbeat, which restarts all timers at almost the same time. The
+ * leader, which has the longest log, is down from then on. Of the other four servers, the two with the shorter logs
+ * cannot win.
  */
 export function crashElection(setting: (typeof figure16)[number]): Election {
   return {

@@ -9,7 +9,7 @@
 export const percentiles = ['p5', 'p25', 'p50', 'p75', 'p90', 'p95', 'p99'] as const;
 export type Percentile = (typeof percentiles)[number];
 
-/** The share of the runs below a percentile. */
+/** Converts a percentile name to a fraction, such as `p25` to 0.25. */
 export const shareOf = (name: Percentile): number => Number(name.slice(1)) / 100;
 
 /** A published distribution of election times, in ms. */

@@ -1,7 +1,8 @@
 /**
  * Clients that compete for one row with optimistic concurrency (Brooker, Exponential Backoff and Jitter, 2015;
- * aws-samples/aws-arch-backoff-simulator): each reads the version of the row and writes with it. Only the first
- * write of a version succeeds; the other clients wait as the policy `retry` says and read again.
+ * aws-samples/aws-arch-backoff-simulator). Each client reads the row's version, then writes on condition that it is
+ * unchanged. Only the first write for a version succeeds; the other clients back off according to the `retry` policy
+ * and read again.
  */
 import { assign, emit, setup } from 'xstate';
 import { constant, empirical } from '../../model/data/distribution.ts';

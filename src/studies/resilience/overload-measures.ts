@@ -1,6 +1,6 @@
 /**
- * An overload sustained by retries: the published rows, runs of the machines compared with the model, and the
- * mitigations.
+ * Measures an overload that retries sustain: reproduces the published table, compares the simulated machines with the
+ * reference model, and tests the mitigations.
  */
 import type { TopLevelSpec } from 'vega-lite';
 import { type Cell, cell, toleratedCell } from '../../reports/page/cells.ts';
@@ -82,7 +82,10 @@ export interface MitigationRow {
   readonly goodput: readonly number[];
   /** Whether every response time equals the reference model's; undefined if the model lacks this mitigation. */
   readonly equalsModel?: boolean;
-  /** Whether the goodput of the last quarter of the run equals the load, as the theory predicts. */
+  /**
+   * Whether the goodput in the last quarter of the run exceeds 90 % of the offered load. `expected` is the theory's
+   * prediction of this.
+   */
   readonly recovers: boolean;
   readonly expected: boolean;
 }
@@ -112,8 +115,8 @@ interface MitigationCase {
 }
 
 /**
- * The mitigations to test. The retry budget is 1 %: 280 calls/s plus 1 % is below the capacity of 300; plus 10 % is
- * not.
+ * The mitigations to test. The retry budget is 1 %, because 280 calls/s plus 1 % retries stays below the capacity of
+ * 300 calls/s, whereas 10 % would exceed it.
  */
 export const mitigationCases: readonly MitigationCase[] = [
   { name: 'one resend', resends: 1, rate: 280, recovers: false },

@@ -42,7 +42,10 @@ export interface ResilienceData {
   readonly hedging: { readonly tails: readonly HedgeRow[]; readonly load: HedgeLoad };
 }
 
-/** The sample sizes: trials by number of clients, runs, the scale and length of overloads, and calls. */
+/**
+ * The sample sizes of the study: back-off trials by number of clients, runs of the overload model, the scale and length
+ * of simulated overloads, fan-out runs by number of leaves, and calls for hedging.
+ */
 export interface ResilienceSizes {
   readonly trials: Readonly<Record<number, number>>;
   readonly modelRuns: number;

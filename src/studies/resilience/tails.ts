@@ -88,7 +88,10 @@ export interface HedgeLoad extends TailShare {
   readonly afterMs: number;
 }
 
-/** A service time of at least 5 ms with a long tail: mean 15 ms, and one call in a thousand takes 500 ms. */
+/**
+ * A Pareto-distributed service time: at least 5 ms, with a mean of 15 ms. One call in a thousand takes longer than 500
+ * ms.
+ */
 const replica = { minMs: 5, shape: 1.5 } as const;
 const replicaTail = (ms: number): number =>
   ms <= replica.minMs ? 1 : (replica.minMs / ms) ** replica.shape;
@@ -96,14 +99,20 @@ const replicaTail = (ms: number): number =>
 /** The hedged request is sent after the 95th percentile of the latency. */
 export const hedgeAfterMs = Math.round(replica.minMs * 0.05 ** (-1 / replica.shape));
 
-/** Pr(X > t) with a hedged request after `h`. */
+/**
+ * The probability that a call takes longer than `ms` if a hedged request is sent after `h`. `tail` gives that
+ * probability for a single request.
+ */
 export function hedgedTail(tail: (ms: number) => number, h: number, ms: number): number {
   return ms <= h ? tail(ms) : tail(ms) * tail(ms - h);
 }
 
 const overMs = [10, 20, 30, 40, 50, 70, 100, 150, 200, 400] as const;
 
-/** Measures this number of calls to a service with enough workers, with and without hedging. */
+/**
+ * Measures the latency of `calls` calls, with and without hedging, to a service that has enough workers to avoid
+ * queueing.
+ */
 export function measureHedge(
   calls: number,
   seed: Seed,

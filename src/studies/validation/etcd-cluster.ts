@@ -29,7 +29,9 @@ export function etcdVersion(): string {
 export interface Leader {
   readonly member: number;
   readonly term: number;
-  /** When it became leader, by the timestamp in etcd's own log, which excludes the delay of reading that log. */
+  /**
+   * When the member became leader. This is the timestamp in etcd's log, so it excludes the delay of reading the log.
+   */
   readonly sinceMs: number;
 }
 

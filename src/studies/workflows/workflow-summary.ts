@@ -3,7 +3,7 @@ import { severities } from '../../findings/finding.ts';
 import type { FindingKind } from '../../workflows/index.ts';
 import type { WorkflowReport } from './workflow-reports.ts';
 
-/** The result of one call of the command. */
+/** The result of one invocation of the `workflow` command. */
 export interface WorkflowResults {
   readonly reports: readonly WorkflowReport[];
   /** Workflows that could not be read, each as a message with its file. */

@@ -19,7 +19,7 @@ export interface Branch {
   readonly example: readonly (readonly [Origin, Sample])[];
 }
 
-/** A field that rules compare, or a condition that is simply true or false. */
+/** An input of the Choice rules: a field that they compare, or a condition that is treated as an opaque boolean. */
 interface Variable {
   readonly samples: readonly Sample[];
   readonly steps?: readonly Step[];
@@ -151,7 +151,7 @@ export class Branches {
       if (steps.some((step) => typeof step === 'number')) continue;
       const seen = new Set(matchingSamples.map((values) => values[index]));
       const samples = before.filter((sample) => seen.has(sample));
-      // A missing field implies nothing about the objects that contain it.
+      // Do not narrow a nested field that may be missing: `insert` would wrongly record that its parent objects exist.
       const mayBeMissing = steps.length > 1 && samples.some(({ length }) => length === 0);
       if (samples.length === before.length || mayBeMissing) continue;
       data = insert(data, steps, {
@@ -180,7 +180,9 @@ function atomsOf(rule: JsonObject): readonly JsonObject[] {
 const operatorOf = (atom: JsonObject): string =>
   Object.keys(atom).find((name) => /^(String|Numeric|Boolean|Timestamp|Is)/.test(name)) ?? '';
 
-/** Whether the rule compares a field with a constant in a way that samples cover. */
+/**
+ * Whether the rule compares a field with a constant, using an operator that the analysis can decide from sample values.
+ */
 const isComparison = (atom: JsonObject): boolean =>
   /^(StringEquals|Numeric\w+(?<!Path)|BooleanEquals|Is\w+)$/.test(operatorOf(atom)) &&
   !JSON.stringify([atom.Variable, atom[operatorOf(atom)]]).includes('${');

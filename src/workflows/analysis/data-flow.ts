@@ -51,7 +51,10 @@ type Bindings = Readonly<Record<string, Shape>>;
 
 const wordCache = new WeakMap<Graph, ReadonlySet<string>>();
 
-/** The words in all paths and expressions. Other fields are never read, and need not be tracked. */
+/**
+ * The identifiers that occur in the workflow's paths and expressions. A field with any other name is never read, and
+ * need not be tracked.
+ */
 function referencedWords(graph: Graph): ReadonlySet<string> {
   const cached = wordCache.get(graph);
   if (cached !== undefined) return cached;
@@ -87,7 +90,10 @@ export class DataFlow {
     return isQuery ? rawInput : this.#select(definition.InputPath, rawInput);
   }
 
-  /** What a task, a branch or an iteration receives, or what a Pass produces. Throws {@link MissingField}. */
+  /**
+   * The shape of the input to a task, a branch or an iteration, or of the result of a Pass state. Throws
+   * {@link MissingField}.
+   */
   payload(node: Node, rawInput: Shape): Shape {
     const { definition: state, isQuery, type } = node;
     if (!this.#hasData) return unknownShape;

@@ -148,8 +148,8 @@ class Exploration {
       const edge = { from: end, kind: 'join', node } as const;
       if (isFatal(end)) {
         this.#applyMove(at, state, childEnded(end.branch, end.failure), edge);
-        // Keep at most two failing end vertices per error, so that each branch can pick one of them from another
-        // branch.
+        // Keep at most two failing end vertices per error. Below, each branch needs only one that belongs to a
+        // different branch, as the cause of its cancellation.
         const key = JSON.stringify(end.failure);
         failures.set(key, [...(failures.get(key) ?? []), end].slice(0, 2));
       } else if (canJoin) this.#applyMove(at, beforeLast, childEnded(0, end.failure), edge);

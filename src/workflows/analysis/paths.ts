@@ -40,7 +40,7 @@ export interface Edge {
   readonly missing?: MissingField | undefined;
   /** The error that `node` fails with. */
   readonly failure?: Failure | undefined;
-  /** `node` starts another attempt. */
+  /** Whether this edge is a retry of `node`. */
   readonly isRetry?: boolean | undefined;
   /** The number of retries that are used up before the failure becomes final. */
   readonly exhausts?: number | undefined;

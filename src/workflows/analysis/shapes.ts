@@ -1,8 +1,11 @@
-/** What is known about a JSON value without running the workflow. */
+/** Shapes: what is known about a JSON value without running the workflow. */
 import type { Json } from '../data/json.ts';
 import type { Step } from '../data/paths.ts';
 
-/** Where an unknown value comes from: the input or a response, then a path. Only tracked while mocks are derived. */
+/**
+ * The source of an unknown value: the workflow's input or a task's response, followed by the path within it. Only
+ * tracked while mocks are derived.
+ */
 export type Origin = readonly Step[];
 
 /** A representative of the values that Choice rules treat alike, wrapped in an array. `[]` is a missing field. */

@@ -4,8 +4,8 @@ import { type BpmnGraph, type BpmnNode, processOf } from './graph.ts';
 import { hasTimeout } from './net.ts';
 
 /**
- * Sets `timedCaller` on each process that these files call, if every such call has a timeout, of its own or from a
- * further caller. An id that several processes share identifies none of them.
+ * Sets `timedCaller` on each process that these files call, if every call of it has a timeout or is made by a process
+ * that has a `timedCaller` itself. Processes that share an id are skipped, because calls of that id are ambiguous.
  */
 export function connectCallers(graphs: readonly BpmnGraph[]): void {
   const callsById = groupBy(

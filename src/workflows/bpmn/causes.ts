@@ -96,8 +96,9 @@ export function divertingChoice(
 }
 
 /**
- * Finds two data-based decisions: one that led to the wait, and one in another pool. Pools often decide on data that
- * they have exchanged, so a deadlock that needs both may be impossible. Empty if there is no such pair.
+ * Finds two data-based branch points on the path: one that led to a waiting node, and one in another pool. Pools often
+ * branch on data that they have exchanged, so the combination of branches that deadlocks may be impossible. Empty if
+ * there is no such pair.
  */
 export function pairedChoices(
   path: readonly Move[],
@@ -143,7 +144,10 @@ export function needsOtherInstance(path: readonly Move[], senders: readonly Bpmn
   });
 }
 
-/** The event on the path that interrupts a scope with a timer, on a message that the process itself sends. */
+/**
+ * Finds a handler on the path that interrupts a scope containing a timer, and whose message is one that its own process
+ * sends.
+ */
 export function timerCancelledByOwnMessage(path: readonly Move[]): BpmnNode | undefined {
   return path
     .flatMap(({ nature, clears, passes }) =>

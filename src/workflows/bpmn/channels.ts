@@ -27,7 +27,7 @@ export function connectChannels(
   for (const target of named) {
     if (!isReceiver(target) || target.receives.length > 0 || target.hasOutsideSender) continue;
     for (const source of senders.get(keyOf(target)) ?? []) {
-      // A message, or any event that starts a process, is never received by the process instance that sent it.
+      // A process instance never receives its own message, and is never started by an event that it throws itself.
       const expectsOutsideSender =
         target.trigger === 'message' || (target.kind === 'start' && !target.host);
       if (expectsOutsideSender && processOf(source) === processOf(target))

@@ -18,7 +18,7 @@ import type { Net } from './net.ts';
 import * as reports from './reports.ts';
 import { structureFindings, unreachedFindings } from './structure.ts';
 
-/** How many states with a possible defect at one node are examined for its cause. */
+/** For each node, the maximum number of states that are examined to find the cause of a possible defect. */
 const maxExamined = 200;
 
 /** The maximum number of findings with a counterexample, since thousands of long ones would take quadratic time. */

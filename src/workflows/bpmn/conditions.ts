@@ -36,7 +36,8 @@ export function branchingOf(node: BpmnNode): Branching {
     isSatisfiable([]);
   if (kind === 'exclusive')
     return { choices: outgoing.map((flow) => [flow]), canMatchNothing, isPartial: false };
-  // At a gateway, a flow without a condition counts as true. Out of an activity, only conditions rule out the default.
+  // At an inclusive gateway, a flow without a condition counts as true, so the default flow is never taken. After an
+  // activity, only a flow with a true condition prevents the default flow.
   const canTakeDefault = unconditional.every(
     ({ condition }) => kind !== 'inclusive' && condition === undefined,
   );

@@ -26,7 +26,8 @@ export function triggersOf(
   const channelTriggers: EventTrigger[] = event.receives
     .filter((channel) => view.has(view.net.on(channel)))
     .map((channel) => {
-      // A looping or multi-instance sender sends an unknown number of messages, so receiving leaves the channel marked.
+      // A looping or multi-instance sender sends an unknown number of messages, so receiving one does not remove the
+      // channel's token.
       const isRepeated =
         event.kind === 'catch' &&
         [channel.source, ...ancestorsOf(channel.source)].some((node) => node.isRepeated);
@@ -82,7 +83,7 @@ export function handlerMoves(view: View, token: Place): readonly Move[] {
         ? `${host.name} fails, and ${name} catches the error`
         : `${name} ${interrupts ? `interrupts ${host.name}` : 'occurs'}`;
     return triggersOf(view, handler, 'optional').flatMap(({ nature, effect }) => {
-      // A non-interrupting timer or outside event fires once in each activation.
+      // A non-interrupting timer or external event fires at most once each time its activity or scope is entered.
       const firedFlag = interrupts || effect.takes !== undefined ? [] : [net.at('fired', handler)];
       return handlerFirings(view, handler).map((effects) =>
         moveOf(token, label, nature, effect, { puts: firedFlag, passes: [host] }, ...effects),

@@ -17,7 +17,8 @@ export interface State {
 
 export interface Visitor {
   /**
-   * Called once for each state. `isQuiet`: only external events can occur. `isStuck`: no such event is awaited either.
+   * Called once for each state. `isQuiet`: only external events can occur. `isStuck`: the state is quiet, and no token
+   * waits for an external event.
    */
   readonly state: (
     state: State,
@@ -82,7 +83,7 @@ export function explore(
     if (isNew) visitor.state(state, view, { isQuiet, isStuck });
     work += moves.length * state.marking.length;
     state.isFull = reducedMoves === undefined;
-    // Do not explore beyond a lost message: every later state is also reachable without the loss.
+    // After a lost message, stop at the first quiet state: every later state is also reachable without the loss.
     if (isQuiet && view.places.some(({ kind }) => kind === 'lost')) return;
     state.next = moves.flatMap((move) => {
       isBounded ||= !fits(move);

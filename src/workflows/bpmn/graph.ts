@@ -181,8 +181,9 @@ export const awaitedBy = (node: BpmnNode): readonly BpmnNode[] =>
       : [];
 
 /**
- * The handlers that can catch an error or escalation from a node, nearest first. One thrown inside an event subprocess
- * skips the other event subprocesses of the same scope. During a compensation, that scope has already ended.
+ * The handlers that can catch an error or escalation from a node, nearest first. If it is thrown inside an event
+ * subprocess, the other event subprocesses of the same scope are skipped. If that event subprocess compensates the
+ * scope, all the scope's handlers are skipped, because the scope has already ended.
  */
 export function enclosingHandlers(
   node: BpmnNode,

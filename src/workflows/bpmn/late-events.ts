@@ -13,7 +13,10 @@ export interface PathStep {
   readonly before: Marking;
 }
 
-/** Moves each such event before the end of the scope's last activity, if that leads to the same marking. */
+/**
+ * If a handler fires after its scope's last token has ended, reorders it to fire before the scope's last activity ends,
+ * provided that the resulting marking is the same.
+ */
 export function withEventsInTime(net: Net, path: readonly PathStep[]): readonly Move[] {
   const steps = [...path];
   for (const [index, { move, before }] of steps.entries()) {

@@ -138,7 +138,10 @@ export const deactivation = ({ net, has }: View, token: Place): Effect => ({
   takes: [token, ...token.node.handlers.map((handler) => net.at('fired', handler)).filter(has)],
 });
 
-/** The start events of a scope. A receive task or the events of a gateway can take their place. */
+/**
+ * The nodes that start a scope: its start events, its instantiating receive tasks and catch events, and the events
+ * after an instantiating event-based gateway.
+ */
 export const startsOf = (scope: BpmnNode): readonly BpmnNode[] =>
   scope.children.flatMap((child) => {
     if (child.kind === 'start') return [child];

@@ -1,7 +1,10 @@
 /** Generates names for unnamed elements, such as most gateways, and for elements with duplicate names. */
 import { type BpmnNode, exitsOf } from './graph.ts';
 
-/** Default names for unnamed elements. A process often has one start and one end, but several of the other elements. */
+/**
+ * Default names for unnamed elements, by element type. Start and end events have their own names because a process
+ * often has only one of each.
+ */
 const defaultNames: readonly (readonly [RegExp, string])[] = [
   [/StartEvent/, 'the start'],
   [/EndEvent/, 'the end'],

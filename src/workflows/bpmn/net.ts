@@ -62,7 +62,10 @@ export function memoized<T>(compute: (node: BpmnNode) => T): (node: BpmnNode) =>
   };
 }
 
-/** Whether a node has an entry place. Only a join, a merge and the entry of a scope need one. */
+/**
+ * Whether each incoming flow of the node has its own place. For other nodes, an arriving token goes directly to the
+ * `active` place.
+ */
 const hasEntry = (node: BpmnNode): boolean =>
   isJoin(node) || isMerge(node) || isScope(node) || sendsOnEntry(node);
 

@@ -119,7 +119,7 @@ const isImixsElement = ({ $attrs = {} }: Element, definitions: Element): boolean
 function codeOf(definition: Element): string | undefined {
   const { errorRef, escalationRef, messageRef, signalRef } = definition;
   if (typeOf(definition) === 'LinkEventDefinition') return labelOf(definition) || undefined;
-  // A handler of an error without a code catches every error (table 10.96).
+  // An empty code counts as no code. A handler without an error code catches every error (table 10.96).
   if (errorRef !== undefined) return errorRef.errorCode || undefined;
   if (escalationRef !== undefined) return escalationRef.escalationCode || undefined;
   const reference = messageRef ?? signalRef;

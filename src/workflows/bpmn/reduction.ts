@@ -58,8 +58,9 @@ export function createReducer(net: Net) {
   );
 
   /**
-   * Whether an end event is only reached on an optional branch of a decision. The other tokens' moves are all explored
-   * on the main branch, so they need not be explored before this event interrupts them.
+   * Whether an end event is reached only by leaving the main path at an exclusive gateway or a boundary event. The
+   * other tokens' moves are all explored when the main path is taken, so they need not be explored before this event
+   * interrupts them.
    */
   const isAvoidable = memoized((end) => {
     if (end.kind !== 'end' || inclusiveJoins(end.parent as BpmnNode).length > 0) return false;
@@ -140,7 +141,8 @@ export function createReducer(net: Net) {
   }
 
   return (view: View, fits: (move: Move) => boolean): readonly Move[] | undefined => {
-    // After a lost message, the search looks for a state in which only external events can occur.
+    // After a lost message, the search looks for a state in which only external events can occur, so it must not prefer
+    // an external event to other moves.
     const isAfterLoss = view.places.some(({ kind }) => kind === 'lost');
     const advances = (move: Move): boolean =>
       (!preemptsOthers(view, move) || isAvoidable(move.token.node)) &&

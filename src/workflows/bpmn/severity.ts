@@ -34,7 +34,10 @@ export function ofUnboundedWait(
 const awaitsOperator = ({ name, code }: BpmnNode): boolean =>
   /operator|manual|\badmin|intervention/i.test(`${name} ${code}`);
 
-/** A timer, such as a reminder, may cause someone to send the message, or meet the condition, that cancels the wait. */
+/**
+ * Whether the wait has both a timer and an interrupting message, signal or conditional handler. The timer, such as a
+ * reminder, may prompt someone to trigger that handler, which cancels the wait.
+ */
 function mayBeCancelled(node: BpmnNode): boolean {
   const handlers = [node, ...ancestorsOf(node)].flatMap((scope) => scope.handlers);
   return (
@@ -46,7 +49,10 @@ function mayBeCancelled(node: BpmnNode): boolean {
   );
 }
 
-/** `source` is the event that throws the error, or the task that the file shows to raise it. */
+/**
+ * The severity of an uncaught error. `source` is the event that throws the error, or the task that raises it according
+ * to the file.
+ */
 export const ofUncaughtError = (source: BpmnNode): Severity =>
   source.kind !== 'task' && isForCaller(source) ? 'note' : 'error';
 
@@ -60,7 +66,10 @@ export function ofMissingCatch(sharedHandler: {
   return compensates || (code === undefined && taskCount > 2) ? 'error' : 'warning';
 }
 
-/** A task on the error path that does more than report the failure may be a fallback, which completes the work. */
+/**
+ * The severity of an error path that skips a compensation. It is only a warning if a task on the path does more than
+ * report the failure, since that task may be a fallback that completes the work.
+ */
 export function ofSkippedCompensation(errorEvent: BpmnNode): Severity {
   const hasFallback = [...downstreamOf([errorEvent])].some(
     ({ kind, type, name }) =>

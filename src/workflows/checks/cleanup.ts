@@ -56,7 +56,7 @@ export function skippedCleanups(context: RuleContext): readonly Candidate[] {
       states: [...names.slice(0, 20), cleanup.name],
       what: `if ${names.length > 1 ? 'one of ' : ''}${formatList(names)} fails, ${cleanup.name} does not run, and nothing else cleans up`,
       fix: `add a Catch for States.ALL to ${names.length > 1 ? 'each' : names[0]} that runs the cleanup before it fails`,
-      // Without any error handling, the leftovers may be meant for debugging or for a redrive.
+      // Only a warning if no step has a Catch: the resources may be kept on purpose, for debugging or for a redrive.
       severity: steps.some(({ catchers }) => catchers.length > 0) ? 'error' : 'warning',
     });
     return [

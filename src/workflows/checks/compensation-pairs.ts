@@ -72,7 +72,8 @@ export function compensationsOf(
     )
       return;
     if (normal.has(compensation) && completesCase(compensation)) return;
-    // With no work between them, `EnableRoutes` and `DisableRoutes` act on different resources.
+    // A task that is directly followed by its inverse, as `EnableRoutes` by `DisableRoutes`, is assumed to act on a
+    // different resource.
     const isSeparate = (): boolean =>
       task.next === compensation.name || areIndependent(graph, task, compensation);
     if (normal.has(compensation) && isSeparate()) optional.add(task);

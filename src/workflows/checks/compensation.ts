@@ -89,7 +89,8 @@ export class CompensationRule {
     const paired = leaks
       .map((leak) => ({ ...leak, tasks: leak.tasks & ~this.#withoutCompensation }))
       .filter(({ tasks }) => tasks !== 0n);
-    // If no Catcher leads to a compensation, that is the single cause behind all the paths that skip it.
+    // If no Catcher leads to a task's compensation, all failure paths that skip it have the same cause and are reported
+    // together.
     const lacksFinally = ({ site, edge, tasks, outcome }: Leak): boolean =>
       (tasks & this.#compensatedOnError) === 0n &&
       outcome === 'failure' &&
@@ -250,7 +251,7 @@ export class CompensationRule {
   }
 
   #severity({ edge, site, needsLoop }: Leak, tasks: readonly Node[]) {
-    // A counter, or the limit on the events of an execution, may end the loop first.
+    // Only a warning: a loop counter or the history event limit may end the loop before the workflow times out.
     if (needsLoop === true) return 'warning';
     const { graph, compensations, normal } = this.#context;
     const isCompensatedLater = (task: Node): boolean =>
@@ -276,8 +277,8 @@ export class CompensationRule {
       choice?.type === 'Choice' &&
       normal.has(choice) &&
       leadsTo(graph, choice, compensations.of.get(task) ?? [], successorsOf);
-    // Other effects are allowed to remain, unless the workflow compensates them after some error or after every
-    // success.
+    // Payments, reservations, business data, running machines and tasks that the user has paired must be compensated.
+    // Any other effect may remain, unless the workflow compensates it after some error or after every success.
     const isRequired = (task: Node): boolean =>
       needsCompensation(task) ||
       changesBusinessData(task) ||
@@ -367,7 +368,8 @@ export class CompensationRule {
     const taskLeaks = leaks.filter(
       ({ tasks, edge }) => (tasks & bit) !== 0n && edge.fault !== undefined && isStep(edge.node),
     );
-    // The items of a Map are often independent, such as the invoices of a billing run.
+    // The items of a Map are often independent, such as the invoices of a billing run, so the failure of another item
+    // is weak evidence of a leak.
     const isSiblingItemFailure = ({ edge }: Leak): boolean =>
       edge.fault === 'abort' && edge.node.type === 'Map';
     const leak =

@@ -99,7 +99,10 @@ export function duplicateEffects(context: RuleContext): readonly Candidate[] {
   ];
 }
 
-/** Says that the tasks are repeated, without claiming an effect for those that may have none. */
+/**
+ * The message for tasks that a retry repeats. A task that may have no side effect is only said to run twice, not to
+ * take effect twice.
+ */
 function describeRepetition(tasks: readonly Node[], cause: string): string {
   const counters = tasks.filter(mayOnlyCompute);
   const others = tasks.filter((task) => !mayOnlyCompute(task));
@@ -113,7 +116,8 @@ function describeRepetition(tasks: readonly Node[], cause: string): string {
 }
 
 /**
- * Whether a Lambda task that is unsafe to repeat is retried after the function's own timeout, which wildcards match.
+ * Whether a Lambda task that is unsafe to repeat is retried after the function itself times out. A wildcard Retrier
+ * matches that error, `Sandbox.Timedout`.
  */
 function retriesFunctionTimeout(task: Node): boolean {
   const { resource, retriers } = task;

@@ -65,7 +65,10 @@ export const isReport = (node: Node): boolean => isNotification(node) || mention
 const cleanupWords =
   /\b(clean|cleanup|cleaner|teardown|tear down|restore|return|abort|compensat\w*)\b/;
 
-/** Regular work that is named with one of the `cleanupWords`: `CleanData`, `RestoreSnapshot`, `ReturnResult`. */
+/**
+ * Matches names that contain one of the `cleanupWords` but denote regular work: `CleanData`, `RestoreSnapshot`,
+ * `ReturnResult`.
+ */
 const workWords =
   /\b(clean|restore|return) .*\b(data|text|csv|db|database|snapshot|backup|cluster|results?|response|output)\b/;
 
@@ -78,8 +81,8 @@ export const isCleanup = memoized(
 );
 
 /**
- * Whether the task tells someone about a failure. A cleanup does so only if its API action or the verb "notify" says so:
- * `CleanUpOnError` and `DeleteMessage` tell nobody.
+ * Whether the task reports a failure. A cleanup task counts only if its API action sends a notification or its name
+ * contains "notify", which excludes `CleanUpOnError` and `DeleteMessage`.
  */
 export const reportsFailure = (node: Node): boolean =>
   isCleanup(node)
@@ -144,7 +147,10 @@ export const holdsResource = (node: Node): boolean =>
     actionOf(node) === 'create cluster' &&
     !/AutoTermination|WhenNoSteps":false/.test(requestOf(node)));
 
-/** Whether EMR terminates the cluster if this task's step fails. The cluster stays if the step is never added. */
+/**
+ * Whether the task adds an EMR step whose failure terminates the cluster. If adding the step fails, the cluster keeps
+ * running.
+ */
 export const terminatesClusterOnFailure = (node: Node): boolean =>
   actionOf(node) === 'add step' && /"ActionOnFailure":"TERMINATE_/.test(requestOf(node));
 
@@ -164,8 +170,9 @@ export const isIdempotent = memoized((node) => {
 });
 
 /**
- * Whether only its name says that the task counts. Its code may update a stored counter, or just return its input plus
- * one; both can return the count for a Choice to test.
+ * Whether the task is named `Increment...` or `Decrement...` and has no known API action. It may update a stored
+ * counter, or just compute a new count from its input. The definition cannot show which, since both can return the
+ * count for a Choice to test.
  */
 export const mayOnlyCompute = (node: Node): boolean =>
   callOf(node) === undefined && /^(increment|decrement)\b/.test(textOf(node));

@@ -84,7 +84,8 @@ function handlerTasks(context: RuleContext, path: readonly Node[]): readonly Nod
     .flatMap((node) => [node, ...node.machines.flatMap(nodesWithin)])
     .filter(({ type }) => type === 'Task');
   const handlerOnly = tasks.filter((task) => !normal.has(task) || !doesWork(task));
-  // After a report, one last regular step acts as a `finally`.
+  // If the path reports the failure, one final task of regular work is treated as a `finally` block, not as resuming
+  // the work.
   const isFinally = (task: Node): boolean => task.next === undefined && handlerOnly.some(isReport);
   if (!tasks.every((task) => handlerOnly.includes(task) || isFinally(task))) return [];
   const onSuccess = new Set(path.flatMap((node) => successBranchesOf(context, node)));
@@ -121,7 +122,10 @@ export function handlesErrorsInside(context: RuleContext, { machines }: Node): b
   return steps.length > 0 && steps.every(isHandled);
 }
 
-/** Whether all steps catch only the same named errors. Other steps may be unable to raise those. */
+/**
+ * Whether these steps all catch the same named errors, none of which matches `failure`. That implies nothing about
+ * other steps, which may be unable to raise those errors.
+ */
 const catchSameNamedErrors = (steps: readonly Node[], failure: Failure): boolean =>
   steps.every(({ catchers }) => handlerFor(catchers, failure) < 0) &&
   new Set(steps.map(({ catchers }) => catchers.flatMap(({ errors }) => errors).join())).size === 1;

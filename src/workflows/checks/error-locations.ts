@@ -86,7 +86,10 @@ function withResultAt(raw: Locations, path: Json, result: Locations): Locations 
   return [...untouched, ...result.map((location) => [...steps, ...location])];
 }
 
-/** The error locations in the result of a JSONPath template. Literals and intrinsic calls contribute `written`. */
+/**
+ * The error locations in the result of a JSONPath template. `written` gives the error locations within each literal or
+ * result of an intrinsic call.
+ */
 function inTemplate(value: Json, locations: Locations, written: Locations): Locations {
   if (value === null) return [];
   if (typeof value !== 'object') return written;

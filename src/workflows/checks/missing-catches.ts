@@ -43,7 +43,7 @@ export function missingCatches(context: RuleContext): readonly Candidate[] {
   );
   const work = [...normal].filter((node) => doesWork(node) && !recordsSuccess(node));
   const beforeWork = statesBefore(graph, work, successorsOf);
-  // A fallback does regular work, although only an error leads to it.
+  // Include fallbacks: they do regular work, although only an error leads to them.
   const steps = new Set([...normal, ...[...beforeWork].filter(doesWork)]);
   const candidates = [
     ...groupBy(steps, ({ parent, branch }) => parent?.machines[branch]).values(),
@@ -73,7 +73,7 @@ function unhandledSteps(
   if (convention === undefined) return [];
   const { handler, users, reports, states } = convention;
   const isCovered = (node: Node): boolean => isCaught(node, failure) || isContained(node);
-  // The states before the handler may prepare its input.
+  // Use the Catchers' targets instead of the handler task, because the states before that task may prepare its input.
   const targets = new Set(users.flatMap(({ catchers }) => catchers.map(({ next }) => next)));
   const [sharedTarget] = targets.size === 1 && users.length > 1 ? targets : [];
   const isPremature = prematureFor(context, handler);
@@ -86,7 +86,8 @@ function unhandledSteps(
       (beforeWork.has(node) || node.waitsForWorker || !onlyReports(node)) &&
       // A handler that only cleans up has nothing to do before there is an effect, or once the cleanup has begun.
       (reports || (index > 0 && !isPremature(node) && (doesWork(node) || beforeWork.has(node)))) &&
-      // An enclosing Catch does not run this handler, but may be meant for the steps that have no Catch.
+      // If only one step uses the handler, skip steps whose errors are caught further out. The enclosing Catch does not
+      // run this handler, but may be intended for them.
       (users.length > 1 || !isCovered(node)),
   );
   const severityOf = severityRater(
@@ -102,7 +103,8 @@ function unhandledSteps(
     const { name } = edge.node;
     const rating = severityOf(edge.node);
     if (rating === undefined) return [];
-    // The branch's handler would report finished work as failed, so leaving the error to the outer Catch is plausible.
+    // Only a warning if the branch has finished its work: its handler would report that work as failed, so the author
+    // may have left the error to the outer Catch on purpose.
     const severity = isCovered(edge.node) && followsWork(context, edge.node) ? 'warning' : rating;
     const finding = findingOf('missing-catch', {
       states: [name],
@@ -121,7 +123,10 @@ function unhandledSteps(
   });
 }
 
-/** Returns whether a step precedes every task that the handler compensates. False if it is not known to compensate any. */
+/**
+ * Returns a function that tests whether a step precedes every task that the handler compensates. It always returns
+ * false if the handler is not known to compensate any task.
+ */
 function prematureFor(
   { graph, compensations }: RuleContext,
   handler: Node | undefined,

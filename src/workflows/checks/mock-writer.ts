@@ -27,7 +27,7 @@ export class MockWriter implements Probe {
     return this.#responses.length;
   }
 
-  /** Appends a mocked response for the task. Returns the origin by which its result is referenced. */
+  /** Appends a mocked response for the task. Returns the `Origin` that identifies its result among the mock values. */
   respond(task: string, response: Response): Origin {
     const id = `response ${this.length}`;
     this.#responses.push({ task, response, id });

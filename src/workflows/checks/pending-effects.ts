@@ -50,8 +50,8 @@ export class PendingEffects {
   }
 
   /**
-   * The effects in `pending` that are still uncompensated after an edge. A path follows only one Parallel branch, so the
-   * compensations in the other branches are applied when that branch ends.
+   * The effects in `pending` that are still uncompensated after an edge. The analysis follows one branch of a Parallel
+   * at a time, so it applies the compensations of the sibling branches at the join.
    */
   remaining(edge: Edge, pending: bigint): bigint {
     if (pending === 0n) return pending;

@@ -13,7 +13,7 @@ import { phraseOf } from './pairs.ts';
 import { statesBefore } from './reachability.ts';
 
 export interface Requirement {
-  /** When the compensation must run: after the failure of a later step, after the task's own, or on every path. */
+  /** When the compensation must run: after a later step fails, after the task itself fails, or on every path. */
   readonly after: 'later failure' | 'own failure' | 'every path';
   /** The behaviour of the other tasks, if that is the evidence. It completes "although ..." in the message. */
   readonly although?: string;
@@ -72,7 +72,10 @@ function sagaStep(context: RuleContext): Test {
   };
 }
 
-/** A step of a saga in which each of the other steps runs its own compensation when it fails. */
+/**
+ * Detects a step that may fail after a partial effect and has no compensation, in a saga whose other steps each run
+ * their own compensation when they fail.
+ */
 function partialEffect(context: RuleContext): Test {
   const { graph, normal } = context;
   const steps = sagaStepsOf(context);
@@ -81,7 +84,7 @@ function partialEffect(context: RuleContext): Test {
   return (task) =>
     isConvention &&
     normal.has(task) &&
-    // A task's own handler may be its compensation under an unrecognised name.
+    // Skip a task that has a separate error handler: that handler may be its compensation under an unrecognised name.
     task.catchers.every(({ next }) => allCompensations.has(nodeOf(graph, next))) &&
     (needsCompensation(task) || (steps.length > 1 && changesBusinessData(task)))
       ? { after: 'own failure', although: 'every other step runs its own compensation' }

@@ -23,8 +23,9 @@ export function unboundedWait(graph: Graph, { name, resource, definition }: Node
 }
 
 /**
- * Merges the waits of one severity that have no timeout at all, since one timeout of the workflow bounds them all.
- * Apply suppressions first: they match a finding's first state, so one of them would hide every merged wait.
+ * Merges the findings of equal severity about waits without any timeout, since a single workflow timeout fixes them
+ * all. Apply suppressions before merging: a suppression matches a finding's first state, so it would hide every merged
+ * wait.
  */
 export function mergeWaits(
   findings: readonly Finding[],

@@ -29,7 +29,7 @@ export interface WithAnyData {
   readonly steps: ReadonlyMap<string, NamedStep>;
 }
 
-/** More than two iterations reach no new steps. */
+/** The maximum number of loop iterations to explore. Further iterations would reach no new steps. */
 const maxRounds = 2;
 
 const sizeLabels = ['no items', 'one item', 'two items'];

@@ -58,7 +58,8 @@ export function queryFunctions(randomSource: RandomSource): Readonly<Record<stri
         )
           return undefined;
         const values = rangeOf(toInteger(first), toInteger(last), toInteger(step));
-        // A singleton sequence is its element, and an empty one is undefined.
+        // As usual in JSONata, a sequence of one element is returned as that element, and an empty sequence as
+        // undefined.
         return values.length > 1 ? values : values[0];
       },
     ),

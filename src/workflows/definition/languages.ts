@@ -1,4 +1,7 @@
-/** The fields that only one query language has, and what to write in the other. */
+/**
+ * For each query language, the fields that only it has, each with advice on what to write instead in the other
+ * language.
+ */
 export const otherLanguage = {
   JSONPath: {
     InputPath: 'use $states.input in expressions',

@@ -151,7 +151,8 @@ function checkLanguage(
     reject(`${location}.QueryLanguage`, languageError(declared));
   if (language === 'JSONata' && declared === 'JSONPath')
     reject(location, 'the whole definition uses JSONata, so a state cannot use JSONPath');
-  // Inside a Map or Parallel that uses JSONata, both query languages are accepted unchanged.
+  // A nested state that declares no language may inherit JSONata from its Map or Parallel, so the fields of both
+  // languages are accepted.
   if (declared === undefined && depth > 0 && language !== 'JSONata') return;
   const effective = declared ?? language ?? 'JSONPath';
   const foreign = otherLanguage[effective === 'JSONata' ? 'JSONPath' : 'JSONata'];

@@ -65,7 +65,10 @@ interface ClockContext {
   readonly duration: Distribution;
 }
 
-/** A service that responds after the requested duration. In a model check, only when nothing else can happen. */
+/**
+ * A service that responds after the requested duration. In a model check, it responds only when nothing else can
+ * happen.
+ */
 export function clockService(): Process {
   const machine = setup({
     types: {} as {

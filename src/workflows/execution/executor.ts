@@ -41,7 +41,8 @@ export class Executor {
   send(event: WorkflowEvent, thread: ThreadId = []): void {
     const { state, commands } = step(this.#graph, this.#state, event, thread);
     this.#state = state;
-    // An evaluation re-enters this method with the next event. That is safe, because it is always the last command.
+    // An evaluation command calls `send` recursively with the next event. That is safe, because an evaluation is always
+    // the last command in the list.
     for (const command of commands) this.#run(command);
   }
 
@@ -78,7 +79,7 @@ export class Executor {
         return this.#call(frame);
       case 'start timer': {
         const { timer } = command;
-        // The caller fires the deadline, after everything else that is due at that time.
+        // The deadline is not scheduled here: `runToEnd` fires it after all jobs that are due by that time.
         if (timer === 'deadline') return;
         const ms = timer === 'wait' ? frame.waitMs : (frame.request?.[timer] as number) * 1000;
         return this.#startTimer(frame, timer, ms as number);

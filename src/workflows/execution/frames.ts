@@ -25,7 +25,7 @@ export interface Frame {
   request?: Request;
   waitMs?: number;
   fork?: Children;
-  /** Changes when the thread stops waiting, which cancels its scheduled jobs. */
+  /** Changes when the thread stops waiting. Jobs that were scheduled in an earlier epoch are then ignored. */
   epoch: number;
 }
 

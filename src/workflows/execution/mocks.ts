@@ -69,7 +69,7 @@ export function mockedServices(value: Json, file: string, testCaseName?: string)
 function outcomeOf(response: Json, reject: () => never): TaskOutcome {
   if (!isObject(response)) return reject();
   if ('Return' in response) return { result: { kind: 'return', value: response.Return ?? null } };
-  // An extension of the format: the local emulator cannot script a lost response.
+  // `NoResponse` is an extension of the format: Step Functions Local cannot mock a lost response.
   if (response.NoResponse === true) return { result: { kind: 'never' } };
   if (!isObject(response.Throw)) return reject();
   const { Error: error, Cause: cause } = response.Throw;

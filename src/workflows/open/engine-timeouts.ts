@@ -3,7 +3,9 @@ import { isObject, type JsonObject } from '../data/json.ts';
 
 const prefix = 'Engine-specific timeout: ';
 
-/** The path of such a timeout in a task or in the document's header. */
+/**
+ * The path of a timeout field under the `metadata` of a task or of the document's header; undefined if there is none.
+ */
 export function engineTimeoutIn({ metadata }: JsonObject): string | undefined {
   const [field] =
     Object.entries(isObject(metadata) ? metadata : {}).find(

@@ -22,7 +22,7 @@ interface Block {
   readonly location: string;
   /** The state that follows the list's last task. */
   readonly after: Next;
-  /** Whether the list is inside a nested branch, which `then: end` would have to leave. */
+  /** Whether the list is inside a `try`, `for` or `fork`, where `then: end` is not supported. */
   readonly isInner: boolean;
   /** The engine-specific timeout of an enclosing task or of the document. */
   readonly outerTimeout: string | undefined;
@@ -144,7 +144,8 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
       };
       const kind = kinds.find((candidate) => task[candidate] !== undefined);
       if (task.if !== undefined) {
-        // The task is guarded by its own Choice. A task that is skipped does not follow its `then`.
+        // A task's `if` becomes a Choice before the task. If the task is skipped, its `then` is ignored and the next
+        // task in the list runs.
         const inner = uniqueName(`${id} itself`, location);
         const rule = { Variable: '$', StringEquals: String(task.if), Next: inner };
         states[id] = { Type: 'Choice', Choices: [rule], Default: stateOrEnd(nextInList) };
@@ -194,7 +195,7 @@ export function openDefinition(document: JsonObject, file: string): MachineDefin
           states[stateName] = taskState(isEndless ? 'open:listen' : 'open:listen.waitForTaskToken');
           const forEach = task.foreach ?? (isObject(task.listen) ? task.listen.foreach : undefined);
           if (!isObject(forEach) || forEach.do === undefined) break;
-          // Its tasks run once for each event that was received.
+          // The tasks under `foreach` run once for each event that was received.
           const loop = uniqueName(`each event of ${id}`, location);
           const { End: _, ...waiting } = states[stateName];
           states[stateName] = { ...waiting, Next: loop };

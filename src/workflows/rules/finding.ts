@@ -12,7 +12,10 @@ export interface Finding extends SourceFinding {
   readonly path?: readonly string[];
   /** The contents of the files for `--mocks` and `--input` with which an execution shows the defect. */
   readonly reproduction?: { readonly mocks: Json; readonly input?: Json };
-  /** In a report, the findings of single states that this one merges. Its counterexample is that of the first. */
+  /**
+   * In a report, the per-state findings that were merged into this finding. The counterexample is taken from the first
+   * of them.
+   */
   readonly occurrences?: readonly Finding[];
 }
 
@@ -47,6 +50,6 @@ export interface WorkflowAnswer extends Coverage {
   readonly isComplete: boolean;
   /** For user code: the reasons why the analysis is incomplete, each with a suggested fix. */
   readonly gaps?: readonly string[];
-  /** For code: the assumptions behind the result, such as samples, bounds, skipped actions and pinned values. */
+  /** For user code: the assumptions behind the result, such as samples, bounds, skipped actions and pinned values. */
   readonly assumptions?: readonly string[];
 }

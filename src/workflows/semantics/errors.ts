@@ -10,7 +10,7 @@ export interface Failure {
   readonly error: string | undefined;
   readonly why?: string | undefined;
   readonly location?: string | undefined;
-  /** A missed heartbeat, which the history also calls `States.Timeout`. */
+  /** Whether the failure is a missed heartbeat. The history records it as `States.Timeout`, like any other timeout. */
   readonly isHeartbeat?: boolean;
 }
 

@@ -54,7 +54,7 @@ export interface Graph extends Machine {
   readonly deadline: Limit | undefined;
   /** False for a translation from another format, which keeps only the control flow. */
   readonly hasData: boolean;
-  /** An upper bound on the attempts of every Retrier. */
+  /** A cap on the retries of each Retrier, which applies even if its `MaxAttempts` is higher. */
   readonly maxRetries: number;
 }
 

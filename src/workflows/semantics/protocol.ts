@@ -11,7 +11,7 @@ export interface Thread {
   readonly phase: 'input' | 'call' | 'wait' | 'children' | 'output' | 'catch' | 'backoff';
   /** The index of its branch or item. */
   readonly index: number;
-  /** The retries of each Retrier since the state was entered; empty before the first. */
+  /** The number of retries by each Retrier since the state was entered; empty before the first retry. */
   readonly retries: readonly number[];
   /** The target that a rule or a Catcher has selected. */
   readonly next?: string;

@@ -22,8 +22,8 @@ export function parseYaml(
     return { document, text };
   const indented = indentContinuationLines(text);
   const repaired = parseDocument(indented, options);
-  // A missing quote pairs with the next quote in the file, so only the parse of the unmodified text reports the right
-  // line.
+  // An unclosed quote pairs with the next quote in the file. Return the parse of the original text, since only its
+  // error has the right line.
   const lacksQuote = repaired.errors.length > 0 && document.errors[0]?.code === 'MISSING_CHAR';
   return lacksQuote ? { document, text } : { document: repaired, text: indented };
 }

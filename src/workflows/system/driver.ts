@@ -60,7 +60,7 @@ export class Driver {
     return current?.phase === 'input' && current.state === state;
   }
 
-  /** The possible results of the input that a thread waits for, by their labels. */
+  /** The possible results of evaluating the input of a thread's current state, by label. */
   decisions({ data }: AbstractState, position: Position): ReadonlyMap<string, Move> {
     const { node, name } = this.instances.at(position);
     const moves = this.#machine.inputMoves(node, data[threadKey(position.thread)] ?? unknownShape);
@@ -113,8 +113,8 @@ export class Driver {
   }
 
   /**
-   * Applies every move that has no alternative. A thread that revisits a state this way is in an infinite loop, and is
-   * not advanced further.
+   * Applies moves as long as a thread has only one possible move. A thread that thereby revisits a state with the same
+   * data is in an infinite loop, and is not advanced further.
    */
   #settle(first: Outcome): Progress {
     let { state } = first;

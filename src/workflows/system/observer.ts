@@ -10,7 +10,7 @@ export interface Observed {
   readonly done: readonly string[];
   /** Retryable tasks that have taken effect since they were entered, and the keys of the calls that took effect. */
   readonly tried: readonly string[];
-  /** Tasks that took effect in an earlier attempt of a Parallel or Map, each prefixed with the name of that state. */
+  /** Tasks that took effect in an earlier attempt of a Parallel or Map, as pairs of that state's name and the task. */
   readonly carried: readonly (readonly [string, string])[];
   readonly twice: readonly string[];
 }
@@ -26,7 +26,10 @@ export function observerOf(graph: Graph, compensations: Compensations) {
     ];
     return node !== undefined && lineage(node).includes(scope) && items.endsWith(scopeItems);
   };
-  /** Whether `compensation` compensates `task`. Inside a Map it applies to its own item only; outside, to every item. */
+  /**
+   * Whether `compensation` compensates `task`. A compensation inside a Map applies only to its own item; one outside
+   * the Map applies to every item.
+   */
   const reverses = (compensation: string, task: string): boolean => {
     const [[node, items], [compensationNode, compensationItems]] = [
       parseInstance(graph, task),

@@ -8,7 +8,7 @@ import { errorsOf } from '../semantics/graph.ts';
 import type { Instance } from './instances.ts';
 
 export interface ServiceOptions {
-  /** The error rates, in percent of all calls. */
+  /** The percentages of calls that fail (`errors`) and that get no response (`silence`). */
   readonly errors: number;
   readonly silence: number;
   readonly meanMs: number;

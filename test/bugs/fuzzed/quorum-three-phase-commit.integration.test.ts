@@ -8,8 +8,9 @@ import { bugs as bugsOfQuorum } from '../quorum-three-phase-commit-bugs.ts';
 describeFoundByFuzzer('quorum-three-phase-commit', [
   {
     system: quorumThreePhaseCommit as AnySystem,
-    // Only the checker finds these two. The first needs a PRE_COMMIT to stay in flight during a whole election while
-    // its site stays undecided. The second needs the elections to run out, and here they are unbounded.
+    // Only the checker finds the two excluded bugs. The first needs a PRE_COMMIT to stay in flight during a whole
+    // election while its site stays undecided. The second needs the limit on elections to be reached, and these runs
+    // have no such limit.
     bugs: bugsOfQuorum.filter(
       ({ name }) => !['promise-taken-back', 'asks-its-leader-alone'].includes(name),
     ),

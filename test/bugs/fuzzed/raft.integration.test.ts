@@ -85,7 +85,7 @@ const scenarioCases: readonly FuzzedProtocol[] = [
     forceLatency: uniform(0, 60),
     horizonMs: 4000,
   }),
-  // With clients, the next command would commit the waiting entries.
+  // This scenario has no clients: their next command would commit the earlier entries, and so hide the missing no-op.
   bugsInScenario(
     'no-clients',
     ['no-no-op'],
@@ -114,7 +114,7 @@ describeFoundByFuzzer('raft', [
     system: raft as AnySystem,
     checked,
     bugs: bugs.filter(({ name }) => !excluded.includes(name)),
-    // The checker's configurations have fewer commands, or none.
+    // Override the bugs' parameters, which are sized for the checker and have fewer commands or none.
     options: {
       runs: 50,
       parameters: { terms: 1_000_000, standing: '', clients: 2, commands: 2 },

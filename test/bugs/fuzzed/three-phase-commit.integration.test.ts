@@ -8,8 +8,8 @@ describeFoundByFuzzer('three-phase-commit', [
   {
     system: threePhaseCommit as AnySystem,
     bugs,
-    // Three-phase commit guarantees nothing under partitions. A waiting site keeps retrying, and a run needs time for
-    // its timeouts, so shrunk runs stay long.
+    // No partitions are injected, since three-phase commit guarantees nothing under them. Shrunk runs stay long,
+    // because a waiting site keeps retrying until its timeouts expire.
     options: { runs: 2000, kinds: ['crash', 'duplication'] },
     longer: 4,
   },

@@ -43,7 +43,9 @@ interface Case {
   readonly workflows: Readonly<Record<string, Workflow>>;
   readonly input?: unknown;
   readonly policies?: OrchestratorOptions['policies'];
-  /** Must hold of the response, and of the inputs with which each service has taken effect. */
+  /**
+   * An assertion on the workflow's response and on `effects`, the inputs of the calls that took effect at each service.
+   */
   readonly claim?: (response: unknown, effects: (service: string) => unknown[]) => boolean;
 }
 
@@ -91,7 +93,7 @@ function systemOf({
   });
 }
 
-/** The second request gets the response even if a crash has interrupted the first. */
+/** Sends the request twice, so that the client gets a response even if a crash interrupts the first request. */
 function runOf(testCase: Case, seed = 1, crashAtMs?: number) {
   const node = (testCase.engine ?? 'central') === 'central' ? 'orchestrator' : 'orchestrator1';
   const { verdict, metrics } = run(systemOf(testCase), {

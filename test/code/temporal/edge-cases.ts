@@ -132,7 +132,7 @@ export async function restHandler(): Promise<void> {
   await condition(() => amount !== undefined, '1h');
 }
 
-/** The defect comes after many steps, and needs one failure. */
+/** Bug: if the last of many activities fails, the workflow throws an error that is not an ApplicationFailure. */
 export async function longChain(): Promise<void> {
   for (let index = 0; index < 12; index++) await work(index).catch(() => {});
   await work().catch(() => {

@@ -113,7 +113,8 @@ describe.runIf(hasTool('temporal'))('on a real Temporal server', () => {
     }
     const tasks = executions.flatMap(([, recording]) => [...recording.values()].flat());
     expect(executions).toHaveLength(count);
-    // Whether events share a task depends on real time, so only a large sample is sure to have some.
+    // Whether a workflow task has several events depends on real time, so only a large sample is sure to include such a
+    // task.
     if (count >= 200) expect(tasks.filter(({ jobs }) => jobs.length > 1).length).toBeGreaterThan(0);
 
     // Negative control: a history with a different last command matches no path.

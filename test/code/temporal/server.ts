@@ -6,7 +6,9 @@ import { type AddressInfo, createServer } from 'node:net';
 import { scheduler } from 'node:timers/promises';
 import { temporalCli, temporalPackages } from '../../prerequisites.ts';
 
-/** The worker and the client are not installed for the compiler. */
+/**
+ * Stands in for the types of Temporal's worker and client, which are not installed where the compiler can find them.
+ */
 // biome-ignore lint/suspicious/noExplicitAny: see above
 export type Untyped = any;
 
@@ -31,7 +33,7 @@ export interface Server {
   stop(): Promise<void>;
 }
 
-/** Polls until there is a value, for two minutes or more. */
+/** Polls until `probe` returns a truthy value. Throws after 400 polls, which take at least two minutes. */
 export async function pollUntil<T>(
   subject: string,
   probe: () => T | Promise<T>,

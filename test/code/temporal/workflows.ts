@@ -82,7 +82,7 @@ export async function hastyTrip(): Promise<void> {
   await hotel;
 }
 
-/** Continues without a traveller, but only if both signals arrive in one workflow task. */
+/** Bug: if `join` and then `leave` arrive in one workflow task, the workflow can continue with no traveller. */
 export async function fickleTrip(): Promise<number> {
   let travellers = 0;
   setHandler(join, () => {

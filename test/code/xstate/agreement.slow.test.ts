@@ -1,4 +1,5 @@
-// Compares the search of a machine with a plain XState actor, in both directions, on random machines.
+// A differential test on random machines: every behaviour that the search finds occurs in a real XState actor, and vice
+// versa.
 import fc from 'fast-check';
 import { beforeAll, expect, test, vi } from 'vitest';
 import type { AnyActorRef } from 'xstate';

@@ -14,7 +14,8 @@ describeLessons([lesson], (open) => {
       const [, served, requested] = /(\d+) of (\d+)/.exec(row) ?? [];
       return Number(served) / Number(requested);
     });
-    // The previous setting, then longer backoffs, a budget, a breaker, and cancellation.
+    // The table's rows are: the unchanged setting, longer backoffs, a retry budget, a circuit breaker, and
+    // cancellation.
     expect(servedFractions).toEqual([0, 0, 1, 1, 1]);
 
     // With one attempt, 6 calls per second reach a service that can handle 10.

@@ -141,7 +141,7 @@ describe('the scenarios', () => {
     const { verdict, outcome, metrics } = run(compositionSystem, { seed: 1, scenario });
     expect([verdict, outcome]).toEqual(['holds', expected]);
     expect(metrics.operations.arrived).toBeGreaterThan(30);
-    // A regression pin, under seed 1.
+    // The error counts are regression baselines for seed 1.
     expect(metrics.operations.errors).toBe(errors);
   });
 });

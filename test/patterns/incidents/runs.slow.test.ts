@@ -57,7 +57,7 @@ describe('with lost calls', () => {
     const mute = variant(incidentSystem as AnySystem, 'mute', {
       provide: { timeout: { actions: { failLate: assign({}) } } },
     });
-    // A crash would explain a lost call, so cut the links instead.
+    // Use a partition, not a crash: a crash would be a valid reason for a call that never ends.
     const faults = [{ fault: 'partition', groups: [['shop']], atMs: 300, forMs: 100 }] as const;
     const result = run(mute, {
       seed: 3,

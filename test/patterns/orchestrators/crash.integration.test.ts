@@ -1,4 +1,4 @@
-/** Random workflows have the same effects with and without an orchestrator crash at any decision. */
+/** Random workflows have the same effects with and without an orchestrator crash at any step. */
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Variation } from '../../../src/index.ts';

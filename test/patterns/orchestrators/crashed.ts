@@ -33,7 +33,7 @@ export interface Observed {
   readonly effects: readonly string[];
   /** The first response that the caller received. */
   readonly answer: unknown;
-  /** The number of decisions in which the orchestrator acted, each of which is a crash point. */
+  /** The number of steps that the orchestrator took, each of which is a crash point. */
   readonly decisionCount: number;
 }
 
@@ -99,13 +99,15 @@ export function observe(system: AnySystem, data: number, faults: readonly Fault[
   };
 }
 
-/** The orchestrator crashes before or after its nth decision, and restarts immediately. */
+/** Crashes the orchestrator before or after its nth step, and restarts it immediately. */
 export function crash(nth: number, moment: 'before' | 'after'): Fault {
   const point = { moment, nth, any: 'decision' } as const;
   return { fault: 'crash', node: 'orchestrator', point, forMs: 0.0001 };
 }
 
-/** A crash restarts a wait, which may then lose a race that it would have won. */
+/**
+ * Whether a composition contains a wait. A crash restarts a wait, which may then lose a race that it would have won.
+ */
 const hasWait = (part: unknown): boolean =>
   typeof part === 'object' &&
   part !== null &&

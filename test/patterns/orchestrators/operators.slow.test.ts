@@ -128,7 +128,7 @@ test.each([0, 1])('a skip that races with the response does no harm, %i crashes'
     );
     if (dispatcher?.up !== true) return false;
     const { flows, outcomes } = dispatcher.context as OrchestratorContext;
-    // Without a crash the order is never lost before it begins.
+    // Only a crash can lose the order before it begins, so without crashes the order must have an outcome.
     return flows.size === 0 && (crashes > 0 || outcomes.size === 1);
   });
   const systemWithSkip = shop([{ type: 'SKIP_STEP', step: stuckStep }]);

@@ -18,7 +18,7 @@ export interface Observed {
   readonly lockedMs: number;
   /** The time from the start of the workflow until all prepared services know the outcome. */
   readonly decisionKnownMs: number;
-  /** The orchestrator that runs the order. `acts` holds the 1-based indices of its decisions during the order. */
+  /** The orchestrator that runs the order. `acts` holds the 1-based indices of its steps during the order. */
   readonly node: string;
   readonly acts: readonly number[];
 }
@@ -64,7 +64,7 @@ export function observe(
       decisionKnownMs = atMs - startedMs;
     }
   }
-  // A crash point counts the decisions of its node.
+  // A crash point is identified by its index among the steps of its node.
   const orchestratorSteps = trace.filter(({ effects: [first] }) => {
     return first !== undefined && 'process' in first && first.process.startsWith(`${node}/`);
   });
@@ -83,7 +83,7 @@ export function observe(
   };
 }
 
-/** The results if the active orchestrator crashes before or after each of its decisions. */
+/** The results if the active orchestrator crashes before or after each of its steps. */
 export function crashAtEveryPoint(parameters: Parameters, forMs?: number): readonly Observed[] {
   const { node, acts } = observe(parameters);
   return acts.flatMap((nth) =>

@@ -158,7 +158,8 @@ describe('a circuit breaker', () => {
   });
 
   test('does not count a late result, as libraries do', () => {
-    // `slow` is admitted while the breaker is closed, and succeeds when it is half-open, before any probe.
+    // The call `slow` is admitted while the breaker is closed, and succeeds while the breaker is half-open, before any
+    // probe.
     const marksWithLateResult = (tagged: boolean) =>
       simulateCalls(
         [

@@ -87,7 +87,7 @@ describe('a bulkhead', () => {
       ],
     );
     expect(ends).toEqual(['a timeout 15', 'b timeout 16', 'c timeout 45']);
-    // b has left the queue; c starts when the orphan a has ended.
+    // b timed out while queued. c starts at 40 ms, when the service finishes a, whose caller has already timed out.
     expect(arrivals).toEqual(['a 0', 'c 40']);
   });
 
@@ -123,7 +123,7 @@ const guarantees = (limit: number, queue: number) => [
     const fresh = used.filter(
       (key) => !(bulkheadContext(before)?.using ?? []).some((call) => call.key === key),
     );
-    // No call starts before the head of the queue, whether it is queued or new.
+    // Neither a queued call nor a new call may start before the head of the queue.
     return (
       started.every((key, index) => keys(before)[index] === key) &&
       (keys(before).length === 0 || fresh.every((key) => keys(before).includes(key)))

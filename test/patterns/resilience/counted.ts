@@ -75,7 +75,10 @@ function eventsOf(result: ReturnType<typeof run>): ReadonlyMap<string, readonly 
   return events;
 }
 
-/** The number of calls until `n` consecutive failures open the breaker, averaged over each run's first `cycles`. */
+/**
+ * The mean number of calls until `n` consecutive failures open the breaker, over the first `cycles` openings of each
+ * run.
+ */
 export function measureConsecutive(p: number, n: number, calls: number, cycles: number): Estimate {
   const policy = circuitBreaker({
     window: { kind: 'consecutive', failures: n },

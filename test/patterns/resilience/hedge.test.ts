@@ -146,7 +146,8 @@ describe('hedging', () => {
       calls,
     );
     const secondCopies = observed.reached.filter((line) => line.startsWith('two'));
-    // The loser of c10 had been in flight for 14 ms, so it counts as longer than the delay.
+    // The losing copy of c10 was in flight for 14 ms. That counts as a latency above the hedge delay, so the delay
+    // grows.
     expect(secondCopies).toEqual(['two c10 1009', 'two c11 1110', 'two c12 1214', 'two c13 1315']);
     expect(observed.ends.slice(-4)).toEqual([
       'c10 reply 1014',

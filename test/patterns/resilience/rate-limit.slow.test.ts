@@ -166,7 +166,7 @@ const guarantees = (capacity: number, queue: number) => [
     const started = (limiterContext(after)?.out ?? []).filter(
       ({ key }) => !(limiterContext(before)?.out ?? []).some((call) => call.key === key),
     );
-    // No call starts before the head of the queue, whether it is queued or new.
+    // Neither a queued call nor a new call may start before the head of the queue.
     return (
       keys(before).length === 0 || started.every(({ key }, index) => keys(before)[index] === key)
     );

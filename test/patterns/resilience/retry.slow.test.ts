@@ -46,7 +46,7 @@ describe('the wait before a retry', () => {
         expect(delayAt({ kind: 'decorrelated', ms: b, capMs: c }, n, r, { ms: last, r: 0 })).toBe(
           Math.min(c, b + r * (3 * last - b)),
         );
-        // Polly's 25 % either way, on constant and linear waits.
+        // Polly's jitter of ±25 %, on constant and linear backoffs.
         const share = { kind: 'share', share: 0.25 } as const;
         const near = (value: number) => expect.closeTo(value, 6);
         expect(delayAt({ kind: 'constant', ms: 8, jitter: share }, n, r)).toEqual(
@@ -54,7 +54,7 @@ describe('the wait before a retry', () => {
         );
         const linear: Backoff = { kind: 'linear', ms: 8, capMs: 1e6, jitter: share };
         expect(delayAt(linear, n, r)).toEqual(near((n + 1) * 8 * (0.75 + 0.5 * r)));
-        // MicroProfile Fault Tolerance.
+        // The jitter of MicroProfile Fault Tolerance: a random offset within fixed bounds.
         const boundedJitter: Backoff = {
           kind: 'constant',
           ms: 8,
@@ -186,7 +186,8 @@ describe('a retry', () => {
         calls,
       ).arrivals.length;
     expect(attemptCount(undefined)).toBe(30);
-    // Only one call is retried at a time, twice; after it has ended, no call is left to retry.
+    // The budget lets one call retry at a time. That call uses both its retries while the other nine fail, so there are
+    // 10 + 2 attempts.
     expect(attemptCount({ kind: 'share', ratio: 0, floor: 1 })).toBe(12);
     expect(attemptCount({ kind: 'share', ratio: 0, floor: 0 })).toBe(10);
     expect(attemptCount({ kind: 'tokens', capacity: 4, callsPerRetry: 5 })).toBe(14);

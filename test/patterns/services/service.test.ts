@@ -135,7 +135,7 @@ describe('a service', () => {
     ]);
     const many = Array.from({ length: 1000 }, (_, index) => [`c${index}`, index] as const);
     const { errors } = serveCalls({ errorRate: 0.2 }, many).metrics.operations;
-    // The standard deviation is 12.6.
+    // The error count is Binomial(1000, 0.2), with a standard deviation of 12.6.
     expect(Math.abs(errors - 200)).toBeLessThan(3.3 * 12.6);
   });
 

@@ -129,7 +129,8 @@ describe('single decree, every acceptor learns from broadcast 2b', () => {
   });
 
   test('where two votes are a quorum, a follower has its own and the proposer’s after 3', () => {
-    // The formula counts the proposer’s path. The acceptor on the proposer’s node sends its vote together with the 2a.
+    // The formula's 4 delays apply to the proposer’s node. Followers learn after 3, because the acceptor on the
+    // proposer’s node sends its vote together with the 2a.
     expect(delaysOf({ acceptors: 3, learners: 3, placement: 'together' })).toEqual({
       's1/learner': 4,
       's2/learner': 3,

@@ -136,7 +136,8 @@ describe('the reference duel', () => {
       const parameters = { acceptors: n, ballots: 2 * k, backOff: 'fixed', learners: 0 } as const;
       const result = run(paxos, { seed: 1, scenario: 'duel', parameters, trace: true });
       expect(result.metrics.messagesByType['1a']?.sent).toBe(prepareMessages);
-      // The k rounds end with the response to the last 1a; the next ballot has no rival.
+      // Examine only the k rounds of the duel, which end with the response to the last 1a. After that, the remaining
+      // ballot has no rival.
       const allEffects = result.trace.flatMap(({ effects }) => effects);
       const isLast1b = (effect: (typeof allEffects)[number]): boolean =>
         effect.type === 'send' &&

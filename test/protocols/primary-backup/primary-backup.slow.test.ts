@@ -80,7 +80,7 @@ describe('scenarios', () => {
   test('a primary that serves reads locally returns stale data when it is partitioned', () => {
     const { variation, asked } = bugs.find(({ name }) => name === 'reads-alone') as ReplicationBug;
     const broken = variant(system, 'reads-alone', { ...variation, properties: [asked] });
-    // c1 reads on the side of the old primary, while c2 writes on the other.
+    // c1 reads on the old primary's side of the partition, while c2 writes on the other side.
     const operations = Array.from({ length: 12 }, (_, index) => [
       { process: 'c1', operation: { type: 'GET', key: 'k1' } },
       { process: 'c2', operation: { type: 'APPEND', key: 'k1', value: `${index} ` } },

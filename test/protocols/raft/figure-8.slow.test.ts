@@ -44,7 +44,7 @@ test('3 servers are enough to find it, and the rule is why it is not found other
   expect(violated?.name).toBe('leader completeness');
   const { counterexample } = violated as { readonly counterexample: RunFile };
   expect(replay(withBug(raftOverSet), counterexample).violated).toEqual(['leader completeness']);
-  // Search twice as many states as the bug needed; the deep suite searches millions.
+  // Check the correct protocol on twice as many states as it took to find the bug. The deep suite searches millions.
   const maxStates = 2 * buggyResult.distinct;
   const correctResult = check(raftOverSet as AnySystem, { parameters, scope, maxStates });
   expect(correctResult.verdict).toBe('unknown');

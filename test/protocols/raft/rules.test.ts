@@ -185,7 +185,7 @@ describe('the disk', () => {
 });
 
 test('empty disks are distinguished by their earlier contents', () => {
-  // Systems that have written nothing yet may share one empty list of records.
+  // Servers that have written nothing may share one empty list of records, even if their initial logs differ.
   const durable: readonly never[] = [];
   const onDisk = (logs: string, server: string) =>
     durableLog({ parameters: { servers: 3, logs }, records: () => ({ durable }) } as never, server);

@@ -51,7 +51,8 @@ test('servers with a live leader reject candidates: s4 cannot reach s1, and all 
   };
   expect(leaderCount(raft as AnySystem)).toBe(1);
   const ignoresLeader = { provide: { server: { guards: { hasLeader: () => false } } } };
-  // This happens only once: s1, which is cut off from s4, then lacks entries that s4 committed and cannot win again.
+  // The leader changes only once: s1, which is cut off from s4, then lacks entries that s4 committed and cannot win
+  // again.
   expect(leaderCount(variant(raft as AnySystem, 'deaf', ignoresLeader) as AnySystem)).toBe(2);
 });
 

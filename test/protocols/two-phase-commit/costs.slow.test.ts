@@ -78,7 +78,7 @@ describe('a commit without faults', () => {
 
 describe('an abort without faults', () => {
   const { abort } = costs;
-  /** All participants vote no: without its transition, the choice to vote yes is never enabled. */
+  /** All participants vote no, because the variant removes CAN_COMMIT, the transition for a yes vote. */
   const allNo = variant(twoPhaseCommit, 'all-no', {
     patch: {
       participant: (config) => {

@@ -51,7 +51,8 @@ describe('the price of blocking', () => {
     expect(count(crashed, 'commit', otherClients)).toBe(0);
     expect(count(crashed, 'abort', otherClients)).toBe(10);
     expect(crashed.metrics.spans.inDoubt?.open).toBe(2);
-    // Each transaction waits for a lock until it times out, which is longer than any wait without the crash.
+    // After the crash, each transaction waits for a lock until it times out, so it waits longer than any does without
+    // the crash.
     const { lockWait } = crashed.metrics.spans;
     expect(lockWait?.meanMs).toBeGreaterThan(2 * (faultFree.metrics.spans.lockWait?.meanMs ?? 0));
   });

@@ -95,7 +95,7 @@ describe.each(variants)('$id', ({ id, system }) => {
   ])(
     'all properties hold: $readers of $participants, loss $loss, copies $duplication',
     ({ participants, readers, cooperative = false, ...scope }) => {
-      // Loss and inquiries to all peers multiply the states, so all participants vote yes in that case.
+      // Cooperative termination with message loss multiplies the states, so in that case all participants vote yes.
       const votes = cooperative ? 'yes' : 'any';
       const parameters = { participants, readers, cooperative, votes };
       const { verdict, complete, properties } = check(system, { parameters, scope });

@@ -405,7 +405,8 @@ test.runIf(hasSharedData('workflows/miwg'))(
     for (const file of files)
       for (const finding of await found(readFileSync(sharedPath(`workflows/miwg/${file}`), 'utf8')))
         if (finding.startsWith('error')) errors.push(`${file} ${finding}`);
-    // Both gateways join alternatives, and Expanded Sub-Process 3 has no boundary event.
+    // These errors are real: both parallel gateways join mutually exclusive paths, and Expanded Sub-Process 3 has no
+    // boundary event to catch its error.
     expect(errors).toEqual([
       'B.2.0.bpmn error deadlock: Parallel Gateway 2',
       'B.2.0.bpmn error deadlock: Parallel Gateway 7',

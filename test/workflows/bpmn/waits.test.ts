@@ -1,4 +1,4 @@
-/** Waits that something other than their own timer can bound, and the order of events on the path to a wait. */
+/** Tests waits that have no timer but are bounded in another way, and the order of events on the path to a wait. */
 import { describe, expect, test } from 'vitest';
 import { connectCallers } from '../../../src/workflows/bpmn/callers.ts';
 import { bpmnFindings, readBpmn } from '../../../src/workflows/index.ts';

@@ -1,4 +1,4 @@
-/** Waits that one timeout of the workflow would bound share a finding in a report. */
+/** If one workflow-level timeout would bound several waits, the report combines them into one finding. */
 import { expect, test } from 'vitest';
 import type { Policy } from '../../../src/findings/policy.ts';
 import { readWorkflowsOf, reportOf } from '../../../src/studies/workflows/workflow-reports.ts';

@@ -44,7 +44,7 @@ export declare function evaluate(predicateIndex: number, isStepPredicate: number
 export declare function evaluateState(index: number, isSample: number): number;
 /** Evaluates a step that may violate a transition property. */
 export declare function evaluateStep(target: number, label: number, isSample: number): void;
-/** The label bits to store for the step that drops all messages of the current state. */
+/** The `forbidden` bits to store for the step that drops all messages of the current state. */
 export declare function partsOfLosses(): number;
 /** Drains the log; called when the log is full. */
 export declare function takeLog(): void;

@@ -43,7 +43,7 @@ let mayLose = 0;
 let isSynchronous = 0;
 /** Whether the state has steps that precede timers under synchronous timing. */
 let isUrgent = 0;
-/** The bit of restarts in `allowedBits`. */
+/** The flag in `allowedBits` that is set if a node may restart. */
 const restartBit = 2;
 
 /** One descriptor per link: its column, its target node, and the lookup functions for its content; see StepTables. */

@@ -184,7 +184,7 @@ export class Stage {
         line(start, end, 'wire'),
       );
       if (!isCut || partition !== undefined) continue;
-      // If a link is cut in only one direction, draw the barrier on that side only.
+      // If a link is cut in only one direction, draw the barrier only on the side on which those messages travel.
       const middle = interpolate(start, end, 0.5);
       const edge = (distance: number): Point => offsetFromLine(middle, start, end, distance);
       group.append(line(edge(forward ? 14 : 0), edge(backward ? -14 : 0), 'wall'));

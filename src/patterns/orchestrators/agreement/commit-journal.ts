@@ -63,7 +63,10 @@ function commitCoordination(protocol: CommitProtocol): Coordination {
   };
 }
 
-/** The leader is the first member in this orchestrator's view of the group. */
+/**
+ * The node that this orchestrator's failure detector watches: the leader, which is the first member in its view of the
+ * group. Empty if it is the leader itself.
+ */
 const suspectedLeader = ([first]: readonly NodeId[], self: NodeId): readonly NodeId[] =>
   first === undefined || first === self ? [] : [first];
 

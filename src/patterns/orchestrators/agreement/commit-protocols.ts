@@ -53,7 +53,7 @@ export interface CommitProtocol {
 
 type PendingCall = { readonly context: { readonly awaiting?: readonly Address[] } };
 
-/** Marks the decision, as the protocol does, and reports it to the node's server. */
+/** Emits the mark `decided`, as the original protocol does, and reports the decision to the node's server. */
 const reportDecision = (
   decision: Decision,
   unresponsiveOf: (args: never) => readonly Address[] = () => [],
@@ -103,7 +103,8 @@ export const twoPhaseCommit: CommitProtocol = {
       suspects: { voteTimeout: (args) => unresponsiveParticipants(args).map(nodeOfAddress) },
       recover: (records, input) => {
         const recoveredInput = twoPhase.recoveredCoordinator(records, input);
-        // Recover `ended` as a decision: all participants have it, but this node's server may not have logged it yet.
+        // If the log says `ended`, recover the commit or abort decision instead. All participants have the decision,
+        // but this node's server may not have logged it yet.
         if (recoveredInput.recovered?.decision !== 'ended') return recoveredInput;
         const decision = records.some(({ record }) => record === 'commit') ? 'commit' : 'abort';
         return { ...input, recovered: { decision, notify: [] } };

@@ -13,7 +13,9 @@ export interface Timing {
   readonly detector: 'timeout' | 'phi';
   /** The suspicion threshold of the φ accrual failure detector. */
   readonly phi: number;
-  /** The maximum epoch and number of attempts per transaction. Only checks need this bound. */
+  /**
+   * The upper bound on both the epoch and the number of attempts per transaction. It is needed only for model checking.
+   */
   readonly epochs: number;
 }
 

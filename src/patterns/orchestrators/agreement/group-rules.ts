@@ -94,7 +94,9 @@ type ServerMessage = Propose | Prepare | DecidedMessage | Heartbeat | Recovery;
 export interface GroupInput {
   readonly self: NodeId;
   readonly nodes: readonly NodeId[];
-  /** The maximum epoch and number of attempts per transaction. Only checks need this bound. */
+  /**
+   * The upper bound on both the epoch and the number of attempts per transaction. It is needed only for model checking.
+   */
   readonly epochs: number;
   readonly known: LogState;
   /** Whether this orchestrator has been down or excluded, so that the others may have continued without it. */
@@ -255,8 +257,8 @@ export function groupRules(protocol: CommitProtocol) {
       lead: enqueueActions(({ context, enqueue }) => {
         const { self, known } = context;
         const epoch = nextEpoch(context);
-        // If another node was leader, it was unresponsive and is removed from the group, where the protocol allows
-        // that.
+        // If another node was leader, it has stopped responding. Remove it from the group if the protocol can continue
+        // without it.
         const [previousLeader, ...rest] = context.members;
         const remaining =
           previousLeader === self || !protocol.toleratesUnresponsive ? context.members : rest;
@@ -291,8 +293,8 @@ export function groupRules(protocol: CommitProtocol) {
       hold: enqueueActions(({ context: { known, process }, event, enqueue }) => {
         const transaction = preparedTransaction({ event });
         enqueue.assign({ held: transaction });
-        // The index of the new transaction shows the outcome of the one in doubt: a higher index means that it
-        // committed.
+        // The new transaction's log index reveals the outcome of the in-doubt transaction: if the index is higher, the
+        // in-doubt transaction committed.
         if (known.doubt !== null && process !== null)
           enqueue.emit(
             send(process.join('/'), {

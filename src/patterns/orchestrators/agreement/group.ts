@@ -93,8 +93,8 @@ export function groupServer(protocol: CommitProtocol) {
           PROPOSE: { actions: 'addWaiting' },
           JOIN: { actions: 'noteJoining' },
           /**
-           * A later epoch means that the others continued while this leader was slow. It steps down as if it had
-           * crashed.
+           * A later epoch means that the other nodes continued while this leader was slow. The leader steps down as if
+           * it had crashed.
            */
           HEARTBEAT: [
             { guard: and(['isOfLater', 'isInDoubt']), target: 'following', actions: 'resume' },

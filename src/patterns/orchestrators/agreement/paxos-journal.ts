@@ -13,7 +13,7 @@ import type { Coordination } from './coordination.ts';
 import { phiElectionTimeout, phiInput, recordHeartbeat } from './suspicion.ts';
 
 /**
- * The unmodified server, which also notifies the journal of each heartbeat that it sends and each command that it
+ * The Multi-Paxos server, extended to notify the journal of each heartbeat that it sends and each command that it
  * applies.
  */
 const machine = server.provide({
@@ -22,7 +22,7 @@ const machine = server.provide({
     isApplied: () => false,
   },
   actions: {
-    // Disabled: it would emit all votes each time, for an observer that this system does not have.
+    // Disabled, because the mark lists all votes each time and no observer of this system reads it.
     markVoted: enqueueActions(() => {}),
     heartbeat: enqueueActions(({ context, enqueue }) => {
       enqueue(leadingActions.heartbeat as never);

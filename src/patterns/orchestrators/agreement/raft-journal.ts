@@ -22,7 +22,7 @@ const { applyEntry } = applyActions(logOnly);
 const isHeartbeat = (event: { readonly type: string; readonly entries?: readonly unknown[] }) =>
   event.type === 'AppendEntries' && event.entries?.length === 0;
 
-/** The unmodified server, which also notifies the journal when it becomes leader and when it applies an entry. */
+/** The Raft server, extended to notify the journal when it becomes leader and when it applies an entry. */
 const machine = serverOf(logOnly).provide({
   actions: {
     lead: enqueueActions(({ context, enqueue }) => {

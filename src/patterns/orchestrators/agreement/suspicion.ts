@@ -17,13 +17,16 @@ export interface Heartbeats {
 
 export interface PhiOptions {
   /**
-   * The suspicion threshold: 3 means one false suspicion in a thousand heartbeats, if their intervals are normally
-   * distributed as before.
+   * The suspicion threshold. 3 means one false suspicion in a thousand heartbeats, if the intervals follow the normal
+   * distribution estimated from earlier heartbeats.
    */
   readonly threshold: number;
   /** The interval at which heartbeats are sent, used as the estimate before any have arrived. */
   readonly heartbeatMs: number;
-  /** The acceptable heartbeat pause. The paper has none; without it, each lost heartbeat causes a suspicion. */
+  /**
+   * The acceptable pause in heartbeats. The original paper has no such allowance, but without it each lost heartbeat
+   * causes a suspicion.
+   */
   readonly pauseMs: number;
 }
 

@@ -24,7 +24,7 @@ export interface AcceptorInput {
   readonly learners: readonly Address[];
   /** Whether all instances share one 2b message and one forced record. */
   readonly bundled: boolean;
-  /** A leader on the same node, which treats the initiator's vote as BEGIN_COMMIT. */
+  /** The leader on this node, if the initiator's vote doubles as BEGIN_COMMIT; otherwise empty. */
   readonly beginsAt: readonly Address[];
   /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: { readonly maxBal: number } & LastVote;
@@ -54,7 +54,8 @@ export const acceptor = setup({
     /** Phase 2: an acceptor accepts no ballot below the one that it has promised. */
     mayAccept: ({ context, event }) => ballotOf(event) >= context.maxBal,
     /**
-     * Whether the ballot is a leader's. Only a pre-empted leader gets a NACK; a participant will receive the decision.
+     * Whether the ballot belongs to a leader. Only leaders get a NACK: a participant whose ballot 0 is rejected just
+     * waits for the decision.
      */
     isOfLeader: ({ event }) => ballotOf(event) > 0,
     /** Whether the accepted values can be sent as one bundled 2b: a vote for every instance, or any `aborted` vote. */

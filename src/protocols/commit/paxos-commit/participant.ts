@@ -16,7 +16,7 @@ import type { Message, ParticipantRecord, Value, Values } from './messages.ts';
 
 export interface ParticipantInput extends Sites {
   readonly self: Address;
-  /** Whether its vote to the first leader's node also starts the transaction. */
+  /** Whether the initiator's vote also starts the transaction, so that it sends no separate BEGIN_COMMIT. */
   readonly beginsByVote: boolean;
   /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: 'prepared' | 'commit' | 'abort' | 'nothing';
@@ -27,7 +27,10 @@ export interface ParticipantContext extends Omit<ParticipantInput, 'recovered'> 
   readonly hasPromised: boolean;
   /** The index of the leader that receives the next inquiry. */
   readonly turn: number;
-  /** If participants learn ballot 0 directly: the values accepted in it. */
+  /**
+   * The values that each acceptor has accepted in ballot 0. Used only if acceptors send their 2b directly to
+   * participants.
+   */
   readonly accepted: Readonly<Record<Address, Values>>;
   readonly recovered: 'prepared' | 'commit' | 'abort' | 'nothing' | 'fresh';
 }

@@ -80,8 +80,8 @@ function isReportedByEveryQuorum(view: CommitView, instance: Address, value: Val
       voted: votedValue,
     };
   });
-  // Some majority reports a different value if its highest vote is not for `value`. So a vote for anything else must
-  // not be the highest of any majority.
+  // A vote that is not for `value` must not be the highest in any majority. So fewer than a majority of the acceptors
+  // may have a ballot at or below that vote's.
   return votes.every(
     ({ ballot, voted }) =>
       voted === value ||

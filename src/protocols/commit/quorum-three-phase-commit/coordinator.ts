@@ -71,7 +71,10 @@ export const coordinator = setup({
         { type: 'PRE_COMMIT', epoch: firstEpoch },
       ),
     ),
-    /** Queries the participants that have acknowledged, since they may now follow an elected coordinator. */
+    /**
+     * Queries the participants that have acknowledged PRE_COMMIT, since they may have learnt the decision from an
+     * elected coordinator.
+     */
     inquireOfAcknowledged: emit(({ context }) => send(context.acknowledged, { type: 'INQUIRE' })),
     countAcknowledgement: assign({
       acknowledged: ({ context, event }) =>

@@ -6,7 +6,7 @@ import { type CommitView, hasRecord, participants } from '../properties.ts';
 import type { DurablePhase, Message, ParticipantRecord } from './messages.ts';
 import { firstEpoch, type Quorums, weightOf } from './quorums.ts';
 
-/** The participants that have such a record on disk. */
+/** The participants that have a record of this type on disk. */
 const holdersOf = (view: CommitView, record: ParticipantRecord['record']) =>
   participants(view)
     .map(({ address }) => address)

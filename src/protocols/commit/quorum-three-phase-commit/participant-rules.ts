@@ -40,7 +40,7 @@ export type Recovered =
 
 export interface ParticipantInput extends Sites, Quorums {
   readonly self: Address;
-  /** The number of epochs after the first: a bound that makes asynchronous checks finite. */
+  /** The maximum number of epochs after the first. This bound makes asynchronous checks finite. */
   readonly elections: number;
   /** Absent at the first start. */
   readonly recovered?: Recovered;
@@ -103,7 +103,7 @@ export const participantRules = setup({
     /** A pre-aborted participant never becomes pre-committed, nor the reverse. */
     mayPreCommit: ({ context }) => context.standing !== 'pre-aborted',
     mayPreAbort: ({ context }) => context.standing !== 'pre-committed',
-    /** Whether the participant has already persisted the move that this epoch's coordinator requests. */
+    /** Whether the participant has already persisted the pre-commit or pre-abort of the message's epoch. */
     hasMoved: ({ context, event }) => 'epoch' in event && event.epoch === context.attempt,
     acknowledgesPreCommit: ({ event }) =>
       event.type === 'ACK' && event.standing === 'pre-committed',
@@ -170,7 +170,10 @@ export const participantRules = setup({
     sendPreAbort: emit(({ context }) =>
       send(unacknowledged(context), { type: 'PRE_ABORT', epoch: context.epoch }),
     ),
-    /** Queries the participants that have acknowledged, since they may now follow a later coordinator. */
+    /**
+     * Queries the participants that have acknowledged, since they may have learnt the decision from a later
+     * coordinator.
+     */
     inquireOfAcknowledged: emit(({ context }) =>
       send(
         peers(context).filter((participant) => context.acknowledged.includes(participant)),

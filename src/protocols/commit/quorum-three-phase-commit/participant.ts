@@ -61,7 +61,10 @@ export const participant = participantRules.createMachine({
       on: {
         COMMIT: { target: 'committed', actions: ['markCertain', 'forceCommit', 'markCommit'] },
         ABORT: { target: 'aborted', actions: ['markCertain', 'forceAbort', 'markAbort'] },
-        /** A site follows the coordinator of a later epoch, even if it leads an earlier one. */
+        /**
+         * A site follows the coordinator of a later epoch, even if the site is itself the coordinator of an earlier
+         * epoch.
+         */
         STATE_REQUEST: [
           {
             guard: 'isLater',

@@ -22,7 +22,7 @@ function connectedComponents(view: CommitView): readonly (readonly Participant[]
     );
 }
 
-/** Whether a scheduler decision is a failure or a repair. The properties below must hold without either. */
+/** Whether a step is a failure or a repair. The properties below must reach their goals without such steps. */
 const changesConnectivity = ({ type }: { readonly type: string }): boolean =>
   ['crash', 'restart', 'failWrite', 'loseDisk', 'cut', 'mend'].includes(type);
 
@@ -44,7 +44,10 @@ export const connectedQuorumDecides = alwaysPossible<CommitView>(
   },
 );
 
-/** Every site that has decided can pass the decision on, not only the one that made it. */
+/**
+ * A waiting site can learn the decision from any decided site that it can reach, not only from the site that made the
+ * decision.
+ */
 export const decisionSpreads = alwaysPossible<CommitView>(
   'decision spreads',
   (view) => view.all.every((site) => !isWaiting(site) || !reachesDecidedSite(view, site)),
@@ -67,7 +70,10 @@ function isQuorum(members: readonly Participant[]): boolean {
   return weight >= Math.max(commitQuorum, abortQuorum);
 }
 
-/** Whether an undecided member reaches the leader of their highest epoch, or can still be elected in a later one. */
+/**
+ * Whether some undecided member can reach the leader of the highest epoch among the undecided members, or can itself be
+ * elected in a later epoch.
+ */
 function hasUsableLeader(view: CommitView, members: readonly Participant[]): boolean {
   const undecided = members.filter((member) => !hasDecided(member));
   const highest = Math.max(...undecided.map(({ context }) => context.epoch));

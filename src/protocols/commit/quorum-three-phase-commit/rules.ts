@@ -10,9 +10,12 @@ import { type Quorums, weightOf } from './quorums.ts';
 export type Reports = Readonly<Record<Address, Report>>;
 
 export interface Rules {
-  /** Whether to pre-commit all participants that allow it, and then commit. */
+  /** Whether the coordinator should move the eligible participants to pre-commit, and then commit. */
   commits(reports: Reports, quorums: Quorums): boolean;
-  /** Whether to pre-abort all participants that allow it, and then abort. The commit rule takes precedence. */
+  /**
+   * Whether the coordinator should move the eligible participants to pre-abort, and then abort. The commit rule takes
+   * precedence.
+   */
   aborts(reports: Reports, quorums: Quorums): boolean;
 }
 

@@ -63,7 +63,10 @@ export const participant = participantRules.createMachine({
       on: {
         COMMIT: { target: 'committed', actions: ['markCertain', 'forceCommit', 'markCommit'] },
         ABORT: { target: 'aborted', actions: ['markCertain', 'forceAbort', 'markAbort'] },
-        /** Rule 5: a site follows the coordinator of a later epoch, even if it leads an earlier one. */
+        /**
+         * Rule 5: a site follows the coordinator of a later epoch, even if the site is itself the coordinator of an
+         * earlier epoch.
+         */
         STATE_REQUEST: [
           {
             guard: and(['isCurrent', 'isLater']),
@@ -212,8 +215,8 @@ export const participant = participantRules.createMachine({
       },
     },
     /**
-     * As in the paper, a coordinator of a lower epoch is ignored here too. It then presumes this site crashed, which is
-     * how a false suspicion leads to two decisions.
+     * As in the paper, even a committed site ignores PRE_COMMIT from a lower epoch. That epoch's coordinator then
+     * presumes that this site has crashed, which is how a false suspicion leads to conflicting decisions.
      */
     committed: {
       on: {

@@ -44,7 +44,7 @@ export const resourceManager = setup({
 
 export interface ManagerContext {
   readonly managers: readonly string[];
-  /** tmPrepared, in the order of the managers, so that equal sets are equal lists. */
+  /** The specification's variable tmPrepared, kept in resource manager order so that equal sets are equal lists. */
   readonly prepared: readonly string[];
 }
 

@@ -99,8 +99,8 @@ function protocol(
 
 const violatedByReversal = ['AC1 agreement', 'AC2 finality', 'non-blocking'];
 /**
- * The properties that a lost disk violates if commits must be acknowledged: the participant aborts, and its coordinator
- * waits forever for the acknowledgement.
+ * The properties that a lost disk violates if commits must be acknowledged. The participant recovers as aborted, so the
+ * coordinator waits forever for it to acknowledge the commit.
  */
 const violatedByWaiting = [...violatedByReversal, 'AC5 termination', 'durability'];
 

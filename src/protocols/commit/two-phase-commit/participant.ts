@@ -18,7 +18,7 @@ export interface ParticipantInput {
   readonly coordinator: Address;
   /** The other participants, which it queries when in doubt; empty without cooperative termination. */
   readonly peers: readonly Address[];
-  /** Whether its part of the transaction only reads. Default: it updates. */
+  /** Whether the participant is read-only in this transaction. Default: false. */
   readonly reads?: boolean;
   /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: 'prepared' | 'commit' | 'abort' | 'none';
@@ -47,7 +47,7 @@ export const participant = setup({
   guards: {
     foundPrepared: ({ context }) => context.recovered === 'prepared',
     foundCommit: ({ context }) => context.recovered === 'commit',
-    /** Rule 5: no `prepared` record means that no yes was ever sent, so it may abort. */
+    /** Rule 5: a participant without a `prepared` record has never sent a yes vote, so it can safely abort. */
     foundAbortOrNothing: ({ context }) =>
       context.recovered === 'abort' || context.recovered === 'none',
     /** Whether a restarted read-only participant may have voted already. A READ vote leaves no log record. */

@@ -16,7 +16,7 @@ export const termination = alwaysPossible<CommitView>('AC5 termination', everyon
     'Once all faults are repaired, every process can still decide and forget the transaction.',
 });
 
-/** No participant that is up is in doubt, and the coordinator waits only for those that it cannot reach. */
+/** Whether no live participant is undecided, and the coordinator waits only for participants that it cannot reach. */
 export function settled(view: CommitView): boolean {
   const decided = participants(view).every((process) => !process.up || hasDecided(process));
   return decided && !coordinatorWaits(view);

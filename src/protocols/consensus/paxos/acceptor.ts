@@ -34,7 +34,9 @@ export interface AcceptorContext {
 
 type Event = Received<Message>;
 
-/** The learners that count a ballot's votes: all declared ones, and the one on the node of the ballot's proposer. */
+/**
+ * The learners that receive a ballot's votes: all of `learners`, plus the learner on the node of the ballot's proposer.
+ */
 function learnersOfBallot(
   { learners, ownLearners }: AcceptorContext,
   ballot: Ballot,

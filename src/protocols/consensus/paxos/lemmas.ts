@@ -1,4 +1,4 @@
-/** Invariants of Paxos besides those of Lamport's proof, which are among its properties. */
+/** Additional invariants of Paxos. The invariants of Lamport's proof are in properties.ts. */
 import { canonical } from '../../../model/data/plain-data.ts';
 import { clientGetsResponse, lemma, writeAheadLemma } from '../../lemmas/index.ts';
 import type { AcceptorRecord, Message, ProposerRecord } from './messages.ts';

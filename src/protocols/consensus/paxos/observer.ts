@@ -20,7 +20,7 @@ export interface Votes extends Vote {
 }
 
 export interface ObservedPaxos extends ObservedConsensus {
-  /** In the order of ballots, then values. */
+  /** The durable votes, sorted by ballot and then by value. */
   readonly votes: readonly Votes[];
   /** The values sent in 2a messages of each ballot. More than one violates an invariant. */
   readonly issued: Readonly<Record<Ballot, readonly Value[]>>;

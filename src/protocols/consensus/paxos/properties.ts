@@ -10,7 +10,9 @@ import type { AcceptorContext } from './acceptor.ts';
 import type { AcceptorRecord, Ballot, Message, Vote } from './messages.ts';
 import { chosenValues, type ObservedPaxos, type PaxosView, quorumsOf } from './observer.ts';
 
-/** Nodes are p1, a1, l1, ... or, where roles share nodes, s1/proposer, s1/acceptor, s1/learner, ... */
+/**
+ * The acceptor processes. Their addresses are a1, a2, ... or, where roles share nodes, s1/acceptor, s2/acceptor, ...
+ */
 export const acceptors = ({ all }: PaxosView): readonly ProcessView[] =>
   all.filter(({ address }) => /^a\d+$|\/acceptor$/.test(address));
 export const proposers = ({ all }: PaxosView): readonly ProcessView[] =>

@@ -46,7 +46,9 @@ export interface ProposerContext extends Omit<ProposerInput, 'recovered'> {
   readonly promises: Readonly<Record<Address, Vote | null>>;
   /** The value that this ballot's 2a proposes; null until phase 1 has completed. */
   readonly choice: Value | null;
-  /** The acceptors contacted in this phase: more than a quorum after a timeout. */
+  /**
+   * The acceptors contacted in this phase. A thrifty proposer starts with a quorum and contacts more after a timeout.
+   */
   readonly asked: readonly Address[];
 }
 
@@ -231,7 +233,7 @@ export const proposer = setup({
   },
 });
 
-/** Recovers a proposer's last round. Without a record, it may have used the first. */
+/** Recovers a proposer's last round. The first round is never logged, so an empty log counts as round 1. */
 export function recoveredProposer(
   records: readonly ProposerRecord[],
 ): NonNullable<ProposerInput['recovered']> {

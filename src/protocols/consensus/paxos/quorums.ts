@@ -21,7 +21,10 @@ export function quorumSizes(
   return { phase1: phase1Quorum || majority, phase2: phase2Quorum || majority };
 }
 
-/** Throws a {@link UserError} for quorums that are too large or need not intersect. */
+/**
+ * Throws a {@link UserError} if a quorum exceeds the number of acceptors, or if phase 1 and phase 2 quorums can be
+ * disjoint and `allowsDisjoint` is not set.
+ */
 export function validateQuorums(
   acceptors: number,
   { phase1, phase2 }: Quorums,

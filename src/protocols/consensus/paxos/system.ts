@@ -77,7 +77,7 @@ const parameters = {
   }),
 } as const;
 
-/** The sizes of a system. */
+/** The parameters that set the number of processes in each role, their placement and the quorum sizes. */
 interface Sizes {
   readonly proposers: number;
   readonly acceptors: number;

@@ -58,7 +58,7 @@ function proposerBlockedReason(view: PaxosView, proposer: LiveProcess): string |
   return `${id} reaches ${reachableCount} of ${acceptors} acceptors, and phase ${phase} needs ${quorum}`;
 }
 
-/** The acceptors whose votes in the ballot the learner on the node has counted. */
+/** The acceptors that have voted in `ballot`, as counted by the learner on `node`. */
 function votersOf(view: PaxosView, node: string, ballot: number): readonly Address[] {
   const localLearner = learners(view).find(({ address }) => address === `${node}/learner`);
   if (localLearner?.up !== true) return [];

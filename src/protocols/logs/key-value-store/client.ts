@@ -19,7 +19,10 @@ export interface SessionInput {
 export interface SessionContext extends SessionInput {
   /** The serial number of the pending or the last request. Responses to other requests are stale. */
   readonly serial: number;
-  /** The log index of its registration. Null before it has registered, and without sessions. */
+  /**
+   * The session id, which is the log index of the client's registration. Null before registration, or if sessions are
+   * disabled.
+   */
   readonly session: number | null;
   /** The pending operation, or null. */
   readonly asked: unknown;
@@ -151,7 +154,7 @@ const sessionGuards = {
   isOfUnknownSession: (args: SessionArgs) => fieldOf(args, 'unknownSession') === true,
 };
 
-// The actions need casts, because XState types an action by a single machine.
+// The shared actions need casts, because XState ties an action's type to one machine's context and events.
 const sessionActions = {
   /** Persisted before anything is sent, so that no later incarnation reuses the number. */
   recordLife: enqueueActions(({ context, enqueue }) => {

@@ -37,7 +37,10 @@ export const lostResponse = (outage: { readonly atMs: number; readonly forMs: nu
     faults: [{ fault: 'partition', groups: [['c1']], direction: 'in', ...outage }],
   }) as const satisfies Scenario;
 
-/** c1 only reads, so no write redirects it to a new leader, and c2 only writes. This exposes stale reads. */
+/**
+ * Exposes stale reads: c2 only writes, and c1 only reads. A write would redirect c1 from a deposed leader to the new
+ * one.
+ */
 export const readsBesideWrites = {
   description: 'One client only reads while another one only writes.',
   ...fixedDelays,

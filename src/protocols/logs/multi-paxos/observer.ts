@@ -22,7 +22,7 @@ export interface CountedVotes {
 }
 
 export interface ObservedMultiPaxos extends ObservedLog {
-  /** In the order of slots, then ballots, then commands. */
+  /** The durable votes, sorted by slot, then by ballot, then by command. */
   readonly votes: readonly CountedVotes[];
 }
 

@@ -28,7 +28,7 @@ export const scenarios = {
     parameters: { clients: 2 },
     ...fixedDelays,
     think: constant(0),
-    // Leaves room for added faults: with a permanent 50 % loss, responses take seconds.
+    // The horizon is long enough for additional faults: with a permanent 50 % message loss, responses take seconds.
     horizonMs: 10_000,
   },
   'fault-free': {

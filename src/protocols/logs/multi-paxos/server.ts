@@ -31,7 +31,7 @@ export const server = serverSetup
     }),
     initial: 'starting',
     states: {
-      /** The crash may have happened after the votes were persisted and before they were marked. */
+      /** Emits the `voted` mark again after a restart, in case the crash came between the forced write and the mark. */
       starting: {
         always: [
           { guard: 'hasVotes', target: 'serving', actions: 'markVoted' },
@@ -167,7 +167,7 @@ export const server = serverSetup
               },
             },
           },
-          /** No ballot is left; it continues as an acceptor and learner. */
+          /** The server has no ballots left, and continues only as an acceptor and learner. */
           exhausted: {},
         },
       },

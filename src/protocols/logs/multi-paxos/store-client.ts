@@ -1,6 +1,6 @@
 /**
- * The client of the key-value store on Multi-Paxos: the messages and states of the shared client. Every operation is a
- * command of the log, and so is the registration.
+ * The client of the key-value store on Multi-Paxos. It adds Multi-Paxos messages and states to the client in
+ * key-value-store/client.ts. Every operation goes through the log, and so does the session registration.
  */
 import { and, emit, setup } from 'xstate';
 import { canonical } from '../../../model/data/plain-data.ts';

@@ -9,7 +9,9 @@ import type { SessionStateMachine } from '../key-value-store/sessions.ts';
 import { server } from './server.ts';
 import { type RuleArgs, requestedCommand, type ServerContext } from './server-state.ts';
 
-/** A server for this state machine. The initial state is the input `initial`. */
+/**
+ * Creates a server that runs the given state machine. The server's input field `initial` supplies the initial state.
+ */
 export function storeServerOf(machine: SessionStateMachine) {
   /** Executes the command of the last applied slot; a no-op changes nothing. */
   const executeLast = ({ log, state }: ServerContext): ReturnType<SessionStateMachine['apply']> => {
@@ -29,7 +31,10 @@ export function storeServerOf(machine: SessionStateMachine) {
     },
     actions: {
       execute: assign({ state: ({ context }) => executeLast(context).state }),
-      /** Runs before the state changes, so that the result is that of this command. */
+      /**
+       * Computes the result by applying the command to the current state, so it must run before `execute` updates that
+       * state.
+       */
       replyToClient: emit(({ context }) =>
         send(context.clients[context.log.length] ?? [], {
           type: 'REPLY',

@@ -1,6 +1,6 @@
 /**
- * A primary-backup client. It gets the primary from the view server, and queries it again after a rejection or a
- * timeout. It has one pending request at a time, which it retries unchanged.
+ * A primary-backup client. It gets the primary's address from the view server, and queries the view server again after
+ * a rejection or a timeout. It has one pending request at a time, which it retries unchanged.
  */
 import { assertEvent, assign, emit, setup } from 'xstate';
 import {

@@ -5,8 +5,8 @@ import type { Address } from '../../../model/machine/effects.ts';
 import type { Replica, Request, RequestId } from './replica.ts';
 
 /**
- * A server and its incarnation, counted from 1. A crash loses the server's state, so its name alone does not show
- * whether it still has the state of a view.
+ * A server and its incarnation, counted from 1. A crash loses the server's state, so a view must distinguish a
+ * restarted server from the incarnation that held the state.
  */
 export interface Member {
   readonly server: Address;

@@ -21,7 +21,10 @@ export interface Observed extends ObservedLog {
   readonly answered: Readonly<Record<string, RequestId>>;
   /** The first view in which two servers acted as primary: split brain. */
   readonly divided: number | null;
-  /** The first view whose primary was neither the primary nor the backup of the previous started view. */
+  /**
+   * The first view with an illegitimate primary: it was neither primary nor backup of the previous view, or the
+   * previous view's primary never became active.
+   */
   readonly usurped: number | null;
   /** An acknowledged request that the primary of a later view does not have. */
   readonly lost: RequestId | null;

@@ -1,7 +1,7 @@
 /**
  * A server is idle, backup or primary, according to the last view that it received. In every role it pings the view
- * server. The primary executes one request at a time, after its backup. Reads are forwarded too, because the backup's
- * rejection is how a primary learns that it has been replaced.
+ * server. The primary handles one request at a time: it forwards the request, and executes it once the backup has.
+ * Reads are forwarded too, because the backup's rejection is how a primary learns that it has been replaced.
  */
 import { and, assertEvent, assign, emit, not, setup } from 'xstate';
 import {
@@ -64,7 +64,7 @@ function afterExecuting({ replica, waiting }: ServerContext, request: Request) {
   return { replica: after, waiting: waiting.filter((queued) => !isExecuted(after, queued)) };
 }
 
-/** The mark emitted just before the execution. */
+/** The `applied` mark for a request, emitted just before the request is executed. */
 const appliedMark = ({ replica }: ServerContext, request: Request) =>
   mark('applied', { index: replica.index + 1, command: request });
 
@@ -101,7 +101,10 @@ export const server = setup({
     },
     hasBackup: ({ context }) => context.view.backup !== null,
     hasWaiting: ({ context }) => context.waiting.length > 0,
-    /** A primary without a backup executes at once, since no other server can become primary without its state. */
+    /**
+     * A primary without a backup executes requests at once. No other server has the state, so none can replace it as
+     * primary.
+     */
     mayExecuteAlone: ({ context }) => context.view.backup === null,
     isFromMyBackup: ({ context, event }) => {
       assertEvent(event, ['TRANSFERRED', 'FORWARDED', 'NOT_BACKUP']);
@@ -267,7 +270,10 @@ export const server = setup({
                     },
                   },
                 },
-                /** The state is installed once: a late duplicate would undo later requests. */
+                /**
+                 * The backup has installed the transferred state. A duplicate TRANSFER is only acknowledged, since
+                 * installing it again would undo later requests.
+                 */
                 ready: {
                   on: {
                     TRANSFER: { guard: 'isOfMyView', actions: 'acknowledgeTransfer' },

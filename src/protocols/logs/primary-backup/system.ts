@@ -93,7 +93,8 @@ export const primaryBackup = defineSystem({
           views,
         },
         delays: { check: constant(checkMs) },
-        // The primary's next ping shows again whether the last view was acknowledged.
+        // The acknowledgement of a view is not persisted. After a restart, the view server learns it again from the
+        // primary's next ping.
         recover: (records) => {
           const last = records.at(-1);
           return {

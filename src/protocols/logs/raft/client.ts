@@ -1,4 +1,7 @@
-/** The Raft client: the messages and states of the shared client. Only a command needs a session. */
+/**
+ * The Raft client. It adds Raft's messages and states to the client in key-value-store/client.ts. Commands need a
+ * session; read-only queries do not.
+ */
 import { and, emit, setup } from 'xstate';
 import type { PlainData } from '../../../model/data/plain-data.ts';
 import { type Address, type Effect, type Received, send } from '../../../model/machine/effects.ts';

@@ -189,7 +189,7 @@ export function serverProcess(
     machine,
     input: { ...input, durable: initialDisk },
     delays: {
-      // Servers' ticks are not aligned, so the first tick after a timer reset comes after a random fraction of
+      // Subtract one tick, because a timer is reset between ticks: its first tick comes after only a random fraction of
       // `tickMs`.
       electionTimeout: uniform(electionMinMs - tickMs, electionMaxMs - tickMs),
       shortestTimeout:

@@ -13,7 +13,7 @@ export type Entry =
       readonly term: number;
       readonly type: 'configuration';
       readonly voters: Voters;
-      /** The administrator that gets a response when it is committed. */
+      /** The administrator that gets a response when this entry is committed. */
       readonly client: Address | null;
       readonly serial: number;
     };
@@ -38,15 +38,15 @@ export interface Command {
 }
 
 /**
- * The state machine after the entry at `index` (lastIncludedIndex). It replaces the log up to there (7; dissertation
- * 5.1).
+ * The state of the state machine after applying the entry at `index` (lastIncludedIndex). It replaces the log up to and
+ * including that entry (Raft 7; dissertation 5.1).
  */
 export interface Snapshot {
   readonly type: 'snapshot';
   readonly index: number;
   /** lastIncludedTerm. */
   readonly term: number;
-  /** Includes the table of client sessions. */
+  /** The state of the state machine, including the table of client sessions. */
   readonly state: PlainData;
   /** The latest configuration at that index. Omitted if it is the initial one, which all servers know. */
   readonly voters?: Voters;

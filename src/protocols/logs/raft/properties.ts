@@ -191,7 +191,10 @@ export const missingIndexes = missingIndexFinder();
  */
 const missingAtLeader = missingIndexFinder();
 
-/** The index up to which the applied entries and the log are both unchanged; 0 for a compacted log, which is short. */
+/**
+ * The index up to which the applied entries and the log are both unchanged since `before`. Returns 0 for a compacted
+ * log, which is short enough to rescan.
+ */
 function unchangedPrefixLength(before: ComparedLog, entries: Entries, log: Log): number {
   if (snapshotOf(log) !== undefined) return 0;
   const { lastIndex: lastApplied } = summaryOf(entries);

@@ -33,7 +33,7 @@ export const scenarios = {
   'fault-free': {
     description: 'No faults: a leader is elected, and the client’s commands are committed.',
     ...afterFirstElection,
-    // Leaves room for added faults: with a permanent 40 % loss, a response takes up to 8 s.
+    // The horizon is long enough for additional faults: with a permanent 40 % message loss, a response takes up to 8 s.
     horizonMs: 10_000,
   },
   'leader-crash': {

@@ -58,7 +58,8 @@ function blockingFault(view: RaftView): string | undefined {
     return `no majority of the servers is up and connected${reason}`;
   }
   const clients = waitingClients(view);
-  // A client that reaches servers but gets no response keeps retrying, so some server always lacks the last command.
+  // Ignore lagging servers while a client keeps retrying: each retry can append another command, so some server always
+  // lags behind.
   const isClientRetrying = clients.some((client) =>
     liveServers(view).some(({ address }) => view.isConnected(client, address)),
   );

@@ -101,7 +101,7 @@ export function workflowsOf(program: Program, style: Style): Record<string, Comp
           spans: part.spans,
           ...(part.hasLast && { last: serviceStep('late', 'last') }),
         };
-        // Ids on the tasks alone must be enough.
+        // The atomic step gets no id, to test that ids on its tasks are enough.
         const step = atomic([serviceStep('stock'), serviceStep('credit')], options);
         return sequence(
           step,

@@ -1,7 +1,7 @@
 /**
  * Generated workflows as plain data. `reference.ts` interprets them, and `compiled.ts` turns them into compositions.
- * Every step has a unique name, and the data is a hash of the path so far, so that an effect identifies the step, the
- * round, the item and every decision before it, whatever key the engine has chosen.
+ * Every step has a unique name, and the data is a hash of the path so far. An effect therefore identifies its step,
+ * loop iteration, item and every branch taken before it, whatever key the engine has chosen.
  */
 import * as fc from 'fast-check';
 import { hash } from '../../composition/random.ts';

@@ -49,7 +49,10 @@ function distinct(executions: readonly Execution[]): readonly Execution[] {
   ];
 }
 
-/** Continues each execution for which `rest` has a continuation. */
+/**
+ * Extends each execution with the continuations that `rest` returns for its end. If `rest` returns undefined, the
+ * execution is kept unchanged.
+ */
 function extend(
   executions: readonly Execution[],
   rest: (end: End) => readonly Execution[] | undefined,

@@ -114,7 +114,10 @@ const openMs = 75;
 const breakerOver = (breaker: () => ConsecutiveBreaker | CountBreaker | SamplingBreaker) => () =>
   breakerOf(handled, { halfOpenAfter: openMs, breaker: breaker() });
 
-/** Configured like the library's: it opens above its ratio, and has no watchdog. */
+/**
+ * Our breaker, configured like cockatiel's: it opens only if the failure ratio exceeds the threshold, and its probe has
+ * no timeout.
+ */
 const ourBreaker = (window: Window): Policy =>
   circuitBreaker({ window, above: true, open: constant(openMs), probe: null, on: ['error'] });
 
@@ -284,7 +287,8 @@ describe('cockatiel differs from us:', () => {
         (work, index) =>
           policy.execute(() => {
             const response = work();
-            // Callers that wait for the same response would both retry as soon as it arrives.
+            // Send two new calls as soon as the first call's response arrives, as two callers that await that response
+            // would.
             if (index === 0) schedule(1, () => response.then(() => [sendCall(), sendCall()]));
             return response;
           }),

@@ -92,7 +92,10 @@ async function expectSameBehaviour<T>(
   );
 }
 
-/** Configured like the library's: a long window, opening above its ratio, and no watchdog. */
+/**
+ * Our breaker, configured like opossum's: it has a long window, opens only if the failure ratio exceeds the threshold,
+ * and its probe has no timeout.
+ */
 const ourBreaker = (ratio: number, minimum: number): Policy =>
   circuitBreaker({
     window: { kind: 'time', ms: 1e6, minimum, ratio },
@@ -150,7 +153,8 @@ describe('opossum and our policies agree', () => {
 
 describe('opossum differs from us:', () => {
   test('a late success closes a half-open breaker, no probe having been sent', async () => {
-    // The first call is admitted while the breaker is closed, and succeeds at 120 ms. It is half-open from 85 ms.
+    // The first call is admitted while the breaker is closed, and succeeds at 120 ms. The breaker is half-open from 85
+    // ms.
     const script = calls([0, null, 120], [9, 'error']);
     const options = { timeout: false, errorThresholdPercentage: 40 } as const;
     const { changes } = await runLibrary(options, script);

@@ -129,8 +129,8 @@ export function sequentialCalls(maxCalls: number): fc.Arbitrary<readonly Scripte
 }
 
 /**
- * Overlapping calls. They start at multiples of 100 ms and last 1 ms more than a multiple, so that calls that start
- * when another ends do not coincide with new arrivals.
+ * Overlapping calls. They arrive at multiples of 100 ms and last 1 ms more than such a multiple, so a queued call that
+ * starts when another ends does not coincide with an arrival.
  */
 export function overlappingCalls(maxCalls: number): fc.Arbitrary<readonly ScriptedCall[]> {
   const callSpec = fc.record({ at: fc.nat(20), takes: fc.integer({ min: 1, max: 9 }), error });

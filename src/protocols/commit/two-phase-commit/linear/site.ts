@@ -49,7 +49,7 @@ export const site = setup({
     decides: ({ context }) => context.next.length === 0,
     foundPrepared: ({ context }) => context.recovered === 'prepared',
     foundCommit: ({ context }) => context.recovered === 'commit',
-    /** No `prepared` record means that no yes was ever sent, so it may abort. */
+    /** A site without a `prepared` record has never sent a yes vote, so it can safely abort. */
     foundAbortOrNothing: ({ context }) =>
       context.recovered === 'abort' || context.recovered === 'none',
     /** A site that has voted yes must not decide unilaterally, even after a timeout. */

@@ -215,7 +215,10 @@ export const coordinator = setup({
       },
       after: { voteTimeout: 'aborting' },
     },
-    /** Abort is presumed: no record and no acknowledgement. A participant that misses it inquires. */
+    /**
+     * Under presumed abort, an abort is neither logged nor acknowledged. A participant that misses the ABORT sends an
+     * inquiry.
+     */
     aborting: {
       entry: ['markAbort', 'markAborted', 'returnAbort', 'sendAbort', 'finish'],
       always: 'idle',

@@ -60,7 +60,10 @@ export const participant = setup({
   guards: {
     isOpen: ({ context, event }) => openOf(context, event) !== undefined,
     isPrepared: ({ context, event }) => openOf(context, event)?.prepared === true,
-    /** Whether all steps of the transaction are still here. A crash loses unprepared steps, which forces a no vote. */
+    /**
+     * Whether the participant still holds the lock of every access that the coordinator expects. A crash loses
+     * unprepared accesses, and the participant must then vote no.
+     */
     hasEveryStep: ({ context, event }) =>
       event.type === 'PREPARE' &&
       Object.keys(openOf(context, event)?.locks ?? {}).length === event.steps,
@@ -99,7 +102,8 @@ export const participant = setup({
     timeOldest: assign({ timed: ({ context }) => nameOf(context.queue[0]) }),
     timeNobody: assign({ timed: '' }),
     /**
-     * A lock timeout: either a deadlock or a transaction in doubt holds the row. The waiting transaction is aborted.
+     * Aborts the transaction of the oldest waiting request after a lock timeout. The cause is a deadlock, or a
+     * transaction in doubt that holds the lock.
      */
     refuseOldest: enqueueActions(({ context, enqueue }) => {
       const [oldest] = context.queue;
@@ -134,7 +138,10 @@ export const participant = setup({
     forceCommit: emit(({ event }) =>
       write({ record: 'commit' as const, transaction: event.transaction }, 'forced'),
     ),
-    /** Presumed abort: a participant that recovers as prepared inquires again, and gets the same response. */
+    /**
+     * The abort record is not forced. If a crash loses it, the participant recovers as prepared, inquires, and gets
+     * ABORT again.
+     */
     writeAbort: emit(({ event }) =>
       write({ record: 'abort' as const, transaction: event.transaction }, 'unforced'),
     ),
@@ -212,7 +219,7 @@ export const participant = setup({
           'tellGranted',
         ],
       },
-      /** A duplicate gets the same response. */
+      /** A duplicate COMMIT is acknowledged again. */
       { guard: not('isOpen'), actions: 'acknowledge' },
     ],
     ABORT: [

@@ -149,7 +149,7 @@ export const lockedCommit = defineSystem({
         machine: participant,
         input: {},
         delays: {
-          // Randomized, or both transactions of a deadlock would time out at the same moment.
+          // The timeout is random, so that the two transactions of a deadlock do not time out together.
           lockTimeout: uniform(lockTimeoutMs, 1.5 * lockTimeoutMs),
           doubt: constant(2 * lockTimeoutMs),
         },

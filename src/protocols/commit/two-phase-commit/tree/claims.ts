@@ -1,6 +1,6 @@
 /**
- * What tree two-phase commit claims: the same as the centralized protocol, and a failed inner site also blocks its
- * subtree.
+ * The claims of tree two-phase commit. They match those of the centralized protocol, except that a failed inner site
+ * also blocks its subtree.
  */
 import type { AnySystem } from '../../../../model/system/system.ts';
 import type { Claim, CommitProtocol } from '../../contract.ts';

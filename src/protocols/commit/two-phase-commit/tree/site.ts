@@ -69,7 +69,7 @@ export const site = setup({
     allAcknowledged: ({ context }) => context.awaiting.length === 0,
     foundPrepared: ({ context }) => context.found === 'prepared',
     foundCommit: ({ context }) => context.found === 'commit',
-    /** No `prepared` record means that no yes was ever sent, so it may abort; the root has decided nothing. */
+    /** A site with an empty log can safely abort: it has never sent a yes vote or, if it is the root, a decision. */
     foundAbortOrNothing: ({ context }) => context.found === 'abort' || context.found === 'none',
     /** A site that has voted yes must not decide unilaterally, even after a timeout. */
     mayDecideAlone: () => false,
@@ -223,7 +223,7 @@ export const site = setup({
         ],
       },
     },
-    /** In doubt, like its whole subtree, for which it has voted yes. */
+    /** The site has voted yes on behalf of its whole subtree, and is in doubt until it learns the decision. */
     prepared: {
       on: {
         COMMIT: {

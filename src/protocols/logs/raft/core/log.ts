@@ -127,7 +127,10 @@ export function conflictAt(log: Log, prevLogIndex: number): Conflict {
   return { index: first, term };
 }
 
-/** The new nextIndex: after the leader's last entry of the conflicting term, or else the index in the hint. */
+/**
+ * The follower's new nextIndex: the index after the leader's last entry of the conflicting term, or the hint's index if
+ * the leader has no such entry.
+ */
 export function nextIndexAfterConflict(log: Log, { index, term }: Conflict): number {
   if (term > 0)
     for (let localIndex = lastIndex(log); localIndex > 0; localIndex--) {

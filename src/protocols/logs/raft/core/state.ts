@@ -22,7 +22,10 @@ export interface CatchUpProgress {
   readonly reached: number;
 }
 
-/** The requester of an admin request, which gets the response. `client` is null for a local operation of the server. */
+/**
+ * The sender of an admin request, to which the response goes. `client` is null if the request is an operation invoked
+ * directly on the server.
+ */
 export interface Requester {
   readonly client: Address | null;
   readonly serial: number;

@@ -51,7 +51,8 @@ export const termActions = {
     term: termOf(event),
     votedFor: null,
     leader: null,
-    // Keep the flag, because the old leader's lease may still depend on this server's promise not to vote.
+    // With leases, `hearsLeader` survives the new term, because the old leader's lease may still depend on this
+    // server's promise not to vote.
     hearsLeader: context.leaseMs > 0 && context.hearsLeader,
   })),
   /** Clears the volatile state of candidates and leaders. */

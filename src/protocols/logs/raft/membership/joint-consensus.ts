@@ -19,7 +19,10 @@ export const jointActions = {
     const currentVoters = configurationOf(context).voters.at(-1) ?? [];
     return { log: withConfiguration(context, [currentVoters, change.voters], change) };
   }),
-  /** C_new inherits the requester of the joint entry. If that entry has been compacted, the client retries. */
+  /**
+   * Appends C_new with the requester of the joint entry. If that entry has been compacted, the requester is unknown,
+   * gets no response and retries.
+   */
   appendNew: serverSetup.assign(({ context }) => {
     const { voters, index } = configurationOf(context);
     const entry = entryAt(context.log, index);

@@ -39,7 +39,10 @@ export function appliedConfiguration(view: RaftView): Configuration {
   return newest;
 }
 
-/** The configurations that may need a majority: the latest applied one, and later ones on any disk. */
+/**
+ * The configurations that may be in force: the latest applied one, and each server's newest one, on disk or in memory,
+ * if it is later.
+ */
 function activeConfigurations(view: RaftView): readonly Voters[] {
   const applied = appliedConfiguration(view);
   const initialServers = initialMembers(view);

@@ -1,6 +1,7 @@
 /**
- * Single-server membership changes (dissertation 4.1 to 4.2.2, with the fix of 2015). Majorities of two configurations
- * that differ by one server always intersect, so one log entry is enough.
+ * Single-server membership changes (dissertation 4.1 to 4.2.2, with the fix of 2015: a leader must first commit an
+ * entry of its own term). Majorities of two configurations that differ by one server always intersect, so one log entry
+ * is enough.
  */
 import type { Address } from '../../../../model/machine/effects.ts';
 import { mark } from '../../../../model/machine/effects.ts';

@@ -155,7 +155,7 @@ export const raftMembersOverSet = variant(raftMembers, 'set', {
   network: { order: 'set', idle: 'disabled' },
   configurations: defaultClusters(
     { standing: 's1 s2', orders: 's1:+s3' },
-    // s1 transfers leadership to s2, and whichever leads removes the other.
+    // s1 transfers leadership to s2, and whichever of the two is the leader removes the other from the cluster.
     { standing: '', orders: 's1:>s2 s1:-s2 s2:-s1' },
   ),
   parameters: {

@@ -45,7 +45,7 @@ const configureActions = [
   ...replicateAndPersist,
 ] as const;
 
-/** The eventless transitions of a leader that drive a transfer or a change to its end. */
+/** The leader's eventless transitions that advance a leadership transfer or a membership change until it completes. */
 export const membershipTransitions = [
   { guard: 'isTargetUpToDate', actions: ['giveUpLease', 'noteSent', 'sendTimeoutNow'] },
   {

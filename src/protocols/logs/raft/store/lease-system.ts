@@ -6,7 +6,7 @@ import { variant } from '../../../../model/system/system.ts';
 import { kvRaft } from './system.ts';
 
 /**
- * Fast messages and writes compared with the election timeout, so that a new leader is elected soon after the lease
+ * Messages and writes take far less than the election timeout, so that a new leader is elected soon after the lease
  * ends.
  */
 const fastTiming = { latency: constant(1), forceLatency: constant(1), horizonMs: 3000 } as const;
@@ -81,7 +81,7 @@ export const kvRaftLeases = variant(kvRaft, 'leases', {
   description: 'A key-value store on Raft with leader leases for reads, under bounded clock drift.',
   parameters: { leases: true },
   timing: 'timed',
-  // Clock values are unbounded, so a check needs a time limit.
+  // Clock values grow without bound, so a check must limit the model's time with `ticks`.
   scope: { crashes: 0, ticks: 4, latency: '0', forceLatency: '0', drift: '1/10' },
   scenarios: leaseScenarios,
   fuzz: {

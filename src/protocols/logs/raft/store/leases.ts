@@ -29,7 +29,9 @@ export function leaseMs(electionMinMs: number, driftPercent: number): number {
   return Math.floor((electionMinMs * (100 - driftPercent)) / (100 + driftPercent));
 }
 
-/** The server's clock reading. Without leases it has no clock. */
+/**
+ * The server's clock reading, taken from the event. Without leases, events carry no reading and the result is infinity.
+ */
 const clockOf = (event: ServerEvent): number =>
   (event as { readonly now?: number }).now ?? Number.POSITIVE_INFINITY;
 

@@ -44,7 +44,8 @@ export const storeScenarios = {
     ],
     faults: [
       { fault: 'partition', groups: [['s1', 'c1']], atMs: 292, forMs: 1000 },
-      // Drops the message from which s2 would learn the commit index.
+      // Drop messages from s2 to s3 briefly, so that the new leader s2 cannot yet commit an entry and learn the commit
+      // index.
       { fault: 'loss', probability: 1, links: [['s2', 's3']], atMs: 446, forMs: 10 },
     ],
   },
