@@ -209,7 +209,7 @@ export function parseActions(
     );
   if (load > simulatedPerSecond || baselineErrors !== undefined || severity !== undefined)
     throw new UserError(
-      `--act simulates every request, so it cannot be combined with --severity, --baseline-errors or a --load above ${simulatedPerSecond}; --set errorPercent=3 adds errors`,
+      `--act simulates every request, so it cannot be combined with --severity, --baseline-errors or a --load above ${simulatedPerSecond}; for baseline errors, use --set errorPercent=3 instead`,
     );
   const actions = Object.entries(act).map(([alert, actionName]) => {
     if (!alerts.includes(alert))

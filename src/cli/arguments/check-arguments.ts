@@ -38,7 +38,7 @@ export function validateCheckArguments(subject: NamedSystem, flags: CheckArgumen
   const { trace } = flags;
   if (subject.system.kind === 'transition-system' && trace !== undefined)
     throw new UserError(
-      `--trace ${trace} writes a run file, but "${subject.system.name}" is a transition system, which has no runs; ` +
+      `--trace ${trace} writes a run file, but "${subject.system.name}" is a transition system, which cannot be simulated; ` +
         'use --json to get its counterexamples',
     );
   if (subject.system.kind === 'transition-system' && flags.workload !== undefined)

@@ -27,7 +27,7 @@ interface ExampleProgram {
 export async function initCommand(name: string, io: Io): Promise<ExitCode> {
   if (!/^[\p{L}\p{N}][\p{L}\p{N}_-]*$/u.test(name))
     throw new UserError(
-      `the name is "${name}"; it must be letters, digits and hyphens, and becomes NAME.ts`,
+      `the name is "${name}"; it must be letters, digits, hyphens and underscores, and becomes NAME.ts`,
     );
   const files = [`${name}.ts`, `${name}.test.ts`] as const;
   for (const file of files)
