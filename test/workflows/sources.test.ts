@@ -98,6 +98,20 @@ test('a list or an object that serverless.yml defines under custom is inserted',
     expect(() => read(`\${self:custom.${name}}`)).toThrow('States.Work.Retry');
 });
 
+test('references of serverless.yml that expand too far are rejected', () => {
+  const Result = Array(1000).fill(`\${self:custom.list}`);
+  const States = { Done: { Type: 'Pass', Result, End: true } };
+  const config = {
+    custom: { list: Array(1000).fill('item') },
+    stepFunctions: { stateMachines: { order: { definition: { StartAt: 'Done', States } } } },
+  };
+  const text = JSON.stringify(config);
+  expect(detect(text, 'serverless.json')).toEqual({ is: 'workflow' });
+  expect(() => readWorkflow(text, 'serverless.json')).toThrow(
+    /^serverless.json#order: .*more than 1 MB/,
+  );
+});
+
 test('a definition in a JSON string, as the AWS CLI prints it, is read', () => {
   const text = JSON.stringify(JSON.stringify(definition));
   expect(detect(text, 'current.json')).toEqual({ is: 'workflow' });

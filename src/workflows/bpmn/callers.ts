@@ -1,11 +1,13 @@
 /** Finds the processes whose waits are bounded by the timers of the call activities that start them. */
 import { groupBy } from '../../model/data/group-by.ts';
 import { type BpmnGraph, type BpmnNode, processOf } from './graph.ts';
+import { startsOf } from './move.ts';
 import { hasTimeout } from './net.ts';
 
 /**
  * Sets `timedCaller` on each process that these files call, if every call of it has a timeout or is made by a process
  * that has a `timedCaller` itself. Processes that share an id are skipped, because calls of that id are ambiguous.
+ * So are those that an event can start without a caller.
  */
 export function connectCallers(graphs: readonly BpmnGraph[]): void {
   const callsById = groupBy(
@@ -24,7 +26,8 @@ export function connectCallers(graphs: readonly BpmnGraph[]): void {
     const calls = callsById.get(id) ?? [];
     if (process === undefined || namesake !== undefined || process.timedCaller !== undefined)
       continue;
-    if (!calls.every(isTimed)) continue;
+    if (!calls.every(isTimed) || startsOf(process).some(({ trigger }) => trigger !== 'none'))
+      continue;
     process.timedCaller = calls[0];
     for (const call of callsByProcess.get(process) ?? []) pendingIds.push(call.calls);
   }

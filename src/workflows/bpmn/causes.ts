@@ -144,16 +144,23 @@ export function needsOtherInstance(path: readonly Move[], senders: readonly Bpmn
   });
 }
 
-/**
- * Finds a handler on the path that interrupts a scope containing a timer, and whose message is one that its own process
- * sends.
- */
+/** Whether a scope has a timer, and a terminate or error event can follow it. Any other timer ends no wait outside it. */
+function hasDeadline(scope: BpmnNode): boolean {
+  const timers = descendantsOf(scope).filter(({ trigger }) => trigger === 'timer');
+  const later = downstreamOf([...timers, ...scope.outgoing.map(({ target }) => target)]);
+  return (
+    timers.length > 0 &&
+    [...later].some(
+      ({ kind, trigger }) => kind === 'end' && (trigger === 'terminate' || trigger === 'error'),
+    )
+  );
+}
+
+/** The event on the path that interrupts a scope with a deadline, on a message that the process itself sends. */
 export function timerCancelledByOwnMessage(path: readonly Move[]): BpmnNode | undefined {
   return path
     .flatMap(({ nature, clears, passes }) =>
-      nature === 'optional' &&
-      clears !== undefined &&
-      descendantsOf(clears).some(({ trigger }) => trigger === 'timer')
+      nature === 'optional' && clears !== undefined && hasDeadline(clears)
         ? clears.handlers.filter((handler) => passes.includes(handler))
         : [],
     )

@@ -16,6 +16,8 @@ export interface EnclosedDefinition {
   /** The external location of the definition, according to the template. */
   readonly elsewhere?: string;
   readonly references?: References;
+  /** The content of `serverless.yml`, to which `${self:...}` refers. */
+  readonly serverlessConfig?: JsonObject;
 }
 
 /** The named state machines that are embedded in a template or an AWS CLI output; undefined for any other file. */
@@ -78,32 +80,12 @@ function serverlessDefinitions(value: JsonObject): readonly EnclosedDefinition[]
       (typeof definition === 'string' && /^\$\{file\((.+?)\)/.exec(definition)) || [];
     if (file !== undefined) return [{ name, elsewhere: file }];
     return isObject(entry) && definition !== undefined
-      ? [{ name, definition: withPlaceholders(withSelfReferences(definition, value)) }]
+      ? [{ name, definition: withPlaceholders(definition), serverlessConfig: value }]
       : [];
   });
   if (isObject(resources) && isObject(resources.Resources))
     definitions.push(...templateDefinitions(resources.Resources));
   return definitions.length > 0 || stepFunctions !== undefined ? definitions : undefined;
-}
-
-/**
- * Replaces each `${self:custom.retry}` that names an object or a list of the same `serverless.yml`. References inside
- * the inserted value stay as placeholders, so a cycle cannot expand.
- */
-function withSelfReferences(value: Json, config: JsonObject): Json {
-  if (Array.isArray(value)) return value.map((item) => withSelfReferences(item as Json, config));
-  if (isObject(value))
-    return Object.fromEntries(
-      Object.entries(value).map(([key, child]) => [key, withSelfReferences(child, config)]),
-    );
-  const [, path] = /^\$\{self:([\w.-]+)\}$/.exec(String(value)) ?? [];
-  const target = path
-    ?.split('.')
-    .reduce<Json | undefined>(
-      (parent, key) => (isObject(parent) && Object.hasOwn(parent, key) ? parent[key] : undefined),
-      config,
-    );
-  return typeof target === 'object' && target !== null ? target : value;
 }
 
 const isStateMachine = (type: Json | undefined): boolean =>
@@ -119,7 +101,7 @@ export function resolveIncluded(value: JsonObject): Json {
 }
 
 /** Replaces CloudFormation's intrinsic functions with `${...}` placeholders. */
-function withPlaceholders(value: Json): Json {
+export function withPlaceholders(value: Json): Json {
   if (Array.isArray(value)) return value.map((item) => withPlaceholders(item as Json));
   if (!isObject(value)) return value;
   const [[name = '', argument = null] = [], ...otherEntries] = Object.entries(value);

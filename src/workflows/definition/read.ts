@@ -5,6 +5,7 @@ import { withoutTerraformSyntax } from '../sources/terraform.ts';
 import { type EnclosedDefinition, enclosedDefinitions, resolveIncluded } from './enclosing.ts';
 import { isQuotedDefinition, parseJsonOrYaml } from './parse.ts';
 import { withReferences } from './references.ts';
+import { withSelfReferences } from './self-references.ts';
 import type { MachineDefinition } from './types.ts';
 import { validateDefinition } from './validate.ts';
 
@@ -71,11 +72,13 @@ function readDefinitions(text: string, file: string): Definitions {
       inside: [{ name: undefined, machine: validateDefinition(resolveIncluded(value), file) }],
       elsewhere: [],
     };
-  const embedded = enclosed.flatMap(({ name, definition, references }) => {
+  const embedded = enclosed.flatMap(({ name, definition, references, serverlessConfig }) => {
     if (definition === undefined) return [];
     const location = `${file}#${name}`;
-    const parsed =
-      typeof definition === 'string' ? parseJsonOrYaml(definition, location) : definition;
+    const resolved = serverlessConfig
+      ? withSelfReferences(definition, serverlessConfig, location)
+      : definition;
+    const parsed = typeof resolved === 'string' ? parseJsonOrYaml(resolved, location) : resolved;
     return [
       {
         name,

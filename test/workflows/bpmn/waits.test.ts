@@ -49,6 +49,17 @@ describe('a wait in a called process', () => {
     expect(bpmnFindings(called).findings).toMatchObject([{ severity }]);
   });
 
+  test.each(['message', 'timer'])(
+    'stays an error if a %s also starts the process',
+    async (trigger) => {
+      const start = event('startEvent', 'own', trigger) + flows('own>wa');
+      const called = process('w', start + node('receiveTask', 'wa'));
+      expect(await found(definitions(called + calling('a', 'w', 'interrupting')))).toEqual([
+        'error unbounded-wait: wa',
+      ]);
+    },
+  );
+
   test('stays an error if two processes have the called id', async () => {
     const files = await Promise.all(
       [waiting, waiting, calling('a', 'w', 'interrupting')].map((xml) =>
@@ -64,31 +75,36 @@ describe('a wait in a called process', () => {
 });
 
 test.each([
-  ['the process itself', 'done', 'warning'],
-  ['someone else', 'other', 'error'],
-])('a timer that a message from %s can stop', async (_, sent, severity) => {
-  const text = processOf(
-    node('parallelGateway', 'fork'),
-    node('receiveTask', 'wait'),
-    event('intermediateThrowEvent', 'send', 'message', '', `messageRef="${sent}"`),
-    node(
-      'subProcess',
-      'deadline',
-      node('startEvent', 'ds') +
-        event('intermediateCatchEvent', 'timer', 'timer') +
-        node('endEvent', 'de') +
-        flows('ds>timer>de'),
-    ),
-    event('boundaryEvent', 'stop', 'message', 'attachedToRef="deadline"', 'messageRef="done"'),
-    event('endEvent', 'expired', 'terminate'),
-    node('endEvent', 'stopped'),
-    flows('s>fork>wait>send>e', 'fork>deadline>expired', 'stop>stopped'),
-  ).replace(
-    '<process ',
-    '<message id="done" name="done"/><message id="other" name="other"/><process ',
-  );
-  expect(await found(text)).toEqual([`${severity} unbounded-wait: wait`]);
-});
+  ['the process itself', true, 'done', 'warning'],
+  ['someone else', true, 'other', 'error'],
+  ['the process itself', false, 'done', 'error'],
+])(
+  'a timer that a message from %s can stop (it ends the wait: %s)',
+  async (_, endsWait, sent, severity) => {
+    const text = processOf(
+      node('parallelGateway', 'fork'),
+      node('receiveTask', 'wait'),
+      event('intermediateThrowEvent', 'send', 'message', '', `messageRef="${sent}"`),
+      node(
+        'subProcess',
+        'deadline',
+        node('startEvent', 'ds') +
+          event('intermediateCatchEvent', 'timer', 'timer') +
+          node('endEvent', 'de') +
+          flows('ds>timer>de'),
+      ),
+      event('boundaryEvent', 'stop', 'message', 'attachedToRef="deadline"', 'messageRef="done"'),
+      endsWait ? event('endEvent', 'expired', 'terminate') : node('endEvent', 'expired'),
+      node('endEvent', 'stopped'),
+      tasks('log', 'notify'),
+      flows('s>fork>wait>send>e', 'fork>deadline>log>notify>expired', 'stop>stopped'),
+    ).replace(
+      '<process ',
+      '<message id="done" name="done"/><message id="other" name="other"/><process ',
+    );
+    expect(await found(text)).toEqual([`${severity} unbounded-wait: wait`]);
+  },
+);
 
 test.each([true, false])(
   'an event subprocess starts before the last task ends (interrupting: %s)',
