@@ -2,9 +2,10 @@
 
 import { enableCallLevel } from '../../designs/calls/enable.ts';
 import { suggestion, UserError } from '../../model/data/errors.ts';
-import { formatValue } from '../../model/data/fields.ts';
-import type { Address, NodeId } from '../../model/machine/effects.ts';
+import { validateOptions } from '../../model/data/fields.ts';
+import type { Address, NodeId, Send } from '../../model/machine/effects.ts';
 import { defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
+import { type Policies, type StepPolicies, stepPolicies } from '../orchestrators/policies.ts';
 import { withOrigin } from '../services/origins.ts';
 import type { NodesById, Services } from '../services/services.ts';
 import { compile, familiesOf, familyOf } from './compile.ts';
@@ -24,12 +25,43 @@ export function defineComposition(
   composition: Composition,
   directory: Directory,
 ): Node {
-  const compiled = compile(composition, id, directory);
-  const node = defineNode({
-    processes: { desk: defineProcess({ machine: compositionDispatcher(id), isMain: true }) },
-    families: { flow: familyOf(compiled), ...familiesOf(compiled) },
+  return compositionNode(id, composition, directory, {
+    stackOf: () => undefined,
+    stacksOf: () => [],
   });
-  return withOrigin(node, { kind: 'composition', workflows: { [id]: composition }, directory });
+}
+
+/** The node of a composition, with its own instances of the policies that its calls pass through. */
+function compositionNode(
+  id: NodeId,
+  composition: Composition,
+  directory: Directory,
+  { stackOf, stacksOf }: Pick<StepPolicies, 'stackOf' | 'stacksOf'>,
+): Node {
+  const viaPolicies = (service: string, key: string, direct: Send): Send => {
+    const stack = stackOf(service, key);
+    return stack === undefined ? direct : { ...direct, to: stack.top };
+  };
+  const stacks = stacksOf(composition);
+  const guardedDirectory: Directory = {
+    call: (service, key, input) => viaPolicies(service, key, directory.call(service, key, input)),
+    cancel: (service, key) => viaPolicies(service, key, directory.cancel(service, key)),
+  };
+  const compiled = compile(composition, id, stacks.length === 0 ? directory : guardedDirectory);
+  const desk = defineProcess({ machine: compositionDispatcher(id), isMain: true });
+  const node = defineNode({
+    processes: Object.assign({ desk }, ...stacks.map(({ processes }) => processes)),
+    families: Object.assign(
+      { flow: familyOf(compiled), ...familiesOf(compiled) },
+      ...stacks.map(({ families }) => families),
+    ),
+  });
+  return withOrigin(node, {
+    kind: 'composition',
+    workflows: { [id]: composition },
+    directory,
+    policiesOf: (service, key) => stackOf(service, key)?.policies,
+  });
 }
 
 /**
@@ -101,6 +133,9 @@ export function registryWith<TService extends string, TId extends string>(
  *       order: sequence(task('stock'), task('payments')),
  *       orders: forEach((list: readonly Order[]) => list, task('order'), { concurrency: 2 }),
  *     })
+ *
+ * `policies` are resilience policies around the calls of services, the outermost first: one list for all services, or
+ * lists by the id of a service or of a task. Each composition has its own instances of them.
  */
 export function withCompositions<
   TService extends string,
@@ -109,16 +144,24 @@ export function withCompositions<
 >(
   services: Services<TService, TNodes>,
   compositions: Readonly<Record<TId, Composition>>,
-  ...unexpected: readonly never[]
+  options: { readonly policies?: Policies } = {},
 ): Services<TService | TId, TNodes & NodesById<TId>> {
-  if (unexpected.some((argument) => argument !== undefined))
-    throw new UserError(
-      `withCompositions takes two arguments, but was also given ${formatValue(unexpected[0])}; for retries and timeouts, run the compositions on an orchestrator, which has the option \`policies\``,
-      'invalid-system',
-    );
+  validateOptions('withCompositions', options, { policies: true });
   const registry = registryWith(services, compositions, (id) => `${id}/desk`);
+  const directory = registry as Directory;
+  const catalog = {
+    compositions: Object.values<Composition>(compositions).filter(isComposition),
+    hasCode: false,
+    has: (id: string) => Object.hasOwn(compositions, id),
+  };
+  const policies = stepPolicies(
+    options.policies,
+    catalog,
+    directory,
+    (service, key) => directory.cancel(service, key).to,
+  );
   const nodes = (Object.keys(compositions) as TId[]).map(
-    (id) => [id, defineComposition(id, compositions[id], registry as Directory)] as const,
+    (id) => [id, compositionNode(id, compositions[id], directory, policies)] as const,
   );
   return { ...registry, nodes: { ...services.nodes, ...Object.fromEntries(nodes) } as never };
 }

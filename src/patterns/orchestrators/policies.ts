@@ -1,8 +1,9 @@
 /**
- * Resilience policies around the steps of workflows. They are processes of the orchestrator's node, between a step and
- * its requests, so they are the same under every orchestrator. Their state is in memory.
+ * Resilience policies around the steps of workflows. They are processes of the node that runs the workflow, between a
+ * step and its requests, so they are the same under every orchestrator, and without one. Their state is in memory.
  */
 import { suggestion, UserError } from '../../model/data/errors.ts';
+import type { Send } from '../../model/machine/effects.ts';
 import type { Family, Process } from '../../model/machine/process.ts';
 import { instanceName, stepNameOf } from '../composition/flow.ts';
 import type { Directory } from '../composition/flow-messages.ts';
@@ -24,6 +25,8 @@ export interface PolicyStack {
   readonly policies: readonly Policy[];
   /** The process of the outermost policy. */
   readonly top: string;
+  readonly processes: Readonly<Record<string, Process>>;
+  readonly families: Readonly<Record<string, Family>>;
 }
 
 export interface StepPolicies {
@@ -31,6 +34,8 @@ export interface StepPolicies {
   readonly processes: Readonly<Record<string, Process>>;
   readonly families: Readonly<Record<string, Family>>;
   stackOf(service: string, key: string): PolicyStack | undefined;
+  /** The stacks through which the calls of one composition pass. */
+  stacksOf(composition: Composition): readonly PolicyStack[];
 }
 
 type CalledTask = Task & { readonly id?: string; readonly isInAtomic: boolean };
@@ -41,11 +46,15 @@ function tasksOf(part: Composition, isInAtomic = false): readonly CalledTask[] {
   return childrenOf(part).flatMap((inner) => tasksOf(inner, isAtomic));
 }
 
-/** Throws a {@link UserError} for policies that would have no effect, or would break an atomic step. */
+/**
+ * Throws a {@link UserError} for policies that would have no effect, or would break an atomic step. `attemptAddress`
+ * is where the innermost policy sends an attempt: by default, to the orchestrator's step.
+ */
 export function stepPolicies(
   configured: Policies | undefined,
-  catalog: Catalog,
+  catalog: Pick<Catalog, 'compositions' | 'hasCode' | 'has'>,
   directory: Directory,
+  attemptAddress: (service: string, key: string) => Send['to'] = (_, key) => stepAddress(key),
 ): StepPolicies {
   // A workflow written as code can call any service.
   const codeTasks = catalog.hasCode ? (directory.ids ?? []).map((id) => task(id)) : [];
@@ -68,7 +77,7 @@ export function stepPolicies(
     const parts = stackPolicies(policies, {
       prefix: `${name}-`,
       addressOf: ({ type, service, key }) =>
-        type === 'probe' ? directory.cancel(service, key).to : stepAddress(key),
+        type === 'probe' ? directory.cancel(service, key).to : attemptAddress(service, key),
       effects: (service) => {
         if (catalog.has(service))
           throw new UserError(
@@ -79,7 +88,12 @@ export function stepPolicies(
         return directory.effects?.(service) ?? 'none';
       },
     });
-    stacks.set(name, { policies, top: parts.names[0] ?? '' });
+    stacks.set(name, {
+      policies,
+      top: parts.names[0] ?? '',
+      processes: parts.processes,
+      families: parts.families,
+    });
     Object.assign(processes, parts.processes);
     Object.assign(families, parts.families);
   }
@@ -96,6 +110,14 @@ export function stepPolicies(
     families,
     stackOf: (service, key) =>
       stacks.size === 0 ? undefined : stackFor(service, stepNameOf(key).split('.').at(-1)),
+    stacksOf: (composition) =>
+      stacks.size === 0
+        ? []
+        : [
+            ...new Set(
+              tasksOf(composition).flatMap(({ service, id }) => stackFor(service, id) ?? []),
+            ),
+          ],
   };
 }
 

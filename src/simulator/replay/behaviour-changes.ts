@@ -73,8 +73,8 @@ export const behaviourChanges: readonly BehaviourChange[] = [
     release: '0.3.0',
     system: /./,
     field: 'definition',
-    kind: /withCompositions takes two arguments/,
-    change: 'an argument that was ignored is rejected',
+    kind: /withCompositions: (unknown option|options is)/,
+    change: 'an invalid argument that was ignored is rejected',
   },
   {
     release: '0.3.0',

@@ -184,7 +184,7 @@ function generatedSystem(seed: number, properties: readonly Property[]): AnySyst
   const plain = defineServices({ a: options(), b: options() });
   const services =
     draw(4) === 0
-      ? withCompositions(plain, { order })
+      ? withCompositions(plain, { order }, { policies: { a: generatedPolicies(draw) } })
       : withOrchestrator(plain, { order }, { policies: { a: generatedPolicies(draw) } });
   return defineSystem({
     name: `generated-${seed}`,

@@ -416,9 +416,3 @@ describe('in a plain actor', () => {
     });
   });
 });
-
-test('withCompositions rejects a third argument, which it would otherwise ignore', () => {
-  const backends = defineServices({ prices: {} });
-  const options = { policies: [] } as never;
-  expect(() => withCompositions(backends, { page: task('prices') }, options)).toThrow(/policies/);
-});
