@@ -33,6 +33,7 @@ export type Block =
   | { readonly kind: 'listing'; readonly label: string; readonly text: string }
   | { readonly kind: 'story'; readonly story: ReturnType<typeof storyParts> }
   | { readonly kind: 'figure'; readonly content: readonly Block[]; readonly caption: Text }
+  | { readonly kind: 'cards'; readonly cards: readonly Card[] }
   | Picture
   | Table
   | Details
@@ -42,6 +43,8 @@ export interface Picture {
   readonly kind: 'picture';
   readonly label: string;
   readonly svg: string;
+  /** The same picture, drawn for a phone. */
+  readonly narrowSvg?: string;
   /** The Vega-Lite specification of a chart, as JSON. */
   readonly specification?: string;
 }
@@ -49,10 +52,25 @@ export interface Picture {
 export interface Table {
   readonly kind: 'table';
   readonly label: string;
-  readonly columns: readonly { readonly head: string; readonly isNumber: boolean }[];
+  readonly columns: readonly {
+    readonly head: string;
+    readonly isNumber: boolean;
+    readonly group?: string | undefined;
+  }[];
   readonly rows: readonly (readonly Text[])[];
+  /** The heading of each group of rows, by the index of its first row. */
+  readonly groups?: Readonly<Record<number, Text>>;
   /** A wide table scrolls on a narrow screen instead of wrapping its cells. */
   readonly isWide: boolean;
+  /** On a narrow screen each row is a card, with its first cell as the title. */
+  readonly isCards?: boolean;
+}
+
+/** A box with a title. Cards stand in two columns if there is room; a wide card spans both. */
+export interface Card {
+  readonly title: string;
+  readonly blocks: readonly Block[];
+  readonly isWide?: boolean;
 }
 
 /** A collapsed section. */
@@ -108,6 +126,7 @@ export function paragraph(text: Text, style?: ParagraphStyle): Block {
 }
 
 export const list = (items: readonly Text[]): Block => ({ kind: 'list', items });
+export const cards = (items: readonly Card[]): Block => ({ kind: 'cards', cards: items });
 export const picture = (svg: string, label: string): Picture => ({ kind: 'picture', svg, label });
 export const storyOf = (source: Told): Block => ({ kind: 'story', story: storyParts(source) });
 
@@ -126,7 +145,14 @@ export function packedDetails(id: string, summary: string, blocks: readonly Bloc
 export interface Column<T> {
   readonly head: string;
   readonly isNumber?: boolean;
+  /** A heading above the adjacent columns that have the same group. */
+  readonly group?: string;
   readonly cell: (row: T) => Text | number;
+}
+
+interface TableOptions<T> extends Partial<Pick<Table, 'isWide' | 'isCards'>> {
+  /** A heading above the adjacent rows that have the same group. */
+  readonly groupOf?: (row: T) => Text;
 }
 
 /** Builds a table. A column is right-aligned if it is configured so, or if it holds numbers. */
@@ -134,15 +160,22 @@ export function table<T>(
   label: string,
   rows: readonly T[],
   columns: readonly Column<T>[],
-  { isWide = false } = {},
+  { isWide = false, isCards = false, groupOf }: TableOptions<T> = {},
 ): Table {
   const cells = rows.map((row) => columns.map(({ cell }) => cell(row)));
+  const groups = groupOf === undefined ? [] : rows.map(groupOf);
+  const firstOfGroups = [...groups.entries()].filter(
+    ([index, group]) => JSON.stringify(group) !== JSON.stringify(groups[index - 1]),
+  );
   return {
     kind: 'table',
     label,
     isWide,
-    columns: columns.map(({ head, isNumber }, index) => ({
+    isCards,
+    groups: Object.fromEntries(firstOfGroups),
+    columns: columns.map(({ head, isNumber, group }, index) => ({
       head,
+      group,
       isNumber: isNumber ?? isNumeric(cells.map((row) => row[index] ?? '')),
     })),
     rows: cells.map((row) => row.map((cell) => (typeof cell === 'number' ? String(cell) : cell))),

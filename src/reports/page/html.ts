@@ -3,6 +3,7 @@ import { deflateRawSync } from 'node:zlib';
 import { steppingScript } from '../diagrams/stepping.ts';
 import {
   type Block,
+  type Card,
   type Details,
   type Document,
   type Inline,
@@ -15,6 +16,7 @@ import {
 import { element, escapeHtml } from './markup.ts';
 import * as html from './page.ts';
 import { sliderScript, unpackScript } from './scripts.ts';
+import { table } from './table.ts';
 
 export function htmlOf({ title, blocks, footer }: Document): string {
   const body = [
@@ -75,6 +77,8 @@ function blockHtml(block: Block): string {
         textHtml(block.caption),
       );
     }
+    case 'cards':
+      return `<div class="cards">${block.cards.map(cardHtml).join('')}</div>`;
     case 'picture':
       return pictureHtml(block);
     case 'table':
@@ -89,21 +93,34 @@ function blockHtml(block: Block): string {
 const isChart = (block: Block): boolean =>
   block.kind === 'picture' && block.specification !== undefined;
 
-/** The HTML of a picture. A chart scales with the page while its text stays legible, and scrolls on a narrower page. */
-function pictureHtml(picture: Picture): string {
-  const { svg, label } = picture;
-  if (!isChart(picture)) return html.scrolling(svg, label);
-  const width = Number(/ width="([\d.]+)"/.exec(svg)?.[1]);
-  const style = `min-width:${Math.round(0.85 * width)}px;max-width:${Math.round(1.3 * width)}px`;
-  return html.scrolling(element('div', { class: 'plot', style }, svg), label);
+function cardHtml({ title, blocks, isWide }: Card): string {
+  const content = `<h3>${escapeHtml(title)}</h3>${blocksHtml(blocks)}`;
+  return element('section', { class: isWide ? 'card wide' : 'card' }, content);
 }
 
-function tableHtml({ label, columns, rows, isWide }: Table): string {
+/**
+ * The HTML of a picture. A chart scales with the page while its text stays legible. On a narrower page it is replaced
+ * by its narrow drawing, or scrolls if it has none.
+ */
+function pictureHtml(picture: Picture): string {
+  const { svg, narrowSvg, label } = picture;
+  if (!isChart(picture)) return html.scrolling(svg, label);
+  const plot = (drawing: string, className: string, minimumScale: number): string => {
+    const width = Number(/ width="([\d.]+)"/.exec(drawing)?.[1]);
+    const style = `min-width:${Math.round(minimumScale * width)}px;max-width:${Math.round(1.25 * width)}px`;
+    return element('div', { class: className, style }, drawing);
+  };
+  if (narrowSvg === undefined) return html.scrolling(plot(svg, 'plot', 0.85), label);
+  return `<div>${plot(svg, 'plot for-wide', 0)}${plot(narrowSvg, 'plot for-narrow', 0)}</div>`;
+}
+
+function tableHtml({ label, columns, rows, groups = {}, isWide, isCards }: Table): string {
   const cells = columns.map((column, index) => ({
     ...column,
     cell: (row: readonly Text[]) => textHtml(row[index] ?? ''),
   }));
-  return html.scrolling(html.table(rows, cells, isWide), label);
+  const headings = rows.map((_, index) => groups[index] && textHtml(groups[index]));
+  return html.scrolling(table(rows, cells, isWide, { isCards, headings }), label);
 }
 
 function detailsHtml({ id, summary, blocks, isPacked }: Details): string {

@@ -5,6 +5,7 @@ import {
   type Inline,
   type Picture,
   renderText,
+  type Table,
   type Text,
   type WrittenFile,
 } from './document.ts';
@@ -80,23 +81,35 @@ class MarkdownRenderer {
       }
       case 'figure':
         return [...this.blocks(block.content), this.text(block.caption)];
+      case 'cards':
+        return block.cards.flatMap(({ title, blocks }) => [
+          `### ${escapedText(title)}`,
+          ...this.blocks(blocks),
+        ]);
       case 'picture':
         return [this.#picture(block)];
-      case 'table': {
-        const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
-        const lines = [
-          block.columns.map(({ head }) => escapedText(head)),
-          block.columns.map(() => '---'),
-          ...block.rows.map((row) => row.map((cell) => this.text(cell))),
-        ];
-        return [lines.map(line).join('\n')];
-      }
+      case 'table':
+        return [this.#table(block)];
       case 'details':
         if (block.isPacked) return [`- ${escapedText(block.summary)}`];
         return [`**${escapedText(block.summary)}**`, ...this.blocks(block.blocks)];
       case 'slider':
         return this.blocks(block.frames[block.initial]?.blocks ?? []);
     }
+  }
+
+  #table({ columns, rows, groups = {} }: Table): string {
+    const lines = [
+      columns.map(({ head, group }) => escapedText(group ? `${group}: ${head}` : head)),
+      columns.map(() => '---'),
+      ...rows.flatMap((row, index) => {
+        const cells = row.map((cell) => this.text(cell));
+        const group = groups[index];
+        if (group === undefined) return [cells];
+        return [[`**${this.text(group)}**`, ...columns.slice(1).map(() => '')], cells];
+      }),
+    ];
+    return lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
   }
 
   #picture({ svg, label, specification }: Picture): string {

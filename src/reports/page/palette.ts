@@ -1,6 +1,7 @@
 /**
  * Colours as CSS custom properties with a light and a dark value. Each colour has one meaning on a page, and
- * a word or shape always accompanies it.
+ * a word or shape always accompanies it. As text, each has a contrast of at least 4.5 on `paper` and on `band` (WCAG 2.2,
+ * level AA).
  */
 
 /** The hues that states, series and bands may have. */
@@ -15,13 +16,13 @@ const lightPalette: Readonly<Record<string, string>> = {
   line: '#c9d0d9',
   paper: '#ffffff',
   band: '#eceff3',
-  slate: '#6b7685',
+  slate: '#5f6a79',
   blue: '#1f6fb8',
-  amber: '#b86e00',
-  green: '#1a7f4b',
+  amber: '#986000',
+  green: '#177545',
   red: '#c0392b',
   violet: '#7a4fc0',
-  teal: '#0f7f86',
+  teal: '#0d7278',
   pink: '#b83d83',
 };
 
