@@ -168,6 +168,9 @@ export const optionCases: Readonly<Record<string, OptionCase>> = {
     (options) => patterns.defineOrchestrator({ pay: card }, services, options),
     { deploys },
   ),
+  withCompositions: caseOf((options) =>
+    patterns.withCompositions(services, { pay: card }, options),
+  ),
   withOrchestrator: caseOf(
     (options) => patterns.withOrchestrator(services, { pay: card }, options),
     {
@@ -255,7 +258,7 @@ export const withoutOptions = `
   readBpmn readRules readRunFile readSchedule readText readWorkflow readWorkflows readWorkload replaceRecords replay
   replicate ruleFilesOf runFileOf runLink runUnitTests scopeUnder seenDespiteFailure send sequence seriesCsv
   seriesJsonLines shiviz shown situationOf soundness specificationOf start startPagesOf stateDigest stateKey statechart
-  stop suggestion summaryOf task uniform verifyWorkflow viewOf wait withCompositions withExporter withId withSessions
+  stop suggestion summaryOf task uniform verifyWorkflow viewOf wait withExporter withId withSessions
   workflowSystem write writeRunFile writeText writeWorkflow writesIn
 `
   .trim()
