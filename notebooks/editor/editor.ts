@@ -27,7 +27,7 @@ export interface Editor {
 
 /** `link` is an encoded run, which is replayed at once. */
 export function createEditor(example: Example, link?: string): Editor {
-  const { file, lab } = example;
+  const { file, lab, actions: offered = ['check', 'run', 'fuzz'] } = example;
   const draft = loadDraft(file);
   const initialSettings = { ...defaultSettings, ...example.settings };
   const settings = { ...initialSettings, ...draft.settings };
@@ -40,7 +40,7 @@ export function createEditor(example: Example, link?: string): Editor {
     file,
     text: draft.source ?? example.source,
     onChange: () => handleChange(),
-    onSubmit: () => (lab === undefined ? analyse('check') : grade(lab)),
+    onSubmit: () => (lab === undefined ? analyse(offered[0] ?? 'check') : grade(lab)),
   });
 
   function handleChange(): void {
@@ -138,11 +138,9 @@ export function createEditor(example: Example, link?: string): Editor {
 
   const actions =
     lab === undefined
-      ? [
-          button('Check', () => analyse('check')),
-          button('Run', () => analyse('run')),
-          button('Fuzz', () => analyse('fuzz')),
-        ]
+      ? offered.map((action) =>
+          button({ check: 'Check', run: 'Run', fuzz: 'Fuzz' }[action], () => analyse(action)),
+        )
       : [button('Grade', () => grade(lab))];
   const command = lab === undefined ? `check ${file}` : `lab ${Number.parseInt(lab, 10)} ${file}`;
   footer.append(

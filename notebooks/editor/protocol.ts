@@ -12,18 +12,24 @@ export interface Settings {
   readonly seed: string;
 }
 
+export type Action = 'check' | 'run' | 'fuzz';
+
 export interface Example {
   /** The name of the download. It also identifies the example in drafts and links. */
   readonly file: string;
   readonly title: string;
   readonly source: string;
   readonly settings?: Partial<Settings>;
+  /** The analyses that are offered; Ctrl+Enter starts the first. Default: all. */
+  readonly actions?: readonly Action[];
+  /** For a design of the cookbook: the parameters that bring its bugs back. */
+  readonly bugs?: readonly { readonly set: string; readonly bug: string; readonly fix: string }[];
   /** The name of the lab, if the source is a lab's rules file. */
   readonly lab?: string;
 }
 
 export type Job = { readonly source: string; readonly file: string } & (
-  | { readonly action: 'run' | 'check' | 'fuzz'; readonly settings: Settings }
+  | { readonly action: Action; readonly settings: Settings }
   | { readonly action: 'grade'; readonly lab: string }
   | { readonly action: 'replay'; readonly link: string }
 );

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Example } from '../editor/protocol.ts';
+import type { Action, Example } from '../editor/protocol.ts';
 
 /** The root of the repository. Other paths here are relative to it, with forward slashes. */
 export const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -37,7 +37,7 @@ export function coursePages(): ReadonlyMap<string, string> {
   ]);
 }
 
-/** The examples of the playground. A lesson embeds one by its path. */
+/** The examples with a title or settings of their own. A lesson embeds an example by its path. */
 const catalogue: Readonly<Record<string, Pick<Example, 'title' | 'settings'>>> = {
   'docs/examples/first.ts': { title: 'A retry charges the customer twice' },
   'docs/examples/first-with-log.ts': {
@@ -47,10 +47,6 @@ const catalogue: Readonly<Record<string, Pick<Example, 'title' | 'settings'>>> =
   'notebooks/examples/seat.ts': {
     title: 'Selling the last seat',
     settings: { scope: 'crashes=1' },
-  },
-  'docs/examples/designs/trip.ts': {
-    title: 'A saga: a charge arrives after its refund',
-    settings: { set: 'remembersRefunds=false' },
   },
   'notebooks/examples/lost-update.ts': { title: 'A lost update' },
   'notebooks/examples/paxos-rules.ts': {
@@ -64,14 +60,69 @@ const catalogue: Readonly<Record<string, Pick<Example, 'title' | 'settings'>>> =
   'notebooks/examples/order-workflow.ts': { title: 'A workflow with a wrong compensation' },
 };
 
-export const examplePaths = (): readonly string[] => Object.keys(catalogue);
+/** The rows of the table in docs/cookbook.md. */
+function recipes() {
+  const row = /^\| \[(.+?)\]\((.+?)\) \| `(.+?)` \| (.+?) \| (.+?) \|$/gm;
+  return [...textOf('docs/cookbook.md').matchAll(row)].map(
+    ([, title = '', link, set = '', bug = '', fix = '']) => ({
+      path: `docs/${link}`,
+      title,
+      variant: { set, bug, fix },
+    }),
+  );
+}
+
+/** The catalogue, every other system in notebooks/examples, and the designs of the cookbook. */
+export function examplePaths(): readonly string[] {
+  const exercises = readdirSync(join(root, 'notebooks/examples'))
+    .map((file) => `notebooks/examples/${file}`)
+    .filter((path) => path.endsWith('.ts') && textOf(path).includes('export const system'));
+  return [
+    ...new Set([
+      ...Object.keys(catalogue),
+      ...exercises.sort(),
+      ...recipes().map(({ path }) => path),
+    ]),
+  ];
+}
 
 export function exampleAt(path: string): Example {
   const source = textOf(path);
-  const lab = /^labs\/([^/]+)\/rules\.ts$/.exec(path)?.[1];
+  const lab = /^labs\/([^/]+)\/[^/]+\.ts$/.exec(path)?.[1];
   if (lab !== undefined)
     return { file: `lab${Number.parseInt(lab, 10)}.ts`, title: lab, source, lab };
-  const entry = catalogue[path];
-  if (entry === undefined) throw new Error(`${path} is not in the catalogue of kit/course.ts`);
-  return { ...entry, file: posix.basename(path), source };
+  if (!examplePaths().includes(path))
+    throw new Error(
+      `${path} is no example; put a module that exports \`system\` in notebooks/examples`,
+    );
+  const file = posix.basename(path);
+  const rows = recipes().filter((recipe) => recipe.path === path);
+  if (rows.length === 0) return { ...describedBy(source, file), ...catalogue[path], file };
+  const bugs = rows.map(({ variant }) => variant);
+  const title = [...new Set(rows.map((recipe) => recipe.title))]
+    .join(' and ')
+    .replace(/ and \w/, (text) => text.toLowerCase());
+  return { file, title, source, bugs, settings: { set: bugs[0]?.set ?? '' } };
+}
+
+/**
+ * An exercise's title is the first sentence of its first comment. The optional line
+ * `// Editor: --set a=1 --scope crashes=1 --scenario storm --only run` gives its settings, and is not shown.
+ */
+function describedBy(text: string, file: string): Omit<Example, 'file'> {
+  const [line = '', options = ''] = /^\/\/ Editor:(.*)\n/m.exec(text) ?? [];
+  const source = text.replace(line, '');
+  const title = /^(?:\/\/|\/\*\*)[\s*]*(.+?)(?:\.(?: |$)|$)/m.exec(source)?.[1] ?? file;
+  const pairs = [...options.matchAll(/--(\S+) (.+?)(?= --|$)/g)].map(
+    ([, name = '', value]) => [name, value] as const,
+  );
+  const unknown = pairs.find(
+    ([name]) => !['set', 'scope', 'scenario', 'seed', 'only'].includes(name),
+  );
+  if (unknown !== undefined)
+    throw new Error(
+      `${file}: the editor has no option --${unknown[0]}; use set, scope, scenario, seed or only`,
+    );
+  const { only, ...settings } = Object.fromEntries(pairs);
+  return { title, source, settings, ...(only && { actions: only.split(' ') as Action[] }) };
 }

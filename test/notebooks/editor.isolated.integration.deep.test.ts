@@ -7,6 +7,7 @@ import { exampleAt, examplePaths, textOf } from '../../notebooks/kit/course.ts';
 import { pollOptions } from '../browser.ts';
 import { counterpoint } from '../cli/terminal.ts';
 import { createUserFolder } from '../examples/pages.ts';
+import { deepSized } from '../sizes.ts';
 import { describeLessons } from './lesson-pages.ts';
 
 const status = (page: Page) => page.locator('.editor-status').innerText();
@@ -139,16 +140,23 @@ test('a check of an unbounded log ends with unknown before the memory is full', 
 
 const exitCodes = { holds: 0, violated: 1, unknown: 3 };
 
-test.each(examplePaths())('the editor and the command agree on %s', async (path) => {
+const checkedPaths = examplePaths().filter(
+  (path) => exampleAt(path).actions?.includes('check') ?? true,
+);
+const sampledPaths = checkedPaths.filter((_, index) => index % deepSized(1, 6) === 0);
+
+test.each(sampledPaths)('the editor and the command agree on %s', async (path) => {
   const { source, file, settings } = exampleAt(path);
-  const { scope = '' } = settings ?? {};
+  const { scope = '', set = '' } = settings ?? {};
   const outcome = await runJob(
-    { action: 'check', source, file, settings: { set: '', scope, scenario: '', seed: '1' } },
+    { action: 'check', source, file, settings: { set, scope, scenario: '', seed: '1' } },
     () => {},
   );
   if (!('report' in outcome)) throw new Error(outcome.message);
   const folder = createUserFolder();
-  const options = scope === '' ? [] : ['--scope', scope];
+  const options = Object.entries({ '--scope': scope, '--set': set }).flatMap(([option, pairs]) =>
+    pairs === '' ? [] : [option, ...pairs.split(' ')],
+  );
   const { code, out } = await counterpoint([
     'check',
     folder.file(file, source),
