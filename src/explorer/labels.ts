@@ -111,7 +111,7 @@ function recordBeingWritten(instance: Instance, before: State, { node }: WriteRe
   return entry === undefined ? 'its data' : describeLogEntry(entry);
 }
 
-function timerName(
+export function timerName(
   instance: Instance,
   before: State,
   { process, timer }: Extract<Decision, { readonly type: 'fire' }>,

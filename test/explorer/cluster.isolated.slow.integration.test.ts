@@ -1,5 +1,6 @@
 /** The data of the cluster view: frames are compared with the simulator, and user actions with `replay`. */
 import { describe, expect, test } from 'vitest';
+import { system as trip } from '../../docs/examples/designs/trip.ts';
 import { system as payment } from '../../docs/examples/first.ts';
 import { autoStep } from '../../src/explorer/auto-step.ts';
 import { type ClusterOptions, clusterHandler } from '../../src/explorer/cluster/handler.ts';
@@ -135,6 +136,55 @@ describe('a counterexample', () => {
     const { frames } = createViewer(twoPhaseCommit, { file }).response();
     expect(frames.at(-1)?.status.words).toMatch(/^Violated: AC5 termination/);
   });
+});
+
+describe('the sentences', () => {
+  const sentencesOf = (system: AnySystem, options: ClusterOptions) =>
+    createViewer(system, options)
+      .response()
+      .frames.flatMap(({ step, caption }) => (caption.step === step ? [caption.text] : []));
+
+  test('of a protocol have the states and message labels of the drawing', () => {
+    expect(sentencesOf(raft, {})).toContainEqual(
+      expect.stringMatching(/^s\d receives vote granted from s\d, is now leader \(term 1\) and /),
+    );
+  });
+
+  test('of a design tell of calls, and not of the processes inside a node', () => {
+    const text = sentencesOf(trip as AnySystem, { parameters: { orders: 1 } }).join('\n');
+    expect(text).toMatch(
+      /sends reserve\("a"\) to seats.*seats executes reserve.*completes trip:1/s,
+    );
+    expect(text).not.toMatch(/desk|work|\/|idle/);
+  });
+
+  test('of a narrator last until its next one, also beyond the frames of a response', () => {
+    const narrate: ClusterOptions['narrate'] = ({ decision, view, previous }) =>
+      decision?.type === 'crash'
+        ? `${previous.isUp(decision.node)} ${view.isUp(decision.node)}`
+        : undefined;
+    const view = createViewer(raft, { narrate, atMs: 500 });
+    expect(view.frame().caption).toEqual({ step: 0, text: 'The initial state.' });
+    view.act({ type: 'crash', node: 's1' });
+    const { step } = view.frame();
+    view.playTo(1500);
+    expect(view.response().frames[0]?.step).toBeGreaterThan(step);
+    expect(view.frame().caption).toEqual({ step, text: 'true false' });
+  });
+});
+
+test('a display sees a record become durable, although its process has not changed', () => {
+  const display: AnySystem['display'] = {
+    machines: {
+      bank: (_, { durable, tail }) => ({
+        badge: `${durable.length}+${tail.length}`,
+        state: 'up',
+      }),
+    },
+  };
+  const { frames } = createViewer({ ...(payment as AnySystem), display }).response();
+  const badges = frames.map(({ nodes }) => nodes.find(({ id }) => id === 'bank')?.badge);
+  expect([...new Set(badges)]).toEqual(['0+0', '0+1', '1+0']);
 });
 
 test('an order in progress is not blocked, and a system without a display shows its disk', () => {

@@ -7,10 +7,21 @@ import { type ClusterElement, type MountOptions, mountCluster } from './cluster/
 
 export function clusterView(
   system: AnySystem,
-  { title, linkTo, ...options }: ClusterOptions & Pick<MountOptions, 'title' | 'linkTo'> = {},
+  {
+    title,
+    linkTo,
+    autoplay,
+    compact,
+    ...options
+  }: ClusterOptions & Pick<MountOptions, 'title' | 'linkTo' | 'autoplay' | 'compact'> = {},
 ): ClusterElement {
   const handle = clusterHandler(system, options);
-  const element = mountCluster(async (request) => handle(request), { title, linkTo });
+  const element = mountCluster(async (request) => handle(request), {
+    title,
+    linkTo,
+    autoplay,
+    compact,
+  });
   element.value = options.atMs ?? 0;
   return element;
 }

@@ -5,11 +5,11 @@ import type { NodeState } from '../../model/node/node.ts';
 import { openImmediateChoices } from '../../model/relation/choices.ts';
 import { nodeAt } from '../../model/system/state.ts';
 import { endingAt } from '../ending.ts';
-import { cutLinks, decisionLabel } from '../labels.ts';
+import { cutLinks } from '../labels.ts';
 import { timersAt } from '../live.ts';
-import { uninterruptedEffects } from '../offers.ts';
 import { isViolated } from '../property-status.ts';
 import type { ExplorerSession, Visit } from '../session.ts';
+import { captionAt, type Narrator } from './captions.ts';
 import { nodePanel } from './panels.ts';
 import type { Frame } from './protocol.ts';
 
@@ -30,6 +30,7 @@ export function framesBetween(
   times: readonly number[],
   first: number,
   last: number,
+  narrate: Narrator | undefined,
 ): readonly Frame[] {
   const { instance, path } = session;
   const histories = historiesUpTo(session, last);
@@ -37,20 +38,11 @@ export function framesBetween(
     const step = first + offset;
     const { state, entry } = visit;
     const { violated, lastUp } = histories[step] as PathHistory;
-    const previousState = path[step - 1]?.state;
     return {
       step,
       atUs: times[step] ?? 0,
       isTimed: (entry ?? path[1]?.entry ?? { atUs: 0 }).atUs !== undefined,
-      label:
-        entry === undefined || previousState === undefined
-          ? 'The initial state'
-          : decisionLabel(
-              instance,
-              previousState,
-              entry.decision,
-              uninterruptedEffects(session, step),
-            ),
+      caption: captionAt(session, step, narrate),
       nodes: instance.nodes.map((node) =>
         nodePanel(session, node, nodeAt(state, node.index), lastUp[node.index] as NodeState),
       ),

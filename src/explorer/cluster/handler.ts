@@ -14,6 +14,7 @@ import {
   openSession,
   type SessionOptions,
 } from '../session.ts';
+import type { Narrator } from './captions.ts';
 import { flightsBetween } from './flights.ts';
 import { framesBetween } from './frames.ts';
 import { applyAction } from './interventions.ts';
@@ -27,6 +28,10 @@ export interface ClusterOptions extends Pick<SessionOptions, 'parameters' | 'sce
   readonly atMs?: number;
   /** Playback of a new run pauses once at this time. */
   readonly untilMs?: number;
+  /** Shows the last step of `file` first, which for a counterexample is its violation. */
+  readonly atEnd?: boolean;
+  /** Replaces the default sentence of each step. */
+  readonly narrate?: Narrator;
 }
 
 const framesBehind = 10;
@@ -48,8 +53,10 @@ export function clusterHandler(
     seed: true,
     atMs: true,
     untilMs: true,
+    atEnd: true,
+    narrate: true,
   });
-  const { file, atMs = 0, untilMs, ...sessionOptions } = options;
+  const { file, atMs = 0, untilMs, atEnd = false, narrate, ...sessionOptions } = options;
   let session =
     file === undefined ? goLive(openSession(system, sessionOptions)) : openFile(system, file);
   if (file === undefined) {
@@ -57,13 +64,14 @@ export function clusterHandler(
     const { path } = extendPath(session, (_, atUs) => atUs <= untilUs).session;
     const reached = timesOf(path).findLastIndex((atUs) => atUs <= untilUs);
     session = { ...session, path: path.slice(0, reached + 1), isLive: untilMs === undefined };
-  }
+  } else if (atEnd) session = jumpTo(session, session.path.length - 1);
   let startUs: number | undefined = atMs * 1000;
   return (request) => {
     const isFirst = request.type === 'frames' && (request.step ?? request.atUs) === undefined;
     const result = handleClusterRequest(
       session,
       isFirst && startUs ? { type: 'frames', atUs: startUs } : request,
+      narrate,
     );
     startUs = undefined;
     session = result.session;
@@ -75,18 +83,19 @@ export function clusterHandler(
 export function handleClusterRequest(
   session: ExplorerSession,
   body: unknown,
+  narrate?: Narrator,
 ): { readonly session: ExplorerSession; readonly response: ClusterResponse } {
   const request = parseRequest(body);
   reproduceLoadedRun(session);
   if (request.type === 'frames') {
     const { atUs, step = session.position } = request;
-    if (atUs === undefined) return { session, response: respond(session, step) };
+    if (atUs === undefined) return { session, response: respond(session, narrate, step) };
     const { path } = extendPath(session, (_, time) => time <= atUs).session;
     const reached = timesOf(path).findLastIndex((time) => time <= atUs);
-    return { session, response: respond(session, reached, atUs) };
+    return { session, response: respond(session, narrate, reached, atUs) };
   }
   const next = applyRequest(session, request);
-  const response = respond(next, next.position);
+  const response = respond(next, narrate, next.position);
   if (request.type !== 'save') return { session: next, response };
   const file = { name: runFileName(next), text: toRunFileText(next) };
   return { session: next, response: { ...response, file } };
@@ -148,7 +157,12 @@ function extendPath(
   return { session: { ...session, path } };
 }
 
-function respond(current: ExplorerSession, step: number, atUs?: number): ClusterResponse {
+function respond(
+  current: ExplorerSession,
+  narrate: Narrator | undefined,
+  step: number,
+  atUs?: number,
+): ClusterResponse {
   const { session, end } = extendPath(
     current,
     (last) => last < step + framesAhead + lookAheadSteps,
@@ -159,17 +173,22 @@ function respond(current: ExplorerSession, step: number, atUs?: number): Cluster
   const last = Math.min(session.path.length - 1, step + framesAhead);
   const lastVisitedStep = current.path.length - 1;
   return {
-    setup: setupOf(session),
+    setup: { ...setupOf(session), isNarrated: narrate !== undefined },
     step,
     atUs: Math.min(atUs ?? times[step] ?? 0, times[step + 1] ?? times[step] ?? 0),
-    frames: framesBetween(session, times, first, last),
+    frames: framesBetween(session, times, first, last, narrate),
     messages: flightsBetween(session, times, first, last),
     last: { step: lastVisitedStep, atUs: times[lastVisitedStep] ?? 0 },
     ...(end !== undefined && last === session.path.length - 1 ? { end } : {}),
   };
 }
 
-function setupOf({ system, instance, scenario, settings }: ExplorerSession): Setup {
+function setupOf({
+  system,
+  instance,
+  scenario,
+  settings,
+}: ExplorerSession): Omit<Setup, 'isNarrated'> {
   const disabled = String(instance.parameters.disable ?? '').split(',');
   return {
     system: system.name,

@@ -10,7 +10,9 @@ import {
   type NodeState,
   type RunningProcess,
 } from '../../model/node/node.ts';
+import type { Disk } from '../../model/node/storage.ts';
 import { nextOperation } from '../../model/relation/node-step.ts';
+import { sharedViews } from '../../model/relation/view-cache.ts';
 import type { DisplayCell, DisplayHue, ProcessDisplay } from '../../model/system/display.ts';
 import { nodeAt } from '../../model/system/state.ts';
 import { liveView } from '../../model/system/view.ts';
@@ -33,7 +35,7 @@ export function nodePanel(
   lastUp: NodeState,
 ): NodePanel {
   const allPanels = lastUp.running.flatMap(
-    (running) => processPanel(session, definition, running) ?? [],
+    (running) => processPanel(session, definition, running, lastUp.disk) ?? [],
   );
   const hiddenCount = allPanels.length - maxProcesses;
   const processes =
@@ -42,6 +44,7 @@ export function nodePanel(
     allPanels.find(({ hue }) => hue !== undefined) ?? allPanels.find(({ state }) => state !== '');
   return {
     id: definition.id,
+    site: String(session.instance.system.display?.site?.(definition.id) ?? ''),
     isUp: node.up,
     state: node.up ? shortState(session.instance, main?.state ?? '') : 'down',
     hue: main?.hue ?? 'slate',
@@ -110,17 +113,18 @@ const hasGeneratedWorkload = ({
 }: ExplorerSession): boolean =>
   workload !== undefined || operations.some(({ atMs }) => atMs !== undefined);
 
-const panelCache = new WeakMap<RunningProcess, ProcessPanel | null>();
+const panelCache = new WeakMap<RunningProcess, readonly [Disk, ProcessPanel | null]>();
 
 function processPanel(
   session: ExplorerSession,
   definition: NodeDefinition,
   running: RunningProcess,
+  disk: Disk,
 ): ProcessPanel | null {
   const cached = panelCache.get(running);
-  if (cached !== undefined) return cached;
+  if (cached?.[0] === disk) return cached[1];
   const { address, state } = running;
-  const display = displayOf(session, definition, running);
+  const display = displayOf(session, definition, running, disk);
   const name = display?.state ?? describeValue(state.snapshot.value);
   const panel = display && {
     name: address.slice(definition.id.length + 1),
@@ -135,7 +139,7 @@ function processPanel(
     ),
   };
   const isEmpty = panel?.state === '' && panel.fields.length + panel.lists.length === 0;
-  panelCache.set(running, isEmpty ? null : panel);
+  panelCache.set(running, [disk, isEmpty ? null : panel]);
   return isEmpty ? null : panel;
 }
 
@@ -143,12 +147,17 @@ function displayOf(
   { instance, path }: ExplorerSession,
   definition: NodeDefinition,
   running: RunningProcess,
+  disk: Disk,
 ): ProcessDisplay | null {
   const { id } = definitionOf(definition, running.address).process.machine;
   const machines = instance.system.display?.machines ?? {};
   const declared = Object.hasOwn(machines, id) ? machines[id] : undefined;
   try {
-    if (declared !== undefined) return declared(liveView(running, definition.id)) ?? null;
+    if (declared !== undefined)
+      return (
+        declared(liveView(running, definition.id), sharedViews.records(disk, running.address)) ??
+        null
+      );
   } catch (error) {
     return { fields: { 'display failed': error instanceof Error ? error.message : String(error) } };
   }

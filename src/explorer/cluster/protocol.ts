@@ -58,6 +58,8 @@ export interface Setup {
   readonly system: string;
   readonly scenario: string | null;
   readonly seed: number | string;
+  /** Whether the page has chosen the sentences. Playback then holds on each of them. */
+  readonly isNarrated: boolean;
   readonly scenarios: readonly { readonly name: string; readonly description: string }[];
   readonly parameters: readonly (Parameter & {
     readonly name: string;
@@ -75,8 +77,8 @@ export interface Frame {
   readonly atUs: number;
   /** Whether the step has a simulated time. Counterexample steps and manual steps get a time only for the animation. */
   readonly isTimed: boolean;
-  /** The decision that led here. */
-  readonly label: string;
+  /** The latest sentence on what has happened, and its step. Next and Previous skip the steps that have none. */
+  readonly caption: { readonly step: number; readonly text: string };
   readonly nodes: readonly NodePanel[];
   readonly cuts: Links;
   readonly timers: readonly ArmedTimer[];
@@ -90,6 +92,8 @@ export interface Frame {
 
 export interface NodePanel {
   readonly id: string;
+  /** Empty if the system declares no site for the node. */
+  readonly site: string;
   readonly isUp: boolean;
   readonly state: string;
   readonly hue: DisplayHue;

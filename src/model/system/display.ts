@@ -1,7 +1,7 @@
 /** Defines how the cluster view displays a system. A display does not affect runs, checks or digests. */
 import type { EventObject } from 'xstate';
-import type { Address, Message } from '../machine/effects.ts';
-import type { LiveProcess } from './view.ts';
+import type { Address, Message, NodeId } from '../machine/effects.ts';
+import type { LiveProcess, RecordsView } from './view.ts';
 
 /** The colours that a system can use. Red is reserved for faults and violations. */
 export type DisplayHue = 'slate' | 'blue' | 'amber' | 'green' | 'violet' | 'teal' | 'pink';
@@ -33,9 +33,13 @@ export interface Display {
   readonly hues?: Readonly<Record<string, DisplayHue>>;
   /**
    * How to display a process, by machine id; a null result hides it. The default shows the state and the context fields
-   * that have changed since the start.
+   * that have changed since the start. `records` is the log of the process.
    */
-  readonly machines?: Readonly<Record<string, (process: LiveProcess) => ProcessDisplay | null>>;
+  readonly machines?: Readonly<
+    Record<string, (process: LiveProcess, records: RecordsView) => ProcessDisplay | null>
+  >;
+  /** The name of a node's site. The nodes of one site are drawn together. */
+  readonly site?: (node: NodeId) => string | undefined;
   /** The label of a message in flight. Default: its type. */
   readonly message?: (message: Message) => string | undefined;
   /** The request that "Send request" starts once a process has used up its operations. `number` counts from 1. */

@@ -62,7 +62,7 @@ export const knownFields = {
   },
   symmetry: { sets: true, permute: true },
   observer: { initial: true, on: true },
-  display: { hues: true, machines: true, message: true, request: true },
+  display: { hues: true, machines: true, message: true, request: true, site: true },
   rule: { description: true, disabled: true },
   span: { from: true, to: true },
   ratio: { of: true, per: true },

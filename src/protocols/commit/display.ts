@@ -37,6 +37,8 @@ export const commitDisplay: Display = {
   machines: { coordinator: coordinatorDisplay, participant: participantDisplay },
   message: (message) =>
     message.type === 'VOTE' && 'yes' in message ? `VOTE ${message.yes ? 'yes' : 'no'}` : undefined,
+  // The roles of Paxos Commit that have one number would be deployed together.
+  site: (node) => /^(?:leader|a|p)(\d+)$/.exec(node)?.[1]?.replace(/^/, 'site '),
 };
 
 export const twoPhaseRules: Readonly<Record<string, RuleSwitch>> = {

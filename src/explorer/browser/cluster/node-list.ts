@@ -8,23 +8,25 @@ import type {
   ProcessPanel,
 } from '../../cluster/protocol.ts';
 import { button, type Child, el } from '../dom.ts';
+import { bySite } from './ring.ts';
 
 const numberedHues = ['slate', 'blue', 'amber', 'violet', 'teal', 'pink', 'green'];
 
 export class NodeList {
   readonly element = el('ul', { class: 'nodes' }, []);
-  readonly #rows: readonly NodeRow[];
+  readonly #rows: ReadonlyMap<string, NodeRow>;
   #frame: Frame | undefined;
 
-  constructor(ids: readonly string[], dispatch: (action: ClusterAction) => void) {
-    this.#rows = ids.map((id) => new NodeRow(id, ids, dispatch));
-    this.element.append(...this.#rows.map(({ element }) => element));
+  constructor(panels: readonly NodePanel[], dispatch: (action: ClusterAction) => void) {
+    const ids = panels.map(({ id }) => id);
+    this.#rows = new Map(bySite(panels).map(({ id }) => [id, new NodeRow(id, ids, dispatch)]));
+    for (const { element } of this.#rows.values()) this.element.append(element);
   }
 
   draw(frame: Frame): void {
     if (frame === this.#frame) return;
     this.#frame = frame;
-    for (const [index, node] of frame.nodes.entries()) this.#rows[index]?.draw(node, frame.cuts);
+    for (const node of frame.nodes) this.#rows.get(node.id)?.draw(node, frame.cuts);
   }
 }
 
@@ -96,7 +98,12 @@ class NodeRow {
       el('span', { class: `state ${isUp ? hue : 'red'}` }, [state]),
       ` ${isUp ? badge : '(last state shown)'}`,
     );
-    this.#details.replaceChildren(...processes.flatMap((process) => processLines(process, isUp)));
+    // The row's summary already shows the state of the node's main process.
+    const isMain = (process: ProcessPanel, index: number): boolean =>
+      isUp && index === 0 && (process.name === '' || process.state === state);
+    this.#details.replaceChildren(
+      ...processes.flatMap((process, index) => processLines(process, isMain(process, index))),
+    );
     if (disk.length > 0) this.#details.append(listElement('disk', disk));
   }
 }
@@ -108,17 +115,15 @@ function setLabel(element: HTMLElement, verb: string, id: string): void {
 
 function processLines(
   { name, state, hue, badge, fields, lists }: ProcessPanel,
-  isUp: boolean,
+  isMain: boolean,
 ): HTMLElement[] {
-  // Omit the heading for a node's only process, since the row's summary already shows its state.
-  const heading: readonly Child[] =
-    name === '' && isUp
-      ? []
-      : [
-          name && el('span', { class: 'faint' }, [name]),
-          el('span', { class: `state ${hue ?? ''}` }, [state]),
-          badge && el('span', {}, [badge]),
-        ];
+  const heading: readonly Child[] = isMain
+    ? []
+    : [
+        name && el('span', { class: 'faint' }, [name]),
+        el('span', { class: `state ${hue ?? ''}` }, [state]),
+        badge && el('span', {}, [badge]),
+      ];
   const pairs = fields.map(([key, value]) =>
     el('span', { 'data-field': key }, [el('span', { class: 'faint' }, [`${key} `]), value]),
   );
@@ -135,10 +140,16 @@ function listElement(name: string, cells: readonly DisplayCell[]): HTMLElement {
   ]);
 }
 
-function cellElement({ text, tag, hue = 'slate', isPending }: DisplayCell): HTMLElement {
+/** The classes for a cell's colour and outline. */
+export function cellClass({ hue = 'slate', isPending }: DisplayCell): string {
   const colour = typeof hue === 'number' ? numberedHues[Math.abs(hue) % numberedHues.length] : hue;
+  return `${colour}${isPending ? ' pending' : ''}`;
+}
+
+function cellElement(cell: DisplayCell): HTMLElement {
+  const { text, tag, isPending } = cell;
   const title = [tag, text, isPending && '(pending)'].filter(Boolean).join(' ');
-  return el('span', { class: `cell ${colour}${isPending ? ' pending' : ''}`, title }, [
+  return el('span', { class: `cell ${cellClass(cell)}`, title }, [
     tag && el('small', {}, [String(tag)]),
     el('span', {}, [String(text)]),
   ]);

@@ -19,6 +19,9 @@ export interface PlayerEvents {
 const automaticMs = 500;
 const untimedStepMs = 700;
 const prefetchFrames = 50;
+/** In a narrated run, the longest wall-clock time between two sentences, and the time to read one. */
+const maxTransitionMs = 1200;
+const readingMs = (text: string): number => 500 + 35 * text.length;
 
 export class Player {
   /** The latest response of the session; undefined until the first one arrives. */
@@ -34,6 +37,8 @@ export class Player {
   /** The number of commands in progress. Playback time does not advance while there are any. */
   #pendingCommands = 0;
   #isPrefetching = false;
+  /** The wall-clock time for which playback still holds on a sentence. */
+  #holdMs = 0;
 
   constructor(api: ClusterApi, events: PlayerEvents) {
     this.#api = api;
@@ -60,6 +65,7 @@ export class Player {
   play(): Promise<unknown> {
     return this.#enqueue(async () => {
       await this.#continueAtEnd();
+      this.#holdMs = 0;
       this.isPlaying = true;
     });
   }
@@ -75,9 +81,35 @@ export class Player {
     return this.#command(() => ({ type: 'seek', step: step() }));
   }
 
+  /** Goes to the next step that has a sentence, or else to the last one. */
   stepForward(): Promise<unknown> {
-    void this.#enqueue(() => this.#continueAtEnd());
-    return this.goTo(() => this.frameAt(this.step + 1)?.step ?? this.step);
+    this.isPlaying = false;
+    let target: number | undefined;
+    void this.#enqueue(async () => {
+      await this.#continueAtEnd();
+      for (let response = this.response; response !== undefined && target === undefined; ) {
+        const last = response.frames.at(-1)?.step ?? this.step;
+        target = this.#nextStop(response.frames)?.step ?? (response.end && last);
+        if (target === undefined) response = await this.#api({ type: 'frames', step: last });
+      }
+    });
+    return this.goTo(() => target ?? this.step);
+  }
+
+  /** Whether nothing follows the step that is shown. */
+  get isAtEnd(): boolean {
+    return this.frameAt(this.step + 1) === undefined && this.response?.end !== undefined;
+  }
+
+  #nextStop(frames: readonly Frame[]): Frame | undefined {
+    return frames.find(
+      ({ step, caption, isBreakpoint }) =>
+        step > this.step && (caption.step === step || isBreakpoint),
+    );
+  }
+
+  get #holdsOnSentences(): boolean {
+    return this.speed === 'auto' && this.response?.setup.isNarrated === true;
   }
 
   /**
@@ -107,8 +139,13 @@ export class Player {
   /** Advances playback by `elapsedMs` of real time. */
   tick(elapsedMs: number): void {
     if (!this.isPlaying || this.#pendingCommands > 0) return;
+    this.#holdMs = this.#holdsOnSentences ? this.#holdMs - elapsedMs : 0;
+    if (this.#holdMs > 0) return;
     const nextFrame = this.frameAt(this.step + 1);
-    if (nextFrame !== undefined) this.#advance(this.#targetTimeUs(nextFrame, elapsedMs));
+    if (nextFrame !== undefined)
+      this.#advance(
+        Math.max(this.#targetTimeUs(nextFrame, elapsedMs), this.#hurriedTimeUs(elapsedMs)),
+      );
     if (this.isPlaying && this.frameAt(this.step + prefetchFrames) === undefined) {
       if (this.response?.end === undefined) this.#prefetch();
       else if (nextFrame === undefined) void this.pause();
@@ -128,6 +165,18 @@ export class Player {
     return Math.min(next.atUs, atUs + (Math.max(gapUs, 20_000) * elapsedMs) / automaticMs);
   }
 
+  /** The time that a narrated run must reach, so that the next sentence comes soon. */
+  #hurriedTimeUs(elapsedMs: number): number {
+    if (!this.#holdsOnSentences) return 0;
+    const frames = this.response?.frames ?? [];
+    const from = this.frameAt(this.frameAt(this.step)?.caption.step ?? 0) ?? frames[0];
+    const to = this.#nextStop(frames);
+    const gapUs = ((to ?? frames.at(-1))?.atUs ?? 0) - (from?.atUs ?? 0);
+    return (
+      this.atUs + (gapUs * elapsedMs) / (to === undefined ? maxTransitionMs / 3 : maxTransitionMs)
+    );
+  }
+
   #advance(targetUs: number): void {
     for (let next = this.frameAt(this.step + 1); next; next = this.frameAt(this.step + 1)) {
       this.atUs = Math.min(targetUs, next.atUs);
@@ -135,6 +184,10 @@ export class Player {
       this.step = next.step;
       if (next.isBreakpoint) {
         void this.pause();
+        return;
+      }
+      if (this.#holdsOnSentences && next.caption.step === next.step) {
+        this.#holdMs = readingMs(next.caption.text);
         return;
       }
     }
@@ -154,7 +207,7 @@ export class Player {
   }
 
   async #continueAtEnd(): Promise<void> {
-    if (this.frameAt(this.step + 1) === undefined && this.response?.end?.canContinue === true)
+    if (this.isAtEnd && this.response?.end?.canContinue === true)
       this.#show(await this.#api({ type: 'continue', step: this.step }));
   }
 

@@ -1,34 +1,17 @@
 /** Draws the nodes, links and messages as clickable SVG elements. */
 import type { ClusterAction, Flight, Frame, NodePanel } from '../../cluster/protocol.ts';
-import {
-  interpolate,
-  nodeHeight,
-  offsetFromLine,
-  type Point,
-  partitionLine,
-  pointOnLink,
-  type Ring,
-  ringOf,
-} from './geometry.ts';
-
-type Attributes = Readonly<Record<string, string | number>>;
-
-function svg(
-  tag: string,
-  attributes: Attributes,
-  ...children: readonly (Node | string)[]
-): SVGElement {
-  const element = document.createElementNS('http://www.w3.org/2000/svg', tag);
-  for (const [name, value] of Object.entries(attributes)) element.setAttribute(name, String(value));
-  element.append(...children);
-  return element;
-}
+import { svg } from '../dom.ts';
+import { crossing, interpolate, offsetFromLine, type Point, pointOnLink } from './geometry.ts';
+import { nodeShape } from './node-shape.ts';
+import { type Ring, ringOf } from './ring.ts';
 
 const line = (a: Point, b: Point, className: string): SVGElement =>
   svg('line', { x1: a.x, y1: a.y, x2: b.x, y2: b.y, class: className });
 
 /** With more nodes than this, intact links are hidden unless hovered or focused. */
 const maxNodesWithLinks = 8;
+/** With more cut links than this, they are only dashed, and get no barrier each. */
+const maxBarriers = 12;
 const maxMessages = 200;
 const maxLabels = 12;
 
@@ -38,30 +21,32 @@ export class Stage {
     role: 'group',
     'aria-label': 'Nodes, links and messages',
   });
-  readonly #ring: Ring;
+  #ring: Ring;
   readonly #nodes = new Map<
     string,
     { readonly group: SVGElement; timer?: SVGElement; key?: string }
   >();
   readonly #links: { readonly a: string; readonly b: string; readonly group: SVGElement }[] = [];
+  readonly #siteLayer = svg('g', {});
   readonly #partitionLayer = svg('g', {});
   readonly #messageLayer = svg('g', {});
   readonly #messages = new Map<string, SVGElement>();
   readonly #dispatch: (action: ClusterAction) => void;
   #frame: Frame | undefined;
 
-  constructor(ids: readonly string[], dispatch: (action: ClusterAction) => void) {
+  constructor(panels: readonly NodePanel[], dispatch: (action: ClusterAction) => void) {
     this.#dispatch = dispatch;
-    this.#ring = ringOf(ids);
-    const { width, height } = this.#ring;
-    this.element.setAttribute('viewBox', `0 0 ${width} ${height}`);
+    this.#ring = ringOf(panels, []);
+    // The drawing keeps its size when a partition rearranges the nodes.
+    this.element.style.aspectRatio = `${this.#ring.bounds.width} / ${this.#ring.bounds.height}`;
+    const ids = panels.map(({ id }) => id);
     const links = svg('g', { class: ids.length > maxNodesWithLinks ? 'many' : '' });
     const nodes = svg('g', {});
     for (const [index, a] of ids.entries()) {
       nodes.append(this.#node(a));
       for (const b of ids.slice(index + 1)) links.append(this.#link(a, b));
     }
-    this.element.append(links, this.#partitionLayer, nodes, this.#messageLayer);
+    this.element.append(this.#siteLayer, links, this.#partitionLayer, nodes, this.#messageLayer);
   }
 
   /** Draws the frame at time `atUs`. With `isStatic`, there is no animation between steps. */
@@ -70,7 +55,7 @@ export class Stage {
       const haveCutsChanged = String(frame.cuts) !== String(this.#frame?.cuts);
       this.#frame = frame;
       for (const node of frame.nodes) this.#drawNode(node);
-      if (haveCutsChanged) this.#drawLinks();
+      if (haveCutsChanged) this.#arrange(frame);
     }
     this.#drawTimers(frame, isStatic ? frame.atUs : atUs);
     this.#drawMessages(
@@ -88,7 +73,7 @@ export class Stage {
     return this.#frame?.cuts.some(([a, b]) => a === from && b === to) === true;
   }
 
-  #button(attributes: Attributes, action: () => ClusterAction): SVGElement {
+  #button(attributes: Parameters<typeof svg>[1], action: () => ClusterAction): SVGElement {
     const group = svg('g', { ...attributes, role: 'button', tabindex: 0 });
     // Messages react to pointerdown, because a moving message may have left the pointer before the click completes.
     const pressEvent = attributes.class === 'message' ? 'pointerdown' : 'click';
@@ -103,8 +88,7 @@ export class Stage {
   }
 
   #node(id: string): SVGElement {
-    const { x, y } = this.#positionOf(id);
-    const group = this.#button({ 'data-node': id, transform: `translate(${x} ${y})` }, () => ({
+    const group = this.#button({ 'data-node': id }, () => ({
       type: this.#frame?.nodes.find((node) => node.id === id)?.isUp ? 'crash' : 'restart',
       node: id,
     }));
@@ -124,53 +108,42 @@ export class Stage {
     return group;
   }
 
-  #drawNode({ id, isUp, state, hue, badge }: NodePanel): void {
+  #drawNode(panel: NodePanel): void {
+    const { id, isUp, state, hue } = panel;
     const node = this.#nodes.get(id);
-    const key = JSON.stringify([isUp, state, hue, badge]);
+    const key = JSON.stringify(panel);
     if (node === undefined || node.key === key) return;
-    node.key = key;
-    const { nodeWidth: width } = this.#ring;
-    const maxCharacters = Math.floor(width / 6.8);
-    const hasRoom = id.length + badge.length + 2 < maxCharacters;
     const label = `${isUp ? 'Crash' : 'Restart'} ${id}`;
+    const { parts, timer } = nodeShape(panel, this.#ring.nodeWidth, label);
+    Object.assign(node, { key, timer });
     node.group.setAttribute('class', `node ${isUp ? hue : 'red down'}`);
     node.group.setAttribute('data-state', state);
     node.group.setAttribute('aria-label', label);
-    const box = { x: -width / 2, y: -nodeHeight / 2, width, height: nodeHeight, rx: 9 };
-    node.timer = svg('rect', {
-      class: 'timer',
-      x: 8 - width / 2,
-      y: nodeHeight / 2 - 6,
-      height: 3,
-      width: 0,
-    });
-    node.group.replaceChildren(
-      svg('title', {}, `${id}: ${[state, badge].filter(Boolean).join(', ')}. ${label}`),
-      svg('rect', { ...box, class: 'paper' }),
-      svg('rect', { ...box, class: 'box' }),
-      svg(
-        'text',
-        { y: -6, class: 'name' },
-        truncate(id, maxCharacters),
-        hasRoom && badge ? svg('tspan', { dx: 6 }, badge) : '',
-      ),
-      svg(
-        'text',
-        { y: 11 },
-        truncate(
-          state.length > maxCharacters ? (state.split('.').at(-1) ?? '') : state,
-          maxCharacters,
-        ),
-      ),
-      node.timer,
-    );
+    node.group.replaceChildren(...parts);
   }
 
-  #drawLinks(): void {
-    const partition = partitionLine(this.#ring, (a, b) => this.#isCut(a, b));
-    this.#partitionLayer.replaceChildren(
-      ...(partition === undefined ? [] : [line(...partition, 'wall')]),
+  /** Groups the nodes by site and by side of a partition. */
+  #arrange({ nodes, cuts }: Frame): void {
+    this.#ring = ringOf(nodes, cuts);
+    const { bounds, positions, sites, walls } = this.#ring;
+    this.element.setAttribute(
+      'viewBox',
+      `${bounds.x} ${bounds.y} ${bounds.width} ${bounds.height}`,
     );
+    this.element.classList.toggle('partitioned', walls.length > 0);
+    for (const [id, { x, y }] of positions)
+      this.#nodes.get(id)?.group.style.setProperty('transform', `translate(${x}px,${y}px)`);
+    this.#siteLayer.replaceChildren(
+      ...sites.flatMap(({ name, label, outline }) => [
+        svg('polygon', { class: 'site', points: outline.map(({ x, y }) => `${x},${y}`).join(' ') }),
+        svg('text', { class: 'site-name', ...label }, name),
+      ]),
+    );
+    this.#partitionLayer.replaceChildren(...walls.map((wall) => line(...wall, 'wall')));
+    this.#drawLinks(walls.length === 0 && cuts.length <= maxBarriers);
+  }
+
+  #drawLinks(hasBarriers: boolean): void {
     for (const { a, b, group } of this.#links) {
       const [start, end] = [this.#positionOf(a), this.#positionOf(b)];
       const [forward, backward] = [this.#isCut(a, b), this.#isCut(b, a)];
@@ -183,7 +156,7 @@ export class Stage {
         line(start, end, 'target'),
         line(start, end, 'wire'),
       );
-      if (!isCut || partition !== undefined) continue;
+      if (!isCut || (!hasBarriers && forward === backward)) continue;
       // If a link is cut in only one direction, draw the barrier only on the side on which those messages travel.
       const middle = interpolate(start, end, 0.5);
       const edge = (distance: number): Point => offsetFromLine(middle, start, end, distance);
@@ -218,13 +191,23 @@ export class Stage {
       const element = this.#messages.get(keyOf(flight)) ?? this.#message(flight);
       this.#messages.set(keyOf(flight), element);
       const progress = isStatic ? 0.4 : progressOf(flight, atUs);
-      const isStopped = this.#isCut(flight.from, flight.to) && progress >= 0.4;
+      const path = [this.#positionOf(flight.from), this.#positionOf(flight.to)] as const;
+      const wall = Math.min(0.5, ...this.#ring.walls.map((ray) => crossing(path, ray) ?? 1));
+      const isStopped = this.#isCut(flight.from, flight.to) && progress >= wall - 0.1;
       const position = pointOnLink(
-        this.#ring,
-        this.#positionOf(flight.from),
-        this.#positionOf(flight.to),
-        isStopped ? 0.4 : progress,
+        this.#ring.nodeWidth,
+        ...path,
+        isStopped ? wall - 0.1 : progress,
       );
+      const degrees = (Math.atan2(path[1].y - path[0].y, path[1].x - path[0].x) * 180) / Math.PI;
+      element.querySelector('path')?.setAttribute('transform', `rotate(${degrees.toFixed()})`);
+      const isBelowNode = [...this.#ring.positions.values()].some(
+        ({ x, y }) =>
+          Math.abs(x - position.x) < this.#ring.nodeWidth / 2 + 24 &&
+          position.y > y &&
+          position.y < y + 56,
+      );
+      element.querySelector('text')?.setAttribute('y', isBelowNode ? '21' : '-11');
       const isCovered = labelPositions.some(
         ({ x, y }) => Math.abs(x - position.x) < 70 && Math.abs(y - position.y) < 14,
       );
@@ -243,14 +226,12 @@ export class Stage {
       ? this.#button({ class: 'message' }, () => ({ type: 'drop', message: id }))
       : svg('g', { class: 'message', role: 'img' });
     const description = `${canDrop ? 'Drop ' : ''}${details} from ${from} to ${to}`;
-    const [a, b] = [this.#positionOf(from), this.#positionOf(to)];
-    const degrees = (Math.atan2(b.y - a.y, b.x - a.x) * 180) / Math.PI;
     group.setAttribute('aria-label', description);
     group.append(
       svg('title', {}, description),
       svg('circle', { r: 14, class: 'target' }),
-      svg('path', { d: 'M8 0L-6 6L-3 0L-6-6z', transform: `rotate(${degrees})` }),
-      svg('text', { y: -11 }, label),
+      svg('path', { d: 'M8 0L-6 6L-3 0L-6-6z' }),
+      svg('text', {}, label),
     );
     this.#messageLayer.append(group);
     return group;
@@ -265,6 +246,3 @@ function progressOf({ sent, ended, isStranded }: Flight, atUs: number): number {
   if (isStranded || ended === undefined) return 0.45 - 0.3 * Math.exp(-ageUs / 10_000);
   return Math.min(1, ageUs / (ended.atUs - sent.atUs || 1));
 }
-
-const truncate = (text: string, maxCharacters: number): string =>
-  text.length <= maxCharacters ? text : `${text.slice(0, maxCharacters - 1)}…`;

@@ -20,16 +20,20 @@ button[aria-disabled=true]{color:var(--cp-faint);border-style:dashed;cursor:defa
 .toolbar .play{width:4.2rem;font-weight:600;color:var(--cp-paper);background:var(--cp-blue);border-color:var(--cp-blue)}
 .toolbar input{flex:1 1 12rem;min-width:0;height:1.8rem}
 .clock{min-width:5em;text-align:right;font-variant-numeric:tabular-nums}
-.status{min-height:2.8em;margin:.5rem 0;display:flex;align-items:center;padding-left:.5rem;border-left:4px solid var(--cp-slate);font-weight:600}
-.status[data-kind=unknown]{visibility:hidden}
-.status[data-kind=settled]{border-color:var(--cp-green)}
-.status[data-kind=blocked]{border-color:var(--cp-amber)}
-.status[data-kind=violated]{border-color:var(--cp-red);color:var(--cp-red)}
-.event{min-height:2.8em;margin-top:.4rem;color:var(--cp-faint)}
+.icon{display:grid;place-items:center;width:2rem;padding:0}
+.icon svg{width:13px;fill:none;stroke:currentColor;stroke-width:1.7;stroke-linecap:round;stroke-linejoin:round}
+.toolbar :is(button,select){height:2rem}
+.caption{margin:.6rem 0 .3rem;min-height:6.2rem}
+.event{font-size:16px;line-height:1.35;font-weight:600}
+.status{margin-top:.2rem;color:var(--cp-faint)}
+.status:not([data-kind=unknown])::before{content:"";display:inline-block;width:.6em;height:.6em;margin-right:.45em;border-radius:50%;background:var(--hue,var(--cp-slate))}
+.status[data-kind=settled]{--hue:var(--cp-green)}
+.status[data-kind=blocked]{--hue:var(--cp-amber);color:var(--cp-ink)}
+.status[data-kind=violated]{--hue:var(--cp-red);color:var(--cp-red);font-weight:600}
 .notice.error{color:var(--cp-red);font-weight:600}
 .footer>span{flex:1 1 14rem;font-size:13px}
 .body{display:grid;grid-template-columns:minmax(0,1fr);gap:.4rem 1rem;align-items:start}
-.stage{display:block;width:100%;max-height:30rem;overflow:visible;user-select:none}
+.stage{display:block;width:100%;max-height:23rem;overflow:visible;user-select:none}
 .stage text{font-size:12.5px;fill:var(--cp-ink);text-anchor:middle}
 .stage [role=button]{cursor:pointer;outline:none}
 .paper{fill:var(--cp-paper)}
@@ -37,15 +41,22 @@ button[aria-disabled=true]{color:var(--cp-faint);border-style:dashed;cursor:defa
 .node.down .box{stroke-dasharray:5 4}
 .node:is(:hover,:focus-visible) .box{stroke-width:4}
 .stage .name{font-weight:700;font-size:13.5px}
-.name tspan{font-weight:400;font-size:12px}
+.badge{fill:var(--cp-paper);stroke:var(--hue)}
+.stage .badge-text{font-size:10.5px}
+.mini{fill:var(--hue);stroke:var(--hue)}
+.mini.pending{fill-opacity:.15}
+.site{fill:var(--cp-band);stroke:var(--cp-band);stroke-width:16;stroke-linejoin:round}
+.stage .site-name{text-anchor:start;fill:var(--cp-faint);font-size:12px}
+@media (prefers-reduced-motion:no-preference){.node{transition:transform .3s}}
 .timer{fill:var(--hue)}
 .target{fill:transparent;stroke:transparent}
 line.target{stroke-width:14}
 .wire{stroke:var(--cp-line);stroke-width:1.5}
 .many .wire{stroke:transparent}
-.cut .wire{stroke:var(--cp-line);stroke-dasharray:2 5}
-.link:is(:hover,:focus-visible) .wire{stroke:var(--cp-blue);stroke-width:3}
-.wall{stroke:var(--cp-red);stroke-width:5;stroke-linecap:round;pointer-events:none}
+.cut .wire{stroke:var(--cp-red);stroke-dasharray:2 5}
+.partitioned .cut .wire{stroke:transparent}
+.stage .link:is(:hover,:focus-visible) .wire{stroke:var(--cp-blue);stroke-width:3}
+.wall{stroke:var(--cp-red);stroke-width:4;stroke-linecap:round;pointer-events:none}
 .message path{fill:var(--cp-ink)}
 .message.stopped path{fill:var(--cp-red)}
 .message text{font-size:12px;stroke:var(--cp-paper);stroke-width:3;paint-order:stroke;pointer-events:none}
@@ -71,9 +82,11 @@ summary{cursor:pointer}
 .grid{display:grid;grid-template-columns:repeat(auto-fill,minmax(9.5rem,1fr));gap:.4rem .6rem;margin:.4rem 0}
 .grid label{display:flex;flex-direction:column;font-size:13px;min-width:0}
 .rule{display:flex;gap:.4rem;align-items:baseline;margin:.2rem 0}
+.compact :is(.nodes,.footer,.setup,select){display:none}
+@container (min-width:30rem){.caption{min-height:4.3rem}}
 @container (min-width:42rem){
-.body{grid-template-columns:minmax(0,5fr) minmax(0,6fr)}
-.nodes{max-height:38rem;overflow-y:auto}
-.event,.status{min-height:1.4em}
+.view:not(.compact) .body{grid-template-columns:minmax(0,5fr) minmax(0,6fr)}
+.view:not(.compact) .stage{max-height:30rem}
+.nodes{max-height:34rem;overflow-y:auto}
 }
 `;

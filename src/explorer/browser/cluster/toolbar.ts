@@ -1,6 +1,6 @@
 /** The playback controls: play and pause, single steps, the time slider and the speed. */
 import type { Frame } from '../../cluster/protocol.ts';
-import { button, el } from '../dom.ts';
+import { button, el, svg } from '../dom.ts';
 import type { Player } from './player.ts';
 
 const speeds = [
@@ -27,8 +27,18 @@ export class Toolbar {
   constructor(player: Player) {
     this.#player = player;
     this.#playButton = button({ class: 'play' }, ['Play'], () => this.toggle());
-    const icon = (symbol: string, label: string, action: () => unknown): HTMLElement =>
-      button({ 'aria-label': label, title: label }, [symbol], () => void action());
+    const icon = (d: string, label: string, action: () => unknown): HTMLElement => {
+      const symbol = svg(
+        'svg',
+        { viewBox: '0 0 12 12', 'aria-hidden': 'true' },
+        svg('path', { d }),
+      );
+      return button(
+        { class: 'icon', 'aria-label': label, title: label },
+        [symbol],
+        () => void action(),
+      );
+    };
     const speed = el(
       'select',
       { 'aria-label': 'Speed' },
@@ -50,10 +60,10 @@ export class Toolbar {
     });
     this.element = el('div', { class: 'toolbar', role: 'toolbar', 'aria-label': 'Playback' }, [
       this.#playButton,
-      icon('|◀', 'Go to start', () => this.goTo(() => 0)),
-      icon('◀', 'Previous step', () => this.stepBack()),
-      icon('▶', 'Next step', () => player.stepForward()),
-      icon('▶|', 'Go to end', () =>
+      icon('M2 2v8M9.5 2l-4 4 4 4', 'Go to start', () => this.goTo(() => 0)),
+      icon('M8 2L4 6l4 4', 'Previous step', () => this.stepBack()),
+      icon('M4 2l4 4-4 4', 'Next step', () => player.stepForward()),
+      icon('M10 2v8M2.5 2l4 4-4 4', 'Go to end', () =>
         this.goTo(() => Math.max(player.step, player.response?.last.step ?? 0)),
       ),
       speed,
@@ -67,7 +77,7 @@ export class Toolbar {
   }
 
   stepBack(): void {
-    this.goTo(() => Math.max(0, this.#player.step - 1));
+    this.goTo(() => this.#player.frameAt(this.#player.step - 1)?.caption.step ?? 0);
   }
 
   goTo(step: () => number): void {

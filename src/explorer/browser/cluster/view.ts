@@ -1,7 +1,13 @@
 /** Puts the parts of the cluster view together, in a shadow root with its own style. */
 import type { RunFile } from '../../../model/index.ts';
-import type { ClusterAction, ClusterApi, ClusterResponse } from '../../cluster/protocol.ts';
+import type {
+  ClusterAction,
+  ClusterApi,
+  ClusterResponse,
+  NodePanel,
+} from '../../cluster/protocol.ts';
 import { button, el } from '../dom.ts';
+import { playWhileVisible } from './autoplay.ts';
 import { NodeList } from './node-list.ts';
 import { Player } from './player.ts';
 import { SetupForm } from './setup-form.ts';
@@ -12,6 +18,10 @@ import { setText, Toolbar } from './toolbar.ts';
 export interface MountOptions {
   /** The accessible name. */
   readonly title?: string | undefined;
+  /** Plays while the view is on the screen, and starts again at the end. Ignored if the user prefers reduced motion. */
+  readonly autoplay?: boolean | undefined;
+  /** Shows only the drawing, the sentence and the playback controls. */
+  readonly compact?: boolean | undefined;
   /** The document that will contain the view. Needed when mounting inside an iframe. */
   readonly document?: Document;
   /** Returns a URL that opens the run. If given, the view has a button that copies the link. */
@@ -30,6 +40,8 @@ export interface ClusterElement extends HTMLElement {
   value: number;
   /** Shows the session's current step, after something else has changed the session. */
   refresh(): Promise<unknown>;
+  /** Pauses, and shows the state after this number of steps. */
+  goTo(step: number): void;
   /** Pauses, and returns the run up to the step that is shown. */
   runFile(): Promise<RunFile | undefined>;
 }
@@ -81,12 +93,16 @@ class ClusterView {
       className: 'cluster-view',
       value: 0,
       refresh: () => player.refresh(),
+      goTo: (step: number) => this.#toolbar.goTo(() => step),
       runFile: () => this.#runFile(),
     });
     const root = this.host.attachShadow({ mode: 'open' });
     this.#adoptStyle(root);
     root.append(this.#layout());
-    void player.refresh();
+    void player.refresh().then(() => {
+      if (options.autoplay && this.#window !== null && this.#reducedMotion?.matches === false)
+        playWhileVisible(player, this.host, this.#window);
+    });
   }
 
   /**
@@ -101,12 +117,12 @@ class ClusterView {
   }
 
   #layout(): HTMLElement {
-    const { title = 'Cluster view', linkTo } = this.#options;
-    const view = el('div', { class: 'view', role: 'group', 'aria-label': title, tabindex: -1 }, [
+    const { title = 'Cluster view', linkTo, compact } = this.#options;
+    const className = compact ? 'view compact' : 'view';
+    const view = el('div', { class: className, role: 'group', 'aria-label': title, tabindex: -1 }, [
       this.#toolbar.element,
-      this.#status,
+      el('div', { class: 'caption' }, [this.#event, this.#status]),
       this.#body,
-      this.#event,
       this.#notice,
       el('div', { class: 'footer' }, [
         el('span', { class: 'faint' }, [
@@ -149,28 +165,35 @@ class ClusterView {
     const { response, step, atUs, inFlight, isPlaying } = this.#player;
     const frame = this.#player.frameAt(step);
     if (response === undefined || frame === undefined) return;
-    const { stage, list } = this.#partsFor(frame.nodes.map(({ id }) => id));
+    const { stage, list } = this.#partsFor(frame.nodes);
+    const { isNarrated } = response.setup;
     if (response !== this.#drawnResponse) this.#form.draw(response.setup);
+    this.#form.element.hidden = isNarrated;
     this.#drawnResponse = response;
     this.host.value = atUs / 1000;
     this.#toolbar.draw(frame);
     stage.draw(frame, inFlight, atUs, this.#reducedMotion?.matches === true);
     list.draw(frame);
     this.#healButton.hidden = frame.cuts.length === 0;
-    this.#status.dataset.kind = frame.status.kind;
-    setText(this.#status, frame.status.words);
-    const end = this.#player.frameAt(step + 1) === undefined ? response.end?.words : undefined;
-    setText(this.#event, `${frame.label}. ${end ?? ''}`);
+    const { kind, words } = frame.status;
+    const isRoutine = kind === 'unknown' || (isNarrated && kind !== 'violated');
+    const end = this.#player.isAtEnd && kind !== 'violated' ? response.end?.words : undefined;
+    this.#status.dataset.kind = isRoutine ? 'unknown' : kind;
+    setText(this.#status, [isRoutine ? undefined : words, end].filter(Boolean).join(' '));
+    // Sentences follow each other too fast to be read aloud, unless playback holds on them.
+    this.#event.ariaLive = isPlaying ? 'off' : 'polite';
+    setText(this.#event, frame.caption.text);
     if (isPlaying && !this.#isAnimating) this.#animate();
   }
 
-  #partsFor(ids: readonly string[]): { readonly stage: Stage; readonly list: NodeList } {
-    if (this.#parts?.ids === ids.join()) return this.#parts;
+  #partsFor(nodes: readonly NodePanel[]): { readonly stage: Stage; readonly list: NodeList } {
+    const ids = nodes.map(({ id }) => id).join();
+    if (this.#parts?.ids === ids) return this.#parts;
     const dispatch = (action: ClusterAction): void => this.#dispatch(action);
     this.#parts = {
-      ids: ids.join(),
-      stage: new Stage(ids, dispatch),
-      list: new NodeList(ids, dispatch),
+      ids,
+      stage: new Stage(nodes, dispatch),
+      list: new NodeList(nodes, dispatch),
     };
     this.#body.replaceChildren(this.#parts.stage.element, this.#parts.list.element);
     return this.#parts;
