@@ -37,7 +37,7 @@ export async function loadModule(path: string, typed: string, hash: string): Pro
   try {
     return await recordLoadedFiles(() =>
       typeScriptExtensions.includes(extname(path))
-        ? importTypeScript(url)
+        ? importTypeScript(url, `v=${hash.slice(0, 8)}`)
         : (import(`${url}?${hash.slice(0, 8)}`) as Promise<unknown>),
     );
   } catch (error) {
