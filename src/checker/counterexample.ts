@@ -36,6 +36,8 @@ export interface CounterexampleConfig {
   readonly before: readonly Decision[];
 }
 
+type Replay = (from: State, decisions: readonly Decision[]) => State;
+
 /**
  * Converts the counterexample to a run file. The path is replayed with the uncached transition relation, so a bug in
  * the search can never cause an impossible path to be reported.
@@ -46,16 +48,15 @@ export function toRunFile(
   { scope: { copies }, reduced, tickMs, operations, workload, before }: CounterexampleConfig,
   { path, from: start, loopsFrom }: Witness<Decisions>,
 ): RunFile {
-  const replay = (decisions: readonly Decision[]): State => {
-    let { state } = initialState(instance, { copies, start });
-    for (const decision of decisions) ({ state } = apply(instance, state, decision, { copies }));
-    return state;
-  };
-  const rawDecisions = [...before, ...path.flat()];
-  const decisions = reduced
-    ? withoutUnusedCopies(rawDecisions, before.length, replay)
-    : rawDecisions;
-  const finalState = withSortedKeys(() => replay(decisions));
+  const replay: Replay = (from, decisions) =>
+    decisions.reduce((state, decision) => apply(instance, state, decision, { copies }).state, from);
+  const initial = () => initialState(instance, { copies, start }).state;
+  const found = path.flat();
+  const decisions = [
+    ...before,
+    ...(reduced ? withoutUnusedCopies(replay(initial(), before), found, replay) : found),
+  ];
+  const finalState = withSortedKeys(() => replay(initial(), decisions));
   const file: RunFile = {
     header: {
       counterpoint: 'run',
@@ -101,27 +102,25 @@ function withTimes(path: readonly Decisions[], tickMs: number): RunFile['decisio
  * still a counterexample.
  */
 function withoutUnusedCopies(
-  rawDecisions: readonly Decision[],
-  prefixLength: number,
-  replay: (decisions: readonly Decision[]) => State,
+  start: State,
+  found: readonly Decision[],
+  replay: Replay,
 ): readonly Decision[] {
-  let decisions = rawDecisions;
-  for (const [index, decision] of rawDecisions.entries()) {
-    if (index < prefixLength || decision.type !== 'deliver' || decision.duplicate !== true)
-      continue;
-    const { duplicate: _, ...plain } = decision;
-    const simpler = decisions.with(index, plain);
-    if (isReplayable(simpler, replay)) decisions = simpler;
-  }
-  return decisions;
+  let state = start;
+  return found.map((decision, index) => {
+    let kept = decision;
+    if (decision.type === 'deliver' && decision.duplicate === true) {
+      const { duplicate: _, ...plain } = decision;
+      if (isReplayable(state, [plain, ...found.slice(index + 1)], replay)) kept = plain;
+    }
+    state = replay(state, [kept]);
+    return kept;
+  });
 }
 
-function isReplayable(
-  decisions: readonly Decision[],
-  replay: (decisions: readonly Decision[]) => State,
-): boolean {
+function isReplayable(from: State, decisions: readonly Decision[], replay: Replay): boolean {
   try {
-    replay(decisions);
+    replay(from, decisions);
     return true;
   } catch (error) {
     // A UserError means that a decision is no longer enabled because it needed the removed copy. Rethrow any other
