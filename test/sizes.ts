@@ -14,3 +14,7 @@ export const sampled = <T>(table: readonly T[], stride: number): readonly T[] =>
 /** `full` in `npm run test:deep` and `reduced` elsewhere, for sizes that take too long for CI. */
 export const deepSized = (full: number, reduced: number): number =>
   tier === 'deep' ? full : reduced;
+
+/** The whole table in `npm run test:deep`; elsewhere, every `stride`-th row from the first. */
+export const deepSampled = <T>(table: readonly T[], stride: number): readonly T[] =>
+  table.filter((_, index) => index % deepSized(1, stride) === 0);
