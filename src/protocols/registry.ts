@@ -14,6 +14,7 @@ import { abstractTwoPhaseCommit } from './commit/two-phase-commit/abstract.ts';
 import { linearCommit } from './commit/two-phase-commit/linear/system.ts';
 import { lockedCommit } from './commit/two-phase-commit/locks/system.ts';
 import { presumedAbort, presumedCommit } from './commit/two-phase-commit/presumptions.ts';
+import { replicatedCommit } from './commit/two-phase-commit/replicated/system.ts';
 import { nonBlockingQuestion, twoPhaseCommit } from './commit/two-phase-commit/system.ts';
 import { treeCommit } from './commit/two-phase-commit/tree/system.ts';
 import { paxos, paxosOverSet, progressQuestion } from './consensus/paxos/system.ts';
@@ -33,6 +34,7 @@ const builtIns: readonly (AnySystem | AnyTransitionSystem)[] = [
   linearCommit,
   treeCommit,
   lockedCommit,
+  replicatedCommit,
   abstractTwoPhaseCommit,
   threePhaseCommit,
   paxosCommit,

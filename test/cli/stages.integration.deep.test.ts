@@ -20,10 +20,13 @@ const checkStages = Object.fromEntries(
 
 /** Systems that only the deep tier checks, because they repeat the longest stages of their base system. */
 const repeated = ['multi-paxos/set', 'paxos-commit/faster'];
+/** Systems that CI always checks, because no other test proves their failover. */
+const always = ['two-phase-commit/replicated'];
 /** Of the others, CI checks every second. */
 const names = Object.keys(checkStages)
-  .filter((name) => deepSized(1, 0) === 1 || !repeated.includes(name))
-  .filter((_, index) => index % deepSized(1, 2) === 0);
+  .filter((name) => !always.includes(name) && (deepSized(1, 0) === 1 || !repeated.includes(name)))
+  .filter((_, index) => index % deepSized(1, 2) === 0)
+  .concat(always);
 
 test.each(names.filter((name) => name !== 'paxos'))(
   'check %s holds in every stage',
@@ -62,8 +65,8 @@ test('check paxos puts its bounds in the verdict, and prints a command that repe
 
 test('a variant has the stages of its base unless it changes the claim', () => {
   const raft = builtInSystem('raft') as AnySystem;
-  // A regression pin: the number of systems with stages in release 0.2.0.
-  expect(Object.keys(checkStages)).toHaveLength(17);
+  // A regression pin: the number of systems with stages.
+  expect(Object.keys(checkStages)).toHaveLength(18);
   expect(stagesOf(variant(raft, 'mine', { provide: {} }))).toBe(checkStages.raft);
   expect(stagesOf(variant(raft, 'mine', { parameters: { servers: 5 } }))).toEqual([]);
   expect(stagesOf({ ...raft, scope: { crashes: 2 } })).toEqual([]);

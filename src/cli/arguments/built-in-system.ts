@@ -23,6 +23,10 @@ const systemModules: readonly (readonly [names: string, load: () => Promise<obje
     () => import('../../protocols/commit/two-phase-commit/locks/system.ts'),
   ],
   [
+    'two-phase-commit/replicated',
+    () => import('../../protocols/commit/two-phase-commit/replicated/system.ts'),
+  ],
+  [
     'two-phase-commit/abstract',
     () => import('../../protocols/commit/two-phase-commit/abstract.ts'),
   ],

@@ -5,6 +5,7 @@ import { quorumThreePhaseCommitProtocols } from './quorum-three-phase-commit/cla
 import { threePhaseCommitProtocols } from './three-phase-commit/claims.ts';
 import { twoPhaseCommitProtocols } from './two-phase-commit/claims.ts';
 import { linearCommitProtocols } from './two-phase-commit/linear/claims.ts';
+import { replicatedCommitProtocol } from './two-phase-commit/replicated/claims.ts';
 import { treeCommitProtocols } from './two-phase-commit/tree/claims.ts';
 
 export const commitProtocols: readonly CommitProtocol[] = [
@@ -13,5 +14,6 @@ export const commitProtocols: readonly CommitProtocol[] = [
   ...treeCommitProtocols,
   ...threePhaseCommitProtocols,
   ...paxosCommitProtocols,
+  replicatedCommitProtocol,
   ...quorumThreePhaseCommitProtocols,
 ];

@@ -150,6 +150,10 @@ export const nobodyWaits = ({ all }: CommitView): boolean => !all.some(isWaiting
 export const isRepair = ({ type }: { readonly type: string }): boolean =>
   type === 'restart' || type === 'mend';
 
+/** Whether a scheduler decision crashes a node, between steps or within one. */
+export const isCrash = (decision: object): boolean =>
+  ('type' in decision && decision.type === 'crash') || 'crashAfter' in decision;
+
 /**
  * Non-blocking: live participants can decide without waiting for a failed process to recover. Two-phase commit violates
  * this.
@@ -182,18 +186,8 @@ export const durabilityOf = (presumed: Decision | 'nothing') =>
   invariant<CommitView>(
     'durability',
     (view) => {
-      const { decided } = view.observed;
-      for (const address in decided) {
-        const { durable } = view.records(address);
-        const has = (name: string): boolean => hasRecord(durable, name);
-        // Without a `prepared` record, recovery aborts, so an abort needs no record.
-        const recoversAbort =
-          !has('commit') && (has('abort') || !has('prepared') || presumed === 'abort');
-        const recoversCommit =
-          has('commit') || (presumed === 'commit' && !has('abort') && !has('initiation'));
-        if (decided[address] === 'commit' ? !recoversCommit : !recoversAbort)
-          return isReadOnlyTransaction(view);
-      }
+      for (const address in view.observed.decided)
+        if (!recoversDecision(view, address, presumed)) return isReadOnlyTransaction(view);
       return true;
     },
     {
@@ -201,3 +195,17 @@ export const durabilityOf = (presumed: Decision | 'nothing') =>
       premise: someDecided,
     },
   );
+
+/** Whether a process that has decided would recover that decision from its disk. */
+export function recoversDecision(
+  view: CommitView,
+  address: Address,
+  presumed: Decision | 'nothing',
+): boolean {
+  const { durable } = view.records(address);
+  const has = (name: string): boolean => hasRecord(durable, name);
+  if (view.observed.decided[address] === 'commit')
+    return has('commit') || (presumed === 'commit' && !has('abort') && !has('initiation'));
+  // Without a `prepared` record, recovery aborts, so an abort needs no record.
+  return !has('commit') && (has('abort') || !has('prepared') || presumed === 'abort');
+}

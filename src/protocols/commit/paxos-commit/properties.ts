@@ -5,7 +5,14 @@
 import { type Address, nodeOfAddress } from '../../../model/machine/effects.ts';
 import { alwaysPossible, invariant } from '../../../model/system/property.ts';
 import type { ProcessView } from '../../../model/system/view.ts';
-import { type CommitView, hasDecided, isRepair, participants, reaches } from '../properties.ts';
+import {
+  type CommitView,
+  hasDecided,
+  isCrash,
+  isRepair,
+  participants,
+  reaches,
+} from '../properties.ts';
 import { nextBallot, ownerOf, quorumOf } from './ballots.ts';
 import type { LeaderContext } from './leader.ts';
 import { type AcceptorRecord, type LeaderRecord, noBallot, type Value } from './messages.ts';
@@ -112,9 +119,6 @@ function outOfBallots(view: CommitView, canLead: (leader: ProcessView) => boolea
     (leader, index) => canLead(leader) && nextBallot(index, allLeaders.length, highest) <= ballots,
   );
 }
-
-const isCrash = (decision: object): boolean =>
-  ('type' in decision && decision.type === 'crash') || 'crashAfter' in decision;
 
 /** AC5: once all failures are repaired and no more occur, every participant decides. */
 export const termination = alwaysPossible<CommitView>(

@@ -6,5 +6,6 @@ export { lockedCommit, rowParticipant, transactionCoordinator } from './locks/in
 export type { CoordinatorRecord, Message, ParticipantRecord } from './messages.ts';
 export { type ParticipantInput, participant } from './participant.ts';
 export { presumedAbort, presumedCommit } from './presumptions.ts';
+export { replicatedCommit } from './replicated/system.ts';
 export { nonBlockingQuestion, twoPhaseCommit } from './system.ts';
 export { treeCommit, treeSite } from './tree/index.ts';

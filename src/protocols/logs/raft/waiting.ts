@@ -88,6 +88,10 @@ function blockingFault(view: RaftView): string | undefined {
   return `${waiting.join(', ')} ${verb} no leader of a majority`;
 }
 
+/** The servers that lead a majority or can be elected to, and that no partly disconnected server keeps deposing. */
+export const stableLeaders = (view: RaftView): readonly Address[] =>
+  serversThatCanProgress(view).filter((leader) => disruptiveServer(view, leader) === undefined);
+
 /** Leaders that reach a majority, and electable servers whose elections are not suppressed by a leader's heartbeats. */
 function serversThatCanProgress(view: RaftView): readonly Address[] {
   const live = liveServers(view);
