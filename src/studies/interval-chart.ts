@@ -1,11 +1,11 @@
-/** A dot plot: one row for each case, with a mark for the mean and a line for its 95 % confidence interval. */
+/** A dot plot: one row for each case, with a mark for the mean, a line for its 95 % confidence interval, and its value. */
 import type { TopLevelSpec } from 'vega-lite';
 import { colour } from '../reports/page/palette.ts';
 import type { Estimate } from '../statistics/estimate.ts';
 
 export interface IntervalPoint {
   readonly row: string;
-  /** The series name, which distinguishes several marks in one row. */
+  /** The series name, which distinguishes several marks in one row. It is written next to the series' first mark. */
   readonly series?: string;
   readonly estimate: Pick<Estimate, 'mean' | 'low' | 'high'>;
 }
@@ -15,37 +15,57 @@ export function intervalChart(
   title: string,
   scale = 1,
 ): TopLevelSpec {
-  const values = points.map(({ row, series, estimate: { mean, low, high } }) => ({
-    row,
-    series,
-    mean: scale * mean,
-    low: scale * (low ?? mean),
-    high: scale * (high ?? mean),
-  }));
+  const values = points.map(({ row, series, estimate: { mean, low, high } }, index) => {
+    const value = (scale * mean).toFixed(Math.abs(scale * mean) < 10 ? 1 : 0).replace('-', '−');
+    const isFirst = points.findIndex((point) => point.series === series) === index;
+    return {
+      row,
+      series,
+      mean: scale * mean,
+      low: scale * (low ?? mean),
+      high: scale * (high ?? mean),
+      // To the right of both the interval and the line at zero.
+      labelAt: Math.max(0, scale * (high ?? mean)),
+      label: series !== undefined && isFirst ? `${series}: ${value}` : value,
+    };
+  });
   const domain = [...new Set(points.flatMap(({ series }) => series ?? []))];
   const y = {
     field: 'row',
     type: 'nominal',
     sort: null,
     title: null,
-    axis: { labelLimit: 210, grid: true, labelColor: colour('ink') },
+    axis: {
+      labelLimit: 210,
+      labelPadding: 8,
+      labelColor: colour('ink'),
+      domain: false,
+      ticks: false,
+      grid: true,
+      tickBand: 'extent',
+    },
+    scale: { type: 'band', padding: 0 },
   } as const;
   const x = (field: string) =>
-    ({ field, type: 'quantitative', title, axis: { tickCount: 5 } }) as const;
+    ({ field, type: 'quantitative', title, axis: { tickCount: 5, grid: false } }) as const;
   const series = { field: 'series', type: 'nominal', sort: null } as const;
-  const withScale = (range: readonly string[]) => ({ ...series, scale: { domain, range } });
+  const withScale = (range: readonly string[]) => ({
+    ...series,
+    scale: { domain, range },
+    legend: null,
+  });
   const hasSeries = domain.length > 0;
   const colours = hasSeries
     ? {
-        color: withScale([colour('violet'), colour('blue'), colour('teal')]),
-        yOffset: { ...series, scale: { domain, paddingOuter: 0.6 } },
+        color: withScale([colour('amber'), colour('blue'), colour('teal')]),
+        yOffset: { ...series, scale: { domain, paddingOuter: 0.2 } },
       }
     : { color: { value: colour('blue') } };
   const shapes = hasSeries ? { shape: withScale(['circle', 'square', 'diamond']) } : {};
   return {
     data: { values },
     width: 220,
-    height: { step: hasSeries ? 10 : 30 },
+    height: { step: hasSeries ? 14 : 36 },
     layer: [
       {
         data: { values: [{ zero: 0 }] },
@@ -59,6 +79,10 @@ export function intervalChart(
       {
         mark: { type: 'point', filled: true, size: 50, opacity: 1 },
         encoding: { y, x: x('mean'), ...colours, ...shapes },
+      },
+      {
+        mark: { type: 'text', align: 'left', dx: 8 },
+        encoding: { y, x: x('labelAt'), text: { field: 'label' }, ...colours },
       },
     ],
   } as TopLevelSpec;

@@ -14,3 +14,21 @@ export function plusMinus({ mean, high }: Estimate, digits = 0, scale = 1): stri
   const format = (value: number): string => (scale * value).toFixed(digits);
   return high === null ? format(mean) : `${format(mean)}\u00a0±\u00a0${format(high - mean)}`;
 }
+
+/**
+ * A value with its confidence interval beside it, such as `187 ms (148 to 226)`. An interval without width at this
+ * precision is `± 0`.
+ */
+export function withInterval(
+  value: number,
+  { low, high }: Interval,
+  unit: string,
+  scale = 1,
+): string {
+  const digits = Math.abs(scale * value) < 100 ? 1 : 0;
+  const format = (number: number): string => (scale * number).toFixed(digits).replace('-', '−');
+  const text = `${format(value)}\u00a0${unit}`.trim();
+  if (low === null || high === null) return `${text} (one run)`;
+  if (format(low) === format(high)) return `${text} (±\u00a00)`;
+  return `${text} (${format(low)} to ${format(high)})`;
+}

@@ -53,7 +53,7 @@ async function inspectAt(
     paper: getComputedStyle(document.body).backgroundColor,
     inks: [...new Set([getComputedStyle(document.body).color,
       ...[...document.querySelectorAll('svg text')].map((text) => getComputedStyle(text).fill)])],
-    drawings: document.querySelectorAll('svg').length,
+    drawings: [...document.querySelectorAll('svg')].filter((svg) => !svg.closest('.for-narrow')).length,
   })`)) as { scroll: number; paper: string; inks: string[]; drawings: number };
   const label = `${scheme}, ${width} px`;
   expect(problems, label).toEqual([]);

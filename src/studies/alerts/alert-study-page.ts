@@ -105,12 +105,19 @@ export function detectionChart({ incidents }: AlertStudyData): TopLevelSpec {
       width: 210,
       height: { step: 18 },
       encoding: {
-        y: { field: 'alert', type: 'nominal', sort: null, title: null },
+        y: {
+          field: 'alert',
+          type: 'nominal',
+          sort: null,
+          title: null,
+          axis: { domain: false, ticks: false, labelPadding: 6 },
+        },
         x: {
           field: 'minutes',
           type: 'quantitative',
           title: 'minutes until the alert fires',
           scale: { domain: [0, incidentMinutes] },
+          axis: { tickCount: 5 },
         },
       },
       layer: [

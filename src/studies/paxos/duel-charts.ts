@@ -1,184 +1,109 @@
-/** The charts of the page on duelling proposers. */
+/** The charts of the page on duelling proposers. In all of them, lines are expected and marks are simulated. */
 import type { TopLevelSpec } from 'vega-lite';
-import { colour } from '../../reports/page/palette.ts';
+import { meanPoint, percentPoint, seriesChart } from '../series-chart.ts';
 import type { DuelRow } from './duel-measures.ts';
 import type { BackOff } from './duels.ts';
-import { type CostRow, costCases, type ScriptRow } from './paxos-costs.ts';
+import type { CostRow, ScriptRow } from './paxos-costs.ts';
 
-const hues = [
-  colour('teal'),
-  colour('blue'),
-  colour('slate'),
-  colour('violet'),
-  colour('amber'),
-] as const;
-const shapes = ['diamond', 'square', 'cross', 'circle', 'triangle-up'] as const;
+const backOffNames: Readonly<Record<BackOff, string>> = {
+  none: 'immediate retries',
+  fixed: 'fixed backoff',
+  random: 'randomized backoff',
+};
 
-/** Assigns a colour and a shape to each value of `domain`, in order. */
-function seriesEncoding(field: string, domain: readonly (string | number)[]) {
-  const shared = { field, type: 'nominal', sort: null } as const;
-  const names = domain.map(String);
-  return {
-    color: { ...shared, scale: { domain: names, range: hues.slice(0, names.length) } },
-    shape: { ...shared, scale: { domain: names, range: shapes.slice(0, names.length) } },
-  } as const;
-}
+const undecidedAxes = {
+  x: { title: 'time (ms)' },
+  y: { title: 'runs that are undecided (%)', domain: [0, 100] },
+} as const;
 
-const proposersLabel = (proposers: number): string =>
-  proposers === 1 ? '1 proposer' : `${proposers} proposers`;
+const undecidedSeries = ({ undecided }: DuelRow) => ({
+  line: undecided.map(({ afterMs, expected }) => ({ x: afterMs, y: 100 * expected.share })),
+  marks: undecided.map(({ afterMs, found }) => percentPoint(afterMs, found)),
+});
 
-/** The chart for one back-off strategy: marks with intervals are simulated, lines are the reference model. */
+/** The undecided runs with one backoff strategy, by the number of proposers. */
 export function undecidedChart(rows: readonly DuelRow[], backOff: BackOff): TopLevelSpec {
-  const values = rows
-    .filter((row) => row.backOff === backOff)
-    .flatMap(({ proposers, undecided }) =>
-      undecided.map(({ afterMs, found, expected }) => ({
-        proposers: proposersLabel(proposers),
-        afterMs,
-        expected: 100 * expected.share,
-        found: 100 * found.share,
-        low: 100 * found.low,
-        high: 100 * found.high,
+  return seriesChart({
+    title: `With ${backOffNames[backOff]}`,
+    ...undecidedAxes,
+    height: 220,
+    series: rows
+      .filter((row) => row.backOff === backOff)
+      .map((row) => ({
+        name: row.proposers === 1 ? '1 proposer' : `${row.proposers} proposers`,
+        ...undecidedSeries(row),
       })),
-    );
-  const { color, shape } = seriesEncoding('proposers', [1, 2, 3, 5, 8].map(proposersLabel));
-  const x = {
-    field: 'afterMs',
-    type: 'quantitative',
-    title: 'time (ms)',
-    axis: { grid: false, tickCount: 4 },
-  } as const;
-  const y = (field: string) =>
-    ({
-      field,
-      type: 'quantitative',
-      title: 'runs that are undecided (%)',
-      scale: { domainMin: 0, domainMax: 100 },
-    }) as const;
-  return {
-    title: `back-off ${backOff}`,
-    data: { values },
-    width: 270,
-    height: 230,
-    layer: [
-      { mark: { type: 'line', strokeWidth: 1.2 }, encoding: { x, y: y('expected'), color } },
-      {
-        mark: { type: 'rule', strokeWidth: 1.6 },
-        encoding: { x, y: y('low'), y2: { field: 'high' }, color },
-      },
-      {
-        mark: { type: 'point', filled: true, size: 40, opacity: 1 },
-        encoding: { x, y: y('found'), color, shape },
-      },
-    ],
-  };
+  });
 }
 
-/** For random back-off: the mean time until a value is learnt, or the mean number of ballots until then. */
+/** The undecided runs of two proposers, with immediate retries and with randomized backoff. */
+export function livelockChart(rows: readonly DuelRow[]): TopLevelSpec {
+  return seriesChart({
+    ...undecidedAxes,
+    height: 200,
+    series: rows
+      .filter(({ proposers, backOff }) => proposers === 2 && backOff !== 'fixed')
+      .map((row) => ({
+        name: backOffNames[row.backOff],
+        hue: row.backOff === 'none' ? 'amber' : 'blue',
+        ...undecidedSeries(row),
+      })),
+  });
+}
+
+/** For random backoff: the mean time until a value is learnt, or the mean number of ballots until then. */
 export function resultsChart(
   rows: readonly DuelRow[],
   key: 'decidedMs' | 'ballots',
   title: string,
 ): TopLevelSpec {
-  const values = rows.flatMap(({ proposers, [key]: figure }) => {
-    if (figure === undefined) return [];
-    const { mean, low, high } = figure.found;
-    const [lower, upper] = [low ?? mean, high ?? mean];
-    return [{ proposers, mean, low: lower, high: upper, expected: figure.expected.mean }];
-  });
-  const x = {
-    field: 'proposers',
-    type: 'quantitative',
-    title: 'proposers',
-    axis: { grid: false, tickMinStep: 1 },
-  } as const;
-  const y = (field: string) =>
-    ({ field, type: 'quantitative', title, scale: { zero: true } }) as const;
-  const [slate, blue] = [colour('slate'), colour('blue')];
-  return {
-    data: { values },
-    width: 300,
-    height: 230,
-    layer: [
-      {
-        mark: { type: 'line', strokeWidth: 1.2, color: slate },
-        encoding: { x, y: y('expected') },
-      },
-      {
-        mark: { type: 'rule', strokeWidth: 1.8, color: blue },
-        encoding: { x, y: y('low'), y2: { field: 'high' } },
-      },
-      {
-        mark: { type: 'point', filled: true, size: 46, opacity: 1, color: blue },
-        encoding: { x, y: y('mean') },
-      },
-    ],
-  };
-}
-
-/** The chart of prepare messages by number of duel rounds. Lines are the formula; points are measured. */
-export function scriptChart(rows: readonly ScriptRow[]): TopLevelSpec {
-  const values = rows.map(({ n, rounds, expected, prepareMessages }) => {
-    return { acceptors: `${n} acceptors`, rounds, expected, found: prepareMessages };
-  });
-  const { color, shape } = seriesEncoding('acceptors', [
-    ...new Set(values.map((point) => point.acceptors)),
-  ]);
-  const x = {
-    field: 'rounds',
-    type: 'quantitative',
-    title: 'rounds k',
-    axis: { grid: false },
-  } as const;
-  const y = (field: string) =>
-    ({ field, type: 'quantitative', title: 'Prepare (1a) messages' }) as const;
-  return {
-    data: { values },
-    width: 300,
+  const figures = rows.flatMap(({ proposers, [key]: figure }) =>
+    figure === undefined ? [] : [{ proposers, ...figure }],
+  );
+  return seriesChart({
+    x: { title: 'proposers', ticks: figures.map(({ proposers }) => proposers) },
+    y: { title },
     height: 220,
-    layer: [
+    series: [
       {
-        mark: { type: 'line', strokeWidth: 1.2 },
-        encoding: { x, y: y('expected'), color },
-      },
-      {
-        mark: { type: 'point', filled: true, size: 50, opacity: 1 },
-        encoding: { x, y: y('found'), color, shape },
+        line: figures.map(({ proposers, expected }) => ({ x: proposers, y: expected.mean })),
+        marks: figures.map(({ proposers, found }) => meanPoint(proposers, found)),
       },
     ],
-  };
+  });
 }
 
-/** Messages by the number of acceptors: lines are the formulas, marks are measured. */
-export function costChart(rows: readonly CostRow[]): TopLevelSpec {
-  const labelOf = (row: { readonly case: string; readonly formula: string }): string =>
-    `${row.case}: ${row.formula}`;
-  const values = rows.map((row) => {
-    return { case: labelOf(row), n: row.n, expected: row.expected, found: row.messages };
+const distinct = <T>(values: readonly T[]): readonly T[] => [...new Set(values)];
+
+/** Prepare messages by the number of rounds of the duel. */
+export function scriptChart(rows: readonly ScriptRow[]): TopLevelSpec {
+  return seriesChart({
+    x: { title: 'rounds k' },
+    y: { title: 'Prepare (1a) messages' },
+    series: distinct(rows.map(({ n }) => n)).map((acceptors) => {
+      const points = rows.filter(({ n }) => n === acceptors);
+      return {
+        name: `${acceptors} acceptors`,
+        line: points.map(({ rounds, expected }) => ({ x: rounds, y: expected })),
+        marks: points.map(({ rounds, prepareMessages }) => ({ x: rounds, y: prepareMessages })),
+      };
+    }),
   });
-  const cases = costCases.map(({ says, formula }) => labelOf({ case: says, formula }));
-  const { color, shape } = seriesEncoding('case', cases);
-  const x = {
-    field: 'n',
-    type: 'quantitative',
-    title: 'acceptors n',
-    axis: { grid: false, tickMinStep: 1 },
-  } as const;
-  const y = (field: string) =>
-    ({ field, type: 'quantitative', title: 'messages until a value is learnt' }) as const;
-  return {
-    data: { values },
-    width: 300,
-    height: 260,
-    layer: [
-      {
-        mark: { type: 'line', strokeWidth: 1.2 },
-        encoding: { x, y: y('expected'), color },
-      },
-      {
-        mark: { type: 'point', filled: true, size: 50, opacity: 1 },
-        encoding: { x, y: y('found'), color, shape },
-      },
-    ],
-  };
+}
+
+/** Messages by the number of acceptors. */
+export function costChart(rows: readonly CostRow[]): TopLevelSpec {
+  return seriesChart({
+    x: { title: 'acceptors n', ticks: distinct(rows.map(({ n }) => n)) },
+    y: { title: 'messages until a value is learnt' },
+    height: 320,
+    series: distinct(rows.map((row) => row.case)).map((name) => {
+      const points = rows.filter((row) => row.case === name);
+      return {
+        name: `${name}: ${points[0]?.formula.replaceAll(' ', '\u00a0')}`,
+        line: points.map(({ n, expected }) => ({ x: n, y: expected })),
+        marks: points.map(({ n, messages }) => ({ x: n, y: messages })),
+      };
+    }),
+  });
 }

@@ -1,6 +1,6 @@
 /** The Paxos study: measures duelling proposers and the cost of choosing a value, and compares them with formulas. */
 
-import { chart } from '../../reports/diagrams/charts.ts';
+import { chart, panel } from '../../reports/diagrams/charts.ts';
 import { rowsTable } from '../../reports/page/document.ts';
 import { type Section, studyPage } from '../../reports/page/study-page.ts';
 import { commandOf, type Study, type StudyOptions } from '../study.ts';
@@ -83,7 +83,7 @@ async function sectionsOf(
       text: pageText.duels,
       charts: await Promise.all(
         backOffs.map((backOff) =>
-          chart(undecidedChart(duels, backOff), `Undecided runs, back-off ${backOff}`),
+          chart(undecidedChart(duels, backOff), `Undecided runs, back-off ${backOff}`, panel),
         ),
       ),
       caption: `Filled marks: simulated, ${ours}. Lines: ${model}.`,
@@ -108,8 +108,12 @@ async function sectionsOf(
       heading: 'How soon a duel ends',
       text: pageText.endings,
       charts: [
-        await chart(resultsChart(duels, 'decidedMs', 'mean time (ms)'), 'Time until decided'),
-        await chart(resultsChart(duels, 'ballots', 'mean ballots'), 'Ballots until decided'),
+        await chart(
+          resultsChart(duels, 'decidedMs', 'mean time (ms)'),
+          'Time until decided',
+          panel,
+        ),
+        await chart(resultsChart(duels, 'ballots', 'mean ballots'), 'Ballots until decided', panel),
       ],
       caption: `Marks: simulated, back-off random, ${ours.replace('95 %', '99.9 %')}. Lines: ${model}.`,
       file: 'endings.json',

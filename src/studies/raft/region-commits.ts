@@ -146,51 +146,56 @@ export function commitCells(rows: readonly CommitRow[]): readonly Cell[] {
 /** The chart of commit latency. Stacked bars are the two terms of the formula; points are simulated. */
 export function commitChart(rows: readonly CommitRow[]): TopLevelSpec {
   const parts = [
-    { name: 'client’s round trip', of: (row: CommitRow) => row.clientRoundTripMs },
-    {
-      name: 'round trip that completes the majority',
-      of: (row: CommitRow) => row.quorumRoundTripMs,
-    },
-  ];
-  const values = parts.flatMap(({ name, of }, order) =>
-    rows.map((row) => ({ placement: row.says, part: name, ms: of(row), order })),
+    { name: 'client to leader', hue: 'slate', of: (row: CommitRow) => row.clientRoundTripMs },
+    { name: 'leader to majority', hue: 'blue', of: (row: CommitRow) => row.quorumRoundTripMs },
+  ] as const;
+  const values = parts.flatMap(({ hue, of }, order) =>
+    rows.map((row) => ({ placement: row.says, colour: colour(hue), ms: of(row), order })),
   );
   const measured = rows.map((row) => ({ placement: row.says, ms: row.maxMs }));
-  const y = {
-    field: 'placement',
-    type: 'nominal',
-    sort: null,
-    title: null,
-    axis: { labelLimit: 300 },
-  } as const;
-  const title = 'latency of a commit (ms)';
+  const y = { field: 'placement', type: 'nominal', sort: null, axis: null } as const;
+  const x = { field: 'ms', type: 'quantitative', title: 'latency of a commit (ms)' } as const;
   return {
-    width: 190,
-    height: 230,
+    width: 480,
+    height: { step: 42 },
     layer: [
       {
         data: { values },
-        mark: { type: 'bar', opacity: 0.55, height: 14 },
+        mark: { type: 'bar', opacity: 0.75, height: 12, color: { expr: 'datum.colour' } },
         encoding: {
           y,
-          x: { field: 'ms', type: 'quantitative', title, stack: 'zero' },
-          color: {
-            field: 'part',
-            type: 'nominal',
-            sort: null,
-            scale: {
-              domain: parts.map(({ name }) => name),
-              range: [colour('slate'), colour('blue')],
-            },
-          },
+          x: { ...x, stack: 'zero', axis: { grid: false } },
           order: { field: 'order' },
         },
       },
       {
         data: { values: measured },
         mark: { type: 'point', filled: true, size: 50, opacity: 1, color: colour('ink') },
-        encoding: { y, x: { field: 'ms', type: 'quantitative', title } },
+        encoding: { y, x },
       },
+      {
+        data: { values: measured },
+        mark: { type: 'text', align: 'left', x: 0, dy: -15 },
+        encoding: { y, text: { field: 'placement' } },
+      },
+      {
+        data: { values: measured },
+        mark: { type: 'text', align: 'left', dx: 8 },
+        encoding: { y, x, text: { field: 'ms', format: '.0f' } },
+      },
+      // The names of the two parts stand above the bars, in the same order and colours.
+      ...parts.map(({ name, hue }, index) => ({
+        data: { values: [{}] },
+        mark: {
+          type: 'text',
+          text: index === 0 ? `${name} +` : name,
+          align: index === 0 ? 'right' : 'left',
+          x: 120 + 4 * index,
+          y: -16,
+          fontWeight: 'bold',
+          color: colour(hue),
+        } as const,
+      })),
     ],
   };
 }

@@ -8,11 +8,11 @@
 import type { TopLevelSpec } from 'vega-lite';
 import { constant } from '../../model/data/distribution.ts';
 import { type Cell, toleratedCell } from '../../reports/page/cells.ts';
-import { colour } from '../../reports/page/palette.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { proportionEstimate, type Share } from '../../statistics/estimate.ts';
 import { binomialRange, type CountRange } from '../../statistics/order-statistics.ts';
 import { seedsOf } from '../run-until.ts';
+import { percentPoint, seriesChart } from '../series-chart.ts';
 import { type Election, electsInFirstTerm } from './elections.ts';
 import { splitVotes } from './published-elections.ts';
 
@@ -106,87 +106,25 @@ export function formatPercent(value: number): string {
   return `${Number((100 * value).toPrecision(3))} %`;
 }
 
-const nameOf = ({ servers, live }: SplitPoint): string => `${live} of ${servers} servers up`;
-
 /** The chart of split vote rates. Lines are the closed form, with the published points; filled marks are simulated. */
 export function splitChart(rows: readonly SplitRow[]): TopLevelSpec {
-  const clusters = splitVotes.clusters.map((cluster) => nameOf({ ...cluster, latencyFraction: 0 }));
-  const curve = splitVotes.clusters.flatMap((cluster) =>
-    Array.from({ length: 41 }, (_, index) => {
-      const point = { ...cluster, latencyFraction: index / 200 };
-      return { cluster: nameOf(point), x: index / 200, y: 100 * splitProbability(point) };
-    }),
-  );
-  const measured = rows.map((row) => ({
-    cluster: nameOf(row),
-    x: row.latencyFraction,
-    y: 100 * row.split.share,
-    low: 100 * row.split.low,
-    high: 100 * row.split.high,
-  }));
-  const published = rows.map((row) => ({
-    cluster: nameOf(row),
-    x: row.latencyFraction,
-    y: 100 * row.expected,
-  }));
-  const x = {
-    field: 'x',
-    type: 'quantitative',
-    title: 'latency as a fraction of the timeout range',
-    axis: { grid: false, tickCount: 5 },
-  } as const;
-  const y = {
-    field: 'y',
-    type: 'quantitative',
-    title: 'first elections that are split (%)',
-  } as const;
-  const scale = {
-    domain: clusters,
-    range: [colour('teal'), colour('blue'), colour('slate'), colour('violet'), colour('amber')],
-  };
-  const color = { field: 'cluster', type: 'nominal', sort: null, scale } as const;
-  const shape = {
-    field: 'cluster',
-    type: 'nominal',
-    sort: null,
-    scale: { domain: clusters, range: ['diamond', 'square', 'cross', 'circle', 'triangle-up'] },
-  } as const;
-  return {
-    width: 300,
-    height: 260,
-    layer: [
-      {
-        data: { values: curve },
-        mark: { type: 'line', strokeWidth: 1.2 },
-        encoding: { x, y, color },
-      },
-      {
-        data: { values: measured },
-        mark: { type: 'rule', strokeWidth: 1.6 },
-        encoding: {
-          x,
-          y: { ...y, field: 'low' },
-          y2: { field: 'high' },
-          color,
-        },
-      },
-      {
-        data: { values: measured },
-        mark: { type: 'point', filled: true, size: 46, opacity: 1 },
-        encoding: { x, y, color, shape },
-      },
-      {
-        data: { values: published },
-        mark: {
-          type: 'point',
-          filled: false,
-          shape: 'circle',
-          size: 150,
-          strokeWidth: 1,
-          color: colour('ink'),
-        },
-        encoding: { x, y },
-      },
-    ],
-  };
+  return seriesChart({
+    x: { title: 'latency as a fraction of the timeout range' },
+    y: { title: 'first elections that are split (%)' },
+    height: 300,
+    series: splitVotes.clusters.map((cluster) => ({
+      name: `${cluster.live} of ${cluster.servers} up`,
+      line: Array.from({ length: 41 }, (_, index) => ({
+        x: index / 200,
+        y: 100 * splitProbability({ ...cluster, latencyFraction: index / 200 }),
+      })),
+      marks: rows
+        .filter(({ servers, live }) => servers === cluster.servers && live === cluster.live)
+        .map(({ latencyFraction, split }) => percentPoint(latencyFraction, split)),
+    })),
+    published: rows.map(({ latencyFraction, expected }) => ({
+      x: latencyFraction,
+      y: 100 * expected,
+    })),
+  });
 }

@@ -1,9 +1,9 @@
 /** Simulates clients that compete for a row, and compares the results with those of the published simulator. */
 import type { TopLevelSpec } from 'vega-lite';
 import { type Cell, toleratedCell } from '../../reports/page/cells.ts';
-import { colour } from '../../reports/page/palette.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { type Estimate, estimate } from '../../statistics/estimate.ts';
+import { meanPoint, seriesChart } from '../series-chart.ts';
 import { type Algorithm, algorithmNames, runContention } from './contended-row.ts';
 import { backoffRows, type PublishedFigure, publishedTrials } from './published-resilience.ts';
 
@@ -78,80 +78,26 @@ export function backoffCells(rows: readonly BackoffRow[]): readonly Cell[] {
 
 /** The chart of one back-off metric by number of clients. Marks with intervals are simulated; circles are published. */
 export function backoffChart(rows: readonly BackoffRow[], name: BackoffFigure): TopLevelSpec {
-  const values = rows.map((row) => {
-    const { mean, low, high } = row[name];
-    return {
-      algorithm: row.algorithm,
-      clients: row.clients,
-      mean,
-      low: Math.max(low ?? mean, 1),
-      high: high ?? mean,
-    };
+  return seriesChart({
+    x: { title: 'clients', ticks: [...new Set(rows.map(({ clients }) => clients))] },
+    y: { title: axisTitles[name], isLogarithmic: true, ticks: [30, 100, 300, 1e3, 3e3, 1e4, 3e4] },
+    series: algorithmNames.map((algorithm) => {
+      const points = rows
+        .filter((row) => row.algorithm === algorithm)
+        .map((row) => meanPoint(row.clients, row[name]));
+      return {
+        name: algorithm.replace('Jitter', '\u00a0jitter'),
+        line: points.map(({ x, y }) => ({ x, y })),
+        marks: points,
+      };
+    }),
+    published: rows.flatMap(({ clients, published }) =>
+      published === undefined ? [] : [{ x: clients, y: published[name].mean }],
+    ),
   });
-  const published = rows.flatMap((row) =>
-    row.published === undefined
-      ? []
-      : [{ clients: row.clients, published: row.published[name].mean }],
-  );
-  const hues = [
-    colour('slate'),
-    colour('amber'),
-    colour('teal'),
-    colour('violet'),
-    colour('blue'),
-  ] as const;
-  const domain = [...algorithmNames];
-  const shared = { field: 'algorithm', type: 'nominal', sort: null } as const;
-  const color = { ...shared, scale: { domain, range: [...hues] } };
-  const shape = {
-    ...shared,
-    scale: { domain, range: ['diamond', 'triangle-up', 'cross', 'square', 'circle'] },
-  };
-  const x = {
-    field: 'clients',
-    type: 'quantitative',
-    title: 'clients',
-    axis: { grid: false, tickMinStep: 10 },
-  } as const;
-  const y = (field: string) =>
-    ({
-      field,
-      type: 'quantitative',
-      title: `${figureNames[name]}, logarithmic`,
-      scale: { type: 'log' },
-      axis: { tickCount: 4 },
-    }) as const;
-  return {
-    width: 300,
-    height: 260,
-    layer: [
-      {
-        data: { values },
-        mark: { type: 'line', strokeWidth: 1.2 },
-        encoding: { x, y: y('mean'), color },
-      },
-      {
-        data: { values },
-        mark: { type: 'rule', strokeWidth: 1.6 },
-        encoding: { x, y: y('low'), y2: { field: 'high' }, color },
-      },
-      {
-        data: { values },
-        mark: { type: 'point', filled: true, size: 46, opacity: 1 },
-        encoding: { x, y: y('mean'), color, shape },
-      },
-      {
-        data: { values: published },
-        mark: {
-          type: 'point',
-          filled: false,
-          shape: 'circle',
-          size: 150,
-          strokeWidth: 1,
-          color: colour('ink'),
-        },
-        encoding: { x, y: y('published') },
-      },
-    ],
-  };
 }
+
+const axisTitles = {
+  completionMs: 'time until all have written (ms)',
+  writeCalls: 'write attempts',
+};

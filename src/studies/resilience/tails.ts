@@ -7,11 +7,11 @@ import { hedge } from '../../patterns/resilience/hedge.ts';
 import { defineClient, type Request } from '../../patterns/services/client.ts';
 import { defineServices } from '../../patterns/services/services.ts';
 import { type Cell, toleratedCell } from '../../reports/page/cells.ts';
-import { colour } from '../../reports/page/palette.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { run } from '../../simulator/run.ts';
 import { proportionEstimate, type Share } from '../../statistics/estimate.ts';
 import { binomialRange, type CountRange } from '../../statistics/order-statistics.ts';
+import { percentPoint, seriesChart } from '../series-chart.ts';
 import { fanOutRows } from './published-resilience.ts';
 
 /** A share of runs or calls, with the closed form and its 99.9 % prediction interval. */
@@ -193,118 +193,38 @@ export function hedgeCells(rows: readonly HedgeRow[], load: HedgeLoad): readonly
 
 /** The chart of slow requests by fan-out. Lines: closed form. Filled marks: simulated. Circles: published. */
 export function fanOutChart(rows: readonly FanOutRow[]): TopLevelSpec {
-  const labelOf = (q: number): string => `each slow with ${q}`;
-  const values = rows.map(({ n, q, found }) => {
-    const [y, low, high] = [found.share, found.low, found.high].map((share) => 100 * share);
-    return { n, q: labelOf(q), y, low, high };
+  return seriesChart({
+    x: { title: 'leaves', isLogarithmic: true, ticks: [1, 10, 100, 1000] },
+    y: { title: 'requests that are slow (%)', domain: [0, 100] },
+    series: tailProbabilities.map((q) => ({
+      name: `each leaf slow in ${100 * q}\u00a0%`,
+      line: Array.from({ length: 34 }, (_, index) => {
+        const n = 10 ** (index / 10);
+        return { x: n, y: 100 * fanOutProbability(q, n) };
+      }),
+      marks: rows.filter((row) => row.q === q).map(({ n, found }) => percentPoint(n, found)),
+    })),
+    published: fanOutRows.map(({ n, probability }) => ({ x: n, y: 100 * probability })),
   });
-  const curve = tailProbabilities.flatMap((q) =>
-    Array.from({ length: 34 }, (_, index) => {
-      const n = 10 ** (index / 10);
-      return { n, q: labelOf(q), y: 100 * fanOutProbability(q, n) };
-    }),
-  );
-  const published = fanOutRows.map(({ n, probability }) => ({ n, y: 100 * probability }));
-  const domain = tailProbabilities.map(labelOf);
-  const shared = { field: 'q', type: 'nominal', sort: null } as const;
-  const range = [colour('amber'), colour('violet'), colour('blue')];
-  const color = { ...shared, scale: { domain, range } };
-  const shape = { ...shared, scale: { domain, range: ['triangle-up', 'square', 'circle'] } };
-  const x = {
-    field: 'n',
-    type: 'quantitative',
-    title: 'leaves, logarithmic',
-    scale: { type: 'log' },
-    axis: { grid: false, tickCount: 4 },
-  } as const;
-  const y = { field: 'y', type: 'quantitative', title: 'requests that are slow (%)' } as const;
-  return {
-    width: 330,
-    height: 250,
-    layer: [
-      {
-        data: { values: curve },
-        mark: { type: 'line', strokeWidth: 1.2 },
-        encoding: { x, y, color },
-      },
-      {
-        data: { values },
-        mark: { type: 'rule', strokeWidth: 1.6 },
-        encoding: { x, y: { ...y, field: 'low' }, y2: { field: 'high' }, color },
-      },
-      {
-        data: { values },
-        mark: { type: 'point', filled: true, size: 46, opacity: 1 },
-        encoding: { x, y, color, shape },
-      },
-      {
-        data: { values: published },
-        mark: {
-          type: 'point',
-          filled: false,
-          shape: 'circle',
-          size: 150,
-          strokeWidth: 1,
-          color: colour('ink'),
-        },
-        encoding: { x, y },
-      },
-    ],
-  };
 }
 
 /** The chart of the latency tail with and without hedging. Lines are the closed form; marks are simulated. */
 export function hedgeChart(rows: readonly HedgeRow[]): TopLevelSpec {
-  const labelOf = (hedged: boolean): string => (hedged ? 'with a second request' : 'without');
-  const values = rows.map(({ hedged, overMs: ms, found }) => {
-    const [y, low, high] = [found.share, found.low, found.high].map((share) => 100 * share);
-    return { hedged: labelOf(hedged), ms, y, low: Math.max(low ?? 0, 0.001), high };
+  return seriesChart({
+    x: { title: 'latency threshold (ms)', isLogarithmic: true, ticks: [10, 30, 100, 300] },
+    y: { title: 'slower calls (%)', isLogarithmic: true, ticks: [0.001, 0.01, 0.1, 1, 10, 100] },
+    series: [true, false].map((hedged) => ({
+      name: hedged ? 'with a second request' : 'without',
+      line: Array.from({ length: 60 }, (_, index) => {
+        const ms = 8 * 50 ** (index / 59);
+        const tail = hedged ? hedgedTail(replicaTail, hedgeAfterMs, ms) : replicaTail(ms);
+        return { x: ms, y: 100 * tail };
+      }),
+      marks: rows
+        .filter((row) => row.hedged === hedged)
+        .map((row) =>
+          percentPoint(row.overMs, { ...row.found, low: Math.max(row.found.low, 1e-6) }),
+        ),
+    })),
   });
-  const curve = [false, true].flatMap((hedged) =>
-    Array.from({ length: 60 }, (_, index) => {
-      const ms = 8 * 50 ** (index / 59);
-      const tail = hedged ? hedgedTail(replicaTail, hedgeAfterMs, ms) : replicaTail(ms);
-      return { hedged: labelOf(hedged), ms, y: 100 * tail };
-    }),
-  );
-  const domain = [labelOf(false), labelOf(true)];
-  const shared = { field: 'hedged', type: 'nominal', sort: null } as const;
-  const color = { ...shared, scale: { domain, range: [colour('amber'), colour('blue')] } };
-  const shape = { ...shared, scale: { domain, range: ['triangle-up', 'circle'] } };
-  const x = {
-    field: 'ms',
-    type: 'quantitative',
-    title: 'latency threshold (ms, log scale)',
-    scale: { type: 'log' },
-    axis: { grid: false, tickCount: 4 },
-  } as const;
-  const y = (field: string) =>
-    ({
-      field,
-      type: 'quantitative',
-      title: 'calls (%), logarithmic',
-      scale: { type: 'log' },
-      axis: { tickCount: 4 },
-    }) as const;
-  return {
-    width: 330,
-    height: 250,
-    layer: [
-      {
-        data: { values: curve },
-        mark: { type: 'line', strokeWidth: 1.2 },
-        encoding: { x, y: y('y'), color },
-      },
-      {
-        data: { values: values.filter((point) => point.high !== undefined && point.high > 0) },
-        mark: { type: 'rule', strokeWidth: 1.6 },
-        encoding: { x, y: y('low'), y2: { field: 'high' }, color },
-      },
-      {
-        data: { values: values.filter((point) => point.y !== undefined && point.y > 0) },
-        mark: { type: 'point', filled: true, size: 46, opacity: 1 },
-        encoding: { x, y: y('y'), color, shape },
-      },
-    ],
-  };
 }

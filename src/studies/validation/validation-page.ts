@@ -1,6 +1,6 @@
 /** The page that overlays predicted and measured failover times. */
 import type { TopLevelSpec } from 'vega-lite';
-import { chart } from '../../reports/diagrams/charts.ts';
+import { chart, panel } from '../../reports/diagrams/charts.ts';
 import {
   code,
   type Document,
@@ -9,8 +9,8 @@ import {
   paragraph,
   rowsTable,
 } from '../../reports/page/document.ts';
-import { colour } from '../../reports/page/palette.ts';
 import { studyPage } from '../../reports/page/study-page.ts';
+import { seriesChart } from '../series-chart.ts';
 import { commandOf, type StudyOptions, sampleText } from '../study.ts';
 import { settingLabel } from './etcd-settings.ts';
 import type { ValidationData, ValidationRow } from './failover-statistics.ts';
@@ -54,7 +54,9 @@ export async function validationPage(
           ' of the Raft model adds this. It was derived from etcd’s default setting with three members; the other two configurations were predicted before they were measured.',
         ],
         charts: await Promise.all(
-          rows.map((row) => chart(failoverChart(row), `Failover times, ${settingLabel(row)}`)),
+          rows.map((row) =>
+            chart(failoverChart(row), `Failover times, ${settingLabel(row)}`, panel),
+          ),
         ),
         caption: `Cumulative distributions. Measured: ${rows[0]?.measured.n} kills each. Models: ${sampleText(rows[0]?.ticks.n ?? 0, seed)}.`,
         file: 'etcd.json',
@@ -111,40 +113,25 @@ export function validationRows({
 }
 
 export function failoverChart(row: ValidationRow): TopLevelSpec {
-  const values = Object.entries(sourceLabels).flatMap(([key, source]) =>
-    row[key as keyof typeof sourceLabels].curveMs.map((ms, index) => ({
-      source,
-      ms,
-      percent: index + 1,
+  const sources = [
+    { key: 'measured', hue: 'ink', labelPercent: 60 },
+    { key: 'ticks', hue: 'blue', labelPercent: 42 },
+    { key: 'exact', hue: 'amber', labelPercent: 20 },
+  ] as const;
+  // The curves nearly coincide, so each label stands to the right of all of them.
+  const rightmostMs = (percent: number): number =>
+    Math.max(...sources.map(({ key }) => row[key].curveMs[percent + 5] ?? 0));
+  return seriesChart({
+    title: settingLabel(row).replace(/(\w+) (\d+) ms/g, '$1\u00a0$2\u00a0ms'),
+    x: { title: 'time from the kill to a new leader (ms)', hasZero: false },
+    y: { title: 'failovers finished (%)', domain: [0, 100] },
+    height: 200,
+    series: sources.map(({ key, hue, labelPercent }) => ({
+      name: sourceLabels[key],
+      hue,
+      isDashed: key === 'exact',
+      line: row[key].curveMs.map((ms, index) => ({ x: ms, y: index + 1 })),
+      labelAt: { x: rightmostMs(labelPercent), y: labelPercent },
     })),
-  );
-  const series = (range: readonly unknown[]) => ({
-    field: 'source',
-    type: 'nominal',
-    scale: { domain: Object.values(sourceLabels), range },
   });
-  return {
-    title: { text: settingLabel(row), fontSize: 12 },
-    data: { values },
-    width: 300,
-    height: 210,
-    mark: { type: 'line', strokeWidth: 2 },
-    encoding: {
-      x: {
-        field: 'ms',
-        type: 'quantitative',
-        title: 'time from the kill to a new leader (ms)',
-        scale: { zero: false },
-        axis: { tickCount: 5 },
-      },
-      y: { field: 'percent', type: 'quantitative', title: 'failovers finished (%)' },
-      order: { field: 'percent' },
-      color: series([colour('ink'), colour('blue'), colour('amber')]),
-      strokeDash: series([
-        [1, 0],
-        [6, 3],
-        [2, 3],
-      ]),
-    },
-  } as TopLevelSpec;
 }
