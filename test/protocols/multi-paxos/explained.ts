@@ -4,7 +4,7 @@ import { type Run, run, swarm } from '../../../src/index.ts';
 import { multiPaxos } from '../../../src/protocols/index.ts';
 
 /** Runs a swarm profile for each seed from 1, varying sizes and quorums. Counts outcomes and log lengths. */
-export function expectExplained(seeds: number): ReadonlyMap<string, number> {
+export function expectExplained(seeds: number, groupCommit = false): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   const count = (subject: string): void => {
     counts.set(subject, (counts.get(subject) ?? 0) + 1);
@@ -12,6 +12,7 @@ export function expectExplained(seeds: number): ReadonlyMap<string, number> {
   for (let seed = 1; seed <= seeds; seed++) {
     const flexible = seed % 7 === 0;
     const parameters = {
+      groupCommit,
       servers: flexible ? 4 : 3 + 2 * (seed % 2),
       clients: 1 + (seed % 3),
       commands: 1 + (seed % 4),

@@ -5,8 +5,11 @@ import { expectExplained } from './explained.ts';
 
 const profiles = sized(60, 20);
 
-test('the contract and the invariants hold and no run is stuck under swarm profiles', () => {
-  const counts = expectExplained(profiles);
-  for (const subject of ['recovered', 'applied', 'all exercised'])
-    expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 4);
-});
+test.each([false, true])(
+  'the invariants hold and no run is stuck under swarm profiles, groupCommit=%s',
+  (groupCommit) => {
+    const counts = expectExplained(profiles, groupCommit);
+    for (const subject of ['recovered', 'applied', 'all exercised'])
+      expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(profiles / 4);
+  },
+);

@@ -14,7 +14,7 @@ import {
   termination,
 } from './properties.ts';
 import { server } from './server.ts';
-import type { ServerInput } from './server-state.ts';
+import { emptyBatch, type ServerInput } from './server-state.ts';
 import { recoveredServer } from './slots.ts';
 
 export const quorumParameters = {
@@ -62,8 +62,12 @@ export function multiPaxosServers(
     firstLeader,
     ballots,
     mayMiss,
+    groupCommit = false,
     ...quorumOptions
-  }: ParameterValues<typeof quorumParameters> & { readonly servers: number },
+  }: ParameterValues<typeof quorumParameters> & {
+    readonly servers: number;
+    readonly groupCommit?: boolean;
+  },
   machine: typeof server = server,
   state: { readonly initial?: PlainData } = {},
 ) {
@@ -71,7 +75,14 @@ export function multiPaxosServers(
   validateQuorums(servers, quorums, mayMiss, 'servers');
   const names = serverNames(servers);
   return replicate('s', servers, (self, index) => {
-    const input: ServerInput = { self, servers: names, ballots, ...quorums, ...state };
+    const input: ServerInput = {
+      self,
+      servers: names,
+      ballots,
+      ...quorums,
+      ...state,
+      ...(groupCommit && { batch: emptyBatch }),
+    };
     return defineProcess({
       machine,
       input,

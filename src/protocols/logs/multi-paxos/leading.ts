@@ -1,6 +1,7 @@
 /** The rules of a candidate and a leader: take a ballot, run phase 1 once for all open slots, then phase 2 per slot. */
 import { send, write } from '../../../model/machine/effects.ts';
 import {
+  emptyBatch,
   lastSlot,
   nextSlot,
   openEntries,
@@ -9,6 +10,7 @@ import {
   type RuleArgs,
   requestedCommand,
   serverSetup,
+  withVoter,
 } from './server-state.ts';
 import { adoptProposals, withVotes } from './slots.ts';
 
@@ -88,16 +90,8 @@ export const leadingActions = {
     ),
   ),
   countVotes: serverSetup.assign({
-    counts: ({ context, event }) => {
-      if (event.type !== '2b') return context.counts;
-      const counts = { ...context.counts };
-      for (const slot of event.slots) {
-        const before = counts[slot];
-        if (before !== undefined && !before.includes(event.from))
-          counts[slot] = [...before, event.from].sort();
-      }
-      return counts;
-    },
+    counts: ({ context, event }) =>
+      event.type === '2b' ? withVoter(context.counts, event.slots, event.from) : context.counts,
   }),
   heartbeat: serverSetup.emit(({ context }) =>
     send(otherServers(context), {
@@ -106,7 +100,12 @@ export const leadingActions = {
       chosen: context.log.length,
     }),
   ),
-  forgetLeadership: serverSetup.assign({ reports: {}, counts: {}, clients: {} }),
+  forgetLeadership: serverSetup.assign(({ context }) => ({
+    reports: {},
+    counts: {},
+    clients: {},
+    ...(context.batch && { batch: emptyBatch }),
+  })),
   forgetReports: serverSetup.assign({ reports: {} }),
   /** Drops the vote count and the client of a slot that has been applied. */
   forgetApplied: serverSetup.assign(({ context: { counts, clients, log } }) => ({

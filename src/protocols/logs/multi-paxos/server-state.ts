@@ -18,9 +18,19 @@ export interface ServerInput {
   readonly ballots: Ballot;
   /** The initial state of the state machine, if there is one. */
   readonly initial?: PlainData;
+  /** Present if the leader uses group commit. */
+  readonly batch?: Batch;
   /** The state recovered from the log after a crash; absent at the first start. */
   readonly recovered?: { readonly maxBal: Ballot; readonly votes: Votes };
 }
+
+/** A leader's entries whose write is in progress, and the requests that wait for its end. */
+export interface Batch {
+  readonly writing: readonly Entry[];
+  readonly waiting: readonly { readonly command: Command; readonly client: Address }[];
+}
+
+export const emptyBatch: Batch = { writing: [], waiting: [] };
 
 export interface ServerContext extends Omit<ServerInput, 'recovered' | 'initial'> {
   readonly maxBal: Ballot;
@@ -41,7 +51,8 @@ export interface ServerContext extends Omit<ServerInput, 'recovered' | 'initial'
   readonly clients: Readonly<Record<number, Address>>;
 }
 
-export type ServerEvent = Received<Message>;
+/** SAVED is the completion of a write with group commit. It comes from the disk, and has no sender. */
+export type ServerEvent = Received<Message> | { readonly type: 'SAVED'; readonly from: never };
 
 export const serverSetup = portableSetup({
   types: {
@@ -89,6 +100,20 @@ export const openEntries = ({ votes, maxBal, log }: ServerContext): readonly Ent
     .slice(indexOfSlot(votes, log.length + 1))
     .filter(({ ballot }) => ballot === maxBal)
     .map(({ slot, command }) => ({ slot, command }));
+
+/** Adds a server's vote to those of the slots that are still counted. */
+export function withVoter(
+  counts: ServerContext['counts'],
+  slots: readonly number[],
+  voter: Address,
+): ServerContext['counts'] {
+  const after = { ...counts };
+  for (const slot of slots) {
+    const before = after[slot];
+    if (before !== undefined && !before.includes(voter)) after[slot] = [...before, voter].sort();
+  }
+  return after;
+}
 
 /** The command of a client request; null for any other event. */
 export const requestedCommand = (event: ServerEvent): Command =>

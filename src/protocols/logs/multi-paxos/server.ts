@@ -1,10 +1,11 @@
 /**
  * The statechart of a Multi-Paxos server (Lamport 1998; Paxos Made Simple 2001, section 3). It is the acceptor and
  * learner of every slot, and the leader while its ballot is the highest. Its guards and actions are in accepting.ts,
- * learning.ts, leading.ts and serving.ts.
+ * learning.ts, leading.ts, group-commit.ts and serving.ts.
  */
 import { and, not } from 'xstate';
 import { acceptingActions, acceptingGuards } from './accepting.ts';
+import { groupCommitActions, groupCommitGuards, proposeBatch } from './group-commit.ts';
 import { leadingActions, leadingGuards } from './leading.ts';
 import { learningActions, learningGuards } from './learning.ts';
 import { serverSetup } from './server-state.ts';
@@ -12,8 +13,20 @@ import { servingActions, servingGuards } from './serving.ts';
 
 export const server = serverSetup
   .extend({
-    guards: { ...acceptingGuards, ...learningGuards, ...servingGuards, ...leadingGuards },
-    actions: { ...acceptingActions, ...learningActions, ...servingActions, ...leadingActions },
+    guards: {
+      ...acceptingGuards,
+      ...learningGuards,
+      ...servingGuards,
+      ...leadingGuards,
+      ...groupCommitGuards,
+    },
+    actions: {
+      ...acceptingActions,
+      ...learningActions,
+      ...servingActions,
+      ...leadingActions,
+      ...groupCommitActions,
+    },
   })
   .createMachine({
     id: 'server',
@@ -87,6 +100,8 @@ export const server = serverSetup
           ],
           CATCH_UP: { guard: 'hasMore', actions: 'tellChosen' },
           CHOSEN: { actions: 'noteTold' },
+          /** A deposed leader's votes count like any others. */
+          SAVED: { actions: 'markVoted' },
           REQUEST: [
             { guard: 'isApplied', actions: 'replyAgain' },
             { guard: 'knowsLeader', actions: 'redirect' },
@@ -140,7 +155,13 @@ export const server = serverSetup
               REQUEST: [
                 { guard: 'isApplied', actions: 'replyAgain' },
                 { guard: 'isOpen', actions: 'noteClient' },
+                { guard: 'isWriting', actions: 'waitForDisk' },
+                { guard: 'usesGroupCommit', actions: ['waitForDisk', ...proposeBatch] },
                 { actions: ['append', 'send2aLast', 'forceLast', 'markVoted'] },
+              ],
+              SAVED: [
+                { guard: 'hasWaiting', actions: ['markVoted', 'countOwn', ...proposeBatch] },
+                { actions: ['markVoted', 'countOwn'] },
               ],
               '2b': { guard: 'isOfThisBallot', actions: 'countVotes' },
               NACK: { guard: 'isRefused', target: 'following', actions: 'forgetLeadership' },

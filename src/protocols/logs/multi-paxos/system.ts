@@ -31,9 +31,15 @@ export const multiPaxos = defineSystem({
     'Multi-Paxos: a log of commands under one leader, with leader change, gap filling and catch-up.',
   parameters: {
     servers: serverCount,
-    clients: integer(1, { min: 0, max: 20, description: 'clients, named c1, c2, ...' }),
+    clients: integer(1, { min: 0, max: 100, description: 'clients, named c1, c2, ...' }),
     commands: integer(2, { min: 1, max: 1000, description: 'commands of each client' }),
     ...quorumParameters,
+    groupCommit: {
+      kind: 'parameter',
+      default: false,
+      description:
+        'commands that reach the leader during its fsync share the next fsync and 2a message',
+    },
   },
   nodes: ({ clients, commands, ...cluster }) => {
     const names = serverNames(cluster.servers);
