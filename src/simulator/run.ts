@@ -15,6 +15,7 @@ import { Simulation } from './events/simulation.ts';
 import { validateSchedule } from './faults/schedule.ts';
 import { beyondHorizon, extendHorizon } from './horizon.ts';
 import { validateSeed } from './kernel/random.ts';
+import type { Timeline } from './kernel/timeline.ts';
 import { type Run, type RunOptions, runOptionFields } from './options.ts';
 import { prepareSystem, withOperations } from './prepared.ts';
 import { rejectPartialRerun } from './reruns.ts';
@@ -43,7 +44,12 @@ export function run(system: AnySystem, options: RunOptions): Run {
 }
 
 /** The implementation of {@link run}. Without `continues`, the outcome of a run with pending work is unknown. */
-export function simulate(system: AnySystem, options: RunOptions, continues = true): Run {
+export function simulate(
+  system: AnySystem,
+  options: RunOptions,
+  continues = true,
+  timeline?: Timeline,
+): Run {
   validateSystem(system);
   rejectUnknownFields(options, runOptionFields, 'the options of a run');
   const seed = validateSeed(options.seed);
@@ -69,7 +75,7 @@ export function simulate(system: AnySystem, options: RunOptions, continues = tru
     listener,
   } as const;
   const { simulation, judged } = withoutClockOrRandom(() => {
-    const newSimulation = new Simulation(prepared, settings, faults, seed, recording);
+    const newSimulation = new Simulation(prepared, settings, faults, seed, recording, timeline);
     try {
       if (evaluator.evaluateState(newSimulation.state))
         newSimulation.run(settings.horizonMs, evaluator.evaluateState);

@@ -47,6 +47,7 @@ test('a cell links to the check with the same fault, if the protocol has one', (
     partition: 'fault-matrix.html#check-three-phase-commit-5',
   });
   expect(checkLinks('Two-phase commit').partition).toBeUndefined();
+  expect(checkLinks('Two-phase commit over Raft')).toEqual({});
   expect(checkLinks('Raft')).toEqual({});
 });
 

@@ -6,10 +6,10 @@ import { contradictsClaim, matchSummary } from '../../reports/page/cells.ts';
 import type { Cell, Comparison } from '../../studies/index.ts';
 import { describeDeployment, regionWarning } from '../../studies/protocols/deployment.ts';
 import type { ProtocolData } from '../../studies/protocols/measure-protocols.ts';
-import { protocolColumns } from '../../studies/protocols/protocol-table.ts';
+import { noteOf, problems, protocolColumns } from '../../studies/protocols/protocol-cells.ts';
 import type { Io } from '../io.ts';
 import { jsonDocument } from './json-document.ts';
-import { paint, table, wrapText } from './layout.ts';
+import { nonBreakingSpace, paint, table, wrapText } from './layout.ts';
 
 /** The command that was run, and the files that it wrote. */
 export interface WrittenFiles {
@@ -48,29 +48,30 @@ export function compareText(
   return sections.filter((section) => section !== '').join('\n');
 }
 
-/** Formats the protocol comparison table, with one column per protocol so that it fits 80 characters. */
+/** Formats the protocol table as one table per problem, with a column per protocol so that it fits 80 characters. */
 function protocolText({ deployment, rows }: ProtocolData, io: Io): string {
-  const lines = protocolColumns.map(({ head, cell, run }) => [
-    head,
-    ...rows.map((row) => {
-      const { value, note } = cell(row, deployment);
-      const isLatency = run === 'p50' || run === 'p99';
-      return isLatency && note !== undefined ? `${value} (${note})` : value;
-    }),
-  ]);
-  const names = rows.map(({ protocol }) => shortNames[protocol] ?? protocol);
-  const warning = regionWarning(deployment);
+  const groups = Object.entries(problems).map(([problem, [name]]) => {
+    const members = rows.filter((row) => row.problem === problem);
+    const lines = protocolColumns.map(({ head, cell }) => [
+      head.replaceAll(' ', nonBreakingSpace),
+      ...members.map((row) => {
+        const content = cell(row, deployment);
+        const note = [content.interval, noteOf(content)].filter(Boolean).join('; ');
+        return note === '' ? content.value : `${content.value} (${note})`;
+      }),
+    ]);
+    return table([name, ...members.map(({ protocol }) => protocol)], lines, io);
+  });
+  const method =
+    'Round trips, messages and fsyncs are counted between sites, until all know the outcome. p50 and p99 end when the leader knows it, and include aborts. Under load, every row uses group commit. Ranges are 95 % confidence intervals.';
   return [
     wrapText(`${describeDeployment(deployment)}:`, io.width),
-    table(['', ...names], lines, io),
-    warning === undefined ? '' : wrapText(warning, io.width),
-  ].join('');
+    ...groups,
+    wrapText([method, regionWarning(deployment) ?? []].flat().join(' '), io.width),
+  ]
+    .join('\n')
+    .replaceAll(nonBreakingSpace, ' ');
 }
-
-const shortNames: Readonly<Record<string, string>> = {
-  'Two-phase commit': '2PC',
-  'Three-phase commit': '3PC',
-};
 
 /** Explains why the pages were written to a subfolder. */
 export function otherReportNote(out: string): string {

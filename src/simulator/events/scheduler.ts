@@ -98,7 +98,7 @@ export class Scheduler {
     const slowness = this.#faults.at(node).diskSlowness;
     const duration =
       this.#drawDuration(schedule, 'disk', id, this.#settings.forceLatency) * slowness;
-    const at = this.#timeline.now + Math.round(duration);
+    const at = this.#timeline.writeEnd(node, Math.round(duration));
     schedule.writing = { at, kind: 'durable', node, incarnation: schedule.incarnation };
     this.#timeline.schedule(schedule.writing);
   }

@@ -19,6 +19,11 @@ export class Timeline {
     return this.#queue.events;
   }
 
+  /** The time at which a forced write that begins now is durable. Runs that share their disks override it. */
+  writeEnd(_node: number, durationUs: number): number {
+    return this.now + durationUs;
+  }
+
   schedule(event: PendingEvent): void {
     if (event.kind === 'fault') this.faults++;
     this.#queue.push(event);

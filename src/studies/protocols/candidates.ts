@@ -1,15 +1,17 @@
 /**
- * The protocols of the table, configured identically. Each runs on the same sites, with its leader in the first.
- * Latency is timed from the leader starting work on a request until the leader knows its durable outcome.
+ * The protocols of the table, placed alike: as in Gray and Lamport's co-located case, site i has the i-th participant,
+ * replica or service, with the i-th node of each other role. The leader is in the first site.
  */
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Executed } from '../../model/node/node.ts';
 import type { Operation } from '../../model/situation/loops.ts';
 import type { AnySystem } from '../../model/system/system.ts';
-import { orderSystem } from '../../patterns/order/system.ts';
+import { steps } from '../../patterns/order/messages.ts';
+import { orchestratedOrder } from '../../patterns/order/orchestrated.ts';
 import { paxosCommit } from '../../protocols/commit/paxos-commit/system.ts';
 import { agreement } from '../../protocols/commit/properties.ts';
 import { threePhaseCommit } from '../../protocols/commit/three-phase-commit/system.ts';
+import { replicatedCommit } from '../../protocols/commit/two-phase-commit/replicated/system.ts';
 import { twoPhaseCommit } from '../../protocols/commit/two-phase-commit/system.ts';
 import { participantNames } from '../../protocols/commit/votes.ts';
 import { multiPaxos } from '../../protocols/logs/multi-paxos/system.ts';
@@ -19,6 +21,8 @@ import { raft } from '../../protocols/logs/raft/system.ts';
 import { type Observer, sentType } from '../run-until.ts';
 
 export type Problem = 'atomic commit' | 'consensus' | 'workflow';
+
+export type Sites = readonly (readonly NodeId[])[];
 
 export interface Candidate {
   readonly name: string;
@@ -30,23 +34,27 @@ export interface Candidate {
     clients: number,
   ) => Record<string, number | string | boolean>;
   readonly leader: NodeId;
-  /** The nodes of each site. A site has one region, and fails as a whole. */
-  readonly sites: (nodes: number) => readonly (readonly NodeId[])[];
+  /** Whether the leader must win an election before the first request. */
+  readonly isElected?: true;
+  /** The nodes of each site. A site has one region, and the messages within it are free. */
+  readonly sites: (nodes: number) => Sites;
+  /** The groups of nodes that crash, or are cut off, together. Default: the sites. */
+  readonly faultDomains?: (nodes: number) => Sites;
   /**
-   * The system's default timeout for suspecting the leader. All the system's timers are scaled by the factor that makes
+   * The system's default timeout for suspecting the leader. The system's timers are scaled by the factor that makes
    * this equal to the deployment's timeout.
    */
   readonly ownTimeoutMs: number;
-  /** The clients and operations for a workload of many requests. Absent if the model runs only one transaction. */
+  /** The clients and their operations. Absent if the system starts its one transaction by itself. */
   readonly requests?: {
     readonly clients: (count: number) => readonly string[];
     readonly operation: (nth: number) => Operation;
+    /** Whether the first request does extra work, so that one must precede those that are timed or counted. */
+    readonly needsWarmUp?: boolean;
   };
-  /** Whether an effect starts (`isStart`) or ends (`isEnd`) the timed interval. */
-  readonly isStart: (effect: Executed) => boolean;
-  readonly isEnd: (effect: Executed) => boolean;
-  /** Message types that are not counted: client traffic, heartbeats, and acknowledgements of the final decision. */
-  readonly uncounted: readonly string[];
+  /** The nodes that wait for the outcome of a request, and the effect by which a node learns it. */
+  readonly learners: (nodes: number) => readonly NodeId[];
+  readonly isLearnt: (effect: Executed) => boolean;
   /** The leader's message that reveals the outcome. To measure failover, the leader crashes just before sending it. */
   readonly lastMessage: { readonly message: string; readonly nth: number };
   /** The property whose violation means that nodes disagree. */
@@ -55,12 +63,46 @@ export interface Candidate {
   readonly finished: (survivors: readonly NodeId[]) => Observer<number>;
   /** Returns the time at which a new leader acts. Default: `finished`. */
   readonly replaced?: Observer<number>;
+  /** The assumptions and reasons that stand in the row's cells, because a cell would mislead without them. */
+  readonly notes?: Readonly<
+    Partial<Record<'name' | 'tolerated' | 'leaderCrash' | 'partition' | 'failover', string>>
+  >;
 }
 
 const isMark = (effect: Executed, name: string): effect is Executed & { type: 'mark' } =>
   effect.type === 'mark' && effect.name === name;
 
-function commitProtocol(name: string, system: AnySystem, leader: NodeId, defaultTimeoutMs: number) {
+const dataOf = (effect: Executed): Readonly<Record<string, unknown>> =>
+  (effect.type === 'mark' && (effect.data as Record<string, unknown> | undefined)) || {};
+
+/** The key of the request that a mark belongs to. A client of a log has one request at a time. */
+export const requestOf = (effect: Executed): unknown =>
+  dataOf(effect).call ?? (effect.type === 'mark' && effect.process);
+
+/** The warm-up is request number 0. */
+const isWarmUp = (effect: Executed): boolean => dataOf(effect).call === 'o0';
+
+/** Whether a request arrives. Its caller has no latency to the leader, so this is also when the leader gets it. */
+export const isRequest = (effect: Executed): boolean =>
+  isMark(effect, 'invoked') && !isWarmUp(effect);
+
+/** Whether the leader tells the caller the outcome. */
+export const isResponse = (effect: Executed): boolean =>
+  (isMark(effect, 'returned') || isMark(effect, 'failed')) && !isWarmUp(effect);
+
+/** Whether the effect reports that a transaction is aborted, or a saga compensated. */
+export const isAbort = (effect: Executed): boolean =>
+  dataOf(effect).decision === 'abort' || isMark(effect, 'failed');
+
+const randomTimeout = 'randomized timeout';
+
+const responded: Observer<number> = (effect, atMs) => (isResponse(effect) ? atMs : undefined);
+
+/** Sites of these nodes, each joined by the nodes that `others` gives for its number, from 1. */
+const sitesWith = (names: readonly NodeId[], others: (site: number) => readonly NodeId[]): Sites =>
+  names.map((name, index) => [...others(index + 1), name]);
+
+function commitProtocol(name: string, system: AnySystem, leader: NodeId, ownTimeoutMs: number) {
   return {
     name,
     problem: 'atomic commit',
@@ -68,14 +110,10 @@ function commitProtocol(name: string, system: AnySystem, leader: NodeId, default
     scenario: 'fault-free',
     parameters: (nodes) => ({ participants: nodes, votes: 'yes' }),
     leader,
-    sites: (nodes) =>
-      participantNames(nodes).map((participant, index) =>
-        index === 0 ? [leader, participant] : [participant],
-      ),
-    ownTimeoutMs: defaultTimeoutMs,
-    isStart: (effect) => sentType(effect) === 'PREPARE',
-    isEnd: (effect) => isMark(effect, 'decided') && effect.process === leader,
-    uncounted: [],
+    sites: (nodes) => sitesWith(participantNames(nodes), (site) => (site === 1 ? [leader] : [])),
+    ownTimeoutMs,
+    learners: participantNames,
+    isLearnt: (effect) => effect.type === 'step' && effect.event.type === 'COMMIT',
     lastMessage: { message: 'COMMIT', nth: 1 },
     safety: agreement.name,
     finished(survivors) {
@@ -95,16 +133,16 @@ function replicatedLog(name: string, system: AnySystem, leaderMessages: readonly
     system,
     scenario: 'fault-free',
     leader: 's1',
+    isElected: true,
     sites: (nodes) => serverNames(nodes).map((server) => [server]),
     requests: {
       clients: (count) => Array.from({ length: count }, (_, index) => `c${index + 1}`),
       operation: (nth) => ({ type: 'SUBMIT', command: `x${nth}` }),
     },
-    // Clients have no latency to the servers, so a client's start and end times equal the leader's.
-    isStart: (effect) => isMark(effect, 'invoked'),
-    isEnd: (effect) => isMark(effect, 'returned'),
+    learners: serverNames,
+    isLearnt: (effect) => isMark(effect, 'applied') && dataOf(effect).command !== null,
     safety: logAgreement.name,
-    finished: () => (effect, atMs) => (isMark(effect, 'returned') ? atMs : undefined),
+    finished: () => responded,
     // Detect a new leader by its first message. The response to the client would be a worse signal, since its time also
     // depends on the client's retry timer.
     replaced: (effect, atMs) =>
@@ -113,15 +151,78 @@ function replicatedLog(name: string, system: AnySystem, leaderMessages: readonly
       leaderMessages.includes(sentType(effect) ?? '')
         ? atMs
         : undefined,
+    notes: { failover: randomTimeout },
   } satisfies Partial<Candidate>;
+}
+
+/**
+ * An order that calls three services in turn. The faults spare the services, because no orchestrator can finish or
+ * compensate an order without them. The order has no deadline, so a lost request is retried and never aborts it.
+ */
+function saga(name: string, coordination: 'central' | 'raft'): Candidate {
+  const orchestrators = (nodes: number): Sites =>
+    Array.from({ length: coordination === 'raft' ? nodes : 1 }, (_, index) => [
+      `orchestrator${index + 1}`,
+    ]);
+  return {
+    name,
+    problem: 'workflow',
+    system: orchestratedOrder,
+    scenario: 'quiet',
+    parameters: (nodes) => ({ spans: 'saga', coordination, orchestrators: nodes, withinMs: 1e9 }),
+    leader: 'orchestrator1',
+    ...(coordination === 'raft' && { isElected: true }),
+    sites: (nodes) =>
+      Array.from({ length: Math.max(steps.length, orchestrators(nodes).length) }, (_, index) => [
+        ...(orchestrators(nodes)[index] ?? []),
+        ...steps.slice(index, index + 1),
+      ]),
+    faultDomains: orchestrators,
+    ownTimeoutMs: 150,
+    requests: {
+      clients: () => ['client1'],
+      operation: (nth) => ({
+        type: 'REQUEST',
+        service: 'order',
+        call: `o${nth}`,
+        input: { item: `i${nth}` },
+      }),
+      // A service writes the fencing token of a leader when it first sees it.
+      needsWarmUp: coordination === 'raft',
+    },
+    learners: () => ['client1'],
+    isLearnt: isResponse,
+    lastMessage: { message: 'reply', nth: 3 },
+    safety: 'all or nothing',
+    finished: () => responded,
+    notes: {
+      name: coordination === 'raft' ? 'replicated orchestrator' : 'one orchestrator',
+      tolerated: 'orchestrators; needs every service',
+      partition: 'if the majority reaches the services',
+      failover: randomTimeout,
+    },
+  };
 }
 
 /** F, the number of failures that 2F + 1 of these nodes tolerate. */
 const toleratedFailures = (nodes: number): number => Math.floor((nodes - 1) / 2);
 
+/** The rows of the table. Those that solve the same problem are adjacent. */
 export const candidates: readonly Candidate[] = [
-  { ...commitProtocol('Two-phase commit', twoPhaseCommit, 'coordinator', 150), uncounted: ['ACK'] },
-  commitProtocol('Three-phase commit', threePhaseCommit, 'coordinator', 300),
+  commitProtocol('Two-phase commit', twoPhaseCommit, 'coordinator', 150),
+  {
+    ...commitProtocol('Two-phase commit over Raft', replicatedCommit, 's1', 150),
+    parameters: (nodes) => ({ participants: nodes, replicas: nodes, votes: 'yes' }),
+    sites: (nodes) => sitesWith(participantNames(nodes), (site) => [`s${site}`]),
+    notes: { name: 'replicated coordinator', failover: randomTimeout },
+  },
+  {
+    ...commitProtocol('Three-phase commit', threePhaseCommit, 'coordinator', 300),
+    notes: {
+      tolerated: 'only with a perfect failure detector',
+      leaderCrash: 'unsafe after a false timeout',
+    },
+  },
   {
     ...commitProtocol('Paxos Commit', paxosCommit, 'leader1', 150),
     parameters: (nodes) => ({
@@ -131,49 +232,24 @@ export const candidates: readonly Candidate[] = [
       leaders: toleratedFailures(nodes) + 1,
     }),
     sites: (nodes) =>
-      participantNames(nodes).map((participant, index) => [
-        ...(index <= toleratedFailures(nodes) ? [`leader${index + 1}`] : []),
-        ...(index <= 2 * toleratedFailures(nodes) ? [`a${index + 1}`] : []),
-        participant,
+      sitesWith(participantNames(nodes), (site) => [
+        ...(site <= toleratedFailures(nodes) + 1 ? [`leader${site}`] : []),
+        ...(site <= 2 * toleratedFailures(nodes) + 1 ? [`a${site}`] : []),
       ]),
+    notes: { failover: 'two timeouts: asks the old leader first' },
   },
   {
     ...replicatedLog('Multi-Paxos', multiPaxos, ['HEARTBEAT', '2a']),
-    parameters: (servers, clients) => ({ servers, clients, firstLeader: true }),
+    parameters: (servers, clients) => ({ servers, clients, groupCommit: true }),
     ownTimeoutMs: 250,
-    uncounted: ['REQUEST', 'REPLY', 'HEARTBEAT'],
     lastMessage: { message: 'REPLY', nth: 1 },
   },
   {
     ...replicatedLog('Raft', raft, ['AppendEntries']),
-    parameters: (servers, clients) => ({
-      servers,
-      clients,
-      // s1 leads the first term; any server may lead the later ones.
-      standing: ['s1', ...Array(30).fill(serverNames(servers).join())].join(' '),
-    }),
+    parameters: (servers, clients) => ({ servers, clients }),
     ownTimeoutMs: 150,
-    uncounted: ['Request', 'Response'],
     lastMessage: { message: 'Response', nth: 1 },
   },
-  {
-    name: 'Saga',
-    problem: 'workflow',
-    system: orderSystem,
-    scenario: 'done',
-    parameters: () => ({ coordination: 'saga', refusedBy: 'nobody' }),
-    leader: 'shop',
-    sites: () => [['shop', 'stock'], ['payment'], ['shipping']],
-    ownTimeoutMs: 500,
-    requests: {
-      clients: () => ['shop/desk'],
-      operation: (nth) => ({ type: 'ORDER', call: `o${nth}`, item: `i${nth}` }),
-    },
-    isStart: (effect) => isMark(effect, 'invoked'),
-    isEnd: (effect) => isMark(effect, 'returned') || isMark(effect, 'failed'),
-    uncounted: [],
-    lastMessage: { message: 'EXECUTE', nth: 3 },
-    safety: 'all or nothing',
-    finished: () => (effect, atMs) => (isMark(effect, 'ended') ? atMs : undefined),
-  },
+  saga('Saga', 'central'),
+  saga('Saga over Raft', 'raft'),
 ];

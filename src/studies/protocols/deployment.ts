@@ -19,7 +19,7 @@ export interface Deployment {
 type NumberName = Exclude<keyof Deployment, 'regions'>;
 
 export const deploymentSettings: Readonly<Record<keyof Deployment, string>> = {
-  nodes: 'participants of a transaction, or replicas of a log',
+  nodes: 'participants of a transaction, and replicas of a log, a coordinator or an orchestrator',
   regions: 'AWS or Google Cloud regions, assigned to the nodes in turn; the leader is in the first',
   p50Ms: 'median one-way latency of a message (half a ping), instead of regions',
   p99Ms: '99th percentile of that latency',
@@ -167,7 +167,7 @@ export function regionWarning({ nodes, regions: names }: Deployment): string | u
     nodeRegions.filter((nodeRegion) => nodeRegion === region).length;
   const criticalRegion = names.find((region) => 2 * countIn(region) >= nodes);
   if (criticalRegion === undefined || countIn(criticalRegion) === nodes) return undefined;
-  return `${criticalRegion} has ${countIn(criticalRegion)} of the ${nodes} nodes. If that region fails, the others have no majority, and Paxos Commit, Multi-Paxos and Raft stop too. The faults in the table hit single nodes.`;
+  return `${criticalRegion} has ${countIn(criticalRegion)} of the ${nodes} nodes. If that region fails, the others have no majority, and the protocols that need one block too. The faults in the table hit single sites.`;
 }
 
 /** Describes a deployment, such as `3 nodes, one-way latency 0.5 ms (p99 2 ms), fsync 2 ms, ...`. */

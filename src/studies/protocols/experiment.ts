@@ -1,6 +1,6 @@
 /** One protocol in one deployment: the system with scaled timers, and the options of its runs. */
 import { constant, type Distribution, uniform } from '../../model/data/distribution.ts';
-import type { NodeId } from '../../model/machine/effects.ts';
+import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { apply } from '../../model/relation/relation.ts';
 import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import { stateDigest } from '../../model/relation/state-key.ts';
@@ -13,16 +13,18 @@ import { prepareSystem, withOperations } from '../../simulator/prepared.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { run } from '../../simulator/run.ts';
 import { mapValues, withProcesses } from '../modified-systems.ts';
-import type { Candidate } from './candidates.ts';
-import { type Deployment, latencyOf } from './deployment.ts';
+import type { Candidate, Sites } from './candidates.ts';
+import { type Deployment, latencyOf, slowRoundMs } from './deployment.ts';
 
 export interface Experiment {
   readonly candidate: Candidate;
   readonly deployment: Deployment;
   readonly system: AnySystem;
-  readonly sites: readonly (readonly NodeId[])[];
+  readonly sites: Sites;
   /** The time of the first request, which is after the first election. */
   readonly readyMs: number;
+  /** The time of an earlier request that is not measured, if there is one. */
+  readonly warmUpMs?: number;
 }
 
 /** A measured value, and a run that demonstrates it. */
@@ -32,22 +34,60 @@ export interface WithRun<T> {
 }
 
 export function experimentOf(candidate: Candidate, deployment: Deployment): Experiment {
-  const { timeoutMs, nodes } = deployment;
-  const factor = timeoutMs / candidate.ownTimeoutMs;
-  // Failover and recovery from loss depend more on timers than on the protocol, so all protocols get the same timers.
-  const system = withProcesses(candidate.system, (process) => ({
-    ...process,
-    delays: mapValues((process.delays ?? {}) as Record<string, Distribution>, (delay, name) =>
-      name === 'heartbeat' || name === 'resend'
-        ? constant(timeoutMs / 10)
-        : scaleDelay(delay, factor),
-    ),
-  }));
-  const readyMs = candidate.problem === 'consensus' ? 2.5 * timeoutMs : 0;
-  return { candidate, deployment, system, sites: candidate.sites(nodes), readyMs };
+  const system = withProcesses(candidate.system, (process) => {
+    const { self = '' } = (process.input ?? {}) as { readonly self?: string };
+    const isFirstLeader = candidate.isElected && nodeOfAddress(self) === candidate.leader;
+    const delays = mapValues(process.delays ?? {}, (ownDelay, name) => {
+      if (ownDelay === undefined || typeof ownDelay === 'function') return ownDelay;
+      const delay = delayOf(name, ownDelay, candidate, deployment);
+      return isFirstLeader && electionTimers.includes(name) ? atOnceInFirstTerm(delay) : delay;
+    });
+    return { ...process, delays };
+  });
+  const readyMs = candidate.isElected ? 5 * slowRoundMs(deployment) : 0;
+  return { candidate, deployment, system, sites: candidate.sites(deployment.nodes), readyMs };
 }
 
-function scaleDelay(delay: Distribution, factor: number): Distribution {
+/** The experiment for measuring a request in the steady state. */
+export function warmedUp(experiment: Experiment): Experiment {
+  const { candidate, deployment, readyMs } = experiment;
+  if (candidate.requests?.needsWarmUp !== true) return experiment;
+  return { ...experiment, warmUpMs: readyMs, readyMs: readyMs + idleGapMs(deployment) };
+}
+
+/** The time in which a request without faults has finished on all nodes, in every protocol. */
+export const idleGapMs = (deployment: Deployment): number => 10 * slowRoundMs(deployment);
+
+const electionTimers = ['electionTimeout', 'suspicion'];
+
+/** Makes a server the first leader, without the heartbeats of a long wait in every run. */
+const atOnceInFirstTerm =
+  (delay: Distribution) =>
+  ({ context }: { readonly context: { readonly term?: number; readonly maxBal?: number } }) =>
+    (context.term ?? context.maxBal) === 0 ? constant(0) : delay;
+
+/**
+ * Failover and recovery from loss depend more on timers than on the protocol, so all protocols get the same timers.
+ * These have a fixed share of the timeout: heartbeats, retransmissions, and the wait for votes.
+ */
+const timeoutShares: Readonly<Record<string, number>> = {
+  heartbeat: 0.1,
+  resend: 0.1,
+  again: 0.1,
+  voteTimeout: 0.5,
+};
+
+function delayOf(
+  name: string,
+  delay: Distribution,
+  { ownTimeoutMs }: Candidate,
+  { timeoutMs }: Deployment,
+): Distribution {
+  const share = timeoutShares[name];
+  if (share !== undefined) return constant(share * timeoutMs);
+  // The replay of a log is work, not waiting.
+  if (name === 'replay') return delay;
+  const factor = timeoutMs / ownTimeoutMs;
   if (delay.kind === 'constant') return constant(factor * delay.ms);
   if (delay.kind === 'uniform') return uniform(factor * delay.minMs, factor * delay.maxMs);
   throw new Error(`invariant broken: expected a constant or uniform delay, got ${delay.kind}`);
@@ -55,38 +95,37 @@ function scaleDelay(delay: Distribution, factor: number): Distribution {
 
 /** The options of a fault-free run. Requests arrive at `arrivalsMs`, and go to the clients round-robin. */
 export function optionsOf(
-  { candidate, deployment, sites, readyMs }: Experiment,
+  { candidate, deployment, sites, readyMs, warmUpMs }: Experiment,
   seed: Seed,
   arrivalsMs: readonly number[] = [readyMs],
   clientCount = 1,
 ): RunOptions {
-  const { requests, scenario, problem } = candidate;
-  const options: RunOptions = {
+  const { requests, scenario } = candidate;
+  const clients = requests?.clients(clientCount) ?? [];
+  const latency = constant(0);
+  return {
     seed,
     scenario,
     parameters: candidate.parameters(deployment.nodes, clientCount),
     latency: latencyOf(deployment, sites),
+    links: [
+      ...sites.map((site) => ({ from: site, to: site, latency })),
+      ...(clients.length === 0
+        ? []
+        : [
+            { from: clients, latency },
+            { to: clients, latency },
+          ]),
+    ],
     forceLatency: constant(deployment.fsyncMs),
     // Long enough for each node in turn to be suspected, twice.
     horizonMs: (arrivalsMs.at(-1) ?? 0) + (2 * deployment.nodes + 6) * deployment.timeoutMs,
-  };
-  if (requests === undefined) return options;
-  const clients = requests.clients(clientCount);
-  const instant = constant(0);
-  return {
-    ...options,
-    operations: arrivalsMs.map((atMs, index) => ({
-      process: clients[index % clients.length] as string,
-      operation: requests.operation(index + 1),
-      atMs,
-    })),
-    links:
-      problem === 'consensus'
-        ? [
-            { from: clients, latency: instant },
-            { to: clients, latency: instant },
-          ]
-        : [],
+    ...(requests && {
+      operations: [warmUpMs, ...arrivalsMs].flatMap((atMs, nth) => {
+        const process = clients[nth % clients.length] as string;
+        return atMs === undefined ? [] : [{ process, operation: requests.operation(nth), atMs }];
+      }),
+    }),
   };
 }
 

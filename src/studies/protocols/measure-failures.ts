@@ -5,62 +5,77 @@
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
+import type { Run, RunOptions } from '../../simulator/options.ts';
 import { type QuantileEstimate, quantileEstimate } from '../../statistics/order-statistics.ts';
 import { runUntil, seedsOf } from '../run-until.ts';
+import { isAbort, isRequest, isResponse } from './candidates.ts';
 import { type Experiment, optionsOf, runTraced, type WithRun } from './experiment.ts';
 
-/** The behaviours under a fault, best first. `continues`: the live nodes on the majority side finish the request. */
+/**
+ * What the live nodes on the majority side do with the request, best first: they all reach an outcome without a repair,
+ * some of them wait for the repair, or some nodes reach different outcomes.
+ */
 const behaviours = ['continues', 'blocks', 'disagrees'] as const;
 export type Behaviour = (typeof behaviours)[number];
 
+/** The worst results of a fault over all the moments of a request at which it was injected. It is never repaired. */
+export interface FaultResult {
+  readonly behaviour: Behaviour;
+  /** Whether the fault made the majority side abort at some moment. */
+  readonly mayAbort: boolean;
+  /** Whether a live node waits for the repair, as the outcome `blocked` of the run says. */
+  readonly isBlocked: boolean;
+}
+
 export interface Failures {
-  /** The worst behaviour over all tested times of a leader crash during one request. The leader never restarts. */
-  readonly leaderCrash: WithRun<Behaviour>;
-  readonly partition: WithRun<Behaviour>;
-  /**
-   * The number of sites, starting with the leader's, that can crash just before the outcome is known while the rest
-   * still finish.
-   */
+  readonly leaderCrash: WithRun<FaultResult>;
+  readonly partition: WithRun<FaultResult>;
+  /** The number of fault domains, starting with the leader's, that can crash at any moment while the rest finish. */
   readonly tolerated: WithRun<number>;
+  readonly faultDomains: number;
   /** The median failover time; undefined if no node takes over. */
   readonly failoverMs: WithRun<QuantileEstimate> | undefined;
 }
 
-const maxFaultTimes = 12;
+export const maxFaultTimes = 12;
 const microsecondInMs = 0.001;
 
 export function measureFailures(experiment: Experiment, failovers: number, seed: Seed): Failures {
-  const { candidate, sites } = experiment;
-  const [firstSite = []] = sites;
+  const { candidate, sites, deployment } = experiment;
+  const domains = candidate.faultDomains?.(deployment.nodes) ?? sites;
+  const [firstDomain = []] = domains;
   const faultTimes = faultTimesOf(experiment, seed);
-  const crash = (nodes: readonly NodeId[], atMs: number) =>
-    behaviourOf(
-      experiment,
-      seed,
-      nodes,
-      nodes.map((node) => ({ fault: 'crash', node, atMs })),
-    );
-  const leaderCrash = worst(faultTimes.map((atMs) => crash([candidate.leader], atMs)));
+  const trials = (lost: readonly NodeId[], faultsAt: (atMs: number) => readonly Fault[]) =>
+    faultTimes.map((atMs) => trialOf(experiment, seed, lost, faultsAt(atMs)));
+  const crashes = (nodes: readonly NodeId[]) =>
+    trials(nodes, (atMs) => nodes.map((node) => ({ fault: 'crash', node, atMs })));
+  const leaderCrash = worst(experiment, crashes([candidate.leader]));
   const partition = worst(
-    faultTimes.map((atMs) =>
-      behaviourOf(experiment, seed, firstSite, [{ fault: 'partition', groups: [firstSite], atMs }]),
-    ),
+    experiment,
+    trials(firstDomain, (atMs) => [{ fault: 'partition', groups: [firstDomain], atMs }]),
   );
-  let tolerated: WithRun<number> | undefined;
-  for (let count = 1; count < sites.length; count++) {
-    const { value, run } = crash(sites.slice(0, count).flat(), faultTimes.at(-1) as number);
-    if (value === 'continues') tolerated = { value: count, run };
-    else {
-      tolerated ??= { value: 0, run };
+  let tolerated = { count: 0, shown: undefined as Trial | undefined };
+  for (let count = 1; count < domains.length; count++) {
+    const results = crashes(domains.slice(0, count).flat());
+    const unfinished = results.findLast(({ finishedMs }) => finishedMs === undefined);
+    if (unfinished !== undefined) {
+      tolerated.shown ??= unfinished;
       break;
     }
+    tolerated = { count, shown: results.at(-1) };
   }
   return {
     leaderCrash,
     partition,
-    tolerated: tolerated as WithRun<number>,
+    tolerated: {
+      value: tolerated.count,
+      run: tolerated.shown === undefined ? leaderCrash.run : runOf(experiment, tolerated.shown),
+    },
+    faultDomains: domains.length,
     failoverMs:
-      leaderCrash.value === 'continues' ? medianFailover(experiment, failovers, seed) : undefined,
+      leaderCrash.value.behaviour === 'continues'
+        ? medianFailover(experiment, failovers, seed)
+        : undefined,
   };
 }
 
@@ -73,9 +88,9 @@ function faultTimesOf(experiment: Experiment, seed: Seed): readonly number[] {
   const sendsMs = new Set<number>();
   let isStarted = false;
   const endMs = runUntil(system, optionsOf(experiment, seed), (effect, atMs) => {
-    isStarted ||= candidate.isStart(effect);
+    isStarted ||= isRequest(effect);
     if (isStarted && effect.type === 'send') sendsMs.add(atMs);
-    return candidate.isEnd(effect) ? atMs : undefined;
+    return isResponse(effect) ? atMs : undefined;
   });
   if (endMs === undefined)
     throw new Error(`invariant broken: ${candidate.name} does not finish without faults`);
@@ -89,37 +104,60 @@ function faultTimesOf(experiment: Experiment, seed: Seed): readonly number[] {
   const selected = candidatesMs
     .map((atMs, index) => ({ atMs, gapMs: gapAfter(index) }))
     .sort((a, b) => b.gapMs - a.gapMs)
-    .slice(0, maxFaultTimes)
+    .slice(0, maxFaultTimes - 1)
     .map(({ atMs }) => atMs)
     .sort((a, b) => a - b);
   return [...selected, endMs - microsecondInMs];
 }
 
-function behaviourOf(
+/** A run with faults, and what the surviving nodes did in it. */
+interface Trial {
+  readonly options: RunOptions;
+  readonly finishedMs: number | undefined;
+  readonly hasAborted: boolean;
+}
+
+function trialOf(
   experiment: Experiment,
   seed: Seed,
   lostNodes: readonly NodeId[],
   faults: readonly Fault[],
-): WithRun<Behaviour> {
-  const { candidate, system, sites, deployment } = experiment;
+): Trial {
+  const { candidate, system, sites } = experiment;
   const options = { ...optionsOf(experiment, seed), faults };
-  const survivors = sites.flat().filter((node) => !lostNodes.includes(node));
-  const finishedMs = runUntil(system, options, candidate.finished(survivors));
-  // Run for one more timeout, during which the other side of a partition may still decide differently.
-  const run = runTraced(experiment, options, finishedMs && finishedMs + deployment.timeoutMs);
-  const safety = run.properties.find(({ name }) => name === candidate.safety);
-  if (safety === undefined)
-    throw new Error(`invariant broken: ${candidate.name} has no property "${candidate.safety}"`);
-  if (safety.verdict === 'violated') return { value: 'disagrees', run };
-  return { value: finishedMs === undefined ? 'blocks' : 'continues', run };
+  const finished = candidate.finished(sites.flat().filter((node) => !lostNodes.includes(node)));
+  let hasAborted = false;
+  const finishedMs = runUntil(system, options, (effect, atMs) => {
+    hasAborted ||= isAbort(effect);
+    return finished(effect, atMs);
+  });
+  return { options, finishedMs, hasAborted };
 }
 
-/** The result with the worst behaviour. Ties go to the last result. */
-function worst(results: readonly WithRun<Behaviour>[]): WithRun<Behaviour> {
-  const rank = ({ value }: WithRun<Behaviour>): number => behaviours.indexOf(value);
-  return results.reduce((worstSoFar, result) =>
-    rank(result) >= rank(worstSoFar) ? result : worstSoFar,
-  );
+/** The trial with a trace and one more timeout, in which the other side of a partition may still decide differently. */
+const runOf = (experiment: Experiment, { options, finishedMs }: Trial): Run =>
+  runTraced(experiment, options, finishedMs && finishedMs + experiment.deployment.timeoutMs);
+
+/** The worst results of the trials, with the last of the runs that show most of them. */
+function worst(experiment: Experiment, trials: readonly Trial[]): WithRun<FaultResult> {
+  const { name, safety } = experiment.candidate;
+  const results = trials.map((trial) => {
+    const run = runOf(experiment, trial);
+    const verdict = run.properties.find((property) => property.name === safety)?.verdict;
+    if (verdict === undefined)
+      throw new Error(`invariant broken: ${name} has no property "${safety}"`);
+    const hasFinished = trial.finishedMs !== undefined;
+    const behaviour: Behaviour =
+      verdict === 'violated' ? 'disagrees' : hasFinished ? 'continues' : 'blocks';
+    return { run, behaviour, mayAbort: trial.hasAborted, isBlocked: run.outcome === 'blocked' };
+  });
+  const rank = ({ behaviour, isBlocked, mayAbort }: FaultResult): number =>
+    4 * behaviours.indexOf(behaviour) + 2 * Number(isBlocked) + Number(mayAbort);
+  const { run, behaviour, isBlocked } = results.reduce((a, b) => (rank(b) >= rank(a) ? b : a));
+  return {
+    run,
+    value: { behaviour, isBlocked, mayAbort: results.some(({ mayAbort }) => mayAbort) },
+  };
 }
 
 function medianFailover(

@@ -6,27 +6,25 @@ import type { QuantileEstimate } from '../../statistics/order-statistics.ts';
 import { type Candidate, candidates, type Problem } from './candidates.ts';
 import type { Deployment } from './deployment.ts';
 import { experimentOf } from './experiment.ts';
-import { measureLatency } from './measure-commit-latency.ts';
+import { type CommitLatency, measureLatency } from './measure-commit-latency.ts';
 import { type Cost, measureCost } from './measure-cost.ts';
 import { type Behaviour, measureFailures } from './measure-failures.ts';
 
-export interface ProtocolRow extends Cost {
+export interface ProtocolRow extends Cost, CommitLatency {
   readonly protocol: string;
   readonly system: string;
   readonly problem: Problem;
-  /** The number of sites that can crash while the others still finish the request. */
+  /** How many of the `sites` can crash while the others still finish the request. For a saga they are orchestrators. */
   readonly tolerated: number;
   readonly sites: number;
   readonly leaderCrash: Behaviour;
   readonly partition: Behaviour;
-  /** The median latency; null if no request succeeded. */
-  readonly p50Ms: QuantileEstimate | null;
-  readonly p99Ms: QuantileEstimate | null;
-  readonly requests: number;
-  readonly failed: number;
-  /** Whether the deployment's load applies. The models of commit protocols run one transaction. */
+  /** Whether each fault can make the request abort. */
+  readonly mayAbort: Readonly<Record<'leaderCrash' | 'partition', boolean>>;
+  /** Whether some live node waits until each fault is repaired, if only on the minority side. */
+  readonly isBlocked: Readonly<Record<'leaderCrash' | 'partition', boolean>>;
+  /** Whether the deployment's load applies. It does to every row, but not in the reports of earlier versions. */
   readonly isLoaded: boolean;
-  readonly sustainedPerSecond: number | null;
   /** The median failover time; null if no node takes over. */
   readonly failoverMs: QuantileEstimate | null;
 }
@@ -40,7 +38,7 @@ export interface ProtocolData {
 /** The run behind each cell of a row. */
 export type RowRuns = Readonly<
   Record<'cost' | 'tolerated' | 'leaderCrash' | 'partition' | 'failover', Run> &
-    Record<'p50' | 'p99', Run | undefined>
+    Record<'p50' | 'p99' | 'aborts', Run | undefined>
 >;
 
 export interface MeasuredProtocols {
@@ -57,49 +55,72 @@ export const sampleSizes = {
   full: { requests: 5000, failovers: 600 },
 } as const;
 
-export function measureProtocols(
+interface SampleSizes {
+  readonly requests: number;
+  readonly failovers: number;
+}
+
+/** Measures the rows, and yields the table so far after each group of rows that solve one problem. */
+export function* measureGroups(
   deployment: Deployment,
-  sizes: { readonly requests: number; readonly failovers: number },
+  sizes: SampleSizes,
   seed: Seed,
   progress: (protocol: string) => void = () => {},
-): MeasuredProtocols {
-  const measure = (candidate: Candidate): readonly [ProtocolRow, RowRuns] => {
+): Generator<MeasuredProtocols> {
+  const measured: (readonly [ProtocolRow, RowRuns])[] = [];
+  for (const [index, candidate] of candidates.entries()) {
     progress(candidate.name);
-    const experiment = experimentOf(candidate, deployment);
-    const cost = measureCost(candidate, deployment.nodes, seed);
-    const { p50, p99, ...counts } = measureLatency(experiment, sizes.requests, seed);
-    const failures = measureFailures(experiment, sizes.failovers, seed);
-    const { tolerated, leaderCrash, partition, failoverMs } = failures;
-    return [
-      {
-        protocol: candidate.name,
-        system: candidate.system.name,
-        problem: candidate.problem,
-        tolerated: tolerated.value,
-        sites: experiment.sites.length,
-        leaderCrash: leaderCrash.value,
-        partition: partition.value,
-        ...cost.value,
-        p50Ms: p50?.value ?? null,
-        p99Ms: p99?.value ?? null,
-        ...counts,
-        isLoaded: candidate.requests !== undefined,
-        failoverMs: failoverMs?.value ?? null,
+    measured.push(measureRow(candidate, deployment, sizes, seed));
+    if (candidates[index + 1]?.problem === candidate.problem) continue;
+    yield {
+      data: { deployment, failovers: sizes.failovers, rows: measured.map(([row]) => row) },
+      runs: measured.map(([, runs]) => runs),
+    };
+  }
+}
+
+/** Measures the whole table. */
+export function measureProtocols(...args: Parameters<typeof measureGroups>): MeasuredProtocols {
+  return [...measureGroups(...args)].at(-1) as MeasuredProtocols;
+}
+
+function measureRow(
+  candidate: Candidate,
+  deployment: Deployment,
+  sizes: SampleSizes,
+  seed: Seed,
+): readonly [ProtocolRow, RowRuns] {
+  const experiment = experimentOf(candidate, deployment);
+  const cost = measureCost(candidate, deployment.nodes, seed);
+  const latency = measureLatency(experiment, sizes.requests, seed);
+  const failures = measureFailures(experiment, sizes.failovers, seed);
+  const { tolerated, leaderCrash, partition, failoverMs } = failures;
+  return [
+    {
+      protocol: candidate.name,
+      system: candidate.system.name,
+      problem: candidate.problem,
+      tolerated: tolerated.value,
+      sites: failures.faultDomains,
+      leaderCrash: leaderCrash.value.behaviour,
+      partition: partition.value.behaviour,
+      mayAbort: { leaderCrash: leaderCrash.value.mayAbort, partition: partition.value.mayAbort },
+      isBlocked: {
+        leaderCrash: leaderCrash.value.isBlocked,
+        partition: partition.value.isBlocked,
       },
-      {
-        cost: cost.run,
-        tolerated: tolerated.run,
-        leaderCrash: leaderCrash.run,
-        partition: partition.run,
-        p50: p50?.run,
-        p99: p99?.run,
-        failover: (failoverMs ?? leaderCrash).run,
-      },
-    ];
-  };
-  const measured = candidates.map(measure);
-  return {
-    data: { deployment, failovers: sizes.failovers, rows: measured.map(([row]) => row) },
-    runs: measured.map(([, runs]) => runs),
-  };
+      ...cost.value,
+      ...latency.value,
+      isLoaded: true,
+      failoverMs: failoverMs?.value ?? null,
+    },
+    {
+      cost: cost.run,
+      tolerated: tolerated.run,
+      leaderCrash: leaderCrash.run,
+      partition: partition.run,
+      ...latency.runs(),
+      failover: (failoverMs ?? leaderCrash).run,
+    },
+  ];
 }

@@ -25,7 +25,7 @@ import { methodNotes, protocolTable } from './protocol-table.ts';
 export const protocolParts = candidates.length;
 
 /** The systems whose runs the table links to. */
-export const protocolSystems = candidates.map(({ system }) => system.name);
+export const protocolSystems = [...new Set(candidates.map(({ system }) => system.name))];
 
 export const commitVersusConsensus =
   'Atomic commit makes different databases all commit or all abort, so it needs every vote; consensus keeps replicas of the same data in one order, so a majority is enough. Neither replaces the other: Spanner and CockroachDB run two-phase commit over Paxos or Raft groups.';
@@ -41,7 +41,7 @@ export async function protocolStudy(options: StudyOptions): Promise<Study<Protoc
   const page = studyPage({
     title: 'The protocols in your deployment',
     summary: [
-      `Six protocols were simulated with ${describeDeployment(deployment)}.`,
+      `The protocols were simulated with ${describeDeployment(deployment)}.`,
       'Compare only those that solve the same problem.',
       explorer
         ? 'Each cell opens the run behind it, and each name a live cluster.'

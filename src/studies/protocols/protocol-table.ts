@@ -1,142 +1,24 @@
-/** The protocol table as text: the same cells serve the page and the terminal. */
+/** The protocol table of a page, the advice under it, and the method of each column. */
 import { formatCount } from '../../reports/page/cells.ts';
 import {
   type Block,
   link,
+  list,
   paragraph,
   type Table,
   type Text,
-  type Tone,
   table,
   withNote,
   withTone,
 } from '../../reports/page/document.ts';
-import { clusterViewAddress } from '../../reports/page/explorer-link.ts';
-import type { QuantileEstimate } from '../../statistics/order-statistics.ts';
-import type { Deployment } from './deployment.ts';
 import { loadClients } from './measure-commit-latency.ts';
-import type { ProtocolData, ProtocolRow, RowRuns } from './measure-protocols.ts';
+import { maxFaultTimes } from './measure-failures.ts';
+import type { ProtocolData } from './measure-protocols.ts';
+import { noteOf, notesOf, problems, protocolColumns, type TableCell } from './protocol-cells.ts';
 import { checkLinks, type RowLinks } from './protocol-links.ts';
 
-export interface TableCell {
-  readonly value: string;
-  readonly note?: string | undefined;
-  readonly tone?: Tone;
-}
-
-interface TableColumn {
-  readonly head: string;
-  readonly isNumber?: boolean;
-  readonly run: keyof RowRuns;
-  readonly cell: (row: ProtocolRow, deployment: Deployment) => TableCell;
-}
-
-const problemNotes = {
-  'atomic commit': 'all or none',
-  consensus: 'replicated log',
-  workflow: 'compensation',
-} as const;
-
-function behaviourCell(row: ProtocolRow, fault: 'leaderCrash' | 'partition'): TableCell {
-  const isSaga = row.problem === 'workflow';
-  switch (row[fault]) {
-    case 'continues':
-      return fault === 'partition'
-        ? { value: 'available', note: 'majority side', tone: 'holds' }
-        : { value: 'fails over', tone: 'holds' };
-    case 'blocks':
-      return isSaga
-        ? { value: 'stalls', note: 'holds no locks', tone: 'unknown' }
-        : { value: 'blocks', tone: 'unknown' };
-    case 'disagrees':
-      return { value: 'split brain', note: 'violates safety', tone: 'violated' };
-  }
-}
-
-/** Formats milliseconds: two decimals below 1, one decimal below 100, and whole numbers from 100 on. */
-export function formatMs(ms: number): string {
-  return `${ms >= 100 ? formatCount(Math.round(ms)) : ms.toFixed(ms < 1 ? 2 : 1)}\u00a0ms`;
-}
-
-const formatQuantile = (estimate: QuantileEstimate | null): string =>
-  estimate === null ? 'no data' : formatMs(estimate.value);
-
-function loadNote(row: ProtocolRow, { perSecond }: Deployment): string | undefined {
-  if (row.sustainedPerSecond !== null) {
-    const rate = `${formatCount(Math.round(row.sustainedPerSecond))}/s`;
-    // A replicated log's throughput may be limited by its number of clients rather than by its disk.
-    return row.problem === 'consensus'
-      ? `${rate} with ${loadClients} clients`
-      : `overloaded: ${rate}`;
-  }
-  return perSecond > 0 && !row.isLoaded ? 'without load' : undefined;
-}
-
-export const protocolColumns: readonly TableColumn[] = [
-  {
-    head: 'solves',
-    run: 'cost',
-    cell: ({ problem }) => ({ value: problem, note: problemNotes[problem] }),
-  },
-  {
-    head: 'crashes tolerated',
-    run: 'tolerated',
-    cell: ({ tolerated, sites }) => ({ value: `${tolerated} of ${sites}` }),
-  },
-  { head: 'leader crash', run: 'leaderCrash', cell: (row) => behaviourCell(row, 'leaderCrash') },
-  { head: 'partition', run: 'partition', cell: (row) => behaviourCell(row, 'partition') },
-  {
-    head: 'round trips',
-    isNumber: true,
-    run: 'cost',
-    cell: ({ roundTrips }) => ({ value: String(roundTrips) }),
-  },
-  {
-    head: 'messages',
-    isNumber: true,
-    run: 'cost',
-    cell: ({ messages }) => ({ value: String(messages) }),
-  },
-  {
-    head: 'fsyncs',
-    isNumber: true,
-    run: 'cost',
-    cell: ({ fsyncs, sequentialFsyncs }) => ({
-      value: String(fsyncs),
-      note: `${sequentialFsyncs} in series`,
-    }),
-  },
-  {
-    head: 'p50',
-    isNumber: true,
-    run: 'p50',
-    cell: (row, deployment) => ({
-      value: formatQuantile(row.p50Ms),
-      note: loadNote(row, deployment),
-    }),
-  },
-  {
-    head: 'p99',
-    isNumber: true,
-    run: 'p99',
-    cell: ({ p99Ms, failed, requests }) => ({
-      value: formatQuantile(p99Ms),
-      note: failed === 0 ? undefined : `${((100 * failed) / requests).toFixed(1)} % failed`,
-    }),
-  },
-  {
-    head: 'failover',
-    isNumber: true,
-    run: 'failover',
-    cell: ({ failoverMs }) =>
-      failoverMs === null
-        ? { value: 'none', note: 'until restart' }
-        : { value: formatQuantile(failoverMs) },
-  },
-];
-
 interface TableLinks {
-  /** For each row, links to the runs behind its cells. If set, each protocol name also links to its cluster view. */
+  /** For each row, links to the runs behind its cells, and to its cluster view. */
   readonly runs: readonly RowLinks[] | undefined;
   /** Whether the fault matrix page with its checks is written too. */
   readonly hasChecks: boolean;
@@ -148,41 +30,93 @@ export function protocolTable(data: ProtocolData, { runs, hasChecks }: TableLink
     runs: runs?.[index],
     checks: hasChecks ? checkLinks(row.protocol) : {},
   }));
-  const nameOf = ({ row }: (typeof rows)[number]): Text => {
-    const name = withTone('neutral', row.protocol);
-    return runs === undefined ? name : link(clusterViewAddress(row.system), name);
-  };
+  type Entry = (typeof rows)[number];
+  const nameOf = ({ row, runs: links }: Entry): Text =>
+    cellText({ value: row.protocol, tone: 'neutral', notes: [notesOf(row).name] }, links?.cluster);
   return table(
     'Protocols compared',
     rows,
     [
       { head: 'protocol', cell: nameOf },
-      ...protocolColumns.map(({ head, isNumber = false, run, cell }) => ({
+      ...protocolColumns.map(({ head, group, isNumber = false, run, cell }) => ({
         head,
+        group,
         isNumber,
-        cell: (entry: (typeof rows)[number]) =>
+        cell: (entry: Entry) =>
           cellText(cell(entry.row, data.deployment), entry.runs?.[run], entry.checks[run]),
       })),
     ],
-    { isWide: true },
+    { isCards: true, groupOf: ({ row }) => problems[row.problem].join(': ') },
   );
 }
 
-function cellText({ value, note, tone }: TableCell, run?: string, check?: string): Text {
-  const nonBreaking = value.replaceAll(' ', '\u00a0');
-  const coloured = tone === undefined ? nonBreaking : withTone(tone, nonBreaking);
-  const notes = [note, check && link(check, 'model check')].filter((part) => part !== undefined);
-  return notes.reduce<Text>(withNote, run === undefined ? coloured : link(run, coloured));
+function cellText(cell: TableCell, run?: string, check?: string): Text {
+  const { value, interval, tone } = cell;
+  const coloured = tone === undefined ? value : withTone(tone, value);
+  const notes = [interval, noteOf(cell), check && link(check, 'model check')];
+  return notes.reduce<Text>(
+    (text, note) => (note ? withNote(text, note) : text),
+    run === undefined ? coloured : link(run, coloured),
+  );
 }
 
+const labelled = ([label, text]: readonly [string, string]): Text => [
+  withTone('neutral', `${label}:`),
+  ` ${text}`,
+];
+
+/** Which row to choose for which need. */
+export const protocolAdvice: Block = list(
+  (
+    [
+      [
+        'One transaction across databases',
+        'two-phase commit if it may block until the coordinator restarts; otherwise two-phase commit over Raft, or Paxos Commit. Three-phase commit is safe only if a timeout always means a crash.',
+      ],
+      [
+        'Replicas of the same data',
+        'Raft or Multi-Paxos. Both are available wherever a majority is connected.',
+      ],
+      [
+        'Services that cannot hold locks or prepare',
+        'a saga, if you can write compensations and tolerate dirty reads. Replicate its orchestrator unless orders may wait for a restart.',
+      ],
+    ] as const
+  ).map(labelled),
+);
+
+/** The words for the effect of a fault, on every page. docs/terms.md has the same definitions. */
+export const faultTerms =
+  'Available: the request gets an outcome, possibly abort, although the fault is not repaired. Blocks: a live node cannot learn the outcome until the fault is repaired. Majority decides: the majority side is available, and a node on the other side blocks.';
+
 /** How each column is measured. */
-export function methodNotes({ failovers, rows }: ProtocolData): readonly Block[] {
-  return [
-    'The leader is the coordinator of a transaction, the elected leader of a log, or the orchestrator of a saga. It is in the first site. A site is one participant or replica, with the acceptor and standby leader that Paxos Commit adds to it. The saga always has three services.',
-    'Crashes tolerated: how many sites, the leader’s first, can crash just before the outcome is known while the others still finish the request. For three-phase commit this assumes that a timeout always means a crash.',
-    'Leader crash and partition: the worst result of injecting the fault after each step of one request, never repaired. The partition cuts off the leader’s site. These are simulations, not proofs. Where a cell links to a model check, the checker tried every execution of a small configuration with the same kind of fault.',
-    'Round trips, messages and fsyncs: one request without faults. Client traffic and heartbeats are not counted. Neither are the acknowledgements of the decision and the fsyncs after it, which only let nodes forget the transaction. Fsyncs in series are those on the critical path.',
-    `p50 and p99: from the leader starting a request until it knows the durable outcome, over the successful ones of ${formatCount(rows[0]?.requests ?? 0)} requests. Message loss and load apply to these two columns only. The models of the commit protocols run one transaction, so load does not apply to them. Only Raft uses group commit. Each log has ${loadClients} clients with one request in flight. A rate under p50 means that the protocol did not keep up with the load: the latency then leaves out the wait at the clients, which grows without bound.`,
-    `Failover: the median of ${failovers} leader crashes, until a new leader acts or all participants have decided. It is mostly the timeout, which is the same for all protocols; heartbeats and retransmissions use a tenth of it. Raft and Multi-Paxos draw it between once and twice the setting. A Paxos Commit participant first asks the crashed leader, and so waits twice.`,
-  ].map((text) => paragraph(text, 'note'));
+export function methodNotes({ deployment, failovers, rows }: ProtocolData): readonly Block[] {
+  const requests = formatCount(rows[0]?.requests ?? 0);
+  const notes = [
+    [
+      'Placement',
+      'A site has one participant, replica or service, and one node of each other role: a replica of the coordinator or orchestrator, or an acceptor and a standby leader of Paxos Commit. The leader is in the first site. Messages within a site, and to and from clients, take no time, are never lost and are not counted.',
+    ],
+    [
+      'Faults',
+      `Each cell has the worst result of injecting its fault at up to ${maxFaultTimes} moments of one request. The leader crashes alone. The partition cuts off the leader’s site, and the tolerated crashes are of whole sites, the leader’s first. In a saga, both hit only orchestrators. ${faultTerms} These are simulations, not proofs. Where a cell links to a model check, the checker tried every execution of a small configuration with the same kind of fault.`,
+    ],
+    [
+      'Failover',
+      `The median of ${failovers} crashes of the leader just before it reveals the outcome, until the request is finished or, in a log, until a new leader acts. It is mostly the timeout, which is the same for all rows; an election draws it between once and twice that value. Heartbeats and retransmissions use a tenth of it, and the wait for votes half.`,
+    ],
+    [
+      'Cost',
+      'One request without faults, from its arrival at the leader until all participants or replicas know the outcome; a saga’s outcome is known only to its orchestrator. Round trips and fsyncs in series are the longest causal chains. Acknowledgements of the outcome, and fsyncs after it, are not counted. This is the co-located case of Gray and Lamport (2006): with N sites of which F may fail, two-phase commit needs 3N − 3 messages and N + 1 fsyncs, and Paxos Commit N(F + 3) − 3 and N + F + 1. The followers of a log learn the outcome from the leader’s next message, which is counted.',
+    ],
+    [
+      'Latency and aborts',
+      `${requests} requests, from their arrival until the leader knows the durable outcome. That is half a round trip before the other nodes know it. The percentiles include aborted requests. Message loss and load apply to these three columns, in every row. Under load, every row uses group commit; nodes have no CPU limit, and requests never wait for each other’s locks. Transactions and sagas then share the disks, but each has its own Raft log. A replicated log has ${loadClients(deployment)} clients with one request in flight; a rate under p50 means that they did not keep up, and the wait at the clients is not included.`,
+    ],
+    [
+      'Intervals',
+      'The range under a value is its 95 % confidence interval, unless both ends round to the value or no request aborted. It treats requests as independent, so under load it is too narrow.',
+    ],
+  ] as const;
+  return notes.map((note) => paragraph(labelled(note), 'note'));
 }
