@@ -71,7 +71,7 @@ test.skipIf(!hasTool('chromium'))(
       const open = async (column: number): Promise<void> => {
         await page.goto(pathToFileURL(join(folder, 'deployment.html')).href);
         const row = page.locator('table').first().locator('tr', { hasText: /^Raft/ });
-        await row.locator('td').nth(column).locator('a').click();
+        await row.locator('th, td').nth(column).locator('a').click();
       };
       const nodesIn = (state: string) => page.locator(`.stage [data-state="${state}"]`);
       await open(0);
@@ -79,8 +79,8 @@ test.skipIf(!hasTool('chromium'))(
       await page.getByRole('button', { name: 'Play', exact: true }).click();
       await nodesIn('leader').first().waitFor();
       expect(await page.locator('#stepping').isVisible()).toBe(false);
-      // Column 3 is "leader crash".
-      await open(3);
+      // Column 2 is "leader crash".
+      await open(2);
       await nodesIn('down').waitFor();
       expect(await nodesIn('leader').count()).toBe(1);
       expect(problems).toEqual([]);
