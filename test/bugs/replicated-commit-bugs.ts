@@ -5,8 +5,10 @@ import type { CoordinatorContext } from '../../src/protocols/commit/two-phase-co
 import { replicatedCommit } from '../../src/protocols/index.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
+/** A message set covers loss, duplication and reordering with fewer states. */
 const withProperties = (name: string, isKept: (property: AnySystem['properties'][0]) => boolean) =>
   variant(replicatedCommit as AnySystem, name, {
+    network: { order: 'set', idle: 'disabled' },
     properties: (replicatedCommit as AnySystem).properties.filter(isKept),
   }) as AnySystem;
 
@@ -54,7 +56,7 @@ export const safetyBugs: readonly PlantedBug[] = [
     mutation: 'A replica that knows no decision responds to an inquiry with ABORT.',
     source: 'own: the presumption of a single coordinator, carried over',
     variation: coordinatorActions({
-      proposePresumed: emit(({ event }) =>
+      proposePresumed: emit(({ event }: { event: { type: string; from: string } }) =>
         send(event.type === 'INQUIRE' ? event.from : [], { type: 'ABORT' }),
       ),
     }),

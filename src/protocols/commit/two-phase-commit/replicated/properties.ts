@@ -11,6 +11,7 @@ import { liveServers, type RaftView } from '../../../logs/raft/observer.ts';
 import { stableLeaders } from '../../../logs/raft/waiting.ts';
 import {
   type CommitView,
+  nonTriviality as commitNonTriviality,
   observer as commitObserver,
   hasDecided,
   hasRecord,
@@ -51,6 +52,17 @@ function loggedDecisions(view: CommitView): readonly (string | undefined)[] {
     return (entry?.command as DecisionRecord | undefined)?.record;
   });
 }
+
+/**
+ * AC4. An election counts as a failure: Raft's election timer suspects no particular peer, so it can fire even under
+ * synchronous timing, and the deposed leader's transaction then aborts.
+ */
+export const nonTriviality = {
+  ...commitNonTriviality,
+  description:
+    'If nothing fails, no election starts and every vote is yes, no process decides abort.',
+  holds: (view: ReplicatedView) => view.observed.term > 1 || commitNonTriviality.holds(view),
+};
 
 /** A participant's decision survives its restart. For the coordinator's decision, see {@link decisionIsReplicated}. */
 export const durability = invariant<CommitView>(

@@ -31,7 +31,8 @@ export const replicatedCommitStages: readonly Stage[] = [
     safetyOnly: true,
   },
   {
-    description: '3 replicas, 2 terms, 1 participant, 1 crash without a restart, accurate timeouts',
+    description:
+      '3 replicas, 2 terms, 1 participant, 1 crash without a restart, synchronous timing',
     parameters: failover,
     timing: 'synchronous',
     scope: { restarts: 0, ...reliableNetwork },

@@ -11,7 +11,7 @@ import { server } from '../../../logs/raft/server.ts';
 import { statesOnly } from '../../../progress.ts';
 import { commitDisplay, twoPhaseRules } from '../../display.ts';
 import { commitLemmas } from '../../lemmas.ts';
-import { agreement, commitValidity, finality, nonTriviality } from '../../properties.ts';
+import { agreement, commitValidity, finality } from '../../properties.ts';
 import { participantNames, voteChoices, votingParameters } from '../../votes.ts';
 import { coordinator, hasVoted, recoveredCoordinator } from '../coordinator.ts';
 import { participant, recoveredParticipant } from '../participant.ts';
@@ -22,6 +22,7 @@ import {
   decisionIsReplicated,
   durability,
   nonBlocking,
+  nonTriviality,
   observer,
   primaries,
   progress,
