@@ -1,7 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { system as trip } from '../../docs/examples/designs/trip.ts';
 import { system as payment } from '../../docs/examples/first.ts';
 import { constant, logNormal } from '../../src/model/data/distribution.ts';
+import type { AnySystem } from '../../src/model/index.ts';
 import { paxos, raft, threePhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
+import { messageLines } from '../../src/reports/diagrams/picture-labels.ts';
 import { textWidth } from '../../src/reports/page/markup.ts';
 import { run } from '../../src/simulator/index.ts';
 import { commitmentHues, spaceTimeSvg } from '../../src/studies/index.ts';
@@ -44,9 +47,46 @@ function overlaps(texts: readonly Text[]): readonly string[] {
   return collisions;
 }
 
+/**
+ * The texts that lie on an arrow, found by walking along each arrow in steps of 1 px. The note on a torn band is no
+ * label: that band stands for steps that are left out, on every lane.
+ */
+function textsOnArrows(svg: string): readonly string[] {
+  const texts = textsOf(
+    svg.replaceAll(
+      /(?<=<path fill="none" [^>]*\/>)(<text [^>]*class="banner">[^<]*<\/text>)+/g,
+      '',
+    ),
+  );
+  const covering = new Set<string>();
+  for (const [, path = ''] of svg.matchAll(/<path d="M([^"]+)" class="arrow"/g)) {
+    const corners = path.split('L').map((corner) => corner.split(',').map(Number));
+    for (const [index, [x1 = 0, y1 = 0]] of corners.slice(0, -1).entries()) {
+      const [x2 = 0, y2 = 0] = corners[index + 1] ?? [];
+      const near = texts.filter(
+        ({ baseline }) => baseline + 3 > Math.min(y1, y2) && baseline - 11 < Math.max(y1, y2),
+      );
+      const length = Math.hypot(x2 - x1, y2 - y1);
+      for (let along = 0; along < length; along++) {
+        const [x, y] = [x1 + ((x2 - x1) * along) / length, y1 + ((y2 - y1) * along) / length];
+        for (const { left, right, baseline, content } of near)
+          if (x > left && x < right && y > baseline - 11 && y < baseline + 3) covering.add(content);
+      }
+    }
+  }
+  return [...covering];
+}
+
+/** The time and the position of each tick of the axis. */
+function ticksOf(svg: string): readonly { readonly y: number; readonly ms: number }[] {
+  const times = [...svg.matchAll(/data-when="([\d.]+) ms"/g)].map(([, at]) => Number(at));
+  const ticks = [...svg.matchAll(/<path d="M\d+ ([\d.]+)[^"]*" class="tick"/g)];
+  return times.map((ms, index) => ({ y: Number(ticks[index]?.[1]), ms }));
+}
+
 describe('a space-time diagram', () => {
   it.each(scenarios)(
-    'of %s is well-formed, and no text covers another at N = 3 to 5',
+    'of %s is well-formed, and no text covers another or an arrow at N = 3 to 5',
     (scenario) => {
       for (const participants of [3, 4, 5]) {
         const svg = spaceTimeSvg(runScenario(scenario, participants), {
@@ -56,6 +96,7 @@ describe('a space-time diagram', () => {
         const texts = textsOf(svg);
         expect(texts.length).toBeGreaterThan(10);
         expect(overlaps(texts)).toEqual([]);
+        expect(textsOnArrows(svg)).toEqual([]);
         const width = Number(/width="(\d+)"/.exec(svg)?.[1]);
         for (const { left, right, content } of texts) {
           expect(left, content).toBeGreaterThanOrEqual(0);
@@ -64,6 +105,52 @@ describe('a space-time diagram', () => {
       }
     },
   );
+
+  it.each([
+    ['Raft', raft, 'leader-cut-off'],
+    ['Paxos', paxos, undefined],
+    ['three-phase commit', threePhaseCommit, 'partition'],
+    ['a design', trip, undefined],
+  ] as const)(
+    'of %s has no text on an arrow, with any latencies and without times',
+    (_, given, scenario) => {
+      const system = given as AnySystem;
+      for (const seed of [1, 3]) {
+        const latency = logNormal(10, 0.5 * seed);
+        const result = run(system, {
+          seed,
+          ...(scenario && { scenario }),
+          latency,
+          horizonMs: 700,
+          trace: true,
+        });
+        const untimed = { ...result, trace: result.trace.map(({ atUs: _, ...entry }) => entry) };
+        for (const svg of [result, untimed].map((source) => spaceTimeSvg(source))) {
+          expect(svg).toContain('class="arrow"');
+          expect([...textsOnArrows(svg), ...overlaps(textsOf(svg))]).toEqual([]);
+        }
+      }
+    },
+  );
+
+  it('has the states and message labels of the cluster view, and no process inside a service', () => {
+    const election = spaceTimeSvg(run(raft, { seed: 1, horizonMs: 500, trace: true }));
+    expect(wordsOf(election)).toMatch(/vote granted.* leader, term\s1/);
+    expect(wordsOf(election)).not.toMatch(/leader\.|votedFor|after 0/);
+    const { display: _, ...bare } = trip as AnySystem;
+    for (const system of [trip as AnySystem, bare]) {
+      const words = wordsOf(spaceTimeSvg(run(system, { seed: 1, trace: true })));
+      expect(words).toMatch(/ busy .* idle /);
+      expect(words).not.toMatch(/desk|work|on disk/);
+    }
+  });
+
+  it('wraps a long label, such as an SQL statement, and loses none of it', () => {
+    const statement = `UPDATE warehouse_reservations_by_customer_and_region SET quantity = quantity - $1,updated_at = now() WHERE id = $2 AND quantity >= $1 RETURNING ${'x'.repeat(70)}`;
+    const lines = messageLines({ type: statement });
+    expect(lines.join('').replaceAll(' ', '')).toBe(statement.replaceAll(' ', ''));
+    for (const line of lines) expect(textWidth(line, 12)).toBeLessThanOrEqual(190);
+  });
 
   it('names every node, every message type and every final state', () => {
     const result = runScenario('coordinator-crash-and-return', 3);
@@ -85,19 +172,17 @@ describe('a space-time diagram', () => {
     expect(svg).toContain('blocked: p1, p2, p3 are in doubt and the coordinator is down');
   });
 
-  it('is to scale, except where it marks skipped time', () => {
+  it('has an axis to scale, except where it marks skipped time', () => {
     for (const seed of [1, 2, 3]) {
       const latency = logNormal(10, 0.6);
       const result = run(twoPhaseCommit, { seed, scenario: 'fault-free', latency, trace: true });
       const svg = spaceTimeSvg(result);
-      const moments = [
-        ...svg.matchAll(/ y="([\d.]+)"[^>]*class="moment"[^>]*data-when="([\d.]+) ms"/g),
-      ];
-      expect(moments.length).toBeGreaterThan(10);
-      const intervals = moments.slice(1).map(([, y, at], index) => {
-        const [, y0, at0] = moments[index] as RegExpExecArray;
-        return { px: Number(y) - Number(y0), ms: Number(at) - Number(at0) };
-      });
+      const ticks = ticksOf(svg);
+      expect(ticks.length).toBeGreaterThan(10);
+      const intervals = ticks.slice(1).map(({ y, ms }, index) => ({
+        px: y - (ticks[index]?.y ?? 0),
+        ms: ms - (ticks[index]?.ms ?? 0),
+      }));
       const scale = intervals.reduce((sum, { px }) => sum + px, 0) / (result.virtualMs || 1);
       expect(svg).not.toContain(' later</text>');
       for (const { px, ms } of intervals) expect(px).toBeCloseTo(ms * scale, 0);
@@ -107,11 +192,7 @@ describe('a space-time diagram', () => {
   it('is to scale from the start, if the nodes act on their own', () => {
     const times = { latency: constant(20), forceLatency: constant(5) };
     const result = run(payment, { seed: 1, ...times, trace: true });
-    const positions = [
-      ...spaceTimeSvg(result).matchAll(
-        / y="([\d.]+)"[^>]*class="moment"[^>]*data-when="([\d.]+) ms"/g,
-      ),
-    ].map(([, y, at]) => ({ y: Number(y), ms: Number(at) }));
+    const positions = ticksOf(spaceTimeSvg(result));
     const [start, sent, written, responded] = positions;
     expect(positions.map(({ ms }) => ms)).toEqual([0, 20, 25, 45]);
     const firstHopPx = (sent?.y ?? 0) - (start?.y ?? 0);
@@ -194,7 +275,7 @@ describe('a space-time diagram', () => {
 
   it('shows a vote of Raft as a write of the term, and nothing in red where there are no faults', () => {
     const svg = spaceTimeSvg(run(raft, { seed: 1, horizonMs: 500, trace: true }));
-    expect(wordsOf(svg)).toMatch(/term on disk \(term 1, votedFor s\d\)/);
+    expect(wordsOf(svg)).toMatch(/follower, term\s1 .*term on disk/);
     expect(svg).not.toMatch(/compacts|replaces/);
     expect(svg).not.toContain('="var(--cp-red)"');
     const aborted = run(twoPhaseCommit, { seed: 1, parameters: { votes: 'one-no' }, trace: true });
@@ -204,9 +285,9 @@ describe('a space-time diagram', () => {
   it('has ballots and values on the arrows of Paxos, and promises and votes on its acceptors', () => {
     const text = wordsOf(spaceTimeSvg(run(paxos, { seed: 1, trace: true })));
     for (const label of [
-      /2a \(ballot \d, value v\d\)/,
-      /1b \(ballot \d, v\d\)/,
-      /answering promise \(ballot \d\) vote \(ballot \d, value v\d\)/,
+      /Accept \d \(v\d\)/,
+      /Promise \d \(v\d\)/,
+      /promised, b\d.* accepted, b\d\sv\d/,
     ])
       expect(text).toMatch(label);
   });

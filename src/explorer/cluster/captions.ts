@@ -12,16 +12,21 @@ import { type Message, nodeOfAddress } from '../../model/machine/effects.ts';
 import { nodeOfDecision } from '../../model/relation/causality.ts';
 import { nodeAt } from '../../model/system/state.ts';
 import {
+  isWorker,
+  messageLabel,
+  nodeLabel,
+  timerLabel,
+} from '../../reports/diagrams/display-labels.ts';
+import {
   envelopesOf,
   isCancellation,
   isRequest,
   isResponse,
 } from '../../reports/explanation/calls.ts';
-import { formatMessage, formatTimer, truncateText } from '../../reports/story/words.ts';
+import { formatMessage, truncateText } from '../../reports/story/words.ts';
 import { decisionLabel, timerName } from '../labels.ts';
 import { uninterruptedEffects } from '../offers.ts';
 import type { ExplorerSession, Visit } from '../session.ts';
-import { nodePanel } from './panels.ts';
 import type { Frame } from './protocol.ts';
 
 /**
@@ -97,10 +102,8 @@ function sentenceAt(session: ExplorerSession, step: number): string | undefined 
       return sentence(`receives ${message} from ${nodeOfAddress(decision.from)}${copy}`);
     }
     case 'fire': {
-      if (isWork(decision)) return internal;
-      const [, family = '', key] = decision.process.split('/');
-      const delay = family.includes('timeout') ? 'timeout' : timerName(instance, before, decision);
-      const name = family === 'timer' ? `timer “${key}”` : formatTimer(delay);
+      if (isWorker(decision.process)) return internal;
+      const name = timerLabel(decision.process, timerName(instance, before, decision));
       if (results.length === 0) return isInternal ? undefined : `The ${name} fires on ${node}.`;
       return `The ${name} fires on ${node}, which ${joinWithAnd(results)}.`;
     }
@@ -135,34 +138,27 @@ function resultsOf(session: ExplorerSession, step: number, node: string): readon
       : [],
   );
   const definition = instance.node(node);
-  const [earlier, later] = [step - 1, step].map((at) => {
-    const state = nodeAt((path[at] as Visit).state, definition.index);
-    return nodePanel(session, definition, state, state);
-  });
+  const nodeIn = (at: number) => nodeAt((path[at] as Visit).state, definition.index);
+  const { state, badge } = nodeLabel(instance, definition, nodeIn(step));
   // That a service is busy or idle again goes without saying.
   const messages = [...('message' in decision ? [decision] : []), ...sent].map(
     ({ message }) => message,
   );
   const isAboutCall =
     marks.length > 0 ||
-    isWork(decision) ||
+    ('process' in decision && isWorker(decision.process)) ||
     messages.some(
       (message) => isRequest(message) || isResponse(message) || isCancellation(message),
     );
-  const hasChanged = later?.isUp && later.state !== '' && later.state !== earlier?.state;
+  const hasChanged =
+    state !== '' && state !== nodeLabel(instance, definition, nodeIn(step - 1)).state;
   return [
     ...new Set(marks),
-    ...(hasChanged && !isAboutCall
-      ? [`is now ${later.state}${later.badge && ` (${later.badge})`}`]
-      : []),
+    ...(hasChanged && !isAboutCall ? [`is now ${state}${badge && ` (${badge})`}`] : []),
     ...[...receivers].map(([phrase, to]) => `sends ${phrase} to ${joinWithAnd([...to])}`),
-    ...(later?.isUp === false ? ['crashes in the middle of this step'] : []),
+    ...(nodeIn(step).up ? [] : ['crashes in the middle of this step']),
   ];
 }
-
-/** Whether the step is one of a service's worker, whose timer is only the service time. */
-const isWork = (decision: Decision): boolean =>
-  'process' in decision && decision.process.split('/')[1] === 'work';
 
 type MarkData = Readonly<Record<string, unknown>>;
 
@@ -186,16 +182,16 @@ const markPhrases: Readonly<Record<string, (data: MarkData) => string | undefine
 
 const maxCallLength = 44;
 
-function messagePhrase({ system: { display } }: Instance, message: Message): string {
+function messagePhrase(instance: Instance, message: Message): string {
   const { service, input, output, error } = message as Message & MarkData;
-  const label = display?.message?.(message);
+  const label = messageLabel(instance, message);
   if (isRequest(message)) {
     const call = describeCall(operationOf(service), input);
-    return call.length <= maxCallLength ? call : String(label ?? operationOf(service));
+    return call.length <= maxCallLength ? call : (label ?? operationOf(service));
   }
   if (isCancellation(message)) return 'a cancellation';
   if (!isResponse(message))
-    return display === undefined ? formatMessage(message) : String(label ?? message.type);
+    return label ?? (instance.system.display === undefined ? formatMessage(message) : message.type);
   if (message.type === 'failed') return `the error ${error}`;
   return output === undefined || output === null
     ? 'the reply'

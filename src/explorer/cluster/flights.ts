@@ -4,6 +4,7 @@ import type { Envelope, RoutedEnvelope } from '../../model/node/node.ts';
 import type { Drop } from '../../model/relation/decision.ts';
 import { toArray } from '../../model/system/long-links.ts';
 import { isQueue, laneOf, mayBeLost, sameEnvelope } from '../../model/system/network.ts';
+import { messageLabel } from '../../reports/diagrams/display-labels.ts';
 import { formatMessage, truncateText } from '../../reports/story/words.ts';
 import type { ExplorerSession, Visit } from '../session.ts';
 import type { Flight } from './protocol.ts';
@@ -36,7 +37,7 @@ export function flightsBetween(
   first: number,
   last: number,
 ): readonly Flight[] {
-  const { nodes, network, system } = session.instance;
+  const { nodes, network } = session.instance;
   const traffic = trafficOf(session);
   const endStepById = new Map<string, number>();
   const visible = new Set(traffic[first]?.inFlight);
@@ -54,7 +55,7 @@ export function flightsBetween(
       id,
       from: nodes[source]?.id ?? '',
       to: nodes[target]?.id ?? '',
-      label: truncateText(String(system.display?.message?.(message) ?? message.type), 24),
+      label: truncateText(messageLabel(session.instance, message) ?? message.type, 24),
       details: formatMessage(message),
       sent: moment(step),
       ended: end === undefined ? undefined : moment(end),

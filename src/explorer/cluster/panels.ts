@@ -12,10 +12,14 @@ import {
 } from '../../model/node/node.ts';
 import type { Disk } from '../../model/node/storage.ts';
 import { nextOperation } from '../../model/relation/node-step.ts';
-import { sharedViews } from '../../model/relation/view-cache.ts';
 import type { DisplayCell, DisplayHue, ProcessDisplay } from '../../model/system/display.ts';
 import { nodeAt } from '../../model/system/state.ts';
-import { liveView } from '../../model/system/view.ts';
+import {
+  colouredPart,
+  declaredDisplay,
+  displayOf,
+  nodeLabel,
+} from '../../reports/diagrams/display-labels.ts';
 import { formatMessage, formatPayloadValue, truncateText } from '../../reports/story/words.ts';
 import { describeLogEntry } from '../labels.ts';
 import type { ExplorerSession, Visit } from '../session.ts';
@@ -40,17 +44,16 @@ export function nodePanel(
   const hiddenCount = allPanels.length - maxProcesses;
   const processes =
     hiddenCount > 0 ? [...allPanels.slice(0, maxProcesses), overflowPanel(hiddenCount)] : allPanels;
-  const main =
-    allPanels.find(({ hue }) => hue !== undefined) ?? allPanels.find(({ state }) => state !== '');
+  const { state, badge, hue } = nodeLabel(session.instance, definition, lastUp);
   return {
     id: definition.id,
     site: String(session.instance.system.display?.site?.(definition.id) ?? ''),
     isUp: node.up,
-    state: node.up ? shortState(session.instance, main?.state ?? '') : 'down',
-    hue: main?.hue ?? 'slate',
-    badge: node.up ? (main?.badge ?? '') : '',
+    state: node.up ? state : 'down',
+    hue: hue ?? allPanels.find((panel) => panel.state === state)?.hue ?? 'slate',
+    badge: node.up ? badge : '',
     processes,
-    disk: session.instance.system.display === undefined ? diskCells(node) : [],
+    disk: displayOf(session.instance, definition) === undefined ? diskCells(node) : [],
     isClient:
       !hasGeneratedWorkload(session) &&
       definition.processes.some(({ process }) => (process.operations?.length ?? 0) > 0),
@@ -59,14 +62,6 @@ export function nodePanel(
       return operation ? [{ process: address, label: formatMessage(operation) }] : [];
     }),
   };
-}
-
-const partsOf = (state: string): readonly string[] => state.split(/\.| \| /);
-
-/** Shortens a nested state to the part that has a declared colour. */
-function shortState({ system }: Instance, state: string): string {
-  const hues = system.display?.hues ?? {};
-  return partsOf(state).findLast((part) => Object.hasOwn(hues, part)) ?? state;
 }
 
 function diskCells({ disk: { log, durable } }: NodeState): readonly DisplayCell[] {
@@ -124,7 +119,7 @@ function processPanel(
   const cached = panelCache.get(running);
   if (cached?.[0] === disk) return cached[1];
   const { address, state } = running;
-  const display = displayOf(session, definition, running, disk);
+  const display = processDisplay(session, definition, running, disk);
   const name = display?.state ?? describeValue(state.snapshot.value);
   const panel = display && {
     name: address.slice(definition.id.length + 1),
@@ -143,24 +138,14 @@ function processPanel(
   return isEmpty ? null : panel;
 }
 
-function displayOf(
+function processDisplay(
   { instance, path }: ExplorerSession,
   definition: NodeDefinition,
   running: RunningProcess,
   disk: Disk,
 ): ProcessDisplay | null {
-  const { id } = definitionOf(definition, running.address).process.machine;
-  const machines = instance.system.display?.machines ?? {};
-  const declared = Object.hasOwn(machines, id) ? machines[id] : undefined;
-  try {
-    if (declared !== undefined)
-      return (
-        declared(liveView(running, definition.id), sharedViews.records(disk, running.address)) ??
-        null
-      );
-  } catch (error) {
-    return { fields: { 'display failed': error instanceof Error ? error.message : String(error) } };
-  }
+  const declared = declaredDisplay(instance, definition, running, disk);
+  if (declared !== undefined) return declared;
   const initialProcess = findProcess(
     nodeAt((path[0] as Visit).state, definition.index),
     running.address,
@@ -186,16 +171,15 @@ function changedFields(
 }
 
 function hueOf(
-  { system }: Instance,
+  instance: Instance,
   definition: NodeDefinition,
   { address }: RunningProcess,
   state: string,
 ): DisplayHue | undefined {
-  const hues = system.display?.hues;
-  const parts = partsOf(state);
-  if (hues !== undefined) return hues[parts.findLast((part) => Object.hasOwn(hues, part)) ?? ''];
+  const display = displayOf(instance, definition);
+  if (display?.hues !== undefined) return display.hues[colouredPart(display, state) ?? ''];
   const names = Object.keys(definitionOf(definition, address).process.machine.states);
-  return neutralHues[names.indexOf(parts[0] ?? '') % neutralHues.length];
+  return neutralHues[names.indexOf(state.split(/\.| \| /)[0] ?? '') % neutralHues.length];
 }
 
 function lastCells(cells: readonly DisplayCell[]): readonly DisplayCell[] {

@@ -71,6 +71,11 @@ export class StateView implements View {
     this.#state = state;
   }
 
+  /** The instance whose state a view shows; undefined for a view that wraps another. */
+  static instanceOf(view: View): Instance | undefined {
+    return #instance in view ? view.#instance : undefined;
+  }
+
   get hasReadMessages(): boolean {
     return (this.partsRead & stateParts.messages) !== 0;
   }

@@ -1,9 +1,11 @@
 /** Collects the messages of a picture: their arrows, and their labels at the receiver. */
 import { canonical } from '../../model/data/plain-data.ts';
+import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Envelope } from '../../model/node/node.ts';
 import type { Deliver, Drop } from '../../model/relation/decision.ts';
-import { messageLines } from './picture-labels.ts';
+import { messageLines, wrapLabel } from './picture-labels.ts';
 import type { Arrow, Position, Row } from './picture-parts.ts';
+import type { TraceLabels } from './trace-labels.ts';
 
 interface SentMessage extends Position {
   readonly envelope: Envelope;
@@ -17,8 +19,14 @@ export class ArrowCollector {
   readonly #lastSent = new Map<string, SentMessage>();
   readonly #rows: readonly Row[];
   readonly #laneOf: (address: string) => number;
+  readonly #labelOf: TraceLabels['message'];
 
-  constructor(rows: readonly Row[], laneOf: (address: string) => number) {
+  constructor(
+    rows: readonly Row[],
+    laneOf: (address: string) => number,
+    labelOf: TraceLabels['message'],
+  ) {
+    this.#labelOf = labelOf;
     this.#rows = rows;
     this.#laneOf = laneOf;
   }
@@ -64,14 +72,14 @@ export class ArrowCollector {
       isRepeat,
     });
     if (!isShown) return;
-    const side = source < target ? 'left' : 'right';
-    const [lines, isLost] = [messageLines(envelope.message), end === 'lost'];
+    const label = this.#labelOf(envelope.message);
+    const lines = label === undefined ? messageLines(envelope.message) : wrapLabel(label);
+    const [isLost, sender] = [end === 'lost', nodeOfAddress(envelope.from)];
     const arrivals = this.#rows[row]?.cells[target]?.arrivals ?? [];
     const existing = arrivals.find(
-      (arrival) =>
-        arrival.side === side && arrival.isLost === isLost && arrival.lines.join() === lines.join(),
+      (arrival) => arrival.isLost === isLost && arrival.lines.join() === lines.join(),
     );
-    if (existing === undefined) arrivals.push({ side, lines, isLost, count: 1 });
-    else existing.count++;
+    if (existing === undefined) arrivals.push({ lines, isLost, senders: [sender] });
+    else existing.senders.push(sender);
   }
 }

@@ -2,24 +2,26 @@
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Executed } from '../../model/node/node.ts';
-import {
-  type ActingDecision,
-  type Cut,
-  type Heal,
-  isActing,
-} from '../../model/relation/decision.ts';
+import { nodeOfDecision } from '../../model/relation/causality.ts';
+import { type Cut, type Heal, isActing } from '../../model/relation/decision.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
 import { describeValue } from '../../model/system/view.ts';
+import type { TraceSource } from '../story/story.ts';
 import { type TimersAndDisks, timersAndDisks } from '../story/timers-and-disks.ts';
+import { isWorker, type NodeLabel } from './display-labels.ts';
 import { ArrowCollector } from './picture-arrows.ts';
 import { recordLines, shortName, triggerOf, wrapLabel } from './picture-labels.ts';
 import type { Box, CutRange, Position, Row, Segment } from './picture-parts.ts';
+import type { TraceLabels } from './trace-labels.ts';
 
 interface Lane {
   readonly node: NodeId;
   readonly index: number;
-  /** The state of each process, in the order in which they started. */
+  /** The state of each process, in the order in which they started. A node with a display has one state. */
   readonly states: Map<string, string>;
+  badge: string;
+  /** The writes of a service or an orchestrator matter only if it crashes. */
+  readonly showsWrites: boolean;
   /**
    * Whether the node's only process has never changed state, like a Paxos acceptor. Its log records are then more
    * informative than its state.
@@ -34,11 +36,13 @@ interface Lane {
 }
 
 const maxRecordNames = 2;
+const noBreakSpace = '\u00a0';
 
 export class PictureDrawer {
   readonly #lanes: readonly Lane[];
   readonly #rows: readonly Row[];
   readonly #tracker: TimersAndDisks;
+  readonly #labels: TraceLabels;
   readonly #arrows: ArrowCollector;
   readonly #segments: Segment[] = [];
   readonly #cuts: CutRange[] = [];
@@ -47,12 +51,21 @@ export class PictureDrawer {
   #cutSince: number | undefined;
   #cutLinks: Cut['links'] = [];
 
-  constructor(nodes: readonly NodeId[], rows: readonly Row[], start: readonly Executed[]) {
+  constructor(
+    nodes: readonly NodeId[],
+    rows: readonly Row[],
+    { start, trace }: TraceSource,
+    labels: TraceLabels,
+  ) {
+    const crashing = new Set(trace.filter(isCrash).map(({ decision }) => nodeOfDecision(decision)));
+    this.#labels = labels;
     this.#lanes = nodes.map((node, index) => ({
       node,
       index,
       states: new Map(),
-      isConstant: true,
+      badge: '',
+      showsWrites: !labels.components.has(node) || crashing.has(node),
+      isConstant: !labels.components.has(node),
       records: new Map(),
       writes: [],
       isDown: false,
@@ -60,17 +73,21 @@ export class PictureDrawer {
     }));
     this.#rows = rows;
     this.#tracker = timersAndDisks(start);
-    this.#arrows = new ArrowCollector(rows, (address) => this.#laneOf(address).index);
-    for (const effect of start) this.#drawEffect(effect, { row: 0, isShown: true });
+    this.#arrows = new ArrowCollector(
+      rows,
+      (address) => this.#laneOf(address).index,
+      labels.message,
+    );
+    const at = { row: 0, isShown: true };
+    for (const [node, label] of labels.initial) this.#showLabel(this.#laneOf(node), label, at);
+    for (const effect of start) this.#drawEffect(effect, at);
   }
 
   entry(entry: TraceEntry, at: Position): void {
     const { decision, effects } = entry;
     if (decision.type === 'deliver' || decision.type === 'drop') this.#arrows.arrive(decision, at);
     if (decision.type === 'cut' || decision.type === 'mend') this.#updateLinks(decision, at);
-    const trigger = triggerOf(entry, this.#tracker);
-    if (trigger !== undefined) this.box(trigger[0], at, trigger[1]);
-    if (decision.type === 'fire') this.#addTimerSegment(decision.process, decision.timer, at);
+    this.#drawTrigger(entry, at);
     if (decision.type === 'crash') this.#crash(this.#laneOf(decision.node), at);
     if (decision.type === 'loseDisk') this.#laneOf(decision.node).records.clear();
     if (decision.type === 'durable') {
@@ -83,9 +100,12 @@ export class PictureDrawer {
       lane.isDown = false;
       this.box(lane.node, at, { kind: 'restart', lines: ['restarts'] });
     }
+    const [node, label] = [nodeOfDecision(decision), this.#labels.after.get(entry)];
+    if (node !== undefined && label !== undefined && !this.#laneOf(node).isDown)
+      this.#showLabel(this.#laneOf(node), label, at);
     for (const effect of effects) this.#drawEffect(effect, at);
-    if (isActing(decision) && decision.crashAfter !== undefined)
-      this.#crash(this.#laneOf(actorOf(decision)), at);
+    if (node !== undefined && isActing(decision) && decision.crashAfter !== undefined)
+      this.#crash(this.#laneOf(node), at);
     this.#tracker.note(entry);
   }
 
@@ -112,7 +132,7 @@ export class PictureDrawer {
       this.#closeWrites(lane, row, lane.writes.length);
       const last: Box = lane.isDown
         ? { kind: 'crash', lines: ['down'] }
-        : { kind: 'state', lines: wrapLabel(state), state };
+        : { kind: 'state', lines: wrapLabel(stateText(lane, lane.node, state)), state };
       this.box(lane.node, at, last);
       for (const lines of visibleRecords(lane)) this.box(lane.node, at, { kind: 'disk', lines });
     }
@@ -120,14 +140,43 @@ export class PictureDrawer {
     return { arrows: this.#arrows.finish(row), segments: this.#segments, cuts: this.#cuts };
   }
 
+  #drawTrigger(entry: TraceEntry, at: Position): void {
+    const { decision } = entry;
+    const node = nodeOfDecision(decision);
+    if (node === undefined) return;
+    const lane = this.#laneOf(node);
+    const isComponent = this.#labels.components.has(node);
+    if (decision.type === 'durable' && !lane.showsWrites) return;
+    if (isComponent && 'process' in decision && isWorker(decision.process)) return;
+    // A badge, such as `term 2`, already shows what the node has stored.
+    const trigger = triggerOf(entry, this.#tracker, isComponent || lane.badge !== '');
+    if (trigger !== undefined) this.box(trigger[0], at, trigger[1]);
+    if (decision.type === 'fire') this.#addTimerSegment(decision.process, decision.timer, at);
+  }
+
+  #showLabel(lane: Lane, { state, badge }: NodeLabel, at: Position): void {
+    const hasNewBadge = badge !== lane.badge;
+    lane.badge = badge;
+    if (hasNewBadge || lane.states.get(lane.node) !== state)
+      this.#enterState(lane, lane.node, state, at);
+  }
+
   #drawEffect(effect: Executed, at: Position): void {
     if (effect.type === 'send') this.#arrows.send(effect.envelope, at);
     if (effect.type === 'send' || effect.type === 'local') return;
     const { process } = effect;
     const lane = this.#laneOf(process);
+    if (!lane.showsWrites && (effect.type === 'write' || effect.type === 'replace')) return;
     switch (effect.type) {
-      case 'step':
-        return this.#enterState(lane, process, describeValue(effect.after), at);
+      case 'step': {
+        const state = describeValue(effect.after);
+        if (!this.#labels.initial.has(lane.node) && lane.states.get(process) !== state)
+          this.#enterState(lane, process, state, at);
+        return;
+      }
+      case 'stop':
+        if (process !== lane.node) lane.states.delete(process);
+        return;
       case 'write':
         return effect.durability === 'forced'
           ? this.#startForcedWrite(lane, effect.record, at)
@@ -150,7 +199,6 @@ export class PictureDrawer {
   }
 
   #enterState(lane: Lane, process: string, state: string, at: Position): void {
-    if (lane.states.get(process) === state) return;
     if (lane.states.size > 0) lane.isConstant = false;
     this.#closeSegment(lane, at.row);
     lane.states.set(process, state);
@@ -212,10 +260,12 @@ export class PictureDrawer {
           );
     const nodes = this.#lanes.map(({ node }) => node);
     const isHealed = this.#cutLinks.length === 0;
-    if (isShown)
-      this.#rows[row]?.banners.push(
-        isHealed ? 'links healed' : `links cut: ${groupsOf(nodes, this.#cutLinks)}`,
-      );
+    const text = isHealed ? 'links healed' : `links cut: ${groupsOf(nodes, this.#cutLinks)}`;
+    this.box(
+      nodes[0] ?? '',
+      { row, isShown },
+      { kind: isHealed ? 'restart' : 'cut', lines: wrapLabel(text) },
+    );
     if (isHealed && this.#cutSince !== undefined)
       this.#cuts.push({ fromRow: this.#cutSince, toRow: row });
     this.#cutSince = isHealed ? undefined : (this.#cutSince ?? row);
@@ -247,17 +297,19 @@ export class PictureDrawer {
   }
 }
 
-const stateText = ({ node }: Lane, process: string, state: string): string =>
-  process === node || state === '' ? state : `${process.slice(node.length + 1)}: ${state}`;
+function stateText({ node, badge }: Lane, process: string, state: string): string {
+  if (state === '') return '';
+  if (process !== node) return `${process.slice(node.length + 1)}: ${state}`;
+  return badge === '' ? state : `${state}, ${badge.replaceAll(' ', noBreakSpace)}`;
+}
+
+const isCrash = ({ decision }: TraceEntry): boolean =>
+  ['crash', 'failWrite', 'loseForce'].includes(decision.type) ||
+  (isActing(decision) && decision.crashAfter !== undefined);
 
 function visibleRecords({ isConstant, records }: Lane): readonly (readonly string[])[] {
   if (!isConstant || records.size > maxRecordNames) return [];
   return [...records.values()].map((record) => recordLines(record, (name) => name));
-}
-
-function actorOf(decision: ActingDecision): string {
-  if (decision.type === 'deliver') return decision.to;
-  return 'node' in decision ? decision.node : decision.process;
 }
 
 /** Formats the groups of nodes that are still connected in both directions: `coordinator | p1, p2 and p3`. */

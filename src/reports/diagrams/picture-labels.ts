@@ -7,33 +7,52 @@ import { recordName } from '../../simulator/faults/crash-points.ts';
 import { textWidth } from '../page/markup.ts';
 import { resumption } from '../story/application-trace.ts';
 import type { TimersAndDisks } from '../story/timers-and-disks.ts';
-import { formatPayloadValue, formatTimer, truncateText } from '../story/words.ts';
+import { formatPayloadValue, truncateText } from '../story/words.ts';
+import { timerLabel } from './display-labels.ts';
 import type { Box } from './picture-parts.ts';
 
 export const fontSize = 12;
 const lineWidth = 112;
-const maxLines = 3;
+/** A label that would need more lines than `maxNarrowLines`, such as an SQL statement, gets wider ones. */
+const wideLineWidth = 190;
+const maxNarrowLines = 3;
+const maxLines = 16;
 const maxWordLength = 20;
 const maxPayloadLength = 19;
 
-/** Wraps at spaces, and after the dots of a nested state. A long state name keeps its innermost parts. */
+/**
+ * Wraps at spaces, after commas and after the dots of a nested state, and inside a word that fills a wide line. Only a
+ * text of several hundred characters loses its end.
+ */
 export function wrapLabel(text: string): readonly string[] {
+  const words = text
+    .slice(0, 2000)
+    .split(/(?<=[ ,])(?! )|(?<=[a-z]\.)(?=[a-z])/i)
+    .flatMap(splitLongWord);
+  const narrow = fillLines(words, lineWidth);
+  const lines = narrow.length <= maxNarrowLines ? narrow : fillLines(words, wideLineWidth);
+  return lines.length <= maxLines ? lines : [...lines.slice(0, maxLines - 1), '…'];
+}
+
+function splitLongWord(word: string): readonly string[] {
+  if (textWidth(word, fontSize) <= wideLineWidth) return [word];
+  return word.match(/.{1,12}/gsu) ?? [];
+}
+
+function fillLines(words: readonly string[], width: number): readonly string[] {
   const lines: string[] = [];
-  for (const word of text.split(/(?<= )|(?<=[a-z]\.)(?=[a-z])/i)) {
+  for (const word of words) {
     const joined = `${lines.at(-1) ?? ''}${word}`;
-    if (lines.length > 0 && textWidth(joined.trimEnd(), fontSize) <= lineWidth)
+    if (lines.length > 0 && textWidth(joined.trimEnd(), fontSize) <= width)
       lines[lines.length - 1] = joined;
     else lines.push(word);
   }
-  const visible = lines.length <= maxLines ? lines : [lines[0], `…${lines.at(-2)}`, lines.at(-1)];
-  return visible.flatMap((line = '') =>
-    line === '' ? [] : [truncateText(line.trimEnd(), maxWordLength)],
-  );
+  return lines.map((line) => line.trimEnd()).filter((line) => line !== '');
 }
 
 /** The label of a message, such as `2a (ballot 2, v1)`. It takes two lines if it is too wide for one. */
 export function messageLines({ type, ...payload }: Message): readonly string[] {
-  return withPayload(truncateText(type, maxWordLength), payload);
+  return withPayload(type, payload);
 }
 
 /** The label lines of a log record, such as `vote on disk` and `(ballot 1, v1)`. `phrase` formats the record's name. */
@@ -94,13 +113,22 @@ function collectStrings(value: unknown): readonly string[] {
   );
 }
 
-/** The box for a step's trigger, and the process in whose lane it is drawn. Undefined if the trigger is a message. */
+/**
+ * The box for a step's trigger, and the process in whose lane it is drawn. Undefined if the trigger is a message. With
+ * `isBrief`, a record has only its name.
+ */
 export function triggerOf(
   { decision, atUs }: TraceEntry,
   tracker: TimersAndDisks,
+  isBrief: boolean,
 ): readonly [process: string, box: Box] | undefined {
-  const onDisk = ({ node }: WriteResult, kind: Box['kind'], phrase: (name: string) => string) =>
-    [node, { kind, lines: recordLines(tracker.nextDurable(node), phrase) }] as const;
+  const onDisk = ({ node }: WriteResult, kind: Box['kind'], phrase: (name: string) => string) => {
+    const record = tracker.nextDurable(node);
+    return [
+      node,
+      { kind, lines: recordLines(isBrief ? shortName(record) : record, phrase) },
+    ] as const;
+  };
   const event = (verb: string, { type, ...payload }: Message): Box => ({
     kind: 'note',
     lines: withPayload(`${verb} ${type}`, payload),
@@ -108,13 +136,22 @@ export function triggerOf(
   switch (decision.type) {
     case 'fire': {
       const { delay } = tracker.timer(decision.process, decision.timer, atUs);
-      return [decision.process, { kind: 'note', lines: wrapLabel(`${formatTimer(delay)} fires`) }];
+      return [
+        decision.process,
+        { kind: 'note', lines: wrapLabel(`${timerLabel(decision.process, delay)} fires`) },
+      ];
     }
     case 'choose':
       if (decision.event === resumption) return undefined;
       return [decision.process, event('chooses', decision.event)];
-    case 'invoke':
-      return [decision.process, event('request', decision.operation)];
+    case 'invoke': {
+      const { type, service } = decision.operation as Message & { readonly service?: unknown };
+      const isCall = type === 'REQUEST' && typeof service === 'string';
+      return [
+        decision.process,
+        isCall ? event('requests', { type: service }) : event('request', decision.operation),
+      ];
+    }
     case 'durable':
       return onDisk(decision, 'disk', (name) => `${name} on disk`);
     case 'loseForce':

@@ -5,7 +5,7 @@ export interface Row {
   readonly kind: 'start' | 'moment' | 'repeated' | 'end';
   /** Virtual time, if the trace has times. */
   readonly atUs?: number | undefined;
-  /** Text across all lanes: notes on collapsed rows and cut links, and how the run ended. */
+  /** Text across all lanes: notes on collapsed rows, and how the run ended. */
   readonly banners: string[];
   readonly cells: readonly Cell[];
   /** The description of the row's events. */
@@ -17,22 +17,33 @@ export interface Row {
 }
 
 export interface Cell {
-  /** Labels of messages that arrive or are lost here. */
+  /** The messages that arrive or are lost here. Their labels stand above the boxes. */
   readonly arrivals: Arrival[];
   readonly boxes: Box[];
 }
 
 export interface Arrival {
-  /** The side that the message comes from. */
-  readonly side: 'left' | 'right';
   readonly lines: readonly string[];
   readonly isLost: boolean;
-  count: number;
+  readonly senders: string[];
 }
 
 export interface Box {
-  /** `force`: a forced write starts. `conflict`: one of the conflicting decided values in a violating run. */
-  readonly kind: 'state' | 'note' | 'disk' | 'force' | 'crash' | 'restart' | 'conflict';
+  /**
+   * `force`: a forced write starts. `conflict`: one of the conflicting decided values in a violating run. `cut`: links
+   * are cut. `restart`: a node restarts, or links heal.
+   */
+  readonly kind:
+    | 'message'
+    | 'lost'
+    | 'state'
+    | 'note'
+    | 'disk'
+    | 'force'
+    | 'crash'
+    | 'cut'
+    | 'restart'
+    | 'conflict';
   readonly lines: readonly string[];
   /** For a state box: the process, and the state's full name. */
   readonly process?: string;

@@ -5,6 +5,7 @@
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Executed } from '../../model/node/node.ts';
+import type { Hue } from '../page/palette.ts';
 import { inApplicationTerms } from '../story/application-trace.ts';
 import { describeEnd, type Moment, momentsOf, type TraceSource } from '../story/story.ts';
 import { formatMark } from '../story/words.ts';
@@ -12,6 +13,7 @@ import { PictureDrawer } from './picture-drawer.ts';
 import { wrapLabel } from './picture-labels.ts';
 import type { Arrow, CutRange, Position, Row, Segment } from './picture-parts.ts';
 import { formatTime, rowsOf } from './picture-rows.ts';
+import { traceLabels } from './trace-labels.ts';
 
 export interface Picture {
   readonly lanes: readonly NodeId[];
@@ -19,6 +21,8 @@ export interface Picture {
   readonly arrows: readonly Arrow[];
   readonly segments: readonly Segment[];
   readonly cuts: readonly CutRange[];
+  /** The colours that the cluster view gives to the states. */
+  readonly hues: Readonly<Record<string, Hue>>;
   /** The violated property. It is shown above the lanes, so that it is visible without scrolling. */
   readonly violation: string | undefined;
   /** The row that contains the step at index `split`, as passed to {@link pictureOf}. */
@@ -39,7 +43,8 @@ export function pictureOf(given: TraceSource, maxRows: number, split?: number): 
   const { rows, positions } = rowsOf(moments, lanes.length, maxRows, splitAt, causesOf(source));
   const violated = violatedProperties(source);
   const conflicts = violated.length > 0 ? conflictingDecisions(source) : [];
-  const drawer = new PictureDrawer(lanes, rows, source.start);
+  const labels = traceLabels(source);
+  const drawer = new PictureDrawer(lanes, rows, source, labels);
   rows[0]?.states.push(...drawer.states());
   for (const [index, { entries }] of moments.entries()) {
     const at = positions[index] as Position;
@@ -62,6 +67,11 @@ export function pictureOf(given: TraceSource, maxRows: number, split?: number): 
     lanes,
     rows,
     ...drawer.finish(rows.length - 1),
+    hues: Object.fromEntries(
+      [...labels.initial.values(), ...labels.after.values()].flatMap(({ state, hue }) =>
+        hue === undefined ? [] : [[state, hue]],
+      ),
+    ),
     violation:
       violated.length === 0
         ? undefined

@@ -5,7 +5,7 @@ import type { Picture } from './picture.ts';
 import { fontSize } from './picture-labels.ts';
 import type { Row } from './picture-parts.ts';
 import { axisWidth, type Layout, legendLines, titleLineHeight } from './space-time-layout.ts';
-import { svgText } from './svg-text.ts';
+import { round, svgText } from './svg-text.ts';
 import { lineHeight, pauseHeight } from './vertical-layout.ts';
 
 export function titleOf({ titleLines }: Layout): readonly string[] {
@@ -42,33 +42,45 @@ function axisLabel(time: string): string {
   return time.replace(/\d+\.\d+/, (time) => String(Math.round(Number(time) * 10) / 10));
 }
 
-/** The time axis: a label and a grid line for each row, skipping labels that would overlap. */
-export function axisOf(rows: readonly Row[], { rowY, laneX, width }: Layout): readonly string[] {
+/** The time axis: a grid line for each row, which bends down if the row has moved, and the labels that have room. */
+export function axisOf(
+  rows: readonly Row[],
+  { rowY, tickY, laneX, width }: Layout,
+): readonly string[] {
   let lastLabelY = 0;
   return rows.flatMap(({ kind, when }, index) => {
-    const y = rowY[index] ?? 0;
-    if (kind === 'repeated' || when === '' || y < lastLabelY + 13) return [];
-    lastLabelY = y;
-    const line = { x1: axisWidth - 10, x2: laneX.at(-1) ?? width, y1: y, y2: y };
-    return [
-      svgText(axisLabel(when), axisWidth - 16, y + 4, 'end', 'faint'),
-      element('line', { ...line, stroke: colour('line'), 'stroke-dasharray': '2 4' }),
-    ];
+    const [tick, y] = [tickY[index] ?? 0, rowY[index] ?? 0];
+    if (kind === 'repeated' || when === '') return [];
+    const d = `M${axisWidth - 13} ${round(tick)}h3L${axisWidth + 4} ${round(y)}H${round(laneX.at(-1) ?? width)}`;
+    const line = element('path', {
+      d,
+      class: 'tick',
+      fill: 'none',
+      stroke: colour('line'),
+      'stroke-dasharray': '2 3',
+    });
+    if (tick < lastLabelY + 13) return [line];
+    lastLabelY = tick;
+    return [svgText(axisLabel(when), axisWidth - 16, tick + 4, 'end', 'faint'), line];
   });
 }
 
-/** An omitted idle period, drawn as a break in the diagram. */
+/** An omitted idle period, drawn as a break in the diagram. Its label is left of the first lane, where no arrow passes. */
 export function pauseOf({ y, words }: Layout['pauses'][number], { width }: Layout): string {
-  const left = axisWidth - 14;
+  return tornBand(y, pauseHeight, width) + svgText(words, 12, y + 15, 'start', 'faint');
+}
+
+/** A band with torn edges, which stands for a part of the run that is left out. */
+export function tornBand(y: number, height: number, width: number): string {
+  const left = 6;
   const teeth = Math.floor((width - 4 - left) / 16);
   const edge = 'l8 4 8-4'.repeat(teeth).replaceAll('-4l', '-4 ');
   const returnPath = 'l-8 4-8-4'.repeat(teeth).replaceAll('-4l', '-4');
-  const bottomY = y + pauseHeight - 4;
+  const [top, bottom] = [round(y), round(y + height - 4)];
   const line = { fill: 'none', stroke: colour('line') };
   return [
-    element('path', { d: `M${left} ${y}${edge}V${bottomY}${returnPath}z`, class: 'paper' }),
-    element('path', { ...line, d: `M${left} ${y}${edge}M${left} ${bottomY}${edge}` }),
-    svgText(words, axisWidth + (width - axisWidth) / 2, y + 15, 'middle', 'faint'),
+    element('path', { d: `M${left} ${top}${edge}V${bottom}${returnPath}z`, class: 'paper' }),
+    element('path', { ...line, d: `M${left} ${top}${edge}M${left} ${bottom}${edge}` }),
   ].join('');
 }
 

@@ -6,9 +6,10 @@ import { validateOptions } from '../../model/data/fields.ts';
 import { element } from '../page/markup.ts';
 import { type Hue, paletteCss } from '../page/palette.ts';
 import type { TraceSource } from '../story/story.ts';
+import { pathOf } from './arrow-paths.ts';
 import { type Picture, pictureOf } from './picture.ts';
 import { fontSize } from './picture-labels.ts';
-import { arrowOf, leaderLines, rowOf, segmentOf } from './space-time-events.ts';
+import { arrowOf, rowOf, segmentOf } from './space-time-events.ts';
 import {
   axisOf,
   bandOf,
@@ -85,10 +86,11 @@ export function renderPicture(
       ...picture.cuts.map((cut) => bandOf(cut, layout)),
       ...axisOf(picture.rows, layout),
       ...picture.segments.map((segment) => segmentOf(segment, layout, hueOf)),
-      ...picture.arrows.flatMap((arrow) => arrowOf(arrow, picture, layout)),
-      extraMarkup,
       ...layout.pauses.map((pause) => pauseOf(pause, layout)),
-      ...leaderLines(layout),
+      ...picture.arrows.flatMap((arrow, index) =>
+        arrowOf(arrow, pathOf(arrow, index, picture, layout)),
+      ),
+      extraMarkup,
       ...picture.rows.flatMap((row, index) => rowOf(row, index, layout, hueOf)),
       ...legendOf(picture, layout),
       ...picture.rows.map((_, index) => momentOf(picture, index, layout)),
@@ -101,7 +103,7 @@ const styles = [
   paletteCss('.space-time'),
   '.space-time{max-width:100%;height:auto}',
   `.space-time text{font:${fontSize}px ui-sans-serif,system-ui,-apple-system,"Segoe UI",Roboto,"DejaVu Sans",sans-serif;fill:var(--cp-ink)}`,
-  '.space-time .paper{fill:var(--cp-paper)}.space-time .faint{fill:var(--cp-faint)}',
+  '.space-time .paper{fill:var(--cp-paper)}.space-time .faint{fill:var(--cp-faint)}.space-time .red{fill:var(--cp-red)}',
   '.space-time .head,.space-time .title,.space-time .banner{font-weight:600}',
   '.space-time .violation{font-weight:600;fill:var(--cp-red)}',
 ].join('');

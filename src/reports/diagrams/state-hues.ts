@@ -4,16 +4,13 @@ import type { Picture } from './picture.ts';
 
 export type HueOf = (state: string | undefined) => Hue;
 
-/** The leader election roles use the same colours as in the explorer's cluster view. */
-const roleHues = { candidate: 'amber', leader: 'green' } as const;
-
-export function huesOf({ rows }: Picture, overrides: Readonly<Record<string, Hue>>): HueOf {
+export function huesOf(
+  { rows, hues: declared }: Picture,
+  overrides: Readonly<Record<string, Hue>>,
+): HueOf {
   const boxes = rows.flatMap(({ cells }) => cells.flatMap((cell) => cell.boxes));
   const states = boxes.flatMap(({ state }) => state ?? []);
-  const hasRoles = states.some((state) => Object.hasOwn(roleHues, state.split('.')[0] ?? ''));
-  const pinned: Readonly<Record<string, Hue>> = hasRoles
-    ? { ...roleHues, ...overrides }
-    : overrides;
+  const pinned: Readonly<Record<string, Hue>> = { ...declared, ...overrides };
   const assigned = new Map<string, Hue>();
   // Red is reserved for faults and violations.
   const neutral = hues.filter((hue) => hue !== 'red');
