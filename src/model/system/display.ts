@@ -1,7 +1,7 @@
 /** Defines how the cluster view displays a system. A display does not affect runs, checks or digests. */
 import type { EventObject } from 'xstate';
 import type { Address, Message, NodeId } from '../machine/effects.ts';
-import type { LiveProcess, RecordsView } from './view.ts';
+import type { LiveProcess, RecordsView, View } from './view.ts';
 
 /** The colours that a system can use. Red is reserved for faults and violations. */
 export type DisplayHue = 'slate' | 'blue' | 'amber' | 'green' | 'violet' | 'teal' | 'pink';
@@ -33,10 +33,17 @@ export interface Display {
   readonly hues?: Readonly<Record<string, DisplayHue>>;
   /**
    * How to display a process, by machine id; a null result hides it. The default shows the state and the context fields
-   * that have changed since the start. `records` is the log of the process.
+   * that have changed since the start. `records` is the log of the process, and `parameters` are the run's.
    */
   readonly machines?: Readonly<
-    Record<string, (process: LiveProcess, records: RecordsView) => ProcessDisplay | null>
+    Record<
+      string,
+      (
+        process: LiveProcess,
+        records: RecordsView,
+        parameters: View['parameters'],
+      ) => ProcessDisplay | null
+    >
   >;
   /** The name of a node's site. The nodes of one site are drawn together. */
   readonly site?: (node: NodeId) => string | undefined;

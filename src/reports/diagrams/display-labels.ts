@@ -21,7 +21,13 @@ export interface NodeLabel {
   readonly hue: DisplayHue | undefined;
 }
 
-const patternMachines = ['service-desk', 'orchestrator-desk', 'circuit-breaker', 'bulkhead'];
+const patternMachines = [
+  'service-desk',
+  'service-client',
+  'orchestrator-desk',
+  'circuit-breaker',
+  'bulkhead',
+];
 
 /** The system's display. Without one, the nodes of services and orchestrators get the display of the patterns. */
 export function displayOf(
@@ -47,6 +53,7 @@ export function declaredDisplay(
       machines[id]?.(
         liveView(running, definition.id),
         sharedViews.records(disk, running.address),
+        instance.parameters,
       ) ?? null
     );
   } catch (error) {
