@@ -13,7 +13,6 @@ import {
   figure,
   heading,
   type Inline,
-  type Picture,
   paragraph,
   type Table,
   type Text,
@@ -25,8 +24,8 @@ import {
 export interface Section {
   readonly heading: string;
   readonly text: Text;
-  /** The charts, shown side by side if there is room. */
-  readonly charts: readonly Picture[];
+  /** The charts, shown side by side if there is room, or a table. */
+  readonly charts: readonly Block[];
   /** The legend, with runs, seeds and intervals. */
   readonly caption: string;
   /** The name of the data file. */
