@@ -15,6 +15,8 @@ export const sampled = <T>(table: readonly T[], stride: number): readonly T[] =>
 export const deepSized = (full: number, reduced: number): number =>
   tier === 'deep' ? full : reduced;
 
-/** The whole table in `npm run test:deep`; elsewhere, every `stride`-th row from the first. */
+/** The whole table in `npm run test:deep` and with UPDATE_GOLDEN=1; elsewhere, every `stride`-th row from the first. */
 export const deepSampled = <T>(table: readonly T[], stride: number): readonly T[] =>
-  table.filter((_, index) => index % deepSized(1, stride) === 0);
+  process.env.UPDATE_GOLDEN === '1'
+    ? table
+    : table.filter((_, index) => index % deepSized(1, stride) === 0);

@@ -8,6 +8,7 @@ import { type FuzzOptions, fuzz } from 'counterpoint/fuzzing';
 import { describe, expect, test } from 'vitest';
 import { Campaign } from '../../src/fuzzing/campaign.ts';
 import { batchRunner } from '../../src/fuzzing/portfolio.ts';
+import { deepSampled } from '../sizes.ts';
 import type { PlantedBug } from './planted-bug.ts';
 
 type Options = FuzzOptions & { readonly runs: number };
@@ -61,7 +62,7 @@ export function describeFoundByFuzzer(part: string, protocols: readonly FuzzedPr
       parameters: extraParameters = {},
       real,
     }) => {
-      test.each(bugs)(
+      test.each(deepSampled(bugs, 3))(
         '$name',
         ({ name, mutation, variation, parameters, scope, scenario, timing }) => {
           const broken = variant(system, name, variation) as AnySystem;
@@ -108,7 +109,6 @@ export function describeFoundByFuzzer(part: string, protocols: readonly FuzzedPr
   );
 
   test('the table of results is up to date', () => {
-    expect(rows.length).toBe(protocols.reduce((sum, { bugs }) => sum + bugs.length, 0));
     const head = [
       'protocol',
       'bug',
@@ -122,6 +122,8 @@ export function describeFoundByFuzzer(part: string, protocols: readonly FuzzedPr
     const file = new URL(`fuzzed/results/${part}.tsv`, import.meta.url);
     const table = [head, ...rows].map((cells) => `${cells.join('\t')}\n`).join('');
     if (process.env.UPDATE_GOLDEN === '1') writeFileSync(file, table);
-    expect(readFileSync(file, 'utf8')).toBe(table);
+    const [storedHead, ...stored] = readFileSync(file, 'utf8').split(/(?<=\n)/);
+    const tested = protocols.flatMap(({ bugs }) => deepSampled(stored.splice(0, bugs.length), 3));
+    expect([storedHead, ...tested, ...stored].join('')).toBe(table);
   });
 }

@@ -22,6 +22,11 @@ function findSection(page: string, name: string) {
   return { path, whole: content, from, to };
 }
 
+export function generatedSection(page: string, name: string): string {
+  const { whole, from, to } = findSection(page, name);
+  return whole.slice(from, to);
+}
+
 /** Expects the named generated section of the page to equal `text`. */
 export function expectGenerated(page: string, name: string, text: string): void {
   const { path, whole, from, to } = findSection(page, name);

@@ -32,7 +32,7 @@ test('a file with a reduced size is named for the tier that runs its full size',
   const misnamed = testFiles.filter((file) => {
     const tiers = tiersOf(file);
     if (file.startsWith('test/deep/')) return false;
-    if (!tiers.includes('deep') && importsSize(file, /\bdeepSized\b/)) return true;
+    if (!tiers.includes('deep') && importsSize(file, /\bdeep(Sized|Sampled)\b/)) return true;
     return !tiers.includes('integration') && importsSize(file, /\b(isFull|sized|sampled)\b/);
   });
   expect(misnamed).toEqual([]);

@@ -1,26 +1,25 @@
 // docs/orders.md: its statements on orchestrated orders match the current output.
 import { expect, test } from 'vitest';
 import { crashAtEveryPoint, observe } from '../patterns/order/locked.ts';
-import { isFull } from '../sizes.ts';
-import { expectGenerated, markdownTable } from './generated.ts';
+import { expectGeneratedRows } from './generated-rows.ts';
 import { commandsOf, runProgram } from './pages.ts';
 
 const page = 'docs/orders.md';
 
-// The bounds are tested in test/patterns/order/orchestrated.integration.test.ts.
-test.skipIf(!isFull)('the page says how long units are locked', () => {
+// The bounds are tested in test/patterns/order/orchestrated.integration.deep.test.ts.
+test('the page says how long units are locked', () => {
   const longest = (coordination: string, forMs?: number): string => {
     const ms = Math.max(...crashAtEveryPoint({ coordination }, forMs).map((item) => item.lockedMs));
     return ms === Number.POSITIVE_INFINITY ? 'forever' : `${ms.toFixed(0)} ms`;
   };
-  const rows = ['central', 'raft', 'paxos', '2pc', '3pc'].map((coordination) => [
+  const head = ['`coordination`', 'nothing fails', 'down for 0.5 s', 'down permanently'];
+  const cases = ['central', 'raft', 'paxos', '2pc', '3pc'];
+  expectGeneratedRows(page, 'locks', { head, cases, stride: 3 }, (coordination) => [
     `\`${coordination}\``,
     `${observe({ coordination }).lockedMs} ms`,
     longest(coordination, 500),
     longest(coordination),
   ]);
-  const head = ['`coordination`', 'nothing fails', 'down for 0.5 s', 'down permanently'];
-  expectGenerated(page, 'locks', markdownTable(head, rows));
 });
 
 const commands = commandsOf(page).filter((line) => line.includes('orchestrated-order'));

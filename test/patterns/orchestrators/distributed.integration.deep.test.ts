@@ -29,6 +29,7 @@ import {
 import type { replicationProtocols } from '../../../src/patterns/orchestrators/distributed.ts';
 import { observer } from '../../../src/patterns/orchestrators/distributed-properties.ts';
 import { type Command, journalMachine } from '../../../src/patterns/orchestrators/journal.ts';
+import { deepSampled, deepSized } from '../../sizes.ts';
 
 const noInput = () => undefined;
 const idempotent = (ms: number) =>
@@ -111,7 +112,7 @@ function isCrashTransparent(coordination: Coordination, rules?: Variation): bool
   );
 }
 
-test.each(['raft', 'paxos', '2pc', '3pc'] as const)(
+test.each(deepSampled(['raft', 'paxos', '2pc', '3pc'] as const, 2))(
   'with %s each service executes its step of an order once, wherever the active orchestrator crashes',
   (coordination) => {
     expect(isCrashTransparent(coordination)).toBe(true);
@@ -185,7 +186,7 @@ describe('replication by atomic commit, model-checked', () => {
     crashes: number,
   ) => check(system, { parameters: { coordination }, timing, scope: { crashes } });
   test('3pc keeps one log with accurate timeouts, and diverges without them', () => {
-    expect(runCheck(small, '3pc', 'synchronous', 1).verdict).toBe('holds');
+    expect(runCheck(small, '3pc', 'synchronous', deepSized(1, 0)).verdict).toBe('holds');
     const { properties } = runCheck(small, '3pc', 'asynchronous', 0);
     expect(properties.find(({ verdict }) => verdict === 'violated')?.name).toBe('one log');
   });

@@ -19,7 +19,7 @@ import {
   send,
   type View,
 } from '../../src/index.ts';
-import { sized } from '../sizes.ts';
+import { deepSized, sized } from '../sizes.ts';
 
 type Jobs = Readonly<Record<string, true>>;
 const keys = (jobs: Jobs): string => Object.keys(jobs).join('');
@@ -142,7 +142,7 @@ test.each<[string, CheckOptions]>([
       if (options.exactKeyOrder === true) expect(assumptions).toBeUndefined();
       verdicts.add(verdict);
     }),
-    { seed: 37, numRuns: sized(600, 25) },
+    { seed: 37, numRuns: deepSized(600, sized(100, 25)) },
   );
   expect(verdicts.size).toBe(2);
 });

@@ -101,7 +101,7 @@ const scenarioCases: readonly FuzzedProtocol[] = [
  * Bugs that other tests cover. With never-backs-up, rejections and retransmissions alternate in every round trip until
  * the horizon. A run long enough for the correct protocol to settle then has tens of thousands of decisions, and
  * shrinking it takes minutes. Instead, the checker finds the bug through `progress` (raft-bugs.ts), and a single run in
- * the replicated-log contract tests ends stuck (test/contract/replicated-log.integration.test.ts, catching up).
+ * the replicated-log contract tests ends stuck (test/contract/replicated-log.integration.deep.test.ts, catching up).
  */
 const coveredByOtherTests = ['never-backs-up'];
 const excluded = [

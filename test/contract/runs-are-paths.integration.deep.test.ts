@@ -21,7 +21,7 @@ import { canonical } from '../../src/model/data/plain-data.ts';
 import { withWorkload } from '../../src/model/situation/workload.ts';
 import { faultNames } from '../../src/model/system/state.ts';
 import { builtInSystems } from '../../src/patterns/index.ts';
-import { sampled, sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 
 const systems = builtInSystems().filter((system): system is AnySystem => system.kind === 'system');
 
@@ -45,7 +45,7 @@ function simulateRun(system: AnySystem, seed: number, preset: string) {
   const instance = instantiate(system, { ...firstScenario?.parameters });
   try {
     const faults = presetSchedule(instance, preset, seed);
-    const result = run(system, { seed, faults, horizonMs: sized(1500, 800), trace: true });
+    const result = run(system, { seed, faults, horizonMs: deepSized(1500, 800), trace: true });
     const workloadInstance = withWorkload(instantiate(system, result.parameters), result);
     return { instance: workloadInstance, trace: result.trace };
   } catch (error) {
@@ -55,60 +55,57 @@ function simulateRun(system: AnySystem, seed: number, preset: string) {
   }
 }
 
-describe.each(sampled(systems, 3).map((system) => ({ name: system.name, system })))(
-  '$name',
-  ({ system }) => {
-    test('each decision of a run is enabled in the transition relation', () => {
-      let decisions = 0;
-      fc.assert(
-        fc.property(
-          fc.nat(1_000_000),
-          fc.constantFrom(
-            'none',
-            'loss',
-            'duplication',
-            'crash',
-            'crash-for-ever',
-            'partition',
-            'chaos',
-            'full-disk',
-            'lost-force',
-            'disk-loss',
-          ),
-          (seed, preset) => {
-            const result = simulateRun(system, seed, preset);
-            if (result === undefined) return;
-            const { instance, trace } = result;
-            const counts = Object.fromEntries([...faultNames, 'copies'].map((name) => [name, 99]));
-            // A fault schedule may lose and duplicate messages even if the network declares neither.
-            const scope = {
-              ...fullScope(counts, {}, instance.network),
-              loss: true,
-              duplication: true,
-            };
-            let { state } = initialState(instance, { copies: 99 });
-            for (const { decision } of trace) {
-              // The possible partitions depend on the check's scope. On a set network, a loss is just a message that is
-              // never delivered.
-              const isLostInSet = decision.type === 'drop' && instance.network.order === 'set';
-              if (decision.type !== 'cut' && decision.type !== 'mend' && !isLostInSet) {
-                const enabled = enabledDecisions(instance, state, {
-                  scope,
-                  timing: 'asynchronous',
-                });
-                expect(enabled.map(listedForm)).toContain(listedForm(decision));
-                decisions++;
-              }
-              ({ state } = apply(instance, state, decision, { copies: 99 }));
-            }
-          },
+describe.each(systems.map((system) => ({ name: system.name, system })))('$name', ({ system }) => {
+  test('each decision of a run is enabled in the transition relation', () => {
+    let decisions = 0;
+    fc.assert(
+      fc.property(
+        fc.nat(1_000_000),
+        fc.constantFrom(
+          'none',
+          'loss',
+          'duplication',
+          'crash',
+          'crash-for-ever',
+          'partition',
+          'chaos',
+          'full-disk',
+          'lost-force',
+          'disk-loss',
         ),
-        { seed: 5, numRuns: sized(8, 3) },
-      );
-      expect(decisions).toBeGreaterThan(0);
-    });
-  },
-);
+        (seed, preset) => {
+          const result = simulateRun(system, seed, preset);
+          if (result === undefined) return;
+          const { instance, trace } = result;
+          const counts = Object.fromEntries([...faultNames, 'copies'].map((name) => [name, 99]));
+          // A fault schedule may lose and duplicate messages even if the network declares neither.
+          const scope = {
+            ...fullScope(counts, {}, instance.network),
+            loss: true,
+            duplication: true,
+          };
+          let { state } = initialState(instance, { copies: 99 });
+          for (const { decision } of trace) {
+            // The possible partitions depend on the check's scope. On a set network, a loss is just a message that is
+            // never delivered.
+            const isLostInSet = decision.type === 'drop' && instance.network.order === 'set';
+            if (decision.type !== 'cut' && decision.type !== 'mend' && !isLostInSet) {
+              const enabled = enabledDecisions(instance, state, {
+                scope,
+                timing: 'asynchronous',
+              });
+              expect(enabled.map(listedForm)).toContain(listedForm(decision));
+              decisions++;
+            }
+            ({ state } = apply(instance, state, decision, { copies: 99 }));
+          }
+        },
+      ),
+      { seed: 5, numRuns: deepSized(8, 3) },
+    );
+    expect(decisions).toBeGreaterThan(0);
+  });
+});
 
 describe('in a scope that is searched completely', () => {
   test.each(['calibration/single-copy', 'calibration/abd', 'two-phase-commit/abstract'])(

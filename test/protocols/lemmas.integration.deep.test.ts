@@ -11,6 +11,7 @@ import type { RuleArgs } from '../../src/protocols/logs/raft/core/state.ts';
 import { raftStages } from '../../src/protocols/logs/raft/stages.ts';
 import { systemOf } from '../bench/mutants/worker.ts';
 import { leaseBugs } from '../bugs/raft-lease-bugs.ts';
+import { deepSampled } from '../sizes.ts';
 
 const violatedIn = ({ properties }: { properties: readonly { name: string; verdict: string }[] }) =>
   properties.filter(({ verdict }) => verdict === 'violated').map(({ name }) => name);
@@ -28,15 +29,18 @@ test.for(withLemmas)('%s is fuzzed with its lemmas', (name) => {
   expect(sampled.map(({ lemmas }) => lemmas)).toContain(true);
 });
 
-test.for(withLemmas)('no scenario of %s that satisfies the properties violates a lemma', (name) => {
-  const system = builtInSystem(name) as AnySystem;
-  for (const scenario of Object.keys(system.scenarios ?? {})) {
-    const options = { seed: 1, scenario, horizonMs: 2500 };
-    if (violatedIn(run(system, options)).length > 0) continue;
-    const checked = run(system, { ...options, parameters: { lemmas: true } });
-    expect([scenario, violatedIn(checked)]).toEqual([scenario, []]);
-  }
-});
+test.for(deepSampled(withLemmas, 3))(
+  'no scenario of %s that satisfies the properties violates a lemma',
+  (name) => {
+    const system = builtInSystem(name) as AnySystem;
+    for (const scenario of Object.keys(system.scenarios ?? {})) {
+      const options = { seed: 1, scenario, horizonMs: 2500 };
+      if (violatedIn(run(system, options)).length > 0) continue;
+      const checked = run(system, { ...options, parameters: { lemmas: true } });
+      expect([scenario, violatedIn(checked)]).toEqual([scenario, []]);
+    }
+  },
+);
 
 test('the lemmas of Raft hold in every state of two elections with a crash', () => {
   const parameters = { lemmas: true, servers: 2, standing: '', commands: 0 };
@@ -48,7 +52,7 @@ test('the lemmas of Raft hold in every state of two elections with a crash', () 
   expect([result.complete, lemma?.verdict, violatedIn(result)]).toEqual([true, 'holds', []]);
 });
 
-test.for([
+const killed = [
   ['raft zoo stale-tail-kept', 'terms in a log are ordered'],
   ['raft zoo stale-snapshot-installed', 'matchIndex is on disk'],
   ['raft zoo vote-volatile', 'a leader has durable votes'],
@@ -97,7 +101,9 @@ test.for([
   ['central-orchestrator orchestrator-desk unforced logStart', 'write-ahead rule'],
   ['distributed-orchestrator journal dropped noteEpoch', 'only the newest claim acts'],
   ['distributed-orchestrator fence unforced noteEpoch', 'fencing tokens are durable'],
-] as const)('fuzz finds that %s violates "%s"', ([id, lemma]) => {
+] as const;
+
+test.for(deepSampled(killed, 4))('fuzz finds that %s violates "%s"', ([id, lemma]) => {
   expectViolation(systemOf(id), lemma);
 });
 

@@ -18,7 +18,7 @@ import {
   send,
   type View,
 } from '../../src/index.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 import {
   type ChangingData,
   readBySequences,
@@ -173,7 +173,7 @@ test.each([
         if (expected.length > 2) differingCount++;
       },
     ),
-    { seed: 8, numRuns: sized(400, 40) },
+    { seed: 8, numRuns: deepSized(400, 100) },
   );
   expect(differingCount).toBeGreaterThan(10);
 });

@@ -14,6 +14,7 @@ import {
   withResources,
 } from '../../../src/patterns/index.ts';
 import { orderNodes } from '../../../src/patterns/order/orchestrated.ts';
+import { deepSampled } from '../../sizes.ts';
 import { crashAtEveryPoint, observe } from './locked.ts';
 
 type Settings = Readonly<Record<string, string | number>>;
@@ -32,12 +33,15 @@ describe('in every execution', () => {
     expect(runCheck(orchestratedOrder as AnySystem, { spans })).toEqual(['holds', true, []]);
   });
 
-  test.each(['stock', 'payment', 'shipping'])('and 2pc when %s rejects', (refusedBy) => {
-    const parameters = { spans: '2pc', refusedBy };
-    expect(runCheck(orchestratedOrder as AnySystem, parameters)).toEqual(['holds', true, []]);
-  });
+  test.each(deepSampled(['stock', 'payment', 'shipping'], 2))(
+    'and 2pc when %s rejects',
+    (refusedBy) => {
+      const parameters = { spans: '2pc', refusedBy };
+      expect(runCheck(orchestratedOrder as AnySystem, parameters)).toEqual(['holds', true, []]);
+    },
+  );
 
-  test.each(['raft', 'paxos', '3pc'])(
+  test.each(deepSampled(['raft', 'paxos', '3pc'], 3))(
     'with two orchestrators replicated by %s, 2pc is atomic too',
     (coordination) => {
       const parameters = { spans: '2pc', coordination };

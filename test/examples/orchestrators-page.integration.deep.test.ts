@@ -9,8 +9,10 @@ import { afterAll, expect, test } from 'vitest';
 import { faultCases } from '../../src/studies/orchestrators/measure-orchestrators.ts';
 import { orchestratorFigures } from '../../src/studies/orchestrators/orchestrator-figures.ts';
 import { detectorNames } from '../../src/studies/orchestrators/orchestrator-page.ts';
+import { deepSampled } from '../sizes.ts';
 import { checksOf } from './check-table.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
+import { expectGeneratedRows } from './generated-rows.ts';
 import { blocksOf, commandsOf, createUserFolder, runProgram } from './pages.ts';
 
 const page = 'docs/orchestrators.md';
@@ -27,7 +29,7 @@ test.each([
   expect(await runProgram([], program)).toEqual({ code: 0, printed });
 });
 
-test.each(commandsOf(page))('%s', async (line) => {
+test.each(deepSampled(commandsOf(page), 2))('%s', async (line) => {
   const { code, printed } = await runProgram(line.split(' '));
   expect({ code, printed }).toMatchObject({ code: 0 });
 });
@@ -86,7 +88,9 @@ test("the page lists the checker's verdicts on replication by atomic commit", ()
     { coordination: '3pc', timing: 'synchronous', crashes: 1 },
     { coordination: '3pc', timing: 'asynchronous', crashes: 0 },
   ] as const;
-  const rows = configs.map(({ coordination, timing, crashes }) => {
+  const head = ['coordination', 'timing', 'crashes', 'verdict', 'what is violated'];
+  const table = { head, cases: configs, stride: 2 };
+  expectGeneratedRows(page, 'commitment-checks', table, ({ coordination, timing, crashes }) => {
     const { verdict, properties } = check(distributedOrchestratorSmall as AnySystem, {
       parameters: { coordination },
       timing,
@@ -96,8 +100,6 @@ test("the page lists the checker's verdicts on replication by atomic commit", ()
     const violatedNames = violated.map(({ name }) => name).join(', ') || 'nothing';
     return [coordination, timing, crashes, verdict, violatedNames];
   });
-  const head = ['coordination', 'timing', 'crashes', 'verdict', 'what is violated'];
-  expectGenerated(page, 'commitment-checks', markdownTable(head, rows));
 });
 
 test('the page says how orchestrators differ when one fails', async () => {

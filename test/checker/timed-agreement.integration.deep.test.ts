@@ -23,12 +23,12 @@ import {
   uniform,
 } from '../../src/index.ts';
 import { noFaults } from '../../src/model/system/state.ts';
-import { sized } from '../sizes.ts';
+import { deepSized } from '../sizes.ts';
 import { naiveTimed } from './naive-timed.ts';
 import { recipes, type SystemRecipe, systemOf } from './random-systems.ts';
 
 const maxStates = 400;
-const runs = sized(300, 90);
+const runs = deepSized(300, 90);
 
 const delayRange: fc.Arbitrary<Distribution> = fc.oneof(
   fc.nat(2).map((ticks) => constant(10 * ticks)),
