@@ -1,7 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { chartSvg } from '../../src/reports/diagrams/charts.ts';
+import { chart, chartSvg, panel } from '../../src/reports/diagrams/charts.ts';
 import { costChart, measureCost } from '../../src/studies/commit/commit-cost.ts';
 import { doubtChart, measureDoubt } from '../../src/studies/commit/doubt-sweep.ts';
+import { intervalChart } from '../../src/studies/interval-chart.ts';
+import { seriesChart } from '../../src/studies/series-chart.ts';
 import { expectWellFormed } from './well-formed.ts';
 
 const cost = measureCost([1, 2, 5], 1);
@@ -51,4 +53,44 @@ describe('a chart', () => {
       expect(svg).toContain('prefers-color-scheme:dark');
     }
   });
+});
+
+describe('a chart on a page', () => {
+  const widthOf = (svg = ''): number => Number(/ width="(\d+)/.exec(svg)?.[1]);
+  const dots = intervalChart(
+    [{ row: 'a label '.repeat(9), estimate: { mean: 2, low: 1, high: 3 } }],
+    'x',
+  );
+
+  it('has the width of the page, of a panel or of a phone, whatever its labels need', async () => {
+    const [wide, half] = [await chart(dots, 'dots'), await chart(dots, 'dots', panel)];
+    const widths = [wide.svg, half.svg, wide.narrowSvg].map(widthOf);
+    for (const [index, width] of [880, 444, 350].entries())
+      expect(Math.abs((widths[index] ?? 0) - width)).toBeLessThanOrEqual(1);
+  });
+
+  it('does not change how other charts are drawn, even at the same time', async () => {
+    const before = await chartSvg(dots, 'dots');
+    const [, meanwhile] = await Promise.all([chart(dots, 'dots'), chartSvg(dots, 'dots')]);
+    expect(meanwhile).toBe(before);
+    expect(before).toContain('…</text>');
+  });
+
+  it.each([[[50, 50, 50]], [[0, 0, 1]], [[98, 99, 100]]])(
+    'keeps the labels of lines that end at %j apart, in order, and above the axis',
+    async (ends) => {
+      const spec = seriesChart({
+        x: { title: 'x' },
+        y: { title: 'y', domain: [0, 100] },
+        height: 200,
+        series: ends.map((y, index) => ({ name: `line ${index}`, line: [{ x: 1, y }] })),
+      });
+      const svg = await chartSvg(spec, 'lines', 400);
+      const [first = 0, second = 0, third = 0] = ends.map((_, index) =>
+        Number(new RegExp(`translate\\([^,]+,([^)]+)\\)[^>]*>line ${index}<`).exec(svg)?.[1]),
+      );
+      expect(Math.min(first - second, second - third)).toBeGreaterThan(13);
+      expect(first).toBeLessThanOrEqual(201);
+    },
+  );
 });

@@ -37,19 +37,16 @@ const chartConfig: NonNullable<TopLevelSpec['config']> = {
   text: { color: colour('ink'), fontSize: 12 },
 };
 
-/** What differs for a chart that is fitted to a page. */
-const fittedConfig = {
-  font: 'ui-sans-serif, system-ui, "Segoe UI", "DejaVu Sans", sans-serif',
-  axis: { ...chartConfig.axis, labelSeparation: 6, gridOpacity: 0.45 },
-};
+const fittedConfig = { axis: { ...chartConfig.axis, labelSeparation: 6, gridOpacity: 0.45 } };
 
 /**
- * Renders a chart as SVG, with its specification embedded as metadata. `name` is its accessible name.
+ * Renders a chart as SVG, with its specification embedded as metadata. `name` is its accessible name. With `width`, in
+ * px, the plot is resized so that the whole chart has that width.
  *
  *     await chartSvg({ data: { values }, mark: 'point', encoding: { ... } }, 'Messages per transaction')
  */
-export async function chartSvg(spec: TopLevelSpec, name: string): Promise<string> {
-  return (await draw(spec, name)).svg;
+export async function chartSvg(spec: TopLevelSpec, name: string, width?: number): Promise<string> {
+  return (await draw(spec, name, width)).svg;
 }
 
 /** The room for a chart, with its axes and labels, in px. */
@@ -72,12 +69,12 @@ export async function chart(
   label: string,
   { isPanel = false } = {},
 ): Promise<Picture> {
-  const drawAt = (width: number) => {
-    const sized =
-      typeof spec === 'function' ? spec({ width, isNarrow: width < widths.page }) : spec;
-    const config = { ...fittedConfig, ...sized.config };
-    return draw({ ...sized, config } as TopLevelSpec, label, width);
-  };
+  const drawAt = (width: number) =>
+    draw(
+      typeof spec === 'function' ? spec({ width, isNarrow: width < widths.page }) : spec,
+      label,
+      width,
+    );
   const wide = await drawAt(isPanel ? widths.panel : widths.page);
   const narrowSvg = (await drawAt(widths.phone)).svg.replace(metadata, '');
   return { kind: 'picture', label, ...wide, narrowSvg };
@@ -88,14 +85,27 @@ export const panel = { isPanel: true } as const;
 
 const metadata = /<metadata>.*<\/metadata>/;
 
-async function draw(spec: TopLevelSpec, name: string, width?: number) {
+let lastDrawing: Promise<unknown> = Promise.resolve();
+
+/** Charts are drawn one after the other, because each sets Vega's global hook for measuring text. */
+function draw(...args: Parameters<typeof drawNow>): ReturnType<typeof drawNow> {
+  const drawing = lastDrawing.then(() => drawNow(...args));
+  lastDrawing = drawing.catch(() => {});
+  return drawing;
+}
+
+async function drawNow(given: TopLevelSpec, name: string, width?: number) {
   // Vega has a top-level await: a static import would make `require` of this module fail.
   const [vega, { compile }] = await Promise.all([import('vega'), import('vega-lite')]);
-  measureFittedText(vega);
+  const config = { ...fittedConfig, ...given.config };
+  const spec = width === undefined ? given : ({ ...given, config } as TopLevelSpec);
   const sized = width === undefined ? spec : withPlotWidth(spec, width);
   const { spec: compiled } = compile(withChartConfig(sized));
   const view = new vega.View(vega.parse(compiled), { renderer: 'none' });
+  const { textMetrics } = vega as unknown as { textMetrics: { width: typeof labelWidth } };
+  const vegaWidth = textMetrics.width;
   try {
+    if (width !== undefined) textMetrics.width = labelWidth;
     const signal = compiled.signals?.find((entry) => /^child_?width$/i.test(entry.name))?.name;
     const isFitted = width !== undefined && sized !== spec;
     const drawn = isFitted
@@ -114,6 +124,7 @@ async function draw(spec: TopLevelSpec, name: string, width?: number) {
     );
     return { svg, specification };
   } finally {
+    textMetrics.width = vegaWidth;
     view.finalize();
   }
 }
@@ -150,27 +161,10 @@ async function fitPlot(view: View, signal: string, width: number) {
   }
 }
 
-type Measure = (
-  item: { font?: string; fontSize?: number; limit?: number },
-  text: unknown,
-) => number;
-
-let isMeasuring = false;
-
-/**
- * Without a canvas, Vega assumes 0.8 em for every character, which leaves empty margins and cuts labels that fit. Its
- * hook for another estimate is global, so this one applies only to the font of fitted charts.
- */
-function measureFittedText(vega: object): void {
-  if (isMeasuring) return;
-  isMeasuring = true;
-  const { textMetrics } = vega as { readonly textMetrics: { width: Measure } };
-  const { width: vegaWidth } = textMetrics;
-  textMetrics.width = (item, text) => {
-    if (item.font !== fittedConfig.font) return vegaWidth(item, text);
-    const width = textWidth(String(text ?? ''), item.fontSize ?? 11);
-    return item.limit ? Math.min(width, item.limit) : width;
-  };
+/** An estimate of a label's width. Vega's own, 0.8 em for every character, leaves empty margins and cuts labels that fit. */
+function labelWidth({ fontSize = 11, limit = 0 }, text: unknown): number {
+  const width = textWidth(String(text ?? ''), fontSize);
+  return limit > 0 ? Math.min(width, limit) : width;
 }
 
 /** The name of a line, and the point next to which it stands: usually the end of the line. */
