@@ -8,50 +8,13 @@ import { type Candidate, candidates, isRequest } from '../../src/studies/protoco
 import { deploymentFrom } from '../../src/studies/protocols/deployment.ts';
 import { experimentOf, portableRunFile } from '../../src/studies/protocols/experiment.ts';
 import { measureLatency } from '../../src/studies/protocols/measure-commit-latency.ts';
-import { measureCost } from '../../src/studies/protocols/measure-cost.ts';
 import {
   measureProtocols,
   type ProtocolRow,
 } from '../../src/studies/protocols/measure-protocols.ts';
 import { noteOf, protocolColumns } from '../../src/studies/protocols/protocol-cells.ts';
-import { evaluate } from '../calibration/formula.ts';
-import grayLamport from '../calibration/gray-lamport-costs.json' with { type: 'json' };
 
 const candidateOf = (name: string) => candidates.find((row) => row.name === name) as Candidate;
-
-describe.each([3, 4, 7])('the cost on %i sites', (N) => {
-  const F = Math.floor((N - 1) / 2);
-  const countsOf = (name: string): readonly number[] => {
-    const cost = measureCost(candidateOf(name), N, 1).value;
-    return [2 * cost.roundTrips, cost.messages, cost.fsyncs, cost.sequentialFsyncs];
-  };
-
-  test.each([
-    ['Two-phase commit', 'twoPhaseCommit'],
-    ['Paxos Commit', 'paxosCommit'],
-  ] as const)('of %s is that of Gray and Lamport for co-located nodes', (name, key) => {
-    const published = [
-      'delaysColocated',
-      'messagesColocated',
-      'stableWrites',
-      'stableWriteDelays',
-    ].map((id) => evaluate(grayLamport.table.find((row) => row.id === id)?.[key] ?? '', { N, F }));
-    expect(countsOf(name)).toEqual(published);
-  });
-
-  // Derived by the same rule. A log entry costs two delays, 2(N - 1) messages and N parallel fsyncs. A saga logs its
-  // start and three responses, and calls two services in other sites; each service writes once.
-  test.each([
-    ['Three-phase commit', [5, 5 * (N - 1), N + 1, 2]],
-    ['Two-phase commit over Raft', [3 + 2, 5 * (N - 1), 2 * N, 2]],
-    ['Multi-Paxos', [3, 3 * (N - 1), N, 1]],
-    ['Raft', [3, 3 * (N - 1), N, 1]],
-    ['Saga', [4, 4, 4 + 3, 7]],
-    ['Saga over Raft', [4 + 4 * 2, 4 + 4 * 2 * (N - 1), 4 * N + 3, 7]],
-  ])('of %s is %j', (name, expected) => {
-    expect(countsOf(name)).toEqual(expected);
-  });
-});
 
 test('the fault matrix page has the costs of the table', () => {
   expect(

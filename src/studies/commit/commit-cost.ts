@@ -1,6 +1,7 @@
 /** The cost of a fault-free commit: messages and forced writes by number of participants. */
 import type { TopLevelSpec } from 'vega-lite';
 import { twoPhaseCommit } from '../../protocols/commit/two-phase-commit/system.ts';
+import { lineLabels } from '../../reports/diagrams/charts.ts';
 import { colour } from '../../reports/page/palette.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { run } from '../../simulator/run.ts';
@@ -41,9 +42,9 @@ export function measureCost(counts: readonly number[], seed: Seed): readonly Cos
 /** The chart of cost by number of participants. Points are measured; lines are the formulas. */
 export function costChart(rows: readonly CostRow[]): TopLevelSpec {
   const series = [
-    { name: 'messages: measured, and 4N', measured: 'messages', claimed: 'messagesClaimed' },
+    { name: '4N messages', measured: 'messages', claimed: 'messagesClaimed' },
     {
-      name: 'fsyncs: measured, and 2N + 1',
+      name: '2N + 1 fsyncs',
       measured: 'forcedWrites',
       claimed: 'forcedWritesClaimed',
     },
@@ -56,6 +57,14 @@ export function costChart(rows: readonly CostRow[]): TopLevelSpec {
       claimed: row[claimed],
     })),
   );
+  const colours = [colour('blue'), colour('violet')];
+  const last = rows.at(-1);
+  const labels = series.map(({ name, claimed }, index) => ({
+    text: name,
+    x: last?.participants ?? 0,
+    y: last?.[claimed] ?? 0,
+    colour: colours[index] as string,
+  }));
   const x = {
     field: 'participants',
     type: 'quantitative',
@@ -66,18 +75,17 @@ export function costChart(rows: readonly CostRow[]): TopLevelSpec {
   const color = {
     field: 'series',
     type: 'nominal',
-    sort: null,
-    scale: { domain: series.map(({ name }) => name), range: [colour('blue'), colour('violet')] },
+    legend: null,
+    scale: { domain: series.map(({ name }) => name), range: colours },
   } as const;
   const shape = {
     field: 'series',
     type: 'nominal',
-    sort: null,
+    legend: null,
     scale: { domain: series.map(({ name }) => name), range: ['circle', 'square'] },
   } as const;
   const y = (field: string) => ({ field, type: 'quantitative', title: 'per transaction' }) as const;
   return {
-    width: 300,
     height: 230,
     data: { values },
     layer: [
@@ -86,6 +94,7 @@ export function costChart(rows: readonly CostRow[]): TopLevelSpec {
         mark: { type: 'point', filled: true, size: 55, opacity: 1 },
         encoding: { x, y: y('measured'), color, shape },
       },
+      lineLabels(labels, 90),
     ],
   };
 }

@@ -122,29 +122,34 @@ export function doubtChart(rows: readonly DoubtRow[]): TopLevelSpec {
     type: 'quantitative',
     title: 'time of the coordinator’s crash (ms)',
     scale: { domainMin: 0, domainMax: lastMs, nice: false },
-    axis: { grid: false },
+    axis: { grid: false, tickCount: 6 },
   } as const;
   const y = {
     type: 'quantitative',
     title: 'longest time in doubt (ms)',
-    scale: { domainMin: 0, domainMax: horizonMs + 200, nice: false },
+    scale: { domainMin: 0, domainMax: 1.15 * horizonMs, nice: false },
   } as const;
   const domain = [names.stays, names.returns];
   const color = {
     field: 'case',
     type: 'nominal',
-    sort: null,
+    legend: null,
     scale: { domain, range: [colour('red'), colour('amber')] },
   } as const;
   const shape = {
     field: 'case',
     type: 'nominal',
-    sort: null,
+    legend: null,
     scale: { domain, range: ['triangle-up', 'circle'] },
   } as const;
+  // Both cases end at the same value, so each label stands above its own part of the blocking window.
+  const labels = domain.map((name) => ({
+    case: name,
+    crashAtMs: 0,
+    ms: Math.max(...values.filter((value) => value.case === name).map(({ ms }) => ms)),
+  }));
   const window = [{ from: 0, until: commitSentMs }];
   return {
-    width: 300,
     height: 240,
     data: { values },
     layer: [
@@ -181,6 +186,11 @@ export function doubtChart(rows: readonly DoubtRow[]): TopLevelSpec {
           color,
           shape,
         },
+      },
+      {
+        data: { values: labels },
+        mark: { type: 'text', align: 'left', dx: 14, dy: -13 },
+        encoding: { x, y: { ...y, field: 'ms' }, text: { field: 'case' }, color },
       },
     ],
   };

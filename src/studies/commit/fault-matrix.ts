@@ -30,6 +30,8 @@ export interface MatrixCell<TFault extends string = MatrixFault> {
   /** Whether a participant was still in doubt when a run ended. */
   readonly endsInDoubt: boolean;
   readonly scenarios: readonly string[];
+  /** Set if a partition blocks some runs, and in each of them only a minority of the participants. */
+  readonly majorityDecides?: true;
 }
 
 /** A cell of the matrix, with one traced example run for each of its scenarios. */
@@ -68,10 +70,15 @@ function measureCell(protocol: CommitProtocol, fault: MatrixFault, seeds: number
     seeds,
     faultOutcomeOf,
   );
-  const isAllowed = ({ scenario, outcome }: (typeof outcomes)[number]): boolean =>
+  const isAllowed = ({ run: { scenario }, outcome }: (typeof outcomes)[number]): boolean =>
     claimed.includes(outcome as FaultOutcome) ||
     (outcome === 'abort' && (scenario === lossScenario || mayAbort));
   const isComplete = mayAbort || claimed.every((outcome) => measured.found[outcome] !== undefined);
+  const blocked = outcomes.filter(({ outcome }) => outcome === 'blocks');
+  const majorityDecides =
+    fault === 'partitionDuringPreCommit' &&
+    blocked.length > 0 &&
+    blocked.every(({ run: result }) => hasMajorityDecided(result));
   return {
     fault,
     protocol: title,
@@ -79,8 +86,15 @@ function measureCell(protocol: CommitProtocol, fault: MatrixFault, seeds: number
     claimed,
     isEqual: outcomes.every(isAllowed) && isComplete,
     mayAbort,
+    ...(majorityDecides && { majorityDecides }),
     ...measured,
   };
+}
+
+function hasMajorityDecided({ end, parameters }: Run): boolean {
+  const { decided } = end.observed as { readonly decided: Readonly<Record<string, string>> };
+  const participants = Object.keys(decided).filter((process) => /^p\d+$/.test(process));
+  return 2 * participants.length > Number(parameters.participants);
 }
 
 /** Runs each scenario with seeds 1 to `seeds`, and keeps the trace of its first run. */
@@ -96,7 +110,7 @@ export function measureScenarios(
       run(system, { seed: index + 1, scenario, parameters, trace: index === 0 }),
     ),
   );
-  const outcomes = runs.map((result) => ({ scenario: result.scenario, outcome: classify(result) }));
+  const outcomes = runs.map((result) => ({ run: result, outcome: classify(result) }));
   const outcomeCounts: Record<string, number> = {};
   for (const { outcome } of outcomes) outcomeCounts[outcome] = (outcomeCounts[outcome] ?? 0) + 1;
   const spans = runs.flatMap(({ metrics }) => metrics.spans.inDoubt ?? []);

@@ -1,7 +1,5 @@
 /** The fault matrix page: the outcome of each protocol under each fault, with example runs and checker verdicts. */
-import type { TopLevelSpec } from 'vega-lite';
 import { type MatrixFault, matrixFaults } from '../../protocols/commit/contract.ts';
-import { chart } from '../../reports/diagrams/charts.ts';
 import { type Cell, formatCount } from '../../reports/page/cells.ts';
 import {
   type Block,
@@ -19,22 +17,18 @@ import {
   type Text,
   type Tone,
   table,
+  withNote,
   withTone,
 } from '../../reports/page/document.ts';
-import { colour } from '../../reports/page/palette.ts';
 import { commandLine, studyPage } from '../../reports/page/study-page.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
+import { candidates } from '../protocols/candidates.ts';
+import { faultTerms } from '../protocols/protocol-table.ts';
 import { checkSection } from './check-section.ts';
 import { type ClaimWithReplay, slug } from './claim-table.ts';
 import { consensusFaults } from './consensus-matrix.ts';
-import {
-  type CellWithRuns,
-  expectedText,
-  observedText,
-  withoutRuns,
-  worstOutcome,
-} from './fault-matrix.ts';
+import { type CellWithRuns, expectedText, observedText, withoutRuns } from './fault-matrix.ts';
 import type { ProtocolCostRow } from './protocol-costs.ts';
 import { commitDiagram, runLink } from './run-diagram.ts';
 
@@ -55,29 +49,43 @@ interface MatrixPageData {
   readonly hasExplorer: boolean;
 }
 
-export async function matrixPage(data: MatrixPageData): Promise<Document> {
+const legend = {
+  ok: 'all live nodes decide to commit',
+  abort: 'all live nodes decide to abort',
+  blocks: faultTerms.blocks,
+  'majority decides':
+    'the nodes on the majority side of the partition decide, possibly to abort, and only the others block',
+  violates: 'two nodes decide differently, or a decision is lost',
+};
+
+export function matrixPage(data: MatrixPageData): Document {
   const { commit, consensus, seeds, hasExplorer } = data;
   const allCells = [...commit, ...consensus];
   return studyPage({
     title: 'Which protocol survives which fault?',
     summary: [
-      'Each fault was injected into each protocol, and the worst outcome counts.',
+      'Each fault was injected into each protocol, and each cell has the outcomes of its runs.',
       'Two-phase commit blocks when its coordinator crashes; three-phase commit does not, but a partition can break its safety.',
-      'Protocols with majority quorums stay safe and block only without a majority, but none survives the loss of synced data.',
+      'Paxos Commit and two-phase commit over Raft stay safe, and block only the nodes that cannot reach a majority, but no protocol survives the loss of synced data.',
     ],
     command: data.command,
     sections: [
       {
-        heading: 'Atomic commit',
-        text: 'ok: all live nodes decide, and agree. abort: the same, and the decision is abort. blocks: some live node, if only one on the minority side of a partition, cannot decide until the fault is repaired. violates: two nodes decide differently, or a decision is lost. Each cell links to its runs.',
-        charts: [await chart(outcomeChart(allCells), 'Faults by outcome, for each protocol')],
-        caption: `Commit and consensus protocols face different faults, listed below. n = ${seeds} runs of each scenario, seeds 1 to ${seeds}.`,
+        heading: 'How to read the matrix',
+        text: 'The words mean the same as in the protocol table. Some faults here end by themselves, such as a pause or message loss; those can delay an outcome that counts as ok.',
+        charts: [matrixTable('Commit protocols by faults', commit, matrixFaults)],
+        caption: `The outcomes of the commit protocols. Each cell links to its runs; a dash means that the fault cannot occur. n = ${seeds} runs of each scenario, seeds 1 to ${seeds}.`,
         file: 'fault-matrix.json',
         data: allCells.map(withoutRuns),
       },
     ],
     blocks: [
-      matrixTable('Commit protocols by faults', commit, matrixFaults),
+      list(
+        Object.entries(legend).map(([word, meaning]) => [
+          withTone('neutral', word),
+          `: ${meaning}.`,
+        ]),
+      ),
       details('The faults in full', [
         list(
           Object.entries(matrixFaults).map(
@@ -102,46 +110,12 @@ export async function matrixPage(data: MatrixPageData): Promise<Document> {
   });
 }
 
-/** The protocol names, with the main protocols before their variants (systems named NAME/VARIANT). */
+/** The protocol names, with the rows of the protocol table before the variants. */
 function protocolsOf(cells: readonly AnyCell[]): readonly string[] {
-  const isVariant = ({ system }: AnyCell): number => Number(system.includes('/'));
+  const names = new Set(cells.map((cell) => cell.protocol));
   return [
-    ...new Set(cells.toSorted((a, b) => isVariant(a) - isVariant(b)).map((cell) => cell.protocol)),
+    ...new Set([...candidates.map(({ name }) => name).filter((name) => names.has(name)), ...names]),
   ];
-}
-
-function outcomeChart(cells: readonly AnyCell[]): TopLevelSpec {
-  const names = ['ok or abort', 'blocks', 'violates safety'];
-  // Variants that only change a parameter or an optimisation appear in the table, but not in the chart.
-  const visible = protocolsOf(cells).filter((name) => !name.includes(','));
-  const values = cells.flatMap((cell) => {
-    const worst = worstOutcome(cell);
-    if (worst === undefined || !visible.includes(cell.protocol)) return [];
-    const rank = { ok: 0, abort: 0, blocks: 1, violates: 2 }[worst];
-    return [{ protocol: cell.protocol, outcome: names[rank], rank }];
-  });
-  return {
-    data: { values },
-    width: 140,
-    height: { step: 20 },
-    mark: { type: 'bar', stroke: colour('paper') },
-    encoding: {
-      y: {
-        field: 'protocol',
-        type: 'nominal',
-        sort: visible,
-        title: null,
-        axis: { labelLimit: 260 },
-      },
-      x: { aggregate: 'count', title: 'faults', axis: { tickMinStep: 1 } },
-      order: { field: 'rank' },
-      color: {
-        field: 'outcome',
-        type: 'nominal',
-        scale: { domain: names, range: [colour('green'), colour('amber'), colour('red')] },
-      },
-    },
-  };
 }
 
 const anchorOf = ({ fault, protocol }: AnyCell): string => `${fault}-${slug(protocol)}`;
@@ -170,7 +144,8 @@ function matrixTable(label: string, cells: readonly AnyCell[], faults: Faults): 
   const cellText = (fault: string, protocol: string): Text => {
     const entry = cells.find((cell) => cell.fault === fault && cell.protocol === protocol);
     if (entry === undefined || entry.claimed.length === 0) return '–';
-    const outcomeLink = link(`#${anchorOf(entry)}`, colourOutcomes(observedText(entry)));
+    const words = link(`#${anchorOf(entry)}`, colourOutcomes(observedText(entry)));
+    const outcomeLink = entry.majorityDecides ? withNote(words, 'majority decides') : words;
     return entry.isEqual
       ? outcomeLink
       : [outcomeLink, withTone('violated', ` (expected: ${expectedText(entry)})`)];
@@ -194,11 +169,17 @@ function costBlocks(costs: readonly ProtocolCostRow[]): readonly Block[] {
   return [
     heading('What a commit costs without faults'),
     paragraph(
-      'Three participants, 10 ms per message, 5 ms per fsync. The time runs from the coordinator’s first PREPARE to its decision. Acknowledgements of the decision, and the fsyncs after it, are not counted.',
+      'Three participants, counted as in the protocol table: between sites, with the coordinator in the first participant’s, until all participants know the outcome. The last column has 10 ms per message and 5 ms per fsync.',
     ),
     rowsTable(
-      ['protocol', 'messages', 'fsyncs', 'time (ms)'],
-      costs.map((row) => [row.protocol, row.messages, row.forcedWrites, row.answerMs ?? 'no data']),
+      ['protocol', 'round trips', 'messages', 'fsyncs', 'until the coordinator knows (ms)'],
+      costs.map((row) => [
+        row.protocol,
+        row.roundTrips,
+        row.messages,
+        row.forcedWrites,
+        row.answerMs ?? 'no data',
+      ]),
     ),
   ];
 }

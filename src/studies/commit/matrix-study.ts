@@ -57,7 +57,7 @@ export async function matrixStudy(
     hasExplorer: explorer,
   };
   return {
-    document: await matrixPage(page),
+    document: matrixPage(page),
     data: {
       matrix: commit.map(withoutRuns),
       claims: claims.map(({ replayed: _, ...row }) => row),

@@ -7,11 +7,12 @@ export interface ProtocolCostRow {
   readonly protocol: string;
   readonly system: string;
   readonly participants: number;
-  /** The number of messages, excluding acknowledgements of the decision, which only two-phase commit sends. */
+  readonly roundTrips: number;
+  /** The messages between sites until all participants know the outcome. */
   readonly messages: number;
-  /** The number of forced writes until the coordinator has decided. */
+  /** The forced writes in the same interval. */
   readonly forcedWrites: number;
-  /** The time from the coordinator's first PREPARE to its decision. */
+  /** The time until the coordinator knows the outcome. */
   readonly answerMs: number | null;
 }
 
@@ -21,11 +22,16 @@ export function measureProtocolCosts(seed: Seed): readonly ProtocolCostRow[] {
   return candidates
     .filter(({ problem }) => problem === 'atomic commit')
     .map((candidate) => {
-      const { messages, fsyncs, referenceMs } = measureCost(candidate, participants, seed).value;
+      const { roundTrips, messages, fsyncs, referenceMs } = measureCost(
+        candidate,
+        participants,
+        seed,
+      ).value;
       return {
         protocol: candidate.name,
         system: candidate.system.name,
         participants,
+        roundTrips,
         messages,
         forcedWrites: fsyncs,
         answerMs: referenceMs,

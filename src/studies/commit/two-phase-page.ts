@@ -104,7 +104,7 @@ async function doubtSection({ doubt: rows, seed }: TwoPhasePageData): Promise<Se
 async function costSection({ cost: rows, seed }: TwoPhasePageData): Promise<Section> {
   return {
     heading: 'What a commit costs without faults',
-    text: 'A commit takes four messages, the final acknowledgement included, and two fsyncs for each participant, and one more fsync at the coordinator.',
+    text: 'Until the coordinator can forget the transaction, a commit takes four messages and two fsyncs for each participant, and one more fsync at the coordinator, which has its own node here. The protocol table stops counting when all participants know the outcome, and puts the coordinator in the first participant’s site. That leaves 3N − 3 messages and N + 1 fsyncs: 6 and 4 instead of 12 and 7 for three participants.',
     charts: [await chart(costChart(rows), 'Messages and fsyncs by participants')],
     caption: `Points: measured. Lines: the formulas. n = ${rows.length} runs, one for each N, seed ${seed}; the counts do not depend on the seed.`,
     file: 'cost.json',

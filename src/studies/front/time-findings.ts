@@ -1,41 +1,46 @@
 /** Findings on latency, failover, elections and livelock. */
+
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import type { Estimate } from '../../statistics/estimate.ts';
 import type { ComparisonData } from '../comparison.ts';
-import { latencyProtocols } from '../latency/latency-protocols.ts';
+import { withInterval } from '../interval-text.ts';
 import { failureDurationMs } from '../latency/measure-outage.ts';
+import { deployedProtocols, regionPlacements } from '../latency/measure-regions.ts';
 import { messageMs, proposalMs } from '../paxos/duels.ts';
 import { sampleText } from '../study.ts';
-import { contrast, type Finding, intervalsText } from './finding.ts';
+import { type Contrast, contrast, type Finding, intervalsText } from './finding.ts';
 
 const ms = (value: number): string => `${value.toFixed(0)} ms`;
 
-/**
- * The finding on how quorum size affects latency. It compares three-phase commit with Paxos, which has the same round
- * trips and fsyncs.
- */
+/** The finding on what the placement of a majority does to Raft, and to a coordinator that Raft replicates. */
 export function quorumFinding({ latency, seed }: ComparisonData): Finding | undefined {
-  const armOf = (protocol: string) => {
-    const row = latency?.places.find(
-      (candidate) =>
-        candidate.protocol === protocol &&
-        candidate.place === 'two continents' &&
-        candidate.nodes === 5,
-    );
-    const shape = latencyProtocols.find(({ name }) => name === protocol);
-    if (row === undefined || shape === undefined) return undefined;
-    const { rounds, fsyncs, waitsFor } = shape;
-    const regions = row.regions.join();
-    return { configuration: { regions, rounds, fsyncs, quorum: waitsFor }, interval: row.foundMs };
-  };
-  const [majority, unanimous] = [armOf('Paxos'), armOf('Three-phase commit')];
-  const difference = majority && unanimous && contrast('quorum', majority, unanimous);
-  if (!majority || !unanimous || difference?.sign !== 'more') return undefined;
+  const armsIn = (placement: readonly string[]) =>
+    deployedProtocols.flatMap((protocol) => {
+      const regions = placement.join(', ');
+      const row = latency?.regions.find(
+        (other) => other.protocol === protocol && other.regions.join(', ') === regions,
+      );
+      if (row === undefined) return [];
+      const text = withInterval(row.p50Ms.value, row.p50Ms, 'ms');
+      return [{ configuration: { protocol, regions }, interval: row.p50Ms, text, row }];
+    });
+  const [raft, commit, replicated] = armsIn(regionPlacements.far);
+  const [nearRaft, , nearReplicated] = armsIn(regionPlacements.near);
+  if (!raft || !commit || !replicated || !nearRaft || !nearReplicated) return undefined;
+  const contrasts = [
+    contrast('protocol', replicated, commit),
+    contrast('regions', raft, nearRaft),
+    contrast('regions', replicated, nearReplicated),
+  ];
+  if (!contrasts.every((difference): difference is Contrast => difference?.sign === 'less'))
+    return undefined;
   return {
     id: 'quorum',
-    title: 'Across regions, waiting for every node costs more than waiting for a majority',
-    says: `Three-phase commit and Paxos both need two round trips and two fsyncs. On five nodes on two continents, waiting for all took ${ms(unanimous.interval.mean)} and waiting for a majority ${ms(majority.interval.mean)}. Atomic commit has no choice: it needs every vote.`,
-    basis: `${sampleText(unanimous.interval.n, seed)}, with measured AWS latencies. ${intervalsText([unanimous.interval, majority.interval], 'ms')}`,
+    title: 'Across regions, a majority is fast only if it is near the leader',
+    says: `With one site each in ${joinWithAnd(regionPlacements.far)}, Raft took ${raft.text} and two-phase commit ${commit.text}. Two-phase commit over Raft pays for both, and took ${replicated.text}. With the second site in ${regionPlacements.near[1]}, next to the leader, Raft took ${nearRaft.text} and two-phase commit over Raft ${nearReplicated.text}, because it still needs the vote from Europe.`,
+    basis: `Medians of n = ${raft.row.requests} requests each with 95 % confidence intervals, seed ${seed}; measured AWS latencies`,
     command: 'compare latency --quick',
-    contrasts: [difference],
+    contrasts,
   };
 }
 
@@ -50,11 +55,12 @@ export function outageFinding({ latency, seed }: ComparisonData): Finding | unde
   });
   const difference = contrast('protocol', armOf(commit), armOf(raft));
   if (difference?.sign !== 'less') return undefined;
+  const text = (time: Estimate): string => withInterval(time.mean, time, 'ms');
   return {
     id: 'outage',
     title: 'Raft replaces a crashed leader; two-phase commit waits for its coordinator',
-    says: `The leader was down for ${ms(failureDurationMs)}. Raft had a new one after ${ms(raft.electedMs.mean)}; clients were served again after ${ms(raft.returnsMs.mean)}, when their own retry timer fired. Rows locked by two-phase commit were unavailable for ${ms(commit.returnsMs.mean)}. This is why databases replicate the coordinator with consensus.`,
-    basis: `${sampleText(raft.returnsMs.n, seed)}; election timeouts of 150 to 300 ms, client retries after 300 ms. ${intervalsText([raft.electedMs, raft.returnsMs, commit.returnsMs], 'ms')}`,
+    says: `The leader was down for ${ms(failureDurationMs)}. Raft had a new one after ${text(raft.electedMs)}; clients were served again after ${text(raft.returnsMs)}, when their own retry timer fired. Rows locked by two-phase commit stayed locked for ${text(commit.returnsMs)}. This is why databases replicate the coordinator with consensus.`,
+    basis: `Means with 95 % confidence intervals, ${sampleText(raft.returnsMs.n, seed)}; election timeouts of 150 to 300 ms, client retries after 300 ms`,
     command: 'compare latency --quick',
     contrasts: [difference],
   };

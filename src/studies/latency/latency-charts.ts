@@ -1,30 +1,81 @@
 /** The charts of the page on latency. A protocol has one colour and one shape in all of them. */
 import type { TopLevelSpec } from 'vega-lite';
+import { lineLabels } from '../../reports/diagrams/charts.ts';
 import { colour } from '../../reports/page/palette.ts';
+import { withInterval } from '../interval-text.ts';
+import { latencyBars } from '../protocols/latency-bars.ts';
 import type { DelayRow, LossRow, PlacementRow, ThroughputRow } from './measure-latency.ts';
 import { binMs, failureDurationMs, type OutageRow } from './measure-outage.ts';
+import type { RegionRow } from './measure-regions.ts';
 
-const protocolStyles = {
-  'Two-phase commit': [colour('slate'), 'square'],
-  'Three-phase commit': [colour('violet'), 'diamond'],
+const protocolStyles: Readonly<
+  Record<string, readonly [colour: string, shape: string, label?: string]>
+> = {
+  'Two-phase commit': [colour('slate'), 'square', '2PC'],
+  'Three-phase commit': [colour('violet'), 'diamond', '3PC'],
   Paxos: [colour('pink'), 'triangle-up'],
   'Multi-Paxos': [colour('teal'), 'cross'],
   Raft: [colour('blue'), 'circle'],
+  'Multi-Paxos, group commit': [colour('green'), 'triangle-right'],
   'Raft, group commit': [colour('amber'), 'triangle-down'],
-} as const satisfies Readonly<Record<string, readonly [string, string]>>;
+};
 
-function series(rows: readonly { readonly protocol: string }[]) {
-  const visible = new Set(rows.map(({ protocol }) => protocol));
-  const domain = Object.keys(protocolStyles).filter((name) =>
-    visible.has(name),
-  ) as (keyof typeof protocolStyles)[];
-  const shared = { field: 'protocol', type: 'nominal', sort: null } as const;
-  const channel = (part: 0 | 1) => ({
-    ...shared,
-    legend: { columns: 2, columnPadding: 14 },
-    scale: { domain, range: domain.map((name) => protocolStyles[name][part]) },
-  });
-  return { color: channel(0), shape: channel(1), offset: { ...shared, sort: domain } } as const;
+const labelOf = (protocol: string): string => protocolStyles[protocol]?.[2] ?? protocol;
+
+/** A simulated value with its interval, and the value of the line at the same x. */
+interface Point {
+  readonly protocol: string;
+  readonly x: number;
+  readonly line: number;
+  readonly found: number;
+  readonly low: number;
+  readonly high: number;
+}
+
+interface Axes {
+  readonly x: { readonly title: string; readonly axis?: object; readonly scale?: object };
+  readonly y: { readonly title: string; readonly scale?: object };
+  /** Whether the line only connects the points, instead of showing a formula. */
+  readonly isDashed?: boolean;
+}
+
+/** One line for each protocol, labelled at its end, with the simulated points and their intervals. */
+function protocolLines(points: readonly Point[], axes: Axes) {
+  const ends = [...new Map(points.map((point) => [point.protocol, point])).values()];
+  const domain = ends.map(({ protocol }) => protocol);
+  const channel = (part: 0 | 1) =>
+    ({
+      field: 'protocol',
+      type: 'nominal',
+      legend: null,
+      scale: { domain, range: domain.map((name) => protocolStyles[name]?.[part] ?? '') },
+    }) as const;
+  const [color, shape] = [channel(0), channel(1)];
+  const x = { field: 'x', type: 'quantitative', axis: { tickCount: 5 }, ...axes.x } as const;
+  const y = (field: string) => ({ field, type: 'quantitative', ...axes.y }) as const;
+  const stroke = axes.isDashed ? { strokeWidth: 1, strokeDash: [3, 3] } : { strokeWidth: 1.5 };
+  const labels = ends.map(({ protocol, x: endX, line }) => ({
+    text: labelOf(protocol),
+    x: endX,
+    y: line,
+    colour: protocolStyles[protocol]?.[0] ?? colour('ink'),
+  }));
+  return {
+    data: { values: points },
+    height: 230,
+    layer: [
+      { mark: { type: 'line', ...stroke }, encoding: { x, y: y('line'), color } },
+      {
+        mark: { type: 'rule', strokeWidth: 1.6 },
+        encoding: { x, y: y('low'), y2: { field: 'high' }, color },
+      },
+      {
+        mark: { type: 'point', filled: true, size: 45, opacity: 1 },
+        encoding: { x, y: y('found'), color, shape },
+      },
+      lineLabels(labels, 90),
+    ],
+  } as TopLevelSpec;
 }
 
 const interval = (
@@ -37,137 +88,65 @@ const interval = (
   high: scale * (estimate.high ?? estimate.mean),
 });
 
-const shortNames: Readonly<Record<string, string>> = {
-  'Two-phase commit': '2PC',
-  'Three-phase commit': '3PC',
-};
+const latencyAxis = { title: 'latency (ms)' };
 
-/**
- * The chart of latency by message delay. Points are simulated; lines are the formulas. Protocols with equal latencies
- * share a line and its label.
- */
-export function delayChart(rows: readonly DelayRow[]): TopLevelSpec {
-  const lastMs = Math.max(...rows.map(({ delayMs }) => delayMs));
-  const last = rows.filter(({ delayMs }) => delayMs === lastMs);
-  const ends = [...new Set(last.map(({ expectedMs }) => expectedMs))].sort((a, b) => b - a);
-  const lines = ends.map((endMs) =>
-    last.filter(({ expectedMs }) => expectedMs === endMs).map(({ protocol }) => protocol),
-  );
-  const labels = lines.map((names) => names.map((name) => shortNames[name] ?? name).join(', '));
-  const values = rows.map((row) => ({
-    ...row,
-    line: labels[lines.findIndex((names) => names.includes(row.protocol))],
+/** The median latency of each protocol in each placement. */
+export function regionChart(rows: readonly RegionRow[]): TopLevelSpec {
+  const bars = rows.map(({ protocol, regions, p50Ms }) => ({
+    group: regions.join(', '),
+    label: `${protocol}: ${withInterval(p50Ms.value, p50Ms, 'ms')}`,
+    ms: p50Ms.value,
+    untilMs: p50Ms.high,
   }));
-  const x = { field: 'delayMs', type: 'quantitative', title: 'message delay (ms)' } as const;
-  const y = (field: string) => ({ field, type: 'quantitative', title: 'latency (ms)' }) as const;
-  const color = {
-    field: 'line',
-    type: 'nominal',
-    legend: null,
-    scale: { domain: labels, range: [colour('violet'), colour('slate'), colour('blue')] },
-  } as const;
-  // The last label goes below its line and the others above, so that the labels of close lines do not overlap.
-  const label = (index: number) => ({
-    data: { values: [{ delayMs: lastMs, expectedMs: ends[index], line: labels[index] }] },
-    mark: { type: 'text', align: 'left', dx: 8, dy: index === ends.length - 1 ? 8 : -6 } as const,
-    encoding: { x, y: y('expectedMs'), text: { field: 'line' }, color },
-  });
-  return {
-    data: { values },
-    width: 210,
-    height: 230,
-    layer: [
-      { mark: { type: 'line', strokeWidth: 1.5 }, encoding: { x, y: y('expectedMs'), color } },
-      {
-        mark: { type: 'point', filled: true, size: 40, opacity: 1 },
-        encoding: { x, y: y('foundMs'), color },
-      },
-      ...ends.map((_, index) => label(index)),
-    ],
-  };
+  return latencyBars(bars, 'median latency (ms)');
 }
 
-/** The chart of latency by cluster size for one placement. Points are simulated; short lines are the formula. */
+/** The chart of latency by message delay. Points are simulated; lines are the formulas. */
+export function delayChart(rows: readonly DelayRow[]): TopLevelSpec {
+  const points = rows.flatMap(({ protocol, delayMs, expectedMs, foundMs: mean }) =>
+    mean === null
+      ? []
+      : [{ protocol, x: delayMs, line: expectedMs, ...interval({ mean, low: null, high: null }) }],
+  );
+  return protocolLines(points, { x: { title: 'message delay (ms)' }, y: latencyAxis });
+}
+
+/** The chart of latency by cluster size for one placement. Points are simulated; lines are the formula. */
 export function placementChart(
   rows: readonly PlacementRow[],
   placement: PlacementRow['place'],
 ): TopLevelSpec {
-  const { color, shape, offset } = series(rows);
-  const values = rows
+  const points = rows
     .filter((row) => row.place === placement)
     .map(({ protocol, nodes, expectedMs, foundMs }) => ({
       protocol,
-      nodes,
-      expectedMs,
+      x: nodes,
+      line: expectedMs,
       ...interval(foundMs),
     }));
-  const x = { field: 'nodes', type: 'ordinal', title: 'nodes', axis: { labelAngle: 0 } } as const;
-  const y = (field: string) =>
-    ({
-      field,
-      type: 'quantitative',
-      title: 'latency (ms)',
-      scale: { zero: true, nice: true },
-    }) as const;
-  return {
-    title: placement,
-    data: { values },
-    width: 300,
-    height: 230,
-    layer: [
-      {
-        mark: { type: 'tick', thickness: 1.5, width: 12, opacity: 0.7 },
-        encoding: { x, y: y('expectedMs'), xOffset: offset, color },
-      },
-      {
-        mark: { type: 'rule', strokeWidth: 1.6 },
-        encoding: { x, y: y('low'), y2: { field: 'high' }, xOffset: offset, color },
-      },
-      {
-        mark: { type: 'point', filled: true, size: 45, opacity: 1 },
-        encoding: { x, y: y('found'), xOffset: offset, color, shape },
-      },
-    ],
-  } as TopLevelSpec;
+  const values = [...new Set(points.map(({ x }) => x))];
+  const x = {
+    title: 'nodes',
+    axis: { values, format: 'd' },
+    scale: { zero: false, nice: false, padding: 10 },
+  };
+  return { title: placement, ...protocolLines(points, { x, y: latencyAxis }) };
 }
 
 /**
  * The chart of operations that finish without a timeout, by message loss. Points are simulated; lines are the formula.
  */
 export function lossChart(rows: readonly LossRow[]): TopLevelSpec {
-  const { color, shape } = series(rows);
-  // Multi-Paxos and Raft have the same formula, so their marks are offset horizontally to avoid overlap.
-  const shift = { 'Multi-Paxos': -0.25, Raft: 0.25 } as Readonly<Record<string, number>>;
-  const values = rows.map(({ protocol, loss, expected, inTime }) => ({
+  const points = rows.map(({ protocol, loss, expected, inTime }) => ({
     protocol,
-    lost: 100 * loss + (shift[protocol] ?? 0),
-    expected: 100 * expected,
+    x: 100 * loss,
+    line: 100 * expected,
     ...interval({ ...inTime, mean: inTime.share }, 100),
   }));
-  const x = { field: 'lost', type: 'quantitative', title: 'lost messages (%)' } as const;
-  const y = (field: string) =>
-    ({
-      field,
-      type: 'quantitative',
-      title: 'finished without a timeout (%)',
-      scale: { domainMin: 0, domainMax: 100 },
-    }) as const;
-  return {
-    data: { values },
-    width: 300,
-    height: 230,
-    layer: [
-      { mark: { type: 'line', strokeWidth: 1.5 }, encoding: { x, y: y('expected'), color } },
-      {
-        mark: { type: 'rule', strokeWidth: 1.6 },
-        encoding: { x, y: y('low'), y2: { field: 'high' }, color },
-      },
-      {
-        mark: { type: 'point', filled: true, size: 45, opacity: 1 },
-        encoding: { x, y: y('found'), color, shape },
-      },
-    ],
-  };
+  return protocolLines(points, {
+    x: { title: 'lost messages (%)' },
+    y: { title: 'finished without a timeout (%)', scale: { domainMin: 0, domainMax: 100 } },
+  });
 }
 
 /** Responses per second, by the number of clients or by message loss. */
@@ -175,44 +154,17 @@ export function throughputChart(
   rows: readonly ThroughputRow[],
   axis: 'clients' | 'loss',
 ): TopLevelSpec {
-  const { color, shape } = series(rows);
-  const values = rows.map(({ protocol, clients, loss, perSecond }) => ({
+  const points = rows.map(({ protocol, clients, loss, perSecond }) => ({
     protocol,
-    clients,
-    loss: 100 * loss,
+    x: axis === 'clients' ? clients : 100 * loss,
+    line: perSecond.mean,
     ...interval(perSecond),
   }));
-  const x = {
-    field: axis,
-    type: 'quantitative',
-    title: axis === 'clients' ? 'clients' : 'lost messages (%)',
-  } as const;
-  const y = (field: string) =>
-    ({
-      field,
-      type: 'quantitative',
-      title: 'responses per second',
-      scale: { zero: true, nice: true },
-    }) as const;
-  return {
-    data: { values },
-    width: 300,
-    height: 230,
-    layer: [
-      {
-        mark: { type: 'line', strokeWidth: 1, strokeDash: [3, 3] },
-        encoding: { x, y: y('found'), color },
-      },
-      {
-        mark: { type: 'rule', strokeWidth: 1.6 },
-        encoding: { x, y: y('low'), y2: { field: 'high' }, color },
-      },
-      {
-        mark: { type: 'point', filled: true, size: 45, opacity: 1 },
-        encoding: { x, y: y('found'), color, shape },
-      },
-    ],
-  };
+  return protocolLines(points, {
+    x: { title: axis === 'clients' ? 'clients' : 'lost messages (%)' },
+    y: { title: 'responses per second' },
+    isDashed: true,
+  });
 }
 
 /** The chart of successful requests over time, with one row of bars per protocol. The band marks the failure. */
@@ -247,7 +199,6 @@ export function outageChart(rows: readonly OutageRow[], outage: OutageRow['outag
     },
     spacing: 4,
     spec: {
-      width: 330,
       height: 36,
       layer: [
         {

@@ -1,5 +1,5 @@
 /** The latency study: how long protocols take to agree on one operation, and what a failure costs. */
-import { chart } from '../../reports/diagrams/charts.ts';
+import { chart, panel } from '../../reports/diagrams/charts.ts';
 import { type Cell, toleratedCell, unlessUncertain } from '../../reports/page/cells.ts';
 import { rowsTable } from '../../reports/page/document.ts';
 import { type Section, studyPage } from '../../reports/page/study-page.ts';
@@ -10,6 +10,7 @@ import {
   lossChart,
   outageChart,
   placementChart,
+  regionChart,
   throughputChart,
 } from './latency-charts.ts';
 import { latencyProtocols, throughputCases } from './latency-protocols.ts';
@@ -31,9 +32,11 @@ import {
   type ThroughputRow,
 } from './measure-latency.ts';
 import { deadlineMs, measureOutage, type OutageRow, outages, services } from './measure-outage.ts';
+import { measureRegions, type RegionRow } from './measure-regions.ts';
 
 /** The data of the page. */
 export interface LatencyData {
+  readonly regions: readonly RegionRow[];
   readonly delays: readonly DelayRow[];
   readonly places: readonly PlacementRow[];
   readonly losses: readonly LossRow[];
@@ -47,16 +50,18 @@ export const latencyParts = 6;
 const pageText = {
   title: 'Latency, throughput and outages',
   summary: [
-    'The latency of a protocol is its round trips plus its fsyncs, and each round waits either for all nodes or for a majority.',
-    'Atomic commit (2PC, 3PC) needs every vote, and so waits for the farthest node; consensus (Paxos, Multi-Paxos, Raft) does not.',
+    'The time until the leader knows the outcome is a protocol’s round trips plus its fsyncs, and each round waits either for all nodes or for a majority.',
+    'Atomic commit (2PC, 3PC) needs every vote, and so waits for the farthest node; consensus (Paxos, Multi-Paxos, Raft) waits for the nearest majority, which saves time only if that is near.',
     'They solve different problems, so this shows what each costs, not which to choose.',
   ],
+  regions:
+    'Raft waits for the nearer of its two followers, and two-phase commit for the farther of its two remote participants. A replicated coordinator pays both: first the votes, then the replication of its decision. The two placements differ only in the second region.',
   delays: `With constant delays, the latency is exactly the sequential messages plus the sequential fsyncs of ${fsyncMs} ms each. Paxos and three-phase commit need two round trips. Multi-Paxos and Raft need one, because their leader is already elected.`,
   places:
-    'The latencies were measured between AWS machines. Within one data centre the fsyncs take most of the time. Between regions it is the distance to the last node that must respond.',
+    'The latencies were measured between AWS machines. Within one data centre the fsyncs take most of the time. Between regions it is the distance to the last node that must respond. On two continents most nodes are in North America with the leader, so a majority never waits for Europe.',
   losses: `After a lost message, a protocol retransmits or gives up: two-phase commit aborts. The chart shows how many operations on ${lossNodes} nodes finish without a timeout. A majority quorum hides most losses.`,
   throughput:
-    'Three servers in one data centre, with closed-loop clients. Multi-Paxos and Raft both sync each command separately here, so the disk limits both alike. Group commit, which syncs all waiting commands at once, is what raises the throughput; only the Raft model has it. The other protocols are left out because their models decide once per run.',
+    'Three servers in one data centre, with closed-loop clients. If Multi-Paxos and Raft sync each command separately, the disk limits both alike. Group commit, which syncs all waiting commands at once, raises the throughput of both. Under loss this Multi-Paxos is slower, because it resends a slot only after a timeout, while a Raft follower reports the gap on the next message. The other protocols are left out because their models decide once per run.',
   outages: `The leader is down or partitioned for a second, while requests keep arriving. The bars show the share that succeeded within ${deadlineMs} ms. In two-phase commit, the coordinator of one transaction fails after both databases have prepared, and the requests are other transactions on the same rows. Raft and Multi-Paxos elect a new leader, but a client notices only when its retry timer fires: after 300 ms in Raft, and 200 ms in Multi-Paxos.`,
 } as const;
 
@@ -86,6 +91,7 @@ export async function latencyFigures(options: StudyOptions): Promise<Study<Laten
       sizes.map((nodes) => measurePlacement(protocol, placement, nodes, samples.places)),
     ),
   );
+  const regions = measureRegions(6 * runs, seed);
   progress('time with losses', true);
   const byLoss = latencyProtocols.flatMap((protocol) =>
     losses.map((loss) => measureLoss(protocol, loss, samples.losses)),
@@ -110,6 +116,7 @@ export async function latencyFigures(options: StudyOptions): Promise<Study<Laten
   );
   progress('latency as a page', true);
   const data: LatencyData = {
+    regions,
     delays,
     places: byPlacement,
     losses: byLoss,
@@ -135,7 +142,14 @@ interface Sample {
 }
 
 async function sectionsOf(
-  { delays, places: byPlacement, losses: byLoss, throughput, outages: byOutage }: LatencyData,
+  {
+    regions,
+    delays,
+    places: byPlacement,
+    losses: byLoss,
+    throughput,
+    outages: byOutage,
+  }: LatencyData,
   samples: Readonly<
     Record<'places' | 'losses' | 'throughput' | 'lossyThroughput' | 'outages', Sample>
   >,
@@ -146,14 +160,22 @@ async function sectionsOf(
   const withLoss = throughput.filter(({ clients }) => clients === 4);
   return [
     {
+      heading: 'Across three regions',
+      text: pageText.regions,
+      charts: [await chart(regionChart(regions), 'Latency across regions')],
+      caption: `Medians with 95 % confidence intervals, until the leader knows the outcome. One site in each AWS region, the leader in the first; fsyncs of ${fsyncMs} ms. n = ${regions[0]?.requests} requests each, seed ${samples.places.seed}.`,
+      file: 'regions.json',
+      data: regions,
+    },
+    {
       heading: 'By distance and number of nodes',
       text: pageText.places,
       charts: await Promise.all(
         placements.map((placement) =>
-          chart(placementChart(byPlacement, placement), `Time in ${placement}`),
+          chart(placementChart(byPlacement, placement), `Time in ${placement}`, panel),
         ),
       ),
-      caption: `Marks: simulated, ${sampleNote(samples.places)}. Short lines: the formula, from the mean latencies. Regions, the leader’s first: ${byPlacement.findLast(({ place }) => place === 'two continents')?.regions.join(', ')}; measured 2020-06-05, source github.com/vitorenesduarte/fantoch.`,
+      caption: `Marks: simulated, ${sampleNote(samples.places)}. Lines: the formula, from the mean latencies. Regions, the leader’s first: ${byPlacement.findLast(({ place }) => place === 'two continents')?.regions.join(', ')}; measured 2020-06-05, source github.com/vitorenesduarte/fantoch.`,
       file: 'places.json',
       data: byPlacement,
       table: rowsTable(
@@ -172,7 +194,7 @@ async function sectionsOf(
       heading: 'By message delay',
       text: pageText.delays,
       charts: [await chart(delayChart(delays), 'Latency by message delay')],
-      caption: `Points: simulated, three nodes, seed ${samples.places.seed}, constant delays. Lines: the formulas.`,
+      caption: `Points: simulated, three nodes, seed ${samples.places.seed}, constant delays. Lines: the formulas. Those of 3PC and Paxos coincide, as do those of Multi-Paxos and Raft.`,
       file: 'delays.json',
       data: delays,
       table: rowsTable(
@@ -202,8 +224,8 @@ async function sectionsOf(
       heading: 'Throughput',
       text: pageText.throughput,
       charts: [
-        await chart(throughputChart(byClients, 'clients'), 'Throughput by clients'),
-        await chart(throughputChart(withLoss, 'loss'), 'Throughput by loss'),
+        await chart(throughputChart(byClients, 'clients'), 'Throughput by clients', panel),
+        await chart(throughputChart(withLoss, 'loss'), 'Throughput by loss', panel),
       ],
       caption: `Simulated, ${sampleNote(samples.throughput)}. The chart by loss has four clients, and ${samples.lossyThroughput.runs} runs for each point with loss.`,
       file: 'throughput.json',
@@ -224,7 +246,7 @@ async function sectionsOf(
       text: pageText.outages,
       charts: await Promise.all(
         outages.map((outage) =>
-          chart(outageChart(byOutage, outage), `Successful requests around a ${outage}`),
+          chart(outageChart(byOutage, outage), `Successful requests around a ${outage}`, panel),
         ),
       ),
       caption: `Simulated, ${sampleNote(samples.outages)} in the table. Grey: the time of the failure.`,

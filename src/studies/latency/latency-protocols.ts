@@ -109,24 +109,23 @@ const appendFirstWaiting = serverSetup.assign(({ context }) => ({
   waiting: context.waiting.slice(1),
 }));
 
-/**
- * Raft without group commit (batching the commands that arrive during an fsync). The Multi-Paxos model has no group
- * commit, so this variant is the fair comparison.
- */
+/** Raft without group commit (batching the commands that arrive during an fsync), which its model always has. */
 const raftWithoutGroupCommit = withProcesses(raft, (process) => ({
   ...process,
   machine: process.machine.provide({ actions: { appendWaiting: appendFirstWaiting } }),
 }));
 
-/** The protocols compared for throughput. Adjacent entries differ in one factor: the protocol, then group commit. */
-export const throughputCases: readonly LatencyProtocol[] = replicatedLogs.flatMap((protocol) =>
-  protocol.system === raft
+/** The protocols compared for throughput: each log without group commit, and with it. */
+export const throughputCases: readonly LatencyProtocol[] = replicatedLogs.flatMap((protocol) => {
+  const name = `${protocol.name}, group commit`;
+  const parameters = (nodes: number) => ({ ...protocol.parameters(nodes), groupCommit: true });
+  return protocol.system === raft
     ? [
         { ...protocol, system: raftWithoutGroupCommit },
-        { ...protocol, name: 'Raft, group commit' },
+        { ...protocol, name },
       ]
-    : [protocol],
-);
+    : [protocol, { ...protocol, name, parameters }];
+});
 
 /** How many of the other nodes must respond. */
 export function responsesNeeded(

@@ -48,13 +48,13 @@ function faultCell(row: ProtocolRow, fault: 'leaderCrash' | 'partition'): TableC
   if (row[fault] === 'blocks')
     return {
       value: 'blocks',
-      notes: [holdsLocks ? 'with its locks' : 'holds no locks'],
+      notes: [holdsLocks ? 'holds locks' : 'holds no locks'],
       tone: 'unknown',
     };
   const notes = [row.mayAbort[fault] && 'may abort', notesOf(row)[fault]];
   if (!row.isBlocked[fault]) return { value: 'available', notes, tone: 'holds' };
   // The clients of a log can move to the majority. The rows that an isolated participant has locked exist only there.
-  const isolated = holdsLocks ? 'participant blocks, with its locks' : 'replica blocks';
+  const isolated = holdsLocks ? 'participant blocks and holds locks' : 'replica blocks';
   return {
     value: 'majority decides',
     notes: [...notes, `the isolated ${isolated}`],
@@ -66,11 +66,13 @@ function faultCell(row: ProtocolRow, fault: 'leaderCrash' | 'partition'): TableC
 const formatNumber = (ms: number): string =>
   ms >= 100 ? formatCount(Math.round(ms)) : ms.toFixed(ms < 1 ? 2 : 1);
 
+export const formatMs = (ms: number): string => `${formatNumber(ms)}\u00a0ms`;
+
 function quantileCell(estimate: QuantileEstimate | null): TableCell {
   if (estimate === null) return { value: 'no data' };
   const [low, high] = [formatNumber(estimate.low), formatNumber(estimate.high)];
   return {
-    value: `${formatNumber(estimate.value)}\u00a0ms`,
+    value: formatMs(estimate.value),
     interval: low === high ? undefined : `${low}–${high}`,
   };
 }
@@ -96,7 +98,7 @@ function overloadNote({ sustainedPerSecond }: ProtocolRow, deployment: Deploymen
 
 const faults = 'After a fault that is never repaired';
 const cost = 'Cost until all know the outcome';
-const latency = 'Until the leader knows it';
+const latency = 'Time until the leader knows it (95 % CI)';
 
 export const protocolColumns: readonly TableColumn[] = [
   {
@@ -150,7 +152,7 @@ export const protocolColumns: readonly TableColumn[] = [
     run: 'cost',
     cell: ({ fsyncs, sequentialFsyncs }) => ({
       value: String(fsyncs),
-      notes: [`${sequentialFsyncs}\u00a0in series`],
+      notes: [`${sequentialFsyncs}\u00a0in\u00a0series`],
     }),
   },
   {

@@ -2,7 +2,6 @@
 import type { TopLevelSpec } from 'vega-lite';
 import { chart } from '../../reports/diagrams/charts.ts';
 import { code, heading, paragraph, table, withTone } from '../../reports/page/document.ts';
-import { colour } from '../../reports/page/palette.ts';
 import { shellCommand } from '../../reports/page/shell-command.ts';
 import { studyPage } from '../../reports/page/study-page.ts';
 import type { Study, StudyOptions } from '../study.ts';
@@ -13,12 +12,9 @@ import {
   describeDeployment,
   regionWarning,
 } from './deployment.ts';
-import {
-  measureProtocols,
-  type ProtocolData,
-  type ProtocolRow,
-  sampleSizes,
-} from './measure-protocols.ts';
+import { latencyBars } from './latency-bars.ts';
+import { measureProtocols, type ProtocolData, sampleSizes } from './measure-protocols.ts';
+import { formatMs, problems } from './protocol-cells.ts';
 import { runLinks } from './protocol-links.ts';
 import { methodNotes, protocolTable } from './protocol-table.ts';
 
@@ -42,7 +38,7 @@ export async function protocolStudy(options: StudyOptions): Promise<Study<Protoc
     title: 'The protocols in your deployment',
     summary: [
       `The protocols were simulated with ${describeDeployment(deployment)}.`,
-      'Compare only those that solve the same problem.',
+      'Compare the rows within a group, which solve the same problem.',
       explorer
         ? 'Each cell opens the run behind it, and each name a live cluster.'
         : 'The method is below the chart.',
@@ -58,10 +54,10 @@ export async function protocolStudy(options: StudyOptions): Promise<Study<Protoc
     ],
     sections: [
       {
-        heading: 'Two different problems',
+        heading: 'Different problems',
         text: commitVersusConsensus,
-        charts: [await chart(latencyChart(data.rows), 'Latency by protocol')],
-        caption: `Bars: p50. Lines: from p50 to p99. n = ${sizes.requests} requests each, seed ${seed}.`,
+        charts: [await chart(latencyChart(data), 'Latency by protocol')],
+        caption: `Bars: p50. Lines: from p50 to p99. The table has their intervals. n = ${sizes.requests} requests each, seed ${seed}.`,
         file: 'protocols.json',
         data,
       },
@@ -81,30 +77,11 @@ export async function protocolStudy(options: StudyOptions): Promise<Study<Protoc
   return { document: page, data, cells: [], explored: protocolSystems };
 }
 
-function latencyChart(rows: readonly ProtocolRow[]): TopLevelSpec {
-  const values = rows.flatMap(({ protocol, problem, p50Ms, p99Ms }) =>
-    p50Ms === null || p99Ms === null
-      ? []
-      : [{ protocol, problem, p50: p50Ms.value, p99: p99Ms.value }],
-  );
-  const y = { field: 'protocol', type: 'nominal', sort: null, title: null } as const;
-  const x = (field: string) => ({ field, type: 'quantitative', title: 'latency (ms)' }) as const;
-  const color = {
-    field: 'problem',
-    type: 'nominal',
-    sort: null,
-    scale: { range: [colour('violet'), colour('blue'), colour('teal')] },
-  } as const;
-  return {
-    data: { values },
-    width: 230,
-    height: { step: 26 },
-    layer: [
-      { mark: { type: 'bar', height: 14 }, encoding: { y, x: x('p50'), color } },
-      {
-        mark: { type: 'rule', color: colour('ink') },
-        encoding: { y, x: x('p50'), x2: { field: 'p99' } },
-      },
-    ],
-  };
+function latencyChart({ rows }: ProtocolData): TopLevelSpec {
+  const bars = rows.flatMap(({ protocol, problem, p50Ms, p99Ms }) => {
+    if (p50Ms === null || p99Ms === null) return [];
+    const label = `${protocol}: ${formatMs(p50Ms.value)}, p99 ${formatMs(p99Ms.value)}`;
+    return [{ group: problems[problem][0], label, ms: p50Ms.value, untilMs: p99Ms.value }];
+  });
+  return latencyBars(bars, 'time until the leader knows the outcome (ms)');
 }

@@ -53,7 +53,12 @@ export function protocolTable(data: ProtocolData, { runs, hasChecks }: TableLink
 function cellText(cell: TableCell, run?: string, check?: string): Text {
   const { value, interval, tone } = cell;
   const coloured = tone === undefined ? value : withTone(tone, value);
-  const notes = [interval, noteOf(cell), check && link(check, 'model check')];
+  // A word joiner keeps the interval on one line.
+  const notes = [
+    interval?.replace('–', '–\u2060'),
+    noteOf(cell),
+    check && link(check, 'model check'),
+  ];
   return notes.reduce<Text>(
     (text, note) => (note ? withNote(text, note) : text),
     run === undefined ? coloured : link(run, coloured),
@@ -86,12 +91,19 @@ export const protocolAdvice: Block = list(
 );
 
 /** The words for the effect of a fault, on every page. docs/terms.md has the same definitions. */
-export const faultTerms =
-  'Available: the request gets an outcome, possibly abort, although the fault is not repaired. Blocks: a live node cannot learn the outcome until the fault is repaired. Majority decides: the majority side is available, and a node on the other side blocks.';
+export const faultTerms = {
+  available: 'the request gets an outcome, possibly abort, although the fault is not repaired',
+  blocks: 'a live node cannot learn the outcome until the fault is repaired',
+  'majority decides':
+    'the majority side of a partition is available, and a node on the other side blocks',
+} as const;
 
 /** How each column is measured. */
 export function methodNotes({ deployment, failovers, rows }: ProtocolData): readonly Block[] {
   const requests = formatCount(rows[0]?.requests ?? 0);
+  const terms = Object.entries(faultTerms).map(
+    ([term, meaning]) => `The cell says “${term}” if ${meaning}.`,
+  );
   const notes = [
     [
       'Placement',
@@ -99,7 +111,7 @@ export function methodNotes({ deployment, failovers, rows }: ProtocolData): read
     ],
     [
       'Faults',
-      `Each cell has the worst result of injecting its fault at up to ${maxFaultTimes} moments of one request. The leader crashes alone. The partition cuts off the leader’s site, and the tolerated crashes are of whole sites, the leader’s first. In a saga, both hit only orchestrators. ${faultTerms} These are simulations, not proofs. Where a cell links to a model check, the checker tried every execution of a small configuration with the same kind of fault.`,
+      `Each cell has the worst result of injecting its fault at up to ${maxFaultTimes} moments of one request. The leader crashes alone. The partition cuts off the leader’s site, and the tolerated crashes are of whole sites, the leader’s first. In a saga, both hit only orchestrators. ${terms.join(' ')} These are simulations, not proofs. Where a cell links to a model check, the checker tried every execution of a small configuration with the same kind of fault.`,
     ],
     [
       'Failover',
