@@ -4,6 +4,7 @@ import { UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
 import type { ParameterSpecs, ParameterValues } from '../model/data/parameters.ts';
 import type { Scenario } from '../model/situation/scenario.ts';
+import type { Sweep } from '../model/system/sweep.ts';
 import { defineSystem, type System } from '../model/system/system.ts';
 import type { Nodes, View } from '../model/system/view.ts';
 import { Auditor, vacuity } from './audit.ts';
@@ -53,6 +54,8 @@ export interface RealServicesOptions<P extends ParameterSpecs, N extends Declara
   readonly settleWithinMs?: number;
   /** Default: one data centre, with a latency of 0.5 to 4 ms. */
   readonly scenarios?: Readonly<Record<string, Scenario>>;
+  /** Parameter sweeps by name, which `compare` runs. */
+  readonly sweeps?: Readonly<Record<string, Sweep>>;
 }
 
 const knownOptions: FieldsOf<RealServicesOptions<ParameterSpecs, Declarations>> = {
@@ -64,6 +67,7 @@ const knownOptions: FieldsOf<RealServicesOptions<ParameterSpecs, Declarations>> 
   endConditions: true,
   settleWithinMs: true,
   scenarios: true,
+  sweeps: true,
 };
 
 const dataCentre = {
