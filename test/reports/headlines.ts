@@ -50,12 +50,17 @@ export const headlines: Readonly<Record<string, (data: Data) => readonly (number
         rows.length - rejected.length,
       ];
     },
-    quorum: (data) =>
-      ['Three-phase commit', 'Paxos'].map(
-        (protocol) =>
-          onlyRow(data.latency.places, { protocol, nodes: 5, place: 'two continents' }).foundMs
-            .mean,
-      ),
+    quorum(data) {
+      const medianOf = (protocol: string, second: string) =>
+        data.latency.regions.find((row) => row.protocol === protocol && row.regions[1] === second)
+          ?.p50Ms.value;
+      return [
+        ...['Raft', 'Two-phase commit', 'Two-phase commit over Raft'].map((name) =>
+          medianOf(name, 'us-west-2'),
+        ),
+        ...['Raft', 'Two-phase commit over Raft'].map((name) => medianOf(name, 'us-east-2')),
+      ];
+    },
     outage(data) {
       const rowOf = (protocol: string) =>
         onlyRow(data.latency.outages, { protocol, outage: 'crash' });
@@ -132,7 +137,9 @@ export const headlines: Readonly<Record<string, (data: Data) => readonly (number
   };
 
 export function expectHeadline({ id, says }: Finding, data: Data): void {
-  const printed = says.match(/\b\d+(\.\d+)?\b/g) ?? [];
+  // Intervals, and the numbers in the names of regions, are not headlines.
+  const text = says.replaceAll(/\([\d.]+ to [\d.]+\)|\(±\s0\)|(?<=[a-z]-[a-z]+)-\d\b/g, '');
+  const printed = text.match(/\b\d+(\.\d+)?\b/g) ?? [];
   const expected = headlines[id]?.(data) ?? [];
   expect(printed, says).toEqual(
     expected.map((value, index) => value?.toFixed(printed[index]?.split('.')[1]?.length ?? 0)),

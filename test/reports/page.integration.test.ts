@@ -83,7 +83,7 @@ describe('the page', () => {
       const [drawings = 0] = await inspectPage(reportPage?.html ?? '', [[scheme, width]]);
       if (name === 'index.html') expect(drawings).toBe(4);
       // Runs are drawn when they are opened; test/reports/packed.test.ts opens one.
-      else expect(drawings).toBe(1);
+      else expect(drawings).toBe(0);
     },
   );
 });
