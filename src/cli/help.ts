@@ -19,7 +19,8 @@ export const commandSummaries = {
   workflow: 'Check a workflow file for hangs, unhandled errors and missing compensations.',
   alerts:
     'Test Prometheus alert rules against a simulated incident: which fire, how late, and how often falsely.',
-  compare: 'Measure the built-in protocols, or your own systems, side by side, and write a report.',
+  compare:
+    'Measure protocols, your own systems or their settings side by side, and write a report.',
   site: 'Write the lessons, labs, playground, manual and API reference as a static site.',
   lab: 'Start a lab of the course, or grade submissions.',
 } as const;
@@ -36,10 +37,10 @@ const commandGroups: Readonly<Record<string, readonly string[]>> = {
 /** The headings under which the options of all commands are listed, by their long names. */
 const optionGroups: Readonly<Record<string, string>> = {
   'What to test:':
-    'set workload scenario seed timing scope skip safety-only compensation undo model keyed no-keyed metrics instances',
+    'set sweep objective workload scenario seed timing scope skip safety-only compensation undo model keyed no-keyed metrics instances',
   'Faults:': 'faults crash for strategies',
   'Budget:':
-    'runs horizon max-states max-seconds max-steps counterexamples workers parts shard save',
+    'runs quick full horizon max-states max-seconds max-steps counterexamples workers parts shard save',
   'Search method:': 'fingerprints depth-first symmetry exact-key-order confirm',
   'Findings:': 'fail-on config baseline no-baseline update-baseline',
   'Output:': 'story verbose json trace picture export out against sarif',
@@ -266,7 +267,12 @@ Exit codes: 0 the rules were evaluated, 1 an expectation or a promtool test fail
       'table\nfor your settings: nodes, regions (or p50Ms and p99Ms), lossPercent, fsyncMs, perSecond and ' +
       `timeoutMs.\nExit code 0 means that no number or verdict contradicts its claim. \`${command} compare\nbefore.ts ` +
       'after.ts` runs your own systems under the same faults and checks them; exit code 1 means that one\nviolates a ' +
-      `property. The page is one self-contained file.\n\nExamples:\n  ${command} compare --quick\n  ${command} compare ` +
+      'property. The page is one self-contained file.\n\nWith one system and --set, or a system that declares `sweeps`, it ' +
+      'runs every combination of the values on the same seeds. An objective is NAME=lowest, NAME=highest, "NAME>=VALUE" or ' +
+      '"NAME<=VALUE", for requests, availability, errorRate, degradedRate, meanMs, p50Ms, p95Ms, p99Ms or ' +
+      'messagesPerRequest; a numeric parameter can also be lowest or highest. Exit code 1 means that a run violates a ' +
+      'property, that no setting meets the objectives, or that the winner fails on fresh seeds.' +
+      `\n\nExamples:\n  ${command} compare --quick\n  ${command} compare service --set concurrency=1,2,4 --quick\n  ${command} compare ` +
       `deployment --set regions=us-east-1,us-west-2,eu-west-1 fsyncMs=1\n  ${command} compare three-phase-commit ` +
       `--out report\n  ${command} compare raft --quick\n  ${command} compare latency --quick\n  ${command} compare ` +
       `paxos\n  ${command} compare resilience --quick\n${exitCodesHelp}`,

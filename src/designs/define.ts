@@ -25,6 +25,7 @@ const knownOptions: FieldsOf<AnyOptions> = {
   constraint: true,
   resendAfter: true,
   scenarios: true,
+  sweeps: true,
   fuzz: true,
 };
 

@@ -6,6 +6,7 @@ import type { ParameterSpecs, ParameterValues } from '../model/data/parameters.t
 import { canonical } from '../model/data/plain-data.ts';
 import type { Scenario } from '../model/situation/scenario.ts';
 import type { Property } from '../model/system/property.ts';
+import type { Sweep } from '../model/system/sweep.ts';
 import type { FuzzSpace } from '../model/system/system.ts';
 import { type Clients, type ServicesByName, type Stack, withClients } from './clients.ts';
 import { mapValues } from './data.ts';
@@ -45,6 +46,8 @@ export interface DesignOptions<
   /** How long the orchestrator waits for a response before it resends a request. Default `constant(200)`. */
   readonly resendAfter?: Distribution;
   readonly scenarios?: Readonly<Record<string, Scenario>>;
+  /** Parameter sweeps by name, which `compare` runs. */
+  readonly sweeps?: Readonly<Record<string, Sweep>>;
   /** What `fuzz` may vary, and the parameters whose smallest values must not be tried. */
   readonly fuzz?: FuzzSpace;
 }

@@ -149,6 +149,7 @@ export {
 } from './system/property.ts';
 export { describeScope, type FullScope, fullScope, type Scope } from './system/scope.ts';
 export type { State } from './system/state.ts';
+export type { Sweep } from './system/sweep.ts';
 export {
   type AnySystem,
   defineSystem,

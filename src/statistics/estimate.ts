@@ -5,7 +5,6 @@ const { studentt, normal } = jstat.jStat;
 
 /** The confidence level of all intervals. */
 const defaultConfidence = 0.95;
-const upperTailProbability = 1 - (1 - defaultConfidence) / 2;
 
 /** The mean of a metric over runs, with its confidence interval. */
 export interface Estimate {
@@ -82,14 +81,27 @@ export function estimateOf(
   confidence = defaultConfidence,
 ): Estimate {
   if (n === 1) return { n, mean, low: null, high: null, min, max };
-  const halfWidth =
-    studentt.inv(1 - (1 - confidence) / 2, n - 1) * Math.sqrt(squares / (n - 1) / n);
+  const halfWidth = studentQuantile(confidence, n - 1) * Math.sqrt(squares / (n - 1) / n);
   return { n, mean, low: mean - halfWidth, high: mean + halfWidth, min, max };
 }
 
+/** The half-width of a two-sided interval in standard errors, if these are estimated. */
+export function studentQuantile(confidence: number, degreesOfFreedom: number): number {
+  return studentt.inv(1 - (1 - confidence) / 2, degreesOfFreedom);
+}
+
+/** The half-width of a two-sided interval in standard errors, if these are known. */
+export function normalQuantile(confidence: number): number {
+  return normal.inv(1 - (1 - confidence) / 2, 0, 1);
+}
+
 /** A proportion with the Wilson score interval (1927), which stays correct near 0 and 1. */
-export function proportionEstimate(count: number, total: number): Share {
-  const z = normal.inv(upperTailProbability, 0, 1);
+export function proportionEstimate(
+  count: number,
+  total: number,
+  confidence = defaultConfidence,
+): Share {
+  const z = normalQuantile(confidence);
   const p = total === 0 ? 0 : count / total;
   const n = Math.max(total, 1);
   const middle = p + z ** 2 / (2 * n);

@@ -31,7 +31,7 @@ import { paint, paintVerdict, table, wrapText } from '../output/layout.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
 import { writeExplorers } from './explorer-pages.ts';
 
-export interface CompareArguments {
+interface CompareArguments {
   readonly out: string;
   readonly quick?: boolean;
   readonly json?: boolean;
@@ -54,6 +54,11 @@ export async function compareOwn(
     typed: subject.typed,
     system: requireMachines(subject),
   }));
+  const [only, ...others] = userSystems;
+  if (others.length === 0 && Object.keys(only?.system.sweeps ?? {}).length > 0) {
+    const { compareSweep } = await import('./compare-sweep.ts');
+    return compareSweep(subjects[0] as NamedSystem, flags, io);
+  }
   const out = await reportFolder(flags.out, 'own', io);
   const page = join(out, 'index.html');
   const data = join(out, 'data.json');

@@ -14,6 +14,7 @@ import {
 } from '../../studies/index.ts';
 import { standaloneStudies } from '../../studies/named-studies.ts';
 import { shellCommand } from '../arguments/arguments.ts';
+import { type SweepArguments, sweepOptions } from '../arguments/sweep-arguments.ts';
 import { namedSystem } from '../arguments/system-argument.ts';
 import { isWorkflowFile } from '../arguments/workflow-argument.ts';
 import { makeFolder, prepareReport, reportFolder } from '../files/report-folder.ts';
@@ -23,14 +24,11 @@ import { jsonDocument } from '../output/json-document.ts';
 import { wrapText } from '../output/layout.ts';
 import { taskProgressLine } from '../output/progress.ts';
 import { studyThreads } from '../threads/study-threads.ts';
-import type { CompareArguments } from './compare-own.ts';
 import { writeExplorers } from './explorer-pages.ts';
 
-/** The options of `compare` for built-in systems. */
-export interface ComparePageArguments extends CompareArguments {
+/** The options of `compare`. With `orders` or `deployment`, `set` has the settings of that study. */
+export interface ComparePageArguments extends SweepArguments {
   readonly full?: boolean;
-  /** The settings of `orders` or `deployment`. */
-  readonly set?: Readonly<Record<string, string>>;
 }
 
 export async function compareCommand(
@@ -39,12 +37,12 @@ export async function compareCommand(
   io: Io,
 ): Promise<ExitCode> {
   const { quick = false, full = false, json = false, set = {} } = flags;
+  const swept = sweptSystem(systems, flags, io);
+  if (swept !== undefined) {
+    const { compareSweep } = await import('./compare-sweep.ts');
+    return compareSweep(await namedSystem(swept, io.cwd), flags, io);
+  }
   if (systems.some((name) => isModule(name) || isWorkflowFile(name))) {
-    if (Object.keys(set).length > 0)
-      throw new UserError(
-        '--set applies only to `compare deployment` and `compare orders`; leave it out for modules',
-        'invalid-usage',
-      );
     if (full)
       throw new UserError(
         '--full applies only to the built-in studies; leave it out for modules',
@@ -80,7 +78,8 @@ export async function compareCommand(
   };
   const writeEarly = async (finishedPages: Comparison['pages']): Promise<void> => {
     await write(finishedPages);
-    if (!json) io.err(`${io.isLive ? '\r\u001b[K' : ''}The first page is ready: ${pages[0]}\n`);
+    if (!json && writtenExplorers.size === 0)
+      io.err(`${io.isLive ? '\r\u001b[K' : ''}The first page is ready: ${pages[0]}\n`);
     // Writes the explorer pages now rather than at the end, while the workers keep the other cores busy.
     await writeMissingExplorers(reportSystems);
   };
@@ -114,6 +113,33 @@ export async function compareCommand(
     if (out !== flags.out) io.out(wrapText(otherReportNote(flags.out), io.width));
   }
   return isEqual ? 0 : 1;
+}
+
+/** The system to sweep, if an option asks for a sweep. With a study, or without a system, `--set` does not. */
+function sweptSystem(
+  systems: readonly string[],
+  flags: ComparePageArguments,
+  io: Io,
+): string | undefined {
+  const [system, ...others] = systems;
+  const study = systems.find((name) => standaloneStudies.includes(name));
+  const setsParameters = flags.set !== undefined && system !== undefined && study === undefined;
+  const option = setsParameters ? 'set' : sweepOptions.find((name) => flags[name] !== undefined);
+  if (option === undefined) return undefined;
+  if (flags.full === true)
+    throw new UserError(
+      '--full applies only to the built-in studies; give a sweep more seeds with --runs',
+      'invalid-usage',
+    );
+  if (system !== undefined && others.length === 0 && study === undefined) return system;
+  const problem =
+    study === undefined
+      ? `${systems.length === 0 ? 'none is' : `${systems.length} are`} named`
+      : `"${study}" is a study`;
+  throw new UserError(
+    `--${option} belongs to a sweep of one system, but ${problem}; write ${io.commandName} compare SYSTEM --set NAME=A,B,C`,
+    'invalid-usage',
+  );
 }
 
 function setArguments(set: Readonly<Record<string, string>>): readonly string[] {

@@ -1,23 +1,62 @@
 /** Declares the commands for reports and the course: `compare`, `site` and `lab`. */
 import { Option } from 'commander';
-import { collectPairs, parsePositiveNumber } from '../arguments/arguments.ts';
+import {
+  collectPairs,
+  parsePositiveNumber,
+  parseSeed,
+  positiveIntegerParser,
+} from '../arguments/arguments.ts';
 import type { ComparePageArguments } from '../commands/compare.ts';
 import type { LabArguments } from '../commands/lab.ts';
 import type { SiteArguments } from '../commands/site.ts';
-import { type Declarations, jsonOption } from './shared.ts';
+import {
+  type Declarations,
+  jsonOption,
+  shardOption,
+  workersOption,
+  workloadOption,
+} from './shared.ts';
 
 export function declarePublishing({ add, io, finish, finishLong }: Declarations): void {
   add('compare', '[SYSTEM ...] [options]')
     .argument('[systems...]', 'built-in names, modules or workflow files; default: all studies')
     .option('--out <folder>', 'the output folder for the pages and data.json', 'report')
-    .option('--quick', 'use fewer points in parameter sweeps')
+    .option('--quick', 'smaller samples; in a sweep, 5 runs of a setting')
     .option('--full', 'all studies with large samples; takes many minutes')
     .addOption(
       new Option(
         '--set <name=value...>',
-        'settings of "deployment" or "orders", as in nodes=5',
+        'values to sweep, as in attempts=1,3; or settings of "deployment" or "orders"',
       ).argParser(collectPairs('--set')),
     )
+    .option(
+      '--objective <objective...>',
+      'what a sweep selects by, as in "availability>=99%" p99Ms=lowest',
+    )
+    .option('--sweep <name>', 'a sweep that the system declares; default: the first')
+    .option(
+      '--scenario <name>',
+      'the scenario of a sweep; default: the first that the system declares',
+    )
+    .addOption(workloadOption)
+    .option(
+      '--faults <file>',
+      'a fault file or preset for a sweep, in addition to the faults of the scenario',
+    )
+    .option('--seed <seed>', 'the base seed of a sweep; default 1', parseSeed)
+    .option(
+      '--horizon <ms>',
+      'time limit of each run of a sweep, in virtual time',
+      parsePositiveNumber('--horizon', 'milliseconds'),
+    )
+    .option(
+      '--runs <n>',
+      'the most runs of one setting; default 20',
+      positiveIntegerParser('--runs', 'runs'),
+    )
+    .addOption(workersOption)
+    .option('--parts <dir>', 'store the runs of a sweep in this folder; running it again resumes')
+    .addOption(shardOption)
     .addOption(jsonOption)
     .action((systems: readonly string[], flags: ComparePageArguments) =>
       finishLong(async () => {

@@ -1,6 +1,6 @@
 /** The interface for declaring a sub-command, and the options that several of them share. */
 import { type Command, Option } from 'commander';
-import { collectPairs } from '../arguments/arguments.ts';
+import { collectPairs, parseShard, positiveIntegerParser } from '../arguments/arguments.ts';
 import type { commandSummaries } from '../help.ts';
 import type { ExitCode, Io } from '../io.ts';
 
@@ -21,6 +21,14 @@ export const workloadOption = new Option(
   '--workload <file>',
   'a workload file; it replaces the workload of the scenario',
 );
+export const workersOption = new Option(
+  '--workers <n>',
+  'threads for many runs; default: one per core. The result does not depend on it',
+).argParser(positiveIntegerParser('--workers', 'threads', 1_000));
+export const shardOption = new Option(
+  '--shard <i/n>',
+  'with --parts: run only shard I of N, for example on one of N machines',
+).argParser(parseShard);
 export const jsonOption = new Option('--json', 'print one JSON document on standard output');
 export const traceExportOption = new Option(
   '--export <format...>',

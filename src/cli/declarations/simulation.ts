@@ -3,7 +3,6 @@ import {
   parsePicturePath,
   parsePositiveNumber,
   parseSeed,
-  parseShard,
   positiveIntegerParser,
 } from '../arguments/arguments.ts';
 import type { RunArguments } from '../arguments/run-arguments.ts';
@@ -13,8 +12,10 @@ import {
   type Declarations,
   jsonOption,
   setOption,
+  shardOption,
   traceExportOption,
   verboseOption,
+  workersOption,
   workloadOption,
 } from './shared.ts';
 
@@ -22,7 +23,6 @@ import {
 const maxRuns = 1_000_000;
 /** The maximum number of runs with --parts, which writes one file per 1,000 runs. */
 const maxRunsInParts = 10_000_000_000;
-const maxWorkers = 1_000;
 
 export function declareSimulation({ add, io, finish }: Declarations): void {
   add('run', 'SYSTEM [options]')
@@ -37,16 +37,8 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
       '--parts <dir>',
       'store totals of the runs in this folder, for `merge`; running it again resumes',
     )
-    .option(
-      '--shard <i/n>',
-      'with --parts: run only shard I of N, for example on one of N machines',
-      parseShard,
-    )
-    .option(
-      '--workers <n>',
-      'threads for many runs; default: one per core. The result does not depend on it',
-      positiveIntegerParser('--workers', 'threads', maxWorkers),
-    )
+    .addOption(shardOption)
+    .addOption(workersOption)
     .option(
       '--against <system>',
       'run another system with the same seeds, and print the differences',
@@ -105,11 +97,7 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
     .addOption(workloadOption)
     .option('--faults <preset>', 'a preset or fault file for all runs; default: generated faults')
     .option('--strategies <names>', 'any of faults,nemesis,walks,guided; default: all that apply')
-    .option(
-      '--workers <n>',
-      'threads; default: one per core. The result does not depend on it',
-      positiveIntegerParser('--workers', 'threads', maxWorkers),
-    )
+    .addOption(workersOption)
     .option(
       '--out <dir>',
       'folder for the run file and the test of each violation; default violations',

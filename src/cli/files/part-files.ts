@@ -54,7 +54,9 @@ export interface Parts {
   readonly write: (block: number, content: Block) => Promise<void>;
 }
 
-const headerFile = 'runs.json';
+export const headerFile = 'runs.json';
+/** The description in the parts folder of a sweep. */
+export const sweepHeaderFile = 'sweep.json';
 const headerSchema = objectSchema<
   PartsHeader & { readonly counterpoint: 'parts'; readonly version: 1 }
 >(
@@ -78,6 +80,7 @@ export async function openParts(
   context: Place,
 ): Promise<Parts> {
   const path = join(folder, headerFile);
+  await rejectSweepFolder(folder, 'name another folder', context);
   await mkdir(resolve(context.cwd ?? '.', folder), { recursive: true }).catch((error: unknown) => {
     throw new UserError(`${folder} cannot be created: ${fileReason(error)}`, 'file-unwritable');
   });
@@ -92,6 +95,7 @@ export async function openParts(
 /** Opens a folder of parts to read them. */
 export async function readParts(folder: string, context: Place): Promise<Parts> {
   const path = join(folder, headerFile);
+  await rejectSweepFolder(folder, 'repeat its `compare` command without --shard', context);
   if (!(await exists(path, context)))
     throw new UserError(
       `${folder} has no ${headerFile}, so it contains no results; write them with \`run SYSTEM --seed 1 --runs ` +
@@ -99,6 +103,12 @@ export async function readParts(folder: string, context: Place): Promise<Parts> 
       'invalid-checkpoint',
     );
   return loadParts(folder, await readText(path, context), context);
+}
+
+async function rejectSweepFolder(folder: string, fix: string, context: Place): Promise<void> {
+  if (await exists(join(folder, headerFile), context)) return;
+  if (await exists(join(folder, sweepHeaderFile), context))
+    throw new UserError(`${folder} holds the runs of a sweep; ${fix}`, 'invalid-checkpoint');
 }
 
 function assertSameRuns(folder: string, stored: PartsHeader, current: PartsHeader): void {

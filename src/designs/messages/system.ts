@@ -27,7 +27,7 @@ export function messageLevel(
 ): AnySystem {
   const { name, description, parameters = {}, scenarios, resendAfter = constant(200) } = options;
   const { constraint } = design;
-  const { fuzz } = options;
+  const { fuzz, sweeps } = options;
   const toDesignView = (view: View) => designView(design, view);
   return defineSystem({
     name,
@@ -45,6 +45,7 @@ export function messageLevel(
     display: designDisplay,
     ...(description !== undefined && { description }),
     ...(scenarios && { scenarios }),
+    ...(sweeps && { sweeps }),
     // With the central engine, fewer orchestrators would be the same system again.
     fuzz: {
       ...fuzz,

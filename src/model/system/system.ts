@@ -15,6 +15,7 @@ import { type Properties, type Property, resolveProperties, type Timing } from '
 import type { RealServices } from './real-services.ts';
 import type { Scope } from './scope.ts';
 import { areDeclared, type Stage, withOwnStages } from './stage.ts';
+import type { Sweep } from './sweep.ts';
 import { validateSystemDefinition, validateVariation } from './system-rules.ts';
 import type { Nodes, View } from './view.ts';
 
@@ -127,6 +128,8 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   /** Ratios by name: `{ amplification: { of: 'messagesByType.call.sent', per: 'operations.arrived' } }`. */
   readonly ratios?: Readonly<Record<string, Ratio>>;
   readonly scenarios?: Readonly<Record<string, Scenario>>;
+  /** Parameter sweeps by name. `compare` runs the first, unless it is given other systems too. */
+  readonly sweeps?: Readonly<Record<string, Sweep>>;
   /** What `fuzz` may vary, in addition to faults and the order of events. */
   readonly fuzz?: FuzzSpace;
   /** What the cluster view shows of the processes and messages. */
@@ -255,6 +258,7 @@ export function variant<P extends ParameterSpecs, N extends Nodes, O>(
         | 'network'
         | 'symmetry'
         | 'scenarios'
+        | 'sweeps'
         | 'fuzz'
         | 'starts'
         | 'constraint'

@@ -1,4 +1,5 @@
 /** Series as tables for other tools: CSV and JSON Lines. */
+import { textCell } from '../../model/data/csv.ts';
 import { numberText } from '../promql/aggregate.ts';
 import { metricName, type SeriesStore } from '../series.ts';
 
@@ -38,14 +39,6 @@ function headersOf(labels: readonly string[]): readonly string[] {
     usedNames.add(header.toLowerCase());
     return header;
   });
-}
-
-/** Escapes a CSV cell. A leading apostrophe keeps a spreadsheet from evaluating the text (OWASP, "CSV Injection"). */
-function textCell(text: string): string {
-  const isFormula = /^['\s]*[=+\-@]/.test(text) && !/^-\d+(\.\d+)?$/.test(text);
-  const safe = isFormula ? `'${text}` : text;
-  // In many locales a spreadsheet also splits at semicolons.
-  return /[",;\t\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
 /**

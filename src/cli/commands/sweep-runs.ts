@@ -1,0 +1,107 @@
+/** Executes the rounds of a sweep: from stored parts or in threads, with progress. */
+import { availableParallelism } from 'node:os';
+import { isUserError, UserError } from '../../model/data/errors.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import type { ManyOptions } from '../../statistics/index.ts';
+import { seedOf } from '../../statistics/slices.ts';
+import type { Setting, SweepPlan } from '../../statistics/sweep/plan.ts';
+import type { RunSample } from '../../statistics/sweep/samples.ts';
+import type { Batch, Executor } from '../../statistics/sweep/sweep.ts';
+import { settingText, variedNames } from '../../studies/own/sweep-text.ts';
+import { codeFingerprint } from '../arguments/code-fingerprint.ts';
+import type { SweepArguments } from '../arguments/sweep-arguments.ts';
+import { asUserError, type NamedSystem } from '../arguments/system-argument.ts';
+import { openSweepParts, type SweepParts } from '../files/sweep-parts.ts';
+import type { Io } from '../io.ts';
+import { pluralize } from '../output/formatting.ts';
+import { wrapText } from '../output/layout.ts';
+import { taskProgressLine } from '../output/progress.ts';
+import { sweepPool } from '../threads/sweep-pool.ts';
+
+export interface SweepJob {
+  readonly subject: NamedSystem;
+  readonly system: AnySystem;
+  readonly plan: SweepPlan;
+  /** The options of every run, without the parameters. */
+  readonly options: ManyOptions;
+  readonly flags: SweepArguments;
+}
+
+/** Calls `use` with an executor, and ends its threads afterwards. */
+export async function withExecutor<T>(
+  { subject, system, plan, options, flags }: SweepJob,
+  io: Io,
+  use: (execute: Executor) => Promise<T>,
+): Promise<T> {
+  const { typed } = subject;
+  const { runs: _, ...shared } = options;
+  const stored: SweepParts =
+    flags.parts === undefined
+      ? (_batch, compute) => compute()
+      : await openSweepParts(
+          flags.parts,
+          { typed, code: await codeFingerprint(subject, io.cwd), options: shared },
+          io,
+        );
+  const workers = flags.workers ?? (flags.shard === undefined ? availableParallelism() : 1);
+  const pool = sweepPool(system, typed, io.cwd, workers);
+  const nameOf = (parameters: Setting): string => settingText(parameters, variedNames(plan));
+  let hasViolation = false;
+
+  async function sample({ setting, from, count }: Batch): Promise<readonly RunSample[]> {
+    const parameters = plan.settings[setting] as Setting;
+    const runs = await stored({ parameters, from, count }, () =>
+      pool.sample({ ...options, parameters }, from, count).catch((thrown: unknown) => {
+        const error = asUserError(subject, thrown);
+        throw isUserError(error)
+          ? new UserError(
+              `with ${nameOf(parameters)}: ${error.message}`,
+              error.code ?? 'invalid-input',
+            )
+          : error;
+      }),
+    );
+    // The first violation is reported at once, so that neither Ctrl-C nor an error in another run can hide it.
+    const violating = runs.find(({ violated }) => violated.length > 0);
+    if (violating !== undefined && !hasViolation) {
+      hasViolation = true;
+      const found = `The run ${seedOf(options.seed, violating.index)} with ${nameOf(parameters)} violates: ${violating.violated.join(', ')}. The sweep continues.`;
+      io.err(`${io.isLive ? '\r\u001b[K' : ''}${wrapText(found, io.width)}`);
+    }
+    return runs;
+  }
+
+  const execute: Executor = async (batches, isConfirmation) => {
+    const line = taskProgressLine(io, flags.json === true);
+    const settings = new Set(batches.map(({ setting }) => setting)).size;
+    const of = batches.reduce((sum, { count }) => sum + count, 0);
+    const what = `${pluralize(of, 'run')} of ${isConfirmation ? 'the winner on fresh seeds' : `${settings} of ${pluralize(plan.settings.length, 'setting')}`}`;
+    const progress = { what, done: 0, of };
+    const results: (readonly RunSample[])[] = [];
+    const errors = new Map<number, unknown>();
+    let next = 0;
+    const work = async (): Promise<void> => {
+      while (next < batches.length && errors.size === 0) {
+        const index = next++;
+        try {
+          results[index] = await sample(batches[index] as Batch);
+          progress.done += results[index].length;
+          line.show(progress);
+        } catch (error) {
+          errors.set(index, error);
+        }
+      }
+    };
+    line.show(progress);
+    await Promise.all(Array.from({ length: pool.size }, work));
+    line.end();
+    // The error of the earliest batch is the one that a single thread would report.
+    if (errors.size > 0) throw errors.get(Math.min(...errors.keys()));
+    return results;
+  };
+  try {
+    return await use(execute);
+  } finally {
+    await pool.close();
+  }
+}

@@ -1,0 +1,120 @@
+/** The result of a sweep, as plain data. */
+import type { Verdict } from '../../model/system/property.ts';
+import { type MetricName, metricNames, metrics } from './metrics.ts';
+import type { Objectives } from './objectives.ts';
+import type { Setting, SweepPlan } from './plan.ts';
+import { judgeBounds, type Standing } from './race.ts';
+import type { RunSample } from './samples.ts';
+import { type Interval, intervalOf } from './sectioning.ts';
+
+type Runs = readonly RunSample[];
+
+/** What some runs of one setting show. */
+export interface Measured {
+  readonly parameters: Setting;
+  readonly runs: number;
+  /** With 95 % confidence intervals. Null if there is no observation. */
+  readonly metrics: Readonly<Record<MetricName, Interval | null>>;
+  /** For each violated property, the number of runs that violate it and the index of the first. */
+  readonly violations: readonly {
+    readonly property: string;
+    readonly runs: number;
+    readonly firstRun: number;
+  }[];
+  /** The first run whose verdict is unknown, and why. */
+  readonly unknown?: { readonly reason: string; readonly firstRun: number };
+}
+
+export interface SettingResult extends Measured {
+  /** Absent without objectives, and in an unfinished sweep. */
+  readonly standing?: Standing;
+}
+
+/** The runs of the winner on fresh seeds. They took no part in its selection, so their estimates are unbiased by it. */
+export interface Confirmation extends Measured {
+  readonly outcome: 'confirmed' | 'failed' | 'inconclusive';
+}
+
+export interface SweepResult extends Objectives, Pick<SweepPlan, 'vary' | 'runs'> {
+  readonly complete: boolean;
+  /**
+   * `violated` if any run violates a property, no setting meets the bounds, or the confirmation fails. `holds` says
+   * nothing about other runs.
+   */
+  readonly verdict: Verdict;
+  readonly settings: readonly SettingResult[];
+  readonly confirmation?: Confirmation;
+}
+
+const confidence = 0.95;
+
+/** Without `end`, the sweep is unfinished. */
+export function resultOf(
+  plan: SweepPlan,
+  samples: readonly Runs[],
+  end?: { readonly standings: readonly Standing[] | undefined; readonly confirmation: Runs },
+): SweepResult {
+  const { vary, runs, bounds, goal } = plan;
+  const settings = plan.settings.map((parameters, index): SettingResult => {
+    const standing = end?.standings?.[index];
+    return { ...measure(parameters, samples[index] ?? []), ...(standing && { standing }) };
+  });
+  const winner = settings.find(({ standing }) => standing === 'best');
+  const confirmation = winner && end && confirm(plan, winner, end.confirmation);
+  const complete = end !== undefined;
+  return {
+    complete,
+    verdict: verdictOf(settings, confirmation, complete),
+    vary,
+    runs,
+    bounds,
+    ...(goal && { goal }),
+    settings,
+    ...(confirmation && { confirmation }),
+  };
+}
+
+function measure(parameters: Setting, runs: Runs): Measured {
+  const isVacuous = runs.every(({ vacuity }) => vacuity !== undefined);
+  const doubtful =
+    runs.find(({ doubt }) => doubt !== undefined) ?? (isVacuous ? runs[0] : undefined);
+  const intervals = metricNames.map((name) => [name, intervalOf(metrics[name], runs, confidence)]);
+  return {
+    parameters,
+    runs: runs.length,
+    metrics: Object.fromEntries(intervals),
+    violations: [...new Set(runs.flatMap(({ violated }) => violated))].map((property) => {
+      const violating = runs.filter(({ violated }) => violated.includes(property));
+      return { property, runs: violating.length, firstRun: (violating[0] as RunSample).index };
+    }),
+    ...(doubtful && {
+      unknown: { reason: doubtful.doubt ?? doubtful.vacuity ?? '', firstRun: doubtful.index },
+    }),
+  };
+}
+
+function confirm({ bounds }: SweepPlan, winner: Measured, runs: Runs): Confirmation {
+  const measured = measure(winner.parameters, runs);
+  const standing = judgeBounds(bounds, runs, confidence);
+  if (standing === 'violated' || standing === 'misses') return { ...measured, outcome: 'failed' };
+  const isCertain = standing === 'meets' && (measured.unknown ?? winner.unknown) === undefined;
+  return { ...measured, outcome: isCertain ? 'confirmed' : 'inconclusive' };
+}
+
+function verdictOf(
+  settings: readonly SettingResult[],
+  confirmation: Confirmation | undefined,
+  isComplete: boolean,
+): Verdict {
+  const isViolated =
+    settings.some(({ violations }) => violations.length > 0) ||
+    settings.every(({ standing }) => standing === 'misses') ||
+    confirmation?.outcome === 'failed';
+  if (isViolated) return 'violated';
+  if (confirmation !== undefined) return confirmation.outcome === 'confirmed' ? 'holds' : 'unknown';
+  const isSound = ({ unknown }: Measured): boolean => unknown === undefined;
+  const holds = settings.some(({ standing }) => standing !== undefined)
+    ? settings.some((setting) => setting.standing === 'meets' && isSound(setting))
+    : settings.every(isSound) && settings.some(({ metrics }) => metrics.availability !== null);
+  return isComplete && holds ? 'holds' : 'unknown';
+}

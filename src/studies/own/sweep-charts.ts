@@ -1,0 +1,185 @@
+/** The chart of one metric of a sweep: lines over a numeric parameter if there are few, else one row per setting. */
+import type { TopLevelSpec } from 'vega-lite';
+import type { ChartSpec } from '../../reports/diagrams/charts.ts';
+import { colour } from '../../reports/page/palette.ts';
+import { type MetricName, metrics } from '../../statistics/sweep/metrics.ts';
+import type { SettingResult, SweepResult } from '../../statistics/sweep/result.ts';
+import { type Series, seriesChart } from '../series-chart.ts';
+import {
+  limitText,
+  notableSettings,
+  numberText,
+  settingText,
+  standingOf,
+  standingTones,
+  unitOf,
+  variedNames,
+} from './sweep-text.ts';
+
+const maxLines = 6;
+const maxRows = 24;
+
+/** Undefined if no setting has a value. Settings with a violation are left out, since their runs may have ended early. */
+export function sweepChart(
+  result: SweepResult,
+  metric: MetricName,
+): { readonly spec: ChartSpec; readonly caption: string } | undefined {
+  const sound = result.settings.filter(({ violations }) => violations.length === 0);
+  const settings = sound.filter((setting) => setting.metrics[metric] !== null);
+  if (settings.length === 0) return undefined;
+  const sizeOf = (name: string): number => result.vary[name]?.length ?? 0;
+  const [axis] = variedNames(result)
+    .filter((name) => typeof result.vary[name]?.[0] === 'number' && sizeOf(name) > 2)
+    .filter((name) => result.settings.length / sizeOf(name) <= maxLines)
+    .toSorted((a, b) => sizeOf(b) - sizeOf(a));
+  const drawn = { ...result, settings };
+  const notes = [
+    metrics[metric].unit === 'ms' &&
+      'Failed requests are omitted, so read this with the availability.',
+    'Bars are 95 % confidence intervals.',
+    axis !== undefined && settings.some(isSelected) && 'The ring marks the selected setting.',
+    axis === undefined &&
+      settings.length > maxRows &&
+      `These are ${maxRows} of ${settings.length} settings.`,
+    sound.length < result.settings.length && 'Settings with a violation are not drawn.',
+  ];
+  return {
+    spec: axis === undefined ? rowChart(drawn, metric) : lineChart(drawn, metric, axis),
+    caption: notes.filter(Boolean).join(' '),
+  };
+}
+
+const isSelected = ({ standing }: SettingResult): boolean => standing === 'best';
+const scaleOf = (metric: MetricName): number => (metrics[metric].unit === 'share' ? 100 : 1);
+
+function pointOf(setting: SettingResult, metric: MetricName) {
+  const { value = 0, low, high } = setting.metrics[metric] ?? {};
+  const scale = scaleOf(metric);
+  return { y: scale * value, low: scale * (low ?? value), high: scale * (high ?? value) };
+}
+
+const boundsOn = ({ bounds }: SweepResult, metric: MetricName) =>
+  bounds
+    .filter((bound) => bound.metric === metric)
+    .map((bound) => ({ y: scaleOf(metric) * bound.value, text: limitText(bound) }));
+
+/** The axis of the availability need not start at 0, where 99 % and 100 % would look the same. */
+function axisOf(metric: MetricName) {
+  const unit = unitOf(metric).trim();
+  const title = `${metrics[metric].label}${unit === '' ? '' : ` (${unit})`}`;
+  return { title, hasZero: metric !== 'availability' };
+}
+
+function lineChart(result: SweepResult, metric: MetricName, axis: string): ChartSpec {
+  const others = variedNames(result).filter((name) => name !== axis);
+  const at = (setting: SettingResult) => ({
+    x: Number(setting.parameters[axis]),
+    ...pointOf(setting, metric),
+  });
+  const seriesOf = ({ parameters }: SettingResult): string => settingText(parameters, others);
+  const ticks = (result.vary[axis] as readonly number[]).toSorted((a, b) => a - b);
+  const [first = 0, last = 0] = [ticks[0], ticks.at(-1)];
+  const measured = [...new Set(result.settings.map(seriesOf))].map((name): Series => {
+    const marks = result.settings
+      .filter((setting) => seriesOf(setting) === name)
+      .map(at)
+      .sort((a, b) => a.x - b.x);
+    const line = marks.map(({ x, y }) => ({ x, y }));
+    return { ...(others.length > 0 && { name }), marks, line };
+  });
+  const bounds = boundsOn(result, metric).map(
+    ({ y, text }): Series => ({
+      name: text,
+      hue: 'ink',
+      isDashed: true,
+      line: [first, last].map((x) => ({ x, y })),
+    }),
+  );
+  const values = measured.flatMap(({ marks = [] }) => marks.map(({ y }) => y));
+  const isSpread = Math.min(...values) > 0 && Math.max(...values) / Math.min(...values) > 30;
+  return seriesChart({
+    x: {
+      title: axis,
+      hasZero: false,
+      isLogarithmic: first > 0 && last / first >= 8,
+      ...(ticks.length <= 8 && { ticks }),
+    },
+    y: { ...axisOf(metric), isLogarithmic: isSpread && metrics[metric].unit === 'ms' },
+    series: [...measured, ...bounds],
+    published: result.settings.filter(isSelected).map(at),
+  });
+}
+
+/** The label stands above its mark, so that long names leave the plot its width. */
+function rowChart(result: SweepResult, metric: MetricName): ChartSpec {
+  const values = notableSettings(result, maxRows).map((setting) => {
+    const standing = standingOf(setting);
+    const value = `${numberText(metric, setting.metrics[metric]?.value ?? 0)}${unitOf(metric)}`;
+    return {
+      ...pointOf(setting, metric),
+      row: settingText(setting.parameters, variedNames(result)),
+      value: standing === '' ? value : `${value}, ${standing}`,
+      colour: colour(standingTones[standing] === 'holds' ? 'green' : 'blue'),
+    };
+  });
+  const { title, hasZero } = axisOf(metric);
+  const x = (field: string) => ({
+    field,
+    type: 'quantitative',
+    title,
+    scale: { zero: hasZero },
+    axis: { tickCount: 5, grid: false },
+  });
+  const y = {
+    field: 'row',
+    type: 'nominal',
+    sort: null,
+    scale: { type: 'band', padding: 0 },
+    axis: {
+      title: null,
+      labels: false,
+      ticks: false,
+      domain: false,
+      grid: true,
+      tickBand: 'extent',
+    },
+  };
+  const mark = { yOffset: 9, color: { expr: 'datum.colour' } };
+  const data = { values: boundsOn(result, metric) };
+  const bounds = [
+    {
+      data,
+      mark: { type: 'rule', color: colour('faint'), strokeDash: [2, 4] },
+      encoding: { x: x('y') },
+    },
+    {
+      data,
+      mark: { type: 'text', y: -10, align: 'right' },
+      encoding: { x: x('y'), text: { field: 'text' } },
+    },
+  ];
+  return ({ width }) =>
+    ({
+      data: { values },
+      height: { step: 42 },
+      layer: [
+        ...(data.values.length > 0 ? bounds : []),
+        {
+          mark: { type: 'text', x: 0, dy: -7, align: 'left', limit: width - 130 },
+          encoding: { y, text: { field: 'row' } },
+        },
+        {
+          mark: { type: 'text', x: 'width', dy: -7, align: 'right' },
+          encoding: { y, text: { field: 'value' } },
+        },
+        {
+          mark: { type: 'rule', strokeWidth: 2, ...mark },
+          encoding: { y, x: x('low'), x2: { field: 'high' } },
+        },
+        {
+          mark: { type: 'point', filled: true, size: 50, opacity: 1, ...mark },
+          encoding: { y, x: x('y') },
+        },
+      ],
+    }) as TopLevelSpec;
+}

@@ -1,0 +1,238 @@
+/** What a sweep has found, in sentences: violations first, then the answer to the objectives, then what limits it. */
+import type { Verdict } from '../../model/system/property.ts';
+import { metrics } from '../../statistics/sweep/metrics.ts';
+import { hasObjectives, type Setting } from '../../statistics/sweep/plan.ts';
+import { judgeBound, type Standing } from '../../statistics/sweep/race.ts';
+import type { Confirmation, Measured, SweepResult } from '../../statistics/sweep/result.ts';
+import { minSections } from '../../statistics/sweep/sectioning.ts';
+import {
+  boundText,
+  countOf,
+  estimateText,
+  objectiveMetrics,
+  settingText,
+  variedNames,
+} from './sweep-text.ts';
+
+export interface SweepFinding {
+  /** One or two words, such as `Best`. */
+  readonly label: string;
+  readonly tone?: Verdict;
+  readonly text: string;
+  /** A run that shows it. */
+  readonly run?: { readonly parameters: Setting; readonly index: number };
+}
+
+/** A sentence names at most this many settings. The table has all of them. */
+const maxNamed = 5;
+
+export function sweepFindings(result: SweepResult): readonly SweepFinding[] {
+  return [
+    ...violations(result),
+    ...(result.complete && hasObjectives(result) ? answers(result) : []),
+    ...limits(result),
+  ];
+}
+
+const nameOf = (result: SweepResult, { parameters }: Measured): string =>
+  settingText(parameters, variedNames(result));
+
+function namesOf(result: SweepResult, settings: readonly Measured[]): string {
+  const names = settings.slice(0, maxNamed).map((setting) => nameOf(result, setting));
+  const others = settings.length - names.length;
+  return `${names.join('; ')}${others > 0 ? `; and ${others} more` : ''}`;
+}
+
+const withStanding = ({ settings }: SweepResult, wanted: Standing) =>
+  settings.filter(({ standing }) => standing === wanted);
+
+/** One finding for each violated property, with a run that violates it. */
+function violations(result: SweepResult): readonly SweepFinding[] {
+  const measured = [...result.settings, ...(result.confirmation ? [result.confirmation] : [])];
+  const properties = new Set(
+    measured.flatMap(({ violations }) => violations.map(({ property }) => property)),
+  );
+  return [...properties].map((property) => {
+    const found = measured.flatMap((setting) =>
+      setting.violations
+        .filter((one) => one.property === property)
+        .map((one) => ({ setting, ...one })),
+    );
+    const [{ setting, firstRun }] = found as [(typeof found)[number]];
+    const total = (count: (one: (typeof found)[number]) => number) =>
+      found.reduce((sum, one) => sum + count(one), 0);
+    const subject = property === 'stuck' ? 'The system is stuck' : `"${property}" is violated`;
+    return {
+      label: 'Violated',
+      tone: 'violated',
+      text: `${subject} in ${total(({ runs }) => runs)} of ${countOf(
+        total((one) => one.setting.runs),
+        'run',
+      )} with ${namesOf(
+        result,
+        found.map((one) => one.setting),
+      )}. A run can end at its violation, so these settings have no reliable figures.`,
+      run: { parameters: setting.parameters, index: firstRun },
+    };
+  });
+}
+
+function answers(result: SweepResult): readonly SweepFinding[] {
+  const [winner] = withStanding(result, 'best');
+  const [tied, meeting, undecided] = (['tied', 'meets', 'undecided'] as const).map((standing) =>
+    withStanding(result, standing),
+  ) as [Measured[], Measured[], Measured[]];
+  const findings: SweepFinding[] = [];
+  if (winner !== undefined && result.confirmation !== undefined) {
+    const isConfirmed = result.confirmation.outcome === 'confirmed';
+    findings.push({
+      label: isConfirmed ? 'Best' : 'Selected',
+      ...(isConfirmed && { tone: 'holds' }),
+      text: `${nameOf(result, winner)}${figuresText(result, winner, ', with ')}.`,
+    });
+    if (tied.length > 0)
+      findings.push({
+        label: 'Tied',
+        text: `Not significantly worse, allowing for the number of comparisons: ${namesOf(result, tied)}.`,
+      });
+    findings.push(confirmationFinding(result, result.confirmation));
+  } else if (meeting.length > 0)
+    findings.push({
+      label: 'Met',
+      tone: 'holds',
+      text: `The bounds are met by ${namesOf(result, meeting)}. To select and confirm one setting, add a goal such as p99Ms=lowest.`,
+    });
+  else
+    findings.push({
+      label: 'No winner',
+      tone: undecided.length > 0 ? 'unknown' : 'violated',
+      text: `No setting ${undecided.length > 0 ? 'is shown to meet' : 'meets'} the objectives.${closestText(result)}`,
+    });
+  if (undecided.length > 0)
+    findings.push({
+      label: 'Undecided',
+      tone: 'unknown',
+      text: `The runs cannot tell whether the objectives are met by ${namesOf(result, undecided)}${winner === undefined ? '' : ', which could be better'}. ${moreRuns(result)}`,
+    });
+  return findings;
+}
+
+/** Suggests enough runs to show each bound on a share if no request fails, and to give each percentile an interval. */
+function moreRuns(result: SweepResult): string {
+  const { runs, bounds, settings } = result;
+  const perRun = Math.max(...settings.map((setting) => setting.metrics.requests?.value ?? 0));
+  const requests = [
+    ...bounds
+      .filter(({ metric, value }) => metrics[metric].unit === 'share' && value > 0 && value < 1)
+      // Wilson's interval needs z² requests for each one that may fail, and z² is about 15 in a large sweep.
+      .map(({ relation, value }) => 15 / (relation === 'atLeast' ? 1 - value : value)),
+    ...[...objectiveMetrics(result), 'p99Ms' as const].map(
+      (name) => minSections * metrics[name].minObservations,
+    ),
+  ];
+  const needed = Math.max(4 * runs, Math.round(Math.max(...requests) / (perRun || Infinity)));
+  const unit = 10 ** Math.floor(Math.log10(needed));
+  return `Try --runs ${Math.ceil(needed / unit) * unit}, or a workload with more requests.`;
+}
+
+function figuresText(result: SweepResult, measured: Measured, prefix: string): string {
+  const figures = objectiveMetrics(result).map(
+    (name) => `${metrics[name].label} ${estimateText(name, measured)}`,
+  );
+  return figures.length === 0 ? '' : `${prefix}${figures.join(' and ')}`;
+}
+
+function confirmationFinding(result: SweepResult, confirmation: Confirmation): SweepFinding {
+  const { outcome, runs, violations: violated } = confirmation;
+  const seeds = `On ${countOf(runs, 'fresh seed')}`;
+  const figures = figuresText(result, confirmation, ' it has ');
+  if (outcome === 'confirmed')
+    return {
+      label: 'Confirmed',
+      tone: 'holds',
+      text: `${seeds}${figures || ' it violates no property'}.`,
+    };
+  const label = 'Not confirmed';
+  if (violated.length > 0)
+    return { label, tone: 'violated', text: `${seeds} it violates a property. Do not use it.` };
+  const boundsThat = (verdict: string): string =>
+    result.bounds
+      .filter((bound) => judgeBound(bound, confirmation.metrics[bound.metric]) === verdict)
+      .map(boundText)
+      .join(' and ');
+  if (outcome === 'failed')
+    return {
+      label,
+      tone: 'violated',
+      text: `${seeds}${figures}, so it misses ${boundsThat('misses')}. Its first seeds were lucky; do not rely on it. ${moreRuns(result)}`,
+    };
+  const open = boundsThat('undecided');
+  const reason =
+    open === ''
+      ? 'The verdict of a run is unknown.'
+      : `That does not show ${open}. ${moreRuns(result)}`;
+  return {
+    label,
+    tone: 'unknown',
+    text: `${figures === '' ? '' : `${seeds}${figures}. `}${reason}`,
+  };
+}
+
+/** For each bound that no setting reaches, the setting that comes closest. */
+function closestText(result: SweepResult): string {
+  const sound = result.settings.filter(({ violations }) => violations.length === 0);
+  const sentences = result.bounds.flatMap(({ metric, relation, value }) => {
+    const sign = relation === 'atLeast' ? 1 : -1;
+    const margin = (setting: Measured): number =>
+      sign * ((setting.metrics[metric]?.value ?? -sign * Number.MAX_VALUE) - value);
+    const [closest] = sound.toSorted((a, b) => margin(b) - margin(a));
+    if (closest?.metrics[metric] == null || margin(closest) >= 0) return [];
+    return ` The ${sign > 0 ? 'highest' : 'lowest'} ${metrics[metric].label} is ${estimateText(metric, closest)}, with ${nameOf(result, closest)}.`;
+  });
+  return sentences.join('');
+}
+
+/** What makes the figures or verdicts less than they seem. */
+function limits(result: SweepResult): readonly SweepFinding[] {
+  const { settings, confirmation, goal, complete } = result;
+  const findings: SweepFinding[] = [];
+  const doubtful = [...settings, ...(confirmation ? [confirmation] : [])].filter(
+    ({ unknown }) => unknown,
+  );
+  const [first] = doubtful;
+  if (first?.unknown !== undefined)
+    findings.push({
+      label: 'Unknown',
+      tone: 'unknown',
+      text: `Runs have no verdict with ${namesOf(result, doubtful)}: ${first.unknown.reason}.`,
+      run: { parameters: first.parameters, index: first.unknown.firstRun },
+    });
+  if (settings.every(({ metrics: measured }) => measured.availability === null))
+    return [
+      ...findings,
+      {
+        label: 'No data',
+        tone: 'unknown',
+        text: 'No request ended in any run. Choose a --scenario that has operations or a workload, or give a --workload.',
+      },
+    ];
+  if (!complete) return findings;
+  const [sparse] = [...objectiveMetrics(result), 'p99Ms' as const].filter(
+    (name) =>
+      metrics[name].unit === 'ms' &&
+      settings.some(
+        ({ metrics: measured, standing, violations }) =>
+          standing !== 'misses' &&
+          standing !== 'worse' &&
+          violations.length === 0 &&
+          measured[name]?.low === null,
+      ),
+  );
+  if (sparse !== undefined)
+    findings.push({
+      label: 'Few data',
+      tone: 'unknown',
+      text: `Some values of ${metrics[sparse].label} have no confidence interval, which needs ${minSections} runs and ${minSections * metrics[sparse].minObservations} responses${goal?.name === sparse ? ', so they cannot be ranked' : ''}.${settings.some(({ standing }) => standing === 'undecided') ? '' : ` ${moreRuns(result)}`}`,
+    });
+  return findings;
+}
