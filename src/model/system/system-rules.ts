@@ -5,6 +5,7 @@ import { formatValue, rejectUnknownFields } from '../data/fields.ts';
 import { validateReturnsValue, validateSynchronous } from '../data/user-functions.ts';
 import { timings } from './property-rules.ts';
 import { validateBoundNames } from './scope.ts';
+import { validateSweeps } from './sweep.ts';
 
 /**
  * The valid fields of each kind of options object. test/model/unknown-fields.test-d.ts compares them with the types,
@@ -32,6 +33,7 @@ export const knownFields = {
     realServices: true,
     undecided: true,
     scenarios: true,
+    sweeps: true,
     starts: true,
     symmetry: true,
     constraint: true,
@@ -172,6 +174,7 @@ function validateParts(definition: UnvalidatedOptions, label: string): void {
       { parameters: true, order: true, excludedFaults: true, limits: true, fixed: true },
       `fuzz of ${label}`,
     );
+  validateSweeps(definition.sweeps, label);
   const namedParts = [
     ['rule', definition.rules, knownFields.rule],
     ['span', definition.spans, knownFields.span],
