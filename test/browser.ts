@@ -37,3 +37,13 @@ export async function newPage(
   }
   return page;
 }
+
+/** Resizes the window, and returns by how many pixels the page is then wider than it. */
+export async function overflowAt(page: Page, width: number): Promise<number> {
+  await page.setViewportSize({ width, height: 900 });
+  // Resize observers run between two frames.
+  return page.evaluate(`(async () => {
+    for (const _ of [1, 2]) await new Promise(requestAnimationFrame);
+    return Math.max(0, document.documentElement.scrollWidth - innerWidth);
+  })()`);
+}

@@ -1,116 +1,138 @@
-/**
- * Bundles the cells of all pages into one script and one style sheet. It is a classic script, because a page opened
- * from disk cannot load ES modules. A page evaluates only the modules that its cells import.
- */
+/** Bundles the scripts of all pages and their workers into chunks, which `chunks.ts` loads on demand. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { build, type Plugin } from 'esbuild';
-import { paletteCss } from '../../src/reports/page/palette.ts';
-import { root } from './course.ts';
-import { navigationCss } from './navigation.ts';
-import type { CompiledPage } from './notebook.ts';
+import { join } from 'node:path';
+import { build, type OutputChunk, type Plugin } from 'rolldown';
+import { contentCss } from '../../src/reports/page/content-style.ts';
+import { frameCss } from '../../src/reports/page/frame.ts';
+import { themeCss } from '../../src/reports/page/theme.ts';
+import type { ChunkGraph } from './chunks.ts';
+import { root, textOf } from './course.ts';
 import { offline } from './offline.ts';
 
 const notebooks = join(root, 'notebooks');
-const notebookKit = dirname(fileURLToPath(import.meta.resolve('@observablehq/notebook-kit')));
 
-const styles = `
-@import "observable:styles/index.css";
-@import "observable:styles/theme-air.css" (prefers-color-scheme: light);
-@import "observable:styles/theme-near-midnight.css" (prefers-color-scheme: dark);
-@import "./kit/lesson.css";
-@import "./editor/editor.css";
-${paletteCss(':root')}
-${navigationCss}`;
-
-/** Builds the files of the `assets` folder, keyed by their path in the site. */
-export async function bundle(pages: readonly CompiledPage[]): Promise<ReadonlyMap<string, string>> {
-  const workerPages = pages.filter(({ workerScript }) => workerScript !== '');
-  const worker = await bundleEntry({
-    ...Object.fromEntries(workerPages.map(({ name, workerScript }) => [name, workerScript])),
-    editor: "import { serveEditor } from './editor/worker.ts'; serveEditor();",
-    entry: dispatchCode('self.name', ['editor', ...workerPages.map(({ name }) => name)]),
+/**
+ * Builds the files of the `assets` folder, keyed by their path in the site. `entries` has the code of each entry, whose
+ * relative imports start at `notebooks`.
+ */
+export async function bundle(
+  entries: Readonly<Record<string, string>>,
+): Promise<ReadonlyMap<string, string>> {
+  const { output } = await build({
+    input: Object.fromEntries(Object.keys(entries).map((name) => [name, `entry:${name}`])),
+    plugins: [virtualModules(entries), offline],
+    cwd: root,
+    platform: 'browser',
+    tsconfig: false,
+    resolve: { conditionNames: ['counterpoint-source', 'browser', 'module', 'default'] },
+    transform: { target: 'es2022' },
+    // Otherwise a missing module or export would only be a warning.
+    onLog(_, log) {
+      if (/UNRESOLVED_IMPORT|MISSING_EXPORT/.test(log.code ?? '')) throw new Error(log.message);
+    },
+    write: false,
+    output: {
+      format: 'cjs',
+      strict: true,
+      minify: true,
+      comments: false,
+      entryFileNames: '[hash].js',
+      chunkFileNames: '[hash].js',
+    },
   });
-  const names = pages.map(({ name }) => name);
-  const main = await bundleEntry({
-    ...Object.fromEntries(pages.map(({ name, script }) => [name, script])),
-    'worker-script': `export const script = ${JSON.stringify(worker.js)};`,
-    'styles.css': styles,
-    entry: `import 'virtual:styles.css';\n${dispatchCode('document.currentScript.dataset.page', names)}`,
-  });
+  const chunks = output.filter((file) => file.type === 'chunk');
+  const graph = graphOf(chunks);
   return new Map([
-    ['assets/course.js', main.js],
-    ['assets/course.css', main.css],
-    ['assets/licenses.txt', licenses([...worker.inputs, ...main.inputs])],
+    ...chunks.map((chunk) => [`assets/chunks/${chunk.fileName}`, asScript(chunk)] as const),
+    ['assets/site.js', await siteScript(graph)],
+    ['assets/site.css', styleSheet()],
+    ['assets/licenses.txt', licenses(chunks.flatMap(({ moduleIds }) => moduleIds))],
   ]);
 }
 
-/** Generates code that imports the module named by the given expression. */
-function dispatchCode(expression: string, names: readonly string[]): string {
-  const loaders = names.map((name) => `'${name}': () => import('virtual:${name}')`);
-  return `({ ${loaders.join(', ')} })[${expression}]();`;
-}
-
-/** Bundles `modules.entry`. The other modules are imported as `virtual:NAME`. */
-async function bundleEntry(modules: Readonly<Record<string, string>>) {
-  const resolver: Plugin = {
-    name: 'course',
-    setup({ onResolve, onLoad }) {
-      onResolve({ filter: /^virtual:/ }, ({ path }) => ({
-        path: path.slice('virtual:'.length),
-        namespace: 'virtual',
-      }));
-      onLoad({ filter: /./, namespace: 'virtual' }, ({ path }) => ({
-        contents: modules[path] ?? 'module.exports = {};',
-        loader: path.endsWith('.css') ? 'css' : 'ts',
-        resolveDir: notebooks,
-      }));
-      // Stub out Node's built-in modules. `counterpoint/reports` imports them, but only for functions that no page
-      // calls.
-      onResolve({ filter: /^node:/ }, () => ({ path: 'node', namespace: 'virtual' }));
-      onResolve({ filter: /^observable:runtime$/ }, () => ({
-        path: join(notebooks, 'kit/runtime.ts'),
-      }));
-      onResolve({ filter: /^observable:/ }, ({ path }) => ({
-        path: join(notebookKit, path.slice('observable:'.length)),
-      }));
+/**
+ * `entry:NAME` is an entry, and `export:NAME:MODULE` has one export of a module. Node's modules are empty: the reports and
+ * the command's output code import them, but only for functions that no page calls.
+ */
+function virtualModules(entries: Readonly<Record<string, string>>): Plugin {
+  const prefix = join(notebooks, 'virtual-module-');
+  return {
+    name: 'virtual-modules',
+    resolveId: {
+      filter: { id: /^(entry|export|node):|^@colors\// },
+      // A path in `notebooks`, so that the module's imports are resolved from there.
+      handler: (id) => ({ id: `${prefix}${encodeURIComponent(id)}.js`, moduleSideEffects: true }),
+    },
+    load: {
+      filter: { id: /virtual-module-/ },
+      handler(path) {
+        const id = decodeURIComponent(path.slice(prefix.length, -'.js'.length));
+        const [kind, name = '', module] = id.split(':');
+        if (kind === 'entry') return { code: entries[name] ?? '', moduleType: 'ts' };
+        return kind === 'export' ? `export { ${name} } from '${module}';` : 'module.exports = {};';
+      },
     },
   };
-  const { outputFiles, metafile } = await build({
-    entryPoints: { course: 'virtual:entry' },
-    plugins: [resolver, offline],
-    absWorkingDir: root,
-    outdir: 'assets',
-    bundle: true,
-    minify: true,
-    platform: 'browser',
-    format: 'iife',
-    target: 'es2022',
-    conditions: ['counterpoint-source', 'module'],
-    // The command's output code imports cli-table3, which tolerates the absence of this Node-only package.
-    external: ['@colors/colors/safe'],
-    legalComments: 'none',
-    metafile: true,
+}
+
+function graphOf(chunks: readonly OutputChunk[]): ChunkGraph {
+  const indexOf = (file: string): number => chunks.findIndex(({ fileName }) => fileName === file);
+  const entries = chunks.filter(({ isEntry }) => isEntry);
+  return {
+    entries: Object.fromEntries(entries.map(({ name, fileName }) => [name, indexOf(fileName)])),
+    chunks: chunks.map(({ fileName, imports, dynamicImports }) => [
+      fileName,
+      imports.map(indexOf),
+      dynamicImports.map(indexOf),
+    ]),
+  };
+}
+
+/** A dynamic import in CommonJS output, up to the name of its chunk. */
+const deferredRequire = /Promise\.resolve\(\)(\.then\(\(\)=>[\w$.(]*require\(("[\w-]+\.js")\))/g;
+
+/** Wraps a chunk as a factory, in which a dynamic import first waits for the script of its chunk. */
+function asScript({ fileName, code, dynamicImports }: OutputChunk): string {
+  const linked = code
+    .replace(/\brequire\(["`]\.\/([\w-]+\.js)["`]\)/g, 'require("$1")')
+    .replace(deferredRequire, 'load($2)$1');
+  for (const file of dynamicImports)
+    if (file !== fileName && !linked.includes(`load("${file}")`))
+      throw new Error(`the bundler wrote the import of ${file} in a form that is not recognised`);
+  return `chunks.define("${fileName}",function(module,exports,require,load){${linked}\n});\n`;
+}
+
+async function siteScript(graph: ChunkGraph): Promise<string> {
+  const { output } = await build({
+    input: join(notebooks, 'kit/site-script.ts'),
+    tsconfig: false,
+    transform: { target: 'es2022', define: { chunkGraph: JSON.stringify(graph) } },
     write: false,
-    logLevel: 'silent',
+    output: { format: 'iife', minify: true },
   });
-  const output = (extension: string): string =>
-    outputFiles.find(({ path }) => path.endsWith(extension))?.text ?? '';
-  return { js: output('.js'), css: output('.css'), inputs: Object.keys(metafile.inputs) };
+  return output[0].code;
+}
+
+/** The theme, followed by the style sheets in `notebooks`. */
+function styleSheet(): string {
+  const sheets = ['kit', 'page', 'editor'].flatMap((folder) =>
+    readdirSync(join(notebooks, folder))
+      .filter((file) => file.endsWith('.css'))
+      .sort()
+      .map((file) => textOf(`notebooks/${folder}/${file}`)),
+  );
+  return [themeCss, frameCss, contentCss, ...sheets].join('\n');
 }
 
 /** The licence of every package that is in the bundle. */
-function licenses(inputs: readonly string[]): string {
-  const folders = inputs.flatMap(
-    (path) => /^[^:]*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? [],
+function licenses(modules: readonly string[]): string {
+  const folders = modules.flatMap(
+    (path) => /^(?!\0).*node_modules[\\/](?:@[^\\/]+[\\/])?[^\\/]+/.exec(path) ?? [],
   );
   const notices = [...new Set(folders)].sort().map((folder) => {
-    const read = (file: string): string => readFileSync(join(root, folder, file), 'utf8');
+    const read = (file: string): string => readFileSync(join(folder, file), 'utf8');
     const { name, version, license } = JSON.parse(read('package.json'));
-    const files = readdirSync(join(root, folder)).filter((file) =>
-      /^(licen[cs]e|notice)/i.test(file),
-    );
+    const files = readdirSync(folder).filter((file) => /^(licen[cs]e|notice)/i.test(file));
     return [`== ${name} ${version} (${license}) ==`, ...files.map(read)].join('\n\n');
   });
   return `The scripts of this site include the following packages.\n\n${notices.join('\n\n')}\n`;

@@ -99,7 +99,7 @@ export function titleOf(markdown: string): string {
 /**
  * An inline value in the prose: `**12**<!--${calm.metrics.messages.sent}-->`. The text is the expression's value with
  * all controls at their defaults, so the file is readable on its own; a test keeps the two in sync. On the page, the
- * expression replaces the text.
+ * live value replaces the text.
  */
 const inlineValuePattern = /\*\*([^*]+)\*\*<!--\$\{([\s\S]+?)\}-->/g;
 /**
@@ -171,15 +171,16 @@ const asForm = (quoted: string): string =>
   ].join('\n\n');
 
 /**
- * Converts prose for the page: inline values become expressions, predictions become forms, and static pictures are
- * removed.
+ * Converts prose for the page: predictions become forms, and static pictures are removed. An inline value becomes an
+ * element with its stored text, and with the id that `register` gives its expression.
  */
-export function proseForPage(prose: string): string {
+export function proseForPage(prose: string, register: (expression: string) => string): string {
   return prose
     .replace(predictionPattern, asForm)
     .replace(
       inlineValuePattern,
-      (_, __, expression: string) => `<strong>\${${expression}}</strong>`,
+      (_, text: string, expression: string) =>
+        `<strong id="${register(expression)}">${text}</strong>`,
     )
     .replace(figurePattern, '')
     .trim();

@@ -2,8 +2,8 @@
  * Evaluates a lesson in Node with all controls at their defaults, to compute the inline values and static pictures that
  * are stored for readers of the Markdown file.
  */
-import { transpile } from '@observablehq/notebook-kit';
 import { JSDOM, VirtualConsole } from 'jsdom';
+import { codeOf } from './cell-code.ts';
 import { type Cell, cellsOf, figuresOf, valuesOf } from './cells.ts';
 
 export interface Evaluation {
@@ -92,7 +92,7 @@ const load = (from: string): Promise<unknown> =>
   import(from.startsWith('./') ? new URL(`../${from}`, import.meta.url).href : from);
 
 function compile(value: string): CompiledCell {
-  const { body, inputs = [], outputs = [] } = transpile({ id: 0, mode: 'ts', value } as never);
+  const { body, inputs, outputs } = codeOf(value);
   const rewritten = body.replaceAll(/\bimport\("/g, 'load("');
   return { inputs, outputs, body: new Function('load', `return (${rewritten});`)(load) as Body };
 }

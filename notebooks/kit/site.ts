@@ -1,16 +1,13 @@
-/** Builds the site in memory: the course, the explorer pages, the manual and the API reference. */
-import { namedSystem, requireMachines } from '../../src/cli/arguments/system-argument.ts';
-import { exportOf, sessionOptionsOf } from '../../src/cli/commands/explore.ts';
+/** Builds the site in memory: the course, the explorer pages, the manual, the API reference and the search. */
 import type { SiteFiles } from '../../src/cli/files/site-files.ts';
-import { explorerPage } from '../../src/explorer/page-file.ts';
-import { instantiate } from '../../src/index.ts';
-import { explorerFile } from '../../src/reports/page/explorer-link.ts';
-import { explored } from '../page/explored.ts';
+import { apiPages } from './api-pages.ts';
 import { bundle } from './bundle.ts';
-import { coursePages, root } from './course.ts';
+import { coursePages } from './course.ts';
 import { landingPage, missingReportPage } from './landing.ts';
-import { redirectTo } from './navigation.ts';
-import { type CompiledPage, compilePage } from './notebook.ts';
+import { pageHtml, redirectTo, type SitePage } from './layout.ts';
+import { manualPages } from './manual.ts';
+import { compilePage } from './notebook.ts';
+import { searchPage, sectionsOf } from './search-index.ts';
 import { sourcePages } from './source-pages.ts';
 
 /** Redirects for the page URLs of earlier releases. */
@@ -20,60 +17,57 @@ const redirects = {
   'api.html': 'manual/modules.html',
 };
 
-/** `hasDeclarations`: dist/ has the declarations of the current sources. */
-export async function buildSite(hasDeclarations = false): Promise<SiteFiles> {
-  const { buildManual } = await import('./manual.ts');
+/** The entries of the bundle that no page of the course generates. */
+const entries = {
+  home: "import { mountHomeCluster } from './kit/home-cluster.ts'; mountHomeCluster();",
+  search: "import { mountSearch } from './kit/search-view.ts'; mountSearch();",
+  'worker-editor': "import { serveEditor } from './editor/worker.ts'; serveEditor();",
+};
+
+/** `declarations` is a folder with the declaration files of the sources. Without it, the API reference is empty. */
+export async function buildSite(declarations?: string): Promise<SiteFiles> {
+  const { buildExplorers } = await import('./explorers.ts');
+  const api = declarations ? (await import('./api-model.ts')).readApi(declarations) : [];
   const linkedFiles = new Set(['docs/report.md']);
-  const course = await buildCourse([...coursePages().keys()], linkedFiles);
-  const manual = await buildManual(linkedFiles, hasDeclarations);
+  const course = await compileCourse([...coursePages().keys()], linkedFiles);
+  const pages = [...course.pages, ...manualPages(linkedFiles), ...apiPages(api)];
   return new Map([
-    ['index.html', landingPage()],
-    ['report.html', missingReportPage()],
+    ...filesOf([landingPage(), missingReportPage, searchPage, ...pages]),
+    ['assets/sections.js', `var sections = ${JSON.stringify(sectionsOf(pages))};\n`],
     // Without this file, GitHub Pages omits files whose names start with an underscore.
     ['.nojekyll', ''],
-    ...course,
-    ...(await buildExplorers(explored)),
-    ...manual,
+    ...Object.entries(redirects).map(([from, to]) => [from, redirectTo(to)] as const),
+    ...course.assets,
+    ...(await buildExplorers()),
     ...sourcePages(linkedFiles),
   ]);
 }
 
-/** Builds the named pages (lessons, labs or the playground) and their script bundle. */
-export async function buildCourse(
-  names: readonly string[],
-  linkedFiles = new Set<string>(),
-): Promise<SiteFiles> {
-  const pages: CompiledPage[] = [];
-  for (const name of names) {
+/** Builds only the named pages (lessons, labs or the playground), with their scripts and pictures. */
+export async function buildCourse(names: readonly string[]): Promise<SiteFiles> {
+  const linkedFiles = new Set<string>();
+  const { pages, assets } = await compileCourse(names, linkedFiles);
+  return new Map([...filesOf(pages), ...assets, ...sourcePages(linkedFiles)]);
+}
+
+const filesOf = (pages: readonly SitePage[]) =>
+  pages.map((page) => [page.url, pageHtml(page)] as const);
+
+async function compileCourse(names: readonly string[], linkedFiles: Set<string>) {
+  const compiled = names.map((name) => {
     const file = coursePages().get(name);
     if (file === undefined)
       throw new Error(
         `there is no page "${name}"; the pages are ${[...coursePages().keys()].join(', ')}`,
       );
-    pages.push(await compilePage(name, file, linkedFiles));
-  }
-  return new Map([
-    ...pages.map(({ name, html }) => [`${name}.html`, html] as const),
-    ...Object.entries(redirects).map(([from, to]) => [from, redirectTo(to)] as const),
-    ...(await bundle(pages)),
-  ]);
-}
-
-/** The explorer pages that runs of built-in systems link to. */
-export async function buildExplorers(systems: readonly string[]): Promise<SiteFiles> {
-  const files = new Map<string, string>();
-  for (const name of systems) {
-    const named = await namedSystem(name, root);
-    const instance = instantiate(requireMachines(named));
-    files.set(
-      explorerFile(name),
-      await explorerPage(
-        name,
-        await exportOf(named, root),
-        await sessionOptionsOf(named, name),
-        instance,
-      ),
-    );
-  }
-  return files;
+    return compilePage(name, file, linkedFiles);
+  });
+  const scripts = compiled
+    .flatMap(({ name, script, workerScript }) => [
+      [name, script],
+      [`worker-${name}`, workerScript],
+    ])
+    .filter(([, script]) => script !== '');
+  const assets = await bundle({ ...entries, ...Object.fromEntries(scripts) });
+  return { pages: compiled.map(({ page }) => page), assets };
 }

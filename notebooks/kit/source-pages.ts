@@ -1,10 +1,11 @@
 /** Pages for the source files, folders and images that the manual and the course link to. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { extname, join } from 'node:path';
 import { element, escapeHtml } from '../../src/reports/page/markup.ts';
 import { root, textOf } from './course.ts';
-import { plainPage } from './landing.ts';
+import { pageHtml } from './layout.ts';
 import { isFolder, isImage, rootFrom, siteUrl } from './links.ts';
+import { listing } from './markdown.ts';
 
 export function sourcePages(
   linkedFiles: ReadonlySet<string>,
@@ -19,18 +20,16 @@ export function sourcePages(
       continue;
     }
     const body = isFolder(path)
-      ? listing(path, rootFrom(url), paths)
-      : element('pre', { class: 'source', tabindex: 0 }, escapeHtml(textOf(path)));
-    pages.set(
-      url,
-      plainPage(path, `<h1 class="path">${escapeHtml(path)}</h1>${body}`, rootFrom(url)),
-    );
+      ? folderListing(path, rootFrom(url), paths)
+      : listing(textOf(path), extname(path).slice(1));
+    const heading = `<h1 class="path">${escapeHtml(path)}</h1>`;
+    pages.set(url, pageHtml({ url, title: path, body: heading + body, isWide: true }));
   }
   return pages;
 }
 
 /** Only source files are linked, so that a link to `test` does not publish the whole tree with the labs' solutions. */
-function listing(folder: string, toRoot: string, paths: Set<string>): string {
+function folderListing(folder: string, toRoot: string, paths: Set<string>): string {
   const items = readdirSync(join(root, folder))
     .sort()
     .map((name) => {

@@ -1,4 +1,9 @@
+/** Defined by site-script.ts, which every page of the site loads first. */
+declare const chunks: import('./chunks.ts').Chunks;
+
 /** Provided by bundle.ts. */
-declare module 'virtual:worker-script' {
-  export const script: string;
+declare const chunkGraph: import('./chunks.ts').ChunkGraph;
+
+declare module '@observablehq/inputs' {
+  export const { range, toggle, select, radio }: typeof Inputs;
 }

@@ -2,33 +2,13 @@
  * Cells that run in a worker. The cells that they depend on are evaluated again in the worker; the page sends only the
  * values of controls and of other worker cells.
  */
-import { transpile } from '@observablehq/notebook-kit';
+import { codeOf } from './cell-code.ts';
 import type { Cell } from './cells.ts';
 
 const importStatement = /^import\s[^;]*?from\s+'([^']+)';$/gm;
 
-interface Code {
-  readonly body: string;
-  readonly inputs: readonly string[];
-  readonly outputs: readonly string[];
-}
-
-const transpiled = new WeakMap<Cell, Code>();
-
-function codeOf(cell: Cell): Code {
-  const cached = transpiled.get(cell);
-  if (cached !== undefined) return cached;
-  const {
-    body,
-    inputs = [],
-    outputs = [],
-  } = transpile({ id: cell.id, mode: 'ts', value: cell.value } as never);
-  transpiled.set(cell, { body, inputs, outputs });
-  return { body, inputs, outputs };
-}
-
 /** Whether the cell displays something or has a control, and so cannot run in a worker. */
-const needsPage = (cell: Cell): boolean => codeOf(cell).inputs.some(isPageGlobal);
+const needsPage = (cell: Cell): boolean => codeOf(cell.value).inputs.some(isPageGlobal);
 const isPageGlobal = (name: string): boolean =>
   ['view', 'display', 'Inputs', 'document'].includes(name);
 
@@ -43,12 +23,12 @@ function dependenciesOf(target: Cell, allCells: readonly Cell[]): Dependencies {
   const cellByOutput = new Map(
     allCells
       .filter(({ mode }) => mode === 'ts')
-      .flatMap((cell) => codeOf(cell).outputs.map((name) => [name, cell] as const)),
+      .flatMap((cell) => codeOf(cell.value).outputs.map((name) => [name, cell] as const)),
   );
   const cells = new Set<Cell>();
   const sent = new Set<string>();
   const visit = (cell: Cell): void => {
-    for (const name of codeOf(cell).inputs) {
+    for (const name of codeOf(cell.value).inputs) {
       const definer = cellByOutput.get(name);
       if (definer === undefined || definer.value.match(importStatement) !== null) continue;
       if (needsPage(definer) || definer.isInWorker === true) sent.add(name);
@@ -72,10 +52,10 @@ export function workerModule(allCells: readonly Cell[]): string {
   const bodies = workerCells.map((cell) => {
     const { cells, sent } = dependenciesOf(cell, allCells);
     const steps = cells.map((cell) => {
-      const { body, inputs, outputs } = codeOf(cell);
+      const { body, inputs, outputs } = codeOf(cell.value);
       return `const {${outputs}} = await (${body})(${inputs});`;
     });
-    return `${cell.id}: async ({${sent}}) => {\n${steps.join('\n')}\nreturn {${codeOf(cell).outputs}};\n}`;
+    return `${cell.id}: async ({${sent}}) => {\n${steps.join('\n')}\nreturn {${codeOf(cell.value).outputs}};\n}`;
   });
   const serve = `serveCells({${bodies.join(',\n')}});`;
   return [...imports, "import { serveCells } from './kit/in-worker.ts';", serve].join('\n');
@@ -83,7 +63,7 @@ export function workerModule(allCells: readonly Cell[]): string {
 
 /** The code that the page runs in place of a worker cell: it evaluates the cell in a worker and shows the progress. */
 export function clientCode(target: Cell, allCells: readonly Cell[], lesson: string): string {
-  const { outputs, inputs } = codeOf(target);
+  const { outputs, inputs } = codeOf(target.value);
   if (needsPage(target))
     throw new Error(
       `line ${target.line}: a worker cell has no page, so it may not use ${inputs.filter(isPageGlobal).join(', ')}; show its values in another cell`,

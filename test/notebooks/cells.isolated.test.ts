@@ -64,7 +64,9 @@ describe('cells', () => {
     const prose = `It took **12**<!--\${sent}--> messages.\n\n![All vote](figures/02-votes.svg)\n\nEnd.`;
     expect(valuesOf(prose)).toEqual([{ text: '12', expression: 'sent', offset: 20 }]);
     expect(figuresOf(prose)).toEqual(['02-votes.svg']);
-    expect(proseForPage(prose)).toBe(`It took <strong>\${sent}</strong> messages.\n\n\n\nEnd.`);
+    expect(proseForPage(prose, (expression) => expression)).toBe(
+      'It took <strong id="sent">12</strong> messages.\n\n\n\nEnd.',
+    );
   });
 
   test('reveal their source on request if the fence says folded or worker', () => {
@@ -95,10 +97,10 @@ describe('cells', () => {
       '> A quotation.',
     ].join('\n');
     expect(predictionsIn(prose)).toEqual([{ choices: ['one', 'two'], right: 'two' }]);
-    const form = proseForPage(prose);
+    const form = proseForPage(prose, (expression) => expression);
     expect(form).toMatch(/^<form class="prediction">\n\n\*\*Predict first\.\*\* One\nor two\?\n/);
     expect(form.match(/<input type="radio"/g)).toHaveLength(2);
-    expect(form).toContain(`<strong>\${many}</strong>, since it asks again.\n\n</details>`);
+    expect(form).toContain('<strong id="many">two</strong>, since it asks again.\n\n</details>');
     expect(form).toMatch(/<\/form>\n\n> A quotation\.$/);
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Every lesson must type-check, state in its file the values that its cells compute, and open from disk without network
- * requests, errors or horizontal scrolling. UPDATE_GOLDEN=1 rewrites the values and figures in the files.
+ * Every lesson must type-check, and state in its file the values that its cells compute. UPDATE_GOLDEN=1 rewrites the
+ * values and figures in the files.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
@@ -8,7 +8,6 @@ import { predictionsIn } from '../../notebooks/kit/cells.ts';
 import { lessonNames } from '../../notebooks/kit/course.ts';
 import { evaluate } from '../../notebooks/kit/evaluate.ts';
 import { checkLessons } from '../../notebooks/kit/type-check.ts';
-import { describeLessons } from './lesson-pages.ts';
 
 test('the cells of all lessons are typed', () => {
   expect(lessonNames().length).toBeGreaterThan(0);
@@ -68,23 +67,3 @@ test.each(lessonNames())(
       expect(readFileSync(new URL(picture, pictures), 'utf8') === svg, picture).toBe(true);
   },
 );
-
-describeLessons(lessonNames(), (open) => {
-  test.each(lessonNames())('%s runs all its cells, on wide and narrow screens', async (name) => {
-    for (const pageOptions of [
-      { width: 1280, colorScheme: 'light' },
-      { width: 400, colorScheme: 'dark' },
-    ] as const) {
-      const { page, close } = await open(name, pageOptions);
-      const overflowWidth = 'document.documentElement.scrollWidth - window.innerWidth';
-      expect(await page.evaluate(overflowWidth), `${pageOptions.width} px`).toBeLessThanOrEqual(0);
-      await close();
-    }
-  });
-
-  test('a lesson without its number in the address leads to the lesson', async () => {
-    const { page, close } = await open('two-phase-commit');
-    expect(page.url()).toMatch(/02-two-phase-commit\.html$/);
-    await close();
-  });
-});

@@ -7,6 +7,7 @@ import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
 import { exists, fileReason } from '../../files/reading.ts';
 import { replaceFile } from '../../files/writing.ts';
 import { UserError } from '../../index.ts';
+import { siteHeader, withHeader } from '../../reports/page/header.ts';
 import { makeFolder } from './report-folder.ts';
 
 /** File contents by their path in the site, with forward slashes. */
@@ -43,22 +44,21 @@ export async function assertReport(folder: string, cwd: string): Promise<void> {
       );
 }
 
-/** Adds a report folder to the site's files, with a link from the report's front page back to the site. */
+/** Adds a report folder to the site's files, and gives its pages the header of the site. */
 export async function withReport(site: SiteFiles, folder: string, cwd: string): Promise<SiteFiles> {
   const files = new Map(site);
   const reportPath = resolve(cwd, folder);
   for (const entry of await readdir(reportPath, { recursive: true, withFileTypes: true })) {
     if (!entry.isFile()) continue;
     const path = join(entry.parentPath, entry.name);
-    files.set(`report/${relative(reportPath, path).replaceAll('\\', '/')}`, await readFile(path));
+    const url = `report/${relative(reportPath, path).replaceAll('\\', '/')}`;
+    const content = await readFile(path);
+    const header = siteHeader('../'.repeat(url.split('/').length - 1), 'Report');
+    files.set(url, url.endsWith('.html') ? withHeader(String(content), header) : content);
   }
-  const backLink =
-    '<p class="note"><a href="../index.html">Lessons, labs, playground and manual</a></p>';
-  const frontPage = String(files.get('report/index.html'));
-  files.set('report/index.html', frontPage.replace('<main>', `<main>${backLink}`));
   files.set(
     'report.html',
-    '<!doctype html><title>The report</title><meta http-equiv="refresh" content="0; url=report/index.html"><a href="report/index.html">The report</a>\n',
+    '<!doctype html><html lang="en"><title>The report</title><meta http-equiv="refresh" content="0; url=report/index.html"><a href="report/index.html">The report</a>\n',
   );
   return files;
 }

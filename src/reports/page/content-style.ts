@@ -31,7 +31,7 @@ figcaption{margin-top:.6rem;line-height:1.5}
 .scroll:has(>table){--shadow:color-mix(in srgb,var(--cp-ink) 28%,transparent);background:linear-gradient(90deg,var(--cp-paper) 50%,transparent) 0/3rem 100% no-repeat local,linear-gradient(270deg,var(--cp-paper) 50%,transparent) 100%/3rem 100% no-repeat local,linear-gradient(90deg,var(--shadow),transparent) 0/.8rem 100% no-repeat,linear-gradient(270deg,var(--shadow),transparent) 100%/.8rem 100% no-repeat}
 .scroll .space-time{min-width:34rem;display:block}
 main .stepping .controls{top:var(--cp-top)}
-main .chart text{font-family:var(--cp-sans)}
+main :is(.chart,.space-time) text{font-family:var(--cp-sans)}
 figure .chart{display:block;width:100%;max-width:34rem}
 .plot .chart{display:block;width:100%;max-width:none!important}
 .for-narrow{display:none}

@@ -21,11 +21,14 @@ export interface FrameOptions {
   readonly groups?: readonly PageGroup[];
   /** Figures and tables take the whole width, so the contents stay in the sidebar instead of a third column. */
   readonly isWide?: boolean;
+  /** Default true. */
+  readonly hasContents?: boolean;
 }
 
 /** Wraps the content in the `main` element and its navigation. The contents list the `h2` elements that have an id. */
-export function frame(content: string, { groups = [], isWide = false }: FrameOptions = {}): string {
-  const contents = contentsOf(content);
+export function frame(content: string, options: FrameOptions): string {
+  const { groups = [], isWide = false, hasContents = true } = options;
+  const contents = hasContents ? contentsOf(content) : '';
   const aside =
     isWide || contents === ''
       ? ''
@@ -113,6 +116,7 @@ main{min-width:0;width:100%;max-width:82rem;margin:0 auto;padding:clamp(1.5rem,3
 .sidebar>details::details-content{content-visibility:visible}}
 @media screen and (min-width:78rem){
 .outline{display:block;width:14rem;padding:2.5rem 1rem 2rem 0}
+.layout:not(.wide):has(>.sidebar):not(:has(>.outline)){padding-right:14rem}
 .layout:has(>.outline) .sidebar .contents{display:none}}}
 @media print{.sidebar{display:none}main{max-width:none;padding:0}}
 `;

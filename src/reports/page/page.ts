@@ -28,19 +28,29 @@ export function page(
   );
   const scriptSrc = hashes.length === 0 ? '' : `; script-src ${hashes.join(' ')}`;
   const policy = `default-src 'none'; style-src 'unsafe-inline'; img-src data:${scriptSrc}`;
+  return htmlDocument(
+    title,
+    `<meta http-equiv="Content-Security-Policy" content="${policy}">\n<style>${themeCss}${frameCss}${contentCss}</style>`,
+    header() +
+      frame(withHeadingIds(body), { isWide: true }) +
+      scripts.map((script) => `<script>${script}</script>`).join(''),
+  );
+}
+
+/** An HTML file with the metadata that every page has. `head` and `body` are not escaped. */
+export function htmlDocument(title: string, head: string, body: string): string {
   return [
     '<!doctype html>',
     '<html lang="en">',
     '<head>',
     '<meta charset="utf-8">',
-    `<meta http-equiv="Content-Security-Policy" content="${policy}">`,
     '<meta name="viewport" content="width=device-width, initial-scale=1">',
     '<meta name="color-scheme" content="light dark">',
     `<title>${escapeHtml(title)}</title>`,
+    head,
     icon,
-    `<style>${themeCss}${frameCss}${contentCss}</style>`,
     '</head>',
-    `<body>${header()}${frame(withHeadingIds(body), { isWide: true })}${scripts.map((script) => `<script>${script}</script>`).join('')}</body>`,
+    `<body>${body}</body>`,
     '</html>',
     '',
   ].join('\n');

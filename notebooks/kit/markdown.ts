@@ -1,0 +1,83 @@
+/** Renders Markdown as HTML for the site, with highlighted code. */
+import { classHighlighter, highlightCode, tagHighlighter, tags } from '@lezer/highlight';
+import { parser } from '@lezer/javascript';
+import MarkdownIt from 'markdown-it';
+import { withHeadingIds } from '../../src/reports/page/frame.ts';
+import { escapeHtml } from '../../src/reports/page/markup.ts';
+
+const typeScript = parser.configure({ dialect: 'ts' });
+const parsers: Readonly<Record<string, typeof parser>> = {
+  ts: typeScript,
+  js: typeScript,
+  mjs: typeScript,
+  json: parser.configure({ top: 'SingleExpression' }),
+};
+
+const calls = [tags.function(tags.variableName), tags.function(tags.propertyName)];
+const highlighters = [classHighlighter, tagHighlighter([{ tag: calls, class: 'tok-call' }])];
+
+/** The code as HTML, with the classes that the editor also uses. `linkOf` gives the URL of a name, if it has one. */
+export function highlighted(
+  code: string,
+  language: string,
+  linkOf?: (name: string) => string | undefined,
+): string {
+  const tree = parsers[language]?.parse(code);
+  if (tree === undefined)
+    return escapeHtml(code)
+      .replace(/^PASS\b/gm, '<span class="holds">$&</span>')
+      .replace(/^FAIL\b/gm, '<span class="violated">$&</span>');
+  let html = '';
+  const putText = (text: string, classes: string): void => {
+    const href = classes.includes('tok-typeName') ? linkOf?.(text) : undefined;
+    const isColoured = /keyword|string|number|bool|comment|typeName|className|call/.test(classes);
+    if (href !== undefined) html += `<a href="${href}">${text}</a>`;
+    else if (isColoured) html += `<span class="${classes}">${escapeHtml(text)}</span>`;
+    else html += escapeHtml(text);
+  };
+  highlightCode(code, tree, highlighters, putText, () => {
+    html += '\n';
+  });
+  return html;
+}
+
+/** A block of code, which must be HTML already. It scrolls, so the keyboard must reach it. */
+export function codeBlock(html: string, title?: string): string {
+  const caption = title === undefined ? '' : `<div class="file">${escapeHtml(title)}</div>`;
+  return `<div class="code">${caption}<pre tabindex="0"><code>${html}</code></pre></div>`;
+}
+
+/** A block of code, without the indentation that all its lines share. */
+export function listing(code: string, language = '', title?: string): string {
+  const indent = Math.min(...(code.match(/^ *(?=\S)/gm) ?? ['']).map(({ length }) => length));
+  const text = code.trimEnd().replace(new RegExp(`^ {${indent}}`, 'gm'), '');
+  return codeBlock(highlighted(text, language), title);
+}
+
+function renderer(html: boolean, indentedLanguage: string): MarkdownIt {
+  const markdown = new MarkdownIt({ html, typographer: true }).disable('replacements');
+  const { rules } = markdown.renderer;
+  rules.fence = (tokens, index) => {
+    const { content = '', info = '' } = tokens[index] ?? {};
+    const [language, word = ''] = info.split(/\s+/);
+    return listing(content, language, /\.\w+$/.test(word) ? word : undefined);
+  };
+  rules.code_block = (tokens, index) => listing(tokens[index]?.content ?? '', indentedLanguage);
+  rules.table_open = () => '<div class="scroll" tabindex="0"><table>';
+  rules.table_close = () => '</table></div>';
+  return markdown;
+}
+
+const pages = renderer(true, '');
+const comments = renderer(false, 'ts');
+
+export const markdownHtml = (markdown: string): string => pages.render(markdown);
+
+/** A doc comment has no HTML, and its indented blocks are examples in TypeScript. */
+export const commentHtml = (markdown: string): string => comments.render(markdown);
+
+/** Gives the headings ids, and makes each section's heading a link to itself. */
+export const withAnchors = (html: string): string =>
+  withHeadingIds(html).replace(/<(h[23]) id="([^"]+)">(.*?)<\/\1>/gs, (heading, tag, id, title) =>
+    title.includes('<a ') ? heading : `<${tag} id="${id}"><a href="#${id}">${title}</a></${tag}>`,
+  );
