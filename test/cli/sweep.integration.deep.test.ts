@@ -171,6 +171,7 @@ test.each(
     ['service --set calls=1,2 --runs 600000', 'at most --runs 500000'],
     [`service --set queue=${Array.from({ length: 1001 }, (_, n) => n + 1).join()}`, 'at most 1000'],
     ['page.mts queue.mts --set attempts=1,2', 'but 2 are named'],
+    ['raft --runs 5', 'nothing to sweep'],
     ['latency --runs 5', '"latency" is a study'],
   ].map(([line = '', message = '']) => [line.slice(0, 60), line, message] as const),
 )('does no work for %s', async (_, line, message) => {

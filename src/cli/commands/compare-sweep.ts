@@ -5,7 +5,7 @@ import { UserError } from '../../index.ts';
 import { defaultSettings } from '../../simulator/options.ts';
 import { scenarioOf } from '../../simulator/run-settings.ts';
 import { optionsOfRun, seedOf } from '../../statistics/slices.ts';
-import { planSweep } from '../../statistics/sweep/plan.ts';
+import { hasObjectives, planSweep } from '../../statistics/sweep/plan.ts';
 import type { SweepResult } from '../../statistics/sweep/result.ts';
 import { certainBatches, runSweep } from '../../statistics/sweep/sweep.ts';
 import { sweepCsv } from '../../studies/own/sweep-csv.ts';
@@ -68,7 +68,8 @@ export async function compareSweep(
     io.setPartialResult?.(
       json ? jsonDocument(fields(partial)) : `${sweepText(partial, context, io)}${stopped}`,
     );
-    if (hasPreview || performance.now() - startedAt < previewAfterMs) return;
+    const isLast = partial.settings.some(({ runs }) => runs === partial.runs);
+    if (hasPreview || isLast || performance.now() - startedAt < previewAfterMs) return;
     hasPreview = true;
     io.err(`First results, which further runs can change:\n${sweepTable(partial, io)}\n`);
   };
@@ -103,6 +104,11 @@ async function jobOf(subject: NamedSystem, flags: SweepArguments, io: Io): Promi
   try {
     const { answerWithinMs, unsplit, ...request } = sweepChoice(system, flags);
     const plan = planSweep(system, request);
+    if (Object.keys(plan.vary).length === 0 && !hasObjectives(plan))
+      throw new UserError(
+        `the options ask for a sweep, but ${subject.typed} has nothing to sweep; add --set NAME=A,B,C, or measure one setting with \`run --runs 20\``,
+        'invalid-usage',
+      );
     const scenario = scenarioOf(system, request.scenario)?.name;
     const { parameters: _, ...given } = await optionsOf(
       { ...flags, seed, runs: plan.runs, crashes: [] },
@@ -155,14 +161,16 @@ function contextOf(
     hasProperties: system.properties.some(({ kind }) => kind !== 'reachable'),
     // The threads and the parts do not change the result, so the command omits them.
     command: commandOf([
-      ...['compare', typed],
+      'compare',
+      typed,
       ...(sweep === undefined ? [] : ['--sweep', sweep]),
       ...runOptionArguments(flags),
       ...(objective === undefined ? [] : ['--objective', ...objective]),
       ...(flags.seed === undefined ? [] : ['--seed', String(seed)]),
       ...(runs === undefined ? [] : ['--runs', String(runs)]),
       ...(quick === true ? ['--quick'] : []),
-      ...['--out', out],
+      '--out',
+      out,
     ]),
     runCommand(parameters, index) {
       const set = Object.fromEntries(

@@ -37,8 +37,9 @@ function percentile(percent: number): Metric {
   const value = (runs: Runs): number | null => {
     const rank = Math.ceil((percent * sum(runs, responses)) / 100);
     const counts = new Map<number, number>();
-    for (const { latencies } of runs)
-      for (const [us, count] of latencies) counts.set(us, (counts.get(us) ?? 0) + count);
+    for (const { latenciesUs, latencyCounts } of runs)
+      for (const [index, us] of latenciesUs.entries())
+        counts.set(us, (counts.get(us) ?? 0) + (latencyCounts[index] ?? 0));
     let cumulative = 0;
     for (const us of Float64Array.from(counts.keys()).sort()) {
       cumulative += counts.get(us) ?? 0;

@@ -22,8 +22,9 @@ export interface RunSample {
   readonly messages: number;
   readonly responses: number;
   readonly latencySumMs: number;
-  /** The number of responses with each latency in µs, which is rounded up by less than 0.1 %. */
-  readonly latencies: readonly (readonly [us: number, count: number])[];
+  /** The distinct latencies, each rounded up by less than 0.1 %, and the number of responses with each. */
+  readonly latenciesUs: readonly number[];
+  readonly latencyCounts: readonly number[];
 }
 
 /** Executes `count` runs, starting with run `from`. They are the runs of `run --runs` with the same options. */
@@ -65,7 +66,8 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
     messages: metrics.messages.sent,
     responses: latency.count,
     latencySumMs: latency.count * (latency.meanMs ?? 0),
-    latencies: [...latencies],
+    latenciesUs: [...latencies.keys()],
+    latencyCounts: [...latencies.values()],
   };
 }
 

@@ -29,7 +29,8 @@ export function runOf(
     messages: 2 * requests,
     responses: inTime,
     latencySumMs: each * latenciesMs.reduce((sum, ms) => sum + ms, 0),
-    latencies: inTime === 0 ? [] : latenciesMs.map((ms) => [1000 * ms, each] as const),
+    latenciesUs: inTime === 0 ? [] : latenciesMs.map((ms) => 1000 * ms),
+    latencyCounts: latenciesMs.map(() => each),
   };
 }
 
