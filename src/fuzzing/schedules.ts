@@ -153,7 +153,10 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
       faults.length === 0
         ? fc.constant([])
         : fc
-            .uniqueArray(fc.oneof(...faults), { maxLength: atMost, selector: faultKey })
+            .uniqueArray(fc.oneof(...faults), {
+              maxLength: atMost,
+              selector: isReal ? realFaultKey : faultKey,
+            })
             .map((schedule) =>
               withinLimits(instance, schedule).toSorted((a, b) => (a.atMs ?? -1) - (b.atMs ?? -1)),
             ),
@@ -294,6 +297,10 @@ function faultKey(fault: Fault): string {
   const { fault: kind } = fault;
   return kind === 'loss' || kind === 'duplication' ? kind : JSON.stringify(fault);
 }
+
+/** The factors of two slowdowns of a node would multiply, to commits that take longer than a run can last. */
+const realFaultKey = (fault: Fault): string =>
+  fault.fault === 'slow' ? `slow ${fault.node}` : faultKey(fault);
 
 function validateKinds(kinds: readonly Fault['fault'][]): readonly Fault['fault'][] {
   for (const kind of kinds)

@@ -252,6 +252,18 @@ describe.runIf(hasTool('postgres'))('a PostgreSQL node', () => {
     expect([linesOf(script), linesOf(script, { faults })]).toEqual([['b: 1'], ['b: 0']]);
   });
 
+  test.each([100, 500])(
+    'waits for a commit that outlasts a slow fault, from a horizon of %i ms',
+    (horizonMs) => {
+      const faults = [
+        { fault: 'slow', node: 'db', factor: 1_000_000, atMs: 0, forMs: 400 },
+      ] as const;
+      const result = simulate([200, set('a', 1)], { faults, horizonMs });
+      expect(result.continuation?.end).toBe('finished');
+      expect(result.continuation?.untilMs).toBeGreaterThan(60_000);
+    },
+  );
+
   test('starts each run from the schema, even after one that changed it', () => {
     const script = [
       'a select count(*) from t',

@@ -10,6 +10,7 @@ import type { Simulation } from '../events/simulation.ts';
 import type { PendingEvent } from '../kernel/pending.ts';
 import type { Continuation } from '../options.ts';
 import { Novelty, readsClock } from './novelty.ts';
+import { settleDeadline } from './settle-deadline.ts';
 
 const limits = {
   /** The budget, in decisions. It counts work rather than seconds, so that a seed always gives the same result. */
@@ -72,7 +73,7 @@ export function continueFairly(
     for (const effect of effects) noteSend(sent, effect);
     onDecision?.(decision);
   });
-  const deadline = deadlineOf(simulation);
+  const isOverdue = settleDeadline(simulation);
   const hasBudget = () => steps + novelty.comparedLength / limits.charactersPerStep < limits.steps;
   /** A lack of progress proves nothing while faults keep happening. */
   const withoutProgress = () =>
@@ -87,7 +88,7 @@ export function continueFairly(
       if (steps > stepsBefore && !goals.afterStep()) return 'failure';
       if (!goals.arePending) return 'finished';
       if (!hasBudget()) return 'budget';
-      if (simulation.now > deadline) return 'livelock';
+      if (isOverdue()) return 'livelock';
     } while (!isOver(round, simulation));
     return undefined;
   };
@@ -131,16 +132,6 @@ export function continueFairly(
   } catch (error) {
     return { ...resultOf('failure'), error };
   }
-}
-
-/** The state of real services never repeats, so they declare how long they may take once the faults have ended. */
-function deadlineOf(simulation: Simulation): number {
-  const { realServices } = simulation.instance.system;
-  if (realServices === undefined) return Number.POSITIVE_INFINITY;
-  const faults = simulation.pendingEvents().filter(({ kind }) => kind === 'fault');
-  return (
-    Math.max(simulation.now, ...faults.map(({ at }) => at)) + 1000 * realServices.settleWithinMs
-  );
 }
 
 /** Removes the latest events of the round that no longer keep it open, and tells whether none is left. */
