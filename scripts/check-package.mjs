@@ -196,7 +196,7 @@ function followLesson(projectDir) {
 /** Writes the site from the installed package, and verifies that no build tools were installed with it. */
 function checkSite(projectDir) {
   step('npx counterpoint site: its links, and its pages in a browser');
-  for (const tool of ['typedoc', 'codemirror', '@observablehq', 'vite'])
+  for (const tool of ['rolldown', 'codemirror', '@observablehq', 'vite'])
     if (existsSync(join(projectDir, 'node_modules', tool)))
       throw new Error(`expected ${tool} not to be installed with the package`);
   testInstalled(projectDir, ['--mode', 'deep', 'deep/site']);
