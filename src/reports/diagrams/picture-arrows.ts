@@ -11,7 +11,8 @@ interface SentMessage extends Position {
   readonly envelope: Envelope;
 }
 
-const keyOf = ({ from, to, message }: Envelope): string => `${from} ${to} ${canonical(message)}`;
+export const keyOf = ({ from, to, message }: Envelope): string =>
+  `${from} ${to} ${canonical(message)}`;
 
 export class ArrowCollector {
   readonly #arrows: Arrow[] = [];

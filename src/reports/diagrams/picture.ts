@@ -9,6 +9,7 @@ import type { Hue } from '../page/palette.ts';
 import { inApplicationTerms } from '../story/application-trace.ts';
 import { describeEnd, type Moment, momentsOf, type TraceSource } from '../story/story.ts';
 import { formatMark } from '../story/words.ts';
+import { keyOf } from './picture-arrows.ts';
 import { PictureDrawer } from './picture-drawer.ts';
 import { wrapLabel } from './picture-labels.ts';
 import type { Arrow, CutRange, Position, Row, Segment } from './picture-parts.ts';
@@ -80,12 +81,24 @@ export function pictureOf(given: TraceSource, maxRows: number, split?: number): 
   };
 }
 
-/** The steps that explain a violation, if the source has selected them. */
+/**
+ * The steps that explain a violation, if the source has selected them, and those that sent their messages. Otherwise an
+ * arrow would come from nowhere.
+ */
 function causesOf(source: TraceSource): ReadonlySet<unknown> | undefined {
   if (!('causes' in source)) return undefined;
-  return new Set(
-    source.causes.rows.flatMap(({ steps }) => steps.map((step) => source.trace[step])),
-  );
+  const selected = new Set(source.causes.rows.flatMap(({ steps }) => steps));
+  const causes = new Set<unknown>();
+  const senders = new Map<string, unknown>();
+  for (const [step, entry] of source.trace.entries()) {
+    const { decision, effects } = entry;
+    if (selected.has(step)) causes.add(entry);
+    if (selected.has(step) && decision.type === 'deliver' && 'transit' in entry)
+      causes.add(senders.get(keyOf(decision)));
+    for (const effect of effects)
+      if (effect.type === 'send') senders.set(keyOf(effect.envelope), entry);
+  }
+  return causes;
 }
 
 function violatedProperties(source: TraceSource): readonly string[] {

@@ -4,6 +4,7 @@
  */
 import type { Executed } from '../../model/node/node.ts';
 import { type ApplicationEntry, oneLine, type SqlMark } from '../story/application-trace.ts';
+import type { Causes } from '../story/causes.ts';
 
 const maxRows = 20;
 const maxLength = 86;
@@ -21,10 +22,13 @@ const ranks = {
   other: 6,
 } as const;
 
+/** A sentence, or its start, middle and end if the middle may be cut to fit a line of the terminal. */
+type Sentence = string | readonly [string, string, string];
+
 interface Candidate {
   readonly step: number;
   readonly atMs: number;
-  readonly sentence: string;
+  readonly sentence: Sentence;
   readonly rank: number;
   /** For something that was delayed: since when. */
   readonly sinceMs?: number;
@@ -34,7 +38,7 @@ interface Candidate {
 export function applicationRows(
   trace: readonly ApplicationEntry[],
   description = '',
-): readonly { readonly steps: readonly number[]; readonly sentence: string }[] {
+): readonly Omit<Causes['rows'][number], 'changes'>[] {
   const tables = [...description.matchAll(/\b(?:from|join|table)\s+(?:\w+\.)?"?(\w+)/gi)].map(
     ([, name]) => name,
   );
@@ -65,7 +69,7 @@ export function applicationRows(
     .slice(0, maxRows)
     .sort((a, b) => a.index - b.index)
     .map(({ index }) => candidates[index] as Candidate)
-    .map(({ step, sentence }) => ({ steps: [step], sentence }));
+    .map(({ step, sentence }) => ({ steps: [step], ...textsOf(sentence) }));
 }
 
 type Draft = Pick<Candidate, 'sentence' | 'rank' | 'sinceMs'>;
@@ -73,11 +77,21 @@ type Draft = Pick<Candidate, 'sentence' | 'rank' | 'sinceMs'>;
 const clip = (text: string, length: number): string =>
   text.length <= length ? text : `${text.slice(0, Math.max(20, length - 1))}…`;
 
-const sentenceOf = (start: string, middle: string, end = ''): string =>
-  start + clip(oneLine(middle), maxLength - start.length - end.length) + end;
+const sentenceOf = (start: string, middle: string, end = ''): Sentence => [
+  start,
+  oneLine(middle),
+  end,
+];
+
+function textsOf(parts: Sentence): Pick<Causes['rows'][number], 'sentence' | 'fullSentence'> {
+  if (typeof parts === 'string') return { sentence: parts };
+  const [start, middle, end] = parts;
+  const sentence = start + clip(middle, maxLength - start.length - end.length) + end;
+  return sentence === parts.join('') ? { sentence } : { sentence, fullSentence: parts.join('') };
+}
 
 function rowsOfDecision({ decision, transit }: ApplicationEntry, atMs: number): Draft[] {
-  const fault = (sentence: string): Draft[] => [{ sentence, rank: ranks.fault }];
+  const fault = (sentence: Sentence): Draft[] => [{ sentence, rank: ranks.fault }];
   if (decision.type === 'crash') return fault(`${decision.node} crashes.`);
   if (decision.type === 'restart') return fault(`${decision.node} restarts.`);
   if (decision.type === 'mend') return fault('The network heals.');

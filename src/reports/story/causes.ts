@@ -18,6 +18,8 @@ export interface Causes {
     /** Indexes into the trace. */
     readonly steps: readonly number[];
     readonly sentence: string;
+    /** Present if `sentence` is cut, as for a long SQL statement. */
+    readonly fullSentence?: string;
     readonly changes: readonly string[];
   }[];
   /** False if the trace has so many causes that the most remote ones are left out. */
