@@ -116,7 +116,8 @@ function nodeOf(state: ChartState, starts: readonly Start[]): ElkNode {
     layoutOptions: {
       'elk.padding': `[top=${note === '' ? 38 : 52},left=16,bottom=16,right=16]`,
       'elk.nodeSize.constraints': 'MINIMUM_SIZE',
-      'elk.nodeSize.minimum': `(${width},60)`,
+      // ELK lays a compound node out from left to right and then turns it, so width and height are swapped.
+      'elk.nodeSize.minimum': `(60,${width})`,
     },
   };
 }
