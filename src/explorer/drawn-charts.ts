@@ -5,6 +5,9 @@ import { machineChart } from '../reports/diagrams/machine-chart.ts';
 import { statechart } from '../reports/diagrams/statechart.ts';
 import { chartKey, type DrawnCharts } from './machine-charts.ts';
 
+/** The pages of related systems share most machines, and a key is a digest of the chart. */
+const drawn = new Map<string, Promise<string>>();
+
 /** Renders one statechart per distinct machine. The colour palette is omitted, since the page already includes it. */
 export async function drawCharts(...instances: readonly Instance[]): Promise<DrawnCharts> {
   const nodes = instances.flatMap((instance) => instance.nodes);
@@ -16,8 +19,10 @@ export async function drawCharts(...instances: readonly Instance[]): Promise<Dra
     definitions.map(({ stepper: { machine } }) => [chartKey(machine), machine]),
   );
   const chartEntries = [...machines].map(async ([key, machine]) => {
-    const svg = await statechart(machineChart(`Statechart of ${machine.id}`, [machine]));
-    return [key, svg.replace(/<style>.*?<\/style>/s, '')] as const;
+    const svg =
+      drawn.get(key) ?? statechart(machineChart(`Statechart of ${machine.id}`, [machine]));
+    drawn.set(key, svg);
+    return [key, (await svg).replace(/<style>.*?<\/style>/s, '')] as const;
   });
   return Object.fromEntries(await Promise.all(chartEntries));
 }

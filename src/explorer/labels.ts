@@ -8,15 +8,13 @@ import {
   type NodeId,
   type State,
 } from '../model/index.ts';
+import { nodeOfAddress } from '../model/machine/effects.ts';
+import type { Envelope } from '../model/node/node.ts';
 import type { WriteResult } from '../model/relation/decision.ts';
 import type { DecisionKind } from '../model/relation/kinds.ts';
-import {
-  formatMark,
-  formatMessage,
-  formatRecord,
-  formatTimer,
-  truncateText,
-} from '../reports/story/words.ts';
+import { timerLabel } from '../reports/diagrams/display-labels.ts';
+import { callFormat, isCancellation, isRequest, isResponse } from '../reports/explanation/calls.ts';
+import { formatMark, formatMessage, formatRecord, truncateText } from '../reports/story/words.ts';
 import type { StopReason } from './auto-step.ts';
 import { crashPointsOf } from './offers.ts';
 import type { PropertyStatus } from './property-status.ts';
@@ -61,17 +59,19 @@ function plainLabel(instance: Instance, before: State, decision: Decision): stri
   switch (decision.type) {
     case 'deliver': {
       const copy = decision.duplicate === true ? '; a copy stays in flight' : '';
-      return `${decision.to} receives ${formatMessage(decision.message)} from ${decision.from}${copy}`;
+      const { from, to, message } = envelopeLabel(decision);
+      return `${to} receives ${message} from ${from}${copy}`;
     }
     case 'drop': {
-      const { from, to, message, cause, position = 0 } = decision;
+      const { cause, position = 0 } = decision;
+      const { from, to, message } = envelopeLabel(decision);
       const reason =
         cause === 'down' ? `: ${to} is down` : cause === 'cut' ? ': the link is cut' : '';
       const positionNote = position === 0 ? '' : ` (position ${position + 1} in its queue)`;
-      return `${formatMessage(message)} from ${from} to ${to} is lost${positionNote}${reason}`;
+      return `${message} from ${from} to ${to} is lost${positionNote}${reason}`;
     }
     case 'fire':
-      return `${decision.process}: the ${formatTimer(timerName(instance, before, decision))} fires`;
+      return `${decision.process}: the ${timerLabel(decision.process, timerName(instance, before, decision))} fires`;
     case 'choose':
       return `${decision.process} chooses ${formatMessage(decision.event)}`;
     case 'invoke':
@@ -102,6 +102,21 @@ function plainLabel(instance: Instance, before: State, decision: Decision): stri
     case 'mend':
       return decision.links === undefined ? 'All links heal' : 'Cut links heal';
   }
+}
+
+/** A call and its response pass between nodes, and their key says which process is meant. */
+export function envelopeLabel({
+  from,
+  to,
+  message,
+}: Envelope): Readonly<Record<keyof Envelope, string>> {
+  if (!isRequest(message) && !isResponse(message) && !isCancellation(message))
+    return { from, to, message: formatMessage(message) };
+  return {
+    from: nodeOfAddress(from),
+    to: nodeOfAddress(to),
+    message: truncateText(callFormat.message(message), 160),
+  };
 }
 
 /** The log record that the node's disk is writing. */
@@ -155,8 +170,10 @@ export function sidesOf(instance: Instance, links: readonly (readonly [string, s
 /** Describes one send or write, with the node as its subject. */
 function describeAction(effect: Executed): string {
   switch (effect.type) {
-    case 'send':
-      return `sends ${formatMessage(effect.envelope.message)} to ${effect.envelope.to}`;
+    case 'send': {
+      const { to, message } = envelopeLabel(effect.envelope);
+      return `sends ${message} to ${to}`;
+    }
     case 'write':
       return `${effect.durability === 'unforced' ? 'writes' : 'forces'} ${formatRecord(effect.record)}`;
     case 'replace':
@@ -177,8 +194,8 @@ export function describeEffects(effects: readonly Executed[]): string {
       else if (describeValue(effect.before) !== to)
         parts.push(`${effect.process}: ${describeValue(effect.before)} → ${to}`);
     } else if (effect.type === 'send') {
-      const message = formatMessage(effect.envelope.message);
-      receivers.set(message, [...(receivers.get(message) ?? []), effect.envelope.to]);
+      const { to, message } = envelopeLabel(effect.envelope);
+      receivers.set(message, [...(receivers.get(message) ?? []), to]);
     } else if (effect.type === 'write' || effect.type === 'replace')
       parts.push(describeAction(effect));
     else if (effect.type === 'start') parts.push(`starts ${effect.process}`);

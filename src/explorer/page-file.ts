@@ -4,6 +4,7 @@ import { basename, extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BuildFailure, build, type Plugin } from 'esbuild';
 import { type Instance, UserError } from '../model/index.ts';
+import { icon } from '../reports/page/header.ts';
 import { drawCharts, parameterVariants } from './drawn-charts.ts';
 import type { InPageOptions } from './in-page.ts';
 import { pageHtml } from './page.ts';
@@ -76,7 +77,7 @@ function pageWithScript(title: string, script: string): string {
     "form-action 'none'",
   ].join('; ');
   return pageHtml(title, {
-    head: `<meta http-equiv="Content-Security-Policy" content="${policy}">\n<style>${pageStyle}</style>`,
+    head: `<meta http-equiv="Content-Security-Policy" content="${policy}">\n${icon}\n<style>${pageStyle}</style>`,
     end: `<script>${script}</script>\n`,
   });
 }

@@ -1,4 +1,5 @@
 /** The static part of the explorer page; the script fills in the rest. */
+import { header } from '../reports/page/header.ts';
 import { element, escapeHtml } from '../reports/page/markup.ts';
 
 function button(id: string, text: string, title: string): string {
@@ -15,8 +16,8 @@ function region(id: string, heading: string, content: string): string {
 
 const navigationButtons = [
   button('first', 'Start', 'To the first state (Home)'),
-  button('undo', '◀ Back', 'One step back (left arrow)'),
-  button('redo', 'Forward ▶', 'One step forward again (right arrow)'),
+  button('undo', '← Back', 'One step back (left arrow)'),
+  button('redo', 'Forward →', 'One step forward again (right arrow)'),
   button('last', 'End', 'To the last state of this path (End)'),
 ].join('');
 
@@ -111,13 +112,16 @@ export function pageHtml(system: string, { head, end }: PageParts = servedParts)
 ${head}
 </head>
 <body>
-<header>
+${header()}
+<main>
+<div id="title">
 <h1>${escapeHtml(system)}</h1>
 <p class="faint" id="about"></p>
 <p id="origin" hidden></p>
-</header>
+</div>
 <div id="cluster"></div>
 <p id="error" role="alert"></p>
+<p id="more">${button('whole', 'Step by step', 'Shows the rest of the explorer')} Choose each step yourself, see the sequence diagram, and search for a violation.</p>
 <div id="stepping">
 <h2>Step by step</h2>
 <div class="bar" role="toolbar" aria-label="Steps">
@@ -139,17 +143,18 @@ ${head}
 <noscript>This page needs its script.</noscript>
 ${recordedRegion}
 ${comparisonRegion}
-<main>
+<div id="regions">
 ${region('next', 'What can happen next', '<div id="offers"></div>')}
 ${region('diagram', 'Space-time diagram', `<p class="zoom">${zoomButtons}</p><div class="scroll" id="drawing" tabindex="0" role="region" aria-label="Diagram, scrolls"><div id="heads" aria-hidden="true"><img alt="" id="names"></div><img alt="" id="picture"></div>`)}
 ${region('machine', 'Statechart', '<p id="live" role="status"></p><div class="scroll" id="chart" tabindex="0" role="region" aria-label="Statechart, scrolls"></div>')}
 ${region('state', 'The state', '<p id="cuts"></p><div id="nodes"></div><h3>Messages in flight</h3><ul id="flight"></ul>')}
 ${region('path', 'The path so far', '<ol id="history"></ol>')}
 ${region('properties', 'Properties', '<ul id="judgements"></ul>')}
-${region('story', 'The trace so far', '<div id="story-text"></div>')}
-</main>
+${region('story', 'The trace so far', '<div id="story-text" tabindex="0" role="group" aria-labelledby="story-heading"></div>')}
 </div>
-<footer>${keyboardHelp}</footer>
+${keyboardHelp}
+</div>
+</main>
 ${end}</body>
 </html>
 `;

@@ -1,7 +1,7 @@
 /** The view model: everything that the page shows of a session, as one JSON document. */
 
 import { describeDistribution } from '../model/data/distribution.ts';
-import { describeScope, describeValue, type State } from '../model/index.ts';
+import { describeScope, describeValue, type Instance, type State } from '../model/index.ts';
 import {
   definitionOf,
   isNodeBlocked,
@@ -13,6 +13,7 @@ import { enabledOperations } from '../model/relation/node-step.ts';
 import { isCut } from '../model/relation/relation.ts';
 import { nodeKey } from '../model/relation/state-key.ts';
 import { sameEnvelope } from '../model/system/network.ts';
+import { declaredDisplay, isComponent, nodeLabel } from '../reports/diagrams/display-labels.ts';
 import { describeRecordedRun } from '../reports/story/recorded.ts';
 import { type StoryParts, storyParts } from '../reports/story/story.ts';
 import { formatMessage } from '../reports/story/words.ts';
@@ -24,6 +25,7 @@ import {
   describeEffects,
   describeLogEntry,
   describeMarks,
+  envelopeLabel,
   headings,
   sidesOf,
   statusNote,
@@ -122,7 +124,17 @@ function nodeView(session: ExplorerSession, definition: NodeDefinition) {
       isDurable: entryIndex < durable,
     })),
     processes: processesOf(definition, node),
+    summary: isComponent(definition) ? summaryOf(instance, definition, node) : undefined,
   };
+}
+
+/** What the cluster view shows of a component, whose processes the user has not written. */
+function summaryOf(instance: Instance, definition: NodeDefinition, node: NodeState) {
+  const { state, badge } = nodeLabel(instance, definition, node);
+  const fields = node.running.flatMap((running) =>
+    Object.entries(declaredDisplay(instance, definition, running, node.disk)?.fields ?? {}),
+  );
+  return { state: [state, badge].filter(Boolean).join(', '), fields };
 }
 
 function processesOf(definition: NodeDefinition, node: NodeState) {
@@ -165,9 +177,7 @@ function messagesInFlight({ instance, path, position }: ExplorerSession) {
           link.findIndex((other) => sameEnvelope(other, envelope)) === envelopeIndex,
       )
       .map((envelope) => ({
-        from: envelope.from,
-        to: envelope.to,
-        message: formatMessage(envelope.message),
+        ...envelopeLabel(envelope),
         copies: link.filter((other) => sameEnvelope(other, envelope)).length,
         obstacle: isCut(state, envelope.source, envelope.target)
           ? 'the link is cut'

@@ -36,6 +36,11 @@ function commandsOf(explorer: Explorer) {
     stages: action('stages'),
     stop: action('stop'),
     alone: action('alone'),
+    whole() {
+      page.document.body.classList.remove('cluster-only');
+      page.byId('next-heading').focus();
+      diagram.resize();
+    },
     smaller: () => diagram.zoomBy(1 / 1.25),
     larger: () => diagram.zoomBy(1.25),
     fit: () => diagram.fit(),

@@ -82,7 +82,7 @@ function drawOrigin(page: Page, { origin }: PageState): void {
   if (origin === undefined) return;
   const { kind, property, decisions, isOnPath, leftAt, loopsFrom } = origin;
   const path = isOnPath
-    ? `On the path of ${originLabels[kind]}${property ? ` to “${property}”` : ''} of ${decisions} decisions. Forward ▶ follows it; any other choice leaves it.`
+    ? `On the path of ${originLabels[kind]}${property ? ` to “${property}”` : ''} of ${decisions} decisions. Forward follows it; any other choice leaves it.`
     : `This path left the file’s path after step ${leftAt}.`;
   const cycle =
     loopsFrom === undefined

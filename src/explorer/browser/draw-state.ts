@@ -18,15 +18,27 @@ export function drawState(page: Page, state: PageState, statecharts: Statecharts
 }
 
 function nodeCard(page: Page, node: NodeView, statecharts: Statecharts): Child {
-  const { id, status, unreachable, hasChanged } = node;
+  const { id, status, unreachable, hasChanged, summary } = node;
+  const parts = [...processParts(page, node, statecharts), ...logParts(node)];
   const badge = status === 'waiting' ? 'waiting for its disk' : status;
   const classes = `node ${status}${hasChanged ? ' changed' : ''}`;
   return el('article', { class: classes, 'data-node': id, 'aria-label': id }, [
     el('h3', {}, [el('span', {}, [id]), el('span', { class: `badge ${status}` }, [badge])]),
     unreachable.length > 0 &&
       el('p', { class: 'obstacle' }, [`cut off from ${unreachable.join(', ')}`]),
-    ...processParts(page, node, statecharts),
-    ...logParts(node),
+    ...(summary === undefined
+      ? parts
+      : [
+          el('p', { class: 'value' }, [summary.state]),
+          ...summary.fields.map(([name, value]) =>
+            el('p', {}, [el('span', { class: 'faint' }, [`${name} `]), String(value)]),
+          ),
+          page.details(
+            { key: `inside ${id}`, summary: 'processes and log', isOpen: false },
+            {},
+            parts,
+          ),
+        ]),
   ]);
 }
 

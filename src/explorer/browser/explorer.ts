@@ -24,6 +24,7 @@ export class Explorer {
   readonly #statecharts: Statecharts;
   #cluster: ClusterElement | undefined;
   #isPolling = false;
+  #playsByItself = false;
 
   constructor(window: Window, api: ExplorerApi) {
     this.#window = window;
@@ -43,7 +44,11 @@ export class Explorer {
   async load(): Promise<void> {
     const fragment = new URLSearchParams(this.#window.location.hash.slice(1));
     const link = fragment.get('run') ?? undefined;
-    this.page.document.body.classList.toggle('embedded', fragment.get('view') === 'cluster');
+    const { classList } = this.page.document.body;
+    classList.toggle('cluster-only', fragment.get('view') === 'cluster');
+    classList.toggle('embedded', this.#window.top !== this.#window);
+    // A page that shows only a new run would otherwise have nothing to tell.
+    this.#playsByItself = fragment.toString() === 'view=cluster';
     const linkedState =
       link === undefined
         ? undefined
@@ -99,6 +104,7 @@ export class Explorer {
     const canLink = standalone !== undefined && this.#window.location.protocol !== 'about:';
     this.#cluster = mountCluster(api.cluster, {
       document: page.document,
+      autoplay: this.#playsByItself,
       linkTo: canLink ? async () => this.setLink(await standalone.link()) : undefined,
       onPlay: () => setPlaying(true),
       onPause: async () => {
@@ -127,9 +133,16 @@ export class Explorer {
     drawPath(page, state);
     drawComparison(page, state, previous, api);
     if (previous?.version !== state.version)
-      this.diagram.show(api.diagramUrl('diagram', state.version));
+      this.#showDiagram(state).catch((error) => this.showError(error));
     this.#pollSearch().catch((error) => this.showError(error));
     if (focused) this.#refocus(focused);
+  }
+
+  async #showDiagram({ version, properties }: PageState): Promise<void> {
+    this.diagram.show(this.api.diagramUrl('diagram', version));
+    if (!properties.some(({ status }) => status === 'violated')) return;
+    const [first] = await this.api.moments();
+    if (first !== undefined && version === this.state?.version) this.diagram.setFirstRow(first.y);
   }
 
   /**

@@ -21,22 +21,22 @@ export interface NodeLabel {
   readonly hue: DisplayHue | undefined;
 }
 
-const patternMachines = [
+const componentMachines = [
   'service-desk',
-  'service-client',
   'orchestrator-desk',
   'circuit-breaker',
   'bulkhead',
+  'design-client',
+  'design-job',
 ];
 
-/** The system's display. Without one, the nodes of services and orchestrators get the display of the patterns. */
-export function displayOf(
-  { system }: Instance,
-  { processes }: NodeDefinition,
-): Display | undefined {
-  const isPattern = processes.some(({ process }) => patternMachines.includes(process.machine.id));
-  return system.display ?? (isPattern ? patternDisplay : undefined);
-}
+/** Whether the library has built the node, for a service, an orchestrator, a policy or a design. */
+export const isComponent = ({ processes }: NodeDefinition): boolean =>
+  processes.some(({ process }) => componentMachines.includes(process.machine.id));
+
+/** The system's display. Without one, components get the display of the patterns. */
+export const displayOf = ({ system }: Instance, definition: NodeDefinition): Display | undefined =>
+  system.display ?? (isComponent(definition) ? patternDisplay : undefined);
 
 /** Null for a hidden process, and undefined if its machine has no display. */
 export function declaredDisplay(

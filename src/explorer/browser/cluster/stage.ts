@@ -118,7 +118,6 @@ export class Stage {
     Object.assign(node, { key, timer });
     node.group.setAttribute('class', `node ${isUp ? hue : 'red down'}`);
     node.group.setAttribute('data-state', state);
-    node.group.setAttribute('aria-label', label);
     node.group.replaceChildren(...parts);
   }
 
@@ -150,7 +149,6 @@ export class Stage {
       const isCut = forward || backward;
       const label = `${isCut ? 'Heal' : 'Cut'} the link between ${a} and ${b}`;
       group.setAttribute('class', isCut ? 'link cut' : 'link');
-      group.setAttribute('aria-label', label);
       group.replaceChildren(
         svg('title', {}, label),
         line(start, end, 'target'),
@@ -226,7 +224,6 @@ export class Stage {
       ? this.#button({ class: 'message' }, () => ({ type: 'drop', message: id }))
       : svg('g', { class: 'message', role: 'img' });
     const description = `${canDrop ? 'Drop ' : ''}${details} from ${from} to ${to}`;
-    group.setAttribute('aria-label', description);
     group.append(
       svg('title', {}, description),
       svg('circle', { r: 14, class: 'target' }),

@@ -1,25 +1,23 @@
-/** The style of the cluster view. It adapts to the width of its container, not of the window. */
-import { hues, paletteCss } from '../../../reports/page/palette.ts';
+/**
+ * What the cluster view adds to the theme. The tokens come from the page, but its rules do not enter a shadow root. The
+ * view adapts to the width of its container, not of the window.
+ */
+import { hues } from '../../../reports/page/palette.ts';
+import { themeCss } from '../../../reports/page/theme.ts';
 
-export const clusterStyle = `${paletteCss(':host')}
+export const clusterStyle = `${themeCss}
 ${hues.map((hue) => `.${hue}{--hue:var(--cp-${hue})}`).join('')}
 :host{display:block;container-type:inline-size;margin:.7rem 0}
-*{box-sizing:border-box}
-[hidden]{display:none!important}
-.view{border:1px solid var(--cp-line);border-radius:10px;padding:.6rem;background:var(--cp-paper);color:var(--cp-ink);font:14px/1.4 ui-sans-serif,system-ui,-apple-system,"Segoe UI",Roboto,"DejaVu Sans",sans-serif;overflow-wrap:anywhere;outline:none}
+.view{border:1px solid var(--cp-line);border-radius:12px;padding:.75rem;background:var(--cp-paper);color:var(--cp-ink);font:var(--cp-text-s)/1.4 var(--cp-sans);text-align:left;overflow-wrap:anywhere;outline:none}
 p,ul{margin:0;padding:0}
-a{color:var(--cp-blue)}
 .faint{color:var(--cp-faint)}
-button,select,input{font:inherit;color:inherit;accent-color:var(--cp-blue)}
-button,select,.grid input{background:var(--cp-band);border:1px solid var(--cp-line);border-radius:6px;padding:.25rem .5rem}
-button{cursor:pointer;white-space:nowrap}
-button:hover{border-color:var(--cp-blue)}
+button{white-space:nowrap}
 button[aria-disabled=true]{color:var(--cp-faint);border-style:dashed;cursor:default}
-:is(button,select,input,summary,a):focus-visible{outline:2px solid var(--cp-blue);outline-offset:1px}
 .toolbar,.footer,.head,.buttons{display:flex;flex-wrap:wrap;gap:.3rem;align-items:center}
-.toolbar .play{width:4.2rem;font-weight:600;color:var(--cp-paper);background:var(--cp-blue);border-color:var(--cp-blue)}
-.toolbar input{flex:1 1 12rem;min-width:0;height:1.8rem}
-.clock{min-width:5em;text-align:right;font-variant-numeric:tabular-nums}
+.play{width:4.2rem}
+.time{display:flex;flex:1 1 9.5rem;align-items:center;gap:.3rem}
+.time input{flex:1;width:0;height:1.8rem}
+.clock{min-width:4.2em;text-align:right;font-variant-numeric:tabular-nums}
 .icon{display:grid;place-items:center;width:2rem;padding:0}
 .icon svg{width:13px;fill:none;stroke:currentColor;stroke-width:1.7;stroke-linecap:round;stroke-linejoin:round}
 .toolbar :is(button,select){height:2rem}
@@ -63,7 +61,7 @@ line.target{stroke-width:14}
 .message:is(:hover,:focus-visible) .target{stroke:var(--cp-blue);stroke-width:2}
 .unlabelled text{display:none}
 .nodes{list-style:none}
-.nodes>li{padding:.3rem 0;border-top:1px solid var(--cp-line)}
+.nodes>li{padding:.3rem 0;border-top:1px solid var(--cp-rule)}
 .buttons{margin-left:auto}
 .buttons button{font-size:12.5px;padding:.15rem .4rem}
 .state{color:var(--hue,inherit);font-weight:600}
@@ -77,7 +75,6 @@ line.target{stroke-width:14}
 .cell small{font-size:11px}
 .cell.pending{border-style:dashed;background:none}
 .setup{margin-top:.4rem}
-summary{cursor:pointer}
 .setup p{margin:.3rem 0}
 .grid{display:grid;grid-template-columns:repeat(auto-fill,minmax(9.5rem,1fr));gap:.4rem .6rem;margin:.4rem 0}
 .grid label{display:flex;flex-direction:column;font-size:13px;min-width:0}

@@ -26,7 +26,7 @@ export class Toolbar {
 
   constructor(player: Player) {
     this.#player = player;
-    this.#playButton = button({ class: 'play' }, ['Play'], () => this.toggle());
+    this.#playButton = button({ class: 'play primary' }, ['Play'], () => this.toggle());
     const icon = (d: string, label: string, action: () => unknown): HTMLElement => {
       const symbol = svg(
         'svg',
@@ -67,8 +67,7 @@ export class Toolbar {
         this.goTo(() => Math.max(player.step, player.response?.last.step ?? 0)),
       ),
       speed,
-      this.#slider,
-      this.#clock,
+      el('span', { class: 'time' }, [this.#slider, this.#clock]),
     ]);
   }
 
@@ -87,9 +86,8 @@ export class Toolbar {
 
   draw({ step, isTimed }: Frame): void {
     const { isPlaying, atUs, response } = this.#player;
-    const time = `${(atUs / 1000).toLocaleString('en', { maximumFractionDigits: 0 })} ms`;
     setText(this.#playButton, isPlaying ? 'Pause' : 'Play');
-    setText(this.#clock, isTimed ? time : `step ${step}`);
+    setText(this.#clock, isTimed ? formatClock(atUs) : `step ${step}`);
     this.#slider.setAttribute('aria-valuetext', this.#clock.textContent ?? '');
     if (this.#isDragging) return;
     this.#slider.max = String(Math.max(atUs, response?.last.atUs ?? 0));
@@ -100,4 +98,12 @@ export class Toolbar {
 /** Sets an element's text only if it has changed, so that a screen reader does not repeat it. */
 export function setText(element: Element, text: string): void {
   if (element.textContent !== text) element.textContent = text;
+}
+
+/** `1,250 ms`, `12.2 s` or `2:00 min`. */
+function formatClock(us: number): string {
+  if (us < 10_000_000) return `${Math.round(us / 1000).toLocaleString('en')} ms`;
+  if (us < 60_000_000) return `${(us / 1_000_000).toFixed(1)} s`;
+  const seconds = Math.floor(us / 1_000_000);
+  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')} min`;
 }
