@@ -2,9 +2,7 @@
 import {
   type AnySystem,
   type AnyTransitionSystem,
-  type CheckedProperty,
   type PropertyVerdict,
-  type RunFile,
   replay,
   run,
   runFileOf,
@@ -28,10 +26,9 @@ import {
 import { stageSummary } from '../../src/cli/output/stages-output.ts';
 import { unhandledWarning } from '../../src/cli/output/unhandled.ts';
 import type { Lab, Rules } from '../../src/labs/index.ts';
-import { explain as explainRun } from '../../src/reports/explanation/explain.ts';
 import { linkedRun } from '../../src/reports/page/run-link.ts';
-import { story } from '../../src/reports/story/story.ts';
 import { choosesBounds } from '../../src/verify/verify.ts';
+import { counterexampleOf, findingOf, rowsOf } from './findings.ts';
 import type { Exports } from './module.ts';
 import { type Finding, type Job, pairsOf, type Report, type Settings } from './protocol.ts';
 import { subjectOf } from './subject.ts';
@@ -59,7 +56,6 @@ const machineSummaries = {
   unknown: 'unknown: no violation was found, but the search is incomplete for the reasons below',
 };
 
-const width = 88;
 /** A width that disables line wrapping, because the page wraps paragraphs itself. */
 const noWrapWidth = 10_000;
 
@@ -71,7 +67,10 @@ export async function analyse(job: Job, exports: Exports, progress: OnProgress):
     if (explain === undefined) return analysis;
     const { report, systems } = analysis;
     const summary = machineSummaries[report.verdict];
-    return { report: { ...report, summary, notes: [...report.notes, ...explain()] }, systems };
+    return {
+      report: { ...report, summary, scope: '', notes: [...report.notes, ...explain()] },
+      systems,
+    };
   }
   if (system.kind !== 'system')
     throw new Error(
@@ -106,28 +105,17 @@ const analysisFor = (system: AnySystem, report: Report): Analysis => ({
   systems: report.findings.map(() => system),
 });
 
-function findingOf(title: string, system: AnySystem, file: RunFile): Finding {
-  const replayed = replay(system, file);
-  const hasFailed =
-    replayed.violated.length > 0 ||
-    file.header.property !== undefined ||
-    replayed.ending?.outcome === 'stuck';
-  return {
-    title,
-    trace: story(hasFailed ? explainRun(system, file) : replayed, { width, lines: 400 }),
-    run: file,
-  };
-}
-
 function runSystem(system: AnySystem, settings: Settings): Analysis {
   const result = withReportedVerdict(run(system, { ...runOptions(settings), trace: true }));
-  const trace = story(result, { width, lines: 400 });
+  const [title, file] = [`The run with seed ${settings.seed}`, runFileOf(result)];
   return analysisFor(system, {
     verdict: result.verdict,
     summary: describeRunVerdict(result),
     notes: nonEmpty([notEvaluatedNote(system, result.properties, noWrapWidth)]),
     properties: propertyRows(result.properties),
-    findings: [{ title: `The run with seed ${settings.seed}`, trace, run: runFileOf(result) }],
+    findings: [
+      { title, rows: rowsOf(result), run: file, hasFailed: result.verdict === 'violated' },
+    ],
   });
 }
 
@@ -152,14 +140,25 @@ function checkSystem(
     onProgress: ({ distinct }) => progress(() => `Checking: ${pluralize(distinct, 'state')}`),
   });
   const parameters = describeSettings(result.parameters);
-  const { growth, skipped, lostContexts = [] } = result;
+  const { growth, skipped, lostContexts = [], remarks = [], calls } = result;
+  const verdict = describeCheckVerdict(
+    result,
+    undefined,
+    stage === undefined ? undefined : stages[stage],
+  );
+  const violated = result.properties
+    .filter((each) => each.verdict === 'violated')
+    .map(({ name }) => name);
+  const summary = {
+    holds: 'holds in every reachable state',
+    violated: `violated: ${violated.join(', ')}`,
+    unknown: verdict,
+  }[result.verdict];
+  const timeouts = calls?.timeouts === undefined ? '' : `timeouts <= ${calls.timeouts}`;
   return analysisFor(system as AnySystem, {
     verdict: result.verdict,
-    summary: describeCheckVerdict(
-      result,
-      undefined,
-      stage === undefined ? undefined : stages[stage],
-    ),
+    summary,
+    scope: nonEmpty([verdict.slice(summary.length).replace(/^[;,]/, ''), timeouts]).join('; '),
     notes: nonEmpty([
       `${describeStateCounts(result)}.`,
       parameters && `Parameters: ${parameters}`,
@@ -167,6 +166,7 @@ function checkSystem(
       result.verdict === 'unknown' && growth !== undefined
         ? `${growth.value} rose from ${growth.from} to ${growth.to} and may be unbounded; bound it in the machine.`
         : '',
+      ...remarks.map(({ message }) => `Note: ${message}`),
       unhandledWarning(result.unhandledMessages, noWrapWidth),
       ...lostContexts.map(
         ({ property, process }) =>
@@ -181,24 +181,6 @@ function checkSystem(
     ),
     findings: result.properties.flatMap((property) => counterexampleOf(system, property)),
   });
-}
-
-function counterexampleOf(
-  system: AnySystem | AnyTransitionSystem,
-  { name, verdict, counterexample }: CheckedProperty,
-): readonly Finding[] {
-  if (verdict !== 'violated' || counterexample === undefined) return [];
-  const title = `Counterexample to “${name}”`;
-  if ('decisions' in counterexample) return [findingOf(title, system as AnySystem, counterexample)];
-  const { initial, steps, loopsFrom } = counterexample;
-  const lines = steps.map(
-    ({ label, state }, index) => `${index + 1}. ${label}: ${JSON.stringify(state)}`,
-  );
-  const cycle =
-    loopsFrom === undefined ? [] : [`The steps after step ${loopsFrom} repeat forever.`];
-  return [
-    { title, trace: [`Initially: ${JSON.stringify(initial)}`, ...lines, ...cycle].join('\n') },
-  ];
 }
 
 async function fuzzSystem(
@@ -219,10 +201,10 @@ async function fuzzSystem(
     violated: `violated in ${describeRunCount(runs)}: ${pluralize(violations.length, 'violation')}`,
     unknown: nothingEvaluatedMessage(`in ${describeRunCount(runs)}`),
   };
-  const findings = violations.map(({ property, error, runFile }) => ({
-    ...findingOf(`Shrunk counterexample to “${property}”`, system, runFile),
-    details: error === undefined ? [] : [error],
-  }));
+  const findings = violations.map(({ property, error, runFile }): Finding => {
+    const finding = findingOf(`Shrunk counterexample to “${property}”`, system, runFile);
+    return error === undefined ? finding : { ...finding, details: [error], hasFailed: true };
+  });
   const report = {
     verdict,
     summary: summaries[verdict],
@@ -264,7 +246,13 @@ async function gradeLab(name: string, rules: Rules, file: string): Promise<Analy
     if (failure === undefined) return { title: heading, verdict: 'holds' };
     const { reason, hint, trace = '', file: run } = failure;
     const details = nonEmpty([reason, hint === undefined ? '' : `Hint: ${hint}`]);
-    const finding = { title: heading, verdict: 'violated', details, trace } as const;
+    const finding = {
+      title: heading,
+      verdict: 'violated',
+      details,
+      trace,
+      hasFailed: true,
+    } as const;
     return run === undefined ? finding : { ...finding, run };
   });
   return {

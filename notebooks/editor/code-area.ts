@@ -1,5 +1,6 @@
 /** The CodeMirror text area of an editor. It marks the line of an error. */
-import { javascript } from '@codemirror/lang-javascript';
+import type { CompletionSource } from '@codemirror/autocomplete';
+import { javascript, javascriptLanguage } from '@codemirror/lang-javascript';
 import { syntaxHighlighting } from '@codemirror/language';
 import { lintGutter, setDiagnostics } from '@codemirror/lint';
 import { keymap } from '@codemirror/view';
@@ -20,25 +21,30 @@ interface Options {
   readonly text: string;
   readonly onChange: (text: string) => void;
   readonly onSubmit: () => void;
+  readonly complete: CompletionSource;
 }
 
 /** The colours come from the page, so that they follow its colour scheme. */
 const theme = EditorView.theme({
-  '&': { maxHeight: 'min(34rem, 70vh)', fontSize: '13px' },
-  '.cm-scroller': { fontFamily: 'var(--monospace)' },
+  '&': { fontSize: '13px' },
+  '.cm-scroller': { fontFamily: 'var(--cp-mono)', lineHeight: '1.5' },
   '.cm-cursor': { borderLeftColor: 'var(--cp-ink)' },
   '.cm-gutters, .cm-panels, .cm-tooltip': {
-    background: 'var(--cp-band)',
+    background: 'var(--cp-soft)',
     color: 'var(--cp-faint)',
-    borderColor: 'var(--cp-line)',
+    borderColor: 'var(--cp-rule)',
   },
   '.cm-tooltip, .cm-panels': { color: 'var(--cp-ink)' },
+  '.cm-tooltip.cm-tooltip-autocomplete > ul > li[aria-selected]': {
+    background: 'var(--cp-blue)',
+    color: 'var(--cp-paper)',
+  },
   '.cm-button, .cm-textfield': { background: 'var(--cp-paper)' },
   '.cm-activeLine, .cm-activeLineGutter': { background: '#8881' },
   '.cm-selectionBackground': { background: '#4a90e244 !important' },
 });
 
-export function codeArea({ file, text, onChange, onSubmit }: Options): CodeArea {
+export function codeArea({ file, text, onChange, onSubmit, complete }: Options): CodeArea {
   const submit = (): boolean => {
     onSubmit();
     return true;
@@ -49,10 +55,13 @@ export function codeArea({ file, text, onChange, onSubmit }: Options): CodeArea 
       keymap.of([{ key: 'Mod-Enter', run: submit }]),
       basicSetup,
       javascript({ typescript: true }),
+      javascriptLanguage.data.of({ autocomplete: complete }),
       syntaxHighlighting(classHighlighter),
       lintGutter(),
+      // On a phone, wrapped code is harder to read than code that scrolls.
+      innerWidth > 640 ? EditorView.lineWrapping : [],
       theme,
-      EditorView.contentAttributes.of({ 'aria-label': `Code of ${file}` }),
+      EditorView.contentAttributes.of({ 'aria-label': `Code of ${file}`, tabindex: '0' }),
       EditorView.updateListener.of(({ docChanged, state }) => {
         if (docChanged) onChange(state.doc.toString());
       }),

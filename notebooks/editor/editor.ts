@@ -3,56 +3,66 @@
 import type { RunFile } from 'counterpoint';
 import { mountCluster } from '../../src/explorer/browser/cluster/index.ts';
 import { linkOf } from '../../src/reports/page/run-link.ts';
+import { chartPane, describeProblem } from './chart-pane.ts';
 import { codeArea } from './code-area.ts';
+import { libraryCompletion } from './completion.ts';
 import { button, create } from './dom.ts';
 import { loadDraft, saveDraft } from './draft.ts';
-import type { Example, Job, Problem, Report, Settings } from './protocol.ts';
+import { createOutliner } from './outliner.ts';
+import type { Action, Example, Job, Report } from './protocol.ts';
 import { reportView } from './report-view.ts';
+import { settingsForm } from './settings-form.ts';
 import { editorWorker, JobError, type WorkerClient } from './worker-client.ts';
 
-const defaultSettings: Settings = { set: '', scope: '', scenario: '', seed: '1' };
-
-const fields = [
-  ['set', 'Parameters', 'name=value …'],
-  ['scope', 'Scope of Check', 'crashes=1 …'],
-  ['scenario', 'Scenario for Run and Fuzz', 'the first'],
-  ['seed', 'Seed', ''],
-] as const;
+const actionNames = { check: 'Check', run: 'Run', fuzz: 'Fuzz' } as const;
+/** The pause in typing after which the code is outlined again. */
+const outlineDelayMs = 600;
 
 export interface Editor {
   readonly element: HTMLElement;
-  /** Terminates the editor's worker. */
+  /** Terminates the editor's workers. */
   dispose(): void;
 }
 
-/** `link` is an encoded run, which is replayed at once. */
-export function createEditor(example: Example, link?: string): Editor {
-  const { file, lab, actions: offered = ['check', 'run', 'fuzz'] } = example;
+interface EditorOptions {
+  /** An encoded run, which is replayed at once. */
+  readonly link?: string | undefined;
+  /** Draws the statechart at once. Otherwise nothing is run or loaded until the reader asks for it. */
+  readonly showsChart?: boolean;
+}
+
+export function createEditor(
+  example: Example,
+  { link, showsChart = false }: EditorOptions = {},
+): Editor {
+  const { file, lab, actions = ['check', 'run', 'fuzz'] } = example;
   const draft = loadDraft(file);
-  const initialSettings = { ...defaultSettings, ...example.settings };
-  const settings = { ...initialSettings, ...draft.settings };
   const status = create('p', { className: 'editor-status', role: 'status' });
   const results = create('div', { className: 'editor-results' });
-  const footer = create('p', { className: 'editor-note' });
+  const footer = create('p', { className: 'editor-note editor-footer' });
+  const settings = settingsForm(example, draft.settings, () => handleChange());
+  const outliner = createOutliner(() => ({ source: code.text(), set: settings.values().set }));
+  const chart = chartPane(outliner);
   let worker: WorkerClient | undefined;
+  let outlineTimer: ReturnType<typeof setTimeout> | undefined;
 
   const code = codeArea({
     file,
     text: draft.source ?? example.source,
     onChange: () => handleChange(),
-    onSubmit: () => (lab === undefined ? analyse(offered[0] ?? 'check') : grade(lab)),
+    onSubmit: () => submit(actions[0] ?? 'check'),
+    complete: libraryCompletion(outliner),
   });
 
   function handleChange(): void {
     const source = code.text();
-    const isSaved = saveDraft(
-      file,
-      source === example.source ? { settings } : { source, settings },
-    );
-    if (!isSaved)
+    const changes = { settings: settings.values(), ...(source !== example.source && { source }) };
+    if (!saveDraft(file, changes))
       footer.textContent = 'This browser does not save your edits: download the file to keep them.';
     // Mark the previous verdict as stale, since it does not apply to the edited code.
     element.classList.toggle('is-stale', status.textContent !== '');
+    clearTimeout(outlineTimer);
+    if (!chart.element.hidden) outlineTimer = setTimeout(() => void chart.draw(), outlineDelayMs);
   }
 
   function show(className: string, text: string, isRunning = false): void {
@@ -61,16 +71,23 @@ export function createEditor(example: Example, link?: string): Editor {
     stop.disabled = !isRunning;
   }
 
-  function showProblem(problem: Problem): string {
-    code.mark(problem);
-    return problem.line === undefined
-      ? problem.message
-      : `Line ${problem.line}: ${problem.message}`;
+  const panes = [
+    { content: results, tab: button('Result', () => showPane(results)) },
+    { content: chart.element, tab: button('Statechart', () => showPane(chart.element)) },
+  ];
+
+  function showPane(shown: HTMLElement): void {
+    for (const { content, tab } of panes) {
+      content.hidden = content !== shown;
+      tab.ariaPressed = String(content === shown);
+    }
+    if (shown === chart.element) void chart.draw();
   }
 
   /** Each job gets a new worker, so that no state of earlier code remains. */
   async function start(job: Job): Promise<void> {
     clear();
+    showPane(results);
     const jobWorker = editorWorker();
     worker = jobWorker;
     show('', 'Running …', true);
@@ -79,8 +96,9 @@ export function createEditor(example: Example, link?: string): Editor {
         show('', text, true),
       );
       show(report.verdict, report.summary);
+      code.mark(report.problem);
       if (report.problem?.line !== undefined)
-        results.append(create('p', { className: 'editor-error' }, showProblem(report.problem)));
+        results.append(create('p', { className: 'editor-error' }, describeProblem(report.problem)));
       // A lab's runs use the grader's systems, so they cannot be opened in the playground.
       const linkTo = lab === undefined ? (run: RunFile) => runUrl(file, run) : undefined;
       const view = (finding: number, title: string) =>
@@ -91,7 +109,8 @@ export function createEditor(example: Example, link?: string): Editor {
       results.append(...reportView(report, { view, linkTo }));
     } catch (error) {
       if (!(error instanceof JobError)) throw error;
-      show('editor-error', showProblem(error.problem));
+      code.mark(error.problem);
+      show('editor-error', describeProblem(error.problem));
     }
   }
 
@@ -103,10 +122,14 @@ export function createEditor(example: Example, link?: string): Editor {
     show('', '');
   }
 
-  const analyse = (action: 'run' | 'check' | 'fuzz'): void =>
-    void start({ action, source: code.text(), file, settings });
-  const grade = (name: string): void =>
-    void start({ action: 'grade', source: code.text(), file, lab: name });
+  function submit(action: Action): void {
+    const module = { source: code.text(), file };
+    void start(
+      lab === undefined
+        ? { ...module, action, settings: settings.values() }
+        : { ...module, action: 'grade', lab },
+    );
+  }
 
   const stop = button('Stop', () => {
     clear();
@@ -114,60 +137,68 @@ export function createEditor(example: Example, link?: string): Editor {
   });
   stop.disabled = true;
 
-  const inputs = fields.map(([name, label, placeholder]) => {
-    const input = create('input', {
-      type: 'text',
-      value: settings[name],
-      placeholder,
-      spellcheck: false,
-      autocapitalize: 'off',
-    });
-    input.oninput = () => {
-      settings[name] = input.value.trim();
-      handleChange();
-    };
-    return { name, input, label: create('label', {}, label, input) };
-  });
-
   function reset(): void {
-    Object.assign(settings, initialSettings);
-    for (const { name, input } of inputs) input.value = settings[name];
+    settings.reset();
     code.replace(example.source);
     clear();
   }
 
-  const actions =
+  const buttons =
     lab === undefined
-      ? offered.map((action) =>
-          button({ check: 'Check', run: 'Run', fuzz: 'Fuzz' }[action], () => analyse(action)),
-        )
-      : [button('Grade', () => grade(lab))];
-  const command = lab === undefined ? `check ${file}` : `lab ${Number.parseInt(lab, 10)} ${file}`;
+      ? actions.map((action) => button(actionNames[action], () => submit(action)))
+      : [button('Grade', () => submit('check'))];
+  buttons[0]?.classList.add('primary');
+  const command =
+    lab === undefined ? `${actions[0]} ${file}` : `lab ${Number.parseInt(lab, 10)} ${file}`;
   footer.append(
-    `Ctrl+Enter or ⌘+Enter ${lab === undefined ? 'checks' : 'grades'}. Edits stay in this browser. After a download: `,
+    `Ctrl+Enter or ⌘+Enter presses ${buttons[0]?.textContent}. Edits stay in this browser. After a download: `,
     create('code', {}, `npx counterpoint ${command}`),
   );
+  results.dataset.hint = `Press ${buttons[0]?.textContent} to see the result here.`;
   const element = create(
     'div',
     { className: 'editor', role: 'group', ariaLabel: `Editor: ${file}` },
     create(
       'div',
-      { className: 'editor-bar' },
-      create('code', {}, file),
-      button('Download', () => download(file, code.text())),
-      button('Reset', reset),
+      { className: 'editor-grid' },
+      create(
+        'div',
+        { className: 'editor-bar' },
+        create('code', {}, file),
+        button('Download', () => download(file, code.text())),
+        button('Reset', reset),
+      ),
+      code.element,
+      lab === undefined ? settings.element : '',
+      create(
+        'div',
+        { className: 'editor-actions' },
+        ...buttons,
+        stop,
+        lab === undefined
+          ? create('span', { className: 'editor-tabs' }, ...panes.map(({ tab }) => tab))
+          : '',
+      ),
+      create(
+        'div',
+        { className: 'editor-output', role: 'group', ariaLabel: 'Output', tabIndex: 0 },
+        status,
+        results,
+        chart.element,
+      ),
     ),
-    code.element,
-    lab === undefined
-      ? create('div', { className: 'editor-fields' }, ...inputs.map(({ label }) => label))
-      : '',
-    create('div', { className: 'editor-actions' }, ...actions, stop),
-    status,
-    results,
     footer,
   );
+  showPane(showsChart && link === undefined ? chart.element : results);
   if (link !== undefined) void start({ action: 'replay', source: code.text(), file, link });
-  return { element, dispose: clear };
+  return {
+    element,
+    dispose() {
+      clear();
+      clearTimeout(outlineTimer);
+      outliner.stop();
+    },
+  };
 }
 
 /** The playground's URL for a run of an example. It holds no code. */

@@ -3,7 +3,7 @@ import { type Function as FunctionNode, parse } from 'acorn';
 import { full } from 'acorn-walk';
 import { transform } from 'sucrase';
 import { closestName, suggestion } from '../../src/model/data/errors.ts';
-import type { Problem } from './protocol.ts';
+import type { Names, Problem } from './protocol.ts';
 
 export type Exports = Readonly<Record<string, unknown>>;
 
@@ -29,6 +29,22 @@ const modules: Readonly<Record<string, () => Promise<Exports>>> = {
     return { ...xstate, createActor, interpret: createActor };
   },
 };
+
+/** The exports of the modules with which systems are written, the most used first. */
+export async function libraryNames(): Promise<Names> {
+  const order = [
+    'counterpoint',
+    'counterpoint/designs',
+    'counterpoint/patterns',
+    'xstate',
+    'counterpoint/protocols',
+    'counterpoint/monitoring',
+  ];
+  const names = order.map(
+    async (name) => [name, Object.keys((await modules[name]?.()) ?? {})] as const,
+  );
+  return Object.fromEntries(await Promise.all(names));
+}
 
 const xstate4Exports = ['Machine', 'actions', 'send', 'spawn', 'createSchema'];
 

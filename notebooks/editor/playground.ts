@@ -7,10 +7,23 @@ import { createEditor, type Editor } from './editor.ts';
 import type { Example } from './protocol.ts';
 
 export function createPlayground(examples: readonly Example[]): HTMLElement {
+  const group = (label: string, members: readonly Example[]) =>
+    create(
+      'optgroup',
+      { label },
+      ...members.map(({ file, title }) => create('option', { value: file }, title)),
+    );
   const select = create(
     'select',
     {},
-    ...examples.map(({ file, title }) => create('option', { value: file }, title)),
+    group(
+      'Cookbook',
+      examples.filter(({ bugs }) => bugs !== undefined),
+    ),
+    group(
+      'Tutorial and course',
+      examples.filter(({ bugs }) => bugs === undefined),
+    ),
   );
   const host = create('div');
   let editor: Editor | undefined;
@@ -21,7 +34,9 @@ export function createPlayground(examples: readonly Example[]): HTMLElement {
     const example = file === null ? examples[0] : examples.find((example) => example.file === file);
     editor?.dispose();
     select.value = example?.file ?? '';
-    editor = example && createEditor(example, hashParameters.get('run') ?? undefined);
+    editor =
+      example &&
+      createEditor(example, { link: hashParameters.get('run') ?? undefined, showsChart: true });
     host.replaceChildren(
       editor?.element ??
         create(
@@ -39,7 +54,7 @@ export function createPlayground(examples: readonly Example[]): HTMLElement {
   open();
   return create(
     'div',
-    {},
+    { className: 'playground' },
     create('label', { className: 'playground-examples' }, 'Example ', select),
     host,
   );

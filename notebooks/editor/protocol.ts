@@ -1,6 +1,7 @@
 /** The messages between an editor and its worker. All are plain data. */
 import type { RunFile, Verdict } from 'counterpoint';
 import type { ClusterRequest } from '../../src/explorer/cluster/protocol.ts';
+import type { Chart } from '../../src/reports/diagrams/statechart.ts';
 
 /** The editor's option fields as raw text. They mean the same as the command's options. */
 export interface Settings {
@@ -39,7 +40,19 @@ export interface Finding {
   readonly title: string;
   readonly verdict?: Verdict;
   readonly details?: readonly string[];
+  /** What happens, in order. `step` is the position in `run` that a row leads to. */
+  readonly rows?: readonly {
+    readonly when: string;
+    readonly text: string;
+    readonly changes?: string;
+    readonly step?: number;
+  }[];
+  /** The values that the violated property reads. */
+  readonly facts?: readonly string[];
+  /** The same as text, for a finding without rows. */
   readonly trace?: string;
+  /** Whether `run` ends in a failure, at which its cluster view then opens. */
+  readonly hasFailed?: boolean;
   /** Present if the finding can be played in the cluster view. */
   readonly run?: RunFile;
 }
@@ -47,6 +60,8 @@ export interface Finding {
 export interface Report {
   readonly verdict: Verdict;
   readonly summary: string;
+  /** The bounds and assumptions of a check. */
+  readonly scope?: string;
   readonly notes: readonly string[];
   readonly properties: readonly {
     readonly name: string;
@@ -58,6 +73,18 @@ export interface Report {
   readonly problem?: Problem;
 }
 
+/** What a module defines, without any analysis. */
+export interface Outline {
+  readonly charts: readonly Chart[];
+  /** How to read the charts, or why there are none. */
+  readonly note: string;
+  /** For a design: what the client of each service offers. */
+  readonly members: Readonly<Record<string, readonly string[]>>;
+}
+
+/** The names that each module of the library exports. */
+export type Names = Readonly<Record<string, readonly string[]>>;
+
 /** An error in the reader's code or options. Lines count from 1. */
 export interface Problem {
   readonly message: string;
@@ -66,6 +93,8 @@ export interface Problem {
 
 export type Request =
   | { readonly kind: 'job'; readonly job: Job }
+  | { readonly kind: 'outline'; readonly source: string; readonly set: string }
+  | { readonly kind: 'names' }
   /** A request from the cluster view that is playing the finding with this index. */
   | { readonly kind: 'cluster'; readonly finding: number; readonly request: ClusterRequest };
 

@@ -1,16 +1,17 @@
 /** Shows a report: the properties, and each finding with its trace and its run. */
 import type { RunFile } from 'counterpoint';
+import type { ClusterElement } from '../../src/explorer/browser/cluster/index.ts';
 import { button, create } from './dom.ts';
 import type { Finding, Report } from './protocol.ts';
 
 export interface Playback {
   /** The cluster view of the finding with this index. */
-  readonly view: (finding: number, title: string) => HTMLElement;
+  readonly view: (finding: number, title: string) => ClusterElement;
   readonly linkTo: ((run: RunFile) => Promise<string>) | undefined;
 }
 
 export function reportView(report: Report, playback: Playback): readonly HTMLElement[] {
-  const { properties, notes, findings } = report;
+  const { scope, properties, notes, findings } = report;
   const rows = properties.map(({ name, verdict, note }) =>
     create(
       'tr',
@@ -26,6 +27,7 @@ export function reportView(report: Report, playback: Playback): readonly HTMLEle
   const table = create('table', {}, create('tr', {}, ...heading), ...rows);
   const firstRun = findings.findIndex(({ run }) => run !== undefined);
   return [
+    ...(scope ? [create('p', { className: 'editor-note' }, scope)] : []),
     ...findings.map((finding, index) => findingView(finding, index, index === firstRun, playback)),
     ...(rows.length > 0 ? [table] : []),
     ...notes.map((note) => create('p', { className: 'editor-note' }, note)),
@@ -38,19 +40,41 @@ function findingView(
   isOpen: boolean,
   playback: Playback,
 ): HTMLElement {
-  const { title, verdict = '', details = [], trace, run } = finding;
+  const { title, verdict = '', details = [], rows, facts = [], trace, run } = finding;
   const section = create(
     'section',
     { className: 'finding' },
     create('p', { className: `finding-title ${verdict}` }, title),
     ...details.map((text) => create('p', {}, text)),
   );
-  if (run !== undefined) {
-    const play = button('Open in the cluster view', () =>
-      play.replaceWith(playback.view(index, title)),
+  let view: ClusterElement | undefined;
+  const play = button('Open in the cluster view', () => openView());
+  const openView = (): ClusterElement => {
+    view ??= playback.view(index, title);
+    play.replaceWith(view);
+    return view;
+  };
+  const list =
+    rows &&
+    rowsView(rows, (step) => {
+      openView().goTo(step);
+      view?.scrollIntoView({ block: 'nearest' });
+    });
+  // The rows of a failure are its few causes. Those of any other run are its whole trace.
+  const isShort = run === undefined || finding.hasFailed === true;
+  if (list && isShort) section.append(list);
+  if (facts.length > 0)
+    section.append(
+      create(
+        'p',
+        { className: 'finding-facts' },
+        'The property reads:',
+        ...facts.flatMap((fact) => [' ', create('code', {}, fact)]),
+      ),
     );
-    section.append(isOpen ? playback.view(index, title) : play);
-  }
+  if (run !== undefined) section.append(play);
+  if (run !== undefined && isOpen) openView();
+  if (list && !isShort) section.append(create('details', {}, create('summary', {}, 'Trace'), list));
   if (trace) {
     const text = create('pre', { tabIndex: 0 }, trace);
     section.append(
@@ -68,4 +92,32 @@ function findingView(
     );
   }
   return section;
+}
+
+/** A row that leads to a step of the run is a button. The list opens at its end, where the violation is. */
+function rowsView(rows: NonNullable<Finding['rows']>, goTo: (step: number) => void): HTMLElement {
+  const items = rows.map(({ when, text, changes, step }) => {
+    const parts = [when, text, ...(changes === undefined ? [] : [changes])].map((part) =>
+      create('span', {}, part),
+    );
+    const title = 'Show this step in the cluster view';
+    return create(
+      'li',
+      {},
+      step === undefined
+        ? create('div', {}, ...parts)
+        : create('button', { type: 'button', title, onclick: () => goTo(step) }, ...parts),
+    );
+  });
+  const list = create(
+    'ol',
+    { className: 'finding-rows', tabIndex: 0, ariaLabel: 'Steps' },
+    ...items,
+  );
+  list.style.setProperty(
+    '--when-width',
+    `${Math.max(2, ...rows.map(({ when }) => when.length))}ch`,
+  );
+  requestAnimationFrame(() => list.scrollTo(0, list.scrollHeight));
+  return list;
 }

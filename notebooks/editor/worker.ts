@@ -1,10 +1,11 @@
 /**
- * The editor's worker. It runs one job, then serves the cluster view of that job's findings. The page never runs edited
- * code.
+ * The editor's worker. It runs one job, then serves the cluster view of that job's findings. A second worker outlines
+ * the code while it is edited. The page never runs edited code.
  */
 import { clusterHandler } from '../../src/explorer/cluster/handler.ts';
 import type { Analysis } from './analyses.ts';
 import { runJob } from './job.ts';
+import { libraryNames, problemOf } from './module.ts';
 import type { Request, RequestMessage, ResponseMessage } from './protocol.ts';
 
 const progressIntervalMs = 200;
@@ -15,9 +16,9 @@ const handlers = new Map<number, ReturnType<typeof clusterHandler>>();
 
 function handlerOf(finding: number): ReturnType<typeof clusterHandler> {
   const system = analysis?.systems[finding];
-  const file = analysis?.report.findings[finding]?.run;
+  const { run: file, hasFailed = false } = analysis?.report.findings[finding] ?? {};
   if (system === undefined || file === undefined) throw new Error(`finding ${finding} has no run`);
-  const handler = handlers.get(finding) ?? clusterHandler(system, { file });
+  const handler = handlers.get(finding) ?? clusterHandler(system, { file, atEnd: hasFailed });
   handlers.set(finding, handler);
   return handler;
 }
@@ -25,6 +26,14 @@ function handlerOf(finding: number): ReturnType<typeof clusterHandler> {
 async function handle(id: number, request: Request): Promise<ResponseMessage> {
   if (request.kind === 'cluster')
     return { id, kind: 'result', value: handlerOf(request.finding)(request.request) };
+  if (request.kind === 'names') return { id, kind: 'result', value: await libraryNames() };
+  if (request.kind === 'outline') {
+    const { outlineOf } = await import('./outline.ts');
+    return outlineOf(request.source, request.set).then(
+      (value) => ({ id, kind: 'result', value }),
+      (error) => ({ id, kind: 'error', problem: problemOf(error, request.source) }),
+    );
+  }
   let reportedAt = performance.now();
   const outcome = await runJob(request.job, (text) => {
     if (performance.now() - reportedAt < progressIntervalMs) return;

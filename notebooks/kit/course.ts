@@ -72,16 +72,17 @@ function recipes() {
   );
 }
 
-/** The catalogue, every other system in notebooks/examples, and the designs of the cookbook. */
+/** The designs of the cookbook, the catalogue, and every other system in notebooks/examples. The playground opens the first. */
 export function examplePaths(): readonly string[] {
   const exercises = readdirSync(join(root, 'notebooks/examples'))
     .map((file) => `notebooks/examples/${file}`)
     .filter((path) => path.endsWith('.ts') && textOf(path).includes('export const system'));
   return [
     ...new Set([
+      'docs/examples/designs/trip.ts',
+      ...recipes().map(({ path }) => path),
       ...Object.keys(catalogue),
       ...exercises.sort(),
-      ...recipes().map(({ path }) => path),
     ]),
   ];
 }

@@ -7,7 +7,7 @@ import { exampleAt, examplePaths, textOf } from '../../notebooks/kit/course.ts';
 import { pollOptions } from '../browser.ts';
 import { counterpoint } from '../cli/terminal.ts';
 import { createUserFolder } from '../examples/pages.ts';
-import { deepSized } from '../sizes.ts';
+import { deepSampled } from '../sizes.ts';
 import { describeLessons } from './lesson-pages.ts';
 
 const status = (page: Page) => page.locator('.editor-status').innerText();
@@ -25,6 +25,50 @@ function edited(path: string, original: string, replacement: string): string {
 }
 
 describeLessons(['playground', 'lab-3'], (open) => {
+  test('a design, its statechart and its violation are on the first screen', async () => {
+    const { page, close } = await open('playground', { width: 1280 });
+    await page.setViewportSize({ width: 1280, height: 800 });
+    const boxOf = async (selector: string) =>
+      (await page.locator(selector).first().boundingBox()) ?? expect.fail(selector);
+    const code = await boxOf('.cm-editor');
+    const expectBesideCode = async (selector: string) => {
+      const { x, y, height } = await boxOf(selector);
+      expect(x, selector).toBeGreaterThanOrEqual(code.x + code.width);
+      expect(y + height, selector).toBeLessThanOrEqual(800);
+    };
+    await expectBesideCode('.editor-charts [data-state="bank.refund"]');
+    await expectBesideCode('.editor-actions .primary');
+    await press(page, 'Check');
+    await page.locator('.view .status', { hasText: 'Violated: booked or compensated' }).waitFor();
+    expect(await status(page)).toBe('violated: booked or compensated');
+    await expectBesideCode('.finding-rows li:has-text("the late request bank.charge")');
+    await expectBesideCode('.finding-facts');
+
+    await page.getByLabel('Bug').selectOption('');
+    await press(page, 'Check');
+    await expect.poll(() => status(page), pollOptions).toBe('holds in every reachable state');
+    expect(await page.locator('.editor-results').innerText()).toMatch(/crashes.*timeouts <= 4/s);
+
+    // Completion offers the operations of a service, and imports a name of the library. The chart follows the edit.
+    await press(page, 'Statechart');
+    const [before, after] = textOf('docs/examples/designs/trip.ts').split(
+      'yield* seats.release(order.id);',
+    );
+    await replaceCode(page, after ?? '');
+    await page.keyboard.press('ControlOrMeta+Home');
+    await page.keyboard.insertText(`${before}yield* seats`);
+    for (const [typed, name, rest] of [
+      ['.rel', 'release', '(order.id); yield* '],
+      ['sle', 'sleep', '(7);'],
+    ] as const) {
+      await page.keyboard.type(typed);
+      await page.locator('.cm-completionLabel', { hasText: new RegExp(`^${name}$`) }).click();
+      await page.keyboard.insertText(rest);
+    }
+    await page.locator('.editor-charts [data-state="sleep(7)"]').waitFor();
+    await close();
+  });
+
   test('a broken voting rule of Raft gives a counterexample that plays in the cluster view', async () => {
     const { page, close } = await open('playground');
     await page.getByLabel('Example').selectOption('The voting rules of Raft');
@@ -38,7 +82,9 @@ describeLessons(['playground', 'lab-3'], (open) => {
     await page.keyboard.press('ControlOrMeta+Enter');
     await expect.poll(() => status(page), pollOptions).toMatch(/^violated/);
     const view = page.locator('.cluster-view');
-    await view.locator('.stage').waitFor();
+    await view.locator('.status', { hasText: 'Violated: election safety' }).waitFor();
+    await page.locator('.finding-rows button').first().click();
+    await view.locator('.status:not([data-kind=violated])').waitFor({ state: 'attached' });
     await view.getByRole('button', { name: 'Go to start' }).click();
     await view.locator('.event', { hasText: /^The initial state/ }).waitFor();
     expect(await view.locator('[data-state=leader]').count()).toBe(0);
@@ -73,6 +119,8 @@ describeLessons(['playground', 'lab-3'], (open) => {
 
   test('an error is marked at its line, an infinite loop can be stopped, and run and fuzz work', async () => {
     const { page, close } = await open('playground');
+    await page.getByLabel('Example').selectOption('first.ts');
+    await page.getByLabel('Code of first.ts').waitFor();
     const examplePath = 'docs/examples/first.ts';
     await replaceCode(
       page,
@@ -106,6 +154,7 @@ describeLessons(['playground', 'lab-3'], (open) => {
 
   test('an ordinary XState machine is checked, and its counterexample opens in the cluster view', async () => {
     const { page, close } = await open('playground');
+    await page.getByLabel('Parameters').fill('');
     await replaceCode(page, textOf('docs/examples/checkout.ts'));
     await press(page, 'Check');
     await page.locator('.editor-actions button:disabled', { hasText: 'Stop' }).waitFor();
@@ -143,9 +192,8 @@ const exitCodes = { holds: 0, violated: 1, unknown: 3 };
 const checkedPaths = examplePaths().filter(
   (path) => exampleAt(path).actions?.includes('check') ?? true,
 );
-const sampledPaths = checkedPaths.filter((_, index) => index % deepSized(1, 6) === 0);
 
-test.each(sampledPaths)('the editor and the command agree on %s', async (path) => {
+test.each(deepSampled(checkedPaths, 6))('the editor and the command agree on %s', async (path) => {
   const { source, file, settings } = exampleAt(path);
   const { scope = '', set = '' } = settings ?? {};
   const outcome = await runJob(

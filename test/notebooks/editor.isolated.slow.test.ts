@@ -2,7 +2,9 @@
  * The editor's jobs, without a browser: every error reports its line, and options are parsed as the CLI parses them.
  */
 import { describe, expect, test } from 'vitest';
+import { importOf } from '../../notebooks/editor/completion.ts';
 import { runJob } from '../../notebooks/editor/job.ts';
+import { outlineOf } from '../../notebooks/editor/outline.ts';
 import { type Problem, pairsOf, type Report } from '../../notebooks/editor/protocol.ts';
 import { textOf } from '../../notebooks/kit/course.ts';
 
@@ -22,6 +24,59 @@ test('the README’s first example violates its invariant, with a run to play', 
   const { verdict, findings } = (await outcomeOf(exampleSource)) as Report;
   expect(verdict).toBe('violated');
   expect(findings.map(({ run }) => run?.decisions.length)).toEqual([5]);
+  expect(findings[0]?.rows?.map(({ step }) => step)).toEqual([2, 3, 5]);
+});
+
+describe('the outline', () => {
+  const waysOf = async (path: string, set = '') =>
+    (await outlineOf(textOf(path), set)).charts.map(({ ways }) =>
+      [...new Set(ways.map(({ from, to, label }) => `${from} -${label}-> ${to}`))].sort(),
+    );
+
+  test('of a workflow has the paths of its code', async () => {
+    expect(await waysOf('docs/examples/designs/trip.ts')).toEqual([
+      [
+        'bank.charge --> completed',
+        'bank.charge -timeout-> bank.refund',
+        'bank.refund --> seats.release',
+        'seats.release --> failed',
+        'seats.reserve --> bank.charge',
+        'seats.reserve -sold-out-> failed',
+      ],
+    ]);
+  });
+
+  test('follows the parameters, names statements, and draws equal workers once', async () => {
+    const [shop, ...workers] = await waysOf('docs/examples/outbox.ts', 'bug=dual-write');
+    expect(shop).toEqual(
+      expect.arrayContaining(['db.insert orders --> db.commit', 'db.commit --> broker.send']),
+    );
+    expect(workers).toHaveLength(2);
+  });
+
+  test('of other systems has the machines that the reader wrote', async () => {
+    for (const [path, ids] of [
+      ['docs/examples/first.ts', ['shop', 'bank']],
+      ['notebooks/examples/order-workflow.ts', ['order']],
+    ] as const) {
+      const { charts } = await outlineOf(textOf(path), '');
+      expect(charts.map(({ states }) => states[0]?.id)).toEqual(ids);
+    }
+  });
+});
+
+test.each([
+  ["import { a } from 'm';", "import { a, x } from 'm';"],
+  ["import {\n  a,\n} from 'm';", "import {\n  a, x\n} from 'm';"],
+  ['import {} from "m";', 'import { x} from "m";'],
+  [
+    "// c\nimport type { A } from 'm';",
+    "// c\nimport { x } from 'm';\nimport type { A } from 'm';",
+  ],
+  ["import { a } from 'm/n';", "import { x } from 'm';\nimport { a } from 'm/n';"],
+])('a completed name is imported into %j', (source, expected) => {
+  const { from, insert } = importOf(source, 'x', 'm');
+  expect(source.slice(0, from) + insert + source.slice(from)).toBe(expected);
 });
 
 test.each(['check', 'run'] as const)(

@@ -1,0 +1,82 @@
+/** Describes a run or a counterexample as a finding: what happens, row by row, and what the property then reads. */
+import {
+  type AnySystem,
+  type AnyTransitionSystem,
+  type CheckedProperty,
+  type RunFile,
+  replay,
+} from 'counterpoint';
+import { explain } from '../../src/reports/explanation/explain.ts';
+import { causesParagraphs, conclusionOf, meaningOf } from '../../src/reports/story/causes.ts';
+import { storyParts, type TraceSource } from '../../src/reports/story/story.ts';
+import type { Finding } from './protocol.ts';
+
+type Rows = NonNullable<Finding['rows']>;
+
+const maxRows = 400;
+const cycleRow = { when: '', text: 'The rest repeats forever:' };
+
+/** A run that has failed shows only the causes of its failure. */
+export function findingOf(title: string, system: AnySystem, file: RunFile): Finding {
+  const replayed = replay(system, file);
+  const hasFailed =
+    replayed.violated.length > 0 ||
+    file.header.property !== undefined ||
+    replayed.ending?.outcome === 'stuck';
+  if (!hasFailed) return { title, rows: rowsOf(replayed), run: file };
+  const explained = explain(system, file);
+  const { property, facts, rows: causes } = explained.causes;
+  const lastSteps = causes.map(({ steps }) => Math.max(...steps) + 1);
+  const rows = causesParagraphs(explained).map(
+    ({ when, sentences: [text = '', changes], moments }) => ({
+      when,
+      text,
+      ...(changes !== undefined && { changes }),
+      ...(moments > 0 && { step: lastSteps.shift() ?? 0 }),
+    }),
+  );
+  const details = [
+    ...(property === undefined ? [] : meaningOf(property)),
+    ...conclusionOf(explained),
+  ];
+  return { title, details, rows, facts, run: file, hasFailed };
+}
+
+/** The whole trace. A long one keeps its beginning and its end. */
+export function rowsOf(source: TraceSource): Rows {
+  const rows = storyParts(source).paragraphs.map(({ when, sentences }) => ({
+    when,
+    text: sentences.join(' '),
+  }));
+  const omitted = rows.length - maxRows;
+  if (omitted <= 0) return rows;
+  return rows.toSpliced(maxRows / 2, omitted, { when: '', text: `… ${omitted} more moments …` });
+}
+
+export function counterexampleOf(
+  system: AnySystem | AnyTransitionSystem,
+  { name, verdict, counterexample, calls }: CheckedProperty,
+): readonly Finding[] {
+  if (verdict !== 'violated' || counterexample === undefined) return [];
+  const title = `Counterexample to “${name}”`;
+  if ('decisions' in counterexample) {
+    const finding = findingOf(title, system as AnySystem, counterexample);
+    // A design's counterexample is told in calls, as by the command.
+    return [
+      calls === undefined ? finding : { ...finding, rows: numbered(calls.steps, calls.loopsFrom) },
+    ];
+  }
+  const { initial, steps, loopsFrom } = counterexample;
+  const rows = numbered(
+    steps.map(({ label, state }) => `${label}: ${JSON.stringify(state)}`),
+    loopsFrom,
+  );
+  return [{ title, rows: [{ when: '', text: `Initially: ${JSON.stringify(initial)}` }, ...rows] }];
+}
+
+function numbered(steps: readonly string[], loopsFrom: number | undefined): Rows {
+  const rows = steps.map((text, index) => ({ when: `${index + 1}.`, text }));
+  if (loopsFrom === undefined) return rows;
+  if (loopsFrom < rows.length) return rows.toSpliced(loopsFrom, 0, cycleRow);
+  return [...rows, { when: '', text: 'Nothing more has to happen.' }];
+}
