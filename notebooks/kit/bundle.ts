@@ -51,17 +51,23 @@ export async function bundle(
 }
 
 /**
- * `entry:NAME` is an entry, and `export:NAME:MODULE` has one export of a module. Node's modules are empty: the reports and
- * the command's output code import them, but only for functions that no page calls.
+ * `entry:NAME` is an entry, and `export:NAME:MODULE` has one export of a module, or all with `*`. Node's modules are
+ * empty: the reports and the command's output code import them, but only for functions that no page calls.
  */
 function virtualModules(entries: Readonly<Record<string, string>>): Plugin {
+  // A path in `notebooks`, so that the module's imports are resolved from there.
   const prefix = join(notebooks, 'virtual-module-');
+  const pathOf = (id: string): string => `${prefix}${encodeURIComponent(id)}.js`;
   return {
     name: 'virtual-modules',
     resolveId: {
-      filter: { id: /^(entry|export|node):|^@colors\// },
-      // A path in `notebooks`, so that the module's imports are resolved from there.
-      handler: (id) => ({ id: `${prefix}${encodeURIComponent(id)}.js`, moduleSideEffects: true }),
+      filter: { id: /^(entry:|export:|node:|@colors\/|counterpoint(\/|$))/ },
+      handler(id, _, { kind }) {
+        if (!id.startsWith('counterpoint')) return { id: pathOf(id), moduleSideEffects: true };
+        // Once an entry point is imported as a whole, the bundler loads all of it for any one export. So the editor
+        // imports a copy.
+        return kind === 'dynamic-import' ? pathOf(`export:*:${id}`) : null;
+      },
     },
     load: {
       filter: { id: /virtual-module-/ },
@@ -69,7 +75,8 @@ function virtualModules(entries: Readonly<Record<string, string>>): Plugin {
         const id = decodeURIComponent(path.slice(prefix.length, -'.js'.length));
         const [kind, name = '', module] = id.split(':');
         if (kind === 'entry') return { code: entries[name] ?? '', moduleType: 'ts' };
-        return kind === 'export' ? `export { ${name} } from '${module}';` : 'module.exports = {};';
+        if (kind !== 'export') return 'module.exports = {};';
+        return `export ${name === '*' ? name : `{ ${name} }`} from '${module}';`;
       },
     },
   };

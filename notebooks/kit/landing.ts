@@ -90,7 +90,7 @@ export function landingPage(): SitePage {
     linkCards(labCards),
     '<h2 id="own">Your own system</h2>',
     paragraph(
-      `A shop sends a charge request to a bank and retries after a timeout. This is the whole system, and the model checker finds that the customer can pay twice. You can ${link('playground.html', 'edit it in the playground')}.`,
+      `A shop sends a charge request to a bank and retries after a timeout. This is the whole system, and the model checker finds that the customer can pay twice. You can ${link('playground.html#example=first.ts', 'edit it in the playground')}.`,
     ),
     '<div class="side-by-side">',
     listing(textOf('docs/examples/first.ts'), 'ts', 'first.ts'),

@@ -15,8 +15,10 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { coursePages, root } from '../../notebooks/kit/course.ts';
+import { page as reportPage } from '../../src/reports/page/page.ts';
+import { expectAccessible } from '../accessibility.ts';
 import { launchBrowser, newPage, pollOptions } from '../browser.ts';
-import { waitUntilIdle } from '../notebooks/lesson-pages.ts';
+import { runAllCells, waitUntilIdle } from '../notebooks/lesson-pages.ts';
 import { hasTool } from '../prerequisites.ts';
 
 const installed = process.env.COUNTERPOINT_INSTALLED;
@@ -27,7 +29,7 @@ const urlOf = (page: string): string => `${pathToFileURL(site).href}/${page}`;
 beforeAll(() => {
   mkdirSync(join(folder, 'report'));
   writeFileSync(join(folder, 'report/data.json'), '{}');
-  writeFileSync(join(folder, 'report/index.html'), '<body><main><h1>Findings</h1></main></body>');
+  writeFileSync(join(folder, 'report/index.html'), reportPage('Findings', '<h1>Findings</h1>'));
   const home = installed === undefined ? root : join(installed, 'node_modules/counterpoint');
   execFileSync(
     process.execPath,
@@ -68,7 +70,8 @@ test('every link leads to a file and an anchor of the site, and no page loads fr
       const path = url.protocol === 'file:' ? fileURLToPath(url) : '';
       const anchor = decodeURIComponent(url.hash.slice(1));
       const exists = path.startsWith(site) && existsSync(path);
-      if (!exists || !(['', 'search'].includes(anchor) || idsOf(path).has(anchor)))
+      // A fragment with `=` is a parameter for the page's script.
+      if (!exists || !(/^$|=/.test(anchor) || idsOf(path).has(anchor)))
         deadLinks.push(`${page}: ${target}`);
     }
   expect(deadLinks).toEqual([]);
@@ -78,6 +81,12 @@ test('the labs’ solutions and the paths of this machine are not published', ()
   expect(filesOfSite().filter((file) => /labs.solutions/.test(file))).toEqual([]);
   for (const file of filesOfSite().filter((item) => /\.(html|js|css)$/.test(item)))
     expect(readFileSync(join(site, file), 'utf8').includes(root), file).toBe(false);
+});
+
+test('the API reference lists every export of the main entry point', async () => {
+  const exported = Object.keys(await import('../../src/index.ts'));
+  const listed = markupOf(join(site, 'manual/modules/counterpoint.html'));
+  expect(exported.filter((name) => !listed.includes(`.${name}.html">${name}</a>`))).toEqual([]);
 });
 
 test('the home page lists every page of the course', () => {
@@ -102,42 +111,48 @@ describe.runIf(hasTool('chromium'))('in a browser', () => {
     return { page, problems };
   }
 
-  // One lesson is enough here, because lessons.integration.test.ts opens all of them.
-  test.each([
-    'index.html',
-    '12-your-own-system.html',
-    'labs.html',
-    'lab-1.html',
-    'playground.html',
-    'manual/index.html',
-    'manual/docs/policies.html',
-    'manual/functions/counterpoint.check.html',
-    'source/docs/examples/first.ts.html',
-  ])('%s opens on a phone without an error, a request or sideways scrolling', async (path) => {
-    const { page, problems } = await openPage(path, 400, 'dark');
-    await waitUntilIdle(page);
-    expect(await page.locator('.observablehq--error').count()).toBe(0);
-    expect(
-      await page.evaluate('document.documentElement.scrollWidth - innerWidth'),
-    ).toBeLessThanOrEqual(0);
-    expect(problems).toEqual([]);
+  async function expectSound(path: string): Promise<void> {
+    const { page, problems } = await openPage(path, 1280, 'light');
+    await runAllCells(page);
+    expect(await page.locator('.observablehq--error').count(), path).toBe(0);
+    await expectAccessible(page);
+    expect(problems, path).toEqual([]);
     await page.close();
-  });
+  }
+
+  // test/notebooks/site.isolated.integration.deep.test.ts opens the other kinds of page.
+  test.each([
+    '12-your-own-system.html',
+    'manual/index.html',
+    'manual/modules.html',
+    'manual/modules/counterpoint_designs.html',
+    'manual/functions/counterpoint.check.html',
+    'manual/interfaces/counterpoint.CheckOptions.html',
+  ])('%s has no error, request, serious finding of axe-core or sideways scrolling', expectSound);
+
+  // This takes about half an hour, too long for `check:package`.
+  if (installed === undefined)
+    test('and neither has any other page of the manual, the API reference or the sources', async () => {
+      for (const path of filesOfSite().filter((file) => /^(manual|source).*\.html$/.test(file)))
+        await expectSound(path.replaceAll('\\', '/'));
+    }, 7_200_000);
 
   test('the search finds lessons, manual pages and exports, from the disk', async () => {
     const { page, problems } = await openPage('labs.html', 1280, 'light');
     await page.getByRole('link', { name: 'Search' }).click();
-    const results = () => page.locator('#tsd-search-results').innerText();
+    await page.waitForURL(urlOf('search.html'));
+    await waitUntilIdle(page);
+    const first = page.locator('#results a').first();
     for (const [query, expected] of [
-      ['defineSystem', 'defineSystem'],
-      ['resilience4j', 'Policies'],
-      ['herd', 'Retries, bulkheads'],
+      ['defineSystem', 'manual/functions/counterpoint.defineSystem.html'],
+      ['resilience4j', 'manual/docs/policies.html'],
+      ['herd', '09-retries.html'],
     ] as const) {
-      await page.locator('#tsd-search-input').fill(query);
-      await expect.poll(results, pollOptions).toContain(expected);
+      await page.getByRole('searchbox').fill(query);
+      await expect.poll(() => first.getAttribute('href'), pollOptions).toContain(expected);
     }
-    await page.locator('#tsd-search-results a', { hasText: 'Retries, bulkheads' }).click();
-    await page.waitForURL(urlOf('09-retries.html'), { waitUntil: 'commit' });
+    await first.click();
+    await page.waitForURL(/09-retries\.html/, { waitUntil: 'commit' });
     expect(problems).toEqual([]);
     await page.close();
   });
@@ -145,7 +160,8 @@ describe.runIf(hasTool('chromium'))('in a browser', () => {
   test('the report and the site link to each other', async () => {
     const { page } = await openPage('index.html', 1280, 'light');
     await page.getByRole('link', { name: 'Report', exact: true }).click();
-    await page.getByRole('link', { name: 'Lessons, labs' }).click();
+    await page.waitForURL(urlOf('report/index.html'));
+    await page.getByRole('link', { name: 'Counterpoint' }).click();
     await page.waitForURL(urlOf('index.html'));
     await page.close();
   });
