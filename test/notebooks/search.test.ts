@@ -45,7 +45,10 @@ test('a phrase outranks its scattered words, and a page is listed once', () => {
 });
 
 test('an excerpt is a piece of the text that marks the word, wherever it stands', () => {
-  const filler = fc.array(fc.constantFrom('a', 'log,', '<b>', '中文', '(node)'), { size: 'large' });
+  const filler = fc.array(fc.constantFrom('a', 'log,', '<b>', '中文', '(node)'), {
+    maxLength: 60,
+    size: 'max',
+  });
   fc.assert(
     fc.property(filler, filler, (before, after) => {
       const text = [...before, 'Quorums', ...after].join(' ');

@@ -39,10 +39,13 @@ figure .chart{display:block;width:100%;max-width:34rem}
 .panels,.cards{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(max(24rem,40%),100%),1fr));gap:1rem}
 .panels{align-items:end;column-gap:2rem}
 .cards{margin:1.25rem 0}
-.card{min-width:0;padding:clamp(.75rem,1.5vw,1.1rem);border:1px solid var(--cp-rule);border-radius:12px}
+.card{display:flex;flex-direction:column;min-width:0;padding:clamp(.75rem,1.5vw,1.1rem);border:1px solid var(--cp-rule);border-radius:12px}
 .card.wide{grid-column:1/-1}
-.card>:first-child{margin-top:0}.card>:last-child{margin-bottom:0}
+.card>:first-child{margin:0}.card>:last-child{margin-bottom:0}
 .card>p:not(.note){margin:.5rem 0;font-size:.9375rem;line-height:1.5}
+.card>ul{margin:.3rem 0;font-size:.9375rem}
+.card figure{margin:.6rem 0}
+.card>details:last-child{margin-top:auto;font-size:.8125rem}
 .card :is(figcaption,.note){font-size:.8125rem}
 .slider>label{display:flex;flex-wrap:wrap;gap:.2rem .8rem;align-items:center;font-weight:600}
 .slider>label input{flex:1 1 9rem;max-width:24rem;height:2.1rem}
