@@ -98,7 +98,7 @@ function overloadNote({ sustainedPerSecond }: ProtocolRow, deployment: Deploymen
 
 const faults = 'After a fault that is never repaired';
 const cost = 'Cost until all know the outcome';
-const latency = 'Time until the leader knows it (95 % CI)';
+const latency = 'Time until the leader knows it (95\u00a0%\u00a0CI)';
 
 export const protocolColumns: readonly TableColumn[] = [
   {

@@ -123,7 +123,7 @@ export function methodNotes({ deployment, failovers, rows }: ProtocolData): read
     ],
     [
       'Latency and aborts',
-      `${requests} requests, from their arrival until the leader knows the durable outcome. That is half a round trip before the other nodes know it. The percentiles include aborted requests. Message loss and load apply to these three columns, in every row. Under load, every row uses group commit; nodes have no CPU limit, and requests never wait for each other’s locks. Transactions and sagas then share the disks, but each has its own Raft log. A replicated log has ${loadClients(deployment)} clients with one request in flight; a rate under p50 means that they did not keep up, and the wait at the clients is not included.`,
+      `${requests} requests, from their arrival until the leader knows the durable outcome. The other nodes know it one message later. The percentiles include aborted requests. Message loss and load apply to these three columns, in every row. Under load, every row uses group commit; nodes have no CPU limit, and requests never wait for each other’s locks. Transactions and sagas then share the disks, but each has its own Raft log. A replicated log has ${loadClients(deployment)} clients with one request in flight; a rate under p50 means that they did not keep up, and the wait at the clients is not included.`,
     ],
     [
       'Intervals',
