@@ -1,92 +1,41 @@
-/** The charts of the page on latency. A protocol has one colour and one shape in all of them. */
+/** The charts of the page on latency. A protocol has one colour in all of them. */
 import type { TopLevelSpec } from 'vega-lite';
-import { lineLabels } from '../../reports/diagrams/charts.ts';
 import { colour } from '../../reports/page/palette.ts';
 import { withInterval } from '../interval-text.ts';
 import { latencyBars } from '../protocols/latency-bars.ts';
+import {
+  meanPoint,
+  percentPoint,
+  type Series,
+  type SeriesPoint,
+  seriesChart,
+} from '../series-chart.ts';
 import type { DelayRow, LossRow, PlacementRow, ThroughputRow } from './measure-latency.ts';
 import { binMs, failureDurationMs, type OutageRow } from './measure-outage.ts';
 import type { RegionRow } from './measure-regions.ts';
 
-const protocolStyles: Readonly<
-  Record<string, readonly [colour: string, shape: string, label?: string]>
-> = {
-  'Two-phase commit': [colour('slate'), 'square', '2PC'],
-  'Three-phase commit': [colour('violet'), 'diamond', '3PC'],
-  Paxos: [colour('pink'), 'triangle-up'],
-  'Multi-Paxos': [colour('teal'), 'cross'],
-  Raft: [colour('blue'), 'circle'],
-  'Multi-Paxos, group commit': [colour('green'), 'triangle-right'],
-  'Raft, group commit': [colour('amber'), 'triangle-down'],
+const protocolStyles: Readonly<Record<string, Pick<Series, 'hue' | 'name'>>> = {
+  'Two-phase commit': { hue: 'slate', name: '2PC' },
+  'Three-phase commit': { hue: 'violet', name: '3PC' },
+  Paxos: { hue: 'pink' },
+  'Multi-Paxos': { hue: 'teal' },
+  Raft: { hue: 'blue' },
+  'Multi-Paxos, group commit': { hue: 'green' },
+  'Raft, group commit': { hue: 'amber' },
 };
 
-const labelOf = (protocol: string): string => protocolStyles[protocol]?.[2] ?? protocol;
-
-/** A simulated value with its interval, and the value of the line at the same x. */
-interface Point {
-  readonly protocol: string;
-  readonly x: number;
-  readonly line: number;
-  readonly found: number;
-  readonly low: number;
-  readonly high: number;
+/** One series for each protocol: a mark for each of its rows, and a line through the values that `lineOf` gives. */
+function seriesOf<TRow extends { readonly protocol: string }>(
+  rows: readonly TRow[],
+  markOf: (row: TRow) => SeriesPoint,
+  lineOf: (row: TRow) => number,
+): readonly Series[] {
+  return [...new Set(rows.map(({ protocol }) => protocol))].map((protocol) => {
+    const own = rows.filter((row) => row.protocol === protocol);
+    const line = own.map((row) => ({ x: markOf(row).x, y: lineOf(row) }));
+    return { name: protocol, ...protocolStyles[protocol], marks: own.map(markOf), line };
+  });
 }
-
-interface Axes {
-  readonly x: { readonly title: string; readonly axis?: object; readonly scale?: object };
-  readonly y: { readonly title: string; readonly scale?: object };
-  /** Whether the line only connects the points, instead of showing a formula. */
-  readonly isDashed?: boolean;
-}
-
-/** One line for each protocol, labelled at its end, with the simulated points and their intervals. */
-function protocolLines(points: readonly Point[], axes: Axes) {
-  const ends = [...new Map(points.map((point) => [point.protocol, point])).values()];
-  const domain = ends.map(({ protocol }) => protocol);
-  const channel = (part: 0 | 1) =>
-    ({
-      field: 'protocol',
-      type: 'nominal',
-      legend: null,
-      scale: { domain, range: domain.map((name) => protocolStyles[name]?.[part] ?? '') },
-    }) as const;
-  const [color, shape] = [channel(0), channel(1)];
-  const x = { field: 'x', type: 'quantitative', axis: { tickCount: 5 }, ...axes.x } as const;
-  const y = (field: string) => ({ field, type: 'quantitative', ...axes.y }) as const;
-  const stroke = axes.isDashed ? { strokeWidth: 1, strokeDash: [3, 3] } : { strokeWidth: 1.5 };
-  const labels = ends.map(({ protocol, x: endX, line }) => ({
-    text: labelOf(protocol),
-    x: endX,
-    y: line,
-    colour: protocolStyles[protocol]?.[0] ?? colour('ink'),
-  }));
-  return {
-    data: { values: points },
-    height: 230,
-    layer: [
-      { mark: { type: 'line', ...stroke }, encoding: { x, y: y('line'), color } },
-      {
-        mark: { type: 'rule', strokeWidth: 1.6 },
-        encoding: { x, y: y('low'), y2: { field: 'high' }, color },
-      },
-      {
-        mark: { type: 'point', filled: true, size: 45, opacity: 1 },
-        encoding: { x, y: y('found'), color, shape },
-      },
-      lineLabels(labels, 90),
-    ],
-  } as TopLevelSpec;
-}
-
-const interval = (
-  estimate: { mean: number; low: number | null; high: number | null },
-  scale = 1,
-) => ({
-  found: scale * estimate.mean,
-  // Clamp at 0, since neither a latency nor a throughput can be negative.
-  low: scale * Math.max(0, estimate.low ?? estimate.mean),
-  high: scale * (estimate.high ?? estimate.mean),
-});
 
 const latencyAxis = { title: 'latency (ms)' };
 
@@ -103,12 +52,12 @@ export function regionChart(rows: readonly RegionRow[]): TopLevelSpec {
 
 /** The chart of latency by message delay. Points are simulated; lines are the formulas. */
 export function delayChart(rows: readonly DelayRow[]): TopLevelSpec {
-  const points = rows.flatMap(({ protocol, delayMs, expectedMs, foundMs: mean }) =>
-    mean === null
-      ? []
-      : [{ protocol, x: delayMs, line: expectedMs, ...interval({ mean, low: null, high: null }) }],
+  const series = seriesOf(
+    rows.filter(({ foundMs }) => foundMs !== null),
+    ({ delayMs, foundMs }) => ({ x: delayMs, y: foundMs ?? 0 }),
+    ({ expectedMs }) => expectedMs,
   );
-  return protocolLines(points, { x: { title: 'message delay (ms)' }, y: latencyAxis });
+  return seriesChart({ x: { title: 'message delay (ms)' }, y: latencyAxis, series });
 }
 
 /** The chart of latency by cluster size for one placement. Points are simulated; lines are the formula. */
@@ -116,36 +65,27 @@ export function placementChart(
   rows: readonly PlacementRow[],
   placement: PlacementRow['place'],
 ): TopLevelSpec {
-  const points = rows
-    .filter((row) => row.place === placement)
-    .map(({ protocol, nodes, expectedMs, foundMs }) => ({
-      protocol,
-      x: nodes,
-      line: expectedMs,
-      ...interval(foundMs),
-    }));
-  const values = [...new Set(points.map(({ x }) => x))];
-  const x = {
-    title: 'nodes',
-    axis: { values, format: 'd' },
-    scale: { zero: false, nice: false, padding: 10 },
-  };
-  return { title: placement, ...protocolLines(points, { x, y: latencyAxis }) };
+  const series = seriesOf(
+    rows.filter((row) => row.place === placement),
+    ({ nodes, foundMs }) => meanPoint(nodes, foundMs),
+    ({ expectedMs }) => expectedMs,
+  );
+  const x = { title: 'nodes', hasZero: false, ticks: [...new Set(rows.map(({ nodes }) => nodes))] };
+  return seriesChart({ title: placement, x, y: latencyAxis, series });
 }
 
 /**
  * The chart of operations that finish without a timeout, by message loss. Points are simulated; lines are the formula.
  */
 export function lossChart(rows: readonly LossRow[]): TopLevelSpec {
-  const points = rows.map(({ protocol, loss, expected, inTime }) => ({
-    protocol,
-    x: 100 * loss,
-    line: 100 * expected,
-    ...interval({ ...inTime, mean: inTime.share }, 100),
-  }));
-  return protocolLines(points, {
+  return seriesChart({
     x: { title: 'lost messages (%)' },
-    y: { title: 'finished without a timeout (%)', scale: { domainMin: 0, domainMax: 100 } },
+    y: { title: 'finished without a timeout (%)', domain: [0, 100] },
+    series: seriesOf(
+      rows,
+      ({ loss, inTime }) => percentPoint(100 * loss, inTime),
+      ({ expected }) => 100 * expected,
+    ),
   });
 }
 
@@ -154,16 +94,19 @@ export function throughputChart(
   rows: readonly ThroughputRow[],
   axis: 'clients' | 'loss',
 ): TopLevelSpec {
-  const points = rows.map(({ protocol, clients, loss, perSecond }) => ({
-    protocol,
-    x: axis === 'clients' ? clients : 100 * loss,
-    line: perSecond.mean,
-    ...interval(perSecond),
-  }));
-  return protocolLines(points, {
+  const series = seriesOf(
+    rows,
+    ({ clients, loss, perSecond }) => ({
+      ...meanPoint(axis === 'clients' ? clients : 100 * loss, perSecond),
+      // A throughput cannot be negative.
+      low: perSecond.low && Math.max(0, perSecond.low),
+    }),
+    ({ perSecond }) => perSecond.mean,
+  );
+  return seriesChart({
     x: { title: axis === 'clients' ? 'clients' : 'lost messages (%)' },
     y: { title: 'responses per second' },
-    isDashed: true,
+    series: series.map((entry) => ({ ...entry, isDashed: true })),
   });
 }
 

@@ -65,7 +65,9 @@ export interface Candidate {
   readonly replaced?: Observer<number>;
   /** The assumptions and reasons that stand in the row's cells, because a cell would mislead without them. */
   readonly notes?: Readonly<
-    Partial<Record<'name' | 'tolerated' | 'leaderCrash' | 'partition' | 'failover', string>>
+    Partial<
+      Record<'name' | 'tolerated' | 'leaderCrash' | 'partition' | 'failover' | 'underLoss', string>
+    >
   >;
 }
 
@@ -243,6 +245,7 @@ export const candidates: readonly Candidate[] = [
     parameters: (servers, clients) => ({ servers, clients, groupCommit: true }),
     ownTimeoutMs: 250,
     lastMessage: { message: 'REPLY', nth: 1 },
+    notes: { failover: randomTimeout, underLoss: 'resends only on a timer' },
   },
   {
     ...replicatedLog('Raft', raft, ['AppendEntries']),

@@ -170,7 +170,10 @@ export const protocolColumns: readonly TableColumn[] = [
     group: latency,
     isNumber: true,
     run: 'p99',
-    cell: ({ p99Ms }) => quantileCell(p99Ms),
+    cell: (row, { lossPercent }) => ({
+      ...quantileCell(row.p99Ms),
+      notes: [lossPercent > 0 && notesOf(row).underLoss],
+    }),
   },
   { head: 'aborts', group: latency, isNumber: true, run: 'aborts', cell: abortsCell },
 ];

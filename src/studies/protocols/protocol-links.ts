@@ -29,7 +29,9 @@ function linksOf(runs: RowRuns, { system, problem }: Candidate): RowLinks {
   });
   // The sagas differ in their parameters, which only the address of a run has.
   const cluster =
-    problem === 'workflow' ? addresses.get(runs.cost) : clusterViewAddress(system.name);
+    problem === 'workflow'
+      ? addresses.get(runs.cost)?.replace('#', '#view=cluster&')
+      : clusterViewAddress(system.name);
   const links: RowLinks = { ...Object.fromEntries(entries), cluster };
   linksByRow.set(runs, links);
   return links;
