@@ -100,6 +100,15 @@ describe('five nodes, 7 ms apart, with fsyncs of 3 ms', () => {
         );
   });
 
+  test('the runs of the faults replay on the unchanged systems, and end alike', () => {
+    for (const [index, { name, system }] of candidates.entries())
+      for (const fault of ['leaderCrash', 'partition', 'failover'] as const) {
+        const run = runs[index]?.[fault] as Run;
+        const { same, ending } = replay(system, portableRunFile(system, run));
+        expect([same, ending?.outcome], `${name}, ${fault}`).toEqual([true, run.outcome]);
+      }
+  });
+
   test('have their assumptions in the cells', () => {
     expect(cellOf(rowOf('Paxos Commit'), 'partition')).toMatch(
       /^majority decides: may abort; the isolated participant blocks/,
