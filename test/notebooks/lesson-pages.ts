@@ -81,9 +81,9 @@ export function describeLessons(
       await page.goto(pathToFileURL(join(folder, `${name}.html`)).href);
       await page.locator('h1').first().waitFor();
       await (isLazy ? waitUntilIdle(page) : runAllCells(page));
-      if (!isCovered)
-        for (const button of await page.getByRole('button', { name: 'without a guess' }).all())
-          await button.click();
+      // Skipping one prediction can reveal the next.
+      const skip = page.getByRole('button', { name: 'without a guess' });
+      while (!isCovered && (await skip.count()) > 0) await skip.first().click();
       const read: OpenLesson['read'] = async (reader) => {
         await waitUntilIdle(page);
         return reader();
