@@ -9,7 +9,7 @@ import { libraryCompletion } from './completion.ts';
 import { button, create } from './dom.ts';
 import { loadDraft, saveDraft } from './draft.ts';
 import { createOutliner } from './outliner.ts';
-import type { Action, Example, Job, Report } from './protocol.ts';
+import type { Action, Example, Job, Report, Settings } from './protocol.ts';
 import { reportView } from './report-view.ts';
 import { settingsForm } from './settings-form.ts';
 import { editorWorker, JobError, type WorkerClient } from './worker-client.ts';
@@ -40,6 +40,7 @@ export function createEditor(
   const status = create('p', { className: 'editor-status', role: 'status' });
   const results = create('div', { className: 'editor-results' });
   const footer = create('p', { className: 'editor-note editor-footer' });
+  const command = create('code');
   const settings = settingsForm(example, draft.settings, () => handleChange());
   const outliner = createOutliner(() => ({ source: code.text(), set: settings.values().set }));
   const chart = chartPane(outliner);
@@ -57,6 +58,7 @@ export function createEditor(
   function handleChange(): void {
     const source = code.text();
     const changes = { settings: settings.values(), ...(source !== example.source && { source }) };
+    command.textContent = commandFor(example, changes.settings);
     if (!saveDraft(file, changes))
       footer.textContent = 'This browser does not save your edits: download the file to keep them.';
     // Mark the previous verdict as stale, since it does not apply to the edited code.
@@ -148,12 +150,11 @@ export function createEditor(
       ? actions.map((action) => button(actionNames[action], () => submit(action)))
       : [button('Grade', () => submit('check'))];
   buttons[0]?.classList.add('primary');
-  const command =
-    lab === undefined ? `${actions[0]} ${file}` : `lab ${Number.parseInt(lab, 10)} ${file}`;
   footer.append(
     `Ctrl+Enter or ⌘+Enter presses ${buttons[0]?.textContent}. Edits stay in this browser. After a download: `,
-    create('code', {}, `npx counterpoint ${command}`),
+    command,
   );
+  command.textContent = commandFor(example, settings.values());
   results.dataset.hint = `Press ${buttons[0]?.textContent} to see the result here.`;
   const element = create(
     'div',
@@ -199,6 +200,18 @@ export function createEditor(
       outliner.stop();
     },
   };
+}
+
+/** The command that does what the first button does. */
+function commandFor(
+  { file, lab, actions: [action] = ['check'] }: Example,
+  settings: Settings,
+): string {
+  if (lab !== undefined) return `npx counterpoint lab ${Number.parseInt(lab, 10)} ${file}`;
+  const names =
+    action === 'check' ? (['set', 'scope'] as const) : (['set', 'scenario', 'seed'] as const);
+  const options = names.map((name) => settings[name] && ` --${name} ${settings[name]}`);
+  return `npx counterpoint ${action} ${file}${options.join('')}`;
 }
 
 /** The playground's URL for a run of an example. It holds no code. */

@@ -5,6 +5,7 @@ import { nodeOfAddress } from '../model/machine/effects.ts';
 import type { NodeState } from '../model/node/node.ts';
 import { nextOperation } from '../model/relation/node-step.ts';
 import { nodeAt, type State } from '../model/system/state.ts';
+import { isComponent } from '../reports/diagrams/display-labels.ts';
 import { describeSettled } from '../reports/story/sentences.ts';
 import { isSettled } from '../simulator/verdicts/outcome.ts';
 import type { Visit } from './session.ts';
@@ -81,7 +82,9 @@ function clientsWithRequests(instance: Instance, state: State): readonly string[
     return definition.processes.flatMap(({ address, stepper }, position) => {
       const operation = nextOperation(definition, node, position);
       const running = node.running.find((process) => process.address === address);
-      return operation && running && stepper.handles(running.state, operation) ? [address] : [];
+      return operation && running && stepper.handles(running.state, operation)
+        ? [isComponent(definition) ? definition.id : address]
+        : [];
     });
   });
 }

@@ -19,6 +19,7 @@ ul,ol{margin:0;padding:0;list-style:none}
 .bar{position:sticky;top:var(--cp-top);z-index:2;display:flex;flex-wrap:wrap;gap:.4rem 1.4rem;padding:.55rem 0;background:var(--cp-paper);border-bottom:1px solid var(--cp-rule)}
 .settings{display:flex;flex-wrap:wrap;gap:.5rem 1.8rem;padding:.6rem 0 0}
 .bar>div,.settings>div{display:flex;flex-wrap:wrap;gap:.35rem .45rem;align-items:center;max-width:100%}
+.bar,.settings,.zoom,.offer{font-size:var(--cp-text-s)}
 #seed{width:4.5rem}
 h2:focus-visible{outline:none;text-decoration:underline}
 label{font-size:var(--cp-text-s);max-width:100%}label :is(select,input:not([type=checkbox])){margin-left:.2rem}.time{white-space:nowrap}

@@ -119,6 +119,8 @@ describe.skipIf(!hasTool('chromium'))('the cluster view', () => {
     await playUntil(page, async () => (await nodesIn(page, 'aborting').count()) === 1);
     expect(await status(page)).toMatch(/^Blocked: p1, p2, p3 are in doubt/);
     expect(await lockCount(page)).toBe(3);
+    // One wall with two arms stands for all three cut links.
+    expect(await page.locator('.stage .wall').count()).toBe(2);
     await expectLinkToOpen(page);
     await press(page, 'Heal all links');
     // The locks are held until a retransmission arrives.
@@ -127,6 +129,28 @@ describe.skipIf(!hasTool('chromium'))('the cluster view', () => {
     await playUntilStatus(page, 'Settled');
     expect(await lockCount(page)).toBe(0);
     expect(await nodesIn(page, 'aborted').count()).toBe(3);
+    await page.close();
+  });
+
+  test('alone on its page has a header, plays by itself and again, and stays paused if the user says so', async () => {
+    const page = await openPage(`${await explore('two-phase-commit', 'votes=yes')}#view=cluster`);
+    for (const selector of ['.site-header', 'h1'])
+      expect(await page.locator(selector).isVisible()).toBe(true);
+    expect(await page.locator('#stepping').isVisible()).toBe(false);
+    const playButton = () => page.locator('.view .play').innerText();
+    await expect.poll(playButton, pollOptions).toBe('Pause');
+    await playUntilStatus(page, 'Settled');
+    while ((await playButton()) === 'Pause') await page.clock.runFor(sliceMs);
+    await page.clock.fastForward(3400);
+    while ((await playButton()) === 'Play') await page.clock.runFor(20);
+    expect(await status(page)).toMatch(/^Not settled/);
+    await press(page, 'Pause');
+    await page.clock.fastForward(10_000);
+    await press(page, 'Step by step');
+    expect([await playButton(), await page.locator('#stepping').isVisible()]).toEqual([
+      'Play',
+      true,
+    ]);
     await page.close();
   });
 

@@ -150,6 +150,17 @@ describe('the sentences', () => {
     );
   });
 
+  test('recall the last fault', () => {
+    const { lastFault } = createViewer(twoPhaseCommit, {
+      scenario: 'partition',
+      atMs: 200,
+    }).frame();
+    expect(lastFault).toEqual({
+      atUs: 32_000,
+      text: expect.stringContaining('can no longer reach'),
+    });
+  });
+
   test('of a design tell of calls, and not of the processes inside a node', () => {
     const text = sentencesOf(trip as AnySystem, { parameters: { orders: 1 } }).join('\n');
     expect(text).toMatch(

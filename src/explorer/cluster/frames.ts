@@ -3,6 +3,7 @@ import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { type Instance, type State, type View, viewOf } from '../../model/index.ts';
 import type { NodeState } from '../../model/node/node.ts';
 import { openImmediateChoices } from '../../model/relation/choices.ts';
+import { type Decision, isActing } from '../../model/relation/decision.ts';
 import { nodeAt } from '../../model/system/state.ts';
 import { endingAt } from '../ending.ts';
 import { cutLinks } from '../labels.ts';
@@ -34,6 +35,14 @@ export function framesBetween(
 ): readonly Frame[] {
   const { instance, path } = session;
   const histories = historiesUpTo(session, last);
+  const faults = path
+    .slice(0, last)
+    .flatMap(({ entry }, step) => (entry && changesFaults(entry.decision) ? [step] : []));
+  const faultBefore = (step: number): Frame['lastFault'] => {
+    const fault = faults.findLast((earlier) => earlier < step);
+    if (fault === undefined || narrate !== undefined) return undefined;
+    return { atUs: times[fault] ?? 0, text: captionAt(session, fault, narrate).text };
+  };
   return path.slice(first, last + 1).map((visit, offset): Frame => {
     const step = first + offset;
     const { state, entry } = visit;
@@ -43,6 +52,7 @@ export function framesBetween(
       atUs: times[step] ?? 0,
       isTimed: (entry ?? path[1]?.entry ?? { atUs: 0 }).atUs !== undefined,
       caption: captionAt(session, step, narrate),
+      lastFault: faultBefore(step),
       nodes: instance.nodes.map((node) =>
         nodePanel(session, node, nodeAt(state, node.index), lastUp[node.index] as NodeState),
       ),
@@ -53,6 +63,10 @@ export function framesBetween(
     };
   });
 }
+
+const changesFaults = (decision: Decision): boolean =>
+  ['crash', 'restart', 'cut', 'mend'].includes(decision.type) ||
+  (isActing(decision) && decision.crashAfter !== undefined);
 
 function statusAt(
   session: ExplorerSession,

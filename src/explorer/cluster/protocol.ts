@@ -79,6 +79,8 @@ export interface Frame {
   readonly isTimed: boolean;
   /** The latest sentence on what has happened, and its step. Next and Previous skip the steps that have none. */
   readonly caption: { readonly step: number; readonly text: string };
+  /** The caption of the latest crash, restart, partition or healing before it. */
+  readonly lastFault: { readonly atUs: number; readonly text: string } | undefined;
   readonly nodes: readonly NodePanel[];
   readonly cuts: Links;
   readonly timers: readonly ArmedTimer[];

@@ -18,7 +18,7 @@ const headHeight = 26;
 const minLaneWidth = 72;
 const minWidth = 340;
 /** The strip without text between two lanes, through which arrows pass the labels. */
-const gutterWidth = 16;
+const gutterWidth = 14;
 
 /** The position of each part, in px. */
 export interface Layout extends VerticalLayout {
@@ -71,7 +71,7 @@ export function layoutOf(picture: Picture, title: string | undefined, from?: Row
 function placeLanes({ lanes, rows }: Picture): Pick<Layout, 'laneX' | 'gutterX'> {
   const laneX: number[] = [];
   const gutterX: number[] = [];
-  let left = axisWidth + 4;
+  let left = axisWidth - 2;
   for (const [lane, name] of lanes.entries()) {
     let width = Math.max(minLaneWidth, textWidth(name, 13));
     for (const { cells } of rows)
@@ -83,8 +83,17 @@ function placeLanes({ lanes, rows }: Picture): Pick<Layout, 'laneX' | 'gutterX'>
   return { laneX, gutterX };
 }
 
+/** The boxes with a border. */
+const paddings: Partial<Record<Box['kind'], number>> = {
+  state: 12,
+  crash: 10,
+  cut: 8,
+  restart: 10,
+  conflict: 10,
+};
+
 export const boxWidth = ({ kind, lines }: Box): number =>
-  Math.max(0, ...lines.map((line) => textWidth(line, fontSize))) + (kind === 'state' ? 12 : 6);
+  Math.max(0, ...lines.map((line) => textWidth(line, fontSize))) + (paddings[kind] ?? 2);
 
 /** The lines of the legend below a diagram. It explains only the symbols that occur. */
 export function legendLines(

@@ -22,16 +22,18 @@ button[aria-disabled=true]{color:var(--cp-faint);border-style:dashed;cursor:defa
 .icon svg{width:13px;fill:none;stroke:currentColor;stroke-width:1.7;stroke-linecap:round;stroke-linejoin:round}
 .toolbar :is(button,select){height:2rem}
 .caption{margin:.6rem 0 .3rem;min-height:6.2rem}
-.event{font-size:16px;line-height:1.35;font-weight:600}
-.status{margin-top:.2rem;color:var(--cp-faint)}
+.event{margin-bottom:.2rem;font-size:16px;line-height:1.35;font-weight:600}
+.status,.end{display:inline;color:var(--cp-faint)}
 .status:not([data-kind=unknown])::before{content:"";display:inline-block;width:.6em;height:.6em;margin-right:.45em;border-radius:50%;background:var(--hue,var(--cp-slate))}
 .status[data-kind=settled]{--hue:var(--cp-green)}
 .status[data-kind=blocked]{--hue:var(--cp-amber);color:var(--cp-ink)}
 .status[data-kind=violated]{--hue:var(--cp-red);color:var(--cp-red);font-weight:600}
 .notice.error{color:var(--cp-red);font-weight:600}
-.footer>span{flex:1 1 14rem;font-size:13px}
+.earlier:not(:empty){margin:.3rem 0;padding-left:.5rem;border-left:3px solid var(--cp-red)}
+.footer{margin-top:.3rem}
+.footer>span{flex:1 1 17rem;font-size:13px}
 .body{display:grid;grid-template-columns:minmax(0,1fr);gap:.4rem 1rem;align-items:start}
-.stage{display:block;width:100%;max-height:23rem;overflow:visible;user-select:none}
+.stage{display:block;width:100%;max-height:20rem;overflow:visible;user-select:none}
 .stage text{font-size:12.5px;fill:var(--cp-ink);text-anchor:middle}
 .stage [role=button]{cursor:pointer;outline:none}
 .paper{fill:var(--cp-paper)}
@@ -79,11 +81,12 @@ line.target{stroke-width:14}
 .grid{display:grid;grid-template-columns:repeat(auto-fill,minmax(9.5rem,1fr));gap:.4rem .6rem;margin:.4rem 0}
 .grid label{display:flex;flex-direction:column;font-size:13px;min-width:0}
 .rule{display:flex;gap:.4rem;align-items:baseline;margin:.2rem 0}
-.compact :is(.nodes,.footer,.setup,select){display:none}
+.compact .stage{max-height:23rem}
+.compact :is(.nodes,.end,.earlier,.footer,.setup,select){display:none}
 @container (min-width:30rem){.caption{min-height:4.3rem}}
 @container (min-width:42rem){
 .view:not(.compact) .body{grid-template-columns:minmax(0,5fr) minmax(0,6fr)}
-.view:not(.compact) .stage{max-height:30rem}
+.view:not(.compact) .stage{max-height:27rem}
 .nodes{max-height:34rem;overflow-y:auto}
 }
 `;

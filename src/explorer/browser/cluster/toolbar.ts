@@ -101,7 +101,7 @@ export function setText(element: Element, text: string): void {
 }
 
 /** `1,250 ms`, `12.2 s` or `2:00 min`. */
-function formatClock(us: number): string {
+export function formatClock(us: number): string {
   if (us < 10_000_000) return `${Math.round(us / 1000).toLocaleString('en')} ms`;
   if (us < 60_000_000) return `${(us / 1_000_000).toFixed(1)} s`;
   const seconds = Math.floor(us / 1_000_000);

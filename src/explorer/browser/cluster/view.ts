@@ -13,7 +13,7 @@ import { Player } from './player.ts';
 import { SetupForm } from './setup-form.ts';
 import { Stage } from './stage.ts';
 import { clusterStyle } from './style.ts';
-import { setText, Toolbar } from './toolbar.ts';
+import { formatClock, setText, Toolbar } from './toolbar.ts';
 
 export interface MountOptions {
   /** The accessible name. */
@@ -62,7 +62,9 @@ class ClusterView {
   readonly #toolbar: Toolbar;
   readonly #form: SetupForm;
   readonly #status = el('p', { class: 'status', role: 'status' }, []);
+  readonly #end = el('p', { class: 'end faint' }, []);
   readonly #event = el('p', { class: 'event' }, []);
+  readonly #lastFault = el('p', { class: 'earlier faint' }, []);
   readonly #notice = el('p', { class: 'notice', role: 'alert' }, []);
   readonly #body = el('div', { class: 'body' }, []);
   readonly #healButton: HTMLButtonElement;
@@ -121,8 +123,9 @@ class ClusterView {
     const className = compact ? 'view compact' : 'view';
     const view = el('div', { class: className, role: 'group', 'aria-label': title, tabindex: -1 }, [
       this.#toolbar.element,
-      el('div', { class: 'caption' }, [this.#event, this.#status]),
+      el('div', { class: 'caption' }, [this.#event, this.#status, ' ', this.#end]),
       this.#body,
+      this.#lastFault,
       this.#notice,
       el('div', { class: 'footer' }, [
         el('span', { class: 'faint' }, [
@@ -179,10 +182,18 @@ class ClusterView {
     const isRoutine = kind === 'unknown' || (isNarrated && kind !== 'violated');
     const end = this.#player.isAtEnd && kind !== 'violated' ? response.end?.words : undefined;
     this.#status.dataset.kind = isRoutine ? 'unknown' : kind;
-    setText(this.#status, [isRoutine ? undefined : words, end].filter(Boolean).join(' '));
+    setText(this.#status, isRoutine ? '' : words);
+    setText(this.#end, end ?? '');
     // Sentences follow each other too fast to be read aloud, unless playback holds on them.
     this.#event.ariaLive = isPlaying ? 'off' : 'polite';
     setText(this.#event, frame.caption.text);
+    const { lastFault, isTimed } = frame;
+    setText(
+      this.#lastFault,
+      lastFault
+        ? `Earlier${isTimed ? `, at ${formatClock(lastFault.atUs)}` : ''}: ${lastFault.text}`
+        : '',
+    );
     if (isPlaying && !this.#isAnimating) this.#animate();
   }
 
