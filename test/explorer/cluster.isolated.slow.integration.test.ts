@@ -164,7 +164,7 @@ describe('the sentences', () => {
   test('of a design tell of calls, and not of the processes inside a node', () => {
     const text = sentencesOf(trip as AnySystem, { parameters: { orders: 1 } }).join('\n');
     expect(text).toMatch(
-      /sends reserve\("a"\) to seats.*seats executes reserve.*completes trip:1/s,
+      /sends reserve \(a\) to seats.*seats executes reserve.*completes trip:1/s,
     );
     expect(text).not.toMatch(/desk|work|\/|idle/);
   });

@@ -1,5 +1,4 @@
 /** The sentence that says what has just happened: a lesson's own, or one in the labels of the cluster view. */
-import { describeCall, describeValue as describeData } from '../../designs/calls/describe.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import {
   type Decision,
@@ -19,6 +18,7 @@ import {
 } from '../../reports/diagrams/display-labels.ts';
 import {
   envelopesOf,
+  inParentheses,
   isCancellation,
   isRequest,
   isResponse,
@@ -186,14 +186,12 @@ function messagePhrase(instance: Instance, message: Message): string {
   const { service, input, output, error } = message as Message & MarkData;
   const label = messageLabel(instance, message);
   if (isRequest(message)) {
-    const call = describeCall(operationOf(service), input);
+    const call = `${operationOf(service)}${inParentheses(input)}`;
     return call.length <= maxCallLength ? call : (label ?? operationOf(service));
   }
   if (isCancellation(message)) return 'a cancellation';
   if (!isResponse(message))
     return label ?? (instance.system.display === undefined ? formatMessage(message) : message.type);
   if (message.type === 'failed') return `the error ${error}`;
-  return output === undefined || output === null
-    ? 'the reply'
-    : `the reply ${truncateText(describeData(output), 40)}`;
+  return truncateText(`the reply${inParentheses(output)}`, maxCallLength);
 }

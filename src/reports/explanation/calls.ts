@@ -47,7 +47,7 @@ export function nodesWithInternals(path: Steps): ReadonlySet<NodeId> {
   ]);
 }
 
-function inParentheses(value: unknown): string {
+export function inParentheses(value: unknown): string {
   if (value === undefined || value === null) return '';
   return ` (${formatPayloadValue(value).replace(/^\{(.*)\}$/s, '$1')})`;
 }
