@@ -24,10 +24,19 @@ const restricted: Readonly<Record<string, readonly string[]>> = {
   findings: ['model'],
   protocols: ['model', 'histories', 'fuzzing'],
   patterns: ['model', 'simulator', 'histories', 'fuzzing', 'monitoring', 'protocols'],
-  reports: ['index', 'model', 'simulator', 'checker', 'histories', 'fuzzing', 'protocols'],
+  reports: [
+    'index',
+    'model',
+    'simulator',
+    'checker',
+    'histories',
+    'fuzzing',
+    'protocols',
+    'patterns',
+  ],
   workflows: ['model', 'findings', 'checker', 'reports', 'patterns'],
   code: ['model', 'checker', 'findings', 'workflows', 'patterns'],
-  explorer: ['model', 'simulator', 'checker', 'verify', 'reports'],
+  explorer: ['model', 'simulator', 'checker', 'designs', 'verify', 'reports'],
   labs: ['index', 'model', 'protocols', 'reports'],
 };
 const pureFolders = [
