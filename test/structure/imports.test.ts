@@ -37,7 +37,7 @@ const restricted: Readonly<Record<string, readonly string[]>> = {
   workflows: ['model', 'findings', 'checker', 'reports', 'patterns'],
   code: ['model', 'checker', 'findings', 'workflows', 'patterns'],
   explorer: ['model', 'simulator', 'checker', 'designs', 'verify', 'reports'],
-  labs: ['index', 'model', 'protocols', 'reports'],
+  labs: ['index', 'model', 'protocols', 'patterns', 'designs', 'reports'],
 };
 const pureFolders = [
   'model',

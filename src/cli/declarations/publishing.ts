@@ -73,7 +73,7 @@ export function declarePublishing({ add, io, finish, finishLong }: Declarations)
     );
 
   add('lab', 'LAB [FILE|DIR ...] [options]')
-    .argument('<lab>', '1, 2 or 3')
+    .argument('<lab>', 'a number from 1 to 6')
     .argument('[files...]', 'submissions, or folders of them; default: the file that --init wrote')
     .option('--init', 'write the starter file, labN.ts')
     .option('--solution', 'grade the reference solution')
