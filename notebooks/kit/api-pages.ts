@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { escapeHtml } from '../../src/reports/page/markup.ts';
 import type { ApiKind, ApiModule, ApiSymbol } from './api-model.ts';
 import { root, textOf } from './course.ts';
+import { highlighted } from './highlight.ts';
 import { link, linkCards, type SitePage } from './layout.ts';
-import { codeBlock, commentHtml, highlighted, listing, withAnchors } from './markdown.ts';
+import { codeBlock, commentHtml, listing, withAnchors } from './markdown.ts';
 
 const folders: Readonly<Record<ApiKind, string>> = {
   function: 'functions',

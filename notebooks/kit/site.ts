@@ -21,6 +21,9 @@ const redirects = {
 const entries = {
   home: "import { mountHomeCluster } from './kit/home-cluster.ts'; mountHomeCluster();",
   search: "import { mountSearch } from './kit/search-view.ts'; mountSearch();",
+  source: `import { highlighted } from './kit/highlight.ts';
+    const code = document.querySelector('pre code');
+    code.innerHTML = highlighted(code.textContent, 'ts');`,
   'worker-editor': "import { serveEditor } from './editor/worker.ts'; serveEditor();",
 };
 

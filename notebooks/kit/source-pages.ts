@@ -1,11 +1,11 @@
 /** Pages for the source files, folders and images that the manual and the course link to. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { extname, join } from 'node:path';
+import { join } from 'node:path';
 import { element, escapeHtml } from '../../src/reports/page/markup.ts';
 import { root, textOf } from './course.ts';
 import { pageHtml } from './layout.ts';
 import { isFolder, isImage, rootFrom, siteUrl } from './links.ts';
-import { listing } from './markdown.ts';
+import { codeBlock } from './markdown.ts';
 
 export function sourcePages(
   linkedFiles: ReadonlySet<string>,
@@ -21,9 +21,11 @@ export function sourcePages(
     }
     const body = isFolder(path)
       ? folderListing(path, rootFrom(url), paths)
-      : listing(textOf(path), extname(path).slice(1));
+      : codeBlock(escapeHtml(textOf(path)));
     const heading = `<h1 class="path">${escapeHtml(path)}</h1>`;
-    pages.set(url, pageHtml({ url, title: path, body: heading + body, isWide: true }));
+    // The browser highlights the code, which for all files would take a quarter of the build.
+    const script = path.endsWith('.ts') && { script: 'source' };
+    pages.set(url, pageHtml({ url, title: path, body: heading + body, isWide: true, ...script }));
   }
   return pages;
 }
