@@ -70,7 +70,7 @@ export function apiPages(modules: readonly ApiModule[]): readonly SitePage[] {
     ];
   });
   const overview = { url: 'manual/modules.html', title: 'API reference', groups: groupsAt() };
-  return [{ ...overview, section: 'API', body: overviewBody(modules) }, ...pages];
+  return [{ ...overview, section: 'API', body: overviewBody(modules, taught) }, ...pages];
 }
 
 type HrefOf = (name: string) => string | undefined;
@@ -90,12 +90,17 @@ function summaryOf(comment: string, hrefOf: HrefOf): string {
   return prose(sentence, hrefOf).replace(/<\/?p>/g, '');
 }
 
-function overviewBody(modules: readonly ApiModule[]): string {
-  const cards = modules.map((module) => ({
-    href: `../${moduleUrl(module)}`,
-    title: module.name,
-    text: summaryOf(module.comment, () => undefined),
-  }));
+/** What an entry point is for. The rest of its comment tells contributors which files to read. */
+const purposeOf = ({ comment }: ApiModule): string =>
+  summaryOf(comment.replace(/:\s+`counterpoint\S*`/, ''), () => undefined);
+
+function overviewBody(modules: readonly ApiModule[], taught: ReadonlySet<string>): string {
+  const cards = modules.map((module) => {
+    const main = module.exports.filter((symbol) => taught.has(symbol.name) && !isType(symbol));
+    const names = main.slice(0, 5).map(({ name }) => `<code>${name}</code>`);
+    const text = `${purposeOf(module)}<br>${names.join(' ')}`;
+    return { href: `../${moduleUrl(module)}`, title: module.name, text };
+  });
   const guide = link('docs/api.html', 'API guide');
   return `<h1>API reference</h1><p class="lead">Every export of the package, by entry point. The ${guide} shows the main ones with examples.</p>${linkCards(cards)}`;
 }
@@ -117,7 +122,7 @@ function moduleBody(module: ApiModule, taught: ReadonlySet<string>, hrefOf: Href
       ? ''
       : `<h2>${group}</h2><dl class="exports">${entries.join('')}</dl>`;
   });
-  return `<h1>${module.name}</h1>${prose(module.comment, hrefOf)}${sections.join('')}`;
+  return `<h1>${module.name}</h1><p class="lead">${purposeOf(module)}</p>${sections.join('')}`;
 }
 
 function symbolBody(symbol: ApiSymbol, module: ApiModule, hrefOf: HrefOf): string {

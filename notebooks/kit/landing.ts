@@ -54,7 +54,7 @@ function hero(): string {
     link('manual/index.html', 'Read the manual', 'button'),
     '</p></div>',
     '<figure><div id="live"><noscript>The live cluster needs a script.</noscript></div>',
-    '<figcaption>Five Raft servers elect a leader, which crashes. The simulator runs in your browser, without a network.</figcaption></figure>',
+    '<figcaption>Five Raft servers, simulated in your browser. The leader crashes, and no committed request is lost.</figcaption></figure>',
     '</div>',
   ].join('\n');
 }

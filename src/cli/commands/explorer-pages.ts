@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { writeText } from '../../files/index.ts';
 import { instantiate, isUserError } from '../../index.ts';
 import { explorerFile } from '../../reports/page/explorer-link.ts';
+import { reportHeader, withHeader } from '../../reports/page/header.ts';
 import { type NamedSystem, requireMachines } from '../arguments/system-argument.ts';
 import { makeFolder } from '../files/report-folder.ts';
 import type { Io } from '../io.ts';
@@ -28,7 +29,11 @@ export async function writeExplorers(
     );
     try {
       for (const [index, html] of (await explorerPages(pages)).entries())
-        await writeText(join(out, explorerFile(batch[index]?.typed ?? '')), html, io);
+        await writeText(
+          join(out, explorerFile(batch[index]?.typed ?? '')),
+          withHeader(html, reportHeader('../')),
+          io,
+        );
       return batch.map(({ typed }) => typed);
     } catch (error) {
       if (batch[0]?.module !== undefined && isUserError(error)) return [];

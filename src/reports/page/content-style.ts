@@ -13,7 +13,7 @@ const prose = `
 :where(main) img{max-width:100%;height:auto}
 blockquote{margin:1rem 0;padding-left:1rem;border-left:3px solid var(--cp-line)}
 hr{margin:2rem 0;border:0;border-top:1px solid var(--cp-rule)}
-.lead{font-size:1.125rem;line-height:1.55}
+.lead{font-size:clamp(1rem,.9rem + .5vw,1.125rem);line-height:1.55}
 .equal,.unequal{padding:.6rem .9rem;border-left:3px solid var(--cp-green);border-radius:0 var(--cp-radius) var(--cp-radius) 0;background:var(--cp-soft)}
 .unequal{border-color:var(--cp-red)}
 .note,figcaption,.when,main>footer{color:var(--cp-faint);font-size:var(--cp-text-s)}

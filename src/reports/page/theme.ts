@@ -60,7 +60,7 @@ const header = `
 .site-header nav a:hover,.site-header nav [aria-current]{color:var(--cp-blue)}
 .site-header nav [aria-current]{border-bottom-color:currentColor}
 @media (max-width:51.99rem){.site-header .search+nav{flex:1 0 100%;justify-content:space-between;gap:0 .6rem;margin-top:-.4rem}}
-@media screen and (min-width:52rem){:root{--cp-top:calc(3.5rem + 1px)}.site-header{position:sticky;top:0;z-index:20}.site-header .search{margin-left:3.6rem;width:14rem}.site-header nav{align-self:stretch}}
+@media screen and (min-width:52rem){:root{--cp-top:calc(3.5rem + 1px)}.site-header{position:sticky;top:0;z-index:20}.site-header .search{margin-left:5rem;width:min(14rem,14vw)}.site-header nav{align-self:stretch}}
 @media print{.site-header{display:none}}`;
 
 export const themeCss = `${tokens}${base}${header}\n`;
