@@ -5,7 +5,15 @@
 import { emit } from 'xstate';
 import { type AnySystem, invariant, send, type Variation, variant } from '../index.ts';
 import { twoPhaseCommit } from '../protocols/index.ts';
-import { type Lab, type LabTest, modelCheck, oneOf, type Requirement } from './lab.ts';
+import {
+  forAll,
+  type Lab,
+  type LabTest,
+  modelCheck,
+  oneOf,
+  type Requirement,
+  range,
+} from './lab.ts';
 
 export type ParticipantRecord = 'prepared' | 'commit' | 'abort';
 
@@ -105,6 +113,55 @@ function coordinatorWhere(
   return { recover: { coordinator: recover } };
 }
 
+interface Restart {
+  readonly records: readonly CoordinatorRecord[];
+  readonly participants: readonly string[];
+}
+
+const subsetsOf = (items: readonly string[]): readonly (readonly string[])[] =>
+  items.reduce<string[][]>((sets, item) => sets.flatMap((set) => [set, [...set, item]]), [[]]);
+
+/** Every log of a coordinator with up to nine participants. An abort is not sent to those that voted no. */
+const allRestarts: readonly Restart[] = range(1, 9).flatMap((count) => {
+  const participants = range(1, count).map((number) => `p${number}`);
+  const decisions: readonly CoordinatorRecord[] = [
+    { record: 'commit', notify: participants },
+    ...subsetsOf(participants).map((notify) => ({ record: 'abort', notify }) as const),
+  ];
+  const logs = decisions.flatMap((decision) => [
+    [decision],
+    [decision, { record: 'end' } as const],
+  ]);
+  return [[], ...logs].map((records) => ({ records, participants }));
+});
+
+/**
+ * Calls the coordinator's rule on each of these logs. Only a commit must be sent again: a participant that misses an
+ * abort inquires, and gets the presumed decision.
+ */
+function recoversEveryLog({ restartCoordinator }: Rules, hasRecords: boolean): LabTest {
+  const restarts = allRestarts.filter(({ records }) => records.length > 0 === hasRecords);
+  return forAll(restarts, ({ records, participants }) => {
+    const recovery = restartCoordinator(structuredClone(records), [...participants]);
+    const { decision, tell = [], notify = tell } = recovery;
+    const logged = records[0]?.record;
+    const log = hasRecords ? `the log ${records.map(({ record }) => record).join(', ')}` : 'no log';
+    const count = `${participants.length} participant${participants.length > 1 ? 's' : ''}`;
+    const situation = `With ${count} and ${log}, your rule`;
+    if (decision !== (logged ?? 'abort'))
+      return `${situation} decides ${decision}, although ${hasRecords ? `${logged} may have been sent` : 'a participant may have voted no'}.`;
+    const stranger = notify.find((address) => !participants.includes(address));
+    if (stranger !== undefined) return `${situation} notifies ${stranger}, which does not exist.`;
+    const skipped = participants.find((address) => !notify.includes(address));
+    return (
+      logged === 'commit' &&
+      records.length === 1 &&
+      skipped !== undefined &&
+      `${situation} does not notify ${skipped}. The coordinator then forgets the commit, and ${skipped} aborts.`
+    );
+  });
+}
+
 const requirements: readonly Requirement<Rules>[] = [
   {
     title: 'A participant that restarts with an empty log needs no decision.',
@@ -134,7 +191,10 @@ const requirements: readonly Requirement<Rules>[] = [
     title: 'A coordinator that restarts without a logged decision decides safely.',
     hint: 'Can a participant have received COMMIT before the decision was durable?',
     points: 2,
-    tests: (rules) => [survivesCrash(coordinatorWhere(rules, (records) => records.length === 0))],
+    tests: (rules) => [
+      survivesCrash(coordinatorWhere(rules, (records) => records.length === 0)),
+      recoversEveryLog(rules, false),
+    ],
   },
   {
     title: 'A coordinator that restarts with a logged decision sends it to all who need it.',
@@ -142,7 +202,7 @@ const requirements: readonly Requirement<Rules>[] = [
     points: 3,
     tests: (rules) => {
       const variation = coordinatorWhere(rules, (records) => records.length > 0);
-      return [survivesCrash(variation), survivesCrash(variation, 2)];
+      return [survivesCrash(variation), survivesCrash(variation, 2), recoversEveryLog(rules, true)];
     },
   },
   {
