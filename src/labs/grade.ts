@@ -81,27 +81,27 @@ const notImplementedMessage = 'not written yet';
 /** Wraps the rules to validate their results and to record their first error. */
 function monitorRules(lab: Lab, exported: Rules, source: string, calls: Int32Array) {
   let firstError: string | undefined;
-  const rules = Object.entries(lab.returns).map(([name, { isValid, expected }], index) => {
+  const rules = Object.entries(lab.returns).map(([name, check], index) => {
+    const { isValid, expected, mayThrow } = check;
     const rule: unknown = exported[name];
     if (typeof rule !== 'function')
       throw new UserError(missingRule(name, exported, source), 'invalid-usage');
-    const wrapper = (...args: readonly unknown[]): unknown => {
-      let value: unknown;
+    const monitored = <T>(call: () => T): T => {
       calls[0] = index + 1;
       calls[1] = (calls[1] ?? 0) + 1;
       try {
-        value = rule(...args);
+        return call();
       } catch (error) {
-        const message = error instanceof Error ? error.message : String(error);
-        firstError ??=
-          message === notImplementedMessage
-            ? `${name} is ${message}.`
-            : `${name} threw: ${message}`;
+        if (mayThrow?.(error) !== true) firstError ??= describeThrown(name, error);
         throw error;
       } finally {
         calls[0] = 0;
       }
-      if (isValid(value)) return value;
+    };
+    const wrapper = (...args: readonly unknown[]): unknown => {
+      const value: unknown = monitored(() => rule(...args));
+      if (isValid(value))
+        return mayThrow === undefined ? value : monitorSteps(value as Iterable<unknown>, monitored);
       const formatted =
         value instanceof Promise ? 'a promise' : (JSON.stringify(value) ?? 'undefined');
       firstError ??= `${name} returned ${formatted}; it must return ${expected}.`;
@@ -115,6 +115,24 @@ function monitorRules(lab: Lab, exported: Rules, source: string, calls: Int32Arr
     return error;
   };
   return { rules: Object.fromEntries(rules) as Rules, takeError };
+}
+
+function describeThrown(name: string, error: unknown): string {
+  const message = error instanceof Error ? error.message : String(error);
+  return message === notImplementedMessage ? `${name} is ${message}.` : `${name} threw: ${message}`;
+}
+
+/** The same steps, with each resumption of their generator passed through `monitored`. */
+function monitorSteps(steps: Iterable<unknown>, monitored: <T>(call: () => T) => T) {
+  return {
+    [Symbol.iterator](): Iterator<unknown> {
+      const inner = steps[Symbol.iterator]() as Generator;
+      return {
+        next: (value) => monitored(() => inner.next(value)),
+        throw: (error) => monitored(() => inner.throw(error)),
+      };
+    },
+  };
 }
 
 function missingRule(name: string, exported: Rules, source: string): string {

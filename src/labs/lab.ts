@@ -18,6 +18,8 @@ export interface ReturnCheck {
   readonly isValid: (value: unknown) => boolean;
   /** Completes the sentence "it must return ...". */
   readonly expected: string;
+  /** For a rule that returns a generator: the errors that it may throw. Its code runs whenever it is resumed. */
+  readonly mayThrow?: (error: unknown) => boolean;
 }
 
 export interface Requirement<R extends Rules = Rules> {
@@ -86,13 +88,14 @@ export function modelCheck(untypedSystem: unknown, options: ModelCheck): LabTest
       const steps = trace.slice(0, trace.trimEnd().lastIndexOf('\n\n'));
       return { reason: `${reason} ${explain(replayed.end)}`, trace: steps, file };
     }
-    if (result.verdict === 'holds') return undefined;
-    return {
-      reason: `No verdict within ${result.distinct.toLocaleString('en')} states: with your rules the state space may be infinite.`,
-    };
+    return result.verdict === 'holds' ? undefined : noVerdict(result.distinct);
   };
   return { system, run };
 }
+
+export const noVerdict = (states: number): Failure => ({
+  reason: `No verdict within ${states.toLocaleString('en')} states: with your rules the state space may be infinite.`,
+});
 
 /**
  * Calls a rule directly, for cluster sizes that take too long to model-check. `findError` returns what is wrong with

@@ -43,6 +43,19 @@ test('a folder is graded with its subfolders, and no submission stops or affects
   expect(err).toBe('Skipped, not a .ts or .js file: class/h.zip\n');
 });
 
+test('a saga is graded in a folder without counterpoint, and a loop between two calls is stopped', async () => {
+  const solution = new URL('../labs/solutions/4-saga.ts', import.meta.url);
+  folder.write('saga.ts', readFileSync(solution, 'utf8'));
+  folder.write(
+    'loop.ts',
+    'export function* checkout({ stock }, order) { yield* stock.reserve(order); while (true) {} }',
+  );
+  expect((await lab('4 saga.ts loop.ts --timeout 4')).out.trimEnd().split('\n')).toEqual([
+    '10 of 10  saga.ts',
+    ' 0 of 10  loop.ts: checkout does not terminate; look for an infinite loop',
+  ]);
+});
+
 test('--json has the points and the reason of each requirement', async () => {
   folder.write('never.ts', neverCommits);
   const { submissions } = JSON.parse((await lab('3 never.ts --json')).out);

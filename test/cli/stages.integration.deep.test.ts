@@ -18,15 +18,15 @@ const checkStages = Object.fromEntries(
   ),
 );
 
-/** Systems that only the deep tier checks, because they repeat the longest stages of their base system. */
-const repeated = ['multi-paxos/set', 'paxos-commit/faster'];
-/** Systems that CI always checks, because no other test proves their failover. */
-const always = ['two-phase-commit/replicated'];
+/**
+ * Systems that only the deep tier checks, because they repeat the longest stages of their base system or of their
+ * planted bugs.
+ */
+const repeated = ['multi-paxos/set', 'paxos-commit/faster', 'two-phase-commit/replicated'];
 /** Of the others, CI checks every second. */
 const names = Object.keys(checkStages)
-  .filter((name) => !always.includes(name) && (deepSized(1, 0) === 1 || !repeated.includes(name)))
-  .filter((_, index) => index % deepSized(1, 2) === 0)
-  .concat(always);
+  .filter((name) => deepSized(1, 0) === 1 || !repeated.includes(name))
+  .filter((_, index) => index % deepSized(1, 2) === 0);
 
 test.each(names.filter((name) => name !== 'paxos'))(
   'check %s holds in every stage',

@@ -3,11 +3,28 @@ import { type Grade, grade, type Lab, labs, type Rules } from '../../src/labs/in
 import * as recovery from './solutions/1-recovery.ts';
 import * as partition from './solutions/2-partition.ts';
 import * as commitRule from './solutions/3-commit-rule.ts';
+import * as saga from './solutions/4-saga.ts';
+import * as consumer from './solutions/5-consumer.ts';
+import * as policies from './solutions/6-policies.ts';
+
+export interface WrongSolution {
+  readonly lab: string;
+  readonly bug: string;
+  /** The rules that differ from the reference solution. */
+  readonly rules: Rules;
+  /** The 1-based numbers of the requirements that the solution fails. */
+  readonly fails: readonly [number, ...number[]];
+  /** Text expected in the failure reason of the first failed requirement. */
+  readonly reason: string;
+}
 
 export const solutions: Readonly<Record<string, Rules>> = {
   '1-recovery': recovery,
   '2-partition': partition,
   '3-commit-rule': commitRule,
+  '4-saga': saga,
+  '5-consumer': consumer,
+  '6-policies': policies,
 };
 
 /**

@@ -1,4 +1,4 @@
-/** Mutation testing of the graders: a mutant of a reference solution gets full marks only if it is equivalent. */
+/** Mutation testing of the graders: a mutant of a reference solution gets full marks only if it is correct too. */
 import { expect, test } from 'vitest';
 import { type Lab, labs } from '../../src/labs/index.ts';
 import { deepSized } from '../sizes.ts';
@@ -19,7 +19,30 @@ const equivalent = [
   "one.record !== 'end' -> true",
   "one.record -> 'commit' in one.record !== 'end'",
   "one.record -> 'abort' in one.record !== 'end'",
+  // A call throws nothing but a CallError.
+  'error instanceof CallError -> error',
+  'error instanceof CallError -> CallError',
+  "error instanceof CallError && error.code === 'timeout' -> error.code === 'timeout'",
+  "error instanceof CallError && error.code === 'duplicate-key' -> error.code === 'duplicate-key'",
+  // The other errors of these calls sort later.
+  "error.code === 'timeout' -> error.code <= 'timeout'",
+  "error.code === 'duplicate-key' -> error.code <= 'duplicate-key'",
+  // The order of statements in a transaction does not show.
+  'update before insert',
 ];
+
+/** The mutants of lab 6 that meet its objectives as well. Many settings do. */
+const alsoCorrect = [
+  'circuitBreaker before retry',
+  '4 -> 40 in attempts: 4',
+  '10 -> 100 in ms: 10',
+  '10 -> 1 in ms: 10',
+  '10 -> 100 in failures: 10',
+  '500 -> 5000 in constant(500)',
+  '500 -> 50 in constant(500)',
+];
+
+const survivors = [...equivalent, ...alsoCorrect];
 
 const mutants = Object.keys(labs).flatMap(mutantsOf);
 
@@ -38,13 +61,14 @@ function losesPoints({ lab, rule, rules }: Mutant): boolean {
 }
 
 test('every lab has mutants, and every listed exception is one of them', () => {
-  for (const lab of Object.keys(labs)) expect(mutantsOf(lab).length).toBeGreaterThan(30);
+  for (const lab of Object.keys(labs))
+    expect(mutantsOf(lab).length).toBeGreaterThan(Number.parseInt(lab, 10) <= 3 ? 30 : 15);
   const changes = mutants.map(({ change }) => change);
-  expect(equivalent.filter((change) => !changes.includes(change))).toEqual([]);
+  expect(survivors.filter((change) => !changes.includes(change))).toEqual([]);
 });
 
-const stride = deepSized(1, 7);
+const stride = deepSized(1, 11);
 
 test.each(mutants.filter((_, index) => index % stride === 0))('$rule: $change', (mutant) => {
-  expect(losesPoints(mutant)).toBe(!equivalent.includes(mutant.change));
+  expect(losesPoints(mutant)).toBe(!survivors.includes(mutant.change));
 });

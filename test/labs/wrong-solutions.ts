@@ -2,18 +2,10 @@
 import type { CoordinatorRecord, ParticipantRecord } from '../../labs/1-recovery/rules.ts';
 import type { Responses } from '../../labs/2-partition/rules.ts';
 import type { Entry } from '../../labs/3-commit-rule/rules.ts';
-import type { Rules } from '../../src/labs/index.ts';
-
-export interface WrongSolution {
-  readonly lab: string;
-  readonly bug: string;
-  /** The rules that differ from the reference solution. */
-  readonly rules: Rules;
-  /** The 1-based numbers of the requirements that the solution fails. */
-  readonly fails: readonly [number, ...number[]];
-  /** Text expected in the failure reason of the first failed requirement. */
-  readonly reason: string;
-}
+import type { WrongSolution } from './grading.ts';
+import { wrongConsumers } from './wrong-consumers.ts';
+import { wrongPolicies } from './wrong-policies.ts';
+import { wrongSagas } from './wrong-sagas.ts';
 
 const hasMajority = ({ uncertain, committable, sites }: Responses): boolean =>
   2 * (uncertain + committable) > sites;
@@ -117,6 +109,42 @@ export const wrongSolutions: readonly WrongSolution[] = [
     rules: { answerUnknown: () => 'COMMIT' },
     fails: [6],
     reason: 'AC3 commit validity',
+  },
+  {
+    lab: '1-recovery',
+    bug: 'A coordinator without a record commits, unless there is only one participant.',
+    rules: {
+      restartCoordinator: (records: readonly CoordinatorRecord[], notify: readonly string[]) => ({
+        decision: firstDecision(records)?.record ?? (notify.length > 1 ? 'commit' : 'abort'),
+        notify,
+      }),
+    },
+    fails: [4],
+    reason: 'With 2 participants and no log, your rule decides commit',
+  },
+  {
+    lab: '1-recovery',
+    bug: 'A coordinator notifies at most two participants.',
+    rules: {
+      restartCoordinator: (records: readonly CoordinatorRecord[], all: readonly string[]) => ({
+        decision: firstDecision(records)?.record ?? 'abort',
+        notify: all.slice(0, 2),
+      }),
+    },
+    fails: [5],
+    reason: 'With 3 participants and the log commit, your rule does not notify p3',
+  },
+  {
+    lab: '1-recovery',
+    bug: 'A coordinator takes a decision that goes to more than two participants for a commit.',
+    rules: {
+      restartCoordinator: (records: readonly CoordinatorRecord[]) => {
+        const { record = 'abort', notify = [] } = firstDecision(records) ?? {};
+        return { decision: notify.length > 2 ? 'commit' : record, notify };
+      },
+    },
+    fails: [5],
+    reason: 'With 3 participants and the log abort, your rule decides commit',
   },
   {
     lab: '2-partition',
@@ -243,4 +271,7 @@ export const wrongSolutions: readonly WrongSolution[] = [
     fails: [4],
     reason: 'of 5 sites, your rule waits',
   },
+  ...wrongSagas,
+  ...wrongConsumers,
+  ...wrongPolicies,
 ];

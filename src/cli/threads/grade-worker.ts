@@ -1,9 +1,9 @@
 /** The worker of grading-thread.ts: loads and grades one submission. */
 import { parentPort, workerData } from 'node:worker_threads';
-import { loadExports } from '../../analysis/load/import-module.ts';
 import { importTypeScript } from '../../analysis/load/typescript.ts';
 import { isUserError } from '../../index.ts';
 import { type Grade, grade, type Lab, labs, type Rules, ungraded } from '../../labs/index.ts';
+import { prepareSubmission } from './load-submission.ts';
 
 export interface GradeRequest {
   /** A key of `labs`. */
@@ -22,9 +22,10 @@ async function gradeFile({ name, file, cwd, calls }: GradeRequest): Promise<Grad
   const lab = labs[name] as Lab;
   // Starts the TypeScript loader now, so that its start-up time does not count against the submission's time limit.
   await importTypeScript('node:path');
+  const load = await prepareSubmission(file, cwd);
   try {
     calls[0] = -1;
-    const { exported } = await loadExports(file, cwd);
+    const exported = await load();
     calls[0] = 0;
     return grade(lab, exported as Rules, file, calls);
   } catch (error) {
