@@ -147,6 +147,7 @@ export const replicatedCommit = defineSystem({
     hues: { ...commitDisplay.hues, ...raftHues, replicating: 'teal' },
     machines: { ...commitDisplay.machines, server: serverDisplay },
     message: (message) => commitDisplay.message?.(message) ?? raftMessageLabel(message),
+    site: (node) => `site ${node.slice(1)}`,
   },
   rules: twoPhaseRules,
   stages: replicatedCommitStages,
