@@ -1,17 +1,20 @@
-/** The patterns in the cluster view: queues, circuit breakers and the progress of workflows. */
+/** The patterns in the cluster view: queues, retries, circuit breakers, orchestrators and alerts. */
 import type { Display, DisplayCell, ProcessDisplay } from '../model/system/display.ts';
 import { commitmentHues } from '../model/system/display.ts';
 import type { LiveProcess } from '../model/system/view.ts';
+import type { MonitorContext } from '../monitoring/agents/monitor.ts';
 import { paxosMessageLabel } from '../protocols/consensus/paxos/display.ts';
 import * as multiPaxos from '../protocols/logs/multi-paxos/display.ts';
 import * as raft from '../protocols/logs/raft/display.ts';
-import type { OrchestratorContext } from './orchestrators/event-log.ts';
+import { orchestratorDisplay, replicaDisplay } from './orchestrators/display.ts';
 import { steps } from './order/messages.ts';
 import type { SagaContext } from './order/saga.ts';
 import type { ServiceData } from './order/service-data.ts';
 import type { BreakerContext } from './resilience/breaker-machine.ts';
 import type { BulkheadContext } from './resilience/bulkhead.ts';
+import type { RetryContext } from './resilience/retry-machine.ts';
 import type { DispatcherContext } from './services/dispatcher-context.ts';
+import type { ServiceMessage } from './services/messages.ts';
 import { entriesOf } from './services/table.ts';
 
 type Calls = readonly { readonly key: string }[];
@@ -24,12 +27,12 @@ function queueCells(running: Calls, waiting: Calls): ProcessDisplay {
   ];
   return {
     state: waiting.length > 0 ? 'queueing' : running.length > 0 ? 'busy' : 'idle',
-    fields: { running: running.length, queued: waiting.length },
+    ...(waiting.length > 0 && { badge: `${waiting.length} queued` }),
     lists: { calls: cells },
   };
 }
 
-function serviceDisplay({ context }: LiveProcess): ProcessDisplay {
+export function dispatcherDisplay({ context }: LiveProcess): ProcessDisplay {
   const { working, waiting, isBroken } = context as DispatcherContext;
   return isBroken
     ? { ...queueCells(working, waiting), state: 'failing' }
@@ -42,34 +45,52 @@ function bulkheadDisplay({ context }: LiveProcess): ProcessDisplay {
 }
 
 function breakerDisplay({ value, context }: LiveProcess): ProcessDisplay {
-  const { admitted } = context as BreakerContext;
+  const { admitted, window } = context as BreakerContext;
   const state = typeof value === 'string' ? value : 'half-open';
-  return { state: `breaker ${state}`, fields: { 'calls in flight': admitted.length } };
+  const failures = window.reduce((sum, { failed }) => sum + failed, 0);
+  return {
+    state: `breaker ${state}`,
+    fields: {
+      ...(state === 'closed' && { 'failures counted': failures }),
+      'calls in flight': admitted.length,
+    },
+  };
 }
 
-const maxWorkflows = 4;
+function retryDisplay({ context }: LiveProcess): ProcessDisplay {
+  const cells = (context as RetryContext).calls.map(
+    ({ key, attempts, waitsAfter }): DisplayCell => ({
+      tag: `attempt ${attempts}`,
+      text: key,
+      hue: attempts === 1 ? 'blue' : 'violet',
+      isPending: waitsAfter !== undefined,
+    }),
+  );
+  return { state: '', lists: { 'open calls': cells } };
+}
 
-/** Each open workflow with the steps that it waits for. */
-function orchestratorDisplay({ context }: LiveProcess): ProcessDisplay | null {
-  const { flows, outcomes, older, isStandby } = context as OrchestratorContext;
-  if (isStandby === true) return null;
-  const openFlows = entriesOf(flows);
-  const lists = openFlows.slice(0, maxWorkflows).map(([name, { held }]) => {
-    const cells = held.map(
-      ({ key, service: calledService, isTakenBack }): DisplayCell => ({
-        tag: key.slice(key.lastIndexOf(':') + 1),
-        text: `${calledService ?? 'timer'}${isTakenBack ? ' (cancelled)' : ''}`,
-        hue: isTakenBack ? 'slate' : 'blue',
-        isPending: true,
+function monitorDisplay({ context }: LiveProcess): ProcessDisplay {
+  const { scrape, memory, firing } = context as MonitorContext;
+  const cells = (memory?.rules ?? [])
+    .flatMap(({ active }) => active)
+    .map(
+      ({ labels, alert: { state } }): DisplayCell => ({
+        tag: state,
+        text: labels.alertname ?? '',
+        hue: state === 'pending' ? 'amber' : 'pink',
+        isPending: state === 'pending',
       }),
     );
-    return [name, cells] as const;
-  });
-  return {
-    state: openFlows.length > 0 ? 'running' : 'ready',
-    fields: { 'open workflows': openFlows.length, finished: outcomes.size + older.size },
-    lists: Object.fromEntries(lists),
-  };
+  const state =
+    firing.length > 0 ? 'alert firing' : cells.length > 0 ? 'alert pending' : 'alert inactive';
+  return { state, fields: { scrapes: scrape }, lists: { alerts: cells } };
+}
+
+/** A call is labelled with its service or operation, and a response with its result. */
+function serviceMessageLabel(message: ServiceMessage): string | undefined {
+  if (message.type === 'call') return message.service;
+  if (message.type === 'failed') return message.error;
+  return message.type === 'reply' ? 'ok' : undefined;
 }
 
 function sagaDisplay(process: LiveProcess): ProcessDisplay {
@@ -104,6 +125,9 @@ export const patternDisplay: Display = {
     ...multiPaxos.multiPaxosHues,
     ...commitmentHues,
     acting: 'green',
+    ready: 'slate',
+    running: 'blue',
+    replaying: 'teal',
     busy: 'blue',
     queueing: 'amber',
     failing: 'pink',
@@ -112,25 +136,41 @@ export const patternDisplay: Display = {
     'breaker closed': 'green',
     'breaker open': 'violet',
     'breaker half-open': 'amber',
+    'alert inactive': 'green',
+    'alert pending': 'amber',
+    'alert firing': 'pink',
   },
   machines: {
-    'service-desk': serviceDisplay,
+    'service-desk': dispatcherDisplay,
     bulkhead: bulkheadDisplay,
     'circuit-breaker': breakerDisplay,
     'orchestrator-desk': orchestratorDisplay,
     saga: sagaDisplay,
     service: orderServiceDisplay,
     shop: () => ({}),
-    // An orchestrator's replicated log runs on Raft or on Multi-Paxos.
-    server: (process) => ('maxBal' in process.context ? multiPaxos : raft).serverDisplay(process),
+    server: replicaDisplay,
+    retry: retryDisplay,
+    monitor: monitorDisplay,
+    exporter: hiddenDisplay,
+    'retry-backoff': hiddenDisplay,
+    'service-failure-log': hiddenDisplay,
+    'orchestrated-policy-step': hiddenDisplay,
     'service-work': hiddenDisplay,
     'service-wait': hiddenDisplay,
     'orchestrated-step': hiddenDisplay,
     'policy-timer': hiddenDisplay,
     'policy-given-timer': hiddenDisplay,
     timeout: hiddenDisplay,
+    hedge: hiddenDisplay,
+    fallback: hiddenDisplay,
+    failover: hiddenDisplay,
+    'failover-prober': hiddenDisplay,
+    'rate-limit': hiddenDisplay,
     journal: hiddenDisplay,
     fence: hiddenDisplay,
   },
-  message: (message) => raft.raftMessageLabel(message) ?? paxosMessageLabel(message),
+  message: (message) =>
+    serviceMessageLabel(message as ServiceMessage) ??
+    raft.raftMessageLabel(message) ??
+    paxosMessageLabel(message),
 };
