@@ -62,12 +62,10 @@ export function alertChart(
   const states = ['incident', 'pending', 'firing'];
   const domain: [number, number] = [0, incident.end];
   const x = { type: 'quantitative' as const, scale: { domain } };
-  const width = 540;
   return chart(
     {
       vconcat: [
         {
-          width,
           height: 150,
           layer: [
             {
@@ -86,7 +84,6 @@ export function alertChart(
           ],
         },
         {
-          width,
           height: 50,
           data: { values: bars },
           mark: { type: 'bar', height: 14 },

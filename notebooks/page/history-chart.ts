@@ -28,9 +28,8 @@ export async function historyChart(
   }));
   const band = { field: 'client', type: 'nominal', title: null } as const;
   const x = { type: 'quantitative', axis: { labels: false, ticks: false, grid: false } } as const;
-  const chartElement = await chart(
+  return chart(
     {
-      width: widthFor(bars),
       height: { step: 46 },
       layer: [
         {
@@ -65,10 +64,8 @@ export async function historyChart(
       ],
     },
     name,
+    widthFor(bars),
   );
-  // A long history scrolls, so that its text stays readable.
-  chartElement.querySelector('svg')?.style.setProperty('max-width', 'none');
-  return chartElement;
 }
 
 interface Bar {
@@ -78,7 +75,7 @@ interface Bar {
   readonly what: string;
 }
 
-/** A chart width at which no label overlaps the label of the same client's next operation. */
+/** The least chart width at which no label overlaps the label of the same client's next operation. */
 function widthFor(bars: readonly Bar[]): number {
   const timeSpan =
     Math.max(...bars.map(({ to }) => to)) - Math.min(...bars.map(({ from }) => from));
@@ -87,7 +84,8 @@ function widthFor(bars: readonly Bar[]): number {
     const gap = Math.min(...laterBars.map((item) => item.from - from));
     return (timeSpan * 7 * (what.length + 2)) / gap;
   });
-  return Math.min(4000, Math.max(560, ...minWidths));
+  const axisWidth = 80;
+  return Math.ceil(Math.min(4000, axisWidth + Math.max(0, ...minWidths)));
 }
 
 /** The checker's verdict on a history, with the reason. `successReason` is the reason shown if it holds. */

@@ -4,10 +4,6 @@
  */
 import { type AnySystem, type Run, type RunFile, runFileOf } from 'counterpoint';
 import { runLink, type TraceSource } from 'counterpoint/reports';
-import { mountExplorer } from '../../src/explorer/browser/index.ts';
-import { inPage } from '../../src/explorer/in-page.ts';
-import { pageHtml } from '../../src/explorer/page.ts';
-import { pageStyle } from '../../src/explorer/page-style.ts';
 import { explored } from './explored.ts';
 
 const isRun = (source: TraceSource): source is Run =>
@@ -48,34 +44,9 @@ function openButton(system: AnySystem, file: RunFile): HTMLElement {
   const button = document.createElement('button');
   button.type = 'button';
   button.textContent = linkText;
-  button.addEventListener('click', () => openExplorer(system, file));
+  button.addEventListener('click', async () => {
+    const { openExplorer } = await import('./explorer-dialog.ts');
+    await openExplorer(system, file);
+  });
   return button;
-}
-
-/** The iframe shares the lesson's JavaScript objects, so the explorer steps through the same machines. */
-async function openExplorer(system: AnySystem, file: RunFile): Promise<void> {
-  const dialog = document.createElement('dialog');
-  dialog.className = 'explorer';
-  const close = document.createElement('button');
-  close.type = 'button';
-  close.textContent = 'Back to the lesson';
-  close.addEventListener('click', () => dialog.close());
-  const frame = document.createElement('iframe');
-  frame.title = `The explorer: ${system.name}`;
-  const api = inPage(system, { file, canSearch: false });
-  if (api === undefined) return;
-  const { version, last } = await api.state();
-  await api.dispatch('jump', { version, step: last });
-  frame.addEventListener('load', () => {
-    if (frame.contentWindow !== null) mountExplorer(frame.contentWindow, api);
-  });
-  frame.srcdoc = pageHtml(system.name, {
-    // Hide saving and linking, which would need this system to exist outside the lesson.
-    head: `<style>${pageStyle}\n#save,#link{display:none}</style>`,
-    end: '',
-  });
-  dialog.append(close, frame);
-  dialog.addEventListener('close', () => dialog.remove());
-  document.body.append(dialog);
-  dialog.showModal();
 }

@@ -1,5 +1,6 @@
-/** The outcome of the orders of the system `order`: which steps are done, and how long rows are locked. */
-import type { Run, RunOptions } from 'counterpoint';
+/** The outcome of the orders of the system `order`: which steps are done, what others see, and how long rows are locked. */
+import { type AnySystem, check, type Observer, type Run, type RunOptions } from 'counterpoint';
+import { orderIsolation } from 'counterpoint/patterns';
 
 interface Order {
   readonly outcome: string;
@@ -15,6 +16,29 @@ export function standOf({ end }: { readonly end: Run['end'] }, call: string): st
   const names = done.filter(([, times]) => times > 0).map(([service]) => service);
   if (names.length === 0) return 'nothing done';
   return names.length === done.length ? 'all done' : `only ${names.join(' and ')} done`;
+}
+
+const observer = orderIsolation.observe as Observer<unknown>;
+/** Isolation forbids dirty reads and orders that are turned away. This system overlooks the second. */
+const dirtyReadsOnly = {
+  ...orderIsolation,
+  observe: {
+    ...observer,
+    on: (seen, mark) => (mark.name === 'turned-away' ? seen : observer.on(seen, mark)),
+  } satisfies Observer<unknown>,
+};
+
+const verdicts = new Map<string, readonly string[]>();
+
+/** The checker's verdicts on "no dirty reads" and on isolation. */
+export function isolationOf(coordination: string): readonly string[] {
+  const known =
+    verdicts.get(coordination) ??
+    [dirtyReadsOnly, orderIsolation].map(
+      (system) => check(system as AnySystem, { parameters: { coordination } }).verdict,
+    );
+  verdicts.set(coordination, known);
+  return known;
 }
 
 /**

@@ -1,24 +1,63 @@
 /**
- * Prediction forms. The rest of the section is hidden until the reader chooses an option or skips; then the solution is
- * revealed.
+ * Prediction forms. Until the reader chooses an option or skips, the rest of the form's section is hidden, and so is
+ * every later section that is marked as a spoiler, except for its heading.
  */
 
-const cellOf = (form: Element): Element | null => form.closest('.observablehq--cell');
+const cellSelector = '.observablehq--cell';
+const spoilerMark = '<!-- spoiler -->';
 
-/** The rest of the section: the elements between the form's cell and the next heading. */
-function restAfter(form: Element): readonly Element[] {
-  const rest: Element[] = [];
-  let next = cellOf(form)?.nextElementSibling;
-  while (next && !next.querySelector('h2, form.prediction, hr')) {
-    rest.push(next);
-    next = next.nextElementSibling;
+/** The sections that the reader has opened without making the prediction, by their first cell. */
+const openedAnyway = new WeakSet<Element>();
+
+function buttonOf(text: string, onClick: () => void): HTMLElement {
+  const button = document.createElement('button');
+  button.type = 'button';
+  button.textContent = text;
+  button.addEventListener('click', onClick);
+  return button;
+}
+
+/** Stands in for a section that would give away the answer to the prediction in the cell `prediction`. */
+function noticeFor(section: Element, prediction: Element): HTMLElement {
+  const notice = document.createElement('p');
+  notice.className = 'withheld-notice';
+  notice.append(
+    'This section gives away the answer to a prediction above.',
+    buttonOf('Go to the prediction', () => prediction.querySelector('input')?.focus()),
+    buttonOf('Show it anyway', () => {
+      openedAnyway.add(section);
+      updateCovers();
+      const heading = section.querySelector('h2');
+      heading?.setAttribute('tabindex', '-1');
+      heading?.focus();
+    }),
+  );
+  return notice;
+}
+
+function updateCovers(): void {
+  for (const notice of document.querySelectorAll('.withheld-notice')) notice.remove();
+  let unanswered: Element | undefined;
+  let isCovered = false;
+  for (const cell of document.querySelectorAll(cellSelector)) {
+    // A rule begins the links to the previous and the next lesson.
+    const beginsSection = cell.querySelector('h2, hr') !== null;
+    if (beginsSection) {
+      const isSpoiler = cell.innerHTML.includes(spoilerMark) && !openedAnyway.has(cell);
+      isCovered = isSpoiler && unanswered !== undefined;
+      if (isSpoiler && unanswered !== undefined) cell.after(noticeFor(cell, unanswered));
+    }
+    cell.classList.toggle(beginsSection ? 'withheld' : 'covered', isCovered);
+    if (cell.querySelector('form.prediction') && !cell.classList.contains('answered')) {
+      unanswered ??= cell;
+      isCovered = true;
+    }
   }
-  return rest;
 }
 
 function reveal(form: Element): void {
-  cellOf(form)?.classList.add('answered');
-  for (const covered of restAfter(form)) covered.classList.remove('covered');
+  form.closest(cellSelector)?.classList.add('answered');
+  updateCovers();
 }
 
 function onOptionChosen({ target }: Event): void {
@@ -37,16 +76,19 @@ function onOptionChosen({ target }: Event): void {
   reveal(form);
 }
 
-/** Hides the results that follow each prediction form until the reader has chosen an option. */
+function onSkipped({ target }: Event): void {
+  const form = (target as Element).closest?.('.prediction');
+  if (form && (target as Element).matches('button')) reveal(form);
+}
+
+function onSubmitted(event: Event): void {
+  if ((event.target as Element).matches('.prediction')) event.preventDefault();
+}
+
+/** Hides what would give away each prediction until the reader has made it. A second call changes nothing. */
 export function coverAnswers(): void {
   document.addEventListener('change', onOptionChosen);
-  document.addEventListener('click', ({ target }) => {
-    const form = (target as Element).closest?.('.prediction');
-    if (form && (target as Element).matches('button')) reveal(form);
-  });
-  document.addEventListener('submit', (event) => {
-    if ((event.target as Element).matches('.prediction')) event.preventDefault();
-  });
-  for (const form of document.querySelectorAll('form.prediction'))
-    for (const cell of restAfter(form)) cell.classList.add('covered');
+  document.addEventListener('click', onSkipped);
+  document.addEventListener('submit', onSubmitted);
+  updateCovers();
 }

@@ -3,19 +3,12 @@ import { type AnySystem, type CheckResult, type Run, type RunFile, replay } from
 import {
   chartSvg,
   type Hue,
-  paletteCss,
   spaceTimeSvg,
   steppingScript,
   story,
   type TraceSource,
 } from 'counterpoint/reports';
 import { explorerLink } from './in-explorer.ts';
-import { coverAnswers } from './predictions.ts';
-
-const colours = document.createElement('style');
-colours.textContent = paletteCss(':root');
-document.head.append(colours);
-coverAnswers();
 
 // Adds a time slider to each diagram. This needs a browser with layout.
 if ('ResizeObserver' in globalThis) {
@@ -88,22 +81,15 @@ export function decisionsOf({ end }: { readonly end: Run['end'] }): string {
 
 type ChartSpec = Parameters<typeof chartSvg>[0];
 
-/** A chart; `name` is its accessible name. */
-export async function chart(spec: ChartSpec, name: string): Promise<HTMLElement> {
-  return scrolling(elementOf(await chartSvg(fitToScreen(spec), name)), name);
-}
+/** The greatest width of a chart, which is also that of the stored figures. */
+const maxChartWidth = 760;
 
-/** The space next to the plot for the page's margins and the labels of the y axis. */
-const chartMargin = 130;
-
-/** Narrows the plot on a phone, where scaling the whole chart would make its text unreadable. */
-function fitToScreen<T extends object>(spec: T): T {
-  const availableWidth = (globalThis.innerWidth ?? Number.POSITIVE_INFINITY) - chartMargin;
-  const { width, vconcat } = spec as { readonly width?: unknown; readonly vconcat?: object[] };
-  if (vconcat !== undefined) return { ...spec, vconcat: vconcat.map(fitToScreen) };
-  return typeof width === 'number' && width > availableWidth
-    ? { ...spec, width: availableWidth }
-    : spec;
+/** A chart as wide as the lesson's column, with text of the same size on a phone. It scrolls if it needs more room. */
+export async function chart(spec: ChartSpec, name: string, minWidth = 0): Promise<HTMLElement> {
+  const columnWidth = document.querySelector('.observablehq--cell')?.clientWidth || maxChartWidth;
+  const width = Math.max(minWidth, Math.min(columnWidth, maxChartWidth));
+  const element = elementOf(await chartSvg(spec, name, width));
+  return width > columnWidth ? scrolling(element, name) : element;
 }
 
 type Content = string | number | Node;
