@@ -1,24 +1,37 @@
 /** A bad network: four causes of a timeout, and a bank that must deduplicate requests, even across crashes. */
 import { expect, test } from 'vitest';
 import { pollOptions } from '../../browser.ts';
-import { describeLessons } from '../lesson-pages.ts';
+import { describeLesson } from './shared-page.ts';
 
-describeLessons(['01-bad-network'], (open) => {
+describeLesson('01-bad-network', (shared, open) => {
   test('the experiment comes after the prediction, and the response says whether it was right', async () => {
     const { page, read, close } = await open('01-bad-network', { isCovered: true });
     const control = page.getByLabel('what happens');
     expect(await read(() => control.isVisible())).toBe(false);
+    const laterSection = page.getByText('If the bank recovers its state from the disk');
+    const notices = page.getByText('This section gives away the answer');
+    expect(await page.getByRole('heading', { name: 'Is it safe in every case?' }).isVisible()).toBe(
+      true,
+    );
+    expect(await page.locator('main').innerText()).not.toMatch(
+      /charged more than once|pay(s|ing) twice/,
+    );
+    await notices.nth(1).getByRole('button', { name: 'Show it anyway' }).click();
+    expect([await laterSection.isVisible(), await control.isVisible()]).toEqual([true, false]);
+    await notices.first().getByRole('button', { name: 'Go to the prediction' }).click();
     const form = page.locator('.prediction');
+    expect(await form.locator('input:focus').count()).toBe(1);
     await form.getByLabel('once').check();
     expect(await form.innerText()).toMatch(/No, the answer is:\s+twice\./);
     expect(await control.isVisible()).toBe(true);
+    expect(await notices.count()).toBe(0);
     await form.getByLabel('twice').check();
     expect(await form.innerText()).toContain('Yes, the answer is:');
     await close();
   });
 
   test('a run of a system that only the lesson has opens in the explorer, at its end', async () => {
-    const { page, close } = await open('01-bad-network');
+    const { page } = await shared();
     await page.getByRole('button', { name: 'Step through this run' }).last().click();
     const explorer = page.frameLocator('dialog iframe');
     const position = () => explorer.locator('#position').innerText();
@@ -29,11 +42,10 @@ describeLessons(['01-bad-network'], (open) => {
     await expect.poll(position, pollOptions).not.toBe(end);
     await page.getByRole('button', { name: 'Back to the lesson' }).click();
     await page.locator('dialog').waitFor({ state: 'detached' });
-    await close();
   });
 
   test('every control changes what it should', async () => {
-    const { page, read, text, close } = await open('01-bad-network');
+    const { page, read, text } = await shared();
     expect(await text()).toContain('Charges in the log of the bank: 2');
     await page.getByLabel('what happens').selectOption('the request is lost');
     expect(await text()).toContain('Charges in the log of the bank: 1');
@@ -52,6 +64,5 @@ describeLessons(['01-bad-network'], (open) => {
     expect(await read(verdicts)).toEqual(['violated']);
     await page.getByLabel('crashes at most', { exact: true }).first().fill('0');
     expect(await text()).toContain('distinct states with no crash');
-    await close();
   });
 });

@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { check } from '../../../src/index.ts';
 import { twoPhaseCommit } from '../../../src/protocols/index.ts';
 import { pollOptions } from '../../browser.ts';
-import { describeLessons, type OpenPage } from '../lesson-pages.ts';
+import { describeLesson, type SharedPage } from './shared-page.ts';
 
-const suite = (open: OpenPage): void => {
+const suite = (shared: SharedPage): void => {
   test("the counts match the checker's, and the controls change them", async () => {
-    const { page, read, text, close } = await open('02-two-phase-commit');
+    const { page, read, text } = await shared();
     const { distinct } = check(twoPhaseCommit, {
       parameters: { participants: 1 },
       scope: { crashes: 1, loss: true, duplication: false },
@@ -22,11 +22,10 @@ const suite = (open: OpenPage): void => {
     await page.locator('form select').selectOption({ index: 1 });
     expect(await read(() => page.locator('td .violated').count())).toBeGreaterThan(1);
     expect(await text()).toContain('What goes wrong');
-    await close();
   });
 
   test('votes, crash points and their switches decide how a run ends', async () => {
-    const { page, text, close } = await open('02-two-phase-commit');
+    const { page, text } = await shared();
     expect(await text()).toContain('With 3 participants it took 12 messages');
     // A participant that votes no aborts by itself: it gets no decision and sends no acknowledgement.
     await page.getByLabel('the last one no').check();
@@ -41,11 +40,10 @@ const suite = (open: OpenPage): void => {
     expect(await text()).toContain('The run ends blocked: p2, p3 are in doubt');
     await page.getByLabel('cooperative termination').check();
     expect(await text()).toContain('The run ends recovered');
-    await close();
   });
 
   test('the checker counts the states for the values of the controls', async () => {
-    const { page, text, close } = await open('02-two-phase-commit');
+    const { page, text } = await shared();
     await page.getByLabel('crashes at most').first().fill('0');
     for (const participants of [1, 2]) {
       await page.getByLabel('participants', { exact: true }).nth(1).fill(String(participants));
@@ -56,11 +54,10 @@ const suite = (open: OpenPage): void => {
       const states = `${distinct.toLocaleString('en')} distinct states with no crash`;
       expect(await text()).toContain(states);
     }
-    await close();
   });
 
   test('a run of the lesson opens in the explorer at its end', async () => {
-    const { page, close } = await open('02-two-phase-commit');
+    const { page } = await shared();
     const link = page.getByRole('link', { name: 'Step through this run' }).first();
     await expect.poll(() => link.getAttribute('href'), pollOptions).toContain('#run=');
     await link.click();
@@ -68,8 +65,7 @@ const suite = (open: OpenPage): void => {
       .poll(() => page.locator('#position').innerText(), pollOptions)
       .toMatch(/step (\d+) of \1$/);
     expect(await page.locator('#nodes').innerText()).toContain('coordinator');
-    await close();
   });
 };
 
-describeLessons(['02-two-phase-commit'], suite, ['two-phase-commit']);
+describeLesson('02-two-phase-commit', suite);

@@ -3,11 +3,11 @@ import { expect, test } from 'vitest';
 import { check, run } from '../../../src/index.ts';
 import { threePhaseCommit } from '../../../src/protocols/index.ts';
 import { pollOptions } from '../../browser.ts';
-import { describeLessons, type OpenPage } from '../lesson-pages.ts';
+import { describeLesson, type SharedPage } from './shared-page.ts';
 
-const suite = (open: OpenPage): void => {
+const suite = (shared: SharedPage): void => {
   test('participants, crash points, partitions and slowness determine the outcome of a run', async () => {
-    const { page, read, text, close } = await open('03-three-phase-commit');
+    const { page, read, text } = await shared();
     const setControl = (label: string, value: string) => page.getByLabel(label).first().fill(value);
     expect(await text()).toContain('It took 15 messages');
     await setControl('participants', '5');
@@ -32,21 +32,19 @@ const suite = (open: OpenPage): void => {
     expect(await decided(1)).toMatch(/^Decided: abort and commit/);
     await setControl('ms for each message', '50');
     expect(await read(() => decided(1))).toMatch(/^Decided: commit/);
-    await close();
   });
 
   test('accurate timeouts hold under crashes, and not under a partition', async () => {
-    const { page, text, close } = await open('03-three-phase-commit');
+    const { page, text } = await shared();
     await page.getByLabel('crashes at most').first().fill('0');
     expect(await text()).toContain('distinct states with no crash, under synchronous');
     expect(await text()).not.toContain('A shortest counterexample');
     await page.getByLabel('partitions at most').first().fill('1');
     expect(await text()).toContain('A shortest counterexample');
-    await close();
   });
 
   test('the fatal crash points and state counts match those computed here, and the controls change them', async () => {
-    const { page, text, close } = await open('03-three-phase-commit');
+    const { page, text } = await shared();
     const fatal = Array.from({ length: 61 }, (_, atMs) =>
       run(threePhaseCommit, {
         seed: 1,
@@ -78,8 +76,7 @@ const suite = (open: OpenPage): void => {
     await expect
       .poll(() => page.locator('#ending').innerText(), pollOptions)
       .toMatch(/^Violated: /);
-    await close();
   });
 };
 
-describeLessons(['03-three-phase-commit'], suite, ['three-phase-commit']);
+describeLesson('03-three-phase-commit', suite);

@@ -5,11 +5,11 @@
 import { expect, test } from 'vitest';
 import { check, variant } from '../../../src/index.ts';
 import { paxosOverSet } from '../../../src/protocols/index.ts';
-import { describeLessons } from '../lesson-pages.ts';
+import { describeLesson } from './shared-page.ts';
 
-describeLessons(['04-paxos'], (open) => {
+describeLesson('04-paxos', (shared) => {
   test('every control changes what it should', async () => {
-    const { page, text, close } = await open('04-paxos');
+    const { page, text } = await shared();
     expect(await text()).toContain('Both proposers learn v1');
     const { distinct } = check(paxosOverSet, {
       parameters: { proposers: 2, acceptors: 2 },
@@ -51,6 +51,5 @@ describeLessons(['04-paxos'], (open) => {
     await page.getByLabel('acceptors', { exact: true }).nth(1).fill('3');
     expect(await text()).not.toContain(`${distinct.toLocaleString('en')} distinct`);
     expect(await text()).toContain('99,663 distinct states');
-    await close();
   });
 });

@@ -5,11 +5,11 @@ import type { Locator } from 'playwright-core';
 import { expect, test } from 'vitest';
 import { run } from '../../../src/index.ts';
 import { raft } from '../../../src/protocols/index.ts';
-import { describeLessons } from '../lesson-pages.ts';
+import { describeLesson } from './shared-page.ts';
 
-describeLessons(['05-raft'], (open) => {
+describeLesson('05-raft', (shared) => {
   test('every control changes what it should', async () => {
-    const { page, read, text, close } = await open('05-raft');
+    const { page, read, text } = await shared();
     const setControl = (label: string, value: string, nth = 0) =>
       page.getByLabel(label, { exact: true }).nth(nth).fill(value);
 
@@ -48,6 +48,5 @@ describeLessons(['05-raft'], (open) => {
     await page.getByLabel('the rule').selectOption('append only after an entry of the same term');
     await page.getByLabel('remove it').check();
     expect(await text()).toMatch(/log matching\s+violated/);
-    await close();
   });
 });

@@ -3,11 +3,11 @@
  * finds it.
  */
 import { expect, test } from 'vitest';
-import { describeLessons } from '../lesson-pages.ts';
+import { describeLesson } from './shared-page.ts';
 
-describeLessons(['06-checking'], (open) => {
+describeLesson('06-checking', (shared) => {
   test('every control changes what it should', async () => {
-    const { page, read, text, close } = await open('06-checking');
+    const { page, read, text } = await shared();
     expect(await text()).toContain('The counter says 2');
     await page.getByLabel('the second comes after (ms)').first().fill('10');
     expect(await text()).toContain('The counter says 1');
@@ -25,6 +25,5 @@ describeLessons(['06-checking'], (open) => {
     await page.getByLabel('messages may be lost').uncheck();
     await page.getByLabel('doors', { exact: true }).first().fill('3');
     expect(await text()).toContain('474 distinct states');
-    await close();
   });
 });

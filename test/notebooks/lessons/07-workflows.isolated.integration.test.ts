@@ -4,14 +4,50 @@
  */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { describeLessons, waitUntilIdle } from '../lesson-pages.ts';
+import { waitUntilIdle } from '../lesson-pages.ts';
+import { liveView } from './live-view.ts';
+import { describeLesson } from './shared-page.ts';
 
 const lesson = '07-workflows';
 
-describeLessons([lesson], (open) => {
+describeLesson(lesson, (shared) => {
+  test('the live saga undoes its steps in reverse order, and only those that were done', async () => {
+    const { page, read } = await shared();
+    const view = liveView(page, 'An order and its compensation');
+    expect(await view.stepTo(/courier rejects book: no-van/)).toContain(
+      'stock.price and courier.quote in parallel',
+    );
+    expect(await view.panelOf('payments')).toContain('charged 215');
+    expect(await view.panelOf('stock')).toContain('free 2');
+    expect(await view.stepTo(/its order has failed/)).toMatch(
+      /compensates: it calls payments\.refund.*compensates: it calls stock\.release/s,
+    );
+    expect(await view.panelOf('payments')).toContain('charged 0');
+    expect(await view.panelOf('stock')).toContain('free 3');
+
+    await page.getByRole('radio', { name: 'pen' }).first().check();
+    await page.getByRole('radio', { name: 'payments', exact: true }).check();
+    const declined = await read(() => view.stepTo(/its order has failed: declined/));
+    expect(declined).toMatch(/post\.quote.*stock\.release/s);
+    expect(declined).not.toMatch(/courier|refund/);
+    await page.getByRole('radio', { name: 'nobody' }).check();
+    await read(() => view.playTo(/its order has succeeded/));
+  });
+
+  test('a compensation that meets a crashed service is sent again', async () => {
+    const { page } = await shared();
+    const view = liveView(page, 'An order and its compensation');
+    await view.stepTo(/it calls payments\.refund/);
+    await view.press('Crash payments');
+    await view.stepTo(/sends the call again with the same key/);
+    await view.press('Restart payments');
+    await view.stepTo(/its order has failed/);
+    expect(await view.panelOf('payments')).toContain('charged 0');
+  });
+
   test('the statechart follows the order, and services decide how it ends', async () => {
-    const { page, read, text, close } = await open(lesson);
-    const workflow = page.locator('select').first();
+    const { page, read, text } = await shared();
+    const workflow = page.getByLabel('the workflow', { exact: true }).first();
     /** The names of the highlighted states, which have a thick border. */
     const highlighted = (): Promise<string[]> =>
       page
@@ -35,7 +71,7 @@ describeLessons([lesson], (open) => {
 
     await workflow.selectOption({ label: 'a conditional: valuables go by courier' });
     expect(await read(highlighted)).toEqual(['post']);
-    await page.getByLabel('watch').check();
+    await page.getByRole('radio', { name: 'watch' }).last().check();
     expect(await read(highlighted)).toEqual(['courier']);
 
     await workflow.selectOption({ label: 'a race: the faster carrier' });
@@ -43,11 +79,10 @@ describeLessons([lesson], (open) => {
     await page.getByLabel('the courier takes (ms)').first().fill('70');
     // The post takes 50 ms, and the four messages 5 ms each.
     expect(await text()).toContain('gets the response after 70 ms');
-    await close();
   });
 
   test('unsound workflows are found, and those that leave something half done', async () => {
-    const { page, text, close } = await open(lesson);
+    const { page, text } = await shared();
     /** The violated properties in the page's verdict table with this index. */
     const violated = (tableIndex: number): Promise<string[]> =>
       page
@@ -71,7 +106,6 @@ describeLessons([lesson], (open) => {
     const stockProperty = 'an order that failed leaves the stock as it was';
     await chooseEach(page, 2, [[stockProperty], [], [stockProperty]], () => violated(1));
     expect(await text()).toContain('An order fails and changes the stock');
-    await close();
   });
 });
 
@@ -82,7 +116,7 @@ async function chooseEach(
   expected: readonly (readonly string[])[],
   readViolated: () => Promise<string[]>,
 ): Promise<void> {
-  const select = page.locator('select').nth(selectIndex);
+  const select = page.getByLabel('the workflow', { exact: true }).nth(selectIndex);
   expect(await select.locator('option').count()).toBe(expected.length);
   for (const [index, names] of expected.entries()) {
     await select.selectOption({ index });

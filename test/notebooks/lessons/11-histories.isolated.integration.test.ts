@@ -1,12 +1,13 @@
 /** Histories: which responses are legal, which rule of the store matters when, and an edited recording. */
 import { expect, test } from 'vitest';
-import { describeLessons } from '../lesson-pages.ts';
+import { expectSeedToMatter } from './seed.ts';
+import { describeLesson } from './shared-page.ts';
 
 const lesson = '11-histories';
 
-describeLessons([lesson], (open) => {
+describeLesson(lesson, (shared) => {
   test('whether a result is linearizable depends on its timing and on what other clients have read', async () => {
-    const { page, read, close } = await open(lesson);
+    const { page, read } = await shared();
     const verdictLine = page.getByText('The checker says').first();
     const verdictText = (): Promise<string> => verdictLine.innerText();
     expect(await read(verdictText)).toContain('holds. Each dot');
@@ -20,11 +21,10 @@ describeLessons([lesson], (open) => {
     expect(await read(verdictText)).toContain('holds');
     await page.getByLabel('and gets 1').check();
     expect(await read(verdictText)).toContain('violated. read() -> 1 of process Dan');
-    await close();
   });
 
   test('each rule of the store matters in one scenario', async () => {
-    const { page, read, close } = await open(lesson);
+    const { page, read } = await shared();
     const [scenario, rule] = [page.locator('select').nth(0), page.locator('select').nth(1)];
     const verdictLine = page.getByText('The checker says').nth(1);
     const editedVerdictLine = page.getByText('The checker says').nth(2);
@@ -56,11 +56,10 @@ describeLessons([lesson], (open) => {
     expect(await read(() => editedVerdictLine.innerText())).toContain('violated');
     await editor.fill('nonsense');
     expect(await read(() => page.locator('main').innerText())).toContain('Invalid history');
-    await close();
   });
 
   test('independent replicas are not linearizable; majority quorums are', async () => {
-    const { page, read, text, close } = await open(lesson);
+    const { page, read, text } = await shared();
     const row = (): Promise<string> => page.getByRole('row', { name: /^linearizable/ }).innerText();
     expect(await read(row)).toContain('violated');
     expect(await text()).toContain('A shortest counterexample');
@@ -70,6 +69,12 @@ describeLessons([lesson], (open) => {
     expect(await read(row)).toContain('violated');
     await page.getByLabel('replicas').first().fill('1');
     expect(await read(row)).toContain('holds');
-    await close();
+  });
+
+  test('the seed changes the run', async () => {
+    const opened = await shared();
+    // The other scenarios have no random requests.
+    await opened.page.locator('select').first().selectOption({ index: 2 });
+    await expectSeedToMatter(opened);
   });
 });

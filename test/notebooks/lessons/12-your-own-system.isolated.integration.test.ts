@@ -16,7 +16,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { describeLessons } from '../lesson-pages.ts';
+import { expectSeedToMatter } from './seed.ts';
+import { describeLesson } from './shared-page.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const lesson = readFileSync(join(root, 'notebooks/12-your-own-system.md'), 'utf8');
@@ -103,9 +104,9 @@ test('the file and the commands of the lesson end with a proof and with a counte
 
 const escapeRegExp = (text: string): string => text.replace(/[()[\]{}.*+?^$|\\]/g, '\\$&');
 
-describeLessons(['12-your-own-system'], (open) => {
+describeLesson('12-your-own-system', (shared) => {
   test('crashes break the first system and not the second one', async () => {
-    const { page, read, text, close } = await open('12-your-own-system');
+    const { page, read, text } = await shared();
     const violated = () => page.locator('td .violated').allInnerTexts();
     expect(await read(violated)).toHaveLength(1);
     const crashes = page.getByLabel('crashes at most', { exact: true });
@@ -120,6 +121,9 @@ describeLessons(['12-your-own-system'], (open) => {
     // The trace is in a collapsed section.
     const pageText = await read(() => page.locator('main').textContent());
     expect(pageText).toContain('Messages are lost with probability 0.8');
-    await close();
+  });
+
+  test('the seed changes the run', async () => {
+    await expectSeedToMatter(await shared());
   });
 });

@@ -1,6 +1,6 @@
 /**
- * Every lesson must type-check, and state in its file the values that its cells compute. UPDATE_GOLDEN=1 rewrites the
- * values and figures in the files.
+ * Every lesson must type-check, and store the values and figures that its cells compute. The folder `lessons` tests
+ * the pages. UPDATE_GOLDEN=1 rewrites the values and figures in the files.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
@@ -8,6 +8,7 @@ import { predictionsIn } from '../../notebooks/kit/cells.ts';
 import { lessonNames } from '../../notebooks/kit/course.ts';
 import { evaluate } from '../../notebooks/kit/evaluate.ts';
 import { checkLessons } from '../../notebooks/kit/type-check.ts';
+import { deepSampled } from '../sizes.ts';
 
 test('the cells of all lessons are typed', () => {
   expect(lessonNames().length).toBeGreaterThan(0);
@@ -46,16 +47,25 @@ test.each(lessonNames())('%s has all parts of a lesson', (name) => {
   const predictions = predictionsIn(text);
   expect(predictions, 'predictions').not.toHaveLength(0);
   for (const { choices, right } of predictions) expect(choices).toContain(right);
+  const sections = text.split(/^(?=## )/m);
+  const firstPrediction = sections.findIndex((section) => section.includes('**Predict first.**'));
+  for (const [index, section] of sections.entries())
+    if (section.includes('<!-- spoiler -->')) {
+      expect(section, 'the mark follows the heading').toMatch(/^## .*\n\n<!-- spoiler -->\n/);
+      expect(index, 'a spoiler follows a prediction').toBeGreaterThan(firstPrediction);
+    }
 });
 
-test.each(lessonNames())(
+const isUpdate = process.env.UPDATE_GOLDEN === '1';
+
+test.each(isUpdate ? lessonNames() : deepSampled(lessonNames(), 3))(
   'the stored values and figures of %s match what its cells compute',
   async (name) => {
     const file = new URL(`${name}.md`, notebooks);
     const text = readFileSync(file, 'utf8');
     const { markdown, figures } = await evaluate(text);
     const pictures = new URL('figures/', notebooks);
-    if (process.env.UPDATE_GOLDEN === '1') {
+    if (isUpdate) {
       writeFileSync(file, markdown);
       for (const [picture, svg] of figures) writeFileSync(new URL(picture, pictures), svg);
     }
