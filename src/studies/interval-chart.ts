@@ -4,6 +4,7 @@ import { colour } from '../reports/page/palette.ts';
 import type { Estimate } from '../statistics/estimate.ts';
 
 export interface IntervalPoint {
+  /** The label of the row, of one or two lines. */
   readonly row: string;
   /** The series name, which distinguishes several marks in one row. It is written next to the series' first mark. */
   readonly series?: string;
@@ -14,9 +15,10 @@ export function intervalChart(
   points: readonly IntervalPoint[],
   title: string,
   scale = 1,
+  rowHeight = 36,
 ): TopLevelSpec {
   const values = points.map(({ row, series, estimate: { mean, low, high } }, index) => {
-    const value = (scale * mean).toFixed(Math.abs(scale * mean) < 10 ? 1 : 0).replace('-', '−');
+    const value = (scale * mean).toFixed(Math.abs(scale * mean) < 9.95 ? 1 : 0).replace('-', '−');
     const isFirst = points.findIndex((point) => point.series === series) === index;
     return {
       row,
@@ -37,6 +39,8 @@ export function intervalChart(
     title: null,
     axis: {
       labelLimit: 210,
+      labelExpr: 'split(datum.label, "\\n")',
+      labelOffset: { expr: 'indexof(toString(datum.value) || "", "\\n") < 0 ? 0 : -7' },
       labelPadding: 8,
       labelColor: colour('ink'),
       domain: false,
@@ -65,7 +69,7 @@ export function intervalChart(
   return {
     data: { values },
     width: 220,
-    height: { step: hasSeries ? 14 : 36 },
+    height: { step: rowHeight, ...(hasSeries && { for: 'position' }) },
     layer: [
       {
         data: { values: [{ zero: 0 }] },

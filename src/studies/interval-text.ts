@@ -1,5 +1,6 @@
 /** Estimates as text, and the significance of differences. */
 import type { Estimate } from '../statistics/estimate.ts';
+import { halfWidthOf } from './sampling.ts';
 
 type Interval = Pick<Estimate, 'low' | 'high'>;
 
@@ -10,9 +11,12 @@ export function signOf({ low, high }: Interval): 'more' | 'less' | undefined {
 }
 
 /** Formats a mean with the half-width of its 95 % confidence interval, if it has one: `194 ± 21`. */
-export function plusMinus({ mean, high }: Estimate, digits = 0, scale = 1): string {
+export function plusMinus(estimate: Estimate, digits = 0, scale = 1): string {
   const format = (value: number): string => (scale * value).toFixed(digits);
-  return high === null ? format(mean) : `${format(mean)}\u00a0±\u00a0${format(high - mean)}`;
+  const { mean, high } = estimate;
+  return high === null
+    ? format(mean)
+    : `${format(mean)}\u00a0±\u00a0${format(halfWidthOf(estimate))}`;
 }
 
 /**
@@ -31,4 +35,10 @@ export function withInterval(
   if (low === null || high === null) return `${text} (one run)`;
   if (format(low) === format(high)) return `${text} (±\u00a00)`;
   return `${text} (${format(low)} to ${format(high)})`;
+}
+
+/** An interval for the difference of two independent estimates. It is conservative. */
+export function differenceOf(before: Interval, after: Interval): Interval {
+  const minus = (a: number | null, b: number | null) => (a === null || b === null ? null : a - b);
+  return { low: minus(after.low, before.high), high: minus(after.high, before.low) };
 }

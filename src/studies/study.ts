@@ -38,3 +38,13 @@ export const commandOf = (name: string, quick: boolean): string =>
 /** Describes a sample for a caption, such as `n = 5 runs each, seeds 1/1 to 1/5`. */
 export const sampleText = (runs: number, seed: Seed, unit = 'runs'): string =>
   `n = ${runs} ${unit} each, seeds ${seed}/1 to ${seed}/${runs}`;
+
+/** Describes samples that may differ in size, such as `n = 5 to 38 runs each, seeds 1/1 to 1/38`. */
+export function sampleRangeText(
+  samples: readonly ({ readonly n: number } | undefined)[],
+  seed: Seed,
+): string {
+  const sizes = samples.flatMap((sample) => sample?.n ?? []);
+  const [fewest, most] = [Math.min(...sizes), Math.max(0, ...sizes)];
+  return sampleText(most, seed).replace('n = ', fewest < most ? `n = ${fewest} to ` : 'n = ');
+}

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { incidentClaims } from '../../src/patterns/incidents/claims.ts';
 import { comparedPolicies } from '../../src/patterns/incidents/policies.ts';
 import { htmlOf } from '../../src/reports/page/html.ts';
-import { incidentFigures } from '../../src/studies/incidents/incident-figures.ts';
+import { incidentFigures, mergeIncidents } from '../../src/studies/incidents/incident-figures.ts';
 import { pagesOf } from '../../src/studies/index.ts';
 
 const page = await incidentFigures({
@@ -46,6 +46,27 @@ describe('the page of incidents', () => {
     expect(fallback?.good?.mean).toBe(1);
     expect(fallback?.full?.mean).toBeCloseTo(timeout?.full?.mean ?? 1, 1);
     expect(fallback?.full?.mean).toBeLessThan(0.8);
+  });
+
+  test('marks the policy with the highest availability', () => {
+    const highest = Math.max(...page.data.map(({ full }) => full?.mean ?? 0));
+    for (const { standing, full } of page.data)
+      expect(standing === 'best').toBe(full?.mean === highest);
+    expect(page.data.find(({ standing }) => standing === 'best')?.policy).toBe('retry,timeout');
+  });
+
+  test('is the same in whichever order its parts were measured', async () => {
+    const renamed = {
+      data: page.data.map((row) => ({ ...row, scenario: 'quiet' })),
+      cells: page.cells.map((cell) => ({
+        ...cell,
+        what: cell.what.replace('dependency-down', 'quiet'),
+      })),
+      files: [],
+    };
+    const { data, cells } = await mergeIncidents([page, renamed], { quick: true, seed: 1 });
+    expect(data).toEqual([...renamed.data, ...page.data]);
+    expect(cells).toEqual([...renamed.cells, ...page.cells]);
   });
 
   test('is written when incidents is requested', () => {

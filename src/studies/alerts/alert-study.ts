@@ -5,6 +5,7 @@ import { shopIncident } from '../../alerts/shop-incident.ts';
 import { readRules } from '../../monitoring/rules/rule-file.ts';
 import { type Cell, toleratedCell } from '../../reports/page/cells.ts';
 import { type Estimate, estimate } from '../../statistics/estimate.ts';
+import { minRuns } from '../sampling.ts';
 import type { Study, StudyOptions } from '../study.ts';
 import {
   type AlertRow,
@@ -32,7 +33,7 @@ export async function alertStudy({
   progress,
   ...options
 }: StudyOptions): Promise<Study<AlertStudyData>> {
-  const runs = options.runs ?? (quick ? 3 : 10);
+  const runs = options.runs ?? (quick ? minRuns : 10);
   const rules = readRules(defaultRules, 'rules.yml');
   const incidents = studiedIncidents.slice(0, quick ? 3 : studiedIncidents.length).map((name) => {
     progress(`alerts in the incident ${name}`, true);

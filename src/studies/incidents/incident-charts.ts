@@ -1,5 +1,6 @@
 /** The charts of the incident study. */
 import type { TopLevelSpec } from 'vega-lite';
+import type { ChartSize } from '../../reports/diagrams/charts.ts';
 import { colour } from '../../reports/page/palette.ts';
 import { intervalChart } from '../interval-chart.ts';
 import { headlinePolicies, type IncidentRow } from './incident-data.ts';
@@ -15,70 +16,66 @@ export function policiesChart(rows: readonly IncidentRow[]): TopLevelSpec {
   return intervalChart(points, 'change in availability (points)', 100);
 }
 
-/** A heat map: the redder a cell, the more requests had no full response. Cells with fewer runs are in italics. */
-export function availabilityChart(rows: readonly IncidentRow[]): TopLevelSpec {
-  const maxRuns = Math.max(...rows.map(({ full }) => full?.n ?? 0));
+/** A heat map: the redder a cell, the more requests had no full response. Frames mark the best policies of an incident. */
+export function availabilityChart(
+  rows: readonly IncidentRow[],
+  { isNarrow }: ChartSize,
+): TopLevelSpec {
   // Row order: `timeout` comes directly before the rows that add a policy to it.
   const rank = ({ policy }: IncidentRow): number =>
     policy === 'timeout' ? 1 : policy.includes(',') ? 2 : 0;
   const values = rows
     .toSorted((a, b) => rank(a) - rank(b))
-    .flatMap(({ scenario, policy, full }) =>
-      full === undefined
-        ? []
-        : [
-            {
-              incident: incidentLabel(scenario),
-              policies: policy
-                .replace(/,timeout$/, '')
-                .replace('retry-budget,', 'budget, ')
-                .replace(/^(?!none|.*timeout)/, '+ '),
-              percent: Math.round(100 * full.mean),
-              isRough: full.n < maxRuns,
-            },
-          ],
-    );
-  const axis = {
-    domain: false,
-    ticks: false,
-    labelColor: colour('ink'),
-    labelLimit: 200,
-    labelPadding: 6,
-  };
+    .map(({ scenario, policy, full, standing }) => ({
+      incident: incidentLabel(scenario),
+      policies: policy
+        .replace(/,timeout$/, '')
+        .replace('retry-budget,', 'budget, ')
+        .replace(/^(?!none|.*timeout)/, '+ '),
+      percent: full && Math.round(100 * full.mean),
+      standing,
+    }));
+  const axis = { domain: false, ticks: false, labelColor: colour('ink'), labelPadding: 6 };
+  const labels = isNarrow ? { labelAngle: -90, labelAlign: 'left' } : { labelAngle: 0 };
+  const channel = (field: 'incident' | 'policies') => ({
+    field,
+    type: 'nominal',
+    title: null,
+    scale: { domain: [...new Set(values.map((value) => value[field]))], paddingInner: 0.1 },
+  });
+  const frame = (standing: IncidentRow['standing'], style: object) => ({
+    transform: [{ filter: { field: 'standing', equal: standing } }],
+    mark: { type: 'rect', filled: false, stroke: colour('ink'), cornerRadius: 3, ...style },
+  });
   return {
     data: { values },
-    width: { step: 29 },
-    height: { step: 24 },
+    width: 480,
+    height: { step: 28 },
     encoding: {
-      x: {
-        field: 'incident',
-        type: 'nominal',
-        sort: null,
-        title: null,
-        axis: { ...axis, orient: 'top', labelAngle: -90, labelAlign: 'left' },
-      },
-      y: { field: 'policies', type: 'nominal', sort: null, title: null, axis },
+      x: { ...channel('incident'), axis: { ...axis, orient: 'top', ...labels } },
+      y: { ...channel('policies'), axis },
     },
     layer: [
       {
-        mark: { type: 'rect', color: colour('red'), stroke: colour('paper') },
+        mark: { type: 'rect', color: colour('red'), cornerRadius: 3 },
         encoding: {
           opacity: {
             field: 'percent',
             type: 'quantitative',
-            scale: { domain: [0, 100], range: [0.6, 0] },
+            scale: { domain: [0, 100], range: [0.6, 0.02] },
             legend: null,
           },
         },
       },
+      frame('tied', { strokeWidth: 1, strokeDash: [3, 3] }),
+      frame('best', { strokeWidth: 1.8 }),
       {
         mark: {
           type: 'text',
-          fontStyle: { expr: 'datum.isRough ? "italic" : "normal"' },
-          fontWeight: { expr: 'datum.isRough ? "normal" : "bold"' },
+          fontWeight: { expr: 'datum.standing === "best" ? "bold" : "normal"' },
         },
         encoding: { text: { field: 'percent', type: 'quantitative' } },
       },
     ],
-  };
+  } as TopLevelSpec;
 }

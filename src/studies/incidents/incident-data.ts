@@ -24,7 +24,9 @@ export interface IncidentRow {
   readonly baseline: string | undefined;
   /** The gain in `full` over the baseline, on the same seeds: the effect of the outermost policy alone. */
   readonly effect: Estimate | undefined;
-  /** The number of runs that violated a property; it must be 0. */
+  /** Whether `full` is the highest of the incident, not significantly lower than that, or significantly lower. */
+  readonly standing: 'best' | 'tied' | 'worse';
+  /** The number of runs that violated a property, of the first five (ten without `quick`); it must be 0. */
   readonly violated: number;
   /** The name of the run file for the row's first run, which is written next to the page. */
   readonly file: string;

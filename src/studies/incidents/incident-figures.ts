@@ -2,19 +2,14 @@
 import { type IncidentClaim, incidentClaims } from '../../patterns/incidents/claims.ts';
 import { comparedPolicies } from '../../patterns/incidents/policies.ts';
 import { scenarios } from '../../patterns/incidents/scenarios.ts';
-import { incidentSystem } from '../../patterns/incidents/system.ts';
 import { type Cell, toleratedCell, unlessUncertain } from '../../reports/page/cells.ts';
-import type { WrittenFile } from '../../reports/page/document.ts';
-import type { Run } from '../../simulator/options.ts';
-import { runFileOf } from '../../simulator/replay/run-file.ts';
-import { type Estimate, estimate } from '../../statistics/estimate.ts';
-import { runSlice, type Slice } from '../../statistics/slices.ts';
-import { differencesOf, summaryOf } from '../../statistics/summary.ts';
-import type { ManyRuns } from '../../statistics/total.ts';
+import type { Estimate } from '../../statistics/estimate.ts';
+import { differencesOf } from '../../statistics/summary.ts';
 import { signOf } from '../interval-text.ts';
 import type { Study, StudyOptions } from '../study.ts';
 import { baselineOf, headlinePolicies, type IncidentRow } from './incident-data.ts';
 import { incidentPage } from './incident-page.ts';
+import { PolicySample, type Precision, precisions, refineTogether } from './policy-sample.ts';
 
 interface IncidentOptions extends StudyOptions {
   /** The policy lists to measure. Default: all. */
@@ -34,16 +29,18 @@ export async function mergeIncidents(
   parts: readonly IncidentResults[],
   { quick, seed }: Pick<StudyOptions, 'quick' | 'seed'>,
 ): Promise<IncidentResults & Study<readonly IncidentRow[]>> {
-  const positionOf = ({ data }: IncidentResults): number =>
-    incidentNames.indexOf(data[0]?.scenario ?? '');
-  const sorted = parts.toSorted((a, b) => positionOf(a) - positionOf(b));
-  const [rows, cells] = [sorted.flatMap(({ data }) => data), sorted.flatMap((part) => part.cells)];
-  return {
-    document: await incidentPage({ rows, cells, seed, quick }),
-    data: rows,
-    cells,
-    files: sorted.flatMap(({ files }) => files),
-  };
+  const inOrder = <T>(items: readonly T[], scenarioOf: (item: T) => string): readonly T[] =>
+    incidentNames.flatMap((name) => items.filter((item) => scenarioOf(item) === name));
+  const rows = inOrder(
+    parts.flatMap(({ data }) => data),
+    ({ scenario }) => scenario,
+  );
+  const cells = inOrder(
+    parts.flatMap((part) => part.cells),
+    ({ what }) => what.split(',')[0] ?? '',
+  );
+  const files = parts.flatMap((part) => part.files);
+  return { document: await incidentPage({ rows, cells, seed, quick }), data: rows, cells, files };
 }
 
 export function incidentFigures(options: IncidentOptions) {
@@ -55,58 +52,48 @@ export function incidentFigures(options: IncidentOptions) {
   return mergeIncidents(parts, options);
 }
 
-/**
- * The number of runs for an incident and policy. With `quick`, the cells that support findings and claims get five
- * paired runs, enough to detect a difference of 1.25 standard deviations. Other cells get two, the minimum for a
- * confidence interval.
- */
-function runsOf(scenario: string, policy: string, { quick, runs }: IncidentOptions): number {
-  if (runs !== undefined || !quick) return runs ?? 10;
-  const isTested =
-    policy === 'timeout' ||
-    Object.hasOwn(headlinePolicies, policy) ||
-    (scenario === 'retry-storm' && policy === 'none') ||
-    incidentClaims.some(
-      (claim) => claim.scenario === scenario && [claim.policy, claim.beside].includes(policy),
-    );
-  return isTested ? 5 : 2;
-}
-
 function measureIncident(scenario: string, options: IncidentOptions): IncidentResults {
-  const files: WrittenFile[] = [];
-  const slices = new Map<string, Slice>();
-  const summaries = new Map<string, ManyRuns>();
-  for (const policy of options.policies ?? comparedPolicies()) {
-    const runs = runsOf(scenario, policy, options);
-    const batch = { seed: options.seed, runs, scenario, parameters: { policy } };
-    const saveRunFile = (first: Run): void => {
-      files.push({ file: fileOf(scenario, policy), text: `${JSON.stringify(runFileOf(first))}\n` });
-    };
-    const slice = runSlice(incidentSystem, batch, 1, runs, saveRunFile);
-    slices.set(policy, slice);
-    summaries.set(policy, summaryOf(incidentSystem, batch, [slice]));
-  }
-  const data = [...summaries].map(([policy, batch]) => rowOf(scenario, policy, batch, slices));
-  return { data, cells: cellsOf(scenario, slices), files };
+  const { seed, quick, runs, policies = comparedPolicies() } = options;
+  const precision: Precision =
+    runs === undefined
+      ? precisions[quick ? 'quick' : 'full']
+      : { minRuns: runs, halfWidth: 1, maxRuns: runs };
+  const samples = new Map(
+    policies.map((policy) => [policy, new PolicySample(scenario, policy, seed, precision.minRuns)]),
+  );
+  for (const sample of samples.values()) sample.refine(precision);
+  // The headline effects and their baseline get the same seeds, so that each effect is the difference of two cells.
+  const headline = ['timeout', ...Object.keys(headlinePolicies)].flatMap(
+    (policy) => samples.get(policy) ?? [],
+  );
+  refineTogether(headline, precision);
+  const [best] = [...samples.values()].sort((a, b) => b.availability.mean - a.availability.mean);
+  return {
+    data: [...samples.values()].map((sample) => rowOf(sample, samples, best ?? sample)),
+    cells: cellsOf(scenario, samples),
+    files: [...samples.values()].map(({ policy, firstRunFile }) => ({
+      file: fileOf(scenario, policy),
+      text: firstRunFile,
+    })),
+  };
 }
 
 function rowOf(
-  scenario: string,
-  policy: string,
-  { figures, distributions, violations }: ManyRuns,
-  slices: ReadonlyMap<string, Slice>,
+  sample: PolicySample,
+  samples: ReadonlyMap<string, PolicySample>,
+  best: PolicySample,
 ): IncidentRow {
+  const { scenario, policy, slices } = sample;
+  const { figures, distributions, violations } = sample.summary();
   const { percentilesMs } = distributions.latency ?? {};
   const baseline = baselineOf(policy);
-  const [policySlice, noPolicySlice] = [slices.get(policy), slices.get('none')];
-  const full = fullShares(policySlice);
-  const baselineShares = fullShares(slices.get(baseline ?? ''));
+  const [withoutPolicy, baselineSample] = [samples.get('none'), samples.get(baseline ?? '')];
   const [degraded, arrived] = [figures['operations.degraded'], figures['operations.arrived']];
   return {
     scenario,
     policy,
     good: figures['availability.inRequests'],
-    full: estimate(full),
+    full: sample.availability,
     degraded: degraded && arrived && degraded.mean / arrived.mean,
     goodputPerSecond: figures.goodputPerSecond,
     meanMs: figures['operations.latency.meanMs'],
@@ -115,30 +102,23 @@ function rowOf(
     attempts: figures['ratios.attempts a request'],
     amplification: figures['ratios.amplification'],
     gain:
-      policySlice && noPolicySlice && policySlice !== noPolicySlice
-        ? differencesOf([noPolicySlice], [policySlice])['availability.inRequests']
+      withoutPolicy && withoutPolicy !== sample
+        ? differencesOf(withoutPolicy.slices, slices)['availability.inRequests']
         : undefined,
     baseline,
-    effect: estimate(
-      full.slice(0, baselineShares.length).map((share, run) => share - (baselineShares[run] ?? 0)),
-    ),
+    effect: baselineSample && sample.gainOver(baselineSample),
+    standing: standingOf(sample, best),
     violated: violations.reduce((total, { runs }) => total + runs.count, 0),
     file: fileOf(scenario, policy),
   };
 }
 
-/**
- * For each run, the share of requests with a timely, non-degraded response. A fallback responds within 300 ms, so all
- * degraded responses are timely and can be subtracted.
- */
-function fullShares(slice: Slice | undefined): readonly number[] {
-  return (slice?.runs ?? []).map(({ figures }) => {
-    const metric = (name: string): number => figures[name] ?? 0;
-    return (
-      metric('availability.inRequests') -
-      metric('operations.degraded') / metric('operations.arrived')
-    );
-  });
+function standingOf(sample: PolicySample, best: PolicySample): IncidentRow['standing'] {
+  const [own, highest] = [sample.availability, best.availability];
+  if (own.mean === highest.mean) return 'best';
+  // Two samples may have few seeds in common, so intervals that do not overlap count too.
+  const isApart = own.high !== null && highest.low !== null && own.high < highest.low;
+  return isApart || signOf(sample.gainOver(best)) === 'less' ? 'worse' : 'tied';
 }
 
 function fileOf(scenario: string, policy: string): string {
@@ -146,12 +126,11 @@ function fileOf(scenario: string, policy: string): string {
 }
 
 /** Evaluates the claims about this incident for which both policy lists were measured. */
-function cellsOf(scenario: string, slices: ReadonlyMap<string, Slice>): readonly Cell[] {
+function cellsOf(scenario: string, samples: ReadonlyMap<string, PolicySample>): readonly Cell[] {
   return incidentClaims.flatMap((claim) => {
-    const [baselineSlice, policySlice] = [slices.get(claim.beside), slices.get(claim.policy)];
-    if (claim.scenario !== scenario || baselineSlice === undefined || policySlice === undefined)
-      return [];
-    return [cellOf(claim, differencesOf([baselineSlice], [policySlice])[claim.figure])];
+    const [baseline, sample] = [samples.get(claim.beside), samples.get(claim.policy)];
+    if (claim.scenario !== scenario || baseline === undefined || sample === undefined) return [];
+    return [cellOf(claim, differencesOf(baseline.slices, sample.slices)[claim.figure])];
   });
 }
 

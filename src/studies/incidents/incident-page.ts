@@ -18,9 +18,10 @@ import { commandLine, studyPage } from '../../reports/page/study-page.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import type { Estimate } from '../../statistics/estimate.ts';
 import { plusMinus, signOf } from '../interval-text.ts';
-import { commandOf } from '../study.ts';
+import { halfWidthOf } from '../sampling.ts';
+import { commandOf, sampleRangeText } from '../study.ts';
 import { availabilityChart, policiesChart } from './incident-charts.ts';
-import type { IncidentRow } from './incident-data.ts';
+import { headlinePolicies, type IncidentRow } from './incident-data.ts';
 import { incidentLabel } from './incident-labels.ts';
 
 interface IncidentPageData {
@@ -33,9 +34,10 @@ interface IncidentPageData {
 export async function incidentPage(data: IncidentPageData): Promise<Document> {
   const { rows, cells, seed, quick } = data;
   const incidents = [...new Set(rows.map(({ scenario }) => scenario))];
-  const counts = [...new Set(rows.map(({ full }) => full?.n ?? 0))].sort((a, b) => a - b);
-  const maxRuns = counts.at(-1);
-  const seeds = `seeds ${seed}/1 to ${seed}/${maxRuns}`;
+  const widest = Math.max(...rows.map(({ full }) => (full ? halfWidthOf(full) : 0)));
+  const precision = Number.isFinite(widest)
+    ? ` Every cell is within ±\u00a0${Math.ceil(100 * widest)} points, at 95 % confidence; cells that vary more have more runs.`
+    : '';
   const violated = rows.reduce((total, row) => total + row.violated, 0);
   return studyPage({
     title: 'Which resilience policy helps in which incident?',
@@ -49,8 +51,16 @@ export async function incidentPage(data: IncidentPageData): Promise<Document> {
       {
         heading: 'What counts as a response',
         text: 'A fallback gives a degraded response instead of an error. It hides the failure without doing the work, so it does not count here; the tables below list it separately. A timeout alone can lower availability: it gives up on responses that would have arrived in time, while the service keeps working on them.',
-        charts: [await chart(availabilityChart(rows), 'Availability by policy and incident')],
-        caption: `A row that starts with + adds its policies to the timeout. n = ${counts.join(' or ')} runs each, ${seeds}; the tables below have the confidence intervals.${counts.length > 1 ? ` Bold cells have ${maxRuns} runs. Those in italics have ${counts[0]} and can be off by ten points or more.` : ''}`,
+        charts: [
+          await chart(
+            (size) => availabilityChart(rows, size),
+            'Availability by policy and incident',
+          ),
+        ],
+        caption: `A solid frame marks the highest availability of an incident, and a dashed frame one that is not significantly lower. A row that starts with + adds its policies to the timeout.${precision} ${sampleRangeText(
+          rows.map(({ full }) => full),
+          seed,
+        )}.`,
         file: 'incidents.json',
         data: rows,
       },
@@ -58,7 +68,10 @@ export async function incidentPage(data: IncidentPageData): Promise<Document> {
         heading: 'The effect of one policy',
         text: 'Each mark compares runs with a timeout and one more policy against the same runs with the timeout alone, so the difference is due to that policy.',
         charts: [await chart(policiesChart(rows), 'Effect of retries and of a circuit breaker')],
-        caption: `Means of paired differences with 95 % confidence intervals, n = ${maxRuns} runs each, ${seeds}.`,
+        caption: `Means of paired differences with 95 % confidence intervals, ${sampleRangeText(
+          rows.filter(({ policy }) => policy in headlinePolicies).map(({ effect }) => effect),
+          seed,
+        )}.`,
         file: 'effects.json',
         data: rows.map(({ scenario, policy, baseline, effect }) => ({
           scenario,
@@ -72,7 +85,7 @@ export async function incidentPage(data: IncidentPageData): Promise<Document> {
       ...(violated === 0 ? [] : [paragraph(`${violated} runs violated a property.`, 'unequal')]),
       heading('Each incident in detail'),
       paragraph(
-        'Policies are listed outermost first. The effect is that of the outermost one, in percentage points, and is coloured if it is significant. ± is half of the 95 % confidence interval.',
+        'Policies are listed outermost first. The effect is that of the outermost one, in percentage points, on the seeds that both rows have; it is coloured if it is significant. ± is half of the 95 % confidence interval. Runs are added until an interval is narrow enough, which makes it slightly optimistic.',
         'note',
       ),
       ...incidents.map((scenario) => incidentDetails(scenario, data)),

@@ -36,7 +36,7 @@ export interface NetworkRow {
 }
 
 export interface OrchestratorData {
-  /** The number of runs with a crash. */
+  /** The number of runs of each design and fault. */
   readonly runs: number;
   readonly rows: readonly DesignRow[];
   /** The virtual hours over which false suspicions were counted. */

@@ -31,16 +31,14 @@ export async function orchestratorFigures({
   progress,
   ...options
 }: StudyOptions): Promise<Study<OrchestratorData>> {
+  // These runs are long, and their gaps vary by only some 20 ms.
   const runs = options.runs ?? (quick ? 3 : 10);
-  // Only the crash case needs a confidence interval, for the finding and the chart. One run suffices for the others.
-  const runsOf = (faultCase: FaultCase): number =>
-    options.runs === undefined && quick && faultCase !== 'crash' ? 1 : runs;
   const rows = designs.map((design): DesignRow => {
     progress(`orders through orchestrators: ${design}`, true);
     const faults = faultCases.filter((faultCase) => faultCase !== 'cut' || design !== 'central');
     const cases = faults.map((faultCase) => ({
       faultCase,
-      samples: seedsOf(seed, runsOf(faultCase)).map((runSeed) =>
+      samples: seedsOf(seed, runs).map((runSeed) =>
         measureOrchestrators(design, faultCase, runSeed),
       ),
     }));

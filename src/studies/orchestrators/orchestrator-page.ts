@@ -10,6 +10,7 @@ import {
   paragraph,
   type Text,
   table,
+  withNote,
   withTone,
 } from '../../reports/page/document.ts';
 import { colour } from '../../reports/page/palette.ts';
@@ -96,10 +97,7 @@ export async function orchestratorPage(data: OrchestratorPageData): Promise<Docu
         ],
         { isWide: true },
       ),
-      paragraph(
-        '± is half of the 95 % confidence interval. A value without it is from one run.',
-        'note',
-      ),
+      paragraph(`Means of ${runs} runs each; ± is half of the 95 % confidence interval.`, 'note'),
       list(explanations),
       paragraph([
         'To see the split brain step by step: ',
@@ -180,13 +178,11 @@ export function responsesChart(rows: readonly DesignRow[]): TopLevelSpec {
 
 function gapText(row: FaultCaseRow | undefined): Text {
   if (row === undefined) return '–';
-  if (row.violated > 0)
-    return withTone(
-      'violated',
-      row.runs === 1 ? 'split brain' : `split brain in ${row.violated} of ${row.runs} runs`,
-    );
-  if (row.silenceMs === null) return withTone('unknown', 'blocked forever');
-  return `${plusMinus(row.silenceMs)}\u00a0ms`;
+  const inRuns = (count: number): string => `in ${count} of ${row.runs} runs`;
+  if (row.violated > 0) return withNote(withTone('violated', 'split brain'), inRuns(row.violated));
+  if (row.silenceMs === null) return withNote(withTone('unknown', 'blocks'), inRuns(row.stopped));
+  const gap = `${plusMinus(row.silenceMs)}\u00a0ms`;
+  return row.stopped === 0 ? gap : withNote(gap, `blocks ${inRuns(row.stopped)}`);
 }
 
 export const detectorNames = detectors.map((detector) =>
