@@ -18,6 +18,26 @@ describe('the page of orders', () => {
     expect(rowOf('reservation')?.perOrder.dirtyReads.mean).toBe(0);
   });
 
+  test('gives each rate an interval that allows for events which the sample was too small to show', () => {
+    // The rule of three: no event in n trials leaves rates up to about 3 / n possible.
+    const unseen = 3 / page.data.quietOrders;
+    for (const { perOrder, fromCrashes } of page.data.rows)
+      for (const key of ['failed', 'dirtyReads', 'needPerson'] as const) {
+        const { low, mean, high } = perOrder[key];
+        expect([0, low, mean, high], key).toEqual(
+          [0, low, mean, high].toSorted((a, b) => Number(a) - Number(b)),
+        );
+        expect(high, key).toBeGreaterThan(unseen);
+        expect(fromCrashes[key].high, key).toBeLessThan(unseen / 100);
+      }
+    expect(rowOf('choreography')?.difference.failed.high).toBeGreaterThan(unseen);
+  });
+
+  test('does not bound a percentile that has too few orders above it', () => {
+    expect(page.data.quietOrders).toBeLessThan(100);
+    expect(htmlOf(page.document)).toMatch(/\d+ or more/);
+  });
+
   test('states seeds, runs and the command', () => {
     expect(htmlOf(page.document)).toContain('n = 3 runs each, seeds 1/1 to 1/3');
     expect(htmlOf(page.document)).toMatch(/have \d+ orders for each coordination/);

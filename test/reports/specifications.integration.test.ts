@@ -110,7 +110,7 @@ const charts: Readonly<Record<string, TopLevelSpec>> = {
     rowsOf<RowsOf<typeof locksChart>>(
       ['saga', '2pc'].map((coordination) => ({
         coordination,
-        perOrder: { rowLockMs: estimateOf(80) },
+        perOrder: { rowLockMs: estimateOf(80), inDoubtMs: estimateOf(120) },
       })),
     ),
   ),

@@ -28,7 +28,7 @@ export type Violation =
   | 'oversold'
   /** Free and used units of a row do not add up. */
   | 'not conserved'
-  /** A dirty read: an order's outcome depended on another order's step that was later compensated. */
+  /** An order depended on another's step that was later undone: a dirty read, or it was turned away. */
   | 'exposed';
 
 export interface Observed {

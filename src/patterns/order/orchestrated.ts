@@ -150,7 +150,7 @@ export const orchestratedOrderSmall = variant(orchestratedOrder, 'small', {
 /** Checks isolation, which holds for some kinds of atomic step and not for others. */
 export const orchestratedIsolation = variant(orchestratedOrder, 'isolation', {
   description:
-    "Checks for dirty reads: whether an order can depend on another order's step that is later compensated.",
+    "Checks isolation: whether an order can depend on another order's step that is later compensated.",
   parameters: { orders: 2, refusedBy: 'shipping', units: 2 },
   network: { order: 'fifo' },
   scope: { crashes: 0 },

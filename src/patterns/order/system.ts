@@ -137,7 +137,7 @@ function shopNode(
 /** Checks isolation, which holds for some kinds of coordination and not for others. */
 export const orderIsolation = variant(orderSystem, 'isolation', {
   description:
-    "Checks for dirty reads: whether an order can depend on another order's step that is later compensated.",
+    "Checks isolation: whether an order can depend on another order's step that is later compensated.",
   parameters: { orders: 2, refusedBy: 'shipping' },
   timing: 'synchronous',
   scope: { crashes: 0, loss: false, duplication: false },

@@ -29,6 +29,10 @@ export interface PerOrder {
 
 export type PerOrderKey = keyof PerOrder;
 
+/** The figures that count events, which may be too rare to occur in a sample. */
+export const rateKeys = ['failed', 'dirtyReads', 'needPerson'] as const;
+export type RateKey = (typeof rateKeys)[number];
+
 /** The effect of one crash. */
 export interface CrashEffect {
   readonly node: CrashedNode;
@@ -46,6 +50,8 @@ export interface OrderRow {
   readonly perOrder: Readonly<Record<PerOrderKey, Estimate>>;
   /** The difference of each per-order figure from that of the saga, on the same seeds. */
   readonly difference: Readonly<Record<PerOrderKey, Estimate>>;
+  /** The part of each rate in `perOrder` that is due to crashes. */
+  readonly fromCrashes: Readonly<Record<RateKey, Estimate>>;
   readonly crashes: readonly CrashEffect[];
   /** Runs that violated a property. There must be none. */
   readonly violated: number;

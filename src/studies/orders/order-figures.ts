@@ -3,6 +3,8 @@ import { type Coordination, coordinations } from '../../patterns/order/messages.
 import { type Cell, toleratedCell } from '../../reports/page/cells.ts';
 import { type Estimate, estimate } from '../../statistics/estimate.ts';
 import { quantileEstimate } from '../../statistics/order-statistics.ts';
+import { differenceOf } from '../interval-text.ts';
+import { minRuns, rateEstimate } from '../sampling.ts';
 import type { Study, StudyOptions } from '../study.ts';
 import { type Assumptions, assumptionsFrom } from './assumptions.ts';
 import {
@@ -12,7 +14,15 @@ import {
   type OrderRun,
   type Totals,
 } from './measure-orders.ts';
-import type { CrashEffect, OrderData, OrderRow, PerOrder, PerOrderKey } from './order-data.ts';
+import type {
+  CrashEffect,
+  OrderData,
+  OrderRow,
+  PerOrder,
+  PerOrderKey,
+  RateKey,
+} from './order-data.ts';
+import { rateKeys } from './order-data.ts';
 import { orderPage } from './order-page.ts';
 
 export const orderParts = coordinations.length;
@@ -24,7 +34,7 @@ interface Sample {
 
 export async function orderFigures(options: StudyOptions): Promise<Study<OrderData>> {
   const { quick, seed, progress } = options;
-  const runs = options.runs ?? (quick ? 5 : 20);
+  const runs = options.runs ?? (quick ? minRuns : 20);
   const assumptions = assumptionsFrom(options.assumptions ?? {});
   const samples = new Map<Coordination, readonly Sample[]>();
   for (const coordination of coordinations) {
@@ -69,6 +79,19 @@ function rowOf(
     ) as Record<PerOrderKey, Estimate>;
   const figureOf = (figures: readonly PerOrder[], key: PerOrderKey, index: number): number =>
     figures[index]?.[key] ?? Number.NaN;
+  const rates = ratesOf(samples, assumptions);
+  const baselineRates = ratesOf(baseline, assumptions);
+  const byRate = (value: (key: RateKey) => Estimate) =>
+    Object.fromEntries(rateKeys.map((key) => [key, value(key)])) as Record<RateKey, Estimate>;
+  const perOrder = estimatesOf((key, index) => figureOf(designFigures, key, index));
+  const difference = estimatesOf(
+    (key, index) => figureOf(designFigures, key, index) - figureOf(baselineFigures, key, index),
+  );
+  // Pairing cannot narrow an interval whose width comes from events that were not observed.
+  const rateDifference = (key: RateKey): Estimate =>
+    samples === baseline
+      ? difference[key]
+      : { ...difference[key], ...differenceOf(baselineRates[key].total, rates[key].total) };
   return {
     coordination,
     latencyMs: {
@@ -76,14 +99,51 @@ function rowOf(
       p95: quantileEstimate(latencies, 0.95, 0.95),
       p99: quantileEstimate(latencies, 0.99, 0.95),
     },
-    perOrder: estimatesOf((key, index) => figureOf(designFigures, key, index)),
-    difference: estimatesOf(
-      (key, index) => figureOf(designFigures, key, index) - figureOf(baselineFigures, key, index),
-    ),
+    perOrder: { ...perOrder, ...byRate((key) => ({ ...perOrder[key], ...rates[key].total })) },
+    difference: { ...difference, ...byRate(rateDifference) },
+    fromCrashes: byRate((key) => rates[key].fromCrashes),
     crashes: crashedNodes.map((node) => crashEffect(node, samples)),
     violated: samples
       .flatMap(({ faultFree, crashed }) => [faultFree, ...Object.values(crashed)])
       .filter(({ verdict }) => verdict === 'violated').length,
+  };
+}
+
+/**
+ * For each rate, the part that is due to crashes, and the interval of the whole. That is the sum of the intervals of
+ * both parts, so it allows for events without a crash that the sample was too small to show.
+ */
+function ratesOf(samples: readonly Sample[], assumptions: Assumptions) {
+  const withoutCrashes = { ...assumptions, crashesPerMonth: 0 };
+  const rateOf = (count: keyof Totals, weight = 1) => ({
+    weight,
+    rate: rateEstimate(
+      samples.map(({ faultFree: { totals } }) => ({
+        events: totals[count],
+        trials: totals.orders,
+      })),
+    ) as Estimate,
+  });
+  const partsOf = (key: RateKey, ...faultFree: readonly ReturnType<typeof rateOf>[]) => {
+    const fromCrashes = estimate(
+      samples.map(
+        (sample) => perOrderOf(sample, assumptions)[key] - perOrderOf(sample, withoutCrashes)[key],
+      ),
+    ) as Estimate;
+    const bound = (side: 'low' | 'high'): number | null => {
+      const sum = faultFree.reduce(
+        (total, { weight, rate }) => total + weight * (rate[side] ?? 0),
+        0,
+      );
+      return fromCrashes[side] === null ? null : Math.max(0, sum + fromCrashes[side]);
+    };
+    return { fromCrashes, total: { low: bound('low'), high: bound('high') } };
+  };
+  const failedRefunds = rateOf('refunds', assumptions.failedRefundPercent / 100);
+  return {
+    failed: partsOf('failed', rateOf('failed')),
+    dirtyReads: partsOf('dirtyReads', rateOf('dirtyReads')),
+    needPerson: partsOf('needPerson', rateOf('late'), failedRefunds),
   };
 }
 

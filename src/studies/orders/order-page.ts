@@ -11,15 +11,17 @@ import {
   list,
   paragraph,
   type Text,
+  type Tone,
   table,
   withNote,
   withTone,
 } from '../../reports/page/document.ts';
 import { commandLine, studyPage } from '../../reports/page/study-page.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
-import { proportionEstimate } from '../../statistics/estimate.ts';
+import type { Estimate } from '../../statistics/estimate.ts';
+import type { QuantileEstimate } from '../../statistics/order-statistics.ts';
 import { intervalChart } from '../interval-chart.ts';
-import { plusMinus, signOf } from '../interval-text.ts';
+import { signOf } from '../interval-text.ts';
 import { commandOf, sampleText } from '../study.ts';
 import { type Assumptions, assumptionSpecs } from './assumptions.ts';
 import {
@@ -54,17 +56,25 @@ const measures: readonly Measure[] = [
 const definitions = [
   'Lock held per row: while a row is locked, other orders of the same item wait.',
   'Time in doubt: from the first step of an order until no step can be compensated any more. With a saga, other orders can read these steps.',
-  'Dirty read: an order read a stock row after a step that was later compensated. Two-phase commit prevents this with locks, a reservation by showing reserved units separately.',
+  'Dirty read: an order read a step that was shown as done and later compensated. Two-phase commit prevents this with locks, and a reservation by showing reserved units separately.',
+  'Isolation is stronger: no dirty reads, and no order is turned away because of a unit that is later released. A reservation can turn an order away, so only two-phase commit is isolated.',
+  'Timeout: an order fails although no service rejects it.',
   'Manual repair: an order is open for longer than the alert time, or its refund fails. Two-phase commit and reservations ask shipping before they charge, so they need no refunds.',
 ];
 
-/** How long a row stays locked under each design. */
+export const locksLegend =
+  'In doubt: an order’s steps can still be undone. Only a saga shows them as done during that time.';
+
+/** The trade-off of each design: how long a row stays locked, and how long its steps can still be undone. */
 export function locksChart(rows: readonly OrderRow[]) {
-  const points = rows.map(({ coordination, perOrder }) => ({
-    row: coordinationNames[coordination].replace(/ \(.*/, ''),
-    estimate: perOrder.rowLockMs,
-  }));
-  return intervalChart(points, 'lock held per row (ms)');
+  const points = rows.flatMap(({ coordination, perOrder }) => {
+    const row = coordinationNames[coordination].replace(/ \(.*/, '').replace(' ', '\n');
+    return [
+      { row, series: 'row locked', estimate: perOrder.rowLockMs },
+      { row, series: 'in doubt', estimate: perOrder.inDoubtMs },
+    ];
+  });
+  return intervalChart(points, 'time (ms)', 1, 56);
 }
 
 export async function orderPage(data: OrderPageData): Promise<Document> {
@@ -81,8 +91,8 @@ export async function orderPage(data: OrderPageData): Promise<Document> {
       {
         heading: 'Four designs',
         text: 'Shipping is a third party: it can neither prepare nor compensate. The table compares the four designs under the assumptions at the end of this page.',
-        charts: [await chart(locksChart(rows), 'How long a row is locked')],
-        caption: `Means with 95 % confidence intervals, ${sampleText(runs, seed)}.`,
+        charts: [await chart(locksChart(rows), 'How long rows are locked and steps in doubt')],
+        caption: `${locksLegend} Means with 95 % confidence intervals, ${sampleText(runs, seed)}.`,
         file: 'orders.json',
         data: rows,
       },
@@ -108,7 +118,6 @@ const nameColumn: Column<OrderRow> = {
 };
 
 function comparison({ rows, quietOrders }: OrderPageData): readonly Block[] {
-  const upperBound = formatCount(Math.ceil(1e6 * proportionEstimate(0, quietOrders).high));
   return [
     table(
       'Designs for coordinating an order',
@@ -118,11 +127,7 @@ function comparison({ rows, quietOrders }: OrderPageData): readonly Block[] {
         ...(['p50', 'p95', 'p99'] as const).map((name) => ({
           head: `latency ${name} (ms)`,
           isNumber: true,
-          cell: ({ latencyMs: { [name]: latency } }: OrderRow) =>
-            withNote(
-              latency.value.toFixed(0),
-              `${latency.low.toFixed(0)}\u00a0to\u00a0${latency.high.toFixed(0)}`,
-            ),
+          cell: ({ latencyMs }: OrderRow) => latencyText(latencyMs[name], name, quietOrders),
         })),
         ...measures.map((measure) => ({
           head: measure.head,
@@ -133,22 +138,40 @@ function comparison({ rows, quietOrders }: OrderPageData): readonly Block[] {
       { isWide: true },
     ),
     paragraph(
-      `Ranges and ± are 95 % confidence intervals. Green is significantly better than the orchestrated saga on the same seeds, amber significantly worse. The runs without a crash have ${formatCount(quietOrders)} orders for each coordination, so an event that none of them had can still happen to ${upperBound} in a million orders.`,
+      `Below each value is its 95 % confidence interval. Green is significantly better than the orchestrated saga, amber significantly worse. The runs without a crash have ${formatCount(quietOrders)} orders for each coordination, which cannot rule out a rare event: hence the wide intervals of the last columns. The part that crashes cause is known more precisely, and stands in the next section.`,
       'note',
     ),
     list(definitions),
   ];
 }
 
-function measureText({ perOrder, difference }: OrderRow, { key, scale, digits }: Measure): Text {
-  const { mean, low } = perOrder[key];
-  const isZero = (value: number): boolean => Number((scale * value).toFixed(digits)) === 0;
-  // A negative lower bound means that the events are too rare for Student's t interval to be valid.
-  if (low !== null && low < 0 && !isZero(low))
-    return withNote((scale * mean).toFixed(digits), 'too few events');
-  const text = plusMinus(perOrder[key], digits, scale);
-  const sign = isZero(difference[key].mean) ? undefined : signOf(difference[key]);
-  return sign === undefined ? text : withTone(sign === 'more' ? 'unknown' : 'holds', text);
+/** The largest of n samples bounds a percentile only if it is unlikely that all of them lie below it. */
+function latencyText({ value, low, high }: QuantileEstimate, name: string, samples: number): Text {
+  const isBounded = (Number(name.slice(1)) / 100) ** samples <= 0.025;
+  const upper = isBounded ? `to ${high.toFixed(0)}` : 'or more';
+  return withNote(value.toFixed(0), `${low.toFixed(0)} ${upper}`);
+}
+
+/** A value with its interval below it. None of these quantities can be negative. */
+function withRange({ mean, low, high }: Estimate, { scale, digits }: Measure, tone?: Tone): Text {
+  const format = (value: number): string => {
+    const scaled = Math.max(0, scale * value);
+    return scaled < 100 ? scaled.toFixed(digits) : formatCount(Math.round(scaled));
+  };
+  const value = tone === undefined ? format(mean) : withTone(tone, format(mean));
+  if (low === null || high === null) return value;
+  const [from, to] = [format(low), format(high)];
+  return withNote(value, from === to ? '±\u00a00' : `${from}\u00a0to\u00a0${to}`);
+}
+
+function measureText({ coordination, perOrder, difference }: OrderRow, measure: Measure): Text {
+  const { key, scale, digits } = measure;
+  const hidesSteps = coordination === '2pc' || coordination === 'reservation';
+  if (key === 'dirtyReads' && hidesSteps && perOrder[key].mean === 0)
+    return withNote('none', 'by design');
+  const isZero = Number((scale * difference[key].mean).toFixed(digits)) === 0;
+  const sign = isZero ? undefined : signOf(difference[key]);
+  return withRange(perOrder[key], measure, sign && (sign === 'more' ? 'unknown' : 'holds'));
 }
 
 function crashes({ rows, assumptions: values }: OrderPageData): readonly Block[] {
@@ -177,6 +200,18 @@ function crashes({ rows, assumptions: values }: OrderPageData): readonly Block[]
       ],
       { isWide: true },
     ),
+    paragraph(
+      'Weighted by the assumed crash rate, these effects add the following to each million orders, with 95 % confidence intervals.',
+    ),
+    table('Rates that are due to crashes', rows, [
+      nameColumn,
+      ...measures.flatMap((measure) => {
+        const { key, head } = measure;
+        if (key !== 'failed' && key !== 'needPerson') return [];
+        const cell = (row: OrderRow) => withRange(row.fromCrashes[key], { ...measure, digits: 1 });
+        return [{ head, isNumber: true, cell }];
+      }),
+    ]),
   ];
 }
 
