@@ -19,12 +19,13 @@ import type { DuelData } from './paxos/duel-figures.ts';
 import type { ProtocolData } from './protocols/measure-protocols.ts';
 import type { ElectionData } from './raft/election-page.ts';
 import type { ResilienceData } from './resilience/resilience-figures.ts';
+import type { StormData } from './resilience/retry-storm-data.ts';
 import type { ValidationData } from './validation/failover-statistics.ts';
 
 export interface CompareOptions {
   /**
    * The built-in systems or studies to compare: a commit protocol, raft, paxos, incidents, latency, orders,
-   * orchestrators, alerts, resilience, etcd or deployment. Default: all commit protocols.
+   * orchestrators, alerts, retry-storm, resilience, etcd or deployment. Default: all commit protocols.
    */
   readonly systems?: readonly string[];
   /**
@@ -72,7 +73,7 @@ export interface CompareOptions {
    * report's pages include the run files instead.
    */
   readonly explorer?: boolean;
-  /** Receives a preliminary front page, with the protocol table, before the studies finish. It is replaced later. */
+  /** Receives a preliminary front page after each group of rows of the protocol table. It is replaced later. */
   readonly early?: (pages: readonly ComparisonPage[]) => Promise<void>;
 }
 
@@ -153,6 +154,8 @@ export interface ComparisonData extends Partial<TwoPhaseData> {
   readonly duels?: DuelData;
   /** Retries, overload and tail latency, if resilience was selected. */
   readonly resilience?: ResilienceData;
+  /** Goodput over time in a retry storm, if retry-storm was selected. */
+  readonly retryStorm?: StormData;
   readonly cells: readonly Cell[];
 }
 

@@ -9,6 +9,7 @@ import { duelFigures, duelParts } from './paxos/duel-figures.ts';
 import { protocolParts, protocolStudy } from './protocols/protocol-study.ts';
 import { electionFigures, electionParts } from './raft/election-figures.ts';
 import { resilienceFigures, resilienceParts } from './resilience/resilience-figures.ts';
+import { stormParts, stormStudy } from './resilience/retry-storm.ts';
 import type { Study, StudyOptions } from './study.ts';
 import { validationParts, validationStudy } from './validation/validation-study.ts';
 
@@ -53,6 +54,7 @@ export const namedStudies: readonly NamedStudy[] = [
   ),
   defineStudy('alerts', 'alerts.html', 'alerts', alertStudyParts, alertStudy),
   defineStudy('resilience', 'resilience.html', 'resilience', resilienceParts, resilienceFigures),
+  defineStudy('retry-storm', 'retry-storm.html', 'retryStorm', stormParts, stormStudy),
   defineStudy('etcd', 'etcd.html', 'validation', validationParts, validationStudy),
   defineStudy('deployment', 'deployment.html', 'protocols', protocolParts, protocolStudy),
 ];

@@ -12,7 +12,7 @@ import { hasBrowser, inspectPage, type Viewport } from './browser.ts';
 const smallSizes = {
   trials: { 2: 2, 3: 1, 4: 1, 10: 1 },
   modelRuns: 1,
-  overload: { scale: 300, seconds: 80 },
+  overload: { scale: 300, seconds: 80, runs: 1 },
   fanOuts: { 1: 9, 2: 9, 3: 9, 10: 9 },
   calls: 12,
 };

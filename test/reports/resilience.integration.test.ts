@@ -14,7 +14,7 @@ import {
 import {
   algorithmNames,
   algorithms,
-  runContention,
+  contentionTrial,
 } from '../../src/studies/resilience/contended-row.ts';
 import {
   arrivalsUs,
@@ -121,7 +121,7 @@ describe('clients that contend for a row', () => {
   });
 
   test('a single client writes immediately, after four messages', () => {
-    const { completionMs, writeCalls } = runContention('none', 1, 1);
+    const { completionMs, writeCalls } = contentionTrial('none', 1)(1);
     expect(writeCalls).toBe(1);
     expect(completionMs).toBeGreaterThan(4 * 10 - 4 * 7);
     expect(completionMs).toBeLessThan(4 * 10 + 4 * 7);

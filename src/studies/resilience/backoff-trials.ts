@@ -3,8 +3,9 @@ import type { TopLevelSpec } from 'vega-lite';
 import { type Cell, toleratedCell } from '../../reports/page/cells.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { type Estimate, estimate } from '../../statistics/estimate.ts';
+import { seedsOf } from '../run-until.ts';
 import { meanPoint, seriesChart } from '../series-chart.ts';
-import { type Algorithm, algorithmNames, runContention } from './contended-row.ts';
+import { type Algorithm, algorithmNames, contentionTrial } from './contended-row.ts';
 import { backoffRows, type PublishedFigure, publishedTrials } from './published-resilience.ts';
 
 export const backoffFigures = ['completionMs', 'writeCalls'] as const;
@@ -27,9 +28,7 @@ export function measureBackoff(
   trials: number,
   seed: Seed,
 ): BackoffRow {
-  const results = Array.from({ length: trials }, (_, index) =>
-    runContention(algorithm, clients, `${seed}/${index + 1}`),
-  );
+  const results = seedsOf(seed, trials).map(contentionTrial(algorithm, clients));
   const published = backoffRows[clients]?.[algorithm];
   return {
     algorithm,

@@ -182,17 +182,23 @@ function contentionSystem(clients: number, backoff: Backoff) {
   });
 }
 
-/** All clients begin at the same time, and each writes the row once. */
-export function runContention(algorithm: Algorithm, clients: number, seed: Seed): Trial {
-  const result = run(contentionSystem(clients, algorithms[algorithm]), {
-    seed,
-    latency,
-    forceLatency: constant(0),
-    think: constant(0),
-    horizonMs: 1e7,
-  });
-  const { returned, attempts, latency: callLatency } = result.metrics.operations;
-  if (returned !== clients || callLatency.maxMs === null)
-    throw new Error(`invariant broken: expected ${clients} completed writes, got ${returned}`);
-  return { completionMs: callLatency.maxMs, writeCalls: attempts };
+/**
+ * Returns a function that runs one trial: all clients begin at the same time, and each writes the row once. Its trials
+ * share one system, which the simulator prepares once.
+ */
+export function contentionTrial(algorithm: Algorithm, clients: number): (seed: Seed) => Trial {
+  const system = contentionSystem(clients, algorithms[algorithm]);
+  return (seed) => {
+    const result = run(system, {
+      seed,
+      latency,
+      forceLatency: constant(0),
+      think: constant(0),
+      horizonMs: 1e7,
+    });
+    const { returned, attempts, latency: callLatency } = result.metrics.operations;
+    if (returned !== clients || callLatency.maxMs === null)
+      throw new Error(`invariant broken: expected ${clients} completed writes, got ${returned}`);
+    return { completionMs: callLatency.maxMs, writeCalls: attempts };
+  };
 }

@@ -4,9 +4,11 @@
  */
 import type { TopLevelSpec } from 'vega-lite';
 import { type Cell, cell, toleratedCell } from '../../reports/page/cells.ts';
-import { colour } from '../../reports/page/palette.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { type Estimate, estimate } from '../../statistics/estimate.ts';
+import { intervalChart } from '../interval-chart.ts';
+import { seedsOf } from '../run-until.ts';
+import { seriesChart } from '../series-chart.ts';
 import {
   arrivalsUs,
   goodput,
@@ -14,7 +16,7 @@ import {
   publishedSettings,
   timelyResponsesUs,
 } from './metastable-model.ts';
-import { type Mitigation, runOverload } from './overloads.ts';
+import { equalsModel, type Mitigation, runOverload } from './overloads.ts';
 import type { metastableRows, PublishedFigure } from './published-resilience.ts';
 
 /** A row of the published table, measured with the reference model. */
@@ -74,18 +76,18 @@ export function metastableCells(rows: readonly MetastableRow[]): readonly Cell[]
   );
 }
 
-/** One simulated overload run with a mitigation, and its goodput. */
+/** Simulated overloads with a mitigation, and their goodput. */
 export interface MitigationRow {
   readonly name: string;
   readonly overload: Overload;
-  /** Timely responses per second, in ten-second bins. */
+  readonly runs: number;
+  /** Timely responses per second, in ten-second bins: the mean of the runs. */
   readonly goodput: readonly number[];
   /** Whether every response time equals the reference model's; undefined if the model lacks this mitigation. */
   readonly equalsModel?: boolean;
-  /**
-   * Whether the goodput in the last quarter of the run exceeds 90 % of the offered load. `expected` is the theory's
-   * prediction of this.
-   */
+  /** The runs in whose last quarter the goodput exceeds 90 % of the offered load. */
+  readonly recovered: number;
+  /** Whether most runs recover. `expected` is the theory's prediction of this. */
   readonly recovers: boolean;
   readonly expected: boolean;
 }
@@ -143,35 +145,35 @@ export function measureMitigation(
   scale: number,
   horizonSeconds: number,
   seed: Seed,
+  runs = 1,
 ): MitigationRow {
   const overload = scaleSettings(scale, resends, rate, horizonSeconds);
-  const simulated = runOverload(overload, seed, mitigation);
-  const modelResponsesUs = timelyResponsesUs(overload, simulated.arrivalsUs, 'done');
-  const lastQuarter = Math.floor((3 * horizonSeconds) / 4);
-  const finalGoodput = goodput(simulated.responseTimesUs, lastQuarter, horizonSeconds);
-  const windows = Array.from({ length: horizonSeconds / windowSeconds }, (_, index) =>
-    goodput(simulated.responseTimesUs, windowSeconds * index, windowSeconds * (index + 1)),
-  );
+  const samples = seedsOf(seed, runs).map((runSeed) => runOverload(overload, runSeed, mitigation));
+  const finalRate = (timesUs: readonly number[]): number =>
+    goodput(timesUs, Math.floor((3 * horizonSeconds) / 4), horizonSeconds);
+  const responsesUs = samples.flatMap((run) => run.responseTimesUs);
+  const recovered = samples.filter(
+    (run) => finalRate(run.responseTimesUs) > 0.9 * finalRate(run.arrivalsUs),
+  ).length;
   return {
     name,
     overload,
-    goodput: windows,
+    runs,
+    goodput: Array.from(
+      { length: horizonSeconds / windowSeconds },
+      (_, index) => goodput(responsesUs, windowSeconds * index, windowSeconds * (index + 1)) / runs,
+    ),
     expected,
     ...(mitigation === undefined && {
-      equalsModel:
-        modelResponsesUs.length === simulated.responseTimesUs.length &&
-        modelResponsesUs.every((atUs, index) => atUs === simulated.responseTimesUs[index]),
+      equalsModel: samples.every((run) => equalsModel(overload, run)),
     }),
-    // Recovered if goodput in the last quarter exceeds 90 % of the arrival rate, far above that of an overloaded
-    // system.
-    recovers: finalGoodput > 0.9 * offeredLoad(simulated.arrivalsUs, lastQuarter, horizonSeconds),
+    recovered,
+    recovers: recovered > runs / 2,
   };
 }
 
-const offeredLoad = goodput;
-
 export function mitigationCells(rows: readonly MitigationRow[]): readonly Cell[] {
-  return rows.flatMap(({ name, equalsModel, recovers, expected }) => [
+  return rows.flatMap(({ name, equalsModel: isEqual, recovers, expected }) => [
     cell(
       'overload',
       `${name}: recovers`,
@@ -179,7 +181,7 @@ export function mitigationCells(rows: readonly MitigationRow[]): readonly Cell[]
       'derived: below the service rate with its resends',
       recovers ? 'yes' : 'no',
     ),
-    ...(equalsModel === undefined
+    ...(isEqual === undefined
       ? []
       : [
           cell(
@@ -187,7 +189,7 @@ export function mitigationCells(rows: readonly MitigationRow[]): readonly Cell[]
             `${name}: answers, each to the microsecond`,
             'those of the model',
             'derived: recursion without machines',
-            equalsModel ? 'those of the model' : 'others',
+            isEqual ? 'those of the model' : 'others',
           ),
         ]),
   ]);
@@ -195,118 +197,32 @@ export function mitigationCells(rows: readonly MitigationRow[]): readonly Cell[]
 
 /** The chart of goodput over time. The band marks the period in which the server is frozen. */
 export function mitigationChart(rows: readonly MitigationRow[]): TopLevelSpec {
-  const values = rows.flatMap(({ name, goodput: windows, overload }) =>
-    windows.map((perSecond, index) => ({
-      name,
-      seconds: windowSeconds * (index + 0.5),
-      share: (100 * perSecond) / overload.serviceRate,
-    })),
-  );
-  const domain = rows.map(({ name }) => name);
-  const shared = { field: 'name', type: 'nominal', sort: null } as const;
-  const hues = [
-    colour('pink'),
-    colour('slate'),
-    colour('amber'),
-    colour('blue'),
-    colour('teal'),
-  ] as const;
-  const color = { ...shared, scale: { domain, range: hues.slice(0, domain.length) } };
-  const shapes = ['triangle-up', 'diamond', 'cross', 'circle', 'square'] as const;
-  const shape = { ...shared, scale: { domain, range: shapes.slice(0, domain.length) } };
-  const x = {
-    field: 'seconds',
-    type: 'quantitative',
-    title: 'seconds',
-    axis: { grid: false },
-  } as const;
-  const y = {
-    field: 'share',
-    type: 'quantitative',
-    title: 'answered in time (% of the service rate)',
-  } as const;
-  return {
-    width: 420,
+  const { frozenAt, freezeSeconds } = publishedSettings;
+  return seriesChart({
+    x: { title: 'time (s)' },
+    y: { title: 'goodput (% of the capacity)' },
+    band: { from: frozenAt, to: frozenAt + freezeSeconds, label: 'frozen' },
     height: 280,
-    layer: [
-      {
-        data: {
-          values: [
-            {
-              from: publishedSettings.frozenAt,
-              to: publishedSettings.frozenAt + publishedSettings.freezeSeconds,
-            },
-          ],
-        },
-        mark: { type: 'rect', color: colour('line'), opacity: 0.6 },
-        encoding: { x: { ...x, field: 'from' }, x2: { field: 'to' } },
-      },
-      {
-        data: { values },
-        mark: { type: 'line', strokeWidth: 1.2 },
-        encoding: { x, y, color },
-      },
-      {
-        data: { values },
-        mark: { type: 'point', filled: true, size: 22, opacity: 1 },
-        encoding: { x, y, color, shape },
-      },
-    ],
-  };
+    series: rows.map(({ name, goodput: windows, overload }) => ({
+      name: name.replace('one resend, ', '+ '),
+      line: windows.map((perSecond, index) => ({
+        x: windowSeconds * (index + 0.5),
+        y: (100 * perSecond) / overload.serviceRate,
+      })),
+    })),
+  });
 }
 
-/** The chart of goodput by time window: the model's means with 95 % intervals, and the published values as circles. */
+/** The chart of the reference model's goodput in each time window, with the published value below it. */
 export function metastableChart(rows: readonly MetastableRow[]): TopLevelSpec {
-  const labelOf = ({ arrivalRate, resends }: MetastableRow): string =>
-    `${arrivalRate} a second, ${resends === 1 ? 'one resend' : 'no resend'}`;
-  const values = rows.flatMap((row) =>
-    row.windows.map(({ from, to, found, published: figure }) => ({
-      row: labelOf(row),
-      window: `${from} to ${to} s`,
-      mean: found.mean,
-      low: found.low ?? found.mean,
-      high: found.high ?? found.mean,
-      published: figure.mean,
-    })),
+  const points = rows.flatMap(({ arrivalRate, resends, windows }) =>
+    windows.flatMap(({ from, to, found, published: { mean } }) => {
+      const row = `${arrivalRate}/s, ${resends === 1 ? 'one resend' : 'no resend'}\n${from} to ${to} s`;
+      return [
+        { row, series: 'model', estimate: found },
+        { row, series: 'reference', estimate: { mean, low: null, high: null } },
+      ];
+    }),
   );
-  const domain = rows.map(labelOf);
-  const shared = { field: 'row', type: 'nominal', sort: null } as const;
-  const hues = [colour('pink'), colour('slate'), colour('amber')] as const;
-  const color = { ...shared, scale: { domain, range: [...hues] } };
-  const shape = { ...shared, scale: { domain, range: ['triangle-up', 'diamond', 'cross'] } };
-  const x = {
-    field: 'window',
-    type: 'ordinal',
-    sort: null,
-    title: 'window',
-    axis: { labelAngle: 0 },
-  } as const;
-  const y = (field: string) =>
-    ({ field, type: 'quantitative', title: 'goodput (in a second)' }) as const;
-  return {
-    width: 260,
-    height: 280,
-    data: { values },
-    layer: [
-      {
-        mark: { type: 'rule', strokeWidth: 1.8 },
-        encoding: { x, y: y('low'), y2: { field: 'high' }, color },
-      },
-      {
-        mark: { type: 'point', filled: true, size: 50, opacity: 1 },
-        encoding: { x, y: y('mean'), color, shape },
-      },
-      {
-        mark: {
-          type: 'point',
-          filled: false,
-          shape: 'circle',
-          size: 170,
-          strokeWidth: 1,
-          color: colour('ink'),
-        },
-        encoding: { x, y: y('published') },
-      },
-    ],
-  };
+  return intervalChart(points, 'goodput (responses a second)');
 }

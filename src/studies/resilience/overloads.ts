@@ -10,7 +10,7 @@ import { timeout } from '../../patterns/resilience/timeout.ts';
 import { defineServices } from '../../patterns/services/services.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { run } from '../../simulator/run.ts';
-import type { Overload } from './metastable-model.ts';
+import { type Overload, timelyResponsesUs } from './metastable-model.ts';
 
 /** The possible mitigations. */
 export interface Mitigation {
@@ -56,7 +56,9 @@ export function runOverload(
       ...services.nodes,
     }),
   });
-  const { trace } = run(system, {
+  const calls: number[] = [];
+  const responses: number[] = [];
+  run(system, {
     seed,
     workload: [
       {
@@ -71,14 +73,21 @@ export function runOverload(
       { fault: 'pause', node: 'server', atMs: 1000 * frozenAt, forMs: 1000 * freezeSeconds },
     ],
     horizonMs: 1000 * horizonSeconds,
-    trace: true,
+    listener: {
+      effect(effect, _node, atUs) {
+        if (effect.type !== 'mark') return;
+        if (effect.name === 'invoked') calls.push(atUs);
+        if (effect.name === 'returned') responses.push(atUs);
+      },
+    },
   });
-  const calls: number[] = [];
-  const responses: number[] = [];
-  for (const { atUs = 0, decision, effects } of trace) {
-    if (decision.type === 'invoke') calls.push(atUs);
-    for (const effect of effects)
-      if (effect.type === 'mark' && effect.name === 'returned') responses.push(atUs);
-  }
   return { arrivalsUs: calls, responseTimesUs: responses };
+}
+
+/** Whether a run without a mitigation has exactly the response times that the reference model gives for its calls. */
+export function equalsModel(
+  overload: Overload,
+  { arrivalsUs, responseTimesUs }: OverloadRun,
+): boolean {
+  return timelyResponsesUs(overload, arrivalsUs, 'done').join() === responseTimesUs.join();
 }

@@ -1,10 +1,11 @@
 /** The resilience study: measures retries, overload and tail latency, and compares them with published figures. */
 
-import { chart } from '../../reports/diagrams/charts.ts';
+import { chart, panel } from '../../reports/diagrams/charts.ts';
 import { type Cell, withBasis } from '../../reports/page/cells.ts';
 import { rowsTable } from '../../reports/page/document.ts';
 import { type Section, studyPage } from '../../reports/page/study-page.ts';
-import { commandOf, type Study, type StudyOptions } from '../study.ts';
+import { minRuns } from '../sampling.ts';
+import { commandOf, type Study, type StudyOptions, sampleText } from '../study.ts';
 import { type BackoffRow, backoffCells, backoffChart, measureBackoff } from './backoff-trials.ts';
 import { algorithmNames } from './contended-row.ts';
 import {
@@ -49,7 +50,7 @@ export interface ResilienceData {
 export interface ResilienceSizes {
   readonly trials: Readonly<Record<number, number>>;
   readonly modelRuns: number;
-  readonly overload: { readonly scale: number; readonly seconds: number };
+  readonly overload: { readonly scale: number; readonly seconds: number; readonly runs: number };
   readonly fanOuts: Readonly<Record<number, number>>;
   readonly calls: number;
 }
@@ -58,15 +59,15 @@ const sizes = {
   full: {
     trials: { 10: 100, 20: 40, 40: 20, 100: 15 },
     modelRuns: 300,
-    overload: { scale: 10, seconds: 400 },
+    overload: { scale: 10, seconds: 400, runs: minRuns },
     fanOuts: { 1: 2000, 10: 1000, 100: 300, 2000: 30 },
     calls: 4000,
   },
   quick: {
-    trials: { 10: 10, 20: 3, 40: 1, 100: 1 },
+    trials: { 10: 10, 20: minRuns, 40: minRuns, 100: minRuns },
     modelRuns: 20,
-    overload: { scale: 10, seconds: 300 },
-    fanOuts: { 1: 300, 10: 100, 100: 30, 2000: 4 },
+    overload: { scale: 10, seconds: 300, runs: minRuns },
+    fanOuts: { 1: 300, 10: 100, 100: 30, 2000: minRuns },
     calls: 500,
   },
 } as const satisfies Record<string, ResilienceSizes>;
@@ -134,7 +135,8 @@ export function measureResilience(
     }),
     overload: mitigationCases.map((mitigation) => {
       report(`overload: ${mitigation.name}`);
-      return measureMitigation(mitigation, size.overload.scale, size.overload.seconds, seed);
+      const { scale, seconds, runs } = size.overload;
+      return measureMitigation(mitigation, scale, seconds, seed, runs);
     }),
     fanOut: numericEntries(size.fanOuts).flatMap(([n, runs]) => {
       report(`requests to ${n} leaves`);
@@ -171,8 +173,12 @@ async function sectionsOf(
       heading: 'Back-off on a contended row',
       text: pageText.backoff,
       charts: [
-        await chart(backoffChart(backoff, 'completionMs'), 'Time until all clients have written'),
-        await chart(backoffChart(backoff, 'writeCalls'), 'Write attempts'),
+        await chart(
+          backoffChart(backoff, 'completionMs'),
+          'Time until all clients have written',
+          panel,
+        ),
+        await chart(backoffChart(backoff, 'writeCalls'), 'Write attempts', panel),
       ],
       caption: `Filled marks: simulated, means of n trials (${describeCounts(size.trials, 'clients')}) of seeds ${seed}/1 and so on, with 95 % confidence intervals. Circles: the published simulator.`,
       file: 'backoff.json',
@@ -194,7 +200,7 @@ async function sectionsOf(
       heading: 'A metastable failure',
       text: pageText.metastable,
       charts: [await chart(metastableChart(metastable), 'Goodput before and after the freeze')],
-      caption: `Filled marks: the reference model, n = ${size.modelRuns} runs, seeds ${seed}/1 to ${seed}/${size.modelRuns}, with 95 % confidence intervals. Circles: 300 runs of an independent implementation of the published model.`,
+      caption: `Model: the recurrence of this package, n = ${size.modelRuns} runs, seeds ${seed}/1 to ${seed}/${size.modelRuns}, with 95 % confidence intervals. Reference: 300 runs of an independent implementation of the published model.`,
       file: 'metastable.json',
       data: metastable,
       table: rowsTable(
@@ -216,18 +222,18 @@ async function sectionsOf(
       text: pageText.overload,
       charts: [await chart(mitigationChart(overload), 'Goodput over time by policies')],
       caption:
-        `Simulated, one run each, seed ${seed}, n = ${size.overload.seconds} s at a ${size.overload.scale}th of ` +
-        `the rates; marks are means of ${windowSeconds} s. The band is the time in which the server is frozen. ` +
+        `Simulated, ${sampleText(size.overload.runs, seed)}, at a ${size.overload.scale}th of ` +
+        `the rates; lines join means of ${windowSeconds} s. ` +
         'Where the reference model predicts response times, the runs match it to the microsecond.',
       file: 'overload.json',
       data: overload,
       table: rowsTable(
         ['policies', 'arrivals a second', 'service rate', 'recovers', 'as expected'],
-        overload.map(({ name, overload: settings, recovers, expected }) => [
+        overload.map(({ name, overload: settings, recovers, recovered, runs, expected }) => [
           name,
           roundToTenths(settings.arrivalRate),
           roundToTenths(settings.serviceRate),
-          recovers ? 'yes' : 'no',
+          `${recovered} of ${runs} runs`,
           recovers === expected ? 'yes' : 'no',
         ]),
       ),
