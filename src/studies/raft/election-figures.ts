@@ -11,13 +11,14 @@ import {
   orderCells,
   timeCells,
 } from './election-times.ts';
+import { measureFixedTimeout } from './fixed-timeout.ts';
 import { figure16, wideArea } from './published-elections.ts';
 import { commitCells, measureCommits, placements } from './region-commits.ts';
 import { measureSplits, splitCells, splitPoints } from './split-votes.ts';
 
 /** The number of progress steps that {@link electionFigures} reports. */
 export const electionParts =
-  splitPoints.length + wideArea.length + figure16.length + placements.length + 1;
+  splitPoints.length + wideArea.length + figure16.length + placements.length + 2;
 
 /**
  * The number of commits per placement. Latencies are fixed, so a few commits are enough to show that all take the same
@@ -44,6 +45,11 @@ export async function electionFigures(options: StudyOptions): Promise<Study<Elec
       progress(describe(point), true);
       return measure(point);
     });
+  const measureFixed = () => {
+    progress('elections with a fixed timeout', true);
+    // A run without a leader lasts for dozens of elections, so there are fewer of them.
+    return measureFixedTimeout(options.runs ?? (quick ? 20 : 200), seed);
+  };
   const data: ElectionData = {
     splits: measureEach(
       splitPoints,
@@ -66,6 +72,7 @@ export async function electionFigures(options: StudyOptions): Promise<Study<Elec
       ({ says }) => `commits between regions, ${says}`,
       (placement) => measureCommits(placement, commitsPerPlacement, seed),
     ),
+    fixedTimeout: measureFixed(),
   };
   progress('pictures and page', true);
   const cells = [

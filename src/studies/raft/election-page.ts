@@ -7,6 +7,7 @@ import type { Seed } from '../../simulator/kernel/random.ts';
 import { commandOf, sampleText } from '../study.ts';
 import { timesChart } from './election-time-chart.ts';
 import { type ElectionTimes, roundToTenths } from './election-times.ts';
+import { type FixedTimeout, randomizationChart } from './fixed-timeout.ts';
 import { type CommitRow, commitChart, expectedMs } from './region-commits.ts';
 import { formatPercent, type SplitRow, splitChart } from './split-votes.ts';
 
@@ -16,6 +17,7 @@ export interface ElectionData {
   readonly wideArea: readonly ElectionTimes[];
   readonly figure16: readonly ElectionTimes[];
   readonly commits: readonly CommitRow[];
+  readonly fixedTimeout: FixedTimeout;
 }
 
 interface ElectionPageData extends ElectionData {
@@ -29,11 +31,12 @@ export async function electionPage(data: ElectionPageData): Promise<Document> {
     title: 'Raft elections, as published and as simulated',
     summary: [
       'Raft elects a leader with randomized timeouts, and its authors measured how long that takes.',
-      'With nearly equal timeouts, candidates split the vote again and again; a range of 50 ms mostly prevents it.',
-      'The delays behind this first chart are fitted to the paper’s figure 16; the other charts have no fitted number.',
+      'With a fixed timeout, candidates split the vote again and again; with random ones, a leader is soon elected.',
+      'The delays behind the first two charts are fitted to the paper’s figure 16; the other charts have no fitted number.',
     ],
     command: commandOf('raft', data.quick),
     sections: [
+      await randomizationSection(data),
       await figure16Section(data),
       await splitVotesSection(data),
       await wideArea(data),
@@ -41,6 +44,20 @@ export async function electionPage(data: ElectionPageData): Promise<Document> {
     ],
     cells: data.cells,
   });
+}
+
+async function randomizationSection(data: ElectionPageData): Promise<Section> {
+  const { fixedTimeout: fixed, figure16: cases, seed } = data;
+  const { elected, timeoutMs, limitMs } = fixed;
+  return {
+    heading: 'Fixed and randomized timeouts',
+    text: `The leader’s last heartbeat restarts all timers at almost the same time. With a fixed timeout of ${timeoutMs} ms the other servers become candidates together, each votes for itself, and they time out together again. After ${limitMs / 1000} s, ${elected.of - elected.count} of ${elected.of} runs still had no leader.`,
+    charts: [await chart(randomizationChart(fixed, cases), 'Runs with a new leader over time')],
+    caption: `Five servers. Fixed timeout: n = ${elected.of} runs. Random timeouts: ${sampleText(cases[0]?.runs ?? 0, seed)}.`,
+    file: 'fixed-timeout.json',
+    data: fixed,
+    note: `The paper reports that elections without randomness consistently took longer than 10 s. Here ${elected.count} of ${elected.of} ended sooner: the timers start up to 2 ms apart, and messages and fsyncs take random times. The model’s clocks do not drift.`,
+  };
 }
 
 async function figure16Section({ figure16: cases, seed }: ElectionPageData): Promise<Section> {
@@ -136,7 +153,7 @@ async function commitsSection({ commits: rows, seed }: ElectionPageData): Promis
 }
 
 function timesCaption(cases: readonly ElectionTimes[], seed: Seed): string {
-  return `Curves: simulated, ${sampleText(cases[0]?.runs ?? 0, seed, 'elections')}; the bars across a curve are 95 % confidence intervals of its percentiles. Hollow marks: published percentiles.`;
+  return `Curves: simulated, ${sampleText(cases[0]?.runs ?? 0, seed, 'elections')}; the bars across a curve are 95 % confidence intervals of its percentiles. Each row shows the share of elections that have finished. Circles: published percentiles.`;
 }
 
 function timesTable(cases: readonly ElectionTimes[]): Table {

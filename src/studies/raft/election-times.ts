@@ -106,7 +106,7 @@ export function measureWideArea(
  * leader, which has the longest log, is down from then on. Of the other four servers, the two with the shorter logs
  * cannot win.
  */
-export function crashElection(setting: (typeof figure16)[number]): Election {
+export function crashElection(setting: Pick<Election, 'minTimeoutMs' | 'maxTimeoutMs'>): Election {
   return {
     servers: 5,
     failed: 1,
@@ -121,9 +121,17 @@ export function crashElection(setting: (typeof figure16)[number]): Election {
 }
 
 /**
- * Measures the time from a leader crash until a server receives a message from a new leader. The leader does nothing
- * relevant after its last heartbeat, so the crash time, uniform in the heartbeat interval, is drawn separately.
+ * The time from a leader crash until a server receives a message from a new leader; undefined if it exceeds `limitMs`.
+ * The leader does nothing relevant after its last heartbeat, so the crash time, uniform in the heartbeat interval, is
+ * drawn separately.
  */
+export function leaderlessMs(election: Election, seed: Seed, limitMs: number): number | undefined {
+  const phase = uniform(0, election.heartbeatMs);
+  const crashMs = createStreams(seed, new Digest()).duration('crash', 'leader', phase) / 1000;
+  const heardMs = firstHeartbeatMs(election, seed, crashMs + limitMs);
+  return heardMs === undefined ? undefined : heardMs - crashMs;
+}
+
 export function measureCrash(
   setting: (typeof figure16)[number],
   runs: number,
@@ -131,9 +139,10 @@ export function measureCrash(
   election: Election = crashElection(setting),
 ): ElectionTimes {
   const times = seedsOf(seed, runs).map((runSeed) => {
-    const phase = uniform(0, election.heartbeatMs);
-    const crashUs = createStreams(runSeed, new Digest()).duration('crash', 'leader', phase);
-    return firstHeartbeatMs(election, runSeed) - crashUs / 1000;
+    const ms = leaderlessMs(election, runSeed, 1e7);
+    if (ms === undefined)
+      throw new Error(`invariant broken: the election of seed ${runSeed} does not end`);
+    return ms;
   });
   const label = `timeouts ${setting.minTimeoutMs} to ${setting.maxTimeoutMs} ms`;
   const id = `${setting.minTimeoutMs}-${setting.maxTimeoutMs}`;

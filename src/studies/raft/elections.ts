@@ -133,14 +133,15 @@ export function stableSinceMs({ end, trace }: Run): number | undefined {
   return electionTimes(trace).find(({ term }) => term === context.term)?.atMs;
 }
 
-/** When a server first received a message from a new leader. */
-export function firstHeartbeatMs(election: Election, seed: Seed): number {
-  const receivedAtMs = runUntil(electionSystem, optionsOf(election, seed, 1e7), (effect, atMs) =>
+/** When a server first received a message from a new leader; undefined if none did before the horizon. */
+export function firstHeartbeatMs(
+  election: Election,
+  seed: Seed,
+  horizonMs = 1e7,
+): number | undefined {
+  return runUntil(electionSystem, optionsOf(election, seed, horizonMs), (effect, atMs) =>
     effect.type === 'step' && effect.event.type === 'AppendEntries' ? atMs : undefined,
   );
-  if (receivedAtMs === undefined)
-    throw new Error(`invariant broken: the election of seed ${seed} does not end`);
-  return receivedAtMs;
 }
 
 /** Whether the first term has a leader before the horizon. */
