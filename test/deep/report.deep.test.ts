@@ -10,6 +10,7 @@ import { type AnySystem, replay } from '../../src/index.ts';
 import { builtInSystem } from '../../src/patterns/index.ts';
 import { linkedRun } from '../../src/reports/page/run-link.ts';
 import { type ComparisonData, startPagesOf } from '../../src/studies/index.ts';
+import { halfWidthOf } from '../../src/studies/sampling.ts';
 import { hasBrowser, inspectPage } from '../reports/browser.ts';
 import { expectHeadline, expectOneFactor, headlines, onlyRow } from '../reports/headlines.ts';
 
@@ -36,17 +37,26 @@ describe('the findings', () => {
 
   test.each(Object.keys(headlines))('%s: each number is that of data.json', (id) => {
     const finding = onlyRow(data.findings, { id });
-    expect(read('index.html')).toContain(finding.says);
+    expect(read('index.html').replace(/\s/g, ' ')).toContain(finding.says.replace(/\s/g, ' '));
     expectHeadline(finding, data);
   });
 
   test('compare configurations that differ only in the named factor', () => {
-    expect(data.findings.flatMap(({ contrasts }) => contrasts)).toHaveLength(10);
+    expect(data.findings.flatMap(({ contrasts }) => contrasts)).toHaveLength(11);
     for (const finding of data.findings) expectOneFactor(finding);
   });
 
+  test('rest on at least three runs for every estimate', () => {
+    const sizes = [...read('data.json').matchAll(/"n":(\d+),"mean"/g)].map(([, n]) => Number(n));
+    expect(Math.min(...sizes)).toBeGreaterThanOrEqual(3);
+    for (const { full } of data.incidents)
+      expect(full && halfWidthOf(full)).toBeLessThanOrEqual(0.06);
+  });
+
   test('have an example in which participants really disagree', () => {
-    expect(read('index.md')).toMatch(/One of these runs: p\d.* committed; p\d.* aborted/);
+    expect(read('index.md')).toMatch(
+      /in a partition, step by step: p\d.* committed; p\d.* aborted/,
+    );
   });
 });
 
@@ -98,22 +108,23 @@ describe('the pages', () => {
     expect(markdown.replace(/#run=[\w-]+/g, '')).not.toMatch(/NaN|undefined|Infinity/);
   });
 
-  test.each(pages.slice(1))('%s begins with three sentences and a chart', (page) => {
+  test.each(pages.slice(1))('%s begins with three sentences and a figure', (page) => {
     const [, lead = '', next] = read(page.replace(/html$/, 'md')).split('\n\n');
     expect(lead.match(/\.(?= [A-Z]|$)/g)).toHaveLength(3);
-    expect(next).toMatch(/^!\[/);
+    expect(next).toMatch(page === 'fault-matrix.html' ? /^\|/ : /^!\[/);
     expect(read(page)).toContain('<a href="index.html">All findings</a>');
   });
 
   test('each cell of the protocol table opens a run that replays, and ends as the cell says', async () => {
     const [table = ''] = /<table.*?<\/table>/s.exec(read('index.html')) ?? [];
     const links = [...table.matchAll(/href="explorer\/([^"]+)\.html#run=([^"]+)">(.*?)<\/a>/g)];
-    expect(links).toHaveLength(6 * 10);
+    expect(links).toHaveLength(8 * 9);
     for (const [, name = '', link = '', text = ''] of links) {
-      const result = replay(builtInSystem(name) as AnySystem, await linkedRun(link, name));
+      const system = name.replace('-replicated', '/replicated');
+      const result = replay(builtInSystem(system) as AnySystem, await linkedRun(link, system));
       expect(result.same, `${name}: ${text}`).toBe(true);
       expect(result.violated.includes('AC1 agreement')).toBe(/split\sbrain/.test(text));
-      if (/blocks|stalls/.test(text)) expect(result.ending?.outcome).toBe('blocked');
+      if (/blocks|majority\sdecides/.test(text)) expect(result.ending?.outcome).toBe('blocked');
     }
   });
 

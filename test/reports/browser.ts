@@ -1,4 +1,4 @@
-/** Inspects a page in a browser: errors, requests, horizontal scrolling, and text contrast. */
+/** Inspects a page in a browser: errors, requests, horizontal scrolling, text contrast and the labels of charts. */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,6 +32,22 @@ export async function inspectPage(
   }
 }
 
+/** An expression for the labels of visible charts that overlap, are cut off, or are smaller than 10 px. */
+const unreadableLabels = `[...document.querySelectorAll('svg.chart')].flatMap((svg) => {
+  const frame = svg.getBoundingClientRect();
+  const labels = [...svg.querySelectorAll('text')]
+    .filter((text) => text.checkVisibility({ opacityProperty: true }) && text.textContent !== '')
+    .map((text) => ({ text, box: text.getBoundingClientRect() }));
+  const overlap = (a, b, from, to) => Math.min(a[to], b[to]) - Math.max(a[from], b[from]);
+  return labels.flatMap(({ text, box }, index) => [
+    ...(box.left < frame.left - 1 || box.right > frame.right + 1 || text.textContent.endsWith('…') ? ['cut off'] : []),
+    ...(parseFloat(getComputedStyle(text).fontSize) * frame.width / svg.viewBox.baseVal.width < 10 ? ['small'] : []),
+    ...labels.slice(0, index)
+      .filter((other) => overlap(box, other.box, 'left', 'right') > 1 && overlap(box, other.box, 'top', 'bottom') > 4)
+      .map((other) => 'over ' + other.text.textContent),
+  ].map((problem) => svg.ariaLabel + ': ' + text.textContent + ' is ' + problem));
+})`;
+
 async function inspectAt(
   chrome: Browser,
   file: string,
@@ -54,9 +70,17 @@ async function inspectAt(
     inks: [...new Set([getComputedStyle(document.body).color,
       ...[...document.querySelectorAll('svg text')].map((text) => getComputedStyle(text).fill)])],
     drawings: [...document.querySelectorAll('svg')].filter((svg) => !svg.closest('.for-narrow')).length,
-  })`)) as { scroll: number; paper: string; inks: string[]; drawings: number };
+    unreadable: ${unreadableLabels},
+  })`)) as {
+    scroll: number;
+    paper: string;
+    inks: string[];
+    drawings: number;
+    unreadable: string[];
+  };
   const label = `${scheme}, ${width} px`;
   expect(problems, label).toEqual([]);
+  expect(rendered.unreadable, label).toEqual([]);
   expect(requests, label).toEqual([url]);
   expect(rendered.scroll, label).toBeLessThanOrEqual(width);
   if (rendered.drawings > 0) expect(rendered.inks.length, label).toBeGreaterThan(1);

@@ -57,12 +57,11 @@ describe('a chart', () => {
 
 describe('a chart on a page', () => {
   const widthOf = (svg = ''): number => Number(/ width="(\d+)/.exec(svg)?.[1]);
-  const dots = intervalChart(
-    [{ row: 'a label '.repeat(9), estimate: { mean: 2, low: 1, high: 3 } }],
-    'x',
-  );
+  const dotsOf = (row: string) =>
+    intervalChart([{ row, estimate: { mean: 2, low: 1, high: 3 } }], 'x');
 
   it('has the width of the page, of a panel or of a phone, whatever its labels need', async () => {
+    const dots = dotsOf('a rather long label');
     const [wide, half] = [await chart(dots, 'dots'), await chart(dots, 'dots', panel)];
     const widths = [wide.svg, half.svg, wide.narrowSvg].map(widthOf);
     for (const [index, width] of [880, 444, 350].entries())
@@ -70,6 +69,7 @@ describe('a chart on a page', () => {
   });
 
   it('does not change how other charts are drawn, even at the same time', async () => {
+    const dots = dotsOf('a label that is cut '.repeat(4));
     const before = await chartSvg(dots, 'dots');
     const [, meanwhile] = await Promise.all([chart(dots, 'dots'), chartSvg(dots, 'dots')]);
     expect(meanwhile).toBe(before);

@@ -11,9 +11,10 @@ import {
   unlessUncertain,
   withBasis,
 } from '../../src/reports/page/cells.ts';
-import type { Estimate } from '../../src/statistics/estimate.ts';
+import { type Estimate, proportionEstimate } from '../../src/statistics/estimate.ts';
 import type { ComparisonData } from '../../src/studies/comparison.ts';
-import { contrast } from '../../src/studies/front/finding.ts';
+import { electionFinding } from '../../src/studies/front/consensus-findings.ts';
+import { contrast, estimatesText } from '../../src/studies/front/finding.ts';
 import { retryFinding, stormFinding } from '../../src/studies/front/study-findings.ts';
 import { baselineOf, type IncidentRow } from '../../src/studies/incidents/incident-data.ts';
 
@@ -87,18 +88,74 @@ describe('the effect of a policy', () => {
   test('is no finding if it is not significant', () => {
     const retries = row('retry,timeout', 0.23, estimateOf(-0.12, 0.2));
     expect(retryFinding(dataOf(...baselineRows, retries))).toBeUndefined();
-    const storm = (served: number, effect: Estimate) =>
-      stormFinding(
-        dataOf(
-          row('none', served, undefined, 'retry-storm'),
-          row('timeout', 0.3, undefined, 'retry-storm'),
-          row('breaker,timeout', 0.5, effect, 'retry-storm'),
-        ),
-      );
-    expect(storm(0.4, estimateOf(0.2, 0.1))?.says).toContain('breaker raised it from 30 % to 50 %');
-    expect(storm(0.4, estimateOf(0.2, 0.3))?.says).not.toContain('breaker');
-    expect(storm(0.9, estimateOf(0.2, 0.1))).toBeUndefined();
   });
+});
+
+describe('a retry storm', () => {
+  const findingOf = (retrying: number, budgeted: number) =>
+    stormFinding({
+      seed: 1,
+      retryStorm: {
+        settings: {
+          serviceRate: 50,
+          arrivalRate: 30,
+          frozenAt: 4,
+          freezeSeconds: 3,
+          horizonSeconds: 30,
+        },
+        afterSeconds: 20,
+        runs: 5,
+        cases: [
+          { retries: 0, mitigation: 'none', after: estimateOf(30, 2) },
+          { retries: 1, mitigation: 'none', after: estimateOf(retrying, 2) },
+          { retries: 1, mitigation: 'budget', after: estimateOf(budgeted, 2) },
+        ],
+      },
+    } as unknown as ComparisonData);
+
+  test('is a finding only if retries lower the goodput after the stall significantly', () => {
+    expect(findingOf(5, 29)?.says).toMatch(
+      /13 to 23 s after.* was 5 a second.* and 30 .*budget it was 29/,
+    );
+    expect(findingOf(5, 7)?.says).not.toContain('budget');
+    expect(findingOf(27, 29)).toBeUndefined();
+  });
+});
+
+test('the finding on elections compares a fixed timeout with a range, and needs a significant difference', () => {
+  const findingOf = (elected: number) =>
+    electionFinding({
+      seed: 1,
+      elections: {
+        fixedTimeout: { timeoutMs: 150, limitMs: 10_000, elected: proportionEstimate(elected, 20) },
+        figure16: [
+          {
+            id: '150-300',
+            runs: 300,
+            maxMs: 600,
+            rows: [{ name: 'p50', foundMs: 171, lowMs: 165, highMs: 180 }],
+          },
+        ],
+      },
+    } as unknown as ComparisonData);
+  expect(findingOf(0)?.contrasts).toMatchObject([
+    {
+      baseline: { minTimeoutMs: 150, maxTimeoutMs: 150 },
+      treatment: { minTimeoutMs: 150, maxTimeoutMs: 300 },
+    },
+  ]);
+  expect(findingOf(20)).toBeUndefined();
+});
+
+test('each interval stands beside its named value', () => {
+  const text = estimatesText([
+    ['elected', estimateOf(187, 39), 'ms'],
+    ['served', estimateOf(303, 0.1), 'ms'],
+    ['undecided', proportionEstimate(0, 60), '%', 100],
+  ]);
+  expect(text.replaceAll('\u00a0', ' ')).toContain(
+    'elected 187 ms (148 to 226); served 303 ms (± 0); undecided 0.0 % (0.0 to 6.0)',
+  );
 });
 
 test('figures are counted by their basis, and an uncertain one neither matches nor differs', () => {

@@ -99,12 +99,15 @@ export const headlines: Readonly<Record<string, (data: Data) => readonly (number
         .sort(([a, b], [c, d]) => d - c - (b - a));
       return [...(pairs[0] ?? []), ...(pairs.at(-1) ?? [])];
     },
-    metastable: (data) => [
-      (100 * 700) / 6000,
-      ...['none', 'timeout', 'breaker,timeout'].map((policy) =>
-        availabilityPercent(data, 'retry-storm', policy),
-      ),
-    ],
+    metastable({ retryStorm: { cases } }) {
+      // The mean of the time series from 20 s on, which is 13 s after the stall.
+      const lateGoodput = (retries: number, mitigation: string): number =>
+        onlyRow(cases, { retries, mitigation })
+          .goodput.slice(20)
+          .reduce((sum, { mean }) => sum + mean / 10, 0);
+      const rates = [lateGoodput(1, 'none'), lateGoodput(0, 'none'), lateGoodput(1, 'budget')];
+      return [50, 30, 3, 13, 23, ...rates];
+    },
     alerts(data) {
       const rowOf = (incident: string, alert: string) =>
         onlyRow(onlyRow(data.alerts.incidents, { incident }).alerts, { alert });
@@ -114,12 +117,11 @@ export const headlines: Readonly<Record<string, (data: Data) => readonly (number
       const fired = (incident: string) => rowOf(incident, 'InstanceDown').fired;
       return [minutes(down), minutes(flapping), fired(down), data.alerts.runs, fired(flapping)];
     },
-    elections: (data) =>
-      [155, 200].flatMap((max) => [
-        onlyRow(data.elections.figure16, { id: `150-${max}` }).curveMs[49],
-        150,
-        max,
-      ]),
+    elections({ elections: { fixedTimeout, figure16 } }) {
+      const { runs, curveMs } = onlyRow(figure16, { id: '150-300' });
+      const { timesMs, elected } = fixedTimeout;
+      return [150, elected.of - timesMs.length, elected.of, 10, 150, 300, runs, curveMs[49]];
+    },
     livelock(data) {
       const rowOf = (backOff: string) =>
         onlyRow(onlyRow(data.duels.duels, { backOff, proposers: 2 }).undecided, { afterMs: 800 })

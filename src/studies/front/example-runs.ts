@@ -50,13 +50,16 @@ export function crashSlider(seed: Seed, explored: readonly string[]): Block {
       ],
     };
   });
-  return { kind: 'slider', label: 'Crash the coordinator at', frames, initial: 4 };
+  return details('Try it: crash the coordinator of two-phase commit at any step', [
+    { kind: 'slider', label: 'Crash the coordinator at', frames, initial: 4 },
+    paragraph('p1, p2 and p3 are the participants; amber means in doubt.', 'note'),
+  ]);
 }
 
 /** The example run in which three-phase commit reaches conflicting decisions during a partition. */
 export function splitBrainRun(explored: readonly string[]): Block {
   const result = run(threePhaseCommit, { seed: 1, scenario: 'partition', trace: true });
-  return details(`One of these runs: ${decisionsText(result)}`, [
+  return details(`Three-phase commit in a partition, step by step: ${decisionsText(result)}`, [
     commitDiagram(result, 'three-phase commit in a partition'),
     storyOf(result),
     paragraph([decisionsText(result), '.', openInExplorer(runFileOf(result), explored)], 'note'),

@@ -2,8 +2,8 @@
  * The findings of the front page. Each comparison in a finding must vary exactly one factor, and show a statistically
  * significant difference.
  */
-import type { Estimate } from '../../statistics/estimate.ts';
-import { signOf } from '../interval-text.ts';
+import type { Estimate, Share } from '../../statistics/estimate.ts';
+import { differenceOf, signOf, withInterval } from '../interval-text.ts';
 
 export interface Finding {
   /** A stable identifier, such as `retries`. */
@@ -59,9 +59,20 @@ export function contrast(
   return sign && { factor, baseline: before, treatment: after, sign };
 }
 
-function differenceOf(before: Interval, after: Interval): Interval {
-  const minus = (a: number | null, b: number | null) => (a === null || b === null ? null : a - b);
-  return { low: minus(after.low, before.high), high: minus(after.high, before.low) };
+type NamedEstimate = readonly [
+  name: string,
+  estimate: Pick<Estimate, 'mean' | 'low' | 'high'> | Share,
+  unit: string,
+  scale?: number,
+];
+
+/** Names each value and puts its interval beside it: `With 95 % confidence intervals: Raft 187 ms (148 to 226); …`. */
+export function estimatesText(estimates: readonly NamedEstimate[]): string {
+  const parts = estimates.map(([name, estimate, unit, scale]) => {
+    const value = 'share' in estimate ? estimate.share : estimate.mean;
+    return `${name} ${withInterval(value, estimate, unit, scale)}`;
+  });
+  return `With 95 % confidence intervals: ${parts.join('; ')}`;
 }
 
 /** Formats confidence intervals in the given order, such as `95 % CI: 173 to 215, 8.1 to 8.4 ms`. */

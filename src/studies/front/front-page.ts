@@ -1,6 +1,9 @@
 /** The front page of the report: the protocol table, the findings of all studies, and links to their pages. */
+import { chart } from '../../reports/diagrams/charts.ts';
 import {
   type Block,
+  type Card,
+  cards,
   code,
   type Document,
   dataFile,
@@ -11,8 +14,6 @@ import {
   list,
   paragraph,
   type Text,
-  table,
-  withTone,
 } from '../../reports/page/document.ts';
 import { markdownFiles } from '../../reports/page/markdown.ts';
 import { commandLine } from '../../reports/page/study-page.ts';
@@ -20,10 +21,11 @@ import type { ComparisonData } from '../comparison.ts';
 import { describeDeployment } from '../protocols/deployment.ts';
 import type { RowLinks } from '../protocols/protocol-links.ts';
 import { commitVersusConsensus } from '../protocols/protocol-study.ts';
-import { methodNotes, protocolTable } from '../protocols/protocol-table.ts';
-import { evidenceBlocks } from './evidence.ts';
+import { methodNotes, protocolAdvice, protocolTable } from '../protocols/protocol-table.ts';
+import { evidenceCard, mismatchBlocks } from './evidence.ts';
+import type { Finding } from './finding.ts';
 import { type PageEntry, pageIndex } from './page-index.ts';
-import { findingsOf, type Topic, topics } from './topics.ts';
+import { findingsOf, sections, type Topic, topics } from './topics.ts';
 
 export interface FrontPageData {
   readonly data: ComparisonData;
@@ -41,30 +43,21 @@ export interface FrontPageData {
 
 const title = 'Which protocol should I use?';
 
-const advice: readonly (readonly [need: string, choice: string])[] = [
-  ['Replicas of the same data', 'Raft or Multi-Paxos. Both stay available while a majority is up.'],
-  [
-    'One transaction across databases',
-    'two-phase commit if it may block until the coordinator restarts; otherwise Paxos Commit, or a replicated coordinator. Three-phase commit is safe only without partitions.',
-  ],
-  [
-    'Services that cannot hold locks or prepare',
-    'a saga, if you can write compensations and tolerate dirty reads.',
-  ],
-];
-
 export async function frontPage(page: FrontPageData): Promise<Document> {
   const { data, isEarly, flag } = page;
-  const findings: Block[] = [];
-  for (const topic of topics) findings.push(...(await topicBlocks(topic, page)));
   const flags = flag === undefined ? '' : ` ${flag}`;
   return {
     title,
     blocks: [
       ...overviewBlocks(page),
       ...(isEarly
-        ? [paragraph('The studies are still running. Reload this page in a minute.', 'equal')]
-        : [...findings, ...evidenceBlocks(data), ...indexBlocks(page)]),
+        ? [
+            paragraph(
+              'The rest of the report is still being measured. Reload this page in a minute.',
+              'equal',
+            ),
+          ]
+        : [...(await findingBlocks(page)), ...indexBlocks(page)]),
     ],
     footer: [
       ['Written by ', commandLine(`compare --out report${flags}`), ', which ', code('npm start')],
@@ -99,28 +92,58 @@ function overviewBlocks({ data: { protocols, claims }, links }: FrontPageData): 
         ['. Data: ', dataFile('protocols.json', protocols), '.'],
       ],
     ),
-    list(advice.map(([need, choice]) => [withTone('neutral', `${need}:`), ` ${choice}`])),
+    protocolAdvice,
     details('How each column is measured', methodNotes(protocols)),
   ];
 }
 
-async function topicBlocks(topic: Topic, page: FrontPageData): Promise<readonly Block[]> {
-  const { data, explored, files } = page;
-  const finding = topic.finding(data);
-  if (finding === undefined) return [];
-  const picture = await topic.picture?.(data, explored);
+async function findingBlocks(page: FrontPageData): Promise<readonly Block[]> {
+  const blocks: Block[] = [];
+  for (const [section, name] of Object.entries(sections)) {
+    const supported = topics.filter(
+      (topic) => topic.section === section && topic.finding(page.data),
+    );
+    const sectionCards = [
+      ...(section === 'evidence' ? [evidenceCard(page.data)] : []),
+      ...(await Promise.all(supported.map((topic) => cardOf(topic, page)))),
+    ].sort((a, b) => Number(b.isWide === true) - Number(a.isWide === true));
+    const runs = supported.flatMap(({ run }) => run?.(page.data, page.explored) ?? []);
+    if (sectionCards.length > 0) blocks.push(heading(name), cards(sectionCards), ...runs);
+  }
+  return [...blocks, ...mismatchBlocks(page.data)];
+}
+
+/** A finding: its claim, what shows it, its page, and, collapsed, its sample, intervals, command and data. */
+async function cardOf(topic: Topic, page: FrontPageData): Promise<Card> {
+  const { data, files } = page;
+  const { isWide = false, legend } = topic;
+  const finding = topic.finding(data) as Finding;
+  const [label = '', specOf] = topic.chart ?? [];
+  const spec = specOf?.(data);
+  const shown = spec ? await chart(spec, label, { isPanel: !isWide }) : topic.table?.(data);
   const name = topic.dataName ?? topic.file.replace('.html', '.json');
-  const caption: Text = [
-    topic.legend === undefined ? '' : `${topic.legend} `,
-    [`${finding.basis}. Repeat it: `, commandLine(finding.command)],
-    ['. Data: ', dataFile(name, topic.data(data)), '.'],
-  ];
   const entry = pageIndex.find(({ file }) => file === topic.file);
-  return [
-    heading(finding.title),
-    paragraph([finding.says, entry === undefined ? '' : [' More: ', pageLink(entry, files), '.']]),
-    picture === undefined ? paragraph(caption, 'note') : figure([picture], caption),
-  ];
+  return {
+    title: finding.title,
+    isWide,
+    blocks: [
+      paragraph([
+        // A number stays on one line with its unit.
+        finding.says.replace(/(\d) (%|ms\b|s\b)/g, '$1\u00a0$2'),
+        entry === undefined ? '' : [' More: ', pageLink(entry, files), '.'],
+      ]),
+      ...(shown === undefined ? [] : [legend === undefined ? shown : figure([shown], legend)]),
+      details('Runs, intervals and data', [
+        paragraph(
+          [
+            [`${finding.basis}. Repeat it: `, commandLine(finding.command)],
+            ['. Data: ', dataFile(name, topic.data(data)), '.'],
+          ],
+          'note',
+        ),
+      ]),
+    ],
+  };
 }
 
 /** A link to the page if it was written; otherwise the command that generates it. */
@@ -131,15 +154,7 @@ function pageLink({ file, title: name, command }: PageEntry, files: readonly str
 function indexBlocks({ files }: FrontPageData): readonly Block[] {
   return [
     heading('All studies'),
-    table('All pages', pageIndex, [
-      { head: 'question', cell: ({ question }) => question },
-      {
-        head: 'page',
-        cell: ({ file, title: name }) =>
-          file !== undefined && files.includes(file) ? link(file, name) : name,
-      },
-      { head: 'made by', cell: ({ command }) => commandLine(command) },
-    ]),
+    list(pageIndex.map((entry) => [entry.question, ' ', pageLink(entry, files)])),
     paragraph([
       ['To model your own system, start with ', commandLine('init'), '. '],
       ['For the lessons and labs on these protocols, run ', commandLine('site'), '.'],
@@ -156,7 +171,12 @@ function findingsFile(data: ComparisonData): Text {
   ]);
   const [file] = markdownFiles('findings', {
     title: 'Findings',
-    blocks: [...blocks, ...evidenceBlocks(data)],
+    blocks: [
+      ...blocks,
+      heading(sections.evidence),
+      ...evidenceCard(data).blocks,
+      ...mismatchBlocks(data),
+    ],
     footer: 'Written by Counterpoint.',
   });
   return { kind: 'download', name: 'findings.md', content: file?.text ?? '' };

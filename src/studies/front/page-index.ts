@@ -59,7 +59,13 @@ export const pageIndex: readonly PageEntry[] = [
   },
   {
     question: 'Why does an overload persist after its cause is gone?',
-    title: 'Retries and overload',
+    title: 'Retry storms',
+    file: 'retry-storm.html',
+    command: 'compare retry-storm',
+  },
+  {
+    question: 'Do backoff, retry budgets and hedging behave as published?',
+    title: 'Backoff and tail latency',
     file: 'resilience.html',
     command: 'compare resilience',
   },

@@ -1,22 +1,25 @@
 /** Generates everything that `npm start` writes: the protocol table, all studies, and the front page. */
 import { contradictsClaim } from '../../reports/page/cells.ts';
-import { withLink } from '../../reports/page/page.ts';
+import { withPages } from '../../reports/page/frame.ts';
+import { reportHeader, withHeader } from '../../reports/page/header.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import { matrixSystems } from '../commit/matrix-study.ts';
 import {
   type CompareOptions,
   type Comparison,
   type ComparisonData,
+  type ComparisonPage,
   type PlainOptions,
   renderPages,
 } from '../comparison.ts';
 import { incidentNames, mergeIncidents } from '../incidents/incident-figures.ts';
 import { deploymentFrom } from '../protocols/deployment.ts';
-import { measureProtocols, sampleSizes } from '../protocols/measure-protocols.ts';
+import { measureGroups, sampleSizes } from '../protocols/measure-protocols.ts';
 import { runLinks } from '../protocols/protocol-links.ts';
 import { protocolSystems } from '../protocols/protocol-study.ts';
 import { studyExamples, withExample } from '../study-examples.ts';
-import { frontPage } from './front-page.ts';
+import { type FrontPageData, frontPage } from './front-page.ts';
+import { pageIndex } from './page-index.ts';
 import { findingsOf } from './topics.ts';
 
 /** Runs a comparison. `twoPhaseFile` replaces `index.html` as the name of the page on two-phase commit. */
@@ -26,17 +29,18 @@ interface ReportStudy {
   readonly name: string;
   readonly file: string;
   readonly key: keyof ComparisonData;
-  /** The study's approximate CPU time in seconds. For the incident study, the time per incident. */
+  /** The study's approximate CPU time in seconds. */
   readonly weight: number;
 }
 
 const defaultStudies: readonly ReportStudy[] = [
-  { name: 'incidents', file: 'incidents.html', key: 'incidents', weight: 2 },
+  { name: 'incidents', file: 'incidents.html', key: 'incidents', weight: 40 },
   { name: 'latency', file: 'latency.html', key: 'latency', weight: 9 },
   { name: 'orders', file: 'orders.html', key: 'orders', weight: 4 },
-  { name: 'orchestrators', file: 'orchestrators.html', key: 'orchestrators', weight: 17 },
-  { name: 'alerts', file: 'alerts.html', key: 'alerts', weight: 3 },
-  { name: 'raft', file: 'elections.html', key: 'elections', weight: 5 },
+  { name: 'orchestrators', file: 'orchestrators.html', key: 'orchestrators', weight: 26 },
+  { name: 'retry-storm', file: 'retry-storm.html', key: 'retryStorm', weight: 4 },
+  { name: 'alerts', file: 'alerts.html', key: 'alerts', weight: 4 },
+  { name: 'raft', file: 'elections.html', key: 'elections', weight: 6 },
   { name: 'paxos', file: 'duels.html', key: 'duels', weight: 4 },
   { name: 'etcd', file: 'etcd.html', key: 'validation', weight: 2 },
 ];
@@ -50,8 +54,8 @@ function studiesOf(quick: boolean, full: boolean): readonly ReportStudy[] {
   ];
 }
 
-/** The CPU time in seconds of the incidents that take much longer to simulate, because they send many more messages. */
-const longIncidents: Readonly<Record<string, number>> = { 'retry-storm': 6, overload: 4 };
+/** Incidents that need many runs or send many messages. Each of these lists is a job, and the other incidents are one. */
+const longIncidents = [['retry-storm'], ['dependency-slow', 'overload']];
 
 /** A comparison that one thread can run independently. */
 interface Job {
@@ -61,22 +65,22 @@ interface Job {
 }
 
 /**
- * Splits the studies into jobs, longest study first, so that threads finish at about the same time. Each incident is a
- * separate job; these jobs stay adjacent, so that few threads have to compile their code.
+ * Splits the studies into jobs, longest study first, so that threads finish at about the same time. The jobs of the
+ * incidents stay adjacent, so that few threads have to compile their code.
  */
 function jobsOf(studies: readonly ReportStudy[], shared: PlainOptions): readonly Job[] {
-  const jobs = studies.flatMap((study): readonly Job[] => {
-    const options: PlainOptions = { ...shared, systems: [study.name] };
-    if (study.name !== 'incidents') return [{ study, options, weight: study.weight }];
-    return incidentNames.map((incident) => ({
-      study,
-      options: { ...options, incidents: [incident] },
-      weight: longIncidents[incident] ?? study.weight,
-    }));
-  });
-  const totalOf = ({ study }: Job): number =>
-    jobs.reduce((sum, job) => sum + (job.study === study ? job.weight : 0), 0);
-  return jobs.toSorted((a, b) => totalOf(b) - totalOf(a) || b.weight - a.weight);
+  return studies
+    .toSorted((a, b) => b.weight - a.weight)
+    .flatMap((study): readonly Job[] => {
+      const options: PlainOptions = { ...shared, systems: [study.name] };
+      if (study.name !== 'incidents') return [{ study, options, weight: study.weight }];
+      const others = incidentNames.filter((name) => !longIncidents.flat().includes(name));
+      return [...longIncidents, others].map((incidents, _, { length }) => ({
+        study,
+        options: { ...options, incidents },
+        weight: study.weight / length,
+      }));
+    });
 }
 
 const frontFile = 'index.html';
@@ -100,40 +104,14 @@ export async function withFrontPage(
   options: CompareOptions,
   compare: Compare,
 ): Promise<Comparison> {
-  const { quick = false, full = false, seed = 1, explorer = false, participants = 2 } = options;
+  const { quick = false, full = false, seed = 1, explorer = false } = options;
   const studies = studiesOf(quick, full);
   const jobs = jobsOf(studies, { seed, quick: !full, explorer });
   const work = startJobs(jobs, options);
 
-  const sizes = full ? sampleSizes.full : sampleSizes.quick;
-  const table = measureProtocols(deploymentFrom({}), sizes, seed, (name) => work.report(name));
-  const protocols = table.data;
-  const shared = {
-    links: explorer ? runLinks(table) : undefined,
-    flag: quick ? '--quick' : full ? '--full' : undefined,
-  } as const;
+  const flag = quick ? '--quick' : full ? '--full' : undefined;
+  const { protocols, links } = await measureTable(options, flag, work.report);
   const tableSystems = explorer ? protocolSystems : [];
-  if (options.early !== undefined && !quick) {
-    const data: ComparisonData = {
-      counterpoint: 'comparison',
-      version: 2,
-      seed,
-      quick,
-      participants,
-      matrix: [],
-      claims: [],
-      cells: [],
-      protocols,
-    };
-    const page = await frontPage({
-      ...shared,
-      data,
-      files: [],
-      isEarly: true,
-      explored: tableSystems,
-    });
-    await options.early(renderPages(frontFile, page).pages);
-  }
 
   const commit = await compare(
     { ...options, progress: ({ what, done, of }) => done < of && work.report(what, done, of) },
@@ -174,14 +152,11 @@ export async function withFrontPage(
   const files = pages.map(({ file }) => file);
   const index = renderPages(
     frontFile,
-    await frontPage({ ...shared, data, files, isEarly: false, explored }),
+    await frontPage({ links, flag, data, files, isEarly: false, explored }),
   );
   work.report('done', 1, 1);
   return {
-    pages: [
-      ...index.pages,
-      ...pages.map(({ file, html }) => ({ file, html: withLink(html, frontFile, 'All findings') })),
-    ],
+    pages: withNavigation([...index.pages, ...pages]),
     files: [index, commit, ...studyResults].flatMap((result) => result.files),
     explored,
     data,
@@ -189,6 +164,55 @@ export async function withFrontPage(
     findings,
     isEqual: !cells.some(contradictsClaim),
   };
+}
+
+/** Measures the protocol table, and writes a preliminary front page after each group of its rows. */
+async function measureTable(
+  options: CompareOptions,
+  flag: FrontPageData['flag'],
+  report: (message: string) => void,
+) {
+  const { quick = false, full = false, seed = 1, explorer = false, participants = 2 } = options;
+  const sizes = full ? sampleSizes.full : sampleSizes.quick;
+  const tables = [];
+  for (const table of measureGroups(deploymentFrom({}), sizes, seed, (name) => report(name))) {
+    const [protocols, links] = [table.data, explorer ? runLinks(table) : undefined];
+    tables.push({ protocols, links });
+    if (options.early === undefined || quick) continue;
+    const data: ComparisonData = {
+      counterpoint: 'comparison',
+      version: 2,
+      seed,
+      quick,
+      participants,
+      matrix: [],
+      claims: [],
+      cells: [],
+      protocols,
+    };
+    const explored = explorer ? protocolSystems : [];
+    const page = await frontPage({ links, flag, data, files: [], isEarly: true, explored });
+    await options.early(withNavigation(renderPages(frontFile, page).pages));
+  }
+  return tables.at(-1) as (typeof tables)[number];
+}
+
+/** Gives each page the header of the report, and a sidebar with all these pages. */
+function withNavigation(pages: readonly ComparisonPage[]): readonly ComparisonPage[] {
+  const studies = pageIndex.flatMap(({ title, file }) =>
+    pages.filter((page) => page.file === file).map((page) => ({ text: title, href: page.file })),
+  );
+  const groups = [
+    { title: 'Report', pages: [{ text: 'All findings', href: frontFile }] },
+    ...(studies.length === 0 ? [] : [{ title: 'Studies', pages: studies }]),
+  ];
+  return pages.map(({ file, html }) => {
+    const marked = groups.map(({ title, pages: links }) => ({
+      title,
+      pages: links.map((link) => ({ ...link, isCurrent: link.href === file })),
+    }));
+    return { file, html: withHeader(withPages(html, marked), reportHeader('')) };
+  });
 }
 
 /** The approximate CPU seconds of this thread's own work: the protocol table and the commit studies. */

@@ -1,10 +1,11 @@
 /** Findings on orders, orchestrators, resilience policies and alerts. */
 import type { ComparisonData } from '../comparison.ts';
 import type { IncidentRow } from '../incidents/incident-data.ts';
-import { incidentDescriptions } from '../incidents/incident-labels.ts';
+import { incidentDescriptions, incidentLabel } from '../incidents/incident-labels.ts';
 import type { OrderRow } from '../orders/order-data.ts';
-import { sampleText } from '../study.ts';
-import { type Contrast, contrast, type Finding, intervalsText } from './finding.ts';
+import type { StormCase } from '../resilience/retry-storm-data.ts';
+import { sampleRangeText, sampleText } from '../study.ts';
+import { contrast, estimatesText, type Finding } from './finding.ts';
 
 export function orderFinding({ orders, seed }: ComparisonData): Finding | undefined {
   const [saga, locking] = ['saga', '2pc'].map((name) =>
@@ -30,7 +31,11 @@ export function orderFinding({ orders, seed }: ComparisonData): Finding | undefi
     id: 'locks',
     title: 'A saga holds locks for less time than two-phase commit, and gives up isolation',
     says: `An order locked each row for ${lockingLockMs} on average with two-phase commit, and for ${sagaLockMs} with a saga. In exchange, other orders could read the saga’s steps for ${exposed} while they might still be compensated, and every such step needs a compensation.`,
-    basis: `${sampleText(orders.runs, seed)}. ${intervalsText(values, 'ms')}`,
+    basis: `${sampleText(orders.runs, seed)}. ${estimatesText([
+      ['lock time with two-phase commit', locking.perOrder.rowLockMs, 'ms'],
+      ['with a saga', saga.perOrder.rowLockMs, 'ms'],
+      ['the saga’s steps in doubt', saga.perOrder.inDoubtMs, 'ms'],
+    ])}`,
     command: 'compare orders --quick',
     contrasts: [difference],
   };
@@ -50,7 +55,10 @@ export function orchestratorFinding({ orchestrators, seed }: ComparisonData): Fi
     id: 'orchestrators',
     title: 'Replicated orchestrators wait for an election, a single one for its restart',
     says: `The active orchestrator was down for half a second. With a single one, clients got no response for ${single.interval.mean.toFixed(0)} ms; with three replicated by Raft, for ${replicated.interval.mean.toFixed(0)} ms. Replication helps only if a restart takes longer than the election timeout.`,
-    basis: `${sampleText(single.interval.n, seed)}. ${intervalsText([single.interval, replicated.interval], 'ms')}`,
+    basis: `${sampleText(single.interval.n, seed)}. ${estimatesText([
+      ['one orchestrator', single.interval, 'ms'],
+      ['three with Raft', replicated.interval, 'ms'],
+    ])}`,
     command: 'compare orchestrators --quick',
     contrasts: [difference],
   };
@@ -99,35 +107,52 @@ export function retryFinding({ incidents = [], seed }: ComparisonData): Finding 
         ? 'Retries raise availability in one incident and lower it in another'
         : `Retries ${best ? 'raised' : 'lowered'} availability`,
     says: sentences.join(' '),
-    basis: `${sampleText(extremes[0].effect.n, seed)}; the largest effects among all incidents. ${intervalsText(
+    basis: `${sampleRangeText(
       extremes.map(({ effect }) => effect),
-      'points of difference',
-      100,
+      seed,
+    )}; the largest effects among all incidents. ${estimatesText(
+      extremes.map(({ scenario, effect }) => [
+        `${incidentLabel(scenario)}, a change of`,
+        effect,
+        'points',
+        100,
+      ]),
     )}`,
     command: 'compare incidents --quick',
     contrasts: extremes.map(({ found }) => found),
   };
 }
 
-/** The fraction of the time for which the service is slow in the incident `retry-storm`: 0.7 of 6 seconds. */
-const slowShare = 0.7 / 6;
-
-export function stormFinding({ incidents = [], seed }: ComparisonData): Finding | undefined {
-  const rowOf = (policy: string) =>
-    incidents.find((row) => row.scenario === 'retry-storm' && row.policy === policy);
-  const availability = rowOf('none')?.full;
-  if (!availability || availability.high === null || availability.high >= 1 - slowShare)
-    return undefined;
-  const breaker = policyEffect(incidents, rowOf('breaker,timeout'), 'breaker');
-  const mitigation = breaker?.found.sign === 'more' ? breaker : undefined;
-  const contrasts: readonly Contrast[] = mitigation ? [mitigation.found] : [];
+/** The finding on goodput long after a stall, with and without a retry. */
+export function stormFinding({ retryStorm: storm, seed }: ComparisonData): Finding | undefined {
+  const caseOf = (retries: number, mitigation: StormCase['mitigation']) =>
+    storm?.cases.find((entry) => entry.retries === retries && entry.mitigation === mitigation);
+  const [without, retrying, budgeted] = [caseOf(0, 'none'), caseOf(1, 'none'), caseOf(1, 'budget')];
+  if (!storm || !without || !retrying || !budgeted) return undefined;
+  const armOf = ({ retries, mitigation, after }: StormCase) => ({
+    configuration: { retries, mitigation },
+    interval: after,
+  });
+  const harm = contrast('retries', armOf(without), armOf(retrying));
+  if (harm?.sign !== 'less') return undefined;
+  const cure = contrast('mitigation', armOf(retrying), armOf(budgeted));
+  const isCured = cure?.sign === 'more';
+  const { serviceRate, arrivalRate, frozenAt, freezeSeconds, horizonSeconds } = storm.settings;
+  const [from, to] = [storm.afterSeconds, horizonSeconds].map(
+    (seconds) => seconds - frozenAt - freezeSeconds,
+  );
+  const rate = ({ after }: StormCase): string => after.mean.toFixed(0);
   return {
     id: 'metastable',
     title: 'A retry storm outlasts its cause: a metastable failure',
-    says: `The service was slow for ${percent(slowShare)} of the time, and users retried. Without any policy, availability over the whole time was ${percent(availability.mean)}.${mitigation ? ` With a timeout, adding a circuit breaker raised it ${mitigation.change}.` : ''}`,
-    basis: `${sampleText(availability.n, seed)}. ${intervalsText([availability], '%', 100)}${mitigation ? `; of the breaker’s effect, ${intervalsText([mitigation.effect], 'points', 100)}` : ''}`,
-    command: 'compare incidents --quick',
-    contrasts,
+    says: `A server that can handle ${serviceRate} calls a second got ${arrivalRate}, and stalled for ${freezeSeconds} s. From ${from} to ${to} s after the stall had ended, goodput was ${rate(retrying)} a second if clients retried once, and ${rate(without)} if they did not.${isCured ? ` With a retry budget it was ${rate(budgeted)}.` : ''}`,
+    basis: `${sampleText(storm.runs, seed)}. ${estimatesText([
+      ['goodput with one retry', retrying.after, 'a second'],
+      ['without', without.after, 'a second'],
+      ['with the budget', budgeted.after, 'a second'],
+    ])}`,
+    command: 'compare retry-storm --quick',
+    contrasts: isCured ? [harm, cure] : [harm],
   };
 }
 
@@ -150,7 +175,10 @@ export function alertFinding({ alerts, seed }: ComparisonData): Finding | undefi
     id: 'alerts',
     title: 'Alerts detect a flapping link later than an outage',
     says: `The error-rate alert fired ${minutes(down)} minutes into an outage of the payment service, and ${minutes(flapping)} minutes after its link began to flap. The instance-down alert fired in ${down.fired} of ${alerts.runs} runs of the outage, and in ${flapping.fired} with the flapping link.`,
-    basis: `${sampleText(alerts.runs, seed)}. ${intervalsText([down.interval, flapping.interval], 'minutes', 1 / 60_000)}`,
+    basis: `${sampleText(alerts.runs, seed)}. ${estimatesText([
+      ['outage', down.interval, 'min', 1 / 60_000],
+      ['flapping link', flapping.interval, 'min', 1 / 60_000],
+    ])}`,
     command: 'compare alerts --quick',
     contrasts: [difference],
   };

@@ -1,17 +1,22 @@
 /** The findings of the front page in order, each with its picture, its data and its detail page. */
-import type { TopLevelSpec } from 'vega-lite';
-import { chart } from '../../reports/diagrams/charts.ts';
+import type { ChartSpec } from '../../reports/diagrams/charts.ts';
 import type { Block } from '../../reports/page/document.ts';
 import { detectionChart } from '../alerts/alert-study-page.ts';
+import { doubtChart } from '../commit/doubt-sweep.ts';
 import type { ComparisonData } from '../comparison.ts';
 import { policiesChart } from '../incidents/incident-charts.ts';
-import { outageChart, placementChart } from '../latency/latency-charts.ts';
+import { outageChart, regionChart } from '../latency/latency-charts.ts';
 import { responsesCaption, responsesChart } from '../orchestrators/orchestrator-page.ts';
-import { locksChart } from '../orders/order-page.ts';
+import { locksChart, locksLegend } from '../orders/order-page.ts';
+import { livelockChart } from '../paxos/duel-charts.ts';
+import { randomizationChart } from '../raft/fixed-timeout.ts';
+import { stormChart } from '../resilience/retry-storm-page.ts';
 import { failoverChart } from '../validation/validation-page.ts';
 import { crashFinding, partitionFinding } from './commit-findings.ts';
+import { duelFinding, electionFinding, validationFinding } from './consensus-findings.ts';
 import { crashSlider, splitBrainRun } from './example-runs.ts';
 import type { Finding } from './finding.ts';
+import { outcomeTable } from './outcome-table.ts';
 import {
   alertFinding,
   orchestratorFinding,
@@ -19,22 +24,29 @@ import {
   retryFinding,
   stormFinding,
 } from './study-findings.ts';
-import {
-  duelFinding,
-  electionFinding,
-  outageFinding,
-  quorumFinding,
-  validationFinding,
-} from './time-findings.ts';
+import { outageFinding, quorumFinding } from './time-findings.ts';
+
+/** The headings under which the findings stand, in the order of the page. */
+export const sections = {
+  commit: 'Atomic commit',
+  consensus: 'Consensus',
+  orchestration: 'Sagas and orchestrators',
+  faults: 'Retries and monitoring',
+  evidence: 'How far can you trust this?',
+} as const;
 
 export interface Topic {
+  readonly section: keyof typeof sections;
+  /** A wide finding takes the whole width of the page and leads its section. The others take half of it. */
+  readonly isWide?: boolean;
   /** Computes the finding; undefined if the data do not support it. */
   readonly finding: (data: ComparisonData) => Finding | undefined;
-  readonly picture?: (
-    data: ComparisonData,
-    explored: readonly string[],
-  ) => Block | Promise<Block> | undefined;
-  /** How to read the picture. */
+  /** What shows the finding: a chart with its accessible name, or else a table. */
+  readonly chart?: readonly [label: string, (data: ComparisonData) => ChartSpec | undefined];
+  readonly table?: (data: ComparisonData) => Block;
+  /** An example run, collapsed. It needs the whole width, so it follows the cards of the section. */
+  readonly run?: (data: ComparisonData, explored: readonly string[]) => Block;
+  /** How to read the chart or the table. */
   readonly legend?: string;
   readonly data: (data: ComparisonData) => unknown;
   /** The name of the data file. Default: derived from the name of the page. */
@@ -42,93 +54,126 @@ export interface Topic {
   readonly file: string;
 }
 
-const chartIfAny = (label: string, spec: TopLevelSpec | undefined) => spec && chart(spec, label);
-
 export const topics: readonly Topic[] = [
   {
+    section: 'commit',
     finding: crashFinding,
-    picture: ({ seed }, explored) => crashSlider(seed, explored),
-    legend: 'p1, p2 and p3 are the participants; amber means in doubt.',
+    chart: ['Time in doubt by time of the crash', ({ doubt }) => doubt && doubtChart(doubt)],
+    run: ({ seed }, explored) => crashSlider(seed, explored),
+    legend: 'Each mark is one run. In the shaded window, a crash leaves the participants in doubt.',
     data: ({ doubt }) => doubt,
     file: 'two-phase-commit.html',
   },
   {
+    section: 'commit',
     finding: partitionFinding,
-    picture: (_, explored) => splitBrainRun(explored),
+    table: ({ matrix }) => outcomeTable(matrix),
+    legend:
+      'Two-phase commit waits when it cannot tell what was decided. Three-phase commit goes on, and is right only if the silent nodes have crashed.',
+    run: (_, explored) => splitBrainRun(explored),
     data: ({ matrix }) => matrix,
     file: 'fault-matrix.html',
   },
   {
+    section: 'evidence',
     finding: validationFinding,
-    picture: ({ validation }) => {
-      const row = validation?.rows.at(-1);
-      return chartIfAny('Failover times, measured and predicted', row && failoverChart(row));
-    },
+    chart: [
+      'Failover times, measured and predicted',
+      ({ validation }) => validation?.rows.slice(-1).map(failoverChart)[0],
+    ],
     data: ({ validation }) => validation,
     file: 'etcd.html',
   },
   {
+    section: 'consensus',
     finding: quorumFinding,
-    picture: ({ latency }) =>
-      chartIfAny(
-        'Latency on two continents',
-        latency && placementChart(latency.places, 'two continents'),
-      ),
-    legend: 'Short lines: the formulas of the papers for the measured latencies.',
-    data: ({ latency }) => latency?.places,
+    chart: ['Latency across regions', ({ latency }) => latency && regionChart(latency.regions)],
+    data: ({ latency }) => latency?.regions,
+    dataName: 'regions.json',
     file: 'latency.html',
   },
   {
+    section: 'consensus',
     finding: outageFinding,
-    picture: ({ latency }) =>
-      chartIfAny('Availability around a crash', latency && outageChart(latency.outages, 'crash')),
+    chart: [
+      'Availability around a crash',
+      ({ latency }) => latency && outageChart(latency.outages, 'crash'),
+    ],
     legend: 'Blue: the share of requests that succeed within 100 ms. Grey: the leader is down.',
     data: ({ latency }) => latency?.outages,
     dataName: 'outages.json',
     file: 'latency.html',
   },
   {
+    section: 'orchestration',
     finding: orderFinding,
-    picture: ({ orders }) =>
-      chartIfAny('How long a row is locked', orders && locksChart(orders.rows)),
+    chart: [
+      'How long rows are locked and steps in doubt',
+      ({ orders }) => orders && locksChart(orders.rows),
+    ],
+    legend: locksLegend,
     data: ({ orders }) => orders?.rows,
     file: 'orders.html',
   },
   {
+    section: 'orchestration',
     finding: orchestratorFinding,
-    picture: ({ orchestrators }) =>
-      chartIfAny('Responses over time', orchestrators && responsesChart(orchestrators.rows)),
+    chart: [
+      'Responses over time',
+      ({ orchestrators }) => orchestrators && responsesChart(orchestrators.rows),
+    ],
     legend: responsesCaption,
     data: ({ orchestrators }) => orchestrators?.rows,
     file: 'orchestrators.html',
   },
   {
+    section: 'faults',
     finding: retryFinding,
-    picture: ({ incidents }) =>
-      chartIfAny('Effect of one policy', incidents && policiesChart(incidents)),
+    chart: ['Effect of one policy', ({ incidents }) => incidents && policiesChart(incidents)],
     legend:
-      'Each policy is added to a timeout, and compared with the timeout alone. Availability: requests with a full response within a second.',
+      'Each policy is added to a timeout. Availability: requests with a full response within a second.',
     data: ({ incidents }) => incidents,
     file: 'incidents.html',
   },
   {
+    section: 'faults',
+    isWide: true,
     finding: stormFinding,
-    data: ({ incidents }) => incidents?.filter(({ scenario }) => scenario === 'retry-storm'),
-    file: 'resilience.html',
+    chart: [
+      'Goodput over time around a stall',
+      ({ retryStorm }) => retryStorm && stormChart(retryStorm, ['none']),
+    ],
+    legend:
+      'Goodput counts the responses that arrive before their timeout. Bands: 95 % confidence intervals.',
+    data: ({ retryStorm }) => retryStorm?.cases,
+    file: 'retry-storm.html',
   },
   {
+    section: 'faults',
     finding: alertFinding,
-    picture: ({ alerts }) =>
-      chartIfAny('Minutes until each alert fires', alerts && detectionChart(alerts)),
+    chart: ['Minutes until each alert fires', ({ alerts }) => alerts && detectionChart(alerts)],
     data: ({ alerts }) => alerts?.incidents,
     file: 'alerts.html',
   },
   {
+    section: 'consensus',
     finding: electionFinding,
-    data: ({ elections }) => elections?.figure16,
+    chart: [
+      'Runs with a new leader over time',
+      ({ elections }) =>
+        elections && randomizationChart(elections.fixedTimeout, elections.figure16),
+    ],
+    data: ({ elections }) => elections && [...elections.figure16, elections.fixedTimeout],
     file: 'elections.html',
   },
-  { finding: duelFinding, data: ({ duels }) => duels?.duels, file: 'duels.html' },
+  {
+    section: 'consensus',
+    finding: duelFinding,
+    chart: ['Undecided runs over time', ({ duels }) => duels && livelockChart(duels.duels)],
+    legend: 'Marks: simulated, with 95 % confidence intervals. Lines: a reference model.',
+    data: ({ duels }) => duels?.duels,
+    file: 'duels.html',
+  },
 ];
 
 export function findingsOf(data: ComparisonData): readonly Finding[] {
