@@ -61,12 +61,10 @@ function statementLabel(message: Message): string | undefined {
   return kind && table && `${kind} ${table}`;
 }
 
-export const designDisplay = displayOf();
-
-function displayOf({ build }: Partial<Design> = {}): Display {
+export function designDisplay({ build }: Design): Display {
   const codeDisplay: MachineDisplay = ({ context, node }, _, parameters) => {
     const { key = node } = context as { readonly key?: string };
-    const program = build?.(parameters).programs.find(({ id }) => id === key);
+    const program = build(parameters).programs.find(({ id }) => id === key);
     return { lists: { steps: stepCells(program, context as Position) } };
   };
   return {

@@ -42,7 +42,7 @@ export function messageLevel(
     fairRestarts: true,
     // The keys of calls rise forever while a worker polls, which is no progress.
     progress: toDesignView,
-    display: designDisplay,
+    display: designDisplay(design),
     ...(description !== undefined && { description }),
     ...(scenarios && { scenarios }),
     ...(sweeps && { sweeps }),
