@@ -131,7 +131,7 @@ test('a design declares a sweep, and real services take one', async () => {
   const [once, often] = availabilities(await sweep('design.mts --quick'));
   expect([Number(once) < 0.8, often]).toEqual([true, 1]);
   const system = 'docs/examples/real-services/system.ts';
-  const options = splitArguments('--set sendsKey=true,false --runs 2 --workers 2 --json --out');
+  const options = splitArguments('--set sendsKey=true,false --runs 2 --workers 1 --json --out');
   const { code, printed } = await runProgram(['compare', system, ...options, folder.file('real')]);
   expect([code, ...availabilities(JSON.parse(printed))]).toEqual([0, 1, 1]);
 });
@@ -164,7 +164,7 @@ test.each(
     ['service --set calls=1,2 --objective calls<=3', 'takes no bound'],
     ['page.mts --sweep label', 'did you mean "labels"'],
     ['service --scenario calm', 'has no scenario "calm"'],
-    ['service --faults nonsense', 'nonsense'],
+    ['service --set calls=1,2 --faults nonsense', 'nonsense'],
     ['service --shard 1/2', 'needs --parts'],
     ['service --quick --runs 9', 'give one of them'],
     ['page.mts --full', '--runs'],

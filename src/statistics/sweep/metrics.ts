@@ -1,4 +1,5 @@
 /** The metrics of a sweep. Each is computed from the pooled requests of some runs, never as an average of runs. */
+import { proportionEstimate } from '../estimate.ts';
 import type { RunSample } from './samples.ts';
 
 type Runs = readonly RunSample[];
@@ -13,6 +14,11 @@ export interface Metric {
   observations(runs: Runs): number;
   /** The fewest observations from which the metric can be estimated: 100 for the 99th percentile. */
   readonly minObservations: number;
+  /** The confidence interval if all observations were independent. A limit is null if they are too few for one. */
+  ifIndependent?(
+    runs: Runs,
+    confidence: number,
+  ): { readonly low: number | null; readonly high: number | null };
 }
 
 type Count = (run: RunSample) => number;
@@ -26,33 +32,58 @@ function ratio(label: string, unit: Metric['unit'], count: Count, per: Count): M
     const total = observations(runs);
     return total === 0 ? null : sum(runs, count) / total;
   };
-  return { label, unit, value, observations, minObservations: 1 };
+  const ifIndependent = (runs: Runs, confidence: number) =>
+    proportionEstimate(sum(runs, count), observations(runs), confidence);
+  return {
+    label,
+    unit,
+    value,
+    observations,
+    minObservations: 1,
+    ...(unit === 'share' && { ifIndependent }),
+  };
 }
 
 const requests: Count = (run) => run.requests;
 const responses: Count = (run) => run.responses;
 
-/** The nearest-rank percentile of the response time. */
-function percentile(percent: number): Metric {
-  const value = (runs: Runs): number | null => {
-    const rank = Math.ceil((percent * sum(runs, responses)) / 100);
-    const counts = new Map<number, number>();
-    for (const { latenciesUs, latencyCounts } of runs)
-      for (const [index, us] of latenciesUs.entries())
-        counts.set(us, (counts.get(us) ?? 0) + (latencyCounts[index] ?? 0));
+/** The latencies at these ranks, counted from 1. Null for a rank beyond the responses. */
+function latenciesAt(runs: Runs, ranks: readonly number[]): readonly (number | null)[] {
+  const counts = new Map<number, number>();
+  for (const { latenciesUs, latencyCounts } of runs)
+    for (const [index, us] of latenciesUs.entries())
+      counts.set(us, (counts.get(us) ?? 0) + (latencyCounts[index] ?? 0));
+  const sorted = Float64Array.from(counts.keys()).sort();
+  return ranks.map((rank) => {
     let cumulative = 0;
-    for (const us of Float64Array.from(counts.keys()).sort()) {
+    for (const us of sorted) {
       cumulative += counts.get(us) ?? 0;
       if (cumulative >= rank) return us / 1000;
     }
     return null;
-  };
+  });
+}
+
+/** The nearest-rank percentile of the response time. */
+function percentile(percent: number): Metric {
+  const observations = (runs: Runs): number => sum(runs, responses);
   return {
     label: `p${percent}`,
     unit: 'ms',
-    value,
-    observations: (runs) => sum(runs, responses),
+    value: (runs) =>
+      latenciesAt(runs, [Math.ceil((percent * observations(runs)) / 100)])[0] ?? null,
+    observations,
     minObservations: 100 / (100 - percent),
+    // The number of responses below the true percentile is binomial.
+    ifIndependent(runs, confidence) {
+      const total = observations(runs);
+      const share = proportionEstimate((percent * total) / 100, total, confidence);
+      const [low, high] = latenciesAt(runs, [
+        Math.floor(share.low * total),
+        Math.ceil(share.high * total) + 1,
+      ]);
+      return { low: low ?? null, high: high ?? null };
+    },
   };
 }
 

@@ -2,7 +2,7 @@
  * Confidence intervals by sectioning: the estimate comes from all runs, and its variance from the same estimate in
  * disjoint groups of runs. Runs are independent, whereas the requests of one run are not.
  */
-import { normalQuantile, proportionEstimate, studentQuantile } from '../estimate.ts';
+import { normalQuantile, studentQuantile } from '../estimate.ts';
 import type { Metric } from './metrics.ts';
 import type { RunSample } from './samples.ts';
 
@@ -26,16 +26,13 @@ export function intervalOf(metric: Metric, runs: Runs, confidence: number): Inte
   if (value === null) return null;
   const values = sectionValues(metric, runs, sectionCount(metric, runs));
   const halfWidth = halfWidthOf(value, values, confidence);
-  if (halfWidth === null) return { value, low: null, high: null };
-  const [low, high] = [Math.max(0, value - halfWidth), value + halfWidth];
-  if (metric.unit !== 'share') return { value, low, high };
-  // Runs without any failure have no variance, but 50 successes do not show 99 %.
-  const total = metric.observations(runs);
-  const binomial = proportionEstimate(Math.round(value * total), total, confidence);
+  // Sections without a failure or a slow response have no variance, but 50 successes do not show 99 %.
+  const { low, high } = metric.ifIndependent?.(runs, confidence) ?? { low: value, high: value };
+  if (halfWidth === null || low === null || high === null) return { value, low: null, high: null };
   return {
     value,
-    low: Math.min(low, binomial.low),
-    high: Math.min(1, Math.max(high, binomial.high)),
+    low: Math.max(0, Math.min(low, value - halfWidth)),
+    high: Math.min(metric.unit === 'share' ? 1 : Infinity, Math.max(high, value + halfWidth)),
   };
 }
 

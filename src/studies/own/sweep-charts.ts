@@ -1,6 +1,7 @@
 /** The chart of one metric of a sweep: lines over a numeric parameter if there are few, else one row per setting. */
 import type { TopLevelSpec } from 'vega-lite';
 import type { ChartSpec } from '../../reports/diagrams/charts.ts';
+import { breakIntoLines } from '../../reports/page/markup.ts';
 import { colour } from '../../reports/page/palette.ts';
 import { type MetricName, metrics } from '../../statistics/sweep/metrics.ts';
 import type { SettingResult, SweepResult } from '../../statistics/sweep/result.ts';
@@ -18,6 +19,7 @@ import {
 
 const maxLines = 6;
 const maxRows = 24;
+const lineHeight = 14;
 
 /** Undefined if no setting has a value. Settings with a violation are left out, since their runs may have ended early. */
 export function sweepChart(
@@ -39,6 +41,9 @@ export function sweepChart(
     'Bars are 95 % confidence intervals.',
     axis !== undefined && settings.some(isSelected) && 'The ring marks the selected setting.',
     axis === undefined &&
+      settings.some(isAccepted) &&
+      (result.goal ? 'The best and tied settings are green.' : 'Green settings meet the bounds.'),
+    axis === undefined &&
       settings.length > maxRows &&
       `These are ${maxRows} of ${settings.length} settings.`,
     sound.length < result.settings.length && 'Settings with a violation are not drawn.',
@@ -50,6 +55,8 @@ export function sweepChart(
 }
 
 const isSelected = ({ standing }: SettingResult): boolean => standing === 'best';
+const isAccepted = (setting: SettingResult): boolean =>
+  standingTones[standingOf(setting)] === 'holds';
 const scaleOf = (metric: MetricName): number => (metrics[metric].unit === 'share' ? 100 : 1);
 
 function pointOf(setting: SettingResult, metric: MetricName) {
@@ -110,18 +117,14 @@ function lineChart(result: SweepResult, metric: MetricName, axis: string): Chart
   });
 }
 
-/** The label stands above its mark, so that long names leave the plot its width. */
+/** The name of a setting stands above its mark, so that long names leave the plot its width. */
 function rowChart(result: SweepResult, metric: MetricName): ChartSpec {
-  const values = notableSettings(result, maxRows).map((setting) => {
-    const standing = standingOf(setting);
-    const value = `${numberText(metric, setting.metrics[metric]?.value ?? 0)}${unitOf(metric)}`;
-    return {
-      ...pointOf(setting, metric),
-      row: settingText(setting.parameters, variedNames(result)),
-      value: standing === '' ? value : `${value}, ${standing}`,
-      colour: colour(standingTones[standing] === 'holds' ? 'green' : 'blue'),
-    };
-  });
+  const rows = notableSettings(result, maxRows).map((setting) => ({
+    ...pointOf(setting, metric),
+    row: settingText(setting.parameters, variedNames(result)),
+    value: `${numberText(metric, setting.metrics[metric]?.value ?? 0)}${unitOf(metric)}`,
+    colour: colour(isAccepted(setting) ? 'green' : 'blue'),
+  }));
   const { title, hasZero } = axisOf(metric);
   const x = (field: string) => ({
     field,
@@ -130,21 +133,21 @@ function rowChart(result: SweepResult, metric: MetricName): ChartSpec {
     scale: { zero: hasZero },
     axis: { tickCount: 5, grid: false },
   });
+  const rules = {
+    title: null,
+    labels: false,
+    ticks: false,
+    domain: false,
+    grid: true,
+    tickBand: 'extent',
+  };
   const y = {
     field: 'row',
     type: 'nominal',
     sort: null,
     scale: { type: 'band', padding: 0 },
-    axis: {
-      title: null,
-      labels: false,
-      ticks: false,
-      domain: false,
-      grid: true,
-      tickBand: 'extent',
-    },
+    axis: rules,
   };
-  const mark = { yOffset: 9, color: { expr: 'datum.colour' } };
   const data = { values: boundsOn(result, metric) };
   const bounds = [
     {
@@ -158,28 +161,30 @@ function rowChart(result: SweepResult, metric: MetricName): ChartSpec {
       encoding: { x: x('y'), text: { field: 'text' } },
     },
   ];
-  return ({ width }) =>
-    ({
+  return ({ width }) => {
+    const values = rows.map((row) => ({ ...row, lines: breakIntoLines(row.row, 12, width - 100) }));
+    const step = 28 + lineHeight * Math.max(...values.map(({ lines }) => lines.length));
+    const text = { type: 'text', dy: 14 - step / 2, lineHeight };
+    const mark = { yOffset: step / 2 - 12, color: { expr: 'datum.colour' } };
+    return {
       data: { values },
-      height: { step: 42 },
+      height: { step },
       layer: [
         ...(data.values.length > 0 ? bounds : []),
+        { mark: { ...text, x: 0, align: 'left' }, encoding: { y, text: { field: 'lines' } } },
         {
-          mark: { type: 'text', x: 0, dy: -7, align: 'left', limit: width - 130 },
-          encoding: { y, text: { field: 'row' } },
-        },
-        {
-          mark: { type: 'text', x: 'width', dy: -7, align: 'right' },
+          mark: { ...text, x: 'width', align: 'right' },
           encoding: { y, text: { field: 'value' } },
         },
         {
-          mark: { type: 'rule', strokeWidth: 2, ...mark },
+          mark: { ...mark, type: 'rule', strokeWidth: 2 },
           encoding: { y, x: x('low'), x2: { field: 'high' } },
         },
         {
-          mark: { type: 'point', filled: true, size: 50, opacity: 1, ...mark },
+          mark: { ...mark, type: 'point', filled: true, size: 50, opacity: 1 },
           encoding: { y, x: x('y') },
         },
       ],
-    }) as TopLevelSpec;
+    } as TopLevelSpec;
+  };
 }

@@ -93,6 +93,31 @@ test('a charge after its compensation is found and replayed, and so is the witne
   expect(effects(replay(system, released?.counterexample as RunFile).end, 'release')).toBe(1);
 });
 
+test('without an orchestrator, a retry after a timeout charges twice, and the run replays', () => {
+  const chargedOnce = (charge: ServiceOptions) => {
+    const services = withCompositions(
+      defineServices({ charge }),
+      { order: task('charge') },
+      { policies },
+    );
+    return defineSystem({
+      name: 'gateway',
+      nodes: () => ({
+        client: defineClient(services, [{ type: 'REQUEST', service: 'order', call: 'a' }]),
+        ...services.nodes,
+      }),
+      properties: ({ invariant }) => [
+        invariant('once', (view) => effects(view as View, 'charge') < 2),
+      ],
+    });
+  };
+  expect(checked(chargedOnce(once)).verdict).toBe('holds');
+  const system = chargedOnce({ effects: 'every' });
+  expect(replay(system, checked(system).properties[0]?.counterexample as RunFile).violated).toEqual(
+    ['once'],
+  );
+});
+
 test('a resend to a service that is not idempotent charges twice', () => {
   const services = withOrchestrator(defineServices({ charge: { effects: 'every' } }), {
     order: task('charge'),

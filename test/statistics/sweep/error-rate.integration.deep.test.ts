@@ -41,7 +41,6 @@ describe('the race errs in at most 5 % of all sweeps', { timeout: 600_000 }, () 
         standings.slice(3).some(isAccepted)
       );
     });
-    console.info(name, errors, trials);
     expect(errors).toBeLessThanOrEqual(allowed);
   });
 
@@ -50,7 +49,6 @@ describe('the race errs in at most 5 % of all sweeps', { timeout: 600_000 }, () 
       const draw = () => runOf([1], random.uniform() < 0.899 ? 1 : 0, 1);
       return (await sweepOf(2, fastestAvailable, draw, 160)).standings.includes('best');
     });
-    console.info('bernoulli', errors, trials);
     expect(errors).toBeLessThanOrEqual(allowed);
   });
 
@@ -66,7 +64,6 @@ describe('the race errs in at most 5 % of all sweeps', { timeout: 600_000 }, () 
         );
       }),
     );
-    console.info('control', errors, trials);
     expect(errors).toBeGreaterThan(allowed);
   });
 
@@ -77,7 +74,6 @@ describe('the race errs in at most 5 % of all sweeps', { timeout: 600_000 }, () 
       );
       return standings.join() !== 'best,worse,worse';
     });
-    console.info('power', misses, trials);
     expect(misses).toBeLessThanOrEqual(allowed);
   });
 });
@@ -98,7 +94,6 @@ test.each([
       const { low, high } = intervalOf(metrics.p99Ms, runs, 0.95) ?? {};
       return !(typeof low === 'number' && low <= truth && truth <= Number(high));
     });
-    console.info('coverage', size, misses, trials);
     expect(misses).toBeLessThanOrEqual(allowed);
   },
 );
