@@ -69,7 +69,7 @@ export async function latencyFigures(options: StudyOptions): Promise<Study<Laten
   const { quick, seed, progress } = options;
   const runs = options.runs ?? (quick ? 10 : 40);
   const sampleOf = (share: number): Sample => ({
-    runs: Math.max(2, Math.ceil(share * runs)),
+    runs: Math.max(3, Math.ceil(share * runs)),
     seed,
   });
   const samples = {
