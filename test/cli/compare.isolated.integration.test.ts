@@ -44,7 +44,11 @@ describe('compare', () => {
     expect(code).toBe(0);
     expect(out.split('\n')[0]).toBe('counterpoint compare --out fine --quick');
     expect(out).toMatch(/(\d+) of \1 published figures match/);
-    expect(out).toMatch(/^round( trips)? +1 +2 +1.5 +1 +1 +3$/m);
+    // One table for each problem: atomic commit, replicated log, saga.
+    const roundTrips = [...out.matchAll(/^round trips +(.+)$/gm)].map(([, row = '']) =>
+      row.split(/ +/).join(' '),
+    );
+    expect(roundTrips).toEqual(['1.5 2.5 2.5 2', '1.5 1.5', '2 6']);
     expect(out).toContain('fine/index.html');
     expect(out).toContain('fine/fault-matrix.html');
     expect(existsSync(folder.file('fine/fault-matrix.html'))).toBe(true);
