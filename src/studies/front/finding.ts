@@ -74,11 +74,3 @@ export function estimatesText(estimates: readonly NamedEstimate[]): string {
   });
   return `With 95 % confidence intervals: ${parts.join('; ')}`;
 }
-
-/** Formats confidence intervals in the given order, such as `95 % CI: 173 to 215, 8.1 to 8.4 ms`. */
-export function intervalsText(intervals: readonly Interval[], unit: string, scale = 1): string {
-  const format = (value: number | null): string =>
-    value === null ? '?' : (scale * value).toFixed(Math.abs(scale * value) < 100 ? 1 : 0);
-  const ranges = intervals.map(({ low, high }) => `${format(low)} to ${format(high)}`);
-  return `95 % CI: ${ranges.join(', ')} ${unit}`;
-}
