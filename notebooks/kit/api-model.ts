@@ -92,7 +92,11 @@ function describe(
     ['variable', ts.SymbolFlags.Variable],
     ['interface', ts.SymbolFlags.Interface],
   ] as const;
-  const kind = kinds.find(([, flag]) => target.flags & flag)?.[0] ?? 'type';
+  const { type } = (target.valueDeclaration ?? {}) as { readonly type?: TypeScript.Node };
+  const isArrow = type !== undefined && ts.isFunctionTypeNode(type);
+  const kind = isArrow
+    ? 'function'
+    : (kinds.find(([, flag]) => target.flags & flag)?.[0] ?? 'type');
   const properties =
     kind === 'class' || kind === 'interface'
       ? checker.getPropertiesOfType(checker.getDeclaredTypeOfSymbol(target))

@@ -89,6 +89,13 @@ test('the API reference lists every export of the main entry point', async () =>
   expect(exported.filter((name) => !listed.includes(`.${name}.html">${name}</a>`))).toEqual([]);
 });
 
+test('the page of an export has its signature with links, its inherited members and its deprecation', () => {
+  const read = (path: string): string => readFileSync(join(site, `manual/${path}.html`), 'utf8');
+  expect(read('functions/counterpoint.check')).toContain('CheckOptions.html">CheckOptions</a>');
+  expect(read('interfaces/counterpoint.VerifyOptions')).toContain('<h3 id="maxstates">');
+  expect(read('functions/counterpoint_monitoring.legalDurationMs')).toContain('Deprecated.');
+});
+
 test('the home page lists every page of the course', () => {
   const home = markupOf(join(site, 'index.html'));
   for (const name of coursePages().keys()) expect(home).toContain(`href="${name}.html"`);
