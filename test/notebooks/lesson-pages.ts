@@ -56,11 +56,7 @@ interface PageOptions {
 export type OpenPage = (name: string, pageOptions?: PageOptions) => Promise<OpenLesson>;
 
 /** A test suite over the pages of these lessons, reported as skipped without a browser. */
-export function describeLessons(
-  names: readonly string[],
-  suite: (open: OpenPage) => void,
-  _explored?: readonly string[],
-): void {
+export function describeLessons(names: readonly string[], suite: (open: OpenPage) => void): void {
   describe.runIf(hasTool('chromium'))(names.length === 1 ? `${names[0]}` : 'lessons', () => {
     let folder: string;
     let browser: Browser;

@@ -56,12 +56,6 @@ export function htmlDocument(title: string, head: string, body: string): string 
   ].join('\n');
 }
 
-/** Inserts a link above the page's title. */
-export function withLink(html: string, href: string, text: string): string {
-  const link = paragraph(element('a', { href }, escapeHtml(text)), 'note');
-  return html.replace('<main id="main">', (main) => main + link);
-}
-
 /** A `<p>` element. `markup` is not escaped. */
 export function paragraph(markup: string, className?: string): string {
   return element('p', { class: className }, markup);
