@@ -140,9 +140,12 @@ describe.skipIf(!hasTool('chromium'))('the cluster view', () => {
     const playButton = () => page.locator('.view .play').innerText();
     await expect.poll(playButton, pollOptions).toBe('Pause');
     await playUntilStatus(page, 'Settled');
-    while ((await playButton()) === 'Pause') await page.clock.runFor(sliceMs);
-    await page.clock.fastForward(3400);
-    while ((await playButton()) === 'Play') await page.clock.runFor(20);
+    for (let slices = 0; (await playButton()) === 'Pause'; slices++) {
+      expect(slices).toBeLessThan(maxSlices);
+      await page.clock.runFor(sliceMs);
+    }
+    await page.clock.fastForward(4000);
+    await expect.poll(playButton, pollOptions).toBe('Pause');
     expect(await status(page)).toMatch(/^Not settled/);
     await press(page, 'Pause');
     await page.clock.fastForward(10_000);

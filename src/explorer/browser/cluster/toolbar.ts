@@ -44,6 +44,8 @@ export class Toolbar {
       { 'aria-label': 'Speed' },
       speeds.map(([value, text]) => el('option', { value }, [text])),
     );
+    // Outside the view, `input` means that playback has paused.
+    speed.addEventListener('input', (event) => event.stopPropagation());
     speed.addEventListener('change', () => {
       player.speed = speed.value === 'auto' ? 'auto' : Number(speed.value);
     });
