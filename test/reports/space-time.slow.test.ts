@@ -1,8 +1,17 @@
 import { describe, expect, it } from 'vitest';
+import { createMachine, emit } from 'xstate';
 import { system as trip } from '../../docs/examples/designs/trip.ts';
 import { system as payment } from '../../docs/examples/first.ts';
+import {
+  type AnySystem,
+  check,
+  defineProcess,
+  defineSystem,
+  type RunFile,
+  replay,
+  send,
+} from '../../src/index.ts';
 import { constant, logNormal } from '../../src/model/data/distribution.ts';
-import type { AnySystem } from '../../src/model/index.ts';
 import { paxos, raft, threePhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
 import { messageLines } from '../../src/reports/diagrams/picture-labels.ts';
 import { textWidth } from '../../src/reports/page/markup.ts';
@@ -143,6 +152,44 @@ describe('a space-time diagram', () => {
       expect(words).toMatch(/ busy .* idle /);
       expect(words).not.toMatch(/desk|work|on disk/);
     }
+  });
+
+  it('has those labels for a counterexample in which equal messages were merged on a FIFO link', () => {
+    const sending = (type: string, next: string) => ({
+      entry: emit(send('b', { type })),
+      after: { 1: next },
+    });
+    const a = createMachine({
+      initial: 'one',
+      states: {
+        one: sending('PING', 'two'),
+        two: sending('PING', 'end'),
+        end: sending('END', 'over'),
+        over: {},
+      },
+    });
+    const b = createMachine({
+      id: 'b',
+      initial: 'none',
+      states: {
+        none: { on: { PING: 'once' } },
+        once: { on: { PING: 'twice', END: 'short' } },
+        twice: { on: { END: {} } },
+        short: {},
+      },
+    });
+    const system = defineSystem({
+      name: 'merging',
+      nodes: () => ({ a: defineProcess({ machine: a }), b: defineProcess({ machine: b }) }),
+      network: { order: 'fifo', loss: true },
+      display: { machines: { b: ({ value }) => ({ state: `seen ${value}` }) } },
+      properties: ({ invariant }) => [
+        invariant('two pings', ({ processes }) => !processes.b.in('short')),
+      ],
+    });
+    const file = check(system).properties[0]?.counterexample as RunFile;
+    expect(file.decisions.map(({ decision }) => decision.type)).not.toContain('drop');
+    expect(wordsOf(spaceTimeSvg(replay(system, file)))).toContain('seen short');
   });
 
   it('wraps a long label, such as an SQL statement, and loses none of it', () => {

@@ -26,6 +26,12 @@ export interface TraceLabels {
 
 type NodeLabels = Pick<TraceLabels, 'initial' | 'after'>;
 
+/**
+ * A check merges equal messages beyond a limit, which its trace does not record. On a FIFO link, the same decisions are
+ * possible only with that limit.
+ */
+const copyLimits = [{}, { copies: 1 }, { copies: 2 }, { copies: 3 }];
+
 export function traceLabels(source: TraceSource): TraceLabels {
   const instance = StateView.instanceOf(source.end);
   const none = { initial: new Map(), after: new Map() };
@@ -34,14 +40,15 @@ export function traceLabels(source: TraceSource): TraceLabels {
     return { ...none, components, message: () => undefined };
   let labels: NodeLabels | undefined;
   if (instance.nodes.some((node) => displayOf(instance, node)))
-    for (const start of instance.starts.keys()) labels ??= labelsFrom(instance, start, source);
+    for (const start of instance.starts.keys())
+      for (const limit of copyLimits) labels ??= labelsFrom(instance, { ...limit, start }, source);
   return { ...(labels ?? none), components, message: (message) => messageLabel(instance, message) };
 }
 
-/** Undefined if the trace does not begin in that initial state. */
+/** Undefined if the trace is no execution from that initial state, with that limit. */
 function labelsFrom(
   instance: Instance,
-  start: number,
+  options: { readonly start: number; readonly copies?: number },
   { trace, end }: TraceSource,
 ): NodeLabels | undefined {
   const labelIn = (state: State, node: NodeId): NodeLabel | undefined => {
@@ -51,7 +58,7 @@ function labelsFrom(
       nodeLabel(instance, definition, nodeAt(state, definition.index))
     );
   };
-  let { state } = initialState(instance, { start });
+  let { state } = initialState(instance, options);
   const initial = new Map<NodeId, NodeLabel>();
   for (const { id } of instance.nodes) {
     const label = labelIn(state, id);
@@ -62,13 +69,13 @@ function labelsFrom(
     for (const entry of trace) {
       const { decision } = entry;
       const before = state;
-      state = apply(instance, before, decision).state;
+      state = apply(instance, before, decision, options).state;
       const node = nodeOfDecision(decision);
       if (node === undefined || !initial.has(node)) continue;
       let shown = state;
       if (isActing(decision) && decision.crashAfter !== undefined) {
         const { crashAfter: _, ...uninterrupted } = decision;
-        shown = apply(instance, before, uninterrupted).state;
+        shown = apply(instance, before, uninterrupted, options).state;
       }
       after.set(entry, labelIn(shown, node) as NodeLabel);
     }

@@ -8,39 +8,63 @@ import { cellClass } from './node-list.ts';
 const characterWidth = 6.8;
 const cellPitch = 8;
 
-/** `action` says what a click does. The caller sets the width of `timer`. */
-export function nodeShape(
-  { id, state, badge, processes }: NodePanel,
-  width: number,
-  action: string,
-) {
-  const [left, top] = [-width / 2, -nodeHeight / 2];
-  const maxCharacters = Math.floor(width / characterWidth);
-  const box = { x: left, y: top, width, height: nodeHeight, rx: 9 };
-  const timer = svg('rect', { class: 'timer', x: left + 8, y: -top - 6, height: 3, width: 0 });
-  const shortState = state.length > maxCharacters ? (state.split('.').at(-1) ?? '') : state;
-  const [, cells = []] =
-    processes.flatMap(({ lists }) => lists).find(([, list]) => list.length > 0) ?? [];
-  const parts = [
-    svg('title', {}, `${id}: ${[state, badge].filter(Boolean).join(', ')}. ${action}`),
-    svg('rect', { ...box, class: 'paper' }),
-    svg('rect', { ...box, class: 'box' }),
-    svg('text', { y: state === '' ? 4 : -3, class: 'name' }, truncateText(id, maxCharacters)),
-    svg('text', { y: 12 }, truncateText(shortState, maxCharacters)),
-    timer,
-    ...(badge === '' ? [] : badgeShape(truncateText(badge, maxCharacters), -left + 4, top)),
-    ...cells.slice(-Math.floor((width - 8) / cellPitch)).map((cell, index) =>
-      svg('rect', {
-        class: `mini ${cellClass(cell)}`,
-        x: left + 5 + index * cellPitch,
-        y: -top + 4,
-        width: 5.5,
-        height: 6,
-        rx: 1,
-      }),
-    ),
-  ];
-  return { parts, timer };
+/** The box is never replaced, since a click that began on it would be lost while the node changes. */
+export class NodeShape {
+  readonly group: SVGElement;
+  readonly #width: number;
+  readonly #title = svg('title', {});
+  readonly #labels = svg('g', { class: 'labels' });
+  readonly #timer: SVGElement;
+  #key = '';
+
+  constructor(group: SVGElement, width: number) {
+    this.group = group;
+    this.#width = width;
+    const box = { x: -width / 2, y: -nodeHeight / 2, width, height: nodeHeight, rx: 9 };
+    this.#timer = svg('rect', { class: 'timer', x: box.x + 8, y: -box.y - 6, height: 3, width: 0 });
+    group.append(
+      this.#title,
+      svg('rect', { ...box, class: 'paper' }),
+      svg('rect', { ...box, class: 'box' }),
+      this.#timer,
+      this.#labels,
+    );
+  }
+
+  draw({ id, isUp, state, hue, badge, processes }: NodePanel): void {
+    const [, list = []] =
+      processes.flatMap(({ lists }) => lists).find(([, cells]) => cells.length > 0) ?? [];
+    const cells = list.slice(-Math.floor((this.#width - 8) / cellPitch)).map(cellClass);
+    const key = JSON.stringify([isUp, state, hue, badge, cells]);
+    if (key === this.#key) return;
+    this.#key = key;
+    const [left, top] = [-this.#width / 2, -nodeHeight / 2];
+    const maxCharacters = Math.floor(this.#width / characterWidth);
+    const shortState = state.length > maxCharacters ? (state.split('.').at(-1) ?? '') : state;
+    this.group.setAttribute('class', `node ${isUp ? hue : 'red down'}`);
+    this.group.setAttribute('data-state', state);
+    this.#title.textContent = `${id}: ${[state, badge].filter(Boolean).join(', ') || 'up'}. ${isUp ? 'Crash' : 'Restart'} ${id}`;
+    this.#labels.replaceChildren(
+      svg('text', { y: state === '' ? 4 : -3, class: 'name' }, truncateText(id, maxCharacters)),
+      svg('text', { y: 12 }, truncateText(shortState, maxCharacters)),
+      ...(badge === '' ? [] : badgeShape(truncateText(badge, maxCharacters), -left + 4, top)),
+      ...cells.map((cell, index) =>
+        svg('rect', {
+          class: `mini ${cell}`,
+          x: left + 5 + index * cellPitch,
+          y: -top + 4,
+          width: 5.5,
+          height: 6,
+          rx: 1,
+        }),
+      ),
+    );
+  }
+
+  /** `fraction` is the part of the timer's duration that is left. */
+  drawTimer(fraction: number): void {
+    this.#timer.setAttribute('width', (fraction * (this.#width - 16)).toFixed(1));
+  }
 }
 
 function badgeShape(text: string, right: number, y: number): readonly SVGElement[] {

@@ -2,7 +2,7 @@
 import type { ClusterAction, Flight, Frame, NodePanel } from '../../cluster/protocol.ts';
 import { svg } from '../dom.ts';
 import { crossing, interpolate, offsetFromLine, type Point, pointOnLink } from './geometry.ts';
-import { nodeShape } from './node-shape.ts';
+import { NodeShape } from './node-shape.ts';
 import { type Ring, ringOf } from './ring.ts';
 
 const line = (a: Point, b: Point, className: string): SVGElement =>
@@ -22,10 +22,7 @@ export class Stage {
     'aria-label': 'Nodes, links and messages',
   });
   #ring: Ring;
-  readonly #nodes = new Map<
-    string,
-    { readonly group: SVGElement; timer?: SVGElement; key?: string }
-  >();
+  readonly #nodes = new Map<string, NodeShape>();
   readonly #links: { readonly a: string; readonly b: string; readonly group: SVGElement }[] = [];
   readonly #siteLayer = svg('g', {});
   readonly #partitionLayer = svg('g', {});
@@ -54,7 +51,7 @@ export class Stage {
     if (frame !== this.#frame) {
       const haveCutsChanged = String(frame.cuts) !== String(this.#frame?.cuts);
       this.#frame = frame;
-      for (const node of frame.nodes) this.#drawNode(node);
+      for (const node of frame.nodes) this.#nodes.get(node.id)?.draw(node);
       if (haveCutsChanged) this.#arrange(frame);
     }
     this.#drawTimers(frame, isStatic ? frame.atUs : atUs);
@@ -92,7 +89,7 @@ export class Stage {
       type: this.#frame?.nodes.find((node) => node.id === id)?.isUp ? 'crash' : 'restart',
       node: id,
     }));
-    this.#nodes.set(id, { group });
+    this.#nodes.set(id, new NodeShape(group, this.#ring.nodeWidth));
     return group;
   }
 
@@ -106,19 +103,6 @@ export class Stage {
     }));
     this.#links.push({ a, b, group });
     return group;
-  }
-
-  #drawNode(panel: NodePanel): void {
-    const { id, isUp, state, hue } = panel;
-    const node = this.#nodes.get(id);
-    const key = JSON.stringify(panel);
-    if (node === undefined || node.key === key) return;
-    const label = `${isUp ? 'Crash' : 'Restart'} ${id}`;
-    const { parts, timer } = nodeShape(panel, this.#ring.nodeWidth, label);
-    Object.assign(node, { key, timer });
-    node.group.setAttribute('class', `node ${isUp ? hue : 'red down'}`);
-    node.group.setAttribute('data-state', state);
-    node.group.replaceChildren(...parts);
   }
 
   /** Groups the nodes by site and by side of a partition. */
@@ -164,13 +148,12 @@ export class Stage {
 
   /** Draws a countdown bar on each node, which shows the time until its next timer fires. */
   #drawTimers({ timers }: Frame, atUs: number): void {
-    for (const [id, { timer: bar }] of this.#nodes) {
+    for (const [id, shape] of this.#nodes) {
       const nodeTimers = timers.filter(({ process }) => process.split('/')[0] === id);
       const [next] = nodeTimers.toSorted((a, b) => a.dueUs - b.dueUs);
       const remainingFraction =
         next === undefined ? 0 : (next.dueUs - atUs) / (next.dueUs - next.armedUs || 1);
-      const width = Math.min(1, Math.max(0, remainingFraction)) * (this.#ring.nodeWidth - 16);
-      bar?.setAttribute('width', width.toFixed(1));
+      shape.drawTimer(Math.min(1, Math.max(0, remainingFraction)));
     }
   }
 

@@ -48,6 +48,7 @@ button[aria-disabled=true]{color:var(--cp-faint);border-style:dashed;cursor:defa
 .site{fill:var(--cp-band);stroke:var(--cp-band);stroke-width:16;stroke-linejoin:round}
 .stage .site-name{text-anchor:start;fill:var(--cp-faint);font-size:12px}
 @media (prefers-reduced-motion:no-preference){.node{transition:transform .3s}}
+.labels{pointer-events:none}
 .timer{fill:var(--hue)}
 .target{fill:transparent;stroke:transparent}
 line.target{stroke-width:14}
