@@ -53,26 +53,28 @@ test('a rule that is right in one case gets those points, also with the earlier 
 
 const seenFeedback = new Set<string>();
 
-test.each(deepSampled(wrongSolutions, 3))(
-  '$lab: $bug',
-  ({ lab, rules, fails: [first], reason }) => {
-    const grade = gradeOf(lab, rules, first);
-    const failure = grade.requirements[0]?.failure;
-    expect(grade.points).toBe(0);
-    expect(failure?.reason).toContain(reason);
-    // No other wrong solution gets the same feedback.
-    const feedback = JSON.stringify([lab, first, failure]);
-    expect(seenFeedback.has(feedback)).toBe(false);
-    seenFeedback.add(feedback);
-    for (const line of gradeText(grade, 80).split('\n'))
-      expect(line.length).toBeLessThanOrEqual(80);
-    // The counterexample must replay on the system of the failed test, because the editor replays it there.
-    const tests = labs[lab]?.requirements[first - 1]?.tests({ ...solutions[lab], ...rules });
-    const system = tests?.[failure?.test ?? 0]?.system;
-    if (failure?.file !== undefined)
-      expect(replay(system as AnySystem, failure.file).trace.length).toBeGreaterThan(0);
-  },
-);
+/** CI grades a sample, and always the rules of lab 1 that only a direct call shows to be wrong. */
+const graded = new Set([
+  ...deepSampled(wrongSolutions, 3),
+  ...wrongSolutions.filter(({ reason }) => /^With \d participants/.test(reason)),
+]);
+
+test.each([...graded])('$lab: $bug', ({ lab, rules, fails: [first], reason }) => {
+  const grade = gradeOf(lab, rules, first);
+  const failure = grade.requirements[0]?.failure;
+  expect(grade.points).toBe(0);
+  expect(failure?.reason).toContain(reason);
+  // No other wrong solution gets the same feedback.
+  const feedback = JSON.stringify([lab, first, failure]);
+  expect(seenFeedback.has(feedback)).toBe(false);
+  seenFeedback.add(feedback);
+  for (const line of gradeText(grade, 80).split('\n')) expect(line.length).toBeLessThanOrEqual(80);
+  // The counterexample must replay on the system of the failed test, because the editor replays it there.
+  const tests = labs[lab]?.requirements[first - 1]?.tests({ ...solutions[lab], ...rules });
+  const system = tests?.[failure?.test ?? 0]?.system;
+  if (failure?.file !== undefined)
+    expect(replay(system as AnySystem, failure.file).trace.length).toBeGreaterThan(0);
+});
 
 test.each([
   [() => JSON.parse('') as unknown, 'mayCommit threw: Unexpected end of JSON input'],
