@@ -9,7 +9,7 @@ import { chromium } from 'playwright-core';
 const root = fileURLToPath(new URL('..', import.meta.url));
 const page = join(root, 'report/index.html');
 const picture = join(root, 'docs/pictures/front-page.png');
-const [width, height] = [1180, 790];
+const [width, height] = [1280, 860];
 
 if (!existsSync(page)) {
   console.error('there is no report/index.html; run npm start first');
