@@ -16,7 +16,7 @@ import { startGateway } from './gateway.ts';
 import { installHttp, renewAgent } from './http.ts';
 import { current, Incarnation, type ProgramSettings, setCurrent } from './incarnation.ts';
 import { Exit, framesOf, log, ProcessState } from './process-state.ts';
-import { installSockets } from './sockets.ts';
+import { discardSockets, installSockets } from './sockets.ts';
 import { installTimers } from './timers.ts';
 
 const isRejection = (action: Action): boolean =>
@@ -93,6 +93,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     const { env, routes = {} } = current().settings;
     this.#restartAt = null;
     this.#process.renew(env);
+    discardSockets();
     renewAgent();
     if (this.#bundle === undefined) this.#gateway = startGateway(routes);
     else

@@ -19,11 +19,13 @@ interface Endpoint {
 const endpoints = new WeakMap<net.Socket, Endpoint>();
 const idleTimers = new WeakMap<net.Socket, Timeout>();
 const ports = new WeakMap<net.Server, number>();
+const openSockets = new Set<net.Socket & { parser?: { close(): void } | null }>();
 const localHost = /^(localhost|127\.\d+\.\d+\.\d+|0\.0\.0\.0|::1?)$/;
 
 function attach(socket: Socket, id: string, peer: NodeId): void {
   const owner = current();
   endpoints.set(socket, { id, peer, owner });
+  openSockets.add(socket);
   owner.sockets.set(id, (event) => handle(socket, event));
 }
 
@@ -121,7 +123,10 @@ const socketMethods: ThisType<Socket> & Record<string, unknown> = {
     if (endpoint?.owner.sockets.delete(endpoint.id))
       endpoint.owner.act({ type: 'close', socket: endpoint.id });
     done(error);
-    immediately(() => this.emit('close', Boolean(error)));
+    immediately(() => {
+      this.emit('close', Boolean(error));
+      openSockets.delete(this);
+    });
   },
   _getpeername: () => ({ address: '10.0.0.2', family: 'IPv4', port: 49_152 }),
   _getsockname: () => ({ address: '10.0.0.1', family: 'IPv4', port: 49_152 }),
@@ -178,6 +183,15 @@ const serverMethods: ThisType<net.Server & { allowHalfOpen?: boolean }> & Record
       return this;
     },
   };
+
+/**
+ * Frees what the sockets of a crashed program still hold, without running its code. An HTTP parser is a native object
+ * that lives until it is closed, and would keep the whole program in memory.
+ */
+export function discardSockets(): void {
+  for (const socket of openSockets) socket.parser?.close();
+  openSockets.clear();
+}
 
 export function installSockets(): void {
   replace(net.Socket.prototype, socketMethods);
