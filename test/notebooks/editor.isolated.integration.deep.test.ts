@@ -154,7 +154,7 @@ describeLessons(['playground', 'lab-3'], (open) => {
 
   test('an ordinary XState machine is checked, and its counterexample opens in the cluster view', async () => {
     const { page, close } = await open('playground');
-    await page.getByLabel('Parameters').fill('');
+    await page.getByLabel('Parameters', { exact: true }).fill('');
     await replaceCode(page, textOf('docs/examples/checkout.ts'));
     await press(page, 'Check');
     await page.locator('.editor-actions button:disabled', { hasText: 'Stop' }).waitFor();
