@@ -19,7 +19,7 @@ export async function editToVerdict(): Promise<void> {
   const browser = await chromium.launch({ executablePath: chromiumPath, args: ['--no-sandbox'] });
   try {
     const page = await browser.newPage();
-    await page.goto(pathToFileURL(join(folder, 'playground.html')).href);
+    await page.goto(`${pathToFileURL(join(folder, 'playground.html')).href}#example=first.ts`);
     const session = await browser.newBrowserCDPSession();
     const cpuSeconds = async (): Promise<number> => {
       const { processInfo } = await session.send('SystemInfo.getProcessInfo');

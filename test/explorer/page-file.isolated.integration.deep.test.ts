@@ -14,7 +14,7 @@ import { linkedRun, linkOf } from '../../src/reports/page/run-link.ts';
 import { launchBrowser, newPage, pollOptions } from '../browser.ts';
 import { counterpoint, folderWith, modules, root } from '../cli/terminal.ts';
 import { hasTool } from '../prerequisites.ts';
-import { sampled } from '../sizes.ts';
+import { deepSampled } from '../sizes.ts';
 
 const hasChromium = hasTool('chromium');
 
@@ -159,7 +159,7 @@ describe.skipIf(!hasChromium)('in a browser', () => {
     expect(problems).toEqual([]);
   });
 
-  test.each(sampled(['good.ts', 'raft'], 2))(
+  test.each(deepSampled(['good.ts', 'raft'], 2))(
     '%s is stepped, saved, and found again by its link',
     async (argument) => {
       const line = ['explore', argument, '--out', 'page.html'];

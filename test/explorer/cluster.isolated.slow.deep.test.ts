@@ -10,7 +10,7 @@ import { present } from '../../src/explorer/view-model.ts';
 import { type AnySystem, check, type RunFile, replay, run, runFileOf } from '../../src/index.ts';
 import { builtInSystem, builtInSystems } from '../../src/patterns/index.ts';
 import { raft, raftOverSet, twoPhaseCommit } from '../../src/protocols/index.ts';
-import { sampled } from '../sizes.ts';
+import { deepSampled } from '../sizes.ts';
 
 /** Drives a cluster handler with the requests that the view would send. */
 function createViewer(system: AnySystem, options?: ClusterOptions) {
@@ -163,9 +163,7 @@ describe('the sentences', () => {
 
   test('of a design tell of calls, and not of the processes inside a node', () => {
     const text = sentencesOf(trip as AnySystem, { parameters: { orders: 1 } }).join('\n');
-    expect(text).toMatch(
-      /sends reserve \(a\) to seats.*seats executes reserve.*completes trip:1/s,
-    );
+    expect(text).toMatch(/sends reserve \(a\) to seats.*seats executes reserve.*completes trip:1/s);
     expect(text).not.toMatch(/desk|work|\/|idle/);
   });
 
@@ -234,18 +232,21 @@ const systems = builtInSystems().flatMap((system) =>
   system.kind === 'system' ? [system.name] : [],
 );
 
-test.each(sampled(systems, 4))('%s plays, survives a crash and a restart, and replays', (name) => {
-  const system = builtInSystem(name) as AnySystem;
-  for (const scenario of [undefined, Object.keys(system.scenarios ?? {})[0]]) {
-    const view = createViewer(system, { scenario });
-    const node = view.frame().nodes[0]?.id ?? '';
-    view.playTo(15);
-    view.act({ type: 'crash', node });
-    view.playTo(40);
-    view.act({ type: 'restart', node });
-    const { frames, end } = view.response();
-    expect(JSON.stringify([frames, end])).not.toMatch(/display failed|next step fails|undefined/);
-    view.send({ type: 'seek', step: frames.at(-1)?.step ?? 0 });
-    expect(replay(system, view.file()).same).toBe(true);
-  }
-});
+test.each(deepSampled(systems, 4))(
+  '%s plays, survives a crash and a restart, and replays',
+  (name) => {
+    const system = builtInSystem(name) as AnySystem;
+    for (const scenario of [undefined, Object.keys(system.scenarios ?? {})[0]]) {
+      const view = createViewer(system, { scenario });
+      const node = view.frame().nodes[0]?.id ?? '';
+      view.playTo(15);
+      view.act({ type: 'crash', node });
+      view.playTo(40);
+      view.act({ type: 'restart', node });
+      const { frames, end } = view.response();
+      expect(JSON.stringify([frames, end])).not.toMatch(/display failed|next step fails|undefined/);
+      view.send({ type: 'seek', step: frames.at(-1)?.step ?? 0 });
+      expect(replay(system, view.file()).same).toBe(true);
+    }
+  },
+);
