@@ -1,0 +1,22 @@
+import { expect, test } from 'vitest';
+import { applicationRows } from '../../src/reports/explanation/application-rows.ts';
+
+test('a row keeps the whole of a statement that is too long for the terminal', () => {
+  const long = `update orders set ${'abcdefghij'
+    .split('')
+    .map((name) => `${name}_column = 1`)
+    .join(', ')}`;
+  const statements = [long, 'delete from orders'].map((statement) => ({
+    client: 'shop',
+    session: 1,
+    statement,
+    result: '1 row',
+    commitMs: 0,
+  }));
+  const [cut, whole] = applicationRows([
+    { decision: { type: 'durable', node: 'db' }, effects: [], statements },
+  ]);
+  expect(cut?.sentence).toMatch(/^.{77}… → 1 row$/);
+  expect(cut?.fullSentence).toBe(`shop #1: ${long} → 1 row`);
+  expect(whole).toEqual({ steps: [0], sentence: 'shop #1: delete from orders → 1 row' });
+});
