@@ -34,7 +34,7 @@ export interface Statements<T> {
   delete<K extends keyof T>(table: K, where: Where<T[K]>): Steps<number>;
 }
 
-interface DatabaseClient<T> extends Statements<T> {
+export interface DatabaseClient<T> extends Statements<T> {
   /** Commits if the body returns, and rolls back if it throws. */
   transaction<R>(body: (tx: Statements<T>) => Steps<R>, isolation?: Isolation): Steps<R>;
 }
