@@ -41,7 +41,7 @@ const storm: Narrator = (step) => {
   if (response === undefined) return undefined;
   return (
     served(step) ??
-    `Wasted work: payments responds for ${customer(response.key)}, but that attempt has timed out.`
+    `Wasted work: payments responds for ${customer(response.key)}, but the shop has given that attempt up.`
   );
 };
 

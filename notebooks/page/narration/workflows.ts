@@ -52,7 +52,7 @@ const recovery: Narrator = (step) => {
   if (restarted !== undefined)
     return `${restarted.node} restarts, finds an unfinished workflow in its log, and runs it from the first line.`;
   if (marked(step, 'recovered') !== undefined && serviceCalls(step).length > 0)
-    return `The replay is over: the log has no response of ${namesOf(step)}, so the call is sent, with the idempotency key that it had before.`;
+    return `The replay is over: the log has no response of ${namesOf(step)}, so ${serviceCalls(step).length > 1 ? 'each' : 'the'} call is sent, with the idempotency key that it had before.`;
   if (decision?.type !== 'fire' || !decision.timer.includes('.replay.')) return undefined;
   const response = effects.find(
     (effect) => effect.type === 'local' && ['reply', 'failed'].includes(effect.message.type),
@@ -134,6 +134,7 @@ const client: Narrator = (step) => {
 const lostResponse: Narrator = ({ decision }) =>
   decision?.type === 'drop' &&
   decision.cause === 'down' &&
+  isOrchestrator(decision.to) &&
   ['reply', 'failed'].includes(decision.message.type)
     ? `The response of ${nodeOf(decision.from)} is lost, because ${nodeOf(decision.to)} is down: the step is done, but the log does not say so.`
     : undefined;
