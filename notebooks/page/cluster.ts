@@ -2,13 +2,16 @@
 import type { AnySystem, RunFile } from 'counterpoint';
 import { runLink } from 'counterpoint/reports';
 import { clusterView } from '../../src/explorer/browser/embed.ts';
+import { patternDisplay } from '../../src/patterns/display.ts';
 import { explored } from './explored.ts';
 
+/** A system without a display is taken to consist of services and policies. */
 export function cluster(system: unknown, options: Parameters<typeof clusterView>[1]): HTMLElement {
-  const { name } = system as AnySystem;
+  const { name, display } = system as AnySystem;
+  const shown = display ? system : { ...(system as AnySystem), display: patternDisplay };
   const linkTo = async (file: RunFile): Promise<string> =>
     new URL(`explorer/${name}.html#run=${await runLink(file)}`, document.baseURI).href;
-  return clusterView(system as AnySystem, {
+  return clusterView(shown as AnySystem, {
     ...options,
     linkTo: explored.includes(name) ? linkTo : undefined,
   });

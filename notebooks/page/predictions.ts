@@ -21,8 +21,10 @@ function buttonOf(text: string, onClick: () => void): HTMLElement {
 function noticeFor(section: Element, prediction: Element): HTMLElement {
   const notice = document.createElement('p');
   notice.className = 'withheld-notice';
+  const text = document.createElement('span');
+  text.textContent = 'This section gives away the answer to a prediction above.';
   notice.append(
-    'This section gives away the answer to a prediction above.',
+    text,
     buttonOf('Go to the prediction', () => prediction.querySelector('input')?.focus()),
     buttonOf('Show it anyway', () => {
       openedAnyway.add(section);
@@ -40,8 +42,7 @@ function updateCovers(): void {
   let unanswered: Element | undefined;
   let isCovered = false;
   for (const cell of document.querySelectorAll(cellSelector)) {
-    // A rule begins the links to the previous and the next lesson.
-    const beginsSection = cell.querySelector('h2, hr') !== null;
+    const beginsSection = cell.querySelector('h2') !== null;
     if (beginsSection) {
       const isSpoiler = cell.innerHTML.includes(spoilerMark) && !openedAnyway.has(cell);
       isCovered = isSpoiler && unanswered !== undefined;

@@ -5,7 +5,7 @@ export type { Narrator };
 export type Step = Parameters<Narrator>[0];
 
 /** A call, a response or a cancellation, with the nodes that it travels between. */
-export interface Traffic {
+interface Traffic {
   readonly type: string;
   readonly from: string;
   readonly to: string;
@@ -53,7 +53,7 @@ export function contextOf<T>(
 }
 
 /** Narrates crashes, restarts and changes of the network. */
-export const faultSentence: Narrator = ({ decision }) => {
+const faultSentence: Narrator = ({ decision }) => {
   switch (decision?.type) {
     case 'crash':
       return `${decision.node} crashes, and loses everything that is not on its disk.`;

@@ -9,7 +9,7 @@ describeLesson('01-bad-network', (shared, open) => {
     const control = page.getByLabel('what happens');
     expect(await read(() => control.isVisible())).toBe(false);
     const laterSection = page.getByText('If the bank recovers its state from the disk');
-    const notices = page.getByText('This section gives away the answer');
+    const notices = page.locator('.withheld-notice');
     expect(await page.getByRole('heading', { name: 'Is it safe in every case?' }).isVisible()).toBe(
       true,
     );

@@ -13,6 +13,7 @@ describeLesson(lesson, (shared) => {
     const queued = async () =>
       Number(/(\d+) queued/.exec(await view.panelOf('payments'))?.[1] ?? 0);
     expect(await view.stepTo(/^Wasted work/)).toContain('attempt 3 for customer 3');
+    expect(await view.panelOf('shop')).toMatch(/open calls\s+attempt 3\s+c4/);
     const afterStall = await queued();
     expect(afterStall).toBeGreaterThan(10);
     expect(await view.stepTo(/first call for customer 16/)).not.toContain('is served');

@@ -1,10 +1,9 @@
 /** Plays a narrated cluster view of a lesson. */
-import type { Locator, Page } from 'playwright-core';
+import type { Page } from 'playwright-core';
 import { expect } from 'vitest';
 import { pollOptions } from '../../browser.ts';
 
-export interface LiveView {
-  readonly element: Locator;
+interface LiveView {
   /** Goes from sentence to sentence until one matches, and returns all of them. Fails if the run ends before. */
   readonly stepTo: (sentence: RegExp) => Promise<string>;
   /** Plays at full speed until the sentence at the end of the run matches. */
@@ -35,7 +34,6 @@ export function liveView(page: Page, title: string): LiveView {
   const element = page.getByRole('group', { name: title, exact: true });
   const press = (name: string) => element.getByRole('button', { name, exact: true }).last().click();
   return {
-    element,
     press,
     async stepTo(sentence) {
       const inPage = new Function(`return ${stepping(sentence)}`)() as () => Promise<string[]>;
