@@ -12,7 +12,7 @@ ul,ol{margin:0;padding:0;list-style:none}
 .faint,.keys,#more{color:var(--cp-faint);font-size:var(--cp-text-s)}
 .keys{margin-top:2rem}#more button{margin-right:.5rem}
 #stepping[inert]{opacity:.45}
-#more,.cluster-only #stepping,.embedded .site-header,.embedded.cluster-only :is(#title,#more){display:none}
+#more,.cluster-only :is(#stepping,#origin),.embedded .site-header,.embedded.cluster-only :is(#title,#more){display:none}
 .cluster-only #more{display:block}
 .embedded{--cp-top:0px}.embedded.cluster-only main{padding:0}
 #title p{max-width:70rem}
