@@ -5,7 +5,9 @@ import {
   isPending,
   type Operation,
 } from 'counterpoint/histories';
-import { chart, verdict } from './show.ts';
+import { element, escapeHtml, textWidth } from '../../src/reports/page/markup.ts';
+import { colour, paletteCss } from '../../src/reports/page/palette.ts';
+import { fitted, verdict } from './show.ts';
 
 /**
  * The first operations of a history, one line per client. If the history is linearizable, a dot marks each operation's
@@ -26,46 +28,8 @@ export async function historyChart(
     isBlocked: blocked !== undefined && isSameOperation(operation, blocked),
     isPending: isPending(operation),
   }));
-  const band = { field: 'client', type: 'nominal', title: null } as const;
-  const x = { type: 'quantitative', axis: { labels: false, ticks: false, grid: false } } as const;
-  return chart(
-    {
-      height: { step: 46 },
-      layer: [
-        {
-          data: { values: bars },
-          mark: { type: 'bar', height: 10, yOffset: 8, cornerRadius: 3 },
-          encoding: {
-            x: {
-              ...x,
-              field: 'from',
-              title: 'time: from invocation to response',
-              scale: { zero: false, nice: false, padding: 14 },
-            },
-            x2: { field: 'to' },
-            y: band,
-            color: {
-              condition: { test: 'datum.isBlocked', value: 'var(--cp-red)' },
-              value: 'var(--cp-slate)',
-            },
-            opacity: { condition: { test: 'datum.isPending', value: 0.35 }, value: 0.7 },
-          },
-        },
-        {
-          data: { values: bars },
-          mark: { type: 'text', align: 'left', yOffset: -7, fontSize: 12 },
-          encoding: { x: { ...x, field: 'from' }, y: band, text: { field: 'what' } },
-        },
-        {
-          data: { values: linearizationPoints(result) },
-          mark: { type: 'point', filled: true, size: 60, yOffset: 8, color: 'var(--cp-blue)' },
-          encoding: { x: { ...x, field: 'at' }, y: band },
-        },
-      ],
-    },
-    name,
-    widthFor(bars),
-  );
+  const points = linearizationPoints(result);
+  return fitted((width) => historySvg(bars, points, name, width), name, widthFor(bars));
 }
 
 interface Bar {
@@ -73,19 +37,87 @@ interface Bar {
   readonly from: number;
   readonly to: number;
   readonly what: string;
+  readonly isBlocked: boolean;
+  readonly isPending: boolean;
+}
+
+interface Point {
+  readonly client: string;
+  readonly at: number;
+}
+
+const rowHeight = 46;
+const fontSize = 12;
+
+/** Plain SVG, because Vega would double the script that the lesson needs for its first figure. */
+function historySvg(bars: readonly Bar[], points: readonly Point[], name: string, width: number) {
+  const clients = [...new Set(bars.map(({ client }) => client))].sort();
+  const left = 12 + Math.max(0, ...clients.map((client) => textWidth(client, fontSize)));
+  const start = Math.min(...bars.map(({ from }) => from));
+  const span = Math.max(...bars.map(({ to }) => to)) - start || 1;
+  // The scale leaves room for the last bar, and for the label that starts at each bar.
+  const room = width - left - 16;
+  const scale = Math.min(
+    room / span,
+    ...bars.map(({ from, what }) => Math.max(1, room - textWidth(what, fontSize)) / (from - start)),
+  );
+  const xOf = (time: number): number => left + 8 + (time - start) * scale;
+  const yOf = (client: string): number => clients.indexOf(client) * rowHeight + 30;
+  const bottom = clients.length * rowHeight + 4;
+  const label = (x: number, y: number, text: string, anchor = 'start'): string =>
+    element('text', { x, y, 'text-anchor': anchor, fill: colour('ink') }, escapeHtml(text));
+  const marks = [
+    element('path', {
+      d: `M${Math.round(left)} 0V${bottom}H${width}`,
+      fill: 'none',
+      stroke: colour('line'),
+    }),
+    ...clients.map((client) => label(left - 8, yOf(client) + 4, client, 'end')),
+    ...bars.flatMap(({ client, from, to, what, isBlocked, isPending }) => [
+      element('rect', {
+        x: xOf(from),
+        y: yOf(client) - 5,
+        width: Math.max(2, xOf(to) - xOf(from)),
+        height: 10,
+        rx: 3,
+        fill: colour(isBlocked ? 'red' : 'slate'),
+        opacity: isPending ? 0.3 : isBlocked ? 0.9 : 0.5,
+      }),
+      label(xOf(from), yOf(client) - 10, what),
+    ]),
+    ...points.map(({ client, at }) =>
+      element('circle', {
+        cx: xOf(at),
+        cy: yOf(client),
+        r: 5.5,
+        fill: colour('blue'),
+        stroke: colour('paper'),
+      }),
+    ),
+    label((left + width) / 2, bottom + 18, 'time: from invocation to response', 'middle'),
+  ];
+  const height = bottom + 26;
+  const size = { width, height, viewBox: `0 0 ${width} ${height}` };
+  const font = { 'font-family': 'sans-serif', 'font-size': fontSize };
+  const style = `<style>${paletteCss('.chart')}.chart{max-width:100%;height:auto}</style>`;
+  const attributes = { class: 'chart', role: 'img', 'aria-label': name, ...size, ...font };
+  return element('svg', attributes, style + marks.join(''));
 }
 
 /** The least chart width at which no label overlaps the label of the same client's next operation. */
 function widthFor(bars: readonly Bar[]): number {
-  const timeSpan =
-    Math.max(...bars.map(({ to }) => to)) - Math.min(...bars.map(({ from }) => from));
-  const minWidths = bars.map(({ client, from, what }) => {
+  const start = Math.min(...bars.map(({ from }) => from));
+  const scales = bars.map(({ client, from, what }) => {
     const laterBars = bars.filter((bar) => bar.client === client && bar.from > from);
-    const gap = Math.min(...laterBars.map((item) => item.from - from));
-    return (timeSpan * 7 * (what.length + 2)) / gap;
+    return (textWidth(what, fontSize) + 8) / Math.min(...laterBars.map((bar) => bar.from - from));
   });
+  const scale = Math.max(0, ...scales);
+  const ends = bars.flatMap(({ from, to, what }) => [
+    (to - start) * scale,
+    (from - start) * scale + textWidth(what, fontSize) + 40,
+  ]);
   const axisWidth = 80;
-  return Math.ceil(Math.min(4000, axisWidth + Math.max(0, ...minWidths)));
+  return Math.ceil(Math.min(4000, axisWidth + Math.max(0, ...ends)));
 }
 
 /** The checker's verdict on a history, with the reason. `successReason` is the reason shown if it holds. */
@@ -106,7 +138,7 @@ const isSameOperation = (a: Operation, b: Operation): boolean =>
   a.process === b.process && a.invoked === b.invoked;
 
 /** A linearization point for each operation, in the order that was found; none if there is no such order. */
-function linearizationPoints({ verdict, partitions }: HistoryResult): readonly object[] {
+function linearizationPoints({ verdict, partitions }: HistoryResult): readonly Point[] {
   if (verdict !== 'holds') return [];
   return partitions.flatMap(({ linearization }) => {
     let now = Number.NEGATIVE_INFINITY;

@@ -84,11 +84,19 @@ type ChartSpec = Parameters<typeof chartSvg>[0];
 /** The greatest width of a chart, which is also that of the stored figures. */
 const maxChartWidth = 760;
 
-/** A chart as wide as the lesson's column, with text of the same size on a phone. It scrolls if it needs more room. */
-export async function chart(spec: ChartSpec, name: string, minWidth = 0): Promise<HTMLElement> {
+/** A Vega-Lite chart; `name` is its accessible name. */
+export const chart = (spec: ChartSpec, name: string, minWidth = 0): Promise<HTMLElement> =>
+  fitted((width) => chartSvg(spec, name, width), name, minWidth);
+
+/** A drawing as wide as the lesson's column, with text of the same size on a phone. It scrolls if it needs more room. */
+export async function fitted(
+  draw: (width: number) => string | Promise<string>,
+  name: string,
+  minWidth: number,
+): Promise<HTMLElement> {
   const columnWidth = document.querySelector('.observablehq--cell')?.clientWidth || maxChartWidth;
   const width = Math.max(minWidth, Math.min(columnWidth, maxChartWidth));
-  const element = elementOf(await chartSvg(spec, name, width));
+  const element = elementOf(await draw(width));
   return width > columnWidth ? scrolling(element, name) : element;
 }
 
