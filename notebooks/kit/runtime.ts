@@ -35,15 +35,16 @@ export function runCells(
     for (const name of cell.inputs) start(cellByOutput.get(name));
     defineCell(cell, cells.indexOf(cell));
   };
-  const viewport = new IntersectionObserver(
-    (entries) => {
-      const near = entries.filter((entry) => entry.isIntersecting).map(({ target }) => target);
-      for (const cell of waiting)
-        if (near.some((element) => element.contains(elementOf(cell)))) start(cell);
-    },
-    { rootMargin: '200px 0px' },
-  );
-  for (const element of document.querySelectorAll('.observablehq--cell')) viewport.observe(element);
+  const startVisible: IntersectionObserverCallback = (entries) => {
+    const visible = entries.filter((entry) => entry.isIntersecting).map(({ target }) => target);
+    for (const cell of waiting)
+      if (visible.some((element) => element.contains(elementOf(cell)))) start(cell);
+  };
+  const near = new IntersectionObserver(startVisible, { rootMargin: '200px 0px' });
+  // A chart or an editor is a large download, and has a stand-in. So it waits until it is well on the screen.
+  const onScreen = new IntersectionObserver(startVisible, { rootMargin: '0px 0px -20% 0px' });
+  for (const element of document.querySelectorAll('.observablehq--cell'))
+    (element.querySelector(':scope > :is(img, .placeholder)') ? onScreen : near).observe(element);
   // A printed page has no viewport.
   addEventListener('beforeprint', () => cells.forEach(start));
 }
