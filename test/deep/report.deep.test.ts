@@ -42,7 +42,7 @@ describe('the findings', () => {
   });
 
   test('compare configurations that differ only in the named factor', () => {
-    expect(data.findings.flatMap(({ contrasts }) => contrasts)).toHaveLength(11);
+    expect(data.findings.flatMap(({ contrasts }) => contrasts)).toHaveLength(13);
     for (const finding of data.findings) expectOneFactor(finding);
   });
 

@@ -95,7 +95,7 @@ export async function orchestratorPage(data: OrchestratorPageData): Promise<Docu
               gapText(happenings.find(({ happening }) => happening === fault)),
           })),
         ],
-        { isWide: true },
+        { isCards: true },
       ),
       paragraph(`Means of ${runs} runs each; ± is half of the 95 % confidence interval.`, 'note'),
       list(explanations),

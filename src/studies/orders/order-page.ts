@@ -135,7 +135,7 @@ function comparison({ rows, quietOrders }: OrderPageData): readonly Block[] {
           cell: (row: OrderRow) => measureText(row, measure),
         })),
       ],
-      { isWide: true },
+      { isCards: true },
     ),
     paragraph(
       `Below each value is its 95 % confidence interval. Green is significantly better than the orchestrated saga, amber significantly worse. The runs without a crash have ${formatCount(quietOrders)} orders for each coordination, which cannot rule out a rare event: hence the wide intervals of the last columns. The part that crashes cause is known more precisely, and stands in the next section.`,
@@ -198,7 +198,7 @@ function crashes({ rows, assumptions: values }: OrderPageData): readonly Block[]
           cell: (row: OrderRow) => effectText(row.crashes[index] as CrashEffect),
         })),
       ],
-      { isWide: true },
+      { isCards: true },
     ),
     paragraph(
       'Weighted by the assumed crash rate, these effects add the following to each million orders, with 95 % confidence intervals.',
