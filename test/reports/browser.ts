@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
 import { expect } from 'vitest';
+import { seriousFindings } from '../accessibility.ts';
 import { launchBrowser, newPage } from '../browser.ts';
 import { hasTool } from '../prerequisites.ts';
 
@@ -90,6 +91,7 @@ async function inspectAt(
       `${textColour} on ${rendered.paper}`,
     ).toBeGreaterThan(4.5);
   expect(luminance(rendered.paper) > 0.5, label).toBe(scheme === 'light');
+  expect(await seriousFindings(page), label).toEqual([]);
   return rendered.drawings;
 }
 
