@@ -24,7 +24,6 @@ import {
   replayText,
 } from '../output/replay-output.ts';
 import { cannotReplay, replayVerdict } from '../output/replay-verdict.ts';
-import { compareRuns } from '../output/run-comparison.ts';
 import { traceExport, writeExport } from '../output/trace-export.ts';
 
 export interface ReplayArguments {
@@ -76,7 +75,7 @@ export async function replayCommand(
   const comparison =
     flags.against === undefined
       ? undefined
-      : compareRuns(
+      : (await import('../output/run-comparison.ts')).compareRuns(
           system,
           source,
           [path, file],

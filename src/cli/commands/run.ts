@@ -44,7 +44,6 @@ import {
   runJson,
   runText,
 } from '../output/run-output.ts';
-import { runPicture } from '../output/run-picture.ts';
 import { withReportedVerdict } from '../output/run-verdict.ts';
 import { traceExport, writeExport } from '../output/trace-export.ts';
 import { unhandledField, unhandledWarning, watchUnhandled } from '../output/unhandled.ts';
@@ -195,12 +194,14 @@ async function singleRun(
           ),
         )
       : undefined;
-  if (picture !== undefined)
+  if (picture !== undefined) {
+    const { runPicture } = await import('../output/run-picture.ts');
     await writeText(
       picture,
       runPicture((flags.story !== true && explained) || result, picture, command),
       io,
     );
+  }
   const exportNote = exportRequest && (await writeExport(result, exportRequest, io));
   if (exportRequest !== undefined && exportNote === undefined)
     return exitCodeByVerdict[result.verdict];
