@@ -83,16 +83,26 @@ export function missedByCalls(
       if (sighting.timeouts > maxTimeouts || sighting.crashes > 1) break;
       sightings.set(canonical(sighting), sighting);
     }
+  const model = change(levels.model);
+  /** A search that exceeds its budget shows nothing, so searches with fewer faults get a chance at what it missed. */
+  function reached(wanted: ReadonlySet<string>, timeouts: number, crashes: number): Set<string> {
+    const { views, verdicts } = levels.calls({ timeouts, crashes }, { model, wanted });
+    const missing = () => new Set([...wanted].filter((view) => !views.has(view)));
+    if (verdicts.some(({ verdict }) => verdict === 'holds')) return views;
+    for (const [fewerTimeouts, fewerCrashes] of [
+      [timeouts, crashes - 1],
+      [timeouts - 1, crashes],
+    ] as const)
+      if (fewerTimeouts >= 0 && fewerCrashes >= 0 && missing().size > 0)
+        for (const view of reached(missing(), fewerTimeouts, fewerCrashes)) views.add(view);
+    return views;
+  }
   let unmatched = [...sightings.values()];
   const missed: Sighting[] = [];
   for (let timeouts = 0; timeouts <= maxTimeouts; timeouts++)
     for (const crashes of [0, 1]) {
       const due = unmatched.filter((one) => one.timeouts === timeouts && one.crashes === crashes);
-      const wanted = new Set(due.map(({ view }) => view));
-      const { views } = levels.calls(
-        { timeouts, crashes },
-        { model: change(levels.model), wanted },
-      );
+      const views = reached(new Set(due.map(({ view }) => view)), timeouts, crashes);
       missed.push(...due.filter(({ view }) => !views.has(view)));
       unmatched = unmatched.filter(
         (one) => !(views.has(one.view) && one.timeouts >= timeouts && one.crashes >= crashes),
