@@ -100,6 +100,8 @@ function serversThatCanProgress(view: RaftView): readonly Address[] {
   const reachableFrom = (server: LiveServer): readonly LiveServer[] =>
     live.filter(({ address }) => reaches(view, server.address, address));
   const hasMajority = (server: LiveServer): boolean => reachableFrom(server).length >= quorumSize;
+  const keepsLeading = (leader: LiveServer): boolean =>
+    hasMajority(leader) || !leader.context.checkQuorum;
   /**
    * Whether the server can win an election within the term bound: it reaches a majority whose logs are not ahead
    * (5.4.1).
@@ -121,17 +123,16 @@ function serversThatCanProgress(view: RaftView): readonly Address[] {
         leader !== server &&
         view.isConnected(leader.address, server.address) &&
         leader.context.term >= server.context.term &&
-        (hasMajority(leader) || !leader.context.checkQuorum),
+        keepsLeading(leader),
     );
   /**
-   * With PreVote or a lease, a server that has a leader supports no candidate. Without CheckQuorum, that can be a leader
-   * that has lost its majority for good (Howard and Abraham 2020).
+   * With PreVote, CheckQuorum or a lease, a server that has a leader supports no candidate. Without CheckQuorum, that can
+   * be a leader that has lost its majority for good (Howard and Abraham 2020).
    */
   const isLoyal = (server: LiveServer): boolean => {
     const { preVote, leaseMs, checkQuorum } = server.context;
-    return (
-      (preVote || leaseMs > 0) && !checkQuorum && (server.in('leader') || isSuppressed(server))
-    );
+    const hasLeader = server.in('leader') ? keepsLeading(server) : isSuppressed(server);
+    return (preVote || checkQuorum || leaseMs > 0) && hasLeader;
   };
   return live
     .filter(

@@ -2,6 +2,7 @@
  * The outcome of a run that does not finish: blocked if the waiting process reaches no node that could help, and stuck
  * (a violation) if it reaches such a node but gets no help. A server that never responds tests the distinction.
  */
+import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type AnyStateMachine, assign } from 'xstate';
 import {
@@ -13,6 +14,7 @@ import {
   variant,
 } from '../../src/index.ts';
 import { kvMultiPaxos, kvRaft, multiPaxos, raft } from '../../src/protocols/index.ts';
+import { deepSized } from '../sizes.ts';
 
 type Links = readonly (readonly [string, string])[];
 const bidirectional = (...pairs: Links): Links =>
@@ -161,5 +163,57 @@ describe('Raft in detail', () => {
       )[1];
     expect(blockingReason(false)).toBe('no server that could be elected reaches a majority');
     expect(blockingReason(true)).toBe('s1 reaches no leader of a majority');
+  });
+});
+
+describe('a correct log is never stuck, whichever links are cut for good', () => {
+  const nodes = ['s1', 's2', 's3', 'c1'];
+  const pairs = nodes.flatMap((a, at) => nodes.slice(at + 1).map((b) => [a, b] as const));
+  /** Each link works, is cut, or is cut in one direction. */
+  const topologies = fc
+    .tuple(
+      ...pairs.map(([a, b]) =>
+        fc.constantFrom<Links>(
+          [],
+          [],
+          [],
+          bidirectional([a, b]),
+          bidirectional([a, b]),
+          [[a, b]],
+          [[b, a]],
+        ),
+      ),
+    )
+    .map((links) => links.flat())
+    .filter((links) => links.length > 0);
+  const raftRules = fc.record({ preVote: fc.boolean(), checkQuorum: fc.boolean() });
+  const leases = raftRules.map((rules) => ({ ...rules, leases: true }));
+
+  test.each([
+    ['raft', raft, raftRules],
+    ['kv-raft', kvRaft, fc.oneof(raftRules, leases)],
+    ['multi-paxos', multiPaxos, fc.constant({})],
+    ['kv-multi-paxos', kvMultiPaxos, fc.constant({})],
+  ] as const)('%s', (_, system, rules: fc.Arbitrary<object>) => {
+    fc.assert(
+      fc.property(topologies, rules, (links, parameters) => {
+        const [outcome] = outcomeOf(system as AnySystem, { ...parameters, clients: 1 }, [
+          cut(links),
+        ]);
+        expect(outcome).not.toBe('stuck');
+      }),
+      { seed: 1, numRuns: deepSized(700, 60) },
+    );
+  });
+
+  test('if a client reaches only servers that keep their leader', () => {
+    const links = bidirectional(['s1', 's2'], ['s1', 'c1']);
+    const standing = `s1${' s1,s2,s3'.repeat(10)}`;
+    for (const preVote of [false, true])
+      expect(
+        outcomeOf(kvRaft as AnySystem, { standing, clients: 1, preVote, checkQuorum: true }, [
+          cut(links),
+        ]),
+      ).toEqual(['blocked', 'c1 reaches no leader of a majority']);
   });
 });
