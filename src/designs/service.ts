@@ -6,6 +6,7 @@ import { validateSynchronous } from '../model/data/user-functions.ts';
 import type { ServiceOptions } from '../patterns/services/options.ts';
 import { snapshotOf } from './data.ts';
 import type { Steps } from './steps.ts';
+import type { Result } from './store.ts';
 
 /** Something that a service does by itself, such as letting a lease expire. */
 export interface Timer<S> {
@@ -74,6 +75,15 @@ export interface ServiceDefinition<S, O, C> extends Omit<Capacity, 'time'> {
   readonly priority?: (request: RequestOf<NoInfer<O>>) => number;
 }
 
+/** How a counterexample writes a request that a component's client has made. */
+export interface Notation {
+  readonly operation: string;
+  readonly inputs: readonly unknown[];
+  readonly remark?: string;
+  /** What the client makes of a result. */
+  readonly result?: (result: Result) => Result;
+}
+
 /** A service with the state `S` and the client `C`, as returned by {@link service}. A design gives it its name. */
 export interface Service<S = unknown, C = unknown, TOperation = string> {
   readonly kind: 'service';
@@ -88,6 +98,7 @@ export interface Service<S = unknown, C = unknown, TOperation = string> {
   readonly client: (operations: never) => C;
   /** The options of its dispatcher. */
   readonly options: ServiceOptions;
+  readonly notation?: (operation: string, input: unknown) => Notation | undefined;
 }
 
 const knownOptions: FieldsOf<ServiceDefinition<unknown, unknown, unknown>> = {

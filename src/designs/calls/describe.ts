@@ -1,4 +1,5 @@
 /** The steps of the call level in words. */
+import type { Notation } from '../service.ts';
 import type { Result } from '../store.ts';
 import type { CallerStep } from './step.ts';
 import type { CallerEdge, Step } from './tables.ts';
@@ -17,6 +18,9 @@ export function describeValue(value: unknown): string {
 /** A call without its input if it has none: `bank.charge("a")`, `queue.receive()`. */
 export const describeCall = (name: string, input: unknown): string =>
   `${name}(${input === undefined || input === null ? '' : describeValue(input)})`;
+
+export const describeWritten = (service: string, { operation, inputs, remark }: Notation): string =>
+  `${service}.${operation}(${inputs.map(describeValue).join(', ')})${remark ? ` ${remark}` : ''}`;
 
 export function describeResult(result: Result): string {
   if ('error' in result) return `fails with ${result.error}`;
@@ -39,7 +43,8 @@ export function describeStep(step: Step): string {
 
 function describeCallerStep({ from: { position }, step }: CallerEdge): string {
   const call = step.call?.text;
-  const result = step.result === undefined ? '' : describeResult(step.result);
+  const shown = step.result && (step.call?.shown?.(step.result) ?? step.result);
+  const result = shown === undefined ? '' : describeResult(shown);
   const aboutKey =
     step.isExpired === true
       ? ', after its key has expired,'

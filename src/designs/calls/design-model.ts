@@ -27,7 +27,7 @@ import {
 } from '../store.ts';
 import type { AnyDesignView, Execution } from '../view.ts';
 import { dataKey } from './caller-state.ts';
-import { describeCall, describeValue } from './describe.ts';
+import { describeCall, describeValue, describeWritten } from './describe.ts';
 import { failuresOf } from './failures.ts';
 import type { Call, CallerModel, CallModel, Position, ServiceModel } from './model.ts';
 
@@ -99,7 +99,8 @@ function callerModel(
   const { id, process } = program;
 
   function callOf(key: string, { service: name, operation, input, stack }: CallInstruction): Call {
-    const { idempotent, retention, readOnly } = parts.services[name] as NamedService;
+    const { idempotent, retention, readOnly, notation } = parts.services[name] as NamedService;
+    const written = notation?.(operation, input);
     const keyOf = idempotent.get(operation);
     const isReadOnly = readOnly.includes(operation);
     const policies = parts.stacks[stack ?? '']?.policies ?? [];
@@ -111,7 +112,8 @@ function callerModel(
       key,
       service: services.find((service) => service.id === name) as ServiceModel,
       request: { operation, input, key: 'call' } satisfies Request,
-      text: describeCall(`${name}.${operation}`, input),
+      text: written ? describeWritten(name, written) : describeCall(`${name}.${operation}`, input),
+      shown: written?.result,
       policies: needsTimeout ? [...policies, defaultTimeout] : policies,
       keys: keyOf === undefined ? 'none' : retention === undefined ? 'kept' : expiringKeys,
       executesDuplicates: keyOf === undefined && !isReadOnly,

@@ -3,6 +3,7 @@ import { UserError } from '../../model/data/errors.ts';
 import { CallError, reject } from '../errors.ts';
 import { type Capacity, type Service, service } from '../service.ts';
 import type { Steps } from '../steps.ts';
+import { databaseNotation } from './database-notation.ts';
 import {
   type Changes,
   isSame,
@@ -102,7 +103,7 @@ export function database<T extends object>(
     openTransactions[id] = error;
     return { error };
   };
-  return service({
+  const server = service({
     ...capacity,
     state: { ...initial, openTransactions: {} } as State,
     operations: {
@@ -198,7 +199,8 @@ export function database<T extends object>(
       );
       return { ...alone, transaction };
     },
-  }) as never;
+  });
+  return { ...server, notation: databaseNotation } as never;
 }
 
 function statementsOf<T>(send: (statement: Statement) => Steps<unknown>): Statements<T> {

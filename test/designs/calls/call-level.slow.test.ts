@@ -12,6 +12,7 @@ import {
   all,
   block,
   choose,
+  database,
   defineDesign,
   job,
   race,
@@ -542,4 +543,38 @@ test('what the call level cannot represent is left to the message level, with th
   });
   expect(checkCalls(plain, { timing: 'asynchronous' })).toBeUndefined();
   expect(() => checkCalls(plain, { scope: { timeouts: -1 } })).toThrow(/timeouts is -1/);
+});
+
+test('the statements of a database appear as the program has written them', () => {
+  const db = database<{ seats: { id: string; free: number } }>({
+    seats: { unique: ['id'], rows: [{ id: 'a', free: 1 }] },
+  });
+  const system = defineDesign({
+    name: 'statements',
+    services: { db },
+    processes: ({ db }) => ({
+      clerk: job(function* () {
+        yield* db.transaction((tx) => tx.update('seats', { id: 'a' }, { free: 0 }));
+        yield* db.select('seats', { free: 0 });
+        yield* db.transaction((tx) => tx.insert('seats', { id: 'a', free: 1 }));
+      }),
+    }),
+    scope: { timeouts: 0, crashes: 0 },
+    properties: ({ invariant }) => [
+      invariant(
+        'no conflict',
+        ({ clerk }) => clerk.status !== 'failed' || clerk.error !== 'duplicate-key',
+      ),
+    ],
+  });
+  expect(stepsOf(checked(system))?.replaceAll('clerk: ', '').split('\n')).toEqual([
+    'db.begin("read-committed") returns 1',
+    'db.update("seats", { id: "a" }, { free: 0 }) in transaction 1 returns 1',
+    'db.commit(1) succeeds',
+    'db.select("seats", { free: 0 }) returns [{ free: 0, id: "a" }]',
+    'db.begin("read-committed") returns 1',
+    'db.insert("seats", { free: 1, id: "a" }) in transaction 1 fails with duplicate-key',
+    'db.rollback(1) succeeds',
+    'ends with the error duplicate-key',
+  ]);
 });

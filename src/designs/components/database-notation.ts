@@ -1,0 +1,24 @@
+/** The requests of the database in counterexamples: as the user has written them, and not as its client sends them. */
+import type { Notation } from '../service.ts';
+import type { Result } from '../store.ts';
+import type { Statement } from './database-transactions.ts';
+
+export function databaseNotation(operation: string, input: unknown): Notation | undefined {
+  const { id, kind, table, where, values } = Object(input) as Statement & { id: number };
+  const inputs = [table, where, values].filter((one) => one !== undefined);
+  switch (operation) {
+    case 'query':
+    case 'execute':
+      return { operation: kind, inputs };
+    case 'statement':
+      return { operation: kind, inputs, remark: `in transaction ${id}`, result: unwrapped };
+    case 'commit':
+      return { operation, inputs: [id], result: unwrapped };
+    default:
+      return undefined;
+  }
+}
+
+/** A failure within a transaction is an output, because a rejection would undo the abort. */
+const unwrapped = (result: Result): Result =>
+  'output' in result ? (result.output as Result) : result;
