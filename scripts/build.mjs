@@ -2,7 +2,7 @@
 // checks no types; `npm run test:types` does.
 
 import { execFileSync } from 'node:child_process';
-import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
@@ -54,6 +54,10 @@ function writeDeclarations() {
     const path = join(dist, name);
     writeFileSync(path, readFileSync(path, 'utf8').replace(codeLine, toJavaScript));
   }
+  // With `declaration`, the compiler must name the type of a user's `export const system`. It finds the names only in
+  // files that it has read, and the user need not import the main entry point, which exports them.
+  for (const entry of ['designs', 'real-services', 'protocols', 'patterns'])
+    appendFileSync(join(dist, entry, 'index.d.ts'), "import type {} from '../index.js';\n");
 }
 
 function filesIn(folder) {

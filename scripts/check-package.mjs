@@ -220,7 +220,7 @@ function firstSystem() {
 function checkTypes(projectDir) {
   const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
   const options =
-    '--noEmit --strict --skipLibCheck --declaration --module nodenext --target es2023 first.ts typed.ts';
+    '--noEmit --strict --skipLibCheck --declaration --module nodenext --target es2023';
   // The inferred type of this exported system refers to every effect type.
   writeFileSync(
     join(projectDir, 'typed.ts'),
@@ -234,7 +234,13 @@ export const system = defineSystem({ name: 'typed', nodes });
 `,
   );
   writeFileSync(join(projectDir, 'package.json'), '{ "type": "module" }\n');
-  run(process.execPath, [compiler, ...options.split(' ')], projectDir);
+  // The README's design is compiled alone, since it does not import the main entry point.
+  writeFileSync(
+    join(projectDir, 'booking.ts'),
+    readFileSync(join(root, 'docs/examples/booking.ts')),
+  );
+  for (const files of [['first.ts', 'typed.ts'], ['booking.ts']])
+    run(process.execPath, [compiler, ...options.split(' '), ...files], projectDir);
 }
 
 /** dist/ is not in git: npm builds it in a clone that has the development dependencies. */
