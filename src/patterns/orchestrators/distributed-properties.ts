@@ -4,6 +4,7 @@ import { markReadOnly } from '../../model/data/user-functions.ts';
 import { alwaysPossible, invariant } from '../../model/system/property.ts';
 import type { Observer } from '../../model/system/system.ts';
 import type { Nodes, ProcessView, View } from '../../model/system/view.ts';
+import type { EffectRecord } from '../services/messages.ts';
 import type { Observed as ObservedCalls } from '../services/properties.ts';
 import { hasRow } from '../services/table.ts';
 import type { CommittedLog, Coordination } from './agreement/coordination.ts';
@@ -24,11 +25,13 @@ export interface Observed extends ObservedCalls {
   /** The highest epoch that each service has seen, and whether any service has served a request from an older epoch. */
   readonly epochs: Readonly<Record<string, number>>;
   readonly hasObeyedOld: boolean;
-  /** Whether a parcel was booked before any carrier had responded. */
+  /** Whether a parcel was booked before any carrier had noted its effect. */
   readonly wasEarly: boolean;
 }
 
 export type OrchestratorsView = View<Nodes, Observed>;
+
+const carriers = ['post', 'courier'];
 
 export const observer: Observer<Observed> = {
   initial: { ...orderObserver.initial, epochs: {}, hasObeyedOld: false, wasEarly: false },
@@ -47,9 +50,7 @@ export const observer: Observer<Observed> = {
     }
     const next = { ...observed, ...orderObserver.on(observed, mark) };
     if (mark.name !== 'effect' || service !== 'bookings') return next;
-    const isChosen = ['post', 'courier'].some((carrier) =>
-      hasRow(observed.effects, purposeOf(carrier, key)),
-    );
+    const isChosen = carriers.some((carrier) => hasRow(observed.effects, purposeOf(carrier, key)));
     return isChosen ? next : { ...next, wasEarly: true };
   }),
 };
@@ -79,10 +80,21 @@ const jsonOf = (entry: unknown): string =>
 
 const emptyLog: CommittedLog = { length: 0, at: () => undefined };
 
+/** A carrier that crashes during its forced write never notes the effect, but responds from the record after its restart. */
+function hasCarrierRecords(view: OrchestratorsView): boolean {
+  const purposesAt = (service: string): readonly string[] =>
+    (view.records(`${service}/desk`).durable as readonly EffectRecord[]).map(({ effect }) =>
+      purposeOf('', effect),
+    );
+  const asked = new Set(carriers.flatMap(purposesAt));
+  return purposesAt('bookings').every((purpose) => asked.has(purpose));
+}
+
 /** Invariant: no parcel is booked before a carrier has responded. It applies only if the carriers are services. */
 export const stepsInOrder = invariant<OrchestratorsView>(
   'steps in order',
-  ({ observed }) => !observed.wasEarly,
+  (view) =>
+    !view.observed.wasEarly || (view.parameters.carriers === 'asked' && hasCarrierRecords(view)),
   { description: 'No parcel is booked before a carrier has responded.' },
 );
 

@@ -254,3 +254,27 @@ test.each([
     reason,
   );
 });
+
+test('a carrier that crashes while it forces its effect to disk has still been called first', () => {
+  const runWith = (...faults: Fault[]) =>
+    run(distributedOrchestrator, {
+      seed: 1,
+      parameters: { parcels: 1 },
+      operations: [
+        { process: 'client1', operation: { type: 'REQUEST', service: 'order', call: 'a' } },
+      ],
+      forceLatency: constant(5),
+      trace: true,
+      faults: [{ fault: 'crash', node: 'courier', atMs: 0, forMs: 2000 }, ...faults],
+    });
+  const firstEffect = ({ trace }: ReturnType<typeof runWith>) =>
+    trace.flatMap(({ atUs = 0, effects }) =>
+      effects.flatMap((effect) =>
+        effect.type === 'mark' && effect.name === 'effect' ? { atUs, data: effect.data } : [],
+      ),
+    )[0];
+  const atMs = (firstEffect(runWith())?.atUs ?? 0) / 1000 - 1;
+  const crashed = runWith({ fault: 'crash', node: 'post', atMs, forMs: 10, tail: 'kept' });
+  expect(firstEffect(crashed)?.data).toMatchObject({ service: 'bookings' });
+  expect(crashed.verdict).toBe('holds');
+});
