@@ -98,7 +98,8 @@ export function conclusionOf(source: ExplainedReplay): readonly string[] {
         ]
       : [];
   if (about?.kind === 'alwaysPossible') return ['No continuation of this run reaches the goal.'];
-  if (about?.loopsFrom === trace.length) return ['The system can stay in this state forever.'];
+  if (about?.loopsFrom === trace.length)
+    return ['A fair continuation from this state can miss the goal forever.'];
   const explanation = explanations[causes.property.name];
   return explanation === undefined ? [] : [historySentence(explanation)];
 }

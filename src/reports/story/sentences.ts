@@ -386,7 +386,7 @@ export function replaySentence({
     ].join(' ');
   if (about?.loopsFrom !== undefined)
     return about.loopsFrom === trace.length
-      ? `The system can stay in this state forever, which violates ${about.property}.`
+      ? `A fair continuation from this state can miss the goal of ${about.property} forever.`
       : `From step ${about.loopsFrom + 1} on, this can repeat forever, which violates ${about.property}.`;
   if (about?.kind === 'alwaysPossible')
     return `No continuation of this run reaches the goal of ${about.property}.`;
