@@ -28,6 +28,7 @@ const figures = `
 figure{margin:1.25rem 0}
 figcaption{margin-top:.6rem;line-height:1.5}
 .scroll{overflow-x:auto;max-width:100%}
+.scroll>pre{overflow:visible;width:max-content;min-width:100%;box-sizing:border-box}
 .scroll:has(>table){--shadow:color-mix(in srgb,var(--cp-ink) 28%,transparent);background:linear-gradient(90deg,var(--cp-paper) 50%,transparent) 0/3rem 100% no-repeat local,linear-gradient(270deg,var(--cp-paper) 50%,transparent) 100%/3rem 100% no-repeat local,linear-gradient(90deg,var(--shadow),transparent) 0/.8rem 100% no-repeat,linear-gradient(270deg,var(--shadow),transparent) 100%/.8rem 100% no-repeat}
 .scroll .space-time{min-width:34rem;display:block}
 main .stepping .controls{top:var(--cp-top)}
