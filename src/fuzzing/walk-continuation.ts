@@ -5,14 +5,18 @@
 import { Digest } from '../model/data/digest.ts';
 import { integerBetween, pick, type Random } from '../model/data/random-choice.ts';
 import type { NodeId } from '../model/machine/effects.ts';
+import type { NodeDefinition } from '../model/node/node.ts';
 import type { Decision } from '../model/relation/decision.ts';
+import { enabledDecisions, localDecisions } from '../model/relation/enabled.ts';
 import { apply } from '../model/relation/relation.ts';
 import { viewOf } from '../model/relation/state-view.ts';
+import { isDue } from '../model/relation/synchronous.ts';
 import type { LinkList, Schedule } from '../model/situation/faults.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { toArray } from '../model/system/long-links.ts';
 import { isQueue, keepsDelivered, mayBeLost } from '../model/system/network.ts';
-import type { State } from '../model/system/state.ts';
+import { fullScope } from '../model/system/scope.ts';
+import { nodeAt, type State } from '../model/system/state.ts';
 import { Simulation } from '../simulator/events/simulation.ts';
 import { createStreams } from '../simulator/kernel/random.ts';
 import { prepareSystem, withInstance } from '../simulator/prepared.ts';
@@ -75,9 +79,42 @@ function hasGoals(instance: Instance): boolean {
 
 /**
  * Continues from the last state that the evaluator has seen, and appends the decisions that matter to `applied`.
- * Undefined if a safety property is violated during the repairs. Exceptions of machines and properties propagate.
+ * Undefined if a safety property is violated during the repairs, or if the continuation breaks the system's timing.
+ * Exceptions of machines and properties propagate.
  */
-export function continueWalk(
+export function continueWalk(...args: Parameters<typeof simulateFrom>): Progress | undefined {
+  try {
+    return simulateFrom(...args);
+  } catch (error) {
+    if (error instanceof FalseSuspicion) return undefined;
+    throw error;
+  }
+}
+
+/** Ends a continuation before the evaluator sees a state that synchronous timing excludes. */
+class FalseSuspicion extends Error {}
+
+/**
+ * A walk has no times, so all timers start again with their full delay. A timeout that was set later can then fire as
+ * early as one that it should wait for, and suspect a live node.
+ */
+function isFalseSuspicion(instance: Instance, before: State, decision: Decision): boolean {
+  if (instance.timing !== 'synchronous' || decision.type !== 'fire') return false;
+  const isFiring = (other: Decision): boolean =>
+    other.type === 'fire' && other.process === decision.process && other.timer === decision.timer;
+  const { node } = instance.placeOf(decision.process);
+  const { expirations } = localDecisions(
+    instance,
+    instance.nodes[node] as NodeDefinition,
+    nodeAt(before, node),
+  );
+  if (isDue(before, node, expirations.find((one) => isFiring(one.decision))?.suspects))
+    return false;
+  const scope = fullScope({}, {}, instance.network);
+  return !enabledDecisions(instance, before, { scope, timing: 'synchronous' }).some(isFiring);
+}
+
+function simulateFrom(
   instance: Instance,
   state: State,
   { seed, losesMessages = false, cut = [] }: WalkContinuation,
@@ -113,7 +150,11 @@ export function continueWalk(
     seed,
     { traceLevel: 'off', answerWithinMs: 1, histograms: undefined, listener: undefined },
   );
-  simulation.execution.observer = (decision) => applied.push(decision);
+  const onDecision = (decision: Decision, before: State): void => {
+    if (isFalseSuspicion(instance, before, decision)) throw new FalseSuspicion();
+    applied.push(decision);
+  };
+  simulation.execution.observer = (decision, _, before) => onDecision(decision, before);
   let isSafe = true;
   if (restarts.length > 0)
     simulation.run(atMs, (next) => {
@@ -127,7 +168,7 @@ export function continueWalk(
     mayContinue: true,
     startsOperations: true,
     hasAllOperations: () => startsAllOperations(declared.instance, instance),
-    onDecision: (decision) => applied.push(decision),
+    onDecision,
   });
   if (progress.error !== undefined) throw progress.error;
   applied.length = repairedAt + (progress.stepsWithProgress ?? 0);

@@ -2,6 +2,7 @@
 import {
   type AnySystem,
   check,
+  type Decision,
   defineProcess,
   defineSystem,
   everyRequestIsAnswered,
@@ -16,6 +17,7 @@ import {
   writeAhead,
 } from 'counterpoint';
 import { fuzz, runWalk, type Violation } from 'counterpoint/fuzzing';
+import { threePhaseCommit } from 'counterpoint/protocols';
 import { describe, expect, test } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
 import { smallestParameters } from '../../src/model/system/smallest-parameters.ts';
@@ -205,4 +207,32 @@ describe('a value in the memory of some replicas', () => {
     expect(() => run(system, { seed, faults })).toThrow(/but not its .*parameters/);
     expect(run(replicas, { seed, faults }).verdict).toBe('holds');
   });
+});
+
+test('the continuation of a walk under synchronous timing suspects no live node', () => {
+  const voters = ['p1', 'p2', 'p3'];
+  const decisions: Decision[] = [
+    { type: 'invoke', process: 'coordinator', operation: { type: 'BEGIN' } },
+    ...voters.flatMap((to): Decision[] => [
+      { type: 'deliver', from: 'coordinator', to, message: { type: 'PREPARE' } },
+      { type: 'choose', process: to, event: { type: 'CAN_COMMIT' } },
+      { type: 'durable', node: to },
+    ]),
+    { type: 'crash', node: 'coordinator' },
+    ...voters.map(
+      (from): Decision => ({
+        type: 'drop',
+        from,
+        to: 'coordinator',
+        message: { type: 'VOTE', yes: true },
+        cause: 'down',
+      }),
+    ),
+    // p2 now waits for p1 as long as p1 still waits for the coordinator.
+    { type: 'fire', process: 'p2', timer: 'xstate.after.suspicion.participant.inDoubt.following' },
+  ];
+  const parameters = { participants: 3, votes: 'yes', lemmas: true };
+  const walked = runWalk(threePhaseCommit, { parameters, decisions, continuation: { seed: 1 } });
+  expect(walked.decisions.slice(0, decisions.length)).toEqual(decisions);
+  expect(walked.verdict).toBe('holds');
 });

@@ -6,6 +6,7 @@
  */
 import type { Executed } from '../../model/node/node.ts';
 import type { Decision } from '../../model/relation/decision.ts';
+import type { State } from '../../model/system/state.ts';
 import type { Simulation } from '../events/simulation.ts';
 import type { PendingEvent } from '../kernel/pending.ts';
 import type { Continuation } from '../options.ts';
@@ -58,7 +59,7 @@ export interface ContinuationResult extends Continuation {
 export function continueFairly(
   simulation: Simulation,
   goals: Goals,
-  onDecision?: (decision: Decision) => void,
+  onDecision?: (decision: Decision, before: State) => void,
 ): ContinuationResult {
   const novelty = new Novelty(simulation.instance);
   const sent = new Map<string, Map<string, Sends>>();
@@ -71,7 +72,7 @@ export function continueFairly(
     if (isFault(decision)) faultAtStep = steps;
     novelty.noteStep(decision, effects, before);
     for (const effect of effects) noteSend(sent, effect);
-    onDecision?.(decision);
+    onDecision?.(decision, before);
   });
   const isOverdue = settleDeadline(simulation);
   const hasBudget = () => steps + novelty.comparedLength / limits.charactersPerStep < limits.steps;

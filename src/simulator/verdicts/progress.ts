@@ -3,6 +3,7 @@ import type { Decision } from '../../model/relation/decision.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import { keepsDelivered } from '../../model/system/network.ts';
 import type { Property, PropertyVerdict } from '../../model/system/property.ts';
+import type { State } from '../../model/system/state.ts';
 import type { View } from '../../model/system/view.ts';
 import type { Simulation } from '../events/simulation.ts';
 import type { Continuation, Wait } from '../options.ts';
@@ -27,7 +28,7 @@ export interface ProgressOptions {
   readonly hasAllOperations: () => boolean;
   /** Whether operations that clients have yet to start count as pending work. Default: false. */
   readonly startsOperations?: boolean;
-  readonly onDecision?: (decision: Decision) => void;
+  readonly onDecision?: (decision: Decision, before: State) => void;
 }
 
 export interface Progress {
