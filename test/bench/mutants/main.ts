@@ -86,13 +86,13 @@ export async function mutants(args: readonly string[]): Promise<void> {
 }
 
 /**
- * The IDs in a fixed shuffled order, so that every prefix is a random sample. The `isolation` variants and
- * `incidents/acting` are not counted as correct systems, since they exist to show a violation.
+ * The IDs in a fixed shuffled order, so that every prefix is a random sample. The `isolation` variants,
+ * `incidents/acting` and `paxos/set/progress` are not counted as correct systems, since they exist to show a violation.
  */
 function selectMutants(set: string, match: string): readonly string[] {
   const frozen = linesOf(frozenFile);
   const correct = builtInSystems()
-    .filter(({ kind, name }) => kind === 'system' && !/\/(isolation|acting)$/.test(name))
+    .filter(({ kind, name }) => kind === 'system' && !/\/(isolation|acting|progress)$/.test(name))
     .map(({ name }) => name);
   const ids = {
     mutants: frozen,

@@ -1,5 +1,6 @@
 /**
- * The properties specific to three-phase commit, and when a run is legitimately blocked: only after a total failure.
+ * The properties specific to three-phase commit, and when a run is legitimately blocked: after a total failure, or
+ * without an election left.
  */
 import type { Address } from '../../../model/machine/effects.ts';
 import { alwaysPossible } from '../../../model/system/property.ts';
@@ -28,8 +29,24 @@ export const nonBlocking = alwaysPossible<CommitView>(
   },
 );
 
-/** Why sites are blocked: they have failed, and so have all sites that may know the decision. */
-export function blocked(view: CommitView): string | undefined {
+/** Why sites are blocked; undefined if they should decide. */
+export const blocked = (view: CommitView): string | undefined =>
+  exhaustedElections(view) ?? totalFailure(view);
+
+/** A site has failed, and the bound on elections keeps a participant from replacing it. */
+function exhaustedElections(view: CommitView): string | undefined {
+  if (view.all.every((site) => site.up && !site.in('recovering'))) return undefined;
+  const epochs = Number(view.parameters.epochs);
+  const exhausted = participants(view).find(
+    (site) => site.up && site.in('inDoubt') && site.context.epoch >= epochs,
+  );
+  return (
+    exhausted && `${exhausted.address} is in doubt and has no election left (epochs=${epochs})`
+  );
+}
+
+/** The waiting sites have failed, and so have all sites that may know the decision. */
+function totalFailure(view: CommitView): string | undefined {
   const waiting: Address[] = [];
   for (const process of view.all) {
     if (!isWaiting(process)) continue;
