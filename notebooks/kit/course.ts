@@ -39,6 +39,7 @@ export function coursePages(): ReadonlyMap<string, string> {
 
 /** The examples with a title or settings of their own. A lesson embeds an example by its path. */
 const catalogue: Readonly<Record<string, Pick<Example, 'title' | 'settings'>>> = {
+  'docs/examples/booking.ts': { title: 'Two orders and one seat' },
   'docs/examples/first.ts': { title: 'A retry charges the customer twice' },
   'docs/examples/first-with-log.ts': {
     title: 'The fix: idempotence and a write-ahead log',

@@ -73,8 +73,10 @@ function lessonCards(): string {
 
 export function landingPage(): SitePage {
   const labCards = labs().map((lab) => ({ ...lab, label: `Lab ${lab.number}`, text: '' }));
-  // The file has the output of several commands; take the first.
-  const [output = ''] = textOf('docs/examples/first.txt').split('\n$ ');
+  // A test compares this block of the README with what the command prints.
+  const [, printed] = /^```text says\n(.*?)\n```$/ms.exec(textOf('README.md')) ?? [];
+  if (printed === undefined) throw new Error('README.md has no output for the home page');
+  const output = `$ npx counterpoint check docs/examples/booking.ts\n\n${printed}`;
   const body = [
     hero(),
     linkCards(uses),
@@ -88,16 +90,16 @@ export function landingPage(): SitePage {
       `Write the rules of a protocol, a saga or a list of policies, and have them graded by the model checker and the simulator. There are ${link('labs.html', 'notes for teachers')}.`,
     ),
     linkCards(labCards),
-    '<h2 id="own">Your own system</h2>',
+    '<h2 id="own">Your own design</h2>',
     paragraph(
-      `A shop sends a charge request to a bank and retries after a timeout. This is the whole system, and the model checker finds that the customer can pay twice. You can ${link('playground.html#example=first.ts', 'edit it in the playground')}.`,
+      `Two orders compete for the last seat. This is the whole design, and the model checker finds that both can get it. You can ${link('playground.html#example=booking.ts', 'edit it in the playground')}.`,
     ),
     '<div class="side-by-side">',
-    listing(textOf('docs/examples/first.ts'), 'ts', 'first.ts'),
+    listing(textOf('docs/examples/booking.ts'), 'ts', 'booking.ts'),
     listing(output, '', 'Terminal'),
     '</div>',
     paragraph(
-      `${code('npx counterpoint init')} writes a small system and its test. The ${link('manual/index.html', 'manual')} continues from there.`,
+      `${code('npx counterpoint init saga')} writes a larger design and its test. The ${link('manual/index.html', 'manual')} continues from there.`,
     ),
     `<footer>${paragraph(link('assets/licenses.txt', 'Licences of the bundled libraries'))}</footer>`,
   ];

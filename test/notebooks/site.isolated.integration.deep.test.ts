@@ -11,7 +11,7 @@ import { coursePages, lessonNames } from '../../notebooks/kit/course.ts';
 import { explored } from '../../notebooks/page/explored.ts';
 import { expectAccessible, seriousFindings } from '../accessibility.ts';
 import { pollOptions } from '../browser.ts';
-import { deepSampled, deepSized } from '../sizes.ts';
+import { deepSampled } from '../sizes.ts';
 import { builtSite } from './built-site.ts';
 import { describeLessons, waitUntilIdle } from './lesson-pages.ts';
 
@@ -64,12 +64,8 @@ describeLessons([...coursePages().keys()], (open) => {
   });
 
   describe('axe-core finds nothing serious, in light and dark', () => {
-    // The lessons of the sample have every kind of control and output between them.
-    const course = deepSized(1, 0)
-      ? [...coursePages().keys()]
-      : ['05-raft', '10-monitoring', 'lab-4', 'playground'];
     test.each([
-      ...course,
+      ...coursePages().keys(),
       ...deepSampled(explored, 5).map((system) => `explorer/${system}`),
       'index',
       'report',

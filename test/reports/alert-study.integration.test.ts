@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { htmlOf } from '../../src/reports/page/html.ts';
 import { alertStudy } from '../../src/studies/alerts/alert-study.ts';
 import { defaultRules } from '../../src/studies/alerts/default-rules.ts';
+import { hasBrowser, inspectPage } from './browser.ts';
 
 it('uses the rules of the docs', () => {
   const path = new URL('../../docs/examples/rules.yml', import.meta.url);
@@ -24,4 +25,6 @@ it('reports which alert never fires, and matches the delays that the rules imply
   expect(firedIn('dependency-flapping')).toEqual([1, 1, 0]);
   expect(cells.filter(({ isEqual }) => !isEqual)).toEqual([]);
   expect(htmlOf(document)).toContain('>never</span>');
+  // On a phone, the block with the rules scrolls.
+  if (hasBrowser) await inspectPage(htmlOf(document), [['dark', 400]]);
 });

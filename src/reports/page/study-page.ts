@@ -140,7 +140,7 @@ function cellSection(cells: readonly Cell[]): readonly Block[] {
   return [
     heading('Measured against expected'),
     ...(mismatches.length === 0 ? [] : [cellTable(mismatches)]),
-    details(`All ${cells.length} figures`, [cellTable(cells)]),
+    details(cells.length === 1 ? 'The figure' : `All ${cells.length} figures`, [cellTable(cells)]),
     paragraph([basisLegend, ' Data: ', dataFile('cells.json', cells), '.'], 'note'),
   ];
 }
