@@ -16,7 +16,7 @@ import { incidentNames, mergeIncidents } from '../incidents/incident-figures.ts'
 import { deploymentFrom } from '../protocols/deployment.ts';
 import { measureGroups, sampleSizes } from '../protocols/measure-protocols.ts';
 import { runLinks } from '../protocols/protocol-links.ts';
-import { protocolSystems } from '../protocols/protocol-study.ts';
+import { protocolParts, protocolSystems } from '../protocols/protocol-study.ts';
 import { studyExamples, withExample } from '../study-examples.ts';
 import { type FrontPageData, frontPage } from './front-page.ts';
 import { pageIndex } from './page-index.ts';
@@ -107,21 +107,21 @@ export async function withFrontPage(
   const { quick = false, full = false, seed = 1, explorer = false } = options;
   const studies = studiesOf(quick, full);
   const jobs = jobsOf(studies, { seed, quick: !full, explorer });
-  const work = startJobs(jobs, options);
+  const work = trackJobs(jobs, options);
 
   const flag = quick ? '--quick' : full ? '--full' : undefined;
-  const { protocols, links } = await measureTable(options, flag, work.report);
+  const { protocols, links } = await measureTable(options, flag, work);
   const tableSystems = explorer ? protocolSystems : [];
 
   const commit = await compare(
-    { ...options, progress: ({ what, done, of }) => done < of && work.report(what, done, of) },
+    { ...options, progress: ({ what, done, of }) => done < of && work.report(what, done / of) },
     commitFiles[0],
   );
-  await options.whenIdle?.((message) => work.report(message, 1, 1));
+  await options.whenIdle?.((message) => work.report(message, 1));
   const results: Comparison[] = [];
   for (const [index, job] of jobs.entries()) {
-    work.report(`the study of ${job.study.name}`, 1, 1);
-    results.push(await (work.started?.[index] ?? compare(job.options)));
+    work.report(`the study of ${job.study.name}`, 1);
+    results.push(await (work.start()?.[index] ?? compare(job.options)));
     work.finished.add(index);
   }
   const studyResults = await Promise.all(
@@ -154,7 +154,7 @@ export async function withFrontPage(
     frontFile,
     await frontPage({ links, flag, data, files, isEarly: false, explored }),
   );
-  work.report('done', 1, 1);
+  work.report('done', 1);
   return {
     pages: withNavigation([...index.pages, ...pages]),
     files: [index, commit, ...studyResults].flatMap((result) => result.files),
@@ -166,33 +166,40 @@ export async function withFrontPage(
   };
 }
 
-/** Measures the protocol table, and writes a preliminary front page after each group of its rows. */
+/**
+ * Measures the protocol table, and writes a preliminary front page after each group of its rows. The jobs start after
+ * the first group, since they would take the core on which this thread's code is compiled, and delay the first page.
+ */
 async function measureTable(
   options: CompareOptions,
   flag: FrontPageData['flag'],
-  report: (message: string) => void,
+  work: ReturnType<typeof trackJobs>,
 ) {
   const { quick = false, full = false, seed = 1, explorer = false, participants = 2 } = options;
   const sizes = full ? sampleSizes.full : sampleSizes.quick;
   const tables = [];
-  for (const table of measureGroups(deploymentFrom({}), sizes, seed, (name) => report(name))) {
+  let rows = 0;
+  const report = (name: string) => work.report(name, 0, rows++ / protocolParts);
+  for (const table of measureGroups(deploymentFrom({}), sizes, seed, report)) {
     const [protocols, links] = [table.data, explorer ? runLinks(table) : undefined];
     tables.push({ protocols, links });
-    if (options.early === undefined || quick) continue;
-    const data: ComparisonData = {
-      counterpoint: 'comparison',
-      version: 2,
-      seed,
-      quick,
-      participants,
-      matrix: [],
-      claims: [],
-      cells: [],
-      protocols,
-    };
-    const explored = explorer ? protocolSystems : [];
-    const page = await frontPage({ links, flag, data, files: [], isEarly: true, explored });
-    await options.early(withNavigation(renderPages(frontFile, page).pages));
+    if (options.early !== undefined && !quick) {
+      const data: ComparisonData = {
+        counterpoint: 'comparison',
+        version: 2,
+        seed,
+        quick,
+        participants,
+        matrix: [],
+        claims: [],
+        cells: [],
+        protocols,
+      };
+      const explored = explorer ? protocolSystems : [];
+      const page = await frontPage({ links, flag, data, files: [], isEarly: true, explored });
+      await options.early(withNavigation(renderPages(frontFile, page).pages));
+    }
+    work.start();
   }
   return tables.at(-1) as (typeof tables)[number];
 }
@@ -215,22 +222,28 @@ function withNavigation(pages: readonly ComparisonPage[]): readonly ComparisonPa
   });
 }
 
-/** The approximate CPU seconds of this thread's own work: the protocol table and the commit studies. */
-const mainThreadWeight = 30;
+/** The approximate CPU seconds of this thread's own work: the protocol table, and the commit studies. */
+const [tableWeight, commitWeight] = [12, 22];
 
 /** Starts the jobs in other threads, if possible, and reports the overall progress. */
-function startJobs(jobs: readonly Job[], options: CompareOptions) {
-  const started = options.elsewhere?.(jobs.map((job) => job.options));
+function trackJobs(jobs: readonly Job[], options: CompareOptions) {
   const finished = new Set<number>();
-  for (const [index, result] of (started ?? []).entries())
-    result.then(
-      () => finished.add(index),
-      // A study may fail while this thread is busy; the error is thrown when its result is awaited.
-      () => {},
-    );
+  let started: readonly Promise<Comparison>[] | undefined;
+  /** Only the first call starts the jobs. */
+  const start = () => {
+    if (started !== undefined) return started;
+    started = options.elsewhere?.(jobs.map((job) => job.options));
+    for (const [index, result] of (started ?? []).entries())
+      result.then(
+        () => finished.add(index),
+        // A study may fail while this thread is busy; the error is thrown when its result is awaited.
+        () => {},
+      );
+    return started;
+  };
   const weightOf = (share: (index: number) => number): number =>
     jobs.reduce((sum, { weight }, index) => sum + share(index) * weight, 0);
-  const report = (message: string, done = 0, total = 1): void =>
+  const report = (message: string, commitShare: number, tableShare = 1): void =>
     options.progress?.({
       what: message,
       get done() {
@@ -238,11 +251,11 @@ function startJobs(jobs: readonly Job[], options: CompareOptions) {
         const workerWeight = weightOf((index) =>
           finished.has(index) ? 1 : (shares?.[index] ?? 0),
         );
-        return (mainThreadWeight * done) / total + workerWeight;
+        return tableWeight * tableShare + commitWeight * commitShare + workerWeight;
       },
-      of: mainThreadWeight + weightOf(() => 1),
+      of: tableWeight + commitWeight + weightOf(() => 1),
     });
-  return { started, finished, report };
+  return { start, finished, report };
 }
 
 /** Merges the jobs of a study into the result that a single job would have had. */
