@@ -6,7 +6,6 @@ import { validateSynchronous } from '../model/data/user-functions.ts';
 import type { ServiceOptions } from '../patterns/services/options.ts';
 import { snapshotOf } from './data.ts';
 import type { Steps } from './steps.ts';
-import type { Result } from './store.ts';
 
 /** Something that a service does by itself, such as letting a lease expire. */
 export interface Timer<S> {
@@ -80,8 +79,8 @@ export interface Notation {
   readonly operation: string;
   readonly inputs: readonly unknown[];
   readonly remark?: string;
-  /** What the client makes of a result. */
-  readonly result?: (result: Result) => Result;
+  /** Whether the output is `{ output }` or `{ error }`, which the client unwraps. */
+  readonly isWrapped?: boolean;
 }
 
 /** A service with the state `S` and the client `C`, as returned by {@link service}. A design gives it its name. */

@@ -211,6 +211,7 @@ describe('a value in the memory of some replicas', () => {
 
 test('the continuation of a walk under synchronous timing suspects no live node', () => {
   const voters = ['p1', 'p2', 'p3'];
+  const vote = { type: 'VOTE', yes: true };
   const decisions: Decision[] = [
     { type: 'invoke', process: 'coordinator', operation: { type: 'BEGIN' } },
     ...voters.flatMap((to): Decision[] => [
@@ -224,7 +225,7 @@ test('the continuation of a walk under synchronous timing suspects no live node'
         type: 'drop',
         from,
         to: 'coordinator',
-        message: { type: 'VOTE', yes: true },
+        message: vote,
         cause: 'down',
       }),
     ),

@@ -43,8 +43,7 @@ export function describeStep(step: Step): string {
 
 function describeCallerStep({ from: { position }, step }: CallerEdge): string {
   const call = step.call?.text;
-  const shown = step.result && (step.call?.shown?.(step.result) ?? step.result);
-  const result = shown === undefined ? '' : describeResult(shown);
+  const result = step.result === undefined ? '' : describeResult(unwrapped(step.result, step));
   const aboutKey =
     step.isExpired === true
       ? ', after its key has expired,'
@@ -78,6 +77,9 @@ function describeCallerStep({ from: { position }, step }: CallerEdge): string {
       return `crashes${call === undefined ? '' : ` during ${call}`}, and starts again`;
   }
 }
+
+const unwrapped = (result: Result, { call }: CallerStep): Result =>
+  call?.isWrapped === true && 'output' in result ? (result.output as Result) : result;
 
 /** What the policies and the orchestrator make of the result, if they do not simply pass it on. */
 function describeSequel({ result, sequel }: CallerStep): string {

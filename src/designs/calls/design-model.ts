@@ -113,7 +113,7 @@ function callerModel(
       service: services.find((service) => service.id === name) as ServiceModel,
       request: { operation, input, key: 'call' } satisfies Request,
       text: written ? describeWritten(name, written) : describeCall(`${name}.${operation}`, input),
-      shown: written?.result,
+      isWrapped: written?.isWrapped === true,
       policies: needsTimeout ? [...policies, defaultTimeout] : policies,
       keys: keyOf === undefined ? 'none' : retention === undefined ? 'kept' : expiringKeys,
       executesDuplicates: keyOf === undefined && !isReadOnly,

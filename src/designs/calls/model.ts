@@ -12,8 +12,8 @@ export interface Call {
   readonly request: unknown;
   /** The call as the user would write it: `bank.charge("a")`. */
   readonly text: string;
-  /** A result as the user's code gets it, if a client changes it. */
-  readonly shown?: ((result: Result) => Result) | undefined;
+  /** Whether the output is a result of its own, which the service's client unwraps. */
+  readonly isWrapped?: boolean;
   /** The resilience policies, outermost first. */
   readonly policies: readonly Policy[];
   /** Whether a repeated request gets the stored response: never, always, or until its key expires. */

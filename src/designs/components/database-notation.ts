@@ -1,6 +1,5 @@
 /** The requests of the database in counterexamples: as the user has written them, and not as its client sends them. */
 import type { Notation } from '../service.ts';
-import type { Result } from '../store.ts';
 import type { Statement } from './database-transactions.ts';
 
 export function databaseNotation(operation: string, input: unknown): Notation | undefined {
@@ -11,14 +10,10 @@ export function databaseNotation(operation: string, input: unknown): Notation | 
     case 'execute':
       return { operation: kind, inputs };
     case 'statement':
-      return { operation: kind, inputs, remark: `in transaction ${id}`, result: unwrapped };
+      return { operation: kind, inputs, remark: `in transaction ${id}`, isWrapped: true };
     case 'commit':
-      return { operation, inputs: [id], result: unwrapped };
+      return { operation, inputs: [id], isWrapped: true };
     default:
       return undefined;
   }
 }
-
-/** A failure within a transaction is an output, because a rejection would undo the abort. */
-const unwrapped = (result: Result): Result =>
-  'output' in result ? (result.output as Result) : result;
