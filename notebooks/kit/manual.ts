@@ -4,19 +4,20 @@ import { coursePages, textOf } from './course.ts';
 import type { SitePage } from './layout.ts';
 import { rootFrom, siteUrl, withSiteLinks } from './links.ts';
 import { markdownHtml, withAnchors } from './markdown.ts';
+import { withStateDiagrams } from './state-diagrams.ts';
 
 /** A page with the name of its chapter. */
 export type ManualPage = SitePage & { readonly chapter: string };
 
 /** The pages of the manual. Adds the targets of all their links to `linkedFiles`. */
-export function manualPages(linkedFiles: Set<string>): readonly ManualPage[] {
+export async function manualPages(linkedFiles: Set<string>): Promise<readonly ManualPage[]> {
   const course = new Set(coursePages().values());
   const bodyByFile = new Map<string, string>();
   // `withSiteLinks` adds link targets to `linkedFiles`, so this loop visits those too.
   for (const file of linkedFiles.add('README.md')) {
     if (!file.endsWith('.md') || course.has(file)) continue;
     const markdown = withSiteLinks(textOf(file), file, rootFrom(siteUrl(file)), linkedFiles);
-    bodyByFile.set(file, withAnchors(markdownHtml(markdown)));
+    bodyByFile.set(file, withAnchors(markdownHtml(await withStateDiagrams(markdown))));
   }
   const chapters = [...chaptersOf([...bodyByFile.keys()])].map(([title, files]) => ({
     title,

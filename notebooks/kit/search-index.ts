@@ -20,7 +20,7 @@ const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>',
 const plainText = (html: string): string =>
   html
     .replace(
-      /<(pre|form|h1|summary)\b[\s\S]*?<\/\1>|<p class="(placeholder|eyebrow)".*?<\/p>/g,
+      /<(pre|form|h1|summary|svg)\b[\s\S]*?<\/\1>|<p class="(placeholder|eyebrow)".*?<\/p>/g,
       ' ',
     )
     .replace(/<\/t[dh]>/g, ' · ')

@@ -33,7 +33,7 @@ export async function buildSite(declarations?: string): Promise<SiteFiles> {
   const api = declarations ? (await import('./api-model.ts')).readApi(declarations) : [];
   const linkedFiles = new Set(['docs/report.md']);
   const course = await compileCourse([...coursePages().keys()], linkedFiles);
-  const pages = [...course.pages, ...manualPages(linkedFiles), ...apiPages(api)];
+  const pages = [...course.pages, ...(await manualPages(linkedFiles)), ...apiPages(api)];
   return new Map([
     ...filesOf([landingPage(), missingReportPage, searchPage, ...pages]),
     ['assets/sections.js', `var sections = ${JSON.stringify(sectionsOf(pages))};\n`],
