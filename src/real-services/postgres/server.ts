@@ -154,10 +154,9 @@ function unprivilegedUser(): { readonly uid: number; readonly gid: number } | un
 
 /** Waits until the server accepts connections, and returns its process id. */
 async function whenReady(folder: string): Promise<number> {
-  const read = (name: string): string =>
-    existsSync(join(folder, name)) ? readFileSync(join(folder, name), 'utf8') : '';
+  const read = (name: string): string => readIfPresent(join(folder, name));
   for (let attempt = 0; attempt < 12_000; attempt++) {
-    const lockFile = existsSync(join(folder, 'data')) ? read('data/postmaster.pid') : '';
+    const lockFile = read('data/postmaster.pid');
     if (/^ready/m.test(lockFile)) return Number.parseInt(lockFile, 10);
     if (existsSync(join(folder, 'failed')) || read('log').includes('FATAL')) break;
     await sleep(20);
@@ -167,6 +166,16 @@ async function whenReady(folder: string): Promise<number> {
     `the private PostgreSQL server did not start: ${lastLine}`,
     'real-service-failed',
   );
+}
+
+/** Does not test for the file first: `initdb` creates and deletes the lock file several times. */
+function readIfPresent(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
+    throw error;
+  }
 }
 
 function parentOf(pid: number): number {
