@@ -155,6 +155,19 @@ describe('a client that is never served', () => {
     expect(outcomeOf({ progress: () => null })).toEqual(['violated', 'livelock']);
   });
 
+  test('is stuck although a slow timer makes ten rounds longer than the budget', () => {
+    const withSlowTimer = working({
+      initial: 'asking',
+      states: { asking: { entry: ask, after: { 200: { target: 'asking', reenter: true } } } },
+      after: { 280000: { ...again, actions: count } },
+    });
+    const { verdict, continuation } = run(systemOf(withSlowTimer, { progress: () => null }), {
+      seed: 1,
+    });
+    expect([verdict, continuation?.end]).toEqual(['violated', 'livelock']);
+    expect(continuation?.steps).toBeGreaterThan(50_000);
+  });
+
   test('is unknown while messages are still being lost', () => {
     const system = systemOf(retrying([count]), { progress: () => null });
     const faults = [{ fault: 'loss', probability: 1 }] as const;

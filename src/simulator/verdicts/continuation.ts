@@ -75,7 +75,16 @@ export function continueFairly(
     onDecision?.(decision, before);
   });
   const isOverdue = settleDeadline(simulation);
-  const hasBudget = () => steps + novelty.comparedLength / limits.charactersPerStep < limits.steps;
+  /** The budget is doubled if long rounds have shown no progress, but too few of them have ended to decide. */
+  const hasBudget = (): boolean => {
+    const idleRounds = rounds - progressAt.rounds;
+    const isSuspect =
+      idleRounds >= limits.roundsPerComparison &&
+      idleRounds < limits.longRounds &&
+      steps - progressAt.steps >= limits.steps / 2;
+    const work = steps + novelty.comparedLength / limits.charactersPerStep;
+    return work < (isSuspect ? 2 : 1) * limits.steps;
+  };
   /** A lack of progress proves nothing while faults keep happening. */
   const withoutProgress = () =>
     faultAtStep > (progressAt.steps + steps) / 2 ? 'faults' : 'livelock';
