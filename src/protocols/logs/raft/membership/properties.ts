@@ -5,7 +5,7 @@
 import type { Address } from '../../../../model/machine/effects.ts';
 import { alwaysPossible, invariant } from '../../../../model/system/property.ts';
 import type { Voters } from '../messages.ts';
-import { type LiveServer, liveServers, type RaftView, serversOf } from '../observer.ts';
+import { type LiveServer, liveServers, type RaftView, serversOf, summaryOf } from '../observer.ts';
 import {
   durableLog,
   hasCommittedInTerm,
@@ -32,11 +32,12 @@ export function initialMembers({ parameters, all }: RaftView): readonly Address[
 
 /** The latest configuration that any server has applied. */
 export function appliedConfiguration(view: RaftView): Configuration {
-  let newest: Configuration = { voters: [initialMembers(view)], index: 0 };
-  for (const [index, { voters }] of Object.entries(view.observed.entries))
-    if (voters !== undefined && Number(index) > newest.index)
-      newest = { voters, index: Number(index) };
-  return newest;
+  const { entries } = view.observed;
+  for (let index = summaryOf(entries).lastIndex; index > 0; index--) {
+    const voters = entries[index]?.voters;
+    if (voters !== undefined) return { voters, index };
+  }
+  return { voters: [initialMembers(view)], index: 0 };
 }
 
 /**
@@ -66,18 +67,21 @@ export const durabilityOverConfigurations = invariant<RaftView>(
   (view) => {
     const { entries } = view.observed;
     const { voters } = appliedConfiguration(view);
-    const disks = serversOf(view).map(({ address }) => ({
-      address,
-      missing: missingIndexes(entries, durableLog(view, address)),
-    }));
-    return disks.every(({ missing }) =>
-      missing.every((index) => {
-        const lacking = disks.filter((disk) => disk.missing.includes(index));
-        return !isQuorum(
-          voters,
-          lacking.map(({ address }) => address),
-        );
-      }),
+    const disks = serversOf(view)
+      .filter(({ address }) => isVoter(voters, address))
+      .map(({ address }) => ({
+        address,
+        missing: missingIndexes(entries, durableLog(view, address)),
+      }));
+    const isQuorumWhere = (lacks: (missing: readonly string[]) => boolean): boolean =>
+      isQuorum(
+        voters,
+        disks.filter(({ missing }) => lacks(missing)).map(({ address }) => address),
+      );
+    // A server that is down lacks ever more entries. They need not be counted unless a whole quorum lags.
+    if (!isQuorumWhere(({ length }) => length > 0)) return true;
+    return disks.every((disk) =>
+      disk.missing.every((index) => !isQuorumWhere((missing) => missing.includes(index))),
     );
   },
   {
