@@ -15,6 +15,7 @@ import type { Design } from '../design.ts';
 import { designOf } from '../origin.ts';
 import { compositionModel, hasCompositions } from './composition-model.ts';
 import { designModel } from './design-model.ts';
+import { decideWithFewerFaultsFirst } from './fewer-faults.ts';
 import type { CallModel } from './model.ts';
 import { Unsupported } from './policies.ts';
 import { NotPreserved } from './records-view.ts';
@@ -101,7 +102,7 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
     throw new Unsupported(
       `"${restricted.name}" selects decisions of the message level with its option without`,
     );
-  const result = decide(
+  const result = decideWithFewerFaultsFirst(
     { model, faults, options, config, copies: copiesOf(system, options) },
     properties,
   );
