@@ -35,7 +35,7 @@ export async function loadModule(path: string, typed: string, hash: string): Pro
   const url = pathToFileURL(path).href;
   addModuleInputs(path, typed);
   try {
-    return await recordLoadedFiles(() =>
+    return await recordLoadedFiles(`${url} ${hash}`, () =>
       typeScriptExtensions.includes(extname(path))
         ? importTypeScript(url, `v=${hash.slice(0, 8)}`)
         : (import(`${url}?${hash.slice(0, 8)}`) as Promise<unknown>),

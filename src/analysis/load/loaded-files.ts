@@ -8,8 +8,14 @@ const loadedPaths = new Set<string>();
 /** Every file that this thread loaded during a call of {@link recordLoadedFiles}. */
 export const loadedFiles: ReadonlySet<string> = loadedPaths;
 
-/** Records the files as they are loaded, since Node does not retain all of their scripts. */
-export async function recordLoadedFiles<T>(load: () => Promise<T>): Promise<T> {
+const recordedVersions = new Set<string>();
+
+/**
+ * Records the files as they are loaded, since Node does not retain all of their scripts. Enabling the debugger scans the
+ * whole heap, so it is skipped if this `version` of the module is already in Node's cache.
+ */
+export async function recordLoadedFiles<T>(version: string, load: () => Promise<T>): Promise<T> {
+  if (recordedVersions.has(version)) return load();
   const session = new Session();
   session.connect();
   session.post('Debugger.enable');
@@ -20,7 +26,9 @@ export async function recordLoadedFiles<T>(load: () => Promise<T>): Promise<T> {
     else if (isAbsolute(name)) loadedPaths.add(name);
   });
   try {
-    return await load();
+    const loaded = await load();
+    recordedVersions.add(version);
+    return loaded;
   } finally {
     session.disconnect();
   }
