@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
+import { plainExports } from './test/plain-exports.ts';
 import { slowestFiles } from './test/slowest-files.ts';
 import { isIsolated, type Tier, tiersOf } from './test/tiers.ts';
 
@@ -30,6 +31,7 @@ export default defineConfig(({ mode }) => ({
     ...(process.env.CI === 'true' && { reporters: [slowestFiles, 'default'] }),
     projects: Object.entries(filesOf(mode)).flatMap(([tier, tierFiles]) =>
       [false, true].map((isolate) => ({
+        plugins: [plainExports],
         resolve: { conditions },
         ssr: { resolve: { conditions } },
         test: {
@@ -37,6 +39,8 @@ export default defineConfig(({ mode }) => ({
           include: tierFiles.filter((file) => isIsolated(file) === isolate),
           isolate,
           setupFiles: isolate ? [] : ['test/shared-process.ts'],
+          // Simulations allocate quickly, and a larger young generation is collected less often.
+          execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
           pool: 'forks' as const,
           env: { COUNTERPOINT_TIER: tier },
           testTimeout: timeoutsMs[tier] ?? 180_000,
