@@ -6,6 +6,7 @@ import { lintGutter, setDiagnostics } from '@codemirror/lint';
 import { keymap } from '@codemirror/view';
 import { classHighlighter } from '@lezer/highlight';
 import { basicSetup, EditorView } from 'codemirror';
+import { hangingIndent } from './hanging-indent.ts';
 import type { Problem } from './protocol.ts';
 
 export interface CodeArea {
@@ -59,7 +60,7 @@ export function codeArea({ file, text, onChange, onSubmit, complete }: Options):
       syntaxHighlighting(classHighlighter),
       lintGutter(),
       // On a phone, wrapped code is harder to read than code that scrolls.
-      innerWidth > 640 ? EditorView.lineWrapping : [],
+      innerWidth > 640 ? [EditorView.lineWrapping, hangingIndent] : [],
       theme,
       EditorView.contentAttributes.of({ 'aria-label': `Code of ${file}`, tabindex: '0' }),
       EditorView.updateListener.of(({ docChanged, state }) => {
