@@ -4,15 +4,14 @@
  */
 import { basename, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { enqueueActions, setup } from 'xstate';
 import { constant } from '../../model/data/distribution.ts';
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 import { type Effect, mark } from '../../model/machine/effects.ts';
-import { defineFamily, type Family } from '../../model/machine/process.ts';
-import type { FlowInput, Outcome } from '../../patterns/composition/flow.ts';
+import type { Family } from '../../model/machine/process.ts';
+import type { Outcome } from '../../patterns/composition/flow.ts';
 import type { Directory } from '../../patterns/composition/flow-messages.ts';
-import type { Failed, Reply } from '../../patterns/services/messages.ts';
+import { interpretedFlow } from '../../patterns/composition/interpreted-flow.ts';
 import type { Close, Host, Instance, Job, TaskFailure } from '../durable/protocol.ts';
 import { determinismFix, functionHost, serviceError } from './host.ts';
 
@@ -24,8 +23,6 @@ interface FunctionContext {
   readonly pending: Readonly<Record<string, string>>;
   readonly outcome: Outcome | null;
 }
-
-type FunctionEvent = Reply | Failed | { readonly type: 'CANCEL' };
 
 /** The maximum history length. Every state holds the whole history, so run time is quadratic in that length. */
 const maxHistory = 2000;
@@ -105,63 +102,32 @@ function flowOf(host: Host, name: string, directory: Directory): Family {
     return { ...context, history: [], pending: {}, outcome };
   };
 
-  const response = { guard: 'isAwaited', actions: 'receive' } as const;
-  const machine = setup({
-    types: {} as {
-      context: FunctionContext;
-      input: FlowInput;
-      events: FunctionEvent;
-      emitted: Effect;
-      output: Outcome;
-    },
-    guards: {
-      isAwaited: ({ context, event }) =>
-        'key' in event && Object.hasOwn(context.pending, event.key),
-      hasEnded: ({ context }) => context.outcome !== null,
-    },
-    actions: {
-      begin: enqueueActions(({ context, enqueue }) => {
-        enqueue.emit(mark('flow-started', { key: context.key }));
-        enqueue.assign(advance(context, [], enqueue.emit));
-      }),
-      receive: enqueueActions(({ context, event, enqueue }) => {
-        if (event.type === 'CANCEL') return;
-        const { [event.key]: service = '', ...pending } = context.pending;
-        const job: Job = {
-          type: 'resolve',
-          id: event.key.slice(context.key.length + 1),
-          outcome:
-            event.type === 'reply'
-              ? { status: 'completed', result: event.output }
-              : { status: 'failed', error: serviceError(service, event.error) },
-        };
-        enqueue.assign(advance({ ...context, pending }, [job], enqueue.emit));
-      }),
-      cancel: enqueueActions(({ context, enqueue }) =>
-        enqueue.assign(end(context, { status: 'cancelled', abandoned: {} }, enqueue.emit)),
-      ),
-    },
-  }).createMachine({
-    id: name,
-    context: ({ input: { key, data = null } }) => ({
+  return interpretedFlow<FunctionContext>(name, {
+    initial: ({ key, data = null }) => ({
       key,
       input: data,
       history: [],
       pending: {},
       outcome: null,
     }),
-    initial: 'running',
-    states: {
-      running: {
-        entry: 'begin',
-        on: { reply: response, failed: response, CANCEL: { actions: 'cancel' } },
-        always: { guard: 'hasEnded', target: 'ended' },
-      },
-      ended: { type: 'final' },
+    begin(context, emit) {
+      emit(mark('flow-started', { key: context.key }));
+      return advance(context, [], emit);
     },
-    output: ({ context }) => context.outcome as Outcome,
+    receive(context, event, emit) {
+      const { [event.key]: service = '', ...pending } = context.pending;
+      const job: Job = {
+        type: 'resolve',
+        id: event.key.slice(context.key.length + 1),
+        outcome:
+          event.type === 'reply'
+            ? { status: 'completed', result: event.output }
+            : { status: 'failed', error: serviceError(service, event.error) },
+      };
+      return advance({ ...context, pending }, [job], emit);
+    },
+    cancel: (context, emit) => end(context, { status: 'cancelled', abandoned: {} }, emit),
   });
-  return defineFamily({ machine }) as unknown as Family;
 }
 
 function outcomeOf(outcome: Extract<Close, { type: 'close' }>['outcome']): Outcome {

@@ -2,11 +2,12 @@
  * Runs a definition as a flow of the orchestrator. Calls, timers and decisions all go through the orchestrator's log,
  * so that `step` sees the same events in the same order when the log is replayed after a crash.
  */
-import { enqueueActions, setup } from 'xstate';
 import type { Effect, Send } from '../../model/machine/effects.ts';
-import { defineFamily, type Family } from '../../model/machine/process.ts';
-import type { FlowInput, Outcome } from '../../patterns/composition/flow.ts';
+import type { Family } from '../../model/machine/process.ts';
+import type { Outcome } from '../../patterns/composition/flow.ts';
 import type { Directory } from '../../patterns/composition/flow-messages.ts';
+import { interpretedFlow } from '../../patterns/composition/interpreted-flow.ts';
+import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import { type AbstractState, type Move, threadKey } from '../analysis/abstract.ts';
 import type { Retrier } from '../semantics/errors.ts';
 import type { Position, Timer } from '../semantics/protocol.ts';
@@ -27,15 +28,6 @@ export interface FlowContext {
   readonly rounds: Readonly<Record<string, number>>;
   readonly outcome: Outcome | null;
 }
-
-type FlowEvent =
-  | {
-      readonly type: 'reply' | 'failed';
-      readonly key: string;
-      readonly output?: unknown;
-      readonly error?: string;
-    }
-  | { readonly type: 'CANCEL' };
 
 export function flowOf(driver: Driver, directory: Directory): Family {
   const { instances } = driver;
@@ -126,69 +118,38 @@ export function flowOf(driver: Driver, directory: Directory): Family {
   const moveOf = (
     execution: AbstractState,
     awaited: Pending,
-    event: Exclude<FlowEvent, { type: 'CANCEL' }>,
+    event: Reply | Failed,
   ): Pick<Move, 'event' | 'data'> => {
     if (awaited.awaits === 'decision')
-      return driver.decisions(execution, awaited).get(String(event.output)) as Move;
+      return driver.decisions(execution, awaited).get(String((event as Reply).output)) as Move;
     if (awaited.awaits !== 'call') return { event: { type: 'timer', timer: awaited.awaits } };
     if (event.type === 'reply') return { event: { type: 'succeeded' } };
     return { event: { type: 'failed', failure: { kind: 'task', error: event.error } } };
   };
 
   const initialProgress = driver.start();
-  const response = { guard: 'isAwaited', actions: 'receive' } as const;
-  const machine = setup({
-    types: {} as {
-      context: FlowContext;
-      input: FlowInput;
-      events: FlowEvent;
-      emitted: Effect;
-      output: Outcome;
-    },
-    guards: {
-      isAwaited: ({ context, event }) =>
-        'key' in event && Object.hasOwn(context.pending, event.key),
-      hasEnded: ({ context }) => context.outcome !== null,
-    },
-    actions: {
-      begin: enqueueActions(({ context, enqueue }) =>
-        enqueue.assign(executeCommands(context, initialProgress, enqueue.emit)),
-      ),
-      receive: enqueueActions(({ context, event, enqueue }) => {
-        if (event.type === 'CANCEL') return;
-        const { [event.key]: awaited, ...pending } = context.pending;
-        const progress = driver.apply(
-          context.execution,
-          moveOf(context.execution, awaited as Pending, event),
-          awaited?.thread ?? [],
-        );
-        enqueue.assign(executeCommands({ ...context, pending }, progress, enqueue.emit));
-      }),
-      cancel: enqueueActions(({ context, enqueue }) => {
-        for (const [key, { service }] of Object.entries(context.pending))
-          enqueue.emit(directory.cancel(service, key));
-        enqueue.assign({ pending: {}, outcome: { status: 'cancelled', abandoned: {} } });
-      }),
-    },
-  }).createMachine({
-    id: 'execution',
-    context: ({ input: { key } }) => ({
+  return interpretedFlow<FlowContext>('execution', {
+    initial: ({ key }) => ({
       key,
       execution: initialProgress.state,
       pending: {},
       rounds: {},
       outcome: null,
     }),
-    initial: 'running',
-    states: {
-      running: {
-        entry: 'begin',
-        on: { reply: response, failed: response, CANCEL: { actions: 'cancel' } },
-        always: { guard: 'hasEnded', target: 'ended' },
-      },
-      ended: { type: 'final' },
+    begin: (context, emit) => executeCommands(context, initialProgress, emit),
+    receive(context, event, emit) {
+      const { [event.key]: awaited, ...pending } = context.pending;
+      const progress = driver.apply(
+        context.execution,
+        moveOf(context.execution, awaited as Pending, event),
+        awaited?.thread ?? [],
+      );
+      return executeCommands({ ...context, pending }, progress, emit);
     },
-    output: ({ context }) => context.outcome as Outcome,
+    cancel(context, emit) {
+      for (const [key, { service }] of Object.entries(context.pending))
+        emit(directory.cancel(service, key));
+      return { ...context, pending: {}, outcome: { status: 'cancelled', abandoned: {} } };
+    },
   });
-  return defineFamily({ machine }) as unknown as Family;
 }
