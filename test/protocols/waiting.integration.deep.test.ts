@@ -167,25 +167,26 @@ describe('Raft in detail', () => {
 });
 
 describe('a correct log is never stuck, whichever links are cut for good', () => {
-  const nodes = ['s1', 's2', 's3', 'c1'];
-  const pairs = nodes.flatMap((a, at) => nodes.slice(at + 1).map((b) => [a, b] as const));
+  const pairsOf = (nodes: readonly string[]) =>
+    nodes.flatMap((a, at) => nodes.slice(at + 1).map((b) => [a, b] as const));
   /** Each link works, is cut, or is cut in one direction. */
-  const topologies = fc
-    .tuple(
-      ...pairs.map(([a, b]) =>
-        fc.constantFrom<Links>(
-          [],
-          [],
-          [],
-          bidirectional([a, b]),
-          bidirectional([a, b]),
-          [[a, b]],
-          [[b, a]],
+  const topologiesOf = (nodes: readonly string[]) =>
+    fc
+      .tuple(
+        ...pairsOf(nodes).map(([a, b]) =>
+          fc.constantFrom<Links>(
+            [],
+            [],
+            [],
+            bidirectional([a, b]),
+            bidirectional([a, b]),
+            [[a, b]],
+            [[b, a]],
+          ),
         ),
-      ),
-    )
-    .map((links) => links.flat())
-    .filter((links) => links.length > 0);
+      )
+      .map((links) => links.flat())
+      .filter((links) => links.length > 0);
   const raftRules = fc.record({ preVote: fc.boolean(), checkQuorum: fc.boolean() });
   const leases = raftRules.map((rules) => ({ ...rules, leases: true }));
 
@@ -196,13 +197,32 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
     ['kv-multi-paxos', kvMultiPaxos, fc.constant({})],
   ] as const)('%s', (_, system, rules: fc.Arbitrary<object>) => {
     fc.assert(
-      fc.property(topologies, rules, (links, parameters) => {
+      fc.property(topologiesOf(['s1', 's2', 's3', 'c1']), rules, (links, parameters) => {
         const [outcome] = outcomeOf(system as AnySystem, { ...parameters, clients: 1 }, [
           cut(links),
         ]);
         expect(outcome).not.toBe('stuck');
       }),
       { seed: 1, numRuns: deepSized(700, 60) },
+    );
+  });
+
+  test('five Raft servers whose clocks drift by more than their timeouts vary', () => {
+    const servers = ['s1', 's2', 's3', 's4', 's5'];
+    const drift = (node: string) =>
+      fc
+        .constantFrom(0.9, 1.1)
+        .map((rate): Fault => ({ fault: 'clock-drift', node, rate, atMs: 0 }));
+    const drifts = fc.tuple(...servers.map(drift));
+    fc.assert(
+      fc.property(topologiesOf(servers), drifts, leases, (links, clocks, rules) => {
+        const parameters = { ...rules, servers: 5, clients: 1, electionMaxMs: 160 };
+        const [outcome] = outcomeOf(kvRaft as AnySystem, parameters, [...clocks, cut(links)], {
+          horizonMs: 1500,
+        });
+        expect(outcome).not.toBe('stuck');
+      }),
+      { seed: 1, numRuns: deepSized(2000, 200) },
     );
   });
 
@@ -215,5 +235,36 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
           cut(links),
         ]),
       ).toEqual(['blocked', 'c1 reaches no leader of a majority']);
+  });
+});
+
+describe('a candidate with a fast clock that reaches no majority', () => {
+  const outcomeWith = (links: Links, preVote: boolean) =>
+    run(kvRaft, {
+      seed: 1,
+      parameters: { servers: 5, clients: 1, electionMaxMs: 160, checkQuorum: true, preVote },
+      horizonMs: 3000,
+      faults: [
+        { fault: 'clock-drift', node: 's1', rate: 1.3, atMs: 0 },
+        { fault: 'partition', links, atMs: 0 },
+      ],
+    });
+  /** Cuts all links between servers but these, which are written as pairs of digits. */
+  const only = (...kept: readonly string[]): Links =>
+    bidirectional(
+      ...['12', '13', '14', '15', '23', '24', '25', '34', '35', '45']
+        .filter((pair) => !kept.includes(pair))
+        .map(([a, b]) => [`s${a}`, `s${b}`] as const),
+    );
+
+  test.each([
+    ['the only electable server', only('12', '23')],
+    ['a server that every majority needs', only('12', '23', '34')],
+  ])('blocks the run by taking the vote of %s, unless PreVote is on', (_, links) => {
+    expect(outcomeWith(links, false)).toMatchObject({
+      outcome: 'blocked',
+      reason: 's1 is partly disconnected, and takes votes in elections that it cannot win',
+    });
+    expect(outcomeWith(links, true).reason).toMatch(/no leader of a majority$/);
   });
 });

@@ -79,18 +79,15 @@ function blockingFault(view: RaftView): string | undefined {
   const reachable = progressing.filter((server) =>
     waiting.some((waiter) => reaches(view, waiter, server)),
   );
-  const disruptors = reachable.map((leader) => disruptiveServer(view, leader));
-  if (reachable.length > 0)
-    return disruptors.includes(undefined)
-      ? undefined
-      : `${disruptors[0]} is partly disconnected, and deposes leaders with ever higher terms`;
+  const disruptions = reachable.map((leader) => disruptionOf(view, leader));
+  if (reachable.length > 0) return disruptions.includes(undefined) ? undefined : disruptions[0];
   const verb = waiting.length === 1 ? 'reaches' : 'reach';
   return `${waiting.join(', ')} ${verb} no leader of a majority`;
 }
 
-/** The servers that lead a majority or can be elected to, and that no partly disconnected server keeps deposing. */
+/** The servers that lead a majority or can be elected to, and that no partly disconnected server disrupts. */
 export const stableLeaders = (view: RaftView): readonly Address[] =>
-  serversThatCanProgress(view).filter((leader) => disruptiveServer(view, leader) === undefined);
+  serversThatCanProgress(view).filter((leader) => disruptionOf(view, leader) === undefined);
 
 /** Leaders that reach a majority, and electable servers whose elections are not suppressed by a leader's heartbeats. */
 function serversThatCanProgress(view: RaftView): readonly Address[] {
@@ -140,6 +137,35 @@ function serversThatCanProgress(view: RaftView): readonly Address[] {
         (server.in('leader') ? hasMajority(server) : isElectable(server)) && !isSuppressed(server),
     )
     .map(({ address }) => address);
+}
+
+/** How a partly disconnected server keeps this one from leading, if one does. */
+function disruptionOf(view: RaftView, leader: Address): string | undefined {
+  const disruptor = disruptiveServer(view, leader);
+  if (disruptor !== undefined)
+    return `${disruptor} is partly disconnected, and deposes leaders with ever higher terms`;
+  const spoiler = spoilerOf(view, leader);
+  return (
+    spoiler && `${spoiler} is partly disconnected, and takes votes in elections that it cannot win`
+  );
+}
+
+/**
+ * Finds a partly disconnected candidate that cannot win, but has the vote of this server or of one that it reaches. If
+ * clock drift outweighs the randomization of timeouts, that happens in every term. Only PreVote prevents it.
+ */
+function spoilerOf(view: RaftView, electable: Address): Address | undefined {
+  const live = liveServers(view);
+  if (live.some((server) => server.address === electable && server.in('leader'))) return undefined;
+  const voters = live.filter(({ address }) => reaches(view, electable, address));
+  return live.find(
+    (server) =>
+      server.in('candidate') &&
+      !server.context.preVote &&
+      voters.some((voter) => voter !== server && voter.context.votedFor === server.address) &&
+      live.some(({ address }) => !reaches(view, server.address, address)) &&
+      !serversThatCanProgress(view).includes(server.address),
+  )?.address;
 }
 
 /**
