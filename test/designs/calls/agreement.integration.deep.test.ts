@@ -47,7 +47,9 @@ describe('the call level includes the message level', {
 test('a counterexample replays, unless it needs an over-approximated step', {
   timeout: deepSized(3_600_000, 600_000),
 }, () => {
-  for (const seed of seeds(deepSized(200, 5))) {
+  // The counterexamples of these two send a request through a full bulkhead and through an open breaker.
+  const spurious = [25, 55];
+  for (const seed of new Set([...spurious, ...seeds(deepSized(200, 5))])) {
     const { views } = levelsOf(generatedDesign(seed, 'competing')).calls(
       { timeouts: 1, crashes: 1 },
       { maxStates: 20_000, isExact: true },
@@ -56,6 +58,10 @@ test('a counterexample replays, unless it needs an over-approximated step', {
     const checked = checkCalls(generatedDesign(seed, 'competing', deepest), {
       scope: { timeouts: 1 },
     });
-    expect((checked as { result: CheckResult }).result.verdict, `design ${seed}`).toBe('violated');
+    expect((checked as { result: CheckResult }).result.properties, `design ${seed}`).toMatchObject([
+      spurious.includes(seed)
+        ? { verdict: 'unknown', reason: 'not replayed' }
+        : { verdict: 'violated' },
+    ]);
   }
 });
