@@ -207,7 +207,8 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
     );
   });
 
-  test('five Raft servers whose clocks drift by more than their timeouts vary', () => {
+  // Without CheckQuorum a client can really be stuck, between a stale leader and its follower (the README of Raft).
+  test('five Raft servers with CheckQuorum whose clocks drift by more than their timeouts vary', () => {
     const servers = ['s1', 's2', 's3', 's4', 's5'];
     const drift = (node: string) =>
       fc
@@ -216,7 +217,13 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
     const drifts = fc.tuple(...servers.map(drift));
     fc.assert(
       fc.property(topologiesOf(servers), drifts, leases, (links, clocks, rules) => {
-        const parameters = { ...rules, servers: 5, clients: 1, electionMaxMs: 160 };
+        const parameters = {
+          ...rules,
+          checkQuorum: true,
+          servers: 5,
+          clients: 1,
+          electionMaxMs: 160,
+        };
         const [outcome] = outcomeOf(kvRaft as AnySystem, parameters, [...clocks, cut(links)], {
           horizonMs: 1500,
         });
