@@ -138,7 +138,7 @@ export const leaderCompleteness = invariant<RaftView>(
     const { entries } = view.observed;
     return leadersOf(view).every(({ context: { term, log } }) =>
       missingAtLeader(entries, log).every(
-        (index) => (entries[index] as AppliedEntry).during >= term,
+        (index) => (entries[index] as AppliedEntry).during >= term || isAheadOfMarks(entries, log),
       ),
     );
   },
@@ -153,6 +153,13 @@ export const leaderCompleteness = invariant<RaftView>(
 );
 
 type Entries = Observed['entries'];
+
+/**
+ * Whether a log in memory has a snapshot of entries that nobody has been seen to apply. If one step takes two snapshots,
+ * the marks after the first wait for its write. The log can be compared only once they are released.
+ */
+const isAheadOfMarks = (entries: Entries, log: Log): boolean =>
+  snapshotIndex(log) > summaryOf(entries).lastIndex;
 
 interface ComparedLog {
   readonly entries: Entries;
