@@ -75,7 +75,16 @@ export function reachedBound(view: View, coordination: string): string | undefin
   const noElection = 'there is no leader, and the bound on epochs allows no further election';
   if (coordination === 'paxos') {
     const servers = liveProcessesNamed(view, 'server');
-    return servers.every((server) => server.in('serving.exhausted')) ? noElection : undefined;
+    const size = new Set(view.all.map(({ node }) => node).filter(isOrchestrator)).size;
+    const areConnected = (a: string, b: string): boolean =>
+      a === b || (view.isConnected(a, b) && view.isConnected(b, a));
+    const reachesMajority = ({ node }: { readonly node: string }): boolean =>
+      2 * servers.filter((peer) => areConnected(node, peer.node)).length > size;
+    // A server that is cut off keeps its last ballot, but cannot win with it.
+    const canWin = servers.some(
+      (server) => !server.in('serving.exhausted') && reachesMajority(server),
+    );
+    return canWin ? undefined : noElection;
   }
   const members = liveProcessesNamed<GroupContext>(view, 'server').map(({ context }) => context);
   if (members.some(({ known, epochs }) => (known.latest?.attempt ?? 0) >= epochs))

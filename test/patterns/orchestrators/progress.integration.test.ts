@@ -16,6 +16,7 @@ import {
   centralOrchestrator,
   defineClient,
   defineServices,
+  distributedOrchestrator,
   forEach,
   loop,
   orchestratedOrder,
@@ -165,3 +166,23 @@ describe.each(['composition', 'central', 'raft'] as const)('soundness under %s',
     expect([violated(false), violated(true)]).toEqual([[], ['every flow ends']]);
   });
 });
+
+test.each(['paxos', 'raft'] as const)(
+  'orchestrators on %s are not stuck if an isolated one has the only epoch',
+  (coordination) => {
+    const nodes = ['orchestrator1', 'orchestrator2', 'orchestrator3'];
+    for (const isolated of nodes) {
+      const others = nodes.filter((node) => node !== isolated);
+      const links = others.flatMap((node) => [
+        [isolated, node] as const,
+        [node, isolated] as const,
+      ]);
+      const { outcome } = run(distributedOrchestrator, {
+        seed: 1,
+        parameters: { coordination, epochs: 1 },
+        faults: [{ fault: 'partition', links, atMs: 0 }],
+      });
+      expect(['blocked', 'recovered'], isolated).toContain(outcome);
+    }
+  },
+);
