@@ -29,7 +29,7 @@ export function decideWithFewerFaultsFirst(
   if (violated.length === 0) return decide(check, properties);
   // A small design still gets its shortest counterexample, and a verdict on every property.
   const result = decide(small, properties);
-  if (result.complete || result.verdict === 'violated') return result;
+  if (result.verdict !== 'unknown') return result;
   // These two explain why a search has not finished, which no longer matters.
   const { growth: _, remarks: __, ...unfinished } = result;
   return {
