@@ -1,7 +1,7 @@
 /** A single search: explores every execution within a scope, and reports a shortest counterexample. */
 import { UserError } from '../model/data/errors.ts';
 import { formatValue, rejectUnknownFields, validateOptions } from '../model/data/fields.ts';
-import { rejectRealServices } from '../model/system/real-services.ts';
+import { rejectOpaqueStates } from '../model/system/opaque-execution.ts';
 import type { AnySystem, GivenParameters } from '../model/system/system.ts';
 import type { AnyTransitionSystem } from '../model/system/transition-system.ts';
 import { validateSystem } from '../model/system/validate-system.ts';
@@ -35,7 +35,7 @@ export function check(
   given: CheckOptions = {},
 ): CheckResult {
   validateSystem(system, true);
-  rejectRealServices(system);
+  rejectOpaqueStates(system);
   const options = validateCheckOptions(given);
   let result =
     system.kind === 'transition-system'

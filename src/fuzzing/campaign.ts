@@ -1,9 +1,11 @@
 /** A fuzzing campaign: it schedules batches of runs, merges their results in order, and shrinks new failures. */
+
 import { UserError } from '../model/data/errors.ts';
+import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { propertiesAndLemmas } from '../model/system/lemmas.ts';
+import { type AuditResult, mergeAudits } from '../model/system/opaque-execution.ts';
 import type { PropertyVerdict, Verdict } from '../model/system/property.ts';
-import { type AuditResult, mergeAudits } from '../model/system/real-services.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { type Seed, validateSeed } from '../simulator/kernel/random.ts';
 import { type Situation, situationOf } from '../simulator/run-settings.ts';
@@ -80,8 +82,6 @@ export interface FuzzResult {
 const defaultBudget = {
   steps: 700_000,
   runs: 10_000,
-  runsOfFaultsAlone: 200,
-  runsOfRealServices: 300,
   /**
    * After a violation, the campaign still finishes its first `simpleRuns` runs to find other causes, but only up to
    * this many steps.
@@ -91,8 +91,6 @@ const defaultBudget = {
   stepsPerTimedBatch: 10_000,
   /** The message budget for shrinking one violation, since a livelock can make each shrinking run long. */
   messagesToShrink: 100_000,
-  /** The same for real services, whatever the number of runs. Each of their messages is executed, and again if the run fails. */
-  realMessagesToShrink: 20_000,
 };
 
 export class Campaign {
@@ -142,17 +140,15 @@ export class Campaign {
     });
     this.#usesDefaultBudget =
       runs === undefined && strategies.some((strategy) => strategy !== 'faults');
-    const fixedRuns = system.realServices
-      ? defaultBudget.runsOfRealServices
-      : defaultBudget.runsOfFaultsAlone;
-    this.#maxRuns = runs ?? (this.#usesDefaultBudget ? defaultBudget.runs : fixedRuns);
+    this.#maxRuns =
+      runs ?? (this.#usesDefaultBudget ? defaultBudget.runs : fuzzProfileOf(system).runs);
     this.#verdicts = mergeVerdicts(propertiesAndLemmas(system));
     this.#coverage = recordCoverage(instance).coverage();
   }
 
   get isDone(): boolean {
     if (this.#runs + this.#skippedRuns >= this.#maxRuns) return true;
-    // Runs of real services are slow, so they end with the first batch that fails, or decides nothing.
+    // Audited runs are slow, so they end with the first batch that fails, or decides nothing.
     if (this.#audit !== undefined && this.#options.runs === undefined)
       return this.#violations.length > 0 || this.#undecidedRuns === this.#runs;
     const canStopAfterViolation =
@@ -185,19 +181,17 @@ export class Campaign {
         this.#failingRuns.set(property, (this.#failingRuns.get(property) ?? 0) + 1);
       // Only the `faults` strategy can distinguish causes by fault kind; the other strategies inject too many faults,
       // or none.
-      const isReal = this.#system.realServices !== undefined;
-      const canClassifyCause = batch.strategy === 'faults' && 'generated' in failure && !isReal;
+      const { hasSlowRuns, messagesToShrink } = fuzzProfileOf(this.#system);
+      const canClassifyCause =
+        batch.strategy === 'faults' && 'generated' in failure && !hasSlowRuns;
       const property = failure.broken.find((name) =>
         canClassifyCause
           ? isNewCause(name, failure.generated.faults, this.#violations)
           : this.#violations.every((existing) => existing.property !== name),
       );
       if (property === undefined) continue;
-      const maxMessages = isReal
-        ? defaultBudget.realMessagesToShrink
-        : this.#usesDefaultBudget
-          ? defaultBudget.messagesToShrink
-          : Infinity;
+      const maxMessages =
+        messagesToShrink ?? (this.#usesDefaultBudget ? defaultBudget.messagesToShrink : Infinity);
       const shrunk = shrinkFailure(this.#system, this.#options, batch, failure, {
         property,
         maxMessages,

@@ -2,13 +2,15 @@
  * The fuzzing portfolio: the strategies run in rotation, one batch at a time. A batch depends only on its index and the
  * seed, so it gives the same result in any thread.
  */
+
 import fc from 'fast-check';
 import { Digest } from '../model/data/digest.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
+import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { propertiesAndLemmas } from '../model/system/lemmas.ts';
+import { type AuditResult, mergeAudits } from '../model/system/opaque-execution.ts';
 import type { PropertyVerdict } from '../model/system/property.ts';
-import { type AuditResult, mergeAudits } from '../model/system/real-services.ts';
 import { smallestParameters } from '../model/system/smallest-parameters.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { createStreams, type Seed } from '../simulator/kernel/random.ts';
@@ -202,8 +204,8 @@ export function strategiesFor(
   const faultOption = faultOptions.find((name) => options[name] !== undefined);
   const unsupportedReason = (strategy: StrategyName): string | undefined => {
     if (strategy === 'faults') return undefined;
-    if (instance.system.realServices !== undefined)
-      return 'real services get only the strategy "faults"';
+    const { whyOnlyFaults } = fuzzProfileOf(instance.system);
+    if (whyOnlyFaults !== undefined) return whyOnlyFaults;
     if (faultOption !== undefined)
       return `it draws its own faults, and the option "${faultOption}" is given`;
     return strategy === 'nemesis' ? undefined : walksUnsupportedReason(instance);

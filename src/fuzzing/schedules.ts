@@ -1,12 +1,14 @@
 /**
  * Arbitraries for fault schedules. A schedule is generated in full before the run, so shrinking needs no extra work.
  */
+
 import fc from 'fast-check';
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { type NodeId, nodeOfAddress } from '../model/machine/effects.ts';
 import type { TraceEntry } from '../model/relation/trace.ts';
 import type { Fault, Schedule } from '../model/situation/faults.ts';
 import type { Loops } from '../model/situation/loops.ts';
+import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { catalogue, faultKinds } from '../simulator/faults/catalogue.ts';
@@ -18,7 +20,7 @@ import { livenessOf } from '../simulator/verdicts/unfinished.ts';
 import { type Bounds, faultArbitrary } from './generated-faults.ts';
 import { validateFuzzOptions } from './known-options.ts';
 import { isExcluded, withinLimits } from './limits.ts';
-import { boundsOfRealServices, stallArbitraries } from './stalls.ts';
+import { stallArbitraries } from './stalls.ts';
 import { runUntilStorm } from './storms.ts';
 
 /** Options for generated fault schedules. All have defaults. */
@@ -100,10 +102,8 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
   const atMost = validateCount('atMost', options.atMost ?? 3, 0);
   let sampled: readonly TraceEntry[] | undefined;
   const sample = () => (sampled ??= sampleTrace(system, situation, options.workload));
-  const isReal = system.realServices !== undefined;
-  const defaults = isReal
-    ? boundsOfRealServices(sample())
-    : { beginsBeforeMs: 500, lastsAtMostMs: 500, everyFaultEnds: false };
+  const { faultBounds, slowNodes } = fuzzProfileOf(system);
+  const defaults = faultBounds(sample);
   const { beginsBeforeMs = defaults.beginsBeforeMs, lastsAtMostMs = defaults.lastsAtMostMs } =
     options;
   const bounds: Bounds = {
@@ -128,9 +128,9 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
     const otherFaultsWeight = faults.reduce((sum, { weight }) => sum + weight, 0);
     faults.push({ arbitrary: crashAtPoint(points, bounds, 1), weight: otherFaultsWeight + 2 });
   }
-  if (isReal) {
+  if (slowNodes !== undefined) {
     // Each kind of stall is half as frequent as all other faults together.
-    const stalls = stallArbitraries(instance, sample(), bounds);
+    const stalls = stallArbitraries(slowNodes(instance.parameters), sample(), bounds);
     const weight = Math.ceil(faults.reduce((sum, fault) => sum + fault.weight, 0) / 2);
     for (const arbitrary of kinds.flatMap((kind) => stalls[kind] ?? []))
       faults.push({ arbitrary, weight });
@@ -155,7 +155,7 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
         : fc
             .uniqueArray(fc.oneof(...faults), {
               maxLength: atMost,
-              selector: isReal ? realFaultKey : faultKey,
+              selector: slowNodes === undefined ? faultKey : stallKey,
             })
             .map((schedule) =>
               withinLimits(instance, schedule).toSorted((a, b) => (a.atMs ?? -1) - (b.atMs ?? -1)),
@@ -204,11 +204,11 @@ function sampleTrace(
   return runUntilStorm(system, { seed: 1, ...runOptions, parameters, trace: true }).done.trace;
 }
 
-/** Collects each node's crash points: its messages and log writes. The clients of real services do not crash. */
+/** Collects each node's crash points: its messages and log writes. */
 function crashPointsIn(instance: Instance, trace: readonly TraceEntry[]): readonly NodePoints[] {
-  const nodes = instance.system.realServices
-    ? failingNodes(instance)
-    : instance.nodes.map(({ id }) => id);
+  const nodes = fuzzProfileOf(instance.system).crashesClients
+    ? instance.nodes.map(({ id }) => id)
+    : failingNodes(instance);
   const recordNames = new Set(
     trace.flatMap(({ effects }) =>
       effects.flatMap((effect) => (effect.type === 'send' ? [] : (pointName(effect) ?? []))),
@@ -299,7 +299,7 @@ function faultKey(fault: Fault): string {
 }
 
 /** The factors of two slowdowns of a node would multiply, to commits that take longer than a run can last. */
-const realFaultKey = (fault: Fault): string =>
+const stallKey = (fault: Fault): string =>
   fault.fault === 'slow' ? `slow ${fault.node}` : faultKey(fault);
 
 function validateKinds(kinds: readonly Fault['fault'][]): readonly Fault['fault'][] {

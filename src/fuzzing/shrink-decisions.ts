@@ -14,6 +14,7 @@ import { ImpossibleDecision } from '../model/relation/node-step.ts';
 import { apply, initialState } from '../model/relation/relation.ts';
 import { viewOf } from '../model/relation/state-view.ts';
 import type { Instance } from '../model/system/instance.ts';
+import { canCopyStates } from '../model/system/opaque-execution.ts';
 import { isTemporal, type Property, type UntimedTiming } from '../model/system/property.ts';
 import { fullScope } from '../model/system/scope.ts';
 import type { State } from '../model/system/state.ts';
@@ -43,7 +44,7 @@ export function shrinkDecisions(
   violated: TargetViolation,
   start = 0,
 ): readonly Decision[] {
-  if (instance.timing === 'timed' || instance.system.realServices !== undefined) return decisions;
+  if (instance.timing === 'timed' || !canCopyStates(instance.system)) return decisions;
   const replay = createReplayer(instance, violated, start);
   const failing = replay(decisions, []);
   if (failing === undefined) return decisions;

@@ -1,6 +1,8 @@
 /** Shrinks a failing run: first its faults and operations, if it has any, then its decisions. */
+
 import fc from 'fast-check';
 import type { Decision } from '../model/relation/decision.ts';
+import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Property } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
@@ -51,9 +53,9 @@ export function shrinkFailure(
   };
   const fails = budgetedTest();
   let smallest: GeneratedRun;
-  const isReal = system.realServices !== undefined;
-  // Shortening times one by one would take too many runs of real services.
-  if (batch.strategy === 'faults' && !isReal) {
+  const { hasSlowRuns } = fuzzProfileOf(system);
+  // Shortening times one by one would take too many slow runs.
+  if (batch.strategy === 'faults' && !hasSlowRuns) {
     const shrunk = shrinkWithFastCheck(
       scenarios(system, options),
       batch.seed,
@@ -62,7 +64,7 @@ export function shrinkFailure(
     );
     smallest = withoutRedundant(shrunk ?? generated, options.order, budgetedTest());
   } else {
-    const order = isReal ? 'any' : (options.order ?? system.fuzz?.order);
+    const order = hasSlowRuns ? 'any' : (options.order ?? system.fuzz?.order);
     smallest = minimize(
       generated,
       (candidate) => smallerRuns(candidate, order),

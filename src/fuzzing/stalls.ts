@@ -1,30 +1,18 @@
 /**
- * The faults that expose races of real services. TCP loses nothing, so what goes wrong between two programs is that one
+ * The faults that expose races of programs. TCP loses nothing, so what goes wrong between two programs is that one
  * request, response or commit is late while everything else goes on.
  */
 import fc from 'fast-check';
-import { nodeOfAddress } from '../model/machine/effects.ts';
+import { type NodeId, nodeOfAddress } from '../model/machine/effects.ts';
 import type { TraceEntry } from '../model/relation/trace.ts';
 import type { Fault } from '../model/situation/faults.ts';
-import type { Instance } from '../model/system/instance.ts';
 import type { Bounds } from './generated-faults.ts';
 
 const recordOptions = { noNullPrototype: true } as const;
 
-/** The default bounds: faults begin while the sample run does work, outlast common timeouts, and end. */
-export function boundsOfRealServices(sample: readonly TraceEntry[]) {
-  const lastWork = sample.findLast(({ effects }) =>
-    effects.some(
-      (effect) => effect.type === 'write' || (effect.type === 'mark' && effect.name === 'returned'),
-    ),
-  );
-  const beginsBeforeMs = Math.max(500, Math.ceil((lastWork?.atUs ?? 0) / 1000));
-  return { beginsBeforeMs, lastsAtMostMs: 1500, everyFaultEnds: true };
-}
-
-/** A held link among those that the sample run uses, and a database whose commits take up to a second. */
+/** A held link among those that the sample run uses, and a node whose commits take up to a second. */
 export function stallArbitraries(
-  instance: Instance,
+  slowNodes: readonly NodeId[],
   sample: readonly TraceEntry[],
   { beginsBeforeMs, lastsAtMostMs }: Bounds,
 ): Partial<Record<Fault['fault'], fc.Arbitrary<Fault>>> {
@@ -39,18 +27,17 @@ export function stallArbitraries(
       return [[link.join(' '), [link]] as const];
     }),
   );
-  const databases = instance.system.realServices?.databases(instance.parameters) ?? [];
   const hold = () => ({
     fault: fc.constant('hold' as const),
     links: fc.constantFrom(...links.values()),
   });
   const slow = () => ({
     fault: fc.constant('slow' as const),
-    node: fc.constantFrom(...databases),
+    node: fc.constantFrom(...slowNodes),
     factor: fc.constantFrom(30, 100, 300, 500),
   });
   return {
     ...(links.size > 0 && { hold: fc.record({ ...hold(), ...times }, recordOptions) }),
-    ...(databases.length > 0 && { slow: fc.record({ ...slow(), ...times }, recordOptions) }),
+    ...(slowNodes.length > 0 && { slow: fc.record({ ...slow(), ...times }, recordOptions) }),
   };
 }

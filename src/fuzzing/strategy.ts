@@ -1,6 +1,7 @@
 /** The types shared by all fuzzing strategies. */
+
+import type { AuditResult } from '../model/system/opaque-execution.ts';
 import type { PropertyVerdict } from '../model/system/property.ts';
-import type { AuditResult } from '../model/system/real-services.ts';
 import type { CoverageRecorder } from './coverage.ts';
 import type { GeneratedRun } from './scenarios.ts';
 import type { GeneratedWalk } from './walks.ts';

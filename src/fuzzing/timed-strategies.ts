@@ -1,6 +1,8 @@
 /** The strategies that simulate runs in virtual time. */
+
 import fc from 'fast-check';
 import seedrandom from 'seedrandom';
+import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { drawAimedRun } from './aimed-runs.ts';
@@ -17,8 +19,8 @@ export function faultsStrategy(
   options: ScenarioOptions,
 ): Strategy {
   const arbitrary = scenarios(system, options);
-  // fast-check favours extreme values in its first runs, and real services get too few runs for that.
-  const unbiased = system.realServices !== undefined;
+  // fast-check favours extreme values in its first runs, and slow runs are too few for that.
+  const unbiased = fuzzProfileOf(system).hasSlowRuns;
   return function* (seed, runs, coverage) {
     for (const generated of fc.sample(arbitrary, { seed, numRuns: runs, unbiased })) {
       const result = runWithCoverage(coverage, () => attempt(system, instance, generated, true));

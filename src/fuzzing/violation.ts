@@ -12,6 +12,7 @@ import type { Workload } from '../model/situation/scenario.ts';
 import { withWorkload } from '../model/situation/workload.ts';
 import { type Instance, instantiate } from '../model/system/instance.ts';
 import { propertiesAndLemmas } from '../model/system/lemmas.ts';
+import { canCopyStates } from '../model/system/opaque-execution.ts';
 import type { Property } from '../model/system/property.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { PresetSettings } from '../simulator/faults/presets.ts';
@@ -99,7 +100,7 @@ export function counterexampleOfRun(
     property,
     ...(error === undefined ? {} : { error }),
     ...explanationOf(done.reason, done.waits),
-    beyondScope: system.realServices ? [] : scopeExcess(instance, decisions),
+    beyondScope: canCopyStates(system) ? scopeExcess(instance, decisions) : [],
     seed: smallest.seed,
     scenario: done.scenario,
     parameters: done.parameters,

@@ -1,5 +1,5 @@
 /** Decides after each run of real services whether its result can be trusted. */
-import type { RunAudit } from '../model/system/real-services.ts';
+import type { RunAudit } from '../model/system/opaque-execution.ts';
 import type { Observed } from './conditions.ts';
 import type { RealNode } from './node/machine.ts';
 import { controlLabel } from './node/tcp.ts';

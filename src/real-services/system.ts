@@ -1,4 +1,5 @@
 /** Defines a system whose nodes are real programs and databases. */
+
 import { constant, uniform } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
@@ -17,6 +18,7 @@ import {
   resolveCondition,
 } from './conditions.ts';
 import { type Deployment, deploy } from './deployment.ts';
+import { fuzzProfile } from './fuzzing.ts';
 import type { RealContext } from './node/machine.ts';
 import type { ModelNode, NodeDeclaration } from './nodes.ts';
 
@@ -80,6 +82,11 @@ const exitProperty = 'no program exits';
 
 const optionsOf = ({ query }: { readonly query?: { readonly sql: string } }) =>
   query === undefined ? {} : { description: `Its query: ${query.sql.replaceAll(/\s+/g, ' ')}` };
+
+const tablesIn = (sql: string): string[] =>
+  [...sql.matchAll(/\b(?:from|join|table)\s+(?:\w+\.)?"?(\w+)/gi)].map(
+    ([, name]) => name as string,
+  );
 
 type RunView = View<Nodes, Observed>;
 
@@ -173,12 +180,18 @@ export function defineRealServices<
     ),
     // Node's timers follow a monotonic clock, which the simulator's jumps would move too.
     fuzz: { excludedFaults: ['clock-jump', 'clock-strobe'] },
-    realServices: {
+    execution: {
+      subject: 'real services',
+      caveat:
+        'This is a sample, not a proof. Races inside one SQL statement and database recovery are not covered.',
       settleWithinMs,
-      databases: (parameters) =>
+      fuzzing: fuzzProfile((parameters) =>
         deploymentOf(parameters)
           .real.filter(({ kind }) => kind === 'postgres')
           .map(({ name }) => name),
+      ),
+      tablesOf: (property) =>
+        tablesIn(conditions.find(({ name }) => name === property)?.query?.sql ?? ''),
       factsAbout(property, view) {
         const { observed } = view as RunView;
         if (property === exitProperty) return [observed.exit ?? ''];

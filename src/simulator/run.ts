@@ -155,8 +155,8 @@ export function simulate(
     // Without a trace, states may be shared with other runs, so the caller gets a copy.
     end: traceLevel === 'off' ? mappedView(new MutableCopies())(end) : end,
   };
-  return system.realServices
-    ? audited(result, system.realServices, viewOf(instance, simulation.state))
+  return system.execution
+    ? audited(result, system.execution, viewOf(instance, simulation.state))
     : result;
 }
 

@@ -2,7 +2,7 @@
 import { checkOptionFields, withCurrentNames } from '../checker/check-contract.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue, rejectUnknownFields } from '../model/data/fields.ts';
-import { rejectRealServices } from '../model/system/real-services.ts';
+import { rejectOpaqueStates } from '../model/system/opaque-execution.ts';
 import { stagesOf } from '../model/system/stage.ts';
 import type { AnySystem, GivenParameters } from '../model/system/system.ts';
 import type { AnyTransitionSystem } from '../model/system/transition-system.ts';
@@ -30,7 +30,7 @@ export function verify(
   options: VerifyOptions = {},
 ): Verification {
   validateSystem(system, true);
-  rejectRealServices(system);
+  rejectOpaqueStates(system);
   validateOptions(options);
   const searcher = new Searcher(withCurrentNames(options));
   const evidence =

@@ -1,4 +1,5 @@
 /** `explore`: a page on which the user steps through a system or a run file, served here or written as a file. */
+
 import { stat } from 'node:fs/promises';
 import { basename, extname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,6 +15,7 @@ import {
 import type { SystemExport } from '../../explorer/page-file.ts';
 import { assertWritable, readRunFile, readText, writeText } from '../../files/index.ts';
 import { type Timing, UserError } from '../../index.ts';
+import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import { builtInSystems } from '../../patterns/registry.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { shellCommand } from '../arguments/arguments.ts';
@@ -52,7 +54,7 @@ export async function exploreCommand(
     );
   const port = portOf(flags.port);
   if (out !== undefined) await assertWritable(out, io);
-  if (out !== undefined && (await writeRealServicesPage(specifier, out, io))) return 0;
+  if (out !== undefined && (await writeStaticPage(specifier, out, io))) return 0;
   const opened = await addSecondRun(await openArgument(specifier, flags, io), flags.other, io);
   if (out !== undefined) {
     const { named, options, session } = opened;
@@ -73,12 +75,12 @@ export async function exploreCommand(
   return 0;
 }
 
-/** A run of real services gets a page with its diagram and trace, which executes nothing. False for any other argument. */
-async function writeRealServicesPage(specifier: string, out: string, io: Io): Promise<boolean> {
+/** A run with opaque states gets a page with its diagram and trace, which executes nothing. False for any other argument. */
+async function writeStaticPage(specifier: string, out: string, io: Io): Promise<boolean> {
   if (specifier === '-' || !(await isRunFile(specifier, io))) return false;
   const file = await readRunFile(specifier, io);
   const { system } = await systemOfFile(file, specifier, io);
-  if (system.kind !== 'system' || system.realServices === undefined) return false;
+  if (system.kind !== 'system' || canCopyStates(system)) return false;
   const command = `${io.commandName} ${shellCommand(['explore', specifier, '--out', out])}`;
   await writeText(out, runPicture(explain(system, file), out, command), io);
   io.out(`Wrote ${out}. Open it in a browser, from disk or from any web server.\n`);
@@ -188,9 +190,9 @@ function startSession(
       'invalid-usage',
     );
   }
-  if (system.realServices !== undefined)
+  if (system.execution !== undefined)
     throw new UserError(
-      `"${typed}" runs real services, which cannot step back; write a page of a run with \`explore RUN.jsonl --out run.html\``,
+      `"${typed}" runs ${system.execution.subject}, which cannot step back; write a page of a run with \`explore RUN.jsonl --out run.html\``,
       'invalid-usage',
     );
   try {

@@ -1,7 +1,9 @@
 /** Writes the standalone explorer pages that a report links to. */
+
 import { dirname, join } from 'node:path';
 import { writeText } from '../../files/index.ts';
 import { instantiate, isUserError } from '../../index.ts';
+import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import { explorerFile } from '../../reports/page/explorer-link.ts';
 import { reportHeader, withHeader } from '../../reports/page/header.ts';
 import { type NamedSystem, requireMachines } from '../arguments/system-argument.ts';
@@ -41,7 +43,7 @@ export async function writeExplorers(
     }
   };
   // Each user module is bundled separately, so that a build failure does not affect the other pages.
-  const supported = systems.filter(({ isCode, system }) => !isCode && !('realServices' in system));
+  const supported = systems.filter(({ isCode, system }) => !isCode && canCopyStates(system));
   const batches = [
     supported.filter(({ module }) => module === undefined),
     ...supported.filter(({ module }) => module !== undefined).map((subject) => [subject]),

@@ -3,7 +3,7 @@ import type { FuzzResult, Reached, Violation } from '../../fuzzing/index.ts';
 import type { AnySystem } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 
-import { realServicesCaveat } from '../../model/system/real-services.ts';
+import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import { shellCommand } from '../arguments/arguments.ts';
@@ -117,7 +117,7 @@ export function fuzzText(
           violations.some(({ beyondScope }) => beyondScope.length > 0) &&
             'a counterexample has more faults than the system declares',
         ],
-        ['Limits', verdict === 'holds' && details.system.realServices && realServicesCaveat],
+        ['Limits', verdict === 'holds' && details.system.execution?.caveat],
         ['Cut short', describeTruncation(result)],
       ],
       io,
@@ -221,7 +221,7 @@ function violationText(
         ['All steps', `${commandName} replay ${path} --story`],
         [
           'Explore',
-          `${commandName} explore ${path}${system.realServices ? ' --out failure.html' : ''}`,
+          `${commandName} explore ${path}${canCopyStates(system) ? '' : ' --out failure.html'}`,
         ],
         ['Test', `npx vitest run ${shellCommand([test])}`],
       ],

@@ -7,7 +7,6 @@ import {
   type PresetSettings,
   type Run,
 } from '../../index.ts';
-import { realServicesCaveat } from '../../model/system/real-services.ts';
 import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import type { CrashRow } from '../../studies/crash-table.ts';
@@ -108,7 +107,7 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
         ? [
             ['Outcome', describeOutcome(outcome, reason, end, hadFault, metrics.operations)],
             ['Limits', describeUnstarted(result)],
-            ['Limits', verdict === 'holds' && system.realServices && realServicesCaveat],
+            ['Limits', verdict === 'holds' && system.execution?.caveat],
           ]
         : [['Waiting', result.waits !== undefined && reason]],
       io,

@@ -30,7 +30,7 @@ export const knownFields = {
     blocked: true,
     progress: true,
     fairRestarts: true,
-    realServices: true,
+    execution: true,
     undecided: true,
     scenarios: true,
     sweeps: true,

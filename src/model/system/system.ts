@@ -11,8 +11,8 @@ import type { Fault } from '../situation/faults.ts';
 import type { Scenario } from '../situation/scenario.ts';
 import type { Display } from './display.ts';
 import type { NetworkOptions } from './network.ts';
+import type { OpaqueExecution } from './opaque-execution.ts';
 import { type Properties, type Property, resolveProperties, type Timing } from './property.ts';
-import type { RealServices } from './real-services.ts';
 import type { Scope } from './scope.ts';
 import { areDeclared, type Stage, withOwnStages } from './stage.ts';
 import type { Sweep } from './sweep.ts';
@@ -136,8 +136,8 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   readonly display?: Display;
   /** Rules by name, which the parameter `disable` and the cluster view can switch off. */
   readonly rules?: Readonly<Record<string, RuleSwitch>>;
-  /** @internal Set by `defineRealServices`. */
-  readonly realServices?: RealServices;
+  /** @internal How the system runs if its states cannot be copied. */
+  readonly execution?: OpaqueExecution;
 }
 
 /** A rule of a protocol, and how the machines change without it. */

@@ -1,4 +1,5 @@
 /** The labels that the cluster view would show along a trace. A trace has no contexts, so its steps are applied again. */
+
 import { canonical } from '../../model/data/plain-data.ts';
 import type { Message, NodeId } from '../../model/machine/effects.ts';
 import { nodeOfDecision } from '../../model/relation/causality.ts';
@@ -8,6 +9,7 @@ import { apply, initialState } from '../../model/relation/relation.ts';
 import { StateView, viewOf } from '../../model/relation/state-view.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import { nodeAt, type State } from '../../model/system/state.ts';
 import type { View } from '../../model/system/view.ts';
 import { componentNodes } from '../explanation/calls.ts';
@@ -36,7 +38,7 @@ export function traceLabels(source: TraceSource): TraceLabels {
   const instance = StateView.instanceOf(source.end);
   const none = { initial: new Map(), after: new Map() };
   const components = componentNodes(source);
-  if (instance === undefined || instance.system.realServices !== undefined)
+  if (instance === undefined || !canCopyStates(instance.system))
     return { ...none, components, message: () => undefined };
   let labels: NodeLabels | undefined;
   if (instance.nodes.some((node) => displayOf(instance, node)))

@@ -34,14 +34,11 @@ interface Candidate {
   readonly sinceMs?: number;
 }
 
-/** `description` is that of the violated property, with its SQL. */
+/** `tables` are those that the violated property reads. */
 export function applicationRows(
   trace: readonly ApplicationEntry[],
-  description = '',
+  tables: readonly string[] = [],
 ): readonly Omit<Causes['rows'][number], 'changes'>[] {
-  const tables = [...description.matchAll(/\b(?:from|join|table)\s+(?:\w+\.)?"?(\w+)/gi)].map(
-    ([, name]) => name,
-  );
   const statements = new Statements(new RegExp(`\\b(${tables.join('|') || '$^'})\\b`, 'i'));
   const candidates = trace.flatMap((entry, step) => {
     const atMs = (entry.atUs ?? 0) / 1000;

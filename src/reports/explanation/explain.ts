@@ -1,10 +1,12 @@
 /** Explains a violation: the values that make the property false, and the steps that caused them. */
+
 import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import { withWorkload } from '../../model/situation/workload.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import { propertiesAndLemmas } from '../../model/system/lemmas.ts';
+import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import { isTemporal, type Property } from '../../model/system/property.ts';
 import type { State } from '../../model/system/state.ts';
 import type { AnySystem } from '../../model/system/system.ts';
@@ -30,7 +32,7 @@ export function explain(system: AnySystem, file: RunFile): ExplainedReplay {
   const replayed = replay(system, file);
   const { header } = file;
   const instance = withWorkload(instantiate(system, header.parameters), header);
-  if (system.realServices !== undefined) return explainRealServices(instance, replayed);
+  if (!canCopyStates(system)) return explainOpaque(instance, replayed);
   const options = header.copies === undefined ? {} : { copies: header.copies };
   const states = [initialState(instance, { ...options, start: header.start ?? 0 }).state];
   for (const { decision } of replayed.trace)
@@ -40,7 +42,7 @@ export function explain(system: AnySystem, file: RunFile): ExplainedReplay {
 }
 
 /** The result has the trace in the application's terms, to which its rows refer. */
-function explainRealServices({ system, properties }: Instance, replayed: Replay): ExplainedReplay {
+function explainOpaque({ system, properties }: Instance, replayed: Replay): ExplainedReplay {
   const name = replayed.about?.property ?? replayed.violated[0];
   const { description } =
     (properties as readonly Property[]).find((each) => each.name === name) ?? {};
@@ -52,8 +54,11 @@ function explainRealServices({ system, properties }: Instance, replayed: Replay)
         name === undefined
           ? undefined
           : { name, ...(description && { description }), isLemma: false },
-      facts: system.realServices?.factsAbout(name ?? '', replayed.end) ?? [],
-      rows: applicationRows(projected.trace, description).map((row) => ({ ...row, changes: [] })),
+      facts: system.execution?.factsAbout(name ?? '', replayed.end) ?? [],
+      rows: applicationRows(projected.trace, system.execution?.tablesOf(name ?? '')).map((row) => ({
+        ...row,
+        changes: [],
+      })),
       isComplete: false,
     },
   };

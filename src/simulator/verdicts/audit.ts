@@ -1,10 +1,10 @@
-/** Withdraws the verdict of a run of real services that cannot be trusted, or has tested nothing. */
-import type { RealServices } from '../../model/system/real-services.ts';
+/** Withdraws the verdict of a run with opaque states that cannot be trusted, or has tested nothing. */
+import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import type { View } from '../../model/system/view.ts';
 import type { Run } from '../options.ts';
 
 /** `end` is the last state of the run's continuation, if it had one. */
-export function audited(run: Run, { audit, settleWithinMs }: RealServices, end: View): Run {
+export function audited(run: Run, { audit, settleWithinMs }: OpaqueExecution, end: View): Run {
   const { messagesByType, operations } = run.metrics;
   const delivered = Object.keys(messagesByType).filter((type) => messagesByType[type]?.delivered);
   const found = audit({ end, hasFailed: run.verdict === 'violated', delivered, operations });

@@ -1,4 +1,4 @@
-/** The state of real services never repeats, so they declare how long they may take once the faults have ended. */
+/** Opaque states never repeat, so their system declares how long it may take once the faults have ended. */
 import { definitionOf, type NodeDefinition } from '../../model/node/node.ts';
 import type { Simulation } from '../events/simulation.ts';
 import type { PendingEvent } from '../kernel/pending.ts';
@@ -8,8 +8,8 @@ import type { PendingEvent } from '../kernel/pending.ts';
  * delayed can outlast the fault, so the time counts from the last of those.
  */
 export function settleDeadline(simulation: Simulation): () => boolean {
-  const { realServices } = simulation.instance.system;
-  if (realServices === undefined) return () => false;
+  const { execution } = simulation.instance.system;
+  if (execution === undefined) return () => false;
   const latest = (isCounted: (event: PendingEvent) => boolean): number =>
     simulation
       .pendingEvents()
@@ -22,7 +22,7 @@ export function settleDeadline(simulation: Simulation): () => boolean {
   const isOverdue = (): boolean => {
     if (simulation.now <= faultsEndAt || deadline === undefined)
       deadline =
-        latest((event) => canBeDelayed(event, simulation)) + 1000 * realServices.settleWithinMs;
+        latest((event) => canBeDelayed(event, simulation)) + 1000 * execution.settleWithinMs;
     return simulation.now > deadline;
   };
   isOverdue();

@@ -4,8 +4,8 @@
  */
 import { type CheckResult, check, type Progress } from '../../checker/index.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
+import { mergeAudits } from '../../model/system/opaque-execution.ts';
 import type { PropertyVerdict, Verdict } from '../../model/system/property.ts';
-import { mergeAudits } from '../../model/system/real-services.ts';
 import { describeScope } from '../../model/system/scope.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { presets } from '../../simulator/faults/presets.ts';
@@ -124,14 +124,14 @@ export function checkUserSystem(
   maxStates: number,
   report: (distinct: number) => void,
 ): CheckWithCounterexample {
-  if (system.realServices !== undefined)
+  if (system.execution !== undefined)
     return {
       system: typed,
       verdict: 'unknown',
       complete: false,
       distinct: 0,
       scope: '',
-      bounds: 'real services, which can only be sampled',
+      bounds: `${system.execution.subject}, which can only be sampled`,
       properties: [],
     };
   const onProgress = ({ distinct }: Progress): void => report(distinct);

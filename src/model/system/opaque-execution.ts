@@ -1,6 +1,6 @@
-/** What the simulator and the fuzzer need to know of a system whose nodes are real programs. */
+/** What a system brings along if the states of its nodes can be neither copied nor compared, like those of real programs. */
 import { UserError } from '../data/errors.ts';
-import type { NodeId } from '../machine/effects.ts';
+import type { FuzzProfile } from './fuzz-profile.ts';
 import type { View } from './view.ts';
 
 /** A run that has ended. */
@@ -26,25 +26,34 @@ export function mergeAudits(first?: AuditResult, second?: AuditResult): AuditRes
   return { doubt: first.doubt ?? second.doubt, vacuity: second.vacuity && first.vacuity };
 }
 
-export interface RealServices {
-  /** The state of a program is opaque, so a deadline decides that it makes no progress. */
+export interface OpaqueExecution {
+  /** What the system runs, as messages name it: "real services". */
+  readonly subject: string;
+  /** What every `holds` leaves open. */
+  readonly caveat: string;
+  /** Opaque states never repeat, so a deadline decides that a run makes no progress. */
   readonly settleWithinMs: number;
-  readonly databases: (parameters: View['parameters']) => readonly NodeId[];
+  readonly fuzzing: FuzzProfile;
   /** The rows or results that violate a property in this state. */
   readonly factsAbout: (property: string, view: View) => readonly string[];
+  /** The tables that a property reads. */
+  readonly tablesOf: (property: string) => readonly string[];
   /** Called once, after each run. Its states cannot be continued afterwards. */
   readonly audit: (run: RunAudit) => AuditResult;
 }
 
-/** What every `holds` of real services says. */
-export const realServicesCaveat =
-  'This is a sample, not a proof. Races inside one SQL statement and database recovery are not covered.';
+interface Executable {
+  readonly name: string;
+  readonly execution?: OpaqueExecution;
+}
 
-/** The state of a real program can be neither copied nor compared, which a search and the explorer need. */
-export function rejectRealServices(system: { readonly name: string }): void {
-  if ('realServices' in system)
+/** Whether a state can be kept and continued more than once, as searches, walks and the explorer need. */
+export const canCopyStates = (system: Executable): boolean => system.execution === undefined;
+
+export function rejectOpaqueStates({ name, execution }: Executable): void {
+  if (execution !== undefined)
     throw new UserError(
-      `"${system.name}" runs real services, whose executions can be sampled but not searched; use \`fuzz\` or \`run\`, and prove a design of it with \`check\``,
+      `"${name}" runs ${execution.subject}, whose executions can be sampled but not searched; use \`fuzz\` or \`run\`, and prove a design of it with \`check\``,
       'invalid-system',
     );
 }
