@@ -1,12 +1,8 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
-import { plainExports } from './test/plain-exports.ts';
+import { compiledLibrary, libraryFile } from './test/compiled-library.ts';
 import { slowestFiles } from './test/slowest-files.ts';
 import { isIsolated, type Tier, tiersOf } from './test/tiers.ts';
-
-// 'counterpoint' means the sources here, so that tests and examples need no build.
-// The other three are Vite's own server conditions, which this list replaces.
-const conditions = ['counterpoint-source', 'module', 'node', 'development|production'];
 
 const files = readdirSync(new URL('test', import.meta.url), { recursive: true, encoding: 'utf8' })
   .filter((name) => name.endsWith('.test.ts'))
@@ -25,20 +21,28 @@ function filesOf(mode: string): Record<string, string[]> {
 
 const timeoutsMs: Record<string, number> = { integration: 1_800_000, deep: 7_200_000 };
 
+/** How a file runs. Node loads the library, except where Vite must do so to replace one of its modules. */
+function kindOf(file: string): 'shared' | 'isolated' | 'mocking' {
+  if (!isIsolated(file)) return 'shared';
+  const text = readFileSync(new URL(file, import.meta.url), 'utf8');
+  return text.includes('vi.mock(') ? 'mocking' : 'isolated';
+}
+
 export default defineConfig(({ mode }) => ({
   test: {
     maxWorkers: '100%',
+    globalSetup: 'scripts/compile-for-tests.mjs',
+    forceRerunTriggers: ['**/src/**/*.ts'],
     ...(process.env.CI === 'true' && { reporters: [slowestFiles, 'default'] }),
     projects: Object.entries(filesOf(mode)).flatMap(([tier, tierFiles]) =>
-      [false, true].map((isolate) => ({
-        plugins: [plainExports],
-        resolve: { conditions },
-        ssr: { resolve: { conditions } },
+      ['shared', 'isolated', 'mocking'].map((kind) => ({
+        plugins: [compiledLibrary],
         test: {
-          name: isolate ? `${tier}, isolated` : tier,
-          include: tierFiles.filter((file) => isIsolated(file) === isolate),
-          isolate,
-          setupFiles: isolate ? [] : ['test/shared-process.ts'],
+          name: kind === 'shared' ? tier : `${tier}, ${kind}`,
+          include: tierFiles.filter((file) => kindOf(file) === kind),
+          isolate: kind !== 'shared',
+          setupFiles: kind === 'shared' ? ['test/shared-process.ts'] : [],
+          server: { deps: { [kind === 'mocking' ? 'inline' : 'external']: [libraryFile] } },
           // Simulations allocate quickly, and a larger young generation is collected less often.
           execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
           pool: 'forks' as const,

@@ -5,15 +5,14 @@ import { execFileSync } from 'node:child_process';
 import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
-import { transpile } from './compile-sources.mjs';
+import { compileSources } from './compile-sources.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const sources = join(root, 'src');
 const dist = join(root, 'dist');
 
-rmSync(dist, { recursive: true, force: true });
-await writeJavaScript();
+// The archive is written last, so it marks a complete build. The rest of dist/ stays, because commands may be running.
+rmSync(join(dist, 'site.br'), { force: true });
+await compileSources();
 writeDeclarations();
 // `counterpoint site` unpacks this archive, so users of the package need none of the site's build tools.
 node(
@@ -25,19 +24,6 @@ node(
   'dist/site.br',
   'dist',
 );
-
-async function writeJavaScript() {
-  const isModule = (name) => /(?<!\.d)\.ts$/.test(name) && !/^explorer.browser./.test(name);
-  await transpile(filesIn(sources).filter(isModule), sources, dist);
-  // The page script is bundled with its packages. It has no public types.
-  await build({
-    entryPoints: [join(sources, 'explorer/browser/index.ts')],
-    outdir: join(dist, 'explorer/browser'),
-    bundle: true,
-    format: 'esm',
-    target: 'es2022',
-  });
-}
 
 /** Uses the native compiler, which infers the types of the built-in machines four times as fast. */
 function writeDeclarations() {

@@ -50,14 +50,7 @@ function pack() {
 }
 
 async function lintPackage() {
-  const { messages: allMessages } = await publint({ pkgDir: root, pack: 'npm', strict: true });
-  // Ignore missing files for the `counterpoint-compiled` export condition: only the CLI in a checkout sets it, and that
-  // CLI compiles the files on its first run.
-  const messages = allMessages.filter(
-    ({ code, path }) =>
-      !(code === 'FILE_NOT_PUBLISHED' || code === 'FILE_DOES_NOT_EXIST') ||
-      path.at(-1) !== 'counterpoint-compiled',
-  );
+  const { messages } = await publint({ pkgDir: root, pack: 'npm', strict: true });
   for (const message of messages) console.error(formatMessage(message, packageJson));
   if (messages.length > 0)
     throw new Error(`publint reported ${messages.length} problem(s); see above`);

@@ -1,8 +1,8 @@
 /** Implements `Io` with the standard streams, environment and signals of the Node process. */
 
+import { isCheckout } from '../files/installation.ts';
 import { readStandardInput } from '../files/reading.ts';
 import { calledAs } from '../reports/page/called-as.ts';
-import { isCheckout } from './installation.ts';
 import type { Io } from './io.ts';
 
 export function processIo(): Io {

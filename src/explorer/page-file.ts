@@ -1,6 +1,6 @@
 /** The whole explorer as one HTML file: a system, its machines and the code that steps them, without a server. */
 import { createHash } from 'node:crypto';
-import { basename, extname, join } from 'node:path';
+import { basename, extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BuildFailure, build, type Plugin } from 'esbuild';
 import { type Instance, UserError } from '../model/index.ts';
@@ -20,14 +20,10 @@ export interface SystemExport {
 
 const explorerFolder = fileURLToPath(new URL('.', import.meta.url));
 
-/**
- * The export conditions that make the bundler resolve `counterpoint` as this process does: to the sources, their
- * compiled copy, or the package.
- */
-const exportConditions = {
-  src: ['counterpoint-source', 'module'],
-  '.compiled': ['counterpoint-compiled', 'module'],
-}[basename(join(explorerFolder, '..'))] ?? ['module'];
+/** The site's generator imports the sources, and `counterpoint` must then mean the same files to the bundler. */
+const exportConditions = import.meta.url.endsWith('.ts')
+  ? ['counterpoint-source', 'module']
+  : ['module'];
 
 /**
  * Builds the standalone explorer page. `title` is the system's name. `instance` is the system with the page's

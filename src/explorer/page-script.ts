@@ -3,7 +3,7 @@ import { extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 
-/** The entry point of the page script, relative to this folder: TypeScript in a checkout, JavaScript in a package. */
+/** The entry point of the page script, relative to this folder: TypeScript in `src`, JavaScript in `dist`. */
 export const browserEntry = `./browser/index${extname(import.meta.url)}`;
 
 export async function servedScript(): Promise<string> {

@@ -1,5 +1,7 @@
 /** Turns the declarations of real nodes into the nodes of a system. */
+
 import { registry } from '../designs/messages/registry.ts';
+import { threadEntry } from '../files/installation.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import { defineNode, type Node, type Process } from '../model/machine/process.ts';
@@ -21,8 +23,8 @@ export interface Deployment {
 }
 
 const workers = {
-  program: new URL('./program/worker.ts', import.meta.url),
-  postgres: new URL('./postgres/worker.ts', import.meta.url),
+  program: threadEntry('program'),
+  postgres: threadEntry('postgres'),
 };
 
 const kinds = ['program', 'client', 'postgres', 'gateway'];

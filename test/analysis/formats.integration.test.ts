@@ -16,7 +16,7 @@ interface Plan {
 }
 
 const patterns = JSON.stringify(
-  fileURLToPath(new URL('../../src/patterns/index.ts', import.meta.url)),
+  fileURLToPath(new URL('../../dist/patterns/index.js', import.meta.url)),
 );
 
 const statements = ({ calls, guarded, handler }: Plan): string =>

@@ -31,7 +31,7 @@ async function compileAndImport(): Promise<unknown> {
   await compileSources(checkout);
   // Importing the same URL would return the module that is already loaded.
   const copy = join(checkout, `.compiled-${performance.now()}`);
-  cpSync(join(checkout, '.compiled'), copy, { recursive: true });
+  cpSync(join(checkout, 'dist'), copy, { recursive: true });
   const { total } = (await import(pathToFileURL(join(copy, 'sum.js')).href)) as { total: unknown };
   return total;
 }
@@ -50,10 +50,10 @@ test('a source is compiled again when it changes, even if its size and its date 
 test('the compiled copy of a deleted source is removed', async () => {
   write('parts/two.ts', 'export {};');
   await compileSources(checkout);
-  expect(existsSync(join(checkout, '.compiled/parts/two.js'))).toBe(true);
+  expect(existsSync(join(checkout, 'dist/parts/two.js'))).toBe(true);
   rmSync(join(checkout, 'src/parts/two.ts'));
   await compileSources(checkout);
-  expect(existsSync(join(checkout, '.compiled/parts/two.js'))).toBe(false);
+  expect(existsSync(join(checkout, 'dist/parts/two.js'))).toBe(false);
 });
 
 test('a string that looks like an import is not rewritten', async () => {

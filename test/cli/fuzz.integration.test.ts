@@ -131,11 +131,7 @@ describe('fuzz', () => {
         splitArguments(`fuzz ${system} --runs 20 --out ${join(system, '..', 'kept')}`),
       );
       expect(out).toMatch(/vitest run .*kept.*\.test\.ts/);
-      userFolder.file(
-        'vitest.config.ts',
-        `const conditions = ['counterpoint-source', 'module', 'node', 'development|production'];
-         export default { resolve: { conditions }, ssr: { resolve: { conditions } } };`,
-      );
+      userFolder.file('vitest.config.ts', 'export default {};');
       const output = await new Promise<string>((resolve) => {
         execFile(
           process.execPath,

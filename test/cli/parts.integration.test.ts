@@ -13,7 +13,7 @@ const importSpecifier = (path: string): string =>
 const folder = folderWith({
   'ping.ts': `
     import { emit, setup } from ${importSpecifier('node_modules/xstate/dist/xstate.esm.js')};
-    import { defineProcess, defineSystem, invariant, send } from ${importSpecifier('src/index.ts')};
+    import { defineProcess, defineSystem, invariant, send } from ${importSpecifier('dist/index.js')};
     const asker = setup({ delays: { patience: 100 } }).createMachine({
       initial: 'asking',
       states: {

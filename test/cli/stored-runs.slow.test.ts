@@ -235,7 +235,7 @@ describe("a run of the user's module", () => {
     const module = `${name.replaceAll(' ', '-')}.mjs`;
     folder.write(
       module,
-      `import { defineProcess, defineSystem, eventually, invariant, reachable } from ${importOf('src/index.ts')};
+      `import { defineProcess, defineSystem, eventually, invariant, reachable } from ${importOf('dist/index.js')};
       import { createMachine } from ${importOf('node_modules/xstate/dist/xstate.cjs.mjs')};
       const states = { waiting: { after: { 50: 'sent' } }, sent: {} };
       const isSent = (view) => view.all[0].value === 'sent';

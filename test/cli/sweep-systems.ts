@@ -2,12 +2,12 @@
 import { deepSized } from '../sizes.ts';
 
 const from = (file: string): string =>
-  JSON.stringify(new URL(`../../src/${file}`, import.meta.url).href);
+  JSON.stringify(new URL(`../../dist/${file}`, import.meta.url).href);
 
 const imports = `
-  import { constant, defineSystem, exponential, oneOf } from ${from('index.ts')};
-  import { defineClient, defineServices, retry, task, withCompositions } from ${from('patterns/index.ts')};
-  import { defineDesign, service, withPolicies, workflow } from ${from('designs/index.ts')};
+  import { constant, defineSystem, exponential, oneOf } from ${from('index.js')};
+  import { defineClient, defineServices, retry, task, withCompositions } from ${from('patterns/index.js')};
+  import { defineDesign, service, withPolicies, workflow } from ${from('designs/index.js')};
   const load = (service, perSecond, untilMs) => [{
     loop: 'open', arrivals: { kind: 'poisson', perSecond }, untilMs,
     mix: [{ operation: { type: 'REQUEST', service } }], fields: { call: { kind: 'serial' } },

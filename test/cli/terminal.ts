@@ -71,20 +71,20 @@ export function folderWith(files: Readonly<Record<string, string>>): {
 }
 
 const importSpecifier = (file: string): string =>
-  JSON.stringify(new URL(`../../src/${file}`, import.meta.url).href);
+  JSON.stringify(new URL(`../../dist/${file}`, import.meta.url).href);
 
 /** Modules as users write them. They are outside the repository, so they import by path. */
 export const modules = {
   /** Two-phase commit under the user's own name. */
   good: `
-    import { variant } from ${importSpecifier('index.ts')};
-    import { twoPhaseCommit } from ${importSpecifier('protocols/index.ts')};
+    import { variant } from ${importSpecifier('index.js')};
+    import { twoPhaseCommit } from ${importSpecifier('protocols/index.js')};
     export const system = variant(twoPhaseCommit, 'mine', { parameters: { participants: 2 } });
   `,
   /** Two-phase commit without any property. */
   mute: `
-    import { variant } from ${importSpecifier('index.ts')};
-    import { twoPhaseCommit } from ${importSpecifier('protocols/index.ts')};
+    import { variant } from ${importSpecifier('index.js')};
+    import { twoPhaseCommit } from ${importSpecifier('protocols/index.js')};
     export const system = variant(twoPhaseCommit, 'mute', { properties: [] });
   `,
   /** A counter up to three, whose invariant claims that it stops at two. It needs no import. */
@@ -98,14 +98,14 @@ export const modules = {
   `,
   /** Has a predicate that reads a missing field. */
   thrower: `
-    import { variant, invariant } from ${importSpecifier('index.ts')};
-    import { twoPhaseCommit } from ${importSpecifier('protocols/index.ts')};
+    import { variant, invariant } from ${importSpecifier('index.js')};
+    import { twoPhaseCommit } from ${importSpecifier('protocols/index.js')};
     const holds = (view) => view.nobody.knows.this;
     export const system = variant(twoPhaseCommit, 'thrower', { properties: [invariant('wrong', holds)] });
   `,
   /** Echoes every message, so that duplicates multiply. */
   echo: `
-    import { defineProcess, defineSystem, invariant, send } from ${importSpecifier('index.ts')};
+    import { defineProcess, defineSystem, invariant, send } from ${importSpecifier('index.js')};
     import { createMachine, emit } from ${JSON.stringify(import.meta.resolve('xstate'))};
     const echoTo = (peer) => {
       const ping = emit(send(peer, { type: 'PING' }));
@@ -121,7 +121,7 @@ export const modules = {
   `,
   /** Sends the same message twice; the goal is reachable only if both copies arrive. */
   twice: `
-    import { defineProcess, defineSystem, send } from ${importSpecifier('index.ts')};
+    import { defineProcess, defineSystem, send } from ${importSpecifier('index.js')};
     import { createMachine, emit } from ${JSON.stringify(import.meta.resolve('xstate'))};
     const hit = emit(send('target', { type: 'HIT' }));
     const sender = createMachine({
@@ -145,8 +145,8 @@ export const modules = {
   `,
   /** Two-phase commit with the false invariant "nobody commits". */
   broken: `
-    import { variant, invariant } from ${importSpecifier('index.ts')};
-    import { twoPhaseCommit } from ${importSpecifier('protocols/index.ts')};
+    import { variant, invariant } from ${importSpecifier('index.js')};
+    import { twoPhaseCommit } from ${importSpecifier('protocols/index.js')};
     const nobodyCommits = ({ all }) => !all.some((one) => one.in('committed'));
     export const system = variant(twoPhaseCommit, 'broken', {
       properties: [invariant('nobody commits', nobodyCommits)],

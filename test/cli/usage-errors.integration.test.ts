@@ -25,7 +25,7 @@ const firstExample = readFileSync(join(root, 'docs/examples/first.ts'), 'utf8').
   "'xstate'",
   JSON.stringify(import.meta.resolve('xstate')),
 );
-const indexUrl = JSON.stringify(new URL('../../src/index.ts', import.meta.url).href);
+const indexUrl = JSON.stringify(new URL('../../dist/index.js', import.meta.url).href);
 const withTypo = (right: string, wrong: string): string => {
   expect(firstExample).toContain(right);
   return firstExample.replace(right, wrong).replace("'counterpoint'", indexUrl);
@@ -92,10 +92,10 @@ const folder = folderWith({
   'empty.jsonl': '',
 });
 mkdirSync(join(folder.path, 'sub'));
-// A project with the installed package, which has no sources.
+// A project with the installed package, which lacks a file.
 const installed = join(folder.path, 'project/node_modules/counterpoint');
 mkdirSync(installed, { recursive: true });
-writeFileSync(join(installed, 'package.json'), '{"exports":{".":"./src/index.ts"}}');
+writeFileSync(join(installed, 'package.json'), '{"exports":{".":"./dist/index.js"}}');
 writeFileSync(join(folder.path, 'project/shop.ts'), "import 'counterpoint';");
 afterAll(() => folder.remove());
 
@@ -156,10 +156,7 @@ const usageErrors: readonly (readonly [string, RegExp])[] = [
   ['check %/default.ts', /\(its system is the default export\); write `export const system = /],
   ['check %/other-name.ts', /\(its system is exported as `payment`\); write `export const/],
   ['check %/package.ts', /"counterpont", which is not installed; did you mean "counterpoint"\?/],
-  [
-    'check %/project/shop.ts',
-    /has its own installation of counterpoint.*run `npx counterpoint` in that/,
-  ],
+  ['check %/project/shop.ts', /imports "index\.js", and there is no such file/],
   ['check %/import.ts', /imports "defineProces".* did you mean "defineProcess"\?/],
   ['check %/unimported.ts', /defineProcess is not defined; write import \{ defineProcess \} from/],
   ['check %/text.ts', /sends "CHARGED" to "shop"; a message is an object with a type/],

@@ -47,11 +47,11 @@ describe('a written file', () => {
   // A file size limit makes a write fail midway, as a full disk does.
   test.skipIf(process.platform === 'win32')('that cannot be finished leaves the old one', () => {
     folder.write('old.txt', 'old');
-    const source = new URL('../../src/files/writing.ts', import.meta.url).href;
+    const source = new URL('../../dist/files/writing.js', import.meta.url).href;
     const code = `import { writeText } from ${JSON.stringify(source)};
       process.on('SIGXFSZ', () => {});
       await writeText('old.txt', 'x'.repeat(1e6), {}).catch((error) => console.log(error.message));`;
-    const node = `'${process.execPath}' --conditions=counterpoint-source --import ${import.meta.resolve('tsx')}`;
+    const node = `'${process.execPath}'`;
     const { stdout } = spawnSync('bash', ['-c', `ulimit -f 100; ${node} --input-type=module`], {
       cwd: folder.path,
       input: code,
@@ -65,11 +65,11 @@ describe('a written file', () => {
 
 describe.skipIf(process.platform === 'win32')('a write that fails midway', () => {
   const sourceUrl = (path: string) =>
-    JSON.stringify(new URL(`../../src/${path}`, import.meta.url).href);
+    JSON.stringify(new URL(`../../dist/${path}`, import.meta.url).href);
 
   /** Runs the module in a process that cannot write files over 1 MiB, and returns its output. */
   function runWithSizeLimit(code: string): string {
-    const node = `'${process.execPath}' --conditions=counterpoint-source --import ${import.meta.resolve('tsx')}`;
+    const node = `'${process.execPath}'`;
     return spawnSync('bash', ['-c', `ulimit -f 1024; ${node} --input-type=module`], {
       cwd: limited.path,
       input: `process.on('SIGXFSZ', () => {}); ${code}`,
@@ -88,7 +88,7 @@ describe.skipIf(process.platform === 'win32')('a write that fails midway', () =>
     ],
   ])('leaves %s of the site unchanged', (_, out, entries) => {
     const stdout =
-      runWithSizeLimit(`import { writeSite } from ${sourceUrl('cli/files/site-files.ts')};
+      runWithSizeLimit(`import { writeSite } from ${sourceUrl('cli/files/site-files.js')};
       await writeSite(new Map([['index.html', 'old']]), '${out}', '.');
       await writeSite(new Map([${entries}]), '${out}', '.').catch((error) => console.log(error.message));`);
     expect(stdout).toBe(`--out ${out} cannot be written: the file would be too large\n`);
@@ -100,7 +100,7 @@ describe.skipIf(process.platform === 'win32')('a write that fails midway', () =>
 
   test('leaves no truncated run file of a failing matcher', () => {
     const stdout =
-      runWithSizeLimit(`import { replayText } from ${sourceUrl('vitest/replay-file.ts')};
+      runWithSizeLimit(`import { replayText } from ${sourceUrl('vitest/replay-file.js')};
       const file = { header: {}, decisions: ['x'.repeat(2e6)], footer: {} };
       console.log(replayText({ name: 'large', variations: [] }, file, undefined));`);
     expect(stdout).toContain('The run file could not be written: EFBIG');

@@ -30,15 +30,10 @@ export async function runProgram(
   argv: readonly string[],
   program?: string,
 ): Promise<ProcessResult> {
-  // The library starts in a third of the time from its compiled files.
-  if (program !== undefined) {
-    const script = new URL('../../scripts/compile-sources.mjs', import.meta.url).href;
-    await ((await import(script)) as { compileSources(): Promise<void> }).compileSources();
-  }
   const nodeArguments =
     program === undefined
       ? ['bin/counterpoint.mjs', ...argv]
-      : ['--conditions=counterpoint-compiled', '--import', 'tsx', program, ...argv];
+      : ['--import', 'tsx', program, ...argv];
   return new Promise((resolve) => {
     execFile(process.execPath, nodeArguments, { cwd: root }, (error, stdout, stderr) => {
       // A process that a signal ended, or that did not start, has no exit code.

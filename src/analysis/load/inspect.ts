@@ -42,7 +42,7 @@ const packageRoot = fileURLToPath(new URL('../../..', import.meta.url));
 /** The entry point of this package that a file belongs to, for modules that import it by path. */
 function ownEntryPoint(file: string): string | undefined {
   const [top = '', folder] = relative(packageRoot, file).split(/[/\\]/);
-  if (!['src', 'dist', '.compiled'].includes(top)) return undefined;
+  if (!['src', 'dist'].includes(top)) return undefined;
   return folder === 'patterns' ? 'counterpoint/patterns' : 'counterpoint';
 }
 

@@ -128,15 +128,7 @@ function missingPackageHint(name: string): string {
     : `it imports "${name}", which is not installed; did you mean "${closest}"?`;
 }
 
-/**
- * Matches a path into the sources of an installed counterpoint. When run from a git checkout, the CLI resolves the
- * package to its sources, which an installed package does not contain.
- */
-const installedSourcePath = /[/\\]node_modules[/\\]counterpoint[/\\](?:src|\.compiled)[/\\]/;
-
 function missingFileHint(file: string, path: string): string {
-  if (installedSourcePath.test(file))
-    return 'its project has its own installation of counterpoint, which is not the one running; run `npx counterpoint` in that project';
   const folder = dirname(file);
   const names = existsSync(folder) ? readdirSync(folder) : [];
   const siblings = names.filter((name) => name !== basename(path));

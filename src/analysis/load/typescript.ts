@@ -1,28 +1,16 @@
 /** Loads the user's TypeScript modules through tsx, which works on every supported version of Node. */
-import { randomUUID } from 'node:crypto';
-import { isMainThread } from 'node:worker_threads';
-import type { NamespacedUnregister } from 'tsx/esm/api';
 
-const isCompiled = !import.meta.url.endsWith('.ts');
-const isStartedWithTsx =
-  isMainThread && process.execArgv.some((argument) => /(^|\/)tsx(\/|$)/.test(argument));
 let tsxRegistration: Promise<void> | undefined;
-let scopedLoader: Promise<NamespacedUnregister> | undefined;
+/** The version in which each module was first imported. */
+const firstVersions = new Map<string, string>();
 
-/**
- * Imports a TypeScript module. If this process runs compiled code or through tsx, the module shares the process's copy
- * of counterpoint. Otherwise, as in this repository's tests, all such modules share a second copy, in a namespace of
- * tsx that does not affect how other modules are loaded. There, another `version` loads an edited file again.
- */
+/** Imports a TypeScript module. Another `version` loads an edited file again. */
 export async function importTypeScript(url: string, version = ''): Promise<unknown> {
-  if (isCompiled) {
-    tsxRegistration ??= registerTsx();
-    await tsxRegistration;
-  }
-  if (isCompiled || isStartedWithTsx) return exportsOf(await import(url));
-  scopedLoader ??= registerScopedTsx();
-  const loader = await scopedLoader;
-  return (await loader.import(version ? `${url}?${version}` : url, import.meta.url)) as unknown;
+  tsxRegistration ??= registerTsx();
+  await tsxRegistration;
+  if (!firstVersions.has(url)) firstVersions.set(url, version);
+  // The plain URL gives the instance that the user's other modules import.
+  return exportsOf(await import(firstVersions.get(url) === version ? url : `${url}?${version}`));
 }
 
 /** Node holds the exports of a compiled CommonJS module in its default export. */
@@ -35,11 +23,4 @@ async function registerTsx(): Promise<void> {
   const [esm, cjs] = await Promise.all([import('tsx/esm/api'), import('tsx/cjs/api')]);
   cjs.register();
   esm.register();
-}
-
-async function registerScopedTsx(): Promise<NamespacedUnregister> {
-  const [esm, cjs] = await Promise.all([import('tsx/esm/api'), import('tsx/cjs/api')]);
-  const namespace = randomUUID();
-  cjs.register({ namespace });
-  return esm.register({ namespace });
 }

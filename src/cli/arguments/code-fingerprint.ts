@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { loadedFiles } from '../../analysis/load/loaded-files.ts';
 import { moduleFiles, relativePath } from '../../analysis/load/module-files.ts';
 import { pathOf } from '../../analysis/load/specifier.ts';
-import { isCheckout } from '../installation.ts';
+import { isCheckout } from '../../files/installation.ts';
 import type { NamedSystem } from './system-argument.ts';
 
 /**

@@ -4,12 +4,12 @@
  * load all modules again, which takes longer than a small check, so a small check runs in the main thread.
  */
 import { Worker } from 'node:worker_threads';
+import { threadEntry } from '../../files/installation.ts';
 import { type ErrorCode, isUserError, type Progress, UserError } from '../../index.ts';
 import type { StageResult } from '../../verify/index.ts';
 import { type CheckRequest, type CheckResponse, executeCheck } from '../arguments/check-request.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { isOutOfMemory } from './out-of-memory.ts';
-import { threadEntry } from './thread-entry.ts';
 
 /** The messages from the worker thread. `done` and `failed` are final. */
 export type WorkerMessage =
@@ -74,7 +74,7 @@ export async function checkInThread(
   const stopFlag = new Int32Array(new SharedArrayBuffer(4));
   const unsubscribe = hooks.onInterrupt(() => Atomics.store(stopFlag, 0, 1));
   const workerData = { request, stop: stopFlag };
-  const worker = new Worker(threadEntry('check-worker'), { workerData });
+  const worker = new Worker(threadEntry('check'), { workerData });
   let lastProgress: Progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
   try {
     return await new Promise((resolve, reject) => {

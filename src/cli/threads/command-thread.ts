@@ -3,10 +3,10 @@
  * result.
  */
 import { Worker } from 'node:worker_threads';
+import { threadEntry } from '../../files/installation.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { stopReasonText } from '../output/formatting.ts';
 import { isOutOfMemory } from './out-of-memory.ts';
-import { threadEntry } from './thread-entry.ts';
 
 type TerminalSettings = Pick<Io, 'cwd' | 'width' | 'hasColour' | 'isLive' | 'commandName'>;
 
@@ -29,7 +29,7 @@ export async function commandInThread(argv: readonly string[], io: Io): Promise<
     screen: { cwd, width, hasColour, isLive, commandName },
   };
   const readsInput = argv.includes('-');
-  const worker = new Worker(threadEntry('command-worker'), {
+  const worker = new Worker(threadEntry('command'), {
     workerData: threadData,
     stdin: readsInput,
   });

@@ -1,6 +1,7 @@
 /** Runs a fuzzing campaign, in this thread or in a worker pool. The result does not depend on the number of workers. */
 import { availableParallelism } from 'node:os';
 import { Tinypool } from 'tinypool';
+import { threadEntry } from '../../files/installation.ts';
 import {
   Campaign,
   type FuzzOptions,
@@ -12,7 +13,6 @@ import type { AnySystem } from '../../index.ts';
 import type { Io } from '../io.ts';
 import { deserializeError, type SerializedError } from './check-thread.ts';
 import type { BatchRequest } from './fuzz-worker.ts';
-import { threadEntry } from './thread-entry.ts';
 
 export interface CampaignRequest {
   readonly system: AnySystem;
@@ -68,7 +68,7 @@ async function runInThreads(
   interrupt: AbortSignal,
 ): Promise<void> {
   const pool = new Tinypool({
-    filename: threadEntry('fuzz-worker').href,
+    filename: threadEntry('fuzz').href,
     name: 'runBatch',
     minThreads: threads,
     maxThreads: threads,

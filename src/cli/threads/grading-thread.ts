@@ -1,8 +1,8 @@
 /** Grades a submission in its own thread, so that it cannot hang the command or affect the next submission. */
 import { Worker } from 'node:worker_threads';
+import { threadEntry } from '../../files/installation.ts';
 import { type Grade, type Lab, labs, ungraded } from '../../labs/index.ts';
 import type { GradeRequest } from './grade-worker.ts';
-import { threadEntry } from './thread-entry.ts';
 
 /**
  * Grades a submission in a worker thread. `timeoutMs` limits loading the file and each call into the submitted code.
@@ -17,7 +17,7 @@ export async function gradeInThread(
   const calls = new Int32Array(new SharedArrayBuffer(8));
   const workerData: GradeRequest = { name, file, cwd, calls };
   // Discards the submission's debug output, which would otherwise be mixed into the grades.
-  const worker = new Worker(threadEntry('grade-worker'), {
+  const worker = new Worker(threadEntry('grade'), {
     workerData,
     stdout: true,
     stderr: true,

@@ -1,12 +1,12 @@
 /** Executes many runs, in this thread or in a worker pool. The results do not depend on the number of workers. */
 import { availableParallelism } from 'node:os';
 import { Tinypool } from 'tinypool';
+import { threadEntry } from '../../files/installation.ts';
 import type { AnySystem } from '../../index.ts';
 import { type ManyOptions, runSlice, type Slice } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
 import { deserializeError } from './check-thread.ts';
 import type { SliceRequest, SliceResponse } from './run-worker.ts';
-import { threadEntry } from './thread-entry.ts';
 
 export interface PoolRequest {
   readonly system: AnySystem;
@@ -106,7 +106,7 @@ async function slicesInThreads(
   // More threads than cores or slices would only use memory.
   const threads = Math.min(workers, parts.length, Math.max(2, availableParallelism()));
   const pool = new Tinypool({
-    filename: threadEntry('run-worker').href,
+    filename: threadEntry('run').href,
     name: 'executeSlice',
     minThreads: threads,
     maxThreads: threads,

@@ -1,10 +1,10 @@
 /** Runs studies on all cores. The results do not depend on the number of threads. */
 import { availableParallelism } from 'node:os';
 import { Worker } from 'node:worker_threads';
+import { threadEntry } from '../../files/installation.ts';
 import type { Comparison, PlainOptions } from '../../studies/index.ts';
 import { deserializeError, serializeError } from './check-thread.ts';
 import { createStudyQueue, drainStudyQueue, type StudyResult } from './study-queue.ts';
-import { threadEntry } from './thread-entry.ts';
 
 export interface StudyThreads {
   /** Starts a worker on every core but one, which is left to the calling thread. */
@@ -27,7 +27,7 @@ export function studyThreads(): StudyThreads {
       queue = createStudyQueue(studies);
       const count = Math.min(studies.length, Math.max(1, availableParallelism() - 1));
       while (workers.length < count) {
-        const worker = new Worker(threadEntry('study-worker'), { workerData: queue });
+        const worker = new Worker(threadEntry('study'), { workerData: queue });
         worker.on('message', settle);
         worker.on('error', (error: Error) => {
           for (const index of studies.keys()) settle({ ...serializeError(error), index });

@@ -1,12 +1,12 @@
 /** Executes the batches of a sweep, in this thread or in one worker pool for all of its rounds. */
 import { availableParallelism } from 'node:os';
 import { Tinypool } from 'tinypool';
+import { threadEntry } from '../../files/installation.ts';
 import type { AnySystem } from '../../index.ts';
 import type { ManyOptions } from '../../statistics/index.ts';
 import { type RunSample, sampleRuns } from '../../statistics/sweep/samples.ts';
 import { deserializeError } from './check-thread.ts';
 import type { SamplesResponse, SliceRequest } from './run-worker.ts';
-import { threadEntry } from './thread-entry.ts';
 
 export interface SweepPool {
   /** How many batches it can execute at once. */
@@ -28,7 +28,7 @@ export function sweepPool(
     size,
     async sample(options, from, count) {
       if (size === 1) return sampleRuns(system, options, from, count);
-      const filename = threadEntry('run-worker').href;
+      const filename = threadEntry('run').href;
       pool ??= new Tinypool({
         filename,
         name: 'executeSamples',

@@ -2,8 +2,6 @@
  * A worker thread that is called synchronously. A step of the simulator cannot await, but a program must drain its
  * promise queues and a database needs real sockets.
  */
-import { createRequire } from 'node:module';
-import { pathToFileURL } from 'node:url';
 import {
   MessageChannel,
   type MessagePort,
@@ -113,17 +111,11 @@ function awaitSignal(flags: Int32Array, index: number, limitMs: number): boolean
   return true;
 }
 
-/**
- * A wrapper that loads the module, through tsx if this is run from the sources. It reports a failure itself, because the
- * waiting thread cannot receive an `error` event.
- */
+/** Loads the module and reports a failure to do so, because the waiting thread cannot receive an `error` event. */
 function entryOf(module: URL): URL {
-  const isSource = import.meta.url.endsWith('.ts');
-  const tsx = isSource && pathToFileURL(createRequire(import.meta.url).resolve('tsx/esm/api')).href;
   const code = `import { workerData } from 'node:worker_threads';
     try {
-      ${tsx ? `(await import(${JSON.stringify(tsx.replace(/cjs$/, 'mjs'))})).register();` : ''}
-      await import(${JSON.stringify(isSource ? module.href : module.href.replace(/ts$/, 'js'))});
+      await import(${JSON.stringify(module.href)});
     } catch (error) {
       workerData.port.postMessage({ error: error.stack, isUser: false });
       Atomics.store(workerData.flags, 1, 1);

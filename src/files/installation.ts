@@ -1,0 +1,33 @@
+/** Where the package's own files are: its root, and the entry points of its worker threads. */
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+const root = new URL('../../', import.meta.url);
+
+/** False in an installed package. It includes the sources too, for the links of the docs, but not this file. */
+export const isCheckout = existsSync(new URL('tsconfig.json', root));
+
+/** Every module that a worker thread starts with, relative to `dist`. */
+const threadEntries = {
+  check: 'cli/threads/check-worker.js',
+  command: 'cli/threads/command-worker.js',
+  fuzz: 'cli/threads/fuzz-worker.js',
+  grade: 'cli/threads/grade-worker.js',
+  run: 'cli/threads/run-worker.js',
+  study: 'cli/threads/study-worker.js',
+  program: 'real-services/program/worker.js',
+  postgres: 'real-services/postgres/worker.js',
+};
+
+/** A program that imports the sources, such as a benchmark, has not updated `dist` yet. */
+let isCompiled = !import.meta.url.endsWith('.ts');
+
+/** The entry point of a worker thread. Threads always run compiled code. */
+export function threadEntry(name: keyof typeof threadEntries): URL {
+  if (!isCompiled) {
+    execFileSync(process.execPath, [fileURLToPath(new URL('scripts/compile.mjs', root))]);
+    isCompiled = true;
+  }
+  return new URL(`dist/${threadEntries[name]}`, root);
+}
