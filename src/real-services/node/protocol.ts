@@ -76,6 +76,22 @@ export interface Output {
   readonly actions: readonly Action[];
   /** When the next timer is due. */
   readonly wakeAt: number | null;
+  // The other fields never reach the state of the model. They tell what a run has tested.
+  /** The timers that are pending after the step. Of those with one length, the earliest is enough. */
+  readonly timers?: readonly PendingTimer[];
+  /** The tables or keys whose changes the step has committed. */
+  readonly writes?: readonly string[];
+  /** The tables or keys that each condition reads, once they are known. `*` matches any text. */
+  readonly reads?: Readonly<Record<string, readonly string[]>>;
+  /** The ports on which a program listens. */
+  readonly ports?: readonly number[];
+  /** The `process.exitCode` of a program, unless it is 0. */
+  readonly exitCode?: number;
+}
+
+export interface PendingTimer {
+  readonly ms: number;
+  readonly dueAt: number;
 }
 
 /** What a worker thread hosts. Its outputs must depend only on the inputs since `reset`. */
@@ -84,8 +100,11 @@ export interface Engine<TSettings = unknown> {
   step(input: Input<TSettings>): Promise<Output>;
   /** The uncontrolled sources of nondeterminism that were used, if any. */
   suspects(): readonly string[];
+  /** For a store: ends all sessions, and makes the committed data the state to which `reset` returns. */
+  keep?(): Promise<void>;
 }
 
 export type Request =
   | { readonly type: 'step'; readonly input: string; readonly isFirst: boolean }
-  | { readonly type: 'suspects' };
+  | { readonly type: 'suspects' }
+  | { readonly type: 'keep' };

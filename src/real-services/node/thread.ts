@@ -88,6 +88,7 @@ export async function serve<TDefinition, TSettings>(
       awaitSignal(flags, 0, Infinity);
       const request = receiveMessageOnPort(port)?.message as Request;
       if (request.type === 'suspects') value = engine.suspects().join(', ');
+      else if (request.type === 'keep') await engine.keep?.();
       else {
         if (request.isFirst) await engine.reset();
         value = JSON.stringify(await engine.step(JSON.parse(request.input) as Input<TSettings>));
