@@ -1,4 +1,4 @@
-/** Defines designs. A design is an ordinary system, its message level, from which a check recovers the design. */
+/** Defines designs. A design is an ordinary system, its message level, whose search is the call level. */
 import { validateDistribution } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
@@ -6,10 +6,10 @@ import { integer, oneOf, type ParameterSpecs, parameterValues } from '../model/d
 import { validateReturnsValue } from '../model/data/user-functions.ts';
 import { resolveProperties } from '../model/system/property.ts';
 import type { System } from '../model/system/system.ts';
+import { searchOfDesign } from './calls/index.ts';
 import type { ServicesByName } from './clients.ts';
 import { builderOf, type Design, type DesignOptions } from './design.ts';
 import { messageLevel } from './messages/system.ts';
-import { noteDesign } from './origin.ts';
 import { type AnyDesignView, allOrNothing, type ProcessesByName } from './view.ts';
 
 type AnyOptions = DesignOptions<ParameterSpecs, ServicesByName, ProcessesByName>;
@@ -76,8 +76,7 @@ export function defineDesign<
   };
   const parameters = { ...own, ...(hasWorkflows && engineParameters) };
   const system = messageLevel(design, { ...options, parameters });
-  noteDesign(system, design);
-  return system;
+  return { ...system, search: searchOfDesign(design, system) };
 }
 
 function validateDesign(options: AnyOptions): void {

@@ -1,10 +1,10 @@
 /** Runs the searches of one verification with its options, and keeps track of why they must stop. */
 import { check } from '../checker/check.ts';
 import type { CheckOptions, CheckResult } from '../checker/check-contract.ts';
+import { searchOf } from '../checker/own-search.ts';
 import type { Progress } from '../checker/search/search.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { AnyTransitionSystem } from '../model/system/transition-system.ts';
-import { checkLevels } from './levels.ts';
 import type { StageResult, Verification, VerifyOptions } from './verification.ts';
 
 export class Searcher {
@@ -42,7 +42,7 @@ export class Searcher {
     const polled = { ...options, onProgress: this.mayContinue };
     const result =
       system.kind === 'system'
-        ? checkLevels(system, polled, () => this.#stop !== undefined)
+        ? searchOf(system, polled).run(system, polled, () => this.#stop !== undefined)
         : check(system, polled);
     return result.properties.length === 0 ? { ...result, verdict: 'unknown' } : result;
   }

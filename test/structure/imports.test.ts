@@ -59,7 +59,7 @@ function layerViolations({ file, imports }: Pick<Source, 'file' | 'imports'>): s
     if (target === undefined) return [];
     if (!target.startsWith('src/')) return [`${file} imports ${target}, outside src`];
     // The one exception of the code map: the patterns load their own call level.
-    if (from === 'patterns' && target === 'src/designs/calls/enable.ts') return [];
+    if (from === 'patterns' && target === 'src/designs/calls/compositions.ts') return [];
     const to = folderOf(target);
     const isAbove = layers.slice(0, layers.indexOf(from)).includes(to);
     const isAllowed = to === from || (isAbove && (restricted[from]?.includes(to) ?? true));

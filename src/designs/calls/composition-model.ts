@@ -3,9 +3,9 @@
  * of the services, and nothing else that a property can read.
  */
 import { isSafety } from '../../checker/config.ts';
-import { parameterValues } from '../../model/data/parameters.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Node, Process } from '../../model/machine/process.ts';
+import { declaredNodes } from '../../model/system/declared-nodes.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { isComposition } from '../../patterns/composition/plan.ts';
@@ -13,7 +13,7 @@ import { flowKey } from '../../patterns/orchestrators/log.ts';
 import type { Request } from '../../patterns/services/client.ts';
 import type { EffectRecord } from '../../patterns/services/messages.ts';
 import type { ResolvedOptions } from '../../patterns/services/options.ts';
-import { type Origin, originOf } from '../../patterns/services/origins.ts';
+import { changeOf, type Origin, originOf } from '../../patterns/services/origins.ts';
 import { describeCall } from './describe.ts';
 import { failuresOf } from './failures.ts';
 import { flowProgram } from './flow-program.ts';
@@ -26,18 +26,6 @@ type Engine = Extract<Origin, { readonly kind: 'orchestrator' | 'composition' }>
 const isEngine = (origin: Origin | undefined): origin is Engine =>
   origin?.kind === 'orchestrator' || origin?.kind === 'composition';
 
-/** The declared nodes. `parameters` may have further keys, such as `lemmas`. */
-function nodesOf(system: AnySystem, parameters: Readonly<Record<string, unknown>>) {
-  const specs = system.parameters ?? {};
-  const own = Object.entries(parameters).filter(([name]) => Object.hasOwn(specs, name));
-  const values = parameterValues(specs, Object.fromEntries(own), system.name);
-  return Object.entries(system.nodes(values as never) as Readonly<Record<string, Node | Process>>);
-}
-
-export function hasCompositions(system: AnySystem, parameters = {}): boolean {
-  return nodesOf(system, parameters).some(([, node]) => isEngine(originOf(node)));
-}
-
 /** `isUnbounded`: a repeated request has its effect again, so the records of its service can grow forever. */
 export function compositionModel(
   instance: Instance,
@@ -48,7 +36,8 @@ export function compositionModel(
 } {
   const { system, parameters } = instance;
   rejectChanges(system, parameters);
-  const nodes = nodesOf(system, parameters);
+  const nodes = declaredNodes(system, parameters);
+  for (const [id, node] of nodes) rejectChangedCopy(id, node);
   const origins = new Map(nodes.map(([id, node]) => [id, originOf(node)]));
   const services = [...origins].flatMap(([id, origin]) =>
     origin?.kind === 'service' ? [serviceModel(id, origin.options)] : [],
@@ -141,6 +130,15 @@ function rejectChanges(system: AnySystem, parameters: Readonly<Record<string, un
     throw new Unsupported('the system changes the rules of its machines');
   for (const field of ['constraint', 'boundary', 'starts'] as const)
     if (system[field] !== undefined) throw new Unsupported(`the system has the option ${field}`);
+}
+
+function rejectChangedCopy(id: string, node: Node | Process): void {
+  const parts = node.kind === 'process' ? [node] : [node, ...Object.values(node.processes)];
+  const field = parts.map(changeOf).find((changed) => changed !== undefined);
+  if (field !== undefined)
+    throw new Unsupported(
+      `the node ${id} is a copy of a built-in one, with the option ${field} changed`,
+    );
 }
 
 /** The clients that a node consists of. */

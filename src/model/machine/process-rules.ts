@@ -33,10 +33,11 @@ export const knownFields = {
     queuedCopies: true,
     hears: true,
     isExternal: true,
+    origin: true,
     kind: true,
   },
   choice: { event: true, weight: true, after: true, immediate: true },
-  node: { processes: true, families: true, kind: true },
+  node: { processes: true, families: true, origin: true, kind: true },
 } as const;
 
 type UnvalidatedOptions = Readonly<Record<string, unknown>>;

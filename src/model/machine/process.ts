@@ -130,6 +130,15 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
   readonly hears?: 'all' | readonly string[];
   /** @internal The state is held by a real program, so the steps of earlier runs cannot be repeated to test purity. */
   readonly isExternal?: boolean;
+  /** @internal */
+  readonly origin?: PartOrigin;
+}
+
+/** How the library has built a node or process. A copy carries it along, so it counts only while they are equal. */
+interface PartOrigin {
+  readonly original: object;
+  /** The `Search` of the checker for a system with this node. */
+  readonly search?: object;
 }
 
 export interface Liveness {
@@ -174,6 +183,8 @@ export interface Node<
   readonly kind: 'node';
   readonly processes: TProcesses;
   readonly families: Readonly<Record<string, Family>>;
+  /** @internal */
+  readonly origin?: PartOrigin;
 }
 
 /**

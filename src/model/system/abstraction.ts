@@ -11,8 +11,6 @@ export interface Abstraction<T> {
   readonly predicate: (...views: AbstractView[]) => boolean;
 }
 
-const abstractions = new WeakMap<object, unknown>();
-
 /** The predicate on one concrete state, or on two, that applies `predicate` to their abstractions. */
 export function throughAbstraction<T>(abstraction: Abstraction<T>, arity: 1 | 2) {
   const { viewOf, predicate } = abstraction;
@@ -20,11 +18,10 @@ export function throughAbstraction<T>(abstraction: Abstraction<T>, arity: 1 | 2)
     arity === 1
       ? (state: T) => predicate(viewOf(state))
       : (before: T, after: T) => predicate(viewOf(before), viewOf(after));
-  abstractions.set(lifted, abstraction);
-  return lifted;
+  return Object.assign(lifted, { abstraction });
 }
 
 /** What {@link throughAbstraction} made this predicate from; undefined for any other. */
 export function abstractionOf<T>(predicate: object): Abstraction<T> | undefined {
-  return abstractions.get(predicate) as Abstraction<T> | undefined;
+  return (predicate as { readonly abstraction?: Abstraction<T> }).abstraction;
 }

@@ -1,7 +1,6 @@
 /** The defaults of the fuzzer that depend on how a system executes. */
 import type { NodeId } from '../machine/effects.ts';
 import type { TraceEntry } from '../relation/trace.ts';
-import type { AnySystem } from './system.ts';
 import type { View } from './view.ts';
 
 export interface FuzzProfile {
@@ -35,5 +34,6 @@ const profileOfModels: FuzzProfile = {
   faultBounds: () => ({ beginsBeforeMs: 500, lastsAtMostMs: 500, everyFaultEnds: false }),
 };
 
-export const fuzzProfileOf = (system: AnySystem): FuzzProfile =>
-  system.execution?.fuzzing ?? profileOfModels;
+export const fuzzProfileOf = (system: {
+  readonly execution?: { readonly fuzzing: FuzzProfile };
+}): FuzzProfile => system.execution?.fuzzing ?? profileOfModels;

@@ -30,9 +30,11 @@ export interface Stage<V = View> {
 /** The parts of a system that its stages were chosen for. */
 const modelParts = ['nodes', 'parameters', 'network', 'timing', 'scope'] as const;
 
-interface StagedSystem extends Readonly<Partial<Record<(typeof modelParts)[number], unknown>>> {
+export interface StagedSystem
+  extends Readonly<Partial<Record<(typeof modelParts)[number], unknown>>> {
   readonly name: string;
   readonly stages?: readonly Stage<never>[];
+  readonly stagesChosenFor?: StagedSystem;
   readonly properties: readonly { readonly name: string }[];
   readonly variations: readonly {
     readonly parameters?: unknown;
@@ -40,16 +42,13 @@ interface StagedSystem extends Readonly<Partial<Record<(typeof modelParts)[numbe
   }[];
 }
 
-/** The system that declared each list of stages. A variant, or a spread of the system, carries the same list along. */
-const declaredBy = new WeakMap<object, StagedSystem>();
-
 /**
  * The stages that apply to the system. Inherited stages do not apply once the nodes, parameters, network, timing or
  * scope have changed, since they would override that change and prove something else.
  */
 export function stagesOf(system: StagedSystem): readonly Stage[] {
   const { stages = [] } = system;
-  const base = declaredBy.get(stages) ?? system;
+  const base = (inheritsStages(system) && system.stagesChosenFor) || system;
   const added = system.variations.filter((variation) => !base.variations.includes(variation));
   const hasSameModel =
     modelParts.every((part) => system[part] === base[part]) &&
@@ -57,8 +56,12 @@ export function stagesOf(system: StagedSystem): readonly Stage[] {
   return hasSameModel ? (stages as readonly Stage[]) : [];
 }
 
-/** Whether a system has already declared this list of stages. */
-export const areDeclared = (stages: object | undefined): boolean => declaredBy.has(stages ?? []);
+/** Whether the stages have come along with a copy of the system that declared them. */
+export const inheritsStages = ({
+  stages,
+  stagesChosenFor,
+}: Pick<StagedSystem, 'stages' | 'stagesChosenFor'>): boolean =>
+  stagesChosenFor !== undefined && stagesChosenFor.stages === stages;
 
 /** Validates the system's stages, and records that they were chosen for it. Inherited stages are left as they are. */
 export function withOwnStages<S extends StagedSystem>(system: S, isInherited: boolean): S {
@@ -72,8 +75,7 @@ export function withOwnStages<S extends StagedSystem>(system: S, isInherited: bo
   for (const [index, stage] of stages.entries())
     validateStage(stage, `stage ${index + 1} of "${system.name}"`, system);
   const declared = { ...system, stages: [...stages] };
-  declaredBy.set(declared.stages, declared);
-  return declared;
+  return { ...declared, stagesChosenFor: declared };
 }
 
 const stageFields: FieldsOf<Stage> = {

@@ -31,6 +31,8 @@ export const knownFields = {
     progress: true,
     fairRestarts: true,
     execution: true,
+    search: true,
+    stagesChosenFor: true,
     undecided: true,
     scenarios: true,
     sweeps: true,

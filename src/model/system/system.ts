@@ -14,7 +14,7 @@ import type { NetworkOptions } from './network.ts';
 import type { OpaqueExecution } from './opaque-execution.ts';
 import { type Properties, type Property, resolveProperties, type Timing } from './property.ts';
 import type { Scope } from './scope.ts';
-import { areDeclared, type Stage, withOwnStages } from './stage.ts';
+import { inheritsStages, type Stage, type StagedSystem, withOwnStages } from './stage.ts';
 import type { Sweep } from './sweep.ts';
 import { validateSystemDefinition, validateVariation } from './system-rules.ts';
 import type { Nodes, View } from './view.ts';
@@ -138,6 +138,10 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   readonly rules?: Readonly<Record<string, RuleSwitch>>;
   /** @internal How the system runs if its states cannot be copied. */
   readonly execution?: OpaqueExecution;
+  /** @internal The `Search` of the checker that `verify` runs in place of `check`. */
+  readonly search?: object;
+  /** @internal The system that declared `stages`, which a copy may no longer equal. */
+  readonly stagesChosenFor?: StagedSystem;
 }
 
 /** A rule of a protocol, and how the machines change without it. */
@@ -234,7 +238,7 @@ export function defineSystem<
     resolveProperties([...properties, ...options.lemmas], options.name);
   return withOwnStages(
     { ...options, kind: 'system', properties, variations: [] },
-    areDeclared(options.stages),
+    inheritsStages(options),
   );
 }
 

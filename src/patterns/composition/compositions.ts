@@ -1,6 +1,6 @@
 /** Compositions as services: callable nodes, and a registry that holds them together with other services. */
 
-import { enableCallLevel } from '../../designs/calls/enable.ts';
+import { searchOfCompositions } from '../../designs/calls/compositions.ts';
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { validateOptions } from '../../model/data/fields.ts';
 import type { Address, NodeId, Send } from '../../model/machine/effects.ts';
@@ -12,8 +12,6 @@ import { compile, familiesOf, familyOf } from './compile.ts';
 import { compositionDispatcher } from './dispatcher.ts';
 import type { Directory } from './flow-messages.ts';
 import { type Composition, isComposition, servicesOf, transactionalServicesOf } from './plan.ts';
-
-enableCallLevel();
 
 /**
  * A composition as a service: a node whose dispatcher, `ID/desk`, accepts calls, and whose instances are `ID/flow/KEY`.
@@ -56,12 +54,16 @@ function compositionNode(
       ...stacks.map(({ families }) => families),
     ),
   });
-  return withOrigin(node, {
-    kind: 'composition',
-    workflows: { [id]: composition },
-    directory,
-    policiesOf: (service, key) => stackOf(service, key)?.policies,
-  });
+  return withOrigin(
+    node,
+    {
+      kind: 'composition',
+      workflows: { [id]: composition },
+      directory,
+      policiesOf: (service, key) => stackOf(service, key)?.policies,
+    },
+    searchOfCompositions,
+  );
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The central orchestrator: one node that runs any number of workflows, and finishes them after a crash. */
 
-import { enableCallLevel } from '../../designs/calls/enable.ts';
+import { searchOfCompositions } from '../../designs/calls/compositions.ts';
 import {
   constant,
   type Distribution,
@@ -29,8 +29,6 @@ import { stepMachine } from './step.ts';
 import type { EngineSetup } from './steps.ts';
 
 export type { Releases } from './catalog.ts';
-
-enableCallLevel();
 
 export interface OrchestratorOptions {
   /** The id of its node. Default `orchestrator`. */
@@ -175,14 +173,18 @@ export function defineOrchestrator(
     processes: { desk: dispatcher, ...engine.processes },
     families: engine.families,
   });
-  return withOrigin(node, {
-    kind: 'orchestrator',
-    workflows,
-    directory,
-    hasOperators: deploys !== undefined && deploys.length > 0,
-    forgetsOutcomes: retention !== undefined,
-    policiesOf: (service, key) => engine.setup.policies.stackOf(service, key)?.policies,
-  });
+  return withOrigin(
+    node,
+    {
+      kind: 'orchestrator',
+      workflows,
+      directory,
+      hasOperators: deploys !== undefined && deploys.length > 0,
+      forgetsOutcomes: retention !== undefined,
+      policiesOf: (service, key) => engine.setup.policies.stackOf(service, key)?.policies,
+    },
+    searchOfCompositions,
+  );
 }
 
 /**

@@ -1,6 +1,6 @@
 /** The call level of systems that consist of built-in clients, compositions and services. */
 import { describe, expect, test } from 'vitest';
-import { checkCalls } from '../../../src/designs/calls/index.ts';
+import { checkCompositions } from '../../../src/designs/calls/compositions.ts';
 import {
   type CheckOptions,
   type CheckResult,
@@ -67,7 +67,7 @@ function shop(
 }
 
 const checked = (system: AnySystem, options: CheckOptions = {}) =>
-  (checkCalls(system, options) as { result: CheckResult }).result;
+  (checkCompositions(system, options) as { result: CheckResult }).result;
 const onlyReserved = invariant(
   'only reserved units are released',
   (view) => effects(view, 'release') <= effects(view, 'reserve'),
@@ -153,7 +153,7 @@ describe('the call level does not decide', () => {
 
   test.each(Object.entries(readers))('a property that reads %s, however late', (part, read) => {
     const other = invariant('other', (view) => effects(view, 'release') < 2 || read(view) !== 0);
-    expect(checkCalls(shop([other]), {})).toEqual({
+    expect(checkCompositions(shop([other]), {})).toEqual({
       whyNot: expect.stringContaining(`"other" reads ${part},`),
     });
     expect(checked(shop([other, onlyReserved]))).toMatchObject({
@@ -170,14 +170,19 @@ describe('the call level does not decide', () => {
   test('a system with a changed copy of a built-in process', () => {
     const system = shop([onlyReserved]);
     const { client, ...others } = system.nodes({});
-    const nodes = () => ({ client: defineProcess({ ...client } as never), ...others });
-    expect(checkCalls({ ...system, nodes }, {})).toEqual({
-      whyNot: expect.stringMatching(/the node client/),
+    const copy = (changes: object) => () => ({
+      client: defineProcess({ ...client, ...changes } as never),
+      ...others,
+    });
+    expect(checked({ ...system, nodes: copy({}) }).verdict).toBe('holds');
+    const nodes = copy({ recover: () => undefined });
+    expect(checkCompositions({ ...system, nodes }, {})).toEqual({
+      whyNot: expect.stringMatching(/the node client .* recover changed/),
     });
   });
 
   test('two requests with one key', () => {
-    expect(checkCalls(shop([onlyReserved], compensation, once, ['a', 'a']), {})).toEqual({
+    expect(checkCompositions(shop([onlyReserved], compensation, once, ['a', 'a']), {})).toEqual({
       whyNot: expect.stringMatching(/share the key/),
     });
   });

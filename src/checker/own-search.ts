@@ -1,0 +1,27 @@
+/** A system, or one of its nodes, can bring a search of its own, which `verify` runs in place of `check`. */
+import { declaredNodes } from '../model/system/declared-nodes.ts';
+import type { AnySystem } from '../model/system/system.ts';
+import { check, validateCheckOptions } from './check.ts';
+import type { CheckOptions, CheckResult } from './check-contract.ts';
+
+export interface Search {
+  /**
+   * A copy of a system carries the search along, so `run` must establish that it is valid for `system`, and otherwise
+   * use `check`. `isStopped`: whether no further search may start.
+   */
+  run(system: AnySystem, options: CheckOptions, isStopped: () => boolean): CheckResult;
+}
+
+const searchOfMessages: Search = { run: (system, options) => check(system, options) };
+
+/** The search of the system, or else of the first node that has one, or else `check`. */
+export function searchOf(system: AnySystem, options: CheckOptions): Search {
+  // The model lies below the checker, so its fields cannot have this type.
+  return (system.search ?? searchOfNodes(system, options) ?? searchOfMessages) as Search;
+}
+
+function searchOfNodes(system: AnySystem, options: CheckOptions): object | undefined {
+  const nodes = declaredNodes(system, validateCheckOptions(options).parameters);
+  // `check` reports an entry that is no node.
+  return nodes.map(([, node]) => node?.origin?.search).find((search) => search !== undefined);
+}

@@ -1,0 +1,94 @@
+/** What the call levels of designs and of compositions share: their bounds, and the form of their results. */
+
+import { validateCheckOptions } from '../../checker/check.ts';
+import type { CheckOptions, CheckResult, ValidatedOptions } from '../../checker/check-contract.ts';
+import { type CheckConfig, resolveConfig } from '../../checker/config.ts';
+import { keepsDelivered } from '../../model/system/network.ts';
+import type { Property } from '../../model/system/property.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import type { CallModel } from './model.ts';
+import { Unsupported } from './policies.ts';
+import type { CallResult } from './verdicts.ts';
+
+/**
+ * The result has the properties that the call level can decide, and names the others as skipped. `whyNot` completes the
+ * sentence "The call level does not apply, because".
+ */
+export type CallOutcome = { readonly result: CheckResult } | { readonly whyNot: string };
+
+/** The result of `search`, or what it does not support. */
+export function outcomeOf(search: () => CheckResult): CallOutcome {
+  try {
+    return { result: search() };
+  } catch (error) {
+    if (error instanceof Unsupported) return { whyNot: error.message };
+    throw error;
+  }
+}
+
+export function asksForMessages(given: CheckOptions): boolean {
+  const {
+    timing,
+    after,
+    operations,
+    workload,
+    checkpoint,
+    store,
+    symmetry,
+    reduce,
+    exactKeyOrder,
+  } = validateCheckOptions(given);
+  return (
+    (timing ?? after ?? operations ?? workload ?? checkpoint) !== undefined ||
+    store !== 'exact' ||
+    symmetry === true ||
+    exactKeyOrder === true ||
+    reduce === false
+  );
+}
+
+export const orchestratorAssumption =
+  'call level: the orchestrator is correct, so it logs each response once and resends each call until it has one';
+
+export function configOf(system: AnySystem, options: ValidatedOptions): CheckConfig {
+  const config = resolveConfig(system, options);
+  for (const fault of ['diskLosses', 'lostForces', 'failedWrites'] as const)
+    if (config.scope[fault] > 0)
+      throw new Unsupported(`the scope has ${fault}, and the call level has no disks`);
+  return config;
+}
+
+export const mayDuplicate = ({ scope, instance }: CheckConfig): boolean =>
+  scope.duplication || keepsDelivered(instance.network);
+
+export const applicable = (config: CheckConfig, model: CallModel): readonly Property<unknown>[] =>
+  model.properties.filter(({ name }) =>
+    config.applicable.some((property) => property.name === name),
+  );
+
+/** Unless the user has set a limit, a replay may use as many equal messages as any check. */
+export const copiesOf = (system: AnySystem, { scope }: ValidatedOptions): number =>
+  Number(scope?.copies ?? system.scope?.copies ?? 64);
+
+export function published(
+  { timeouts, ...result }: CallResult,
+  config: CheckConfig,
+  isDesign: boolean,
+  assumption: string,
+): CheckResult {
+  const skipped = [...config.inapplicable, ...config.applicable]
+    .map(({ name }) => name)
+    .filter((name) => !result.properties.some((property) => property.name === name));
+  const calls = { isDesign, ...(timeouts !== Infinity && { timeouts }) };
+  return { ...result, skipped, notAsked: skipped, assumptions: [assumption], calls };
+}
+
+export const withoutCallLevel = (result: CheckResult, whyNot: string): CheckResult =>
+  withRemark(result, `The call level does not apply, because ${whyNot}.`);
+
+export function withRemark(result: CheckResult, message: string): CheckResult {
+  return {
+    ...result,
+    remarks: [...(result.remarks ?? []), { kind: 'call-level', processes: [], message }],
+  };
+}
