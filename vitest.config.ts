@@ -1,22 +1,17 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { compiledLibrary, libraryFile } from './test/compiled-library.ts';
 import { slowestFiles } from './test/slowest-files.ts';
-import { isIsolated, type Tier, tiersOf } from './test/tiers.ts';
-
-const files = readdirSync(new URL('test', import.meta.url), { recursive: true, encoding: 'utf8' })
-  .filter((name) => name.endsWith('.test.ts'))
-  .map((name) => `test/${name.replaceAll('\\', '/')}`);
-
-const inTier = (tier: Tier): string[] => files.filter((file) => tiersOf(file).includes(tier));
+import { filesOfTier, isIsolated } from './test/tiers.ts';
 
 /** The files of each `--mode`, under the tier that test/sizes.ts reads. */
 function filesOf(mode: string): Record<string, string[]> {
-  if (mode === 'unit' || mode === 'integration' || mode === 'deep') return { [mode]: inTier(mode) };
-  const quick = [...inTier('unit'), ...inTier('slow')];
+  if (mode === 'unit' || mode === 'integration' || mode === 'deep')
+    return { [mode]: filesOfTier(mode) };
+  const quick = [...filesOfTier('unit'), ...filesOfTier('slow')];
   if (mode === 'quick') return { quick };
   // Without a mode, `npx vitest run FILE` finds integration tests too.
-  return { quick, integration: inTier('integration').filter((file) => !quick.includes(file)) };
+  return { quick, integration: filesOfTier('integration').filter((file) => !quick.includes(file)) };
 }
 
 const timeoutsMs: Record<string, number> = { integration: 1_800_000, deep: 7_200_000 };

@@ -1,11 +1,13 @@
 /**
  * External tools and third-party data that some tests need: `test.runIf(hasTool('spin'))(...)`. Without them the
- * test is reported as skipped. With CI=true it fails instead, so that CI cannot pass without running it.
+ * test is reported as skipped. With CI=true it fails instead, unless it needs `../shared` and that whole folder is absent.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findBinaries } from '../src/real-services/postgres/server.ts';
+import { hasSharedFolder, sharedFolder } from './shared-folder.ts';
 
 export const chromiumPath = '/usr/bin/chromium';
 
@@ -43,11 +45,11 @@ export function hasTool(name: keyof typeof probes): boolean {
 
 /** The path of a file or folder of third-party data, which lives in `shared`, next to the repository. */
 export function sharedPath(path: string): string {
-  return fileURLToPath(new URL(`../../shared/${path}`, import.meta.url));
+  return join(sharedFolder, path);
 }
 
 export function hasSharedData(path: string): boolean {
-  return requiredInCi(existsSync(sharedPath(path)), `../shared/${path}`);
+  return hasSharedFolder && requiredInCi(existsSync(sharedPath(path)), `../shared/${path}`);
 }
 
 function requiredInCi(isPresent: boolean, subject: string): boolean {

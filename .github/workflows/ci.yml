@@ -16,11 +16,8 @@ concurrency:
   group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
-env:
-  # With CI=true, a test fails if its third-party data or tool is missing. Here it is reported as skipped; `.ci/run`
-  # runs it on a machine that has the data (see CONTRIBUTING.md).
-  CI: 'false'
-
+# GitHub sets CI=true, so a test fails if its tool is missing. Only the tests of third-party data are skipped, which
+# CONTRIBUTING.md lists. The jobs that run tests use Debian, because the tools are its packages.
 jobs:
   test:
     name: Node ${{ matrix.node }}
@@ -31,14 +28,30 @@ jobs:
       fail-fast: false
       matrix:
         node: ['20.19', '22', '24']
+    container: node:${{ matrix.node }}-bookworm
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: ${{ matrix.node }}
-          cache: npm
+      - uses: mamba-org/setup-micromamba@v2
       - run: npm ci
+      - run: .ci/install-tools
       - run: npm test
+
+  integration:
+    name: Integration ${{ matrix.shard }}/4
+    if: github.event_name != 'schedule'
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    container: node:22-bookworm
+    steps:
+      - uses: actions/checkout@v4
+      - uses: mamba-org/setup-micromamba@v2
+      - run: npm ci
+      - run: .ci/install-tools
+      - run: npm run test:integration -- --shard ${{ matrix.shard }}/4
 
   checks:
     name: ${{ matrix.script }}
@@ -48,16 +61,16 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        script: ['test:types', 'lint', 'test:integration', 'check:versions', 'check:package', 'check:determinism']
+        script: ['test:types', 'lint', 'check:versions', 'check:package', 'check:determinism']
+    container: node:22-bookworm
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: '22'
-          cache: npm
-      - if: matrix.script == 'test:integration'
-        run: sudo apt-get update && sudo apt-get install --yes spin
+      - uses: mamba-org/setup-micromamba@v2
+      # The container's user does not own the checkout, and `check:package` clones it.
+      - run: git config --global --add safe.directory '*'
       - run: npm ci
+      - if: startsWith(matrix.script, 'check:')
+        run: .ci/install-tools
       - run: npm run ${{ matrix.script }}
 
   newest-xstate:
@@ -65,13 +78,12 @@ jobs:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     timeout-minutes: 45
+    container: node:24-bookworm
     steps:
       - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: '24'
-          cache: npm
+      - uses: mamba-org/setup-micromamba@v2
       - run: npm ci
+      - run: .ci/install-tools
       - run: npm install --no-save xstate@5
       - run: npm ls xstate --depth 0 || true
       - run: npm run test:types

@@ -119,20 +119,15 @@ describe('real-world rule unit tests', () => {
 
 describe('a total outage at a 99.9 % SLO crosses each burn-rate threshold at the predicted time', () => {
   // Site Reliability Workbook, chapter 5. The threshold of the first row is crossed after 51.84 s.
-  const path = sharedPath('oracles/monitoring.json');
-  const oracle = hasSharedData('oracles/monitoring.json')
-    ? (JSON.parse(readFileSync(path, 'utf8')) as {
-        readonly burnRate: { readonly rows: readonly BurnRate[] };
-      })
-    : undefined;
-  const defaultRow: BurnRate = {
-    sloPeriodDays: 30,
-    budgetFraction: 0.02,
-    longWindow: '1h',
-    shortWindow: '5m',
-    factor: 14.4,
-  };
-  test.each(oracle?.burnRate.rows ?? [defaultRow])('$factor over $longWindow', (row) => {
+  // The rows are those of internal/alert/windows in slok/sloth, with one for its period of 28 days.
+  const rows = [
+    { sloPeriodDays: 30, budgetFraction: 0.02, longWindow: '1h', shortWindow: '5m', factor: 14.4 },
+    { sloPeriodDays: 30, budgetFraction: 0.05, longWindow: '6h', shortWindow: '30m', factor: 6 },
+    { sloPeriodDays: 30, budgetFraction: 0.1, longWindow: '1d', shortWindow: '2h', factor: 3 },
+    { sloPeriodDays: 30, budgetFraction: 0.1, longWindow: '3d', shortWindow: '6h', factor: 1 },
+    { sloPeriodDays: 28, budgetFraction: 0.02, longWindow: '1h', shortWindow: '5m', factor: 13.44 },
+  ];
+  test.each(rows)('$factor over $longWindow', (row) => {
     const { sloPeriodDays, budgetFraction, longWindow, shortWindow, factor } = row;
     const longMs = durationMs(longWindow) as number;
     expect((budgetFraction * sloPeriodDays * 86_400_000) / longMs).toBeCloseTo(factor, 6);
@@ -153,14 +148,6 @@ describe('a total outage at a 99.9 % SLO crosses each burn-rate threshold at the
     expect(firstFiringStep).toBe(Math.floor(factor * 3.6) + 1);
   });
 });
-
-interface BurnRate {
-  readonly sloPeriodDays: number;
-  readonly budgetFraction: number;
-  readonly longWindow: string;
-  readonly shortWindow: string;
-  readonly factor: number;
-}
 
 describe('an invalid rule file is rejected with its line', () => {
   test.each([
