@@ -3,8 +3,9 @@ import { suggestion } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import type { Policy } from '../patterns/resilience/policy.ts';
 import { mapValues, snapshotOf } from './data.ts';
+import { mistake } from './guards/user-code.ts';
 import type { Service } from './service.ts';
-import { mistake, stepOf } from './steps.ts';
+import { type Steps, stepOf, tracked } from './steps.ts';
 import type { NamedService } from './store.ts';
 
 export type ServicesByName = Readonly<Record<string, Service>>;
@@ -73,7 +74,11 @@ export function withClients<T>(
 
   const operationOf = (service: string, operation: string, stack: string | undefined) => {
     const label = `the input of ${service}.${operation}`;
-    const call = (input: unknown) => {
+    const call = (input: unknown, ...others: unknown[]) => {
+      if (hasFurtherArguments(input, others))
+        throw mistake(
+          `${service}.${operation} is called with ${others.length + 1} arguments, but an operation receives only the first; put them into one object`,
+        );
       try {
         const request = { service, operation, input: snapshotOf(input, label) };
         return stepOf({ kind: 'call', ...request, ...(stack !== undefined && { stack }) });
@@ -93,7 +98,10 @@ export function withClients<T>(
     const calls = mapValues(service.handlers, (_, operation) =>
       operationOf(name, operation, stack),
     );
-    const client = service.client(strict(calls, `${name} has no operation`) as never);
+    const client = withTrackedGenerators(
+      name,
+      service.client(strict(calls, `${name} has no operation`) as never),
+    );
     if (Object(client) === client)
       wrappers.set(client as object, (policies) =>
         clientOf(service, declare(name, { service: name, operations, policies }, stack)),
@@ -106,6 +114,35 @@ export function withClients<T>(
   isOpen = false;
   return { result, stacks };
 }
+
+/** The index and the list that `map` passes, as in `all(ids.map(bank.charge))`, are not meant as inputs. */
+function hasFurtherArguments(input: unknown, others: readonly unknown[]): boolean {
+  const [index, list] = others;
+  const isMapped = others.length === 2 && Array.isArray(list) && list[index as number] === input;
+  return !isMapped && others.some((argument) => argument !== undefined);
+}
+
+/** A generator does nothing until it is started, so the helpers of a client are tracked as its calls are. */
+export function withTrackedGenerators<T>(name: string, client: T): T {
+  if (typeof client !== 'object' || client === null) return client;
+  const methods = new Map<unknown, unknown>();
+  return new Proxy(client, {
+    get(target, key, receiver) {
+      const method: unknown = Reflect.get(target, key, receiver);
+      const isFixed = Object.getOwnPropertyDescriptor(target, key)?.writable === false;
+      if (typeof method !== 'function' || wrappers.has(method) || isFixed) return method;
+      if (!methods.has(method))
+        methods.set(method, (...inputs: unknown[]) => {
+          const result: unknown = method.apply(target, inputs);
+          return isGenerator(result) ? tracked(`${name}.${String(key)}`, result) : result;
+        });
+      return methods.get(method);
+    },
+  });
+}
+
+const isGenerator = (value: unknown): value is Steps<unknown> =>
+  Object.prototype.toString.call(value) === '[object Generator]';
 
 /**
  * Rejects an unknown name. The command does not type-check a design, and a `catch` in the design would take the

@@ -4,12 +4,14 @@ import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import type { ParameterSpecs, ParameterValues } from '../model/data/parameters.ts';
 import { canonical } from '../model/data/plain-data.ts';
+import { guardNamedImports } from '../model/machine/purity.ts';
 import type { Scenario } from '../model/situation/scenario.ts';
 import type { Property } from '../model/system/property.ts';
 import type { Sweep } from '../model/system/sweep.ts';
 import type { FuzzSpace } from '../model/system/system.ts';
 import { type Clients, type ServicesByName, type Stack, withClients } from './clients.ts';
 import { mapValues } from './data.ts';
+import { rejectMistakesInSource } from './guards/source-checks.ts';
 import type { DesignProcess } from './process.ts';
 import { validateName } from './service.ts';
 import type { Outcome, Program } from './stepper.ts';
@@ -83,6 +85,7 @@ type AnyOptions = DesignOptions<ParameterSpecs, ServicesByName, ProcessesByName>
 const maxBuilt = 64;
 
 export function builderOf(options: AnyOptions): Design['build'] {
+  guardNamedImports();
   const built = new Map<string, Parts>();
   const byIdentity = new WeakMap<Parameters, Parts>();
   return (parameters) => {
@@ -123,6 +126,7 @@ function partsOf(options: AnyOptions, parameters: Parameters): Parts {
       ? process.inputs.map((input, index) => ({ id: `${name}:${index + 1}`, name, process, input }))
       : [{ id: name, name, process, input: name }],
   );
+  rejectMistakesInSource(options, services, processes);
   return { parameters, services, processes, stacks, programs };
 }
 

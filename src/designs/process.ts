@@ -3,6 +3,7 @@ import { UserError } from '../model/data/errors.ts';
 import { formatValue, validateOptions } from '../model/data/fields.ts';
 import { validateSynchronous } from '../model/data/user-functions.ts';
 import { snapshotOf } from './data.ts';
+import { noteDefinitions } from './guards/source-lines.ts';
 import type { Steps } from './steps.ts';
 
 export interface Workflow<I = unknown, R = unknown> {
@@ -75,4 +76,5 @@ export function worker(body: (name: string) => Steps<unknown>): Worker {
 
 function validateBody(kind: string, body: unknown): void {
   validateSynchronous(body, `${kind}: the body`, 'write function* and yield* for async and await');
+  noteDefinitions([body]);
 }

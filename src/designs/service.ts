@@ -5,6 +5,7 @@ import { type FieldsOf, formatValue, validateOptions } from '../model/data/field
 import { validateSynchronous } from '../model/data/user-functions.ts';
 import type { ServiceOptions } from '../patterns/services/options.ts';
 import { snapshotOf } from './data.ts';
+import { noteDefinitions } from './guards/source-lines.ts';
 import type { Steps } from './steps.ts';
 
 /** Something that a service does by itself, such as letting a lease expire. */
@@ -154,6 +155,7 @@ export function service<S extends object, O extends Operations<S>, C = Calls<O>>
     );
   if (timers !== undefined) validateSynchronous(timers, 'service: timers');
   validateSynchronous(client, 'service: client');
+  noteDefinitions([...Object.values(operations), ...keys.map(([, key]) => key), timers]);
   return {
     kind: 'service',
     state: snapshotOf(state as S, 'service: state'),

@@ -6,10 +6,13 @@ import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import { copyOf, snapshotOf } from './data.ts';
 import { CallError, unexpected } from './errors.ts';
+import { locating } from './guards/source-lines.ts';
+import { dependsOnOutside, mistake, mistakeInDefinition, runUserCode } from './guards/user-code.ts';
 import type { DesignProcess } from './process.ts';
 import {
   activate,
   type CallInstruction,
+  type CreatedStep,
   type GroupInstruction,
   type Instruction,
   isSteps,
@@ -56,11 +59,32 @@ export function replay(program: Program, history: readonly HistoryEvent[]): Prog
       `${owner} takes more than ${maxHistory} steps; bound its loop, or make the loop's body a worker`,
       'invalid-system',
     );
-  const interpreter = new Interpreter(owner);
-  activate(owner, () =>
-    interpreter.start(() => program.process.body(copyOf(program.input) as never)),
+  const { body } = program.process;
+  return runUserCode(owner, body, () => interpret(owner, program, history), describeProgress);
+}
+
+function describeProgress({ pending, outcome }: Progress) {
+  const steps = pending.map((step) =>
+    step.kind === 'call' ? { [`${step.service}.${step.operation}`]: step.input ?? null } : step.ms,
   );
-  for (const event of history) activate(owner, () => interpreter.receive(event));
+  return { steps, outcome };
+}
+
+function interpret(owner: string, program: Program, history: readonly HistoryEvent[]): Progress {
+  const feed = (interpreter: Interpreter): CreatedStep | undefined => {
+    let forgotten = activate(() =>
+      interpreter.start(() => program.process.body(copyOf(program.input) as never)),
+    );
+    for (const event of history) forgotten ??= activate(() => interpreter.receive(event));
+    return forgotten;
+  };
+  const interpreter = new Interpreter(owner);
+  const forgotten = feed(interpreter);
+  if (forgotten !== undefined)
+    throw mistake(
+      `${owner} never runs ${forgotten.name}(...); write yield* before it, or put it into all([...])`,
+      locating(() => feed(new Interpreter(owner)))?.line ?? '',
+    );
   const { waiting, outcome } = interpreter;
   if (outcome !== undefined) return { pending: [], outcome };
   const pending = Array.from(waiting.values(), ({ step }) => step);
@@ -117,10 +141,7 @@ class Interpreter {
     }
     const waiter = this.waiting.get(event.id);
     if (waiter === undefined)
-      throw new UserError(
-        `${this.#owner} takes other steps when it is replayed; it must depend only on its input and its responses, so keep variables inside its body`,
-        'invalid-system',
-      );
+      throw dependsOnOutside(`${this.#owner} takes other steps when it is replayed`);
     this.waiting.delete(event.id);
     if ('error' in event)
       return this.#resume(waiter.thread, { thrown: new CallError(event.error) });
@@ -157,9 +178,8 @@ class Interpreter {
       case 'race':
         return this.#fork(thread, id, instruction);
       default:
-        throw new UserError(
+        throw mistakeInDefinition(
           `${this.#owner} uses yield without a star; write yield* before a call`,
-          'invalid-system',
         );
     }
   }

@@ -1,6 +1,7 @@
 /** The steps of sequential code: calls, sleeps, parallel branches and races. `stepper.ts` runs them. */
-import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
+import { lineIfLocating } from './guards/source-lines.ts';
+import { mistake } from './guards/user-code.ts';
 
 /**
  * Code that a workflow, job or worker runs with `yield*`, and that returns a `T`: a call, or a generator that makes
@@ -90,43 +91,45 @@ export function isSteps(value: unknown): value is Steps<unknown> {
 }
 
 /** The steps that the running code has created and not started, because it may have forgotten `yield*`. */
-let unused: Map<Steps<unknown>, Instruction> | undefined;
+let unused: Map<Steps<unknown>, CreatedStep> | undefined;
+
+export interface CreatedStep {
+  readonly name: string;
+  readonly line: string | undefined;
+}
 
 export function stepOf<T>(instruction: Instruction): Steps<T> {
-  const step: Steps<T> = {
+  const name =
+    instruction.kind === 'call'
+      ? `${instruction.service}.${instruction.operation}`
+      : instruction.kind;
+  return tracked(name, {
     *[Symbol.iterator]() {
-      unused?.delete(step);
       return (yield instruction) as T;
     },
+  });
+}
+
+/** The same steps, which are reported under this name if the code that has created them does not run them. */
+export function tracked<T>(name: string, steps: Steps<T>): Steps<T> {
+  const result: Steps<T> = {
+    [Symbol.iterator]() {
+      unused?.delete(result);
+      return steps[Symbol.iterator]();
+    },
   };
-  unused?.set(step, instruction);
-  return step;
+  unused?.delete(steps);
+  unused?.set(result, { name, line: lineIfLocating() });
+  return result;
 }
 
-/** The first mistake of the running code. It is kept, because a `catch` that compensates would swallow it. */
-let firstMistake: UserError | undefined;
-
-/** An error to throw into sequential code, which is reported even if that code catches it. */
-export function mistake(message: string): UserError {
-  const error = new UserError(message, 'invalid-system');
-  if (unused !== undefined) firstMistake ??= error;
-  return error;
-}
-
-/** Runs sequential code until it waits. Throws a {@link UserError} for a mistake, or a step that it has not started. */
-export function activate(owner: string, code: () => void): void {
+/** Runs sequential code until it waits. Returns the first step that it has created and not started, if there is one. */
+export function activate(code: () => void): CreatedStep | undefined {
   unused = new Map();
   try {
     code();
-    if (firstMistake !== undefined) throw firstMistake;
-    for (const step of unused.values()) {
-      const name = step.kind === 'call' ? `${step.service}.${step.operation}` : step.kind;
-      throw new UserError(
-        `${owner} never runs ${name}(...); write yield* before it, or put it into all([...])`,
-        'invalid-system',
-      );
-    }
+    return unused.values().next().value;
   } finally {
-    unused = firstMistake = undefined;
+    unused = undefined;
   }
 }

@@ -5,6 +5,7 @@ import { formatValue } from '../model/data/fields.ts';
 import { isEqualData } from '../model/data/plain-data.ts';
 import { copyOf, snapshotOf } from './data.ts';
 import { CallError, unexpected } from './errors.ts';
+import { runUserCode } from './guards/user-code.ts';
 import type { Service, Timer } from './service.ts';
 
 /** A service with the name that a design gives it. */
@@ -88,7 +89,7 @@ export function idempotencyKeyOf(service: NamedService, request: Request): strin
   if (keyOf === undefined) return undefined;
   if (keyOf === true) return key;
   const label = `the idempotency key of ${service.name}.${operation}`;
-  const own = guarded(label, () => keyOf(input as never));
+  const own = guarded(label, keyOf, () => keyOf(input as never));
   if (typeof own !== 'string')
     throw new UserError(`${label} is ${formatValue(own)}; it must be a string`, 'invalid-system');
   return `${operation} ${own}`;
@@ -128,8 +129,15 @@ export function attemptRequest(
       `${label} calls choose more than ${maxChoices} times; bound its loop`,
       'invalid-system',
     );
-  const draft = copyOf(store.state);
-  const result = runOperation(service, draft, request, choices);
+  const { draft, result } = runUserCode(
+    label,
+    service.handlers[request.operation] as object,
+    () => {
+      const draft = copyOf(store.state);
+      return { draft, result: runOperation(service, draft, request, choices) };
+    },
+    ({ draft, result }) => ({ state: draft, response: result }),
+  );
   if ('isBlocked' in result || 'alternatives' in result) return result;
   const next = 'error' in result ? store : withState(service, store, draft);
   if (next !== store && service.readOnly.includes(request.operation))
@@ -190,11 +198,14 @@ export function timersOf(service: NamedService, store: Store): readonly ArmedTim
       name,
       after: constant(afterMs),
       fire() {
-        // The timer is taken from the draft, so that `fire` can also change objects that `timers` has captured.
-        const draft = copyOf(store.state);
-        const timer = declaredTimers(service, draft)[index];
-        guarded(`the timer "${name}" of ${service.name}`, () => timer?.fire(draft as never));
-        return withState(service, store, draft);
+        const owner = `the timer "${name}" of ${service.name}`;
+        const state = guarded(owner, service.timers as object, () => {
+          // The timer is taken from the draft, so that `fire` can also change objects that `timers` has captured.
+          const draft = copyOf(store.state);
+          service.timers?.(draft as never)[index]?.fire(draft as never);
+          return draft;
+        });
+        return withState(service, store, state);
       },
     }),
   );
@@ -216,7 +227,7 @@ export function timersOf(service: NamedService, store: Store): readonly ArmedTim
 
 function declaredTimers({ name, timers }: NamedService, state: unknown): readonly Timer<never>[] {
   if (timers === undefined) return [];
-  const list = guarded(`timers of ${name}`, () => timers(state as never));
+  const list = guarded(`timers of ${name}`, timers, () => timers(state as never));
   const isTimer = (timer: Timer<never> | undefined) =>
     typeof timer?.name === 'string' &&
     timer.name !== '' &&
@@ -240,9 +251,9 @@ function declaredTimers({ name, timers }: NamedService, state: unknown): readonl
   return list;
 }
 
-function guarded<T>(owner: string, userCode: () => T): T {
+function guarded<T>(owner: string, definition: object, userCode: () => T): T {
   try {
-    return userCode();
+    return runUserCode(owner, definition, userCode, (result) => ({ result }));
   } catch (error) {
     if (error instanceof CallError)
       throw new UserError(

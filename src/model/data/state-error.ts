@@ -9,6 +9,9 @@ export class StateError extends UserError {
   override readonly code = 'user-code-failed';
 }
 
+/** A mistake whose message names the user's own code, so that the machine which ran it is beside the point. */
+export class SourceError extends UserError {}
+
 /** Appends how the state was reached to a {@link StateError}. Other errors are returned unchanged. */
 export function withPathToState(error: unknown, describePath: () => string): unknown {
   return error instanceof StateError

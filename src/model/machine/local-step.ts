@@ -13,7 +13,7 @@ import { copyForDelivery } from '../data/aliasing.ts';
 import { isMutationError } from '../data/differences.ts';
 import type { Distribution } from '../data/distribution.ts';
 import { validateDistribution } from '../data/distribution.ts';
-import { StateError } from '../data/state-error.ts';
+import { SourceError, StateError } from '../data/state-error.ts';
 import { validateEffect } from './effect-rules.ts';
 import type { Effect } from './effects.ts';
 import { Interpreter, type StepListener } from './interpreter.ts';
@@ -126,6 +126,7 @@ export function createStepper(process: Process, address: string): Stepper {
       : error instanceof Error
         ? error.message
         : String(error);
+    if (error instanceof SourceError) return new StateError(reason);
     if (isExternal) return new StateError(`${address}: ${reason}`);
     return new StateError(`${address} (machine "${machine.id}")${failure}: ${reason}`);
   };

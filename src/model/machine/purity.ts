@@ -5,22 +5,46 @@
  */
 import { UserError } from '../data/errors.ts';
 
-const clockHint = 'declare `clock: true` on the process and use `event.now` instead';
-const randomnessHint = 'declare the alternatives as choices of the process instead';
-const requestKeyHint =
-  'an idempotency key must be the same on every retry: derive it from the input, or from the name of the process and a counter in its context';
-const timerHint =
-  'use a delayed transition, after: { timeout: ... }, and declare its duration in the delays';
+/** What a forbidden global provides. */
+export type Impurity = 'clock' | 'randomness' | 'uniqueId' | 'timer' | 'network' | 'environment';
+
+/** Creates the error for a use of a forbidden global. `use` completes a sentence: `called Math.random()`. */
+export type ImpurityError = (use: string, kind: Impurity) => Error;
+
 /** The error hint for asynchronous work in a machine: send a request to a service, which is a separate process. */
 export const useServiceHint =
   "call a service instead: emit(send('service', request)), and handle its reply as an event";
-const parameterHint = 'give the value to the system as a parameter, or to the process as its input';
 
-/** A forbidden global function, its owner, and the suggested alternative. */
+const machineHints: Readonly<Record<Impurity, string>> = {
+  clock: 'declare `clock: true` on the process and use `event.now` instead',
+  randomness: 'declare the alternatives as choices of the process instead',
+  uniqueId:
+    'an idempotency key must be the same on every retry: derive it from the input, or from the name of the process and a counter in its context',
+  timer:
+    'use a delayed transition, after: { timeout: ... }, and declare its duration in the delays',
+  network: useServiceHint,
+  environment: 'give the value to the system as a parameter, or to the process as its input',
+};
+
+let impurityError: ImpurityError = (use, kind) =>
+  new UserError(`it ${use}; ${machineHints[kind]}`, 'invalid-machine');
+
+/** Runs code that is not a machine, and so needs other advice if it uses a forbidden global. */
+export function withImpurityError<T>(createError: ImpurityError, callback: () => T): T {
+  const outer = impurityError;
+  impurityError = createError;
+  try {
+    return callback();
+  } finally {
+    impurityError = outer;
+  }
+}
+
+/** A forbidden global function, and its owner. */
 interface ForbiddenGlobal {
   readonly owner: object;
   readonly name: string;
-  readonly alternative: string;
+  readonly kind: Impurity;
   readonly called: string;
 }
 
@@ -46,29 +70,29 @@ function forbiddenGlobals(): readonly [
     owner: object | undefined,
     label: string,
     names: string,
-    alternative: string,
+    kind: Impurity,
   ): void => {
     for (const name of owner === undefined ? [] : names.split(' '))
       if (typeof (owner as GlobalOwner)[name] === 'function' && isWritable(owner as object, name))
         targetList.push({
           owner: owner as object,
           name,
-          alternative,
+          kind,
           called: `${label}${name}`,
         });
   };
   const prototypeOf = (object: object | undefined): object | undefined =>
     object === undefined ? undefined : (Object.getPrototypeOf(object) as object);
-  forbid(Math, 'Math.', 'random', randomnessHint);
-  forbid(prototypeOf(performance), 'performance.', 'now', clockHint);
-  forbid(prototypeOf(crypto), 'crypto.', 'randomUUID', requestKeyHint);
-  forbid(prototypeOf(crypto), 'crypto.', 'getRandomValues', randomnessHint);
-  forbid(load?.('node:crypto'), 'crypto.', 'randomUUID', requestKeyHint);
-  forbid(process, 'process.', 'hrtime uptime', clockHint);
+  forbid(Math, 'Math.', 'random', 'randomness');
+  forbid(prototypeOf(performance), 'performance.', 'now', 'clock');
+  forbid(prototypeOf(crypto), 'crypto.', 'randomUUID', 'uniqueId');
+  forbid(prototypeOf(crypto), 'crypto.', 'getRandomValues', 'randomness');
+  forbid(load?.('node:crypto'), 'crypto.', 'randomUUID', 'uniqueId');
+  forbid(process, 'process.', 'hrtime uptime', 'clock');
   targetList = expensive;
-  forbid(load?.('node:crypto'), 'crypto.', 'randomBytes randomInt randomFillSync', randomnessHint);
-  forbid(globalThis, '', 'setTimeout setInterval setImmediate queueMicrotask', timerHint);
-  forbid(globalThis, '', 'fetch', useServiceHint);
+  forbid(load?.('node:crypto'), 'crypto.', 'randomBytes randomInt randomFillSync', 'randomness');
+  forbid(globalThis, '', 'setTimeout setInterval setImmediate queueMicrotask', 'timer');
+  forbid(globalThis, '', 'fetch', 'network');
   return [cheap, expensive];
 }
 
@@ -88,7 +112,7 @@ function isCalledByNode(): boolean {
 const realDate = globalThis.Date;
 
 const rejectClock = (): never => {
-  throw new UserError(`it read the clock through Date; ${clockHint}`, 'invalid-machine');
+  throw impurityError('read the clock through Date', 'clock');
 };
 
 const ForbiddenDate = new Proxy(realDate, {
@@ -118,11 +142,11 @@ function patchedGlobals(): NonNullable<typeof patches> {
 }
 
 function createPatch(forbidden: ForbiddenGlobal): GlobalPatch {
-  const { owner, name, called, alternative } = forbidden;
+  const { owner, name, called, kind } = forbidden;
   const original = (owner as GlobalOwner)[name] as (...args: readonly unknown[]) => unknown;
   const reject = function (this: unknown, ...args: readonly unknown[]): unknown {
     if (isCalledByNode()) return Reflect.apply(original, this, args);
-    throw new UserError(`it called ${called}(); ${alternative}`, 'invalid-machine');
+    throw impurityError(`called ${called}()`, kind);
   };
   // Block `process.hrtime.bigint` too.
   return {
@@ -131,13 +155,32 @@ function createPatch(forbidden: ForbiddenGlobal): GlobalPatch {
   };
 }
 
+/**
+ * Extends the guard to functions that a module has imported by name from `node:crypto`. Such a binding ignores later
+ * patches, and updating all bindings is slow, so each is set to a function that throws only during a step.
+ */
+export function guardNamedImports(): void {
+  const load = (globalThis as { process?: { getBuiltinModule?: (name: string) => GlobalOwner } })
+    .process?.getBuiltinModule;
+  if (load === undefined || patchLevel > 0) return;
+  const crypto = load('node:crypto');
+  const guarded = patchedGlobals()
+    .flat()
+    .filter(({ owner }) => owner === crypto);
+  const originals = guarded.map(({ name }) => crypto[name] as GlobalPatch['reject']);
+  for (const [index, { name, reject }] of guarded.entries())
+    crypto[name] = (...args: unknown[]) => (patchLevel > 0 ? reject : originals[index])?.(...args);
+  (load('node:module').syncBuiltinESMExports as () => void)();
+  for (const [index, { name }] of guarded.entries()) crypto[name] = originals[index];
+}
+
 /** Node's `process`, if it exists. Steps may not read its `env`, which differs between computers. */
 const nodeProcess = (globalThis as { readonly process?: { env?: GlobalOwner } }).process;
 let realEnv: GlobalOwner | undefined;
 const forbiddenEnv = new Proxy({} as GlobalOwner, {
   get(_, name) {
     if (typeof name === 'symbol' || isCalledByNode()) return realEnv?.[name as string];
-    throw new UserError(`it read process.env.${name}; ${parameterHint}`, 'invalid-machine');
+    throw impurityError(`read process.env.${name}`, 'environment');
   },
 });
 

@@ -1,0 +1,145 @@
+/** Reads the source text of a function for its uses of names that it does not declare. */
+import { type AnyNode, parse } from 'acorn';
+import { ancestor, full } from 'acorn-walk';
+
+/** A path is a name and its fixed fields: `seen`, `totals.charged`. */
+export interface OuterNames {
+  readonly reads: readonly string[];
+  /** Assigned, incremented or deleted, or changed by a method such as `push` whose result is discarded. */
+  readonly writes: readonly string[];
+  readonly calls: readonly string[];
+  /** The functions, outer or not, that are called as a statement, so that their result is discarded. */
+  readonly discardedCalls: readonly string[];
+  /** The names that the function declares once, as a generator function. */
+  readonly generators: readonly string[];
+}
+
+const mutators = /\.(?:push|pop|shift|unshift|splice|sort|reverse|fill|add|set|delete|clear)$/;
+
+const bySource = new Map<string, OuterNames>();
+
+/** A name that is declared anywhere in the function counts as its own everywhere, so a use can only be overlooked. */
+export function outerNamesOf(code: object): OuterNames {
+  const source = String(code);
+  const names = bySource.get(source) ?? analyse(parseFunction(source));
+  bySource.set(source, names);
+  return names;
+}
+
+/** The text is an expression or a method. That of a bound or native function is neither. */
+function parseFunction(source: string): AnyNode | undefined {
+  for (const text of [`(${source})`, `({${source}})`])
+    try {
+      return parse(text, { ecmaVersion: 'latest', allowImportExportEverywhere: true });
+    } catch {
+      // The other form is tried.
+    }
+  return undefined;
+}
+
+function analyse(tree: AnyNode | undefined): OuterNames {
+  const uses: Record<Exclude<keyof OuterNames, 'generators'>, string[]> = {
+    reads: [],
+    writes: [],
+    calls: [],
+    discardedCalls: [],
+  };
+  if (tree === undefined) return { ...uses, generators: [] };
+  const { reads, writes, calls, discardedCalls } = uses;
+  const declared = declarationsIn(tree);
+  const visit = (node: AnyNode, _: unknown, ancestors: readonly AnyNode[]): void => {
+    if (node.type !== 'Identifier') return;
+    const { path, isWrite, isDiscarded, isCall } = useOf(node.name, ancestors);
+    if (isCall && isDiscarded) discardedCalls.push(path);
+    if (declared.has(node.name)) return;
+    if (isCall) calls.push(path);
+    if (isCall && isDiscarded && mutators.test(path)) writes.push(path.replace(mutators, ''));
+    else {
+      if (isWrite) writes.push(path);
+      if (!(isWrite && isDiscarded)) reads.push(isCall ? path.replace(/\.[^.]*$/, '') : path);
+    }
+  };
+  ancestor(tree, { Identifier: visit, VariablePattern: visit } as never);
+  const generators = [...declared].flatMap(([name, isGenerator]) => (isGenerator ? name : []));
+  return { ...uses, generators };
+}
+
+/** How the last of `ancestors`, a name, is used. */
+function useOf(name: string, ancestors: readonly AnyNode[]) {
+  let [path, isFixed, at] = [name, true, ancestors.length - 1];
+  for (let parent = ancestors[at - 1]; ; parent = ancestors[--at - 1]) {
+    if (parent?.type !== 'MemberExpression' || parent.object !== ancestors[at]) break;
+    const field = !parent.computed && parent.property.type === 'Identifier' && parent.property.name;
+    const outer = ancestors[at - 2];
+    const isMethod = outer?.type === 'CallExpression' && outer.callee === parent;
+    isFixed &&= field !== false;
+    if (field !== false && (isFixed || isMethod)) path += `.${field}`;
+  }
+  const [target, use] = [ancestors[at], ancestors[at - 1]];
+  const isWrite =
+    use?.type === 'UpdateExpression' ||
+    (use?.type === 'AssignmentExpression' && use.left === target) ||
+    (use?.type === 'UnaryExpression' && use.operator === 'delete');
+  const isCall = use?.type === 'CallExpression' && use.callee === target;
+  return { path, isWrite, isCall, isDiscarded: isDiscardedAt(ancestors, at - 1) };
+}
+
+/** A minifier joins statements with commas, and turns `if (a) b()` into `a && b()`. */
+function isDiscardedAt(ancestors: readonly AnyNode[], at: number): boolean {
+  const [node, parent] = [ancestors[at], ancestors[at - 1]];
+  switch (parent?.type) {
+    case 'ExpressionStatement':
+      return true;
+    case 'UnaryExpression':
+      return parent.operator === 'void';
+    case 'SequenceExpression':
+      return parent.expressions.at(-1) !== node || isDiscardedAt(ancestors, at - 1);
+    case 'LogicalExpression':
+      return parent.right === node && isDiscardedAt(ancestors, at - 1);
+    default:
+      return false;
+  }
+}
+
+/** Each declared name, and whether its only declaration is a generator function. */
+function declarationsIn(tree: AnyNode): ReadonlyMap<string, boolean> {
+  const declared = new Map<string, boolean>([['arguments', false]]);
+  const declare = (pattern: AnyNode | null | undefined, isGenerator = false): void => {
+    for (const name of namesIn(pattern)) declared.set(name, isGenerator && !declared.has(name));
+  };
+  full(tree, (visited) => {
+    const node = visited as AnyNode;
+    if (node.type === 'VariableDeclarator') declare(node.id, isGeneratorFunction(node.init));
+    else if (node.type === 'CatchClause') declare(node.param);
+    else if (node.type === 'ClassDeclaration') declare(node.id);
+    else if ('params' in node) {
+      declare(node.id, node.generator);
+      for (const parameter of node.params) declare(parameter);
+    }
+  });
+  return declared;
+}
+
+/** To keep a function's name, a compiler wraps it in a call: `__name(function* () {}, "pay")`. */
+function isGeneratorFunction(node: AnyNode | null | undefined): boolean {
+  if (node?.type === 'CallExpression' && node.callee.type === 'Identifier')
+    return node.callee.name === '__name' && isGeneratorFunction(node.arguments[0]);
+  return node?.type === 'FunctionExpression' && node.generator;
+}
+
+function namesIn(pattern: AnyNode | null | undefined): string[] {
+  switch (pattern?.type) {
+    case 'Identifier':
+      return [pattern.name];
+    case 'ObjectPattern':
+      return pattern.properties.flatMap((field) => namesIn('value' in field ? field.value : field));
+    case 'ArrayPattern':
+      return pattern.elements.flatMap(namesIn);
+    case 'RestElement':
+      return namesIn(pattern.argument);
+    case 'AssignmentPattern':
+      return namesIn(pattern.left);
+    default:
+      return [];
+  }
+}

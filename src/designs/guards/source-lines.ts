@@ -1,0 +1,70 @@
+/** Finds the line of the user's code that is running, or that has defined a function, for error messages. */
+
+/** `billing.ts:16`; undefined if the stack has no file outside this package and `node_modules`. */
+export function currentLine(): string | undefined {
+  return lineOf(captureStack());
+}
+
+let isLocating = false;
+
+/** The current line within {@link locating}. Reading the stack takes longer than a step, so it is not read otherwise. */
+export const lineIfLocating = (): string | undefined => (isLocating ? currentLine() : undefined);
+
+/** Runs code again, to find the line of a mistake that it has made. */
+export function locating<T>(code: () => T): T {
+  isLocating = true;
+  try {
+    return code();
+  } finally {
+    isLocating = false;
+  }
+}
+
+const definitions = new WeakMap<object, Error>();
+
+/** Notes that the user's code is handing over these functions at the current line. */
+export function noteDefinitions(functions: readonly unknown[]): void {
+  const stack = captureStack();
+  for (const defined of functions)
+    if (typeof defined === 'function' && !definitions.has(defined)) definitions.set(defined, stack);
+}
+
+/** The line of the `service`, `workflow`, `job` or `worker` that received the function. */
+export function definitionLine(defined: object): string | undefined {
+  const stack = definitions.get(defined);
+  return stack && lineOf(stack);
+}
+
+function captureStack(): Error {
+  const errors = Error as { stackTraceLimit?: number | undefined };
+  const { stackTraceLimit } = errors;
+  errors.stackTraceLimit = 20;
+  const error = new Error();
+  errors.stackTraceLimit = stackTraceLimit;
+  return error;
+}
+
+function lineOf({ stack = '' }: Error): string | undefined {
+  const frames = stack.replaceAll('\\', '/').matchAll(/^\s+at (?:.*?\()?(.+):(\d+):\d+\)?$/gm);
+  const [own, ...callers] = Array.from(frames, ([, path = '', line]) => ({
+    path: decoded(path.replace(/^file:\/\/|\?.*$/g, '')),
+    line,
+  }));
+  // The first frame is in this file. In a browser, the user's code has no file of its own.
+  const root = /^\/?(?:\w:)?(.*)\/(?:src|dist)\//.exec(own?.path ?? '')?.[1];
+  if (root === undefined) return undefined;
+  const foreign = [`${root}/src/`, `${root}/dist/`, '/node_modules/'];
+  const frame = callers.find(
+    ({ path }) => !path.startsWith('node:') && !foreign.some((folder) => path.includes(folder)),
+  );
+  return frame && `${frame.path.slice(frame.path.lastIndexOf('/') + 1)}:${frame.line}`;
+}
+
+/** A frame has a path or a URL, and a path can contain a percent sign. */
+function decoded(name: string): string {
+  try {
+    return decodeURIComponent(name);
+  } catch {
+    return name;
+  }
+}
