@@ -3,40 +3,37 @@ import { rmSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { fuzz } from '../../src/fuzzing/index.ts';
 import { explain } from '../../src/reports/explanation/explain.ts';
-import { hasSharedData, hasTool } from '../prerequisites.ts';
+import { hasTool } from '../prerequisites.ts';
 import { deepSized } from '../sizes.ts';
-import { plantedSystems, programsFolder, raceBugs, shopBugs } from './programs/planted-bugs.ts';
+import { plantedSystems, raceBugs, shopBugs } from './programs/planted-bugs.ts';
 
-describe.runIf(hasTool('postgres') && hasTool('frameworks') && hasSharedData(programsFolder))(
-  'fuzz',
-  () => {
-    let systems: ReturnType<typeof plantedSystems>;
-    beforeAll(() => {
-      systems = plantedSystems();
-      return () => rmSync(systems.folder, { recursive: true });
+describe.runIf(hasTool('postgres') && hasTool('frameworks'))('fuzz', () => {
+  let systems: ReturnType<typeof plantedSystems>;
+  beforeAll(() => {
+    systems = plantedSystems();
+    return () => rmSync(systems.folder, { recursive: true });
+  });
+
+  const bugsOf = (name: 'shop' | 'races', bugs: Readonly<Record<string, readonly string[]>>) =>
+    Object.entries(bugs)
+      .slice(0, deepSized(Infinity, 1))
+      .map(([bug, properties]) => ({ name, bug, properties }));
+
+  test.each([...bugsOf('shop', shopBugs), ...bugsOf('races', raceBugs)])(
+    'finds $bug in the $name, with a trace of at most 25 lines',
+    ({ name, bug, properties }) => {
+      const { violations } = fuzz(systems[name], { parameters: { bug } });
+      const found = violations.find(({ property }) => properties.includes(property));
+      expect(found, violations.map(({ property }) => property).join()).toBeDefined();
+      const rows = found && explain(systems[name], found.runFile).causes.rows;
+      expect(rows?.length).toBeLessThanOrEqual(25);
+    },
+  );
+
+  test.each(['shop', 'races'] as const)('finds nothing in the correct %s', (name) => {
+    expect(fuzz(systems[name], { runs: deepSized(300, 10) })).toMatchObject({
+      verdict: 'holds',
+      violations: [],
     });
-
-    const bugsOf = (name: 'shop' | 'races', bugs: Readonly<Record<string, readonly string[]>>) =>
-      Object.entries(bugs)
-        .slice(0, deepSized(Infinity, 1))
-        .map(([bug, properties]) => ({ name, bug, properties }));
-
-    test.each([...bugsOf('shop', shopBugs), ...bugsOf('races', raceBugs)])(
-      'finds $bug in the $name, with a trace of at most 25 lines',
-      ({ name, bug, properties }) => {
-        const { violations } = fuzz(systems[name], { parameters: { bug } });
-        const found = violations.find(({ property }) => properties.includes(property));
-        expect(found, violations.map(({ property }) => property).join()).toBeDefined();
-        const rows = found && explain(systems[name], found.runFile).causes.rows;
-        expect(rows?.length).toBeLessThanOrEqual(25);
-      },
-    );
-
-    test.each(['shop', 'races'] as const)('finds nothing in the correct %s', (name) => {
-      expect(fuzz(systems[name], { runs: deepSized(300, 10) })).toMatchObject({
-        verdict: 'holds',
-        violations: [],
-      });
-    });
-  },
-);
+  });
+});

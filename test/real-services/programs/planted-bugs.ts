@@ -1,13 +1,11 @@
-/** A shop on Hono, Express, Fastify and axios, and a bank with races, each with planted bugs. Their programs are in `shared`. */
-import { cpSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+/** A shop on Hono, Express, Fastify and axios, and a bank with races, each with planted bugs. */
+import { cpSync, mkdtempSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { oneOf } from '../../../src/index.ts';
 import { client, defineRealServices, postgres, program } from '../../../src/real-services/index.ts';
-import { frameworkPackages, sharedPath } from '../../prerequisites.ts';
-
-export const programsFolder = 'prototypes/real-services';
+import { frameworkPackages } from '../../prerequisites.ts';
 
 /** The bugs, with the properties that each may violate. */
 export const shopBugs = {
@@ -28,29 +26,11 @@ export const raceBugs = {
   'claim-without-lock': ['a job is claimed once'],
 };
 
-const customer = `import axios from 'axios';
-export async function placeOrder(id) {
-  for (let attempt = 1; ; attempt++) {
-    const response = await axios.post('http://order:8080/orders', { id }, { timeout: 2000 }).catch((error) => error);
-    if (response.status === 200) return response.data;
-    if (attempt === 5) throw response;
-    await new Promise((resolve) => setTimeout(resolve, 300));
-  }
-}`;
-
 /** Copies the programs to a new folder in which their packages resolve. The caller removes it. */
 export function plantedSystems() {
   const folder = mkdtempSync(join(tmpdir(), 'counterpoint-programs-'));
-  cpSync(sharedPath(`${programsFolder}/services/shop`), folder, { recursive: true });
+  cpSync(new URL('planted', import.meta.url), folder, { recursive: true });
   symlinkSync(frameworkPackages, join(folder, 'node_modules'));
-  writeFileSync(join(folder, 'customer.mjs'), customer);
-  // The tellers report a failed transfer in the global `sim`. Here, such a failure ends them.
-  const tellers = readFileSync(
-    sharedPath(`${programsFolder}/postgres-server/races/program.mjs`),
-    'utf8',
-  );
-  const sim = 'const sim = { state: new Proxy({}, { set(_, code) { throw new Error(code); } }) };';
-  writeFileSync(join(folder, 'teller.mjs'), sim + tellers);
   const entry = (name: string) => pathToFileURL(join(folder, `${name}.mjs`));
   const shop = defineRealServices({
     name: 'shop',
