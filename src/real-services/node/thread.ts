@@ -9,6 +9,7 @@ import {
   Worker,
   workerData,
 } from 'node:worker_threads';
+import { threadEntry } from '../../files/installation.ts';
 import { isUserError, UserError } from '../../model/data/errors.ts';
 import type { Engine, Input, Request } from './protocol.ts';
 
@@ -19,7 +20,20 @@ interface ThreadData {
   readonly definition: unknown;
 }
 
-type Response = { readonly value: string } | { readonly error: string; readonly isUser: boolean };
+/** Without `start`, it asks for the end of the thread. */
+export interface SupervisorRequest {
+  readonly id: number;
+  readonly start?: {
+    readonly module: string;
+    readonly data: ThreadData;
+    /** Gets the response in place of a thread that has died. */
+    readonly lastWords: MessagePort;
+  };
+}
+
+export type Response =
+  | { readonly value: string }
+  | { readonly error: string; readonly isUser: boolean };
 
 /** The longest real time of one step, and of the start, which can include migrations. */
 const limitsMs = { step: 60_000, start: 300_000 };
@@ -27,26 +41,28 @@ const limitsMs = { step: 60_000, start: 300_000 };
 /** A step may not read `process.env`, and the first one starts the thread. */
 const environment = { ...process.env };
 
+let supervisor: Worker | undefined;
+let threadCount = 0;
+
 export class Thread {
   readonly #flags = new Int32Array(new SharedArrayBuffer(8));
   readonly #port: MessagePort;
-  readonly #worker: Worker;
+  readonly #lastWords = new MessageChannel();
+  readonly #id = ++threadCount;
 
   /** Starts the module, which calls {@link serve}, and waits until it is ready. */
   constructor(module: URL, definition: unknown) {
     const { port1, port2 } = new MessageChannel();
     const data: ThreadData = { flags: this.#flags, port: port2, definition };
     this.#port = port1;
-    this.#worker = new Worker(entryOf(module), {
-      workerData: data,
-      transferList: [port2],
+    supervisor ??= new Worker(new URL('../node/supervisor-worker.js', threadEntry('program')), {
       env: environment,
       execArgv: [],
-      // Each start of a program allocates megabytes that die with the run.
-      resourceLimits: { maxYoungGenerationSizeMb: 128 },
     });
-    // A thread that dies stops responding, which `call` reports.
-    this.#worker.on('error', () => {}).unref();
+    const start = { module: module.href, data, lastWords: this.#lastWords.port2 };
+    const request: SupervisorRequest = { id: this.#id, start };
+    supervisor.postMessage(request, [port2, start.lastWords]);
+    supervisor.unref();
     port1.unref();
     this.#awaitResponse(limitsMs.start);
   }
@@ -59,13 +75,13 @@ export class Thread {
 
   #awaitResponse(limitMs: number): string {
     const response: Response = awaitSignal(this.#flags, 1, limitMs)
-      ? receiveMessageOnPort(this.#port)?.message
+      ? (receiveMessageOnPort(this.#port) ?? receiveMessageOnPort(this.#lastWords.port1))?.message
       : {
           error: `it did not yield within ${limitMs / 1000} s of real time; look for a loop that never waits for a timer or a socket`,
           isUser: true,
         };
     if ('value' in response) return response.value;
-    void this.#worker.terminate();
+    supervisor?.postMessage({ id: this.#id } satisfies SupervisorRequest);
     throw response.isUser
       ? new UserError(response.error, 'real-service-failed')
       : new Error(response.error);
@@ -100,7 +116,7 @@ export async function serve<TDefinition, TSettings>(
   }
 }
 
-function signal(flags: Int32Array, index: number): void {
+export function signal(flags: Int32Array, index: number): void {
   Atomics.store(flags, index, 1);
   Atomics.notify(flags, index);
 }
@@ -110,17 +126,4 @@ function awaitSignal(flags: Int32Array, index: number, limitMs: number): boolean
     if (Atomics.wait(flags, index, 0, limitMs) === 'timed-out') return false;
   Atomics.store(flags, index, 0);
   return true;
-}
-
-/** Loads the module and reports a failure to do so, because the waiting thread cannot receive an `error` event. */
-function entryOf(module: URL): URL {
-  const code = `import { workerData } from 'node:worker_threads';
-    try {
-      await import(${JSON.stringify(module.href)});
-    } catch (error) {
-      workerData.port.postMessage({ error: error.stack, isUser: false });
-      Atomics.store(workerData.flags, 1, 1);
-      Atomics.notify(workerData.flags, 1);
-    }`;
-  return new URL(`data:text/javascript,${encodeURIComponent(code)}`);
 }

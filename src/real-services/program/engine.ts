@@ -8,14 +8,16 @@ import type {
   NodeEvent,
   Output,
 } from '../node/protocol.ts';
-import type { Bundle, Exports } from './bundle.ts';
 import { installClocks, installRandomNumbers } from './clocks.ts';
 import { rejectFacilities, watchSuspects } from './facilities.ts';
 import { installFiles } from './files.ts';
 import { startGateway } from './gateway.ts';
 import { installHttp, renewAgent } from './http.ts';
 import { current, Incarnation, type ProgramSettings, setCurrent } from './incarnation.ts';
+import type { Exports } from './modules/es-modules.ts';
+import type { Loader } from './modules/loader.ts';
 import { Exit, framesOf, log, ProcessState } from './process-state.ts';
+import { permanentProperties } from './snapshots.ts';
 import { discardSockets, installSockets } from './sockets.ts';
 import { installTimers } from './timers.ts';
 
@@ -28,16 +30,16 @@ const realSetImmediate = setImmediate;
 const maxImmediates = 100_000;
 
 export class ProgramEngine implements Engine<ProgramSettings> {
-  readonly #bundle: Bundle | undefined;
+  readonly #loader: Loader | undefined;
   readonly #process: ProcessState;
   #exports: Promise<Exports | undefined> = Promise.resolve(undefined);
   #gateway: ReturnType<typeof startGateway> | undefined;
   #restartAt: number | null = null;
   #mistake: UserError | undefined;
 
-  /** Replaces the globals of this thread. Without a bundle, the node is the gateway of a modelled service. */
-  constructor(entry: string, bundle: Bundle | undefined) {
-    this.#bundle = bundle;
+  /** Replaces the globals of this thread. Without a loader, the node is the gateway of a modelled service. */
+  constructor(entry: string, loader: Loader | undefined) {
+    this.#loader = loader;
     installHttp();
     installTimers();
     installClocks();
@@ -55,7 +57,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
   reset(): void {}
 
   suspects(): readonly string[] {
-    return [...current().suspects, ...this.#process.additions()];
+    return [...current().suspects, ...permanentProperties()];
   }
 
   async step({ now, events }: Input<ProgramSettings>): Promise<Output> {
@@ -67,7 +69,8 @@ export class ProgramEngine implements Engine<ProgramSettings> {
       if (event.type === 'wake') await this.#wake();
       else await this.#run(() => this.#handle(event));
     }
-    if (this.#mistake !== undefined) throw this.#mistake;
+    const mistake = this.#loader?.mistake ?? this.#mistake;
+    if (mistake !== undefined) throw mistake;
     const owner = current();
     const wakeAt = owner.hasExited ? this.#restartAt : (owner.nextWakeup()?.at ?? null);
     return { actions: owner.actions, wakeAt };
@@ -95,9 +98,9 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     this.#process.renew(env);
     discardSockets();
     renewAgent();
-    if (this.#bundle === undefined) this.#gateway = startGateway(routes);
+    if (this.#loader === undefined) this.#gateway = startGateway(routes);
     else
-      this.#exports = this.#bundle.evaluate(this.#process.require).catch((error) => {
+      this.#exports = this.#loader.start().catch((error) => {
         this.#onUncaught(error);
         return undefined;
       });
@@ -120,6 +123,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     ) {
       const { run } = next;
       next.run = undefined;
+      if (next.ready !== undefined) await next.ready;
       await this.#run(run);
       if (owner.hasExited) return;
     }
@@ -181,7 +185,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     } catch (thrown) {
       if (thrown instanceof Exit) return;
     }
-    const place = this.#bundle?.locate(framesOf(error));
+    const place = this.#loader?.locate(framesOf(error));
     this.#exit(
       `uncaught ${String(error).slice(0, 300)}${place === undefined ? '' : `, at ${place}`}`,
     );
@@ -194,7 +198,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     // Nothing has reached the program yet, so no fault is to blame.
     if (reason !== undefined && owner.now === owner.startedAt && !owner.actions.some(isRejection))
       this.#mistake = new UserError(
-        `it exits while it loads (${reason}); check its env, and if it needs tsc, give it the compiled files`,
+        `it exits while it loads (${reason}); check its env and its installed packages`,
         'real-service-failed',
       );
     const { restartAfterMs } = owner.settings;

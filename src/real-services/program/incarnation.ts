@@ -20,6 +20,8 @@ export interface Wakeup {
   readonly at: number;
   /** Undefined once the timer is cleared or refreshed. */
   run: (() => void) | undefined;
+  /** Real work that must be complete before it runs. */
+  ready?: Promise<unknown>;
 }
 
 /** The number of sockets is kept across exits, so that a late event cannot reach a new socket. */
@@ -73,6 +75,17 @@ export const current = (): Incarnation => running;
 
 export function setCurrent(incarnation: Incarnation): void {
   running = incarnation;
+}
+
+/** Runs the simulator's own work, such as a compiler, so that it draws no random number and leaves no mark. */
+export function unobserved<T>(work: () => T): T {
+  const observed = running;
+  running = new Incarnation(observed.settings, 0);
+  try {
+    return work();
+  } finally {
+    running = observed;
+  }
 }
 
 /** Reports a facility that is not simulated. The run is then inconclusive, even if the program catches the error. */

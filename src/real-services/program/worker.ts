@@ -1,7 +1,7 @@
 /** The worker thread of a program, a client or the gateway of a modelled service. */
 import { serve } from '../node/thread.ts';
-import { bundle } from './bundle.ts';
 import { ProgramEngine } from './engine.ts';
+import { Loader } from './modules/loader.ts';
 
 export interface ProgramDefinition {
   /** Two nodes with the same entry file still get a thread each. */
@@ -13,6 +13,6 @@ void serve(
   async ({ entry }: ProgramDefinition) =>
     new ProgramEngine(
       entry ?? process.execPath,
-      entry === undefined ? undefined : await bundle(entry),
+      entry === undefined ? undefined : new Loader(entry),
     ),
 );

@@ -12,7 +12,7 @@ import { Worker } from 'node:worker_threads';
 import zlib from 'node:zlib';
 
 const storage = new AsyncLocalStorage<string>();
-const counters = os as { counter?: number };
+const counters = os as { counter?: number[] };
 
 const probes = {
   async timers() {
@@ -41,8 +41,8 @@ const probes = {
   keys: () => crypto.generateKeyPairSync('ed25519').publicKey.export({ format: 'jwk' }).x,
   memory: () => process.memoryUsage().heapUsed,
   builtin() {
-    counters.counter = (counters.counter ?? 0) + 1;
-    return counters.counter;
+    if (counters.counter === undefined) Object.defineProperty(os, 'counter', { value: [] });
+    return counters.counter?.push(1);
   },
   pbkdf2: () => promisify(crypto.pbkdf2)('a', 'b', 1, 4, 'sha256'),
   gzip: () => promisify(zlib.gzip)('a'),

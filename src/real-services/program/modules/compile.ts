@@ -1,0 +1,92 @@
+/** Compiles each file of a program once, into a function that every start evaluates anew. */
+import { readFileSync } from 'node:fs';
+import { SourceMap } from 'node:module';
+import { dirname, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import vm from 'node:vm';
+import { moduleParameters, type RewrittenModule, rewriteModule } from './es-syntax.ts';
+import { isDeclaredModule, isTypeScript } from './resolve.ts';
+import { type Transpiled, transpile } from './typescript.ts';
+
+export interface CompiledFile extends Transpiled {
+  /** Takes {@link commonJsParameters}, and for an ES module then {@link moduleParameters}. */
+  readonly run: (...args: unknown[]) => unknown;
+  readonly esModule?: RewrittenModule & { readonly isDeclared: boolean };
+}
+
+const commonJsParameters = ['exports', 'require', 'module', '__filename', '__dirname'];
+
+/** `load` gets each `import()` of the file, also from code that it gives to `eval` or `Function`. */
+export function compile(
+  file: string,
+  text: string,
+  load: (specifier: string) => Promise<unknown>,
+): CompiledFile {
+  const functionOf = (code: string, parameters: string[], lineOffset: number) =>
+    vm.compileFunction(code, [...commonJsParameters, ...parameters], {
+      filename: file,
+      lineOffset,
+      importModuleDynamically: (specifier) => moduleThatBecomes(() => load(specifier)),
+    }) as CompiledFile['run'];
+  const asCommonJs = (code: string): CompiledFile['run'] | undefined => {
+    try {
+      return functionOf(code, [], 0);
+    } catch {
+      return undefined;
+    }
+  };
+  const isDeclared = isDeclaredModule(file);
+  const compiled = (output: Transpiled): CompiledFile => {
+    const run = isDeclared ? undefined : asCommonJs(output.code);
+    if (run !== undefined) return { ...output, run };
+    const esModule = { ...rewriteModule(output.code), isDeclared };
+    return { ...output, esModule, run: functionOf(esModule.code, moduleParameters, -1) };
+  };
+  const source = text.replace(/^\uFEFF/, '');
+  if (file.endsWith('.txt')) return compiled({ code: `export default ${JSON.stringify(source)}` });
+  try {
+    if (!isTypeScript(file)) return compiled({ code: source });
+  } catch {
+    // It has JSX, or syntax that is newer than this Node, or a mistake that esbuild will describe.
+  }
+  return compiled(transpile(file, source, (code) => asCommonJs(code) !== undefined));
+}
+
+/** Node wants one of its own modules as the result of `import()`. One that exports `then` hands over to any value. */
+async function moduleThatBecomes(load: () => Promise<unknown>): Promise<vm.Module> {
+  const module = new vm.SyntheticModule(['then'], () =>
+    module.setExport('then', (...handlers: []) => load().then(...handlers)),
+  );
+  await module.link(() => module);
+  await module.evaluate();
+  return module;
+}
+
+/** The file and line that were written, for a position in compiled code. All numbers start at 1. */
+export function originOf(file: string, { code, map }: Transpiled, line: number, column: number) {
+  const linked = map === undefined ? linkedMap(file, code) : { text: map, file };
+  if (linked === undefined) return { file, line };
+  const payload = JSON.parse(linked.text);
+  const found = new SourceMap(payload).findEntry(line - 1, column - 1);
+  if (!('originalLine' in found) || found.originalSource === undefined) return { file, line };
+  const source = found.originalSource.replace(/^file:.*/, (url) => fileURLToPath(url));
+  return {
+    file:
+      map === undefined ? resolve(dirname(linked.file), payload.sourceRoot ?? '', source) : file,
+    line: found.originalLine + 1,
+  };
+}
+
+/** The source map that another compiler has left. Packages often name one that they do not ship. */
+function linkedMap(file: string, code: string) {
+  const url = /\/\/# sourceMappingURL=(\S+)\s*$/.exec(code)?.[1];
+  if (url === undefined) return undefined;
+  try {
+    const inline = /^data:.*;base64,(.*)/.exec(url)?.[1];
+    const path = inline === undefined ? resolve(dirname(file), url) : file;
+    const text = String(inline === undefined ? readFileSync(path) : Buffer.from(inline, 'base64'));
+    return JSON.parse(text).mappings === undefined ? undefined : { text, file: path };
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,183 @@
+/** Loads a program file by file. CommonJS goes through Node's own `Module`, whose cache is emptied at each start. */
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import Module, { isBuiltin } from 'node:module';
+import { dirname, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { isUserError, UserError } from '../../../model/data/errors.ts';
+import { replace, unobserved, unsupported } from '../incarnation.ts';
+import { remember } from '../snapshots.ts';
+import { type CompiledFile, compile, originOf } from './compile.ts';
+import { EsModules, type Exports, type Host } from './es-modules.ts';
+import { findModule, type ImportKind, isDeclaredModule, isTypeScript } from './resolve.ts';
+
+type NodeModule = Module & { _compile(source: string, file: string): unknown };
+
+const internals = Module as unknown as {
+  readonly _cache: Record<string, unknown>;
+  readonly _extensions: Record<string, unknown>;
+  _load(request: string, parent: Module | null, isMain?: boolean): unknown;
+  _nodeModulePaths(folder: string): string[];
+  _resolveFilename(request: string, parent?: Module, isMain?: boolean, options?: object): string;
+};
+const { _resolveFilename: resolveInNode, _load: loadInNode } = internals;
+
+export class Loader implements Host {
+  readonly entry: string;
+  /** A mistake in the set-up, which the program must not be able to catch. */
+  mistake: UserError | undefined;
+  readonly #files = new Map<string, CompiledFile & { readonly source: string }>();
+  readonly #resolved = new Map<string, string>();
+  #esModules = new EsModules(this);
+
+  /** Takes over `require` in this thread. */
+  constructor(entry: string) {
+    if (!existsSync(entry))
+      throw new UserError(`the entry file ${entry} does not exist`, 'real-service-failed');
+    this.entry = realpathSync(entry);
+    const loader = this;
+    const load = (module: NodeModule, file: string): unknown =>
+      module._compile(this.#files.get(file)?.source ?? readFileSync(file, 'utf8'), file);
+    replace(internals._extensions, { '.js': load });
+    replace(Module.prototype, {
+      _compile(this: NodeModule, source: string, file: string) {
+        loader.#evaluate(this, file, source);
+      },
+    });
+    const rejectHooks = (): never => {
+      throw unsupported('a hook of the module loader (TypeScript needs none)');
+    };
+    replace(Module, {
+      _resolveFilename: (request: string, parent?: Module, isMain?: boolean, options?: object) =>
+        options === undefined && parent?.filename && !isBuiltin(request)
+          ? this.#find(request, parent.filename, 'require', parent)
+          : resolveInNode.call(Module, request, parent, isMain, options),
+      _load(request: string, parent: Module | null, isMain?: boolean) {
+        const exports = loadInNode.call(Module, request, parent, isMain);
+        if (isBuiltin(request)) remember(`node:${request.replace('node:', '')}`, exports as object);
+        return exports;
+      },
+      register: rejectHooks,
+      ...('registerHooks' in Module && { registerHooks: rejectHooks }),
+      // The simulator's own imports must keep the originals.
+      syncBuiltinESMExports() {},
+    });
+    remember('node:module', Module);
+    remember('Module.prototype', Module.prototype);
+    remember('require.extensions', internals._extensions);
+  }
+
+  /** Evaluates the entry file with an empty registry. */
+  start(): Promise<Exports> {
+    for (const file of Object.keys(internals._cache)) delete internals._cache[file];
+    replace(process, { mainModule: undefined });
+    this.#esModules = new EsModules(this);
+    return this.#esModules.import(this.entry, false);
+  }
+
+  /** The file and line of the first stack frame in the user's own code, or else in a dependency. */
+  locate(frames: readonly NodeJS.CallSite[]): string | undefined {
+    const places = frames.flatMap((frame) => {
+      const name = frame.getFileName() ?? '';
+      const compiled = this.#files.get(name);
+      if (compiled === undefined) return [];
+      const [row, column] = [frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
+      const { file, line } = unobserved(() => originOf(name, compiled, row, column));
+      return `${relative(dirname(this.entry), file).replace(/^.*(?=node_modules)/, '')}:${line}`;
+    });
+    return places.find((place) => !place.startsWith('node_modules')) ?? places[0];
+  }
+
+  resolve(specifier: string, importer: string): string {
+    if (isBuiltin(specifier)) return `node:${specifier.replace('node:', '')}`;
+    if (/^(data|https?):/.test(specifier)) throw unsupported('importing a URL that is no file');
+    const [, path = '', query = ''] = /^(#?[^?#]*)(.*)$/s.exec(specifier) ?? [];
+    try {
+      return this.#find(path, importer, 'import') + query.replace(/^#/, '?#');
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code !== 'MODULE_NOT_FOUND') throw error;
+      const message = `Cannot find module '${specifier}' imported from ${importer}`;
+      throw Object.assign(new Error(message), { code: 'ERR_MODULE_NOT_FOUND' });
+    }
+  }
+
+  fileOf(id: string): string {
+    return id.replace(/\?[^/]*$/, '');
+  }
+
+  compiled(file: string): CompiledFile | undefined {
+    if (/^node:|\.(json|node)$/.test(file)) return undefined;
+    return this.#files.get(file) ?? this.#compile(file, readFileSync(file, 'utf8'));
+  }
+
+  require(file: string): unknown {
+    return internals._load(file, null, file === this.entry && process.mainModule === undefined);
+  }
+
+  commonJsOf(file: string) {
+    const module = moduleAt(file);
+    if (file === this.entry && !isDeclaredModule(file)) replace(process, { mainModule: module });
+    return [module, requireOf(module)] as const;
+  }
+
+  #evaluate(module: Module, file: string, source: string): void {
+    const known = this.#files.get(file);
+    const { run, esModule } = known?.source === source ? known : this.#compile(file, source);
+    if (esModule !== undefined) module.exports = this.#esModules.require(file);
+    else run.call(module.exports, module.exports, requireOf(module), module, file, dirname(file));
+  }
+
+  #compile(file: string, source: string): CompiledFile {
+    // In TypeScript for CommonJS, `import()` means `require`.
+    const isNative = !isTypeScript(file) || isDeclaredModule(file);
+    const load = async (specifier: string) =>
+      this.#esModules.import(this.resolve(specifier, file), isNative);
+    try {
+      const compiled = { ...unobserved(() => compile(file, source, load)), source };
+      this.#files.set(file, compiled);
+      return compiled;
+    } catch (error) {
+      if (isUserError(error)) this.mistake ??= error;
+      throw error;
+    }
+  }
+
+  /** `require` in JavaScript asks Node first. Everything else asks it last, for its error. */
+  #find(specifier: string, importer: string, kind: ImportKind, parent?: Module): string {
+    const key = `${kind} ${importer} ${specifier}`;
+    const known = this.#resolved.get(key);
+    if (known !== undefined) return known;
+    const request = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier;
+    const found = unobserved(() => {
+      const find = () => findModule(request, importer, kind);
+      const asksNodeFirst = kind === 'require' && !isTypeScript(importer);
+      try {
+        const own = asksNodeFirst ? undefined : find();
+        return own ?? resolveInNode.call(Module, request, parent ?? moduleAt(importer));
+      } catch (error) {
+        const own = find();
+        if (own === undefined) throw error;
+        return own;
+      }
+    });
+    this.#resolved.set(key, found);
+    return found;
+  }
+}
+
+const moduleAt = (filename: string): Module =>
+  Object.assign(new Module(filename), {
+    filename,
+    paths: internals._nodeModulePaths(dirname(filename)),
+  });
+
+function requireOf(module: Module) {
+  const resolve = (request: string, options?: object): string =>
+    internals._resolveFilename(request, module, false, options);
+  const paths = (request: string) => Module.createRequire(module.filename).resolve.paths(request);
+  return Object.assign((request: string): unknown => module.require(request), {
+    resolve: Object.assign(resolve, { paths }),
+    main: process.mainModule,
+    extensions: internals._extensions,
+    cache: internals._cache,
+  });
+}

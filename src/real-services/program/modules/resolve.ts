@@ -1,0 +1,129 @@
+/** Finds the file that a specifier names: by Node's rules, and by those of TypeScript for aliases and extensions. */
+import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { createPathsMatcher, getTsconfig, type TsConfigResult } from 'get-tsconfig';
+import { type PathConditionsMap, resolveExports, resolveImports } from 'resolve-pkg-maps';
+
+export type ImportKind = 'import' | 'require';
+
+interface Package {
+  readonly folder: string;
+  readonly name?: string;
+  readonly type?: string;
+  readonly main?: string;
+  readonly module?: string;
+  readonly exports?: PathConditionsMap;
+  readonly imports?: PathConditionsMap;
+}
+
+/** The real path of the file, if there is one. */
+export function findModule(specifier: string, importer: string, kind: ImportKind) {
+  const asFile = (path: string): string | undefined => fileAt(path, isTypeScript(importer));
+  const folder = dirname(importer);
+  if (/^\.\.?(\/|$)/.test(specifier) || isAbsolute(specifier))
+    return asFile(resolve(folder, specifier) + (/(^|\/)\.{0,2}$/.test(specifier) ? '/' : ''));
+  const config = tsconfigOf(importer);
+  const aliased = first((config && createPathsMatcher(config)?.(specifier)) ?? [], asFile);
+  if (aliased !== undefined) return aliased;
+  const conditions = ['node', 'module-sync', kind];
+  const own = packageOf(folder);
+  if (specifier.startsWith('#'))
+    return first(
+      targets(() => resolveImports(own?.imports ?? {}, specifier, conditions)),
+      (target): string | undefined => findModule(target, join(own?.folder ?? '', 'x'), kind),
+    );
+  const [, name = '', subpath = ''] = /^((?:@[^/]+\/)?[^/]+)\/?(.*)$/.exec(specifier) ?? [];
+  const isSelf = own?.name === name && own.exports !== undefined;
+  return first(isSelf ? [own.folder] : installations(folder, name), (root) => {
+    const exports = packageAt(root)?.exports;
+    if (!exports) return asFile(join(root, subpath));
+    return first(
+      targets(() => resolveExports(exports, subpath, conditions)),
+      (target) => asFile(join(root, target)),
+    );
+  });
+}
+
+export const isTypeScript = (file: string): boolean => /\.[cm]?tsx?$/.test(file);
+
+/** Whether its extension or its package declares the file an ES module. */
+export const isDeclaredModule = (file: string): boolean =>
+  /\.m[jt]s$/.test(file) ||
+  (!/\.c[jt]s$/.test(file) && packageOf(dirname(file))?.type === 'module');
+
+const tsconfigs = new Map<string, never>();
+
+export const tsconfigOf = (file: string): TsConfigResult | null =>
+  /[\\/]node_modules[\\/]/.test(file)
+    ? null
+    : (getTsconfig(dirname(file), 'tsconfig.json', tsconfigs) ??
+      getTsconfig(dirname(file), 'jsconfig.json', tsconfigs));
+
+function fileAt(path: string, prefersTypeScript: boolean): string | undefined {
+  const extensions = prefersTypeScript
+    ? ['.ts', '.tsx', '.js', '.jsx', '.json', '.node']
+    : ['.js', '.json', '.node', '.ts', '.tsx', '.jsx'];
+  const completed = (start: string): string[] => [
+    start,
+    ...extensions.map((extension) => start + extension),
+    start.replace(/\.([cm]?)js$/, '.$1ts'),
+    start.replace(/\.jsx?$/, '.tsx'),
+  ];
+  const { main, module } = packageAt(path) ?? {};
+  const found = [
+    ...(/[\\/]$/.test(path) ? [] : [path]),
+    ...(main ? [join(path, main), join(path, main, 'index')] : []),
+    join(path, 'index'),
+    ...(module ? [join(path, module)] : []),
+  ]
+    .flatMap(completed)
+    .find(isFile);
+  return found && realpathSync(found);
+}
+
+function isFile(path: string): boolean {
+  try {
+    return statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
+  } catch {
+    // A part of the path is a file.
+    return false;
+  }
+}
+
+function installations(folder: string, name: string): string[] {
+  const above = dirname(folder) === folder ? [] : installations(dirname(folder), name);
+  return [join(folder, 'node_modules', name), ...above];
+}
+
+const packages = new Map<string, Package | undefined>();
+
+function packageAt(folder: string): Package | undefined {
+  if (!packages.has(folder)) {
+    const file = join(folder, 'package.json');
+    const text = isFile(file) && readFileSync(file, 'utf8').replace(/^\uFEFF/, '');
+    packages.set(folder, text ? { ...JSON.parse(text), folder } : undefined);
+  }
+  return packages.get(folder);
+}
+
+function packageOf(folder: string): Package | undefined {
+  const isLast = dirname(folder) === folder || folder.endsWith('node_modules');
+  return packageAt(folder) ?? (isLast ? undefined : packageOf(dirname(folder)));
+}
+
+/** A path that a package does not export has no targets. Node's own resolver then words the error. */
+function targets(find: () => string[]): string[] {
+  try {
+    return find();
+  } catch {
+    return [];
+  }
+}
+
+function first(items: readonly string[], find: (item: string) => string | undefined) {
+  for (const item of items) {
+    const found = find(item);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}

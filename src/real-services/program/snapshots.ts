@@ -1,0 +1,63 @@
+/** Undoes what a program has done to the objects of Node, as libraries do that patch `fs` or `Module`. */
+
+// biome-ignore lint/suspicious/noShadowRestrictedNames: each start gets a copy of this original
+const { Reflect } = globalThis;
+
+const snapshots = new Map<object, readonly [name: string, descriptors: PropertyDescriptorMap]>();
+
+/** Records the properties of an object, unless that has been done. Call it before a program can reach the object. */
+export function remember(name: string, target: object): void {
+  if (!snapshots.has(target))
+    snapshots.set(target, [name, Object.getOwnPropertyDescriptors(target)]);
+}
+
+export function rememberGlobals(): void {
+  // The package undici would adopt the dispatcher of Node's own copy, and with it connections of an earlier start.
+  for (const key of Object.getOwnPropertySymbols(globalThis))
+    if (key.description?.startsWith('undici.globalDispatcher'))
+      Reflect.set(globalThis, key, undefined);
+  const classes = { Array, BigInt, Date, Error, Function, Number, Object, Promise, String, Symbol };
+  for (const [name, target] of Object.entries({
+    globalThis,
+    console,
+    JSON,
+    Math,
+    process,
+    ...classes,
+  }))
+    remember(name, target);
+  for (const [name, { prototype }] of Object.entries(classes))
+    remember(`${name}.prototype`, prototype);
+}
+
+/** The listeners of `process` are removed one by one, since Node watches them. */
+const isOfEmitter = (key: PropertyKey): boolean => key === '_events' || key === '_eventsCount';
+
+export function restoreAll(): void {
+  for (const [target, [, descriptors]] of snapshots) {
+    for (const key of Reflect.ownKeys(target))
+      if (!Object.hasOwn(descriptors, key) && !Reflect.deleteProperty(target, key))
+        Reflect.set(target, key, undefined);
+    for (const key of Reflect.ownKeys(descriptors)) {
+      const before = descriptors[key] as PropertyDescriptor;
+      const now = Reflect.getOwnPropertyDescriptor(target, key);
+      if (isOfEmitter(key)) continue;
+      if (now === undefined || !Object.is(now.value, before.value) || now.get !== before.get)
+        Reflect.defineProperty(target, key, before);
+    }
+  }
+  // The package reflect-metadata keeps its registry in a property that cannot be removed.
+  globalThis.Reflect = Object.create(Object.prototype, Object.getOwnPropertyDescriptors(Reflect));
+}
+
+/** The properties that a program has defined so that they cannot be removed. They survive a crash. */
+export function permanentProperties(): string[] {
+  return [...snapshots].flatMap(([target, [name, descriptors]]) =>
+    Reflect.ownKeys(target)
+      .filter((key) => {
+        const { configurable, writable } = Reflect.getOwnPropertyDescriptor(target, key) ?? {};
+        return !Object.hasOwn(descriptors, key) && !configurable && !writable;
+      })
+      .map((key) => `the property ${String(key)} of ${name}`),
+  );
+}
