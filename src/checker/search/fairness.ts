@@ -38,11 +38,21 @@ export interface FairnessClasses<L> {
    * fairness.
    */
   isSuspended?(fairness: number, state: number): boolean;
+  /** Whether a step of the kind preempts the class; see preemption.ts. */
+  readonly preempts?: (kind: number, fairness: number) => boolean;
+  /** A weaker assumption on the same kinds. A `holds` reports the {@link Livelocks} that it would allow. */
+  readonly scheduling?: FairnessClasses<L>;
   /** Exports and imports the numbering of classes and kinds, for saving and resuming a search. */
   readonly numbers?: {
     classNumbers(): ClassNumbers;
     learn(numbers: ClassNumbers): void;
   };
+}
+
+/** The kinds of the steps on some cycles, and of all steps that are enabled there. */
+export interface Livelocks {
+  readonly taken: ReadonlySet<number>;
+  readonly enabled: ReadonlySet<number>;
 }
 
 export interface ClassNumbers {

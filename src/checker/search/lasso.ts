@@ -6,7 +6,8 @@
 import { pollBudget } from './budget.ts';
 import { fairComponents } from './fair-components.ts';
 import { FairCycles } from './fair-cycles.ts';
-import type { FairnessClasses } from './fairness.ts';
+import type { FairnessClasses, Livelocks } from './fairness.ts';
+import { fairGraph, regionOf } from './preemption.ts';
 import type { Steps } from './steps.ts';
 
 /** The states of the stem, and those of the cycle, which begins and ends at the last state of the stem. */
@@ -29,24 +30,33 @@ export interface Violation<L> {
   /** If given, the cycle must visit at least one state for which this returns true. */
   readonly mustVisit?: (state: number) => boolean;
   readonly classes: FairnessClasses<L>;
+  /** Receives the violations that the weaker assumption of the classes would allow, if they have one. */
+  readonly onLivelocks?: (livelocks: Livelocks) => void;
 }
 
 /** Returns a violating execution, or `unknown` if one may exist through states whose steps are not all known. */
 export function findLasso<L>(
   steps: Steps,
-  { starts, depths, includesState, isKnown, mustVisit, classes }: Violation<L>,
+  { starts, depths, includesState, isKnown, mustVisit, classes, onLivelocks }: Violation<L>,
 ): Lasso | 'unknown' | undefined {
-  const region = new Uint8Array(steps.sources);
+  let region: Uint8Array = new Uint8Array(steps.sources);
   const { order, distances, parents } = reachableByDepth(steps, starts, depths, includesState);
   let isComplete = true;
   for (const state of order)
     if (isKnown(state)) region[state] = 1;
     else isComplete = false;
+  const isViolating = (component: readonly number[]) =>
+    mustVisit === undefined || component.some(mustVisit);
+  if (classes.scheduling !== undefined) {
+    const suspects = [...fairComponents(steps, region, classes.scheduling)].filter(isViolating);
+    onLivelocks?.(livelocksIn(steps, suspects));
+    region = regionOf(suspects, steps);
+  }
+  const fair = fairGraph(steps, region, classes, isViolating);
   const componentOf = new Map<number, readonly number[]>();
-  for (const component of fairComponents(steps, region, classes))
-    if (mustVisit === undefined || component.some(mustVisit))
-      for (const state of component) componentOf.set(state, component);
-  const cycles = new FairCycles(steps, classes, mustVisit);
+  for (const component of fair.components)
+    for (const state of component) componentOf.set(state, component);
+  const cycles = new FairCycles(fair.steps, classes, mustVisit);
   let best: { readonly entry: number; readonly cycle: readonly number[] } | undefined;
   let shortest = Number.POSITIVE_INFINITY;
   for (const entry of order) {
@@ -63,6 +73,19 @@ export function findLasso<L>(
   const stem = [best.entry];
   for (let at = parents[best.entry] as number; at >= 0; at = parents[at] as number) stem.push(at);
   return { stem: stem.reverse(), cycle: best.cycle };
+}
+
+function livelocksIn(steps: Steps, components: readonly (readonly number[])[]): Livelocks {
+  const [taken, enabled] = [new Set<number>(), new Set<number>()];
+  for (const component of components) {
+    const members = new Set(component);
+    for (const state of component)
+      for (let step = steps.first(state); step < steps.endOf(state); step++) {
+        enabled.add(steps.kind(step));
+        if (members.has(steps.target(step))) taken.add(steps.kind(step));
+      }
+  }
+  return { taken, enabled };
 }
 
 /** The states of the region that are reachable from the starts, ordered by depth. */

@@ -10,12 +10,12 @@ export interface StoredStepParts {
 }
 
 export class Steps {
-  readonly #starts = new Int32List();
-  readonly #ends = new Int32List();
+  #starts = new Int32List();
+  #ends = new Int32List();
   readonly #targets = new Int32List();
   #source = 0;
   readonly #forbidden: Int32List | undefined;
-  readonly #classes: Int32List | undefined;
+  #classes: Int32List | undefined;
 
   constructor({ forbidden, classes }: StoredStepParts) {
     this.#forbidden = forbidden ? new Int32List() : undefined;
@@ -52,6 +52,17 @@ export class Steps {
     this.#targets.append(targets);
     this.#forbidden?.append(forbidden);
     this.#classes?.append(fairness);
+  }
+
+  /** A finished graph in which these steps are still enabled, but lead to no state of it. */
+  withoutTargets(steps: readonly number[]): Steps {
+    const graph = new Steps({ forbidden: false, classes: false });
+    graph.#starts = this.#starts;
+    graph.#ends = this.#ends;
+    graph.#classes = this.#classes;
+    for (let step = 0; step < this.#targets.length; step++) graph.#targets.push(this.target(step));
+    for (const step of steps) graph.#targets.set(step, this.sources);
+    return graph;
   }
 
   writeTo(to: Sink): void {

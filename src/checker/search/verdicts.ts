@@ -11,7 +11,7 @@ import type { Int32List } from '../rows/int32-list.ts';
 import { alwaysPossibleViolation, stepsIntoDeadEnds } from './always-possible.ts';
 import { withBudget } from './budget.ts';
 import { withExits } from './exits.ts';
-import type { FairnessClasses } from './fairness.ts';
+import type { FairnessClasses, Livelocks } from './fairness.ts';
 import { findLasso } from './lasso.ts';
 import type { pathFinder, Witness } from './paths.ts';
 import type { createPropertyEvaluator, DistinctOptions, LastStep } from './property-evaluator.ts';
@@ -30,6 +30,8 @@ export type VerdictWithWitness<L> = PropertyVerdict & {
   readonly witness?: Witness<L>;
   /** If several counterexamples were requested: those with other last steps, shortest first. */
   readonly others?: readonly Witness<L>[];
+  /** For a liveness property that holds: the violations that fair scheduling alone would allow. */
+  readonly livelocks?: Livelocks;
 };
 
 /** The data of a finished search, from which the verdicts are computed. */
@@ -58,7 +60,7 @@ interface VerdictOptions<L> {
 
 type Finding<L> = Pick<
   VerdictWithWitness<L>,
-  'verdict' | 'reason' | 'witness' | 'others' | 'explanation'
+  'verdict' | 'reason' | 'witness' | 'others' | 'explanation' | 'livelocks'
 >;
 
 export function computeVerdicts<L, V>(
@@ -129,6 +131,7 @@ export function computeVerdicts<L, V>(
     // infinitely often.
     const isEventuallyAlways = property.kind === 'eventuallyAlways';
     const isGoalPending = isGoalOpen?.(property.name) ?? property.kind === 'eventually';
+    const excluded: { livelocks?: Livelocks } = {};
     const violation = {
       starts: [...evaluator.starts(property, parents, isGoalPending)],
       depths,
@@ -137,6 +140,7 @@ export function computeVerdicts<L, V>(
       isKnown,
       ...(isEventuallyAlways ? { mustVisit: missesGoal } : {}),
       classes: fairness,
+      onLivelocks: (livelocks: Livelocks) => Object.assign(excluded, { livelocks }),
     };
     let lasso = findLasso(graph, violation);
     if (!complete && typeof lasso !== 'object') return unknown('unfinished');
@@ -153,7 +157,7 @@ export function computeVerdicts<L, V>(
     if (lasso === undefined)
       return property.kind === 'infinitelyOften' && cut.size > 0
         ? unknown('bounds')
-        : { verdict: 'holds' };
+        : { verdict: 'holds', ...excluded };
     const prefix: number[] = [];
     for (let at = parents.at(lasso.stem[0] ?? 0); at >= 0; at = parents.at(at)) prefix.push(at);
     const stem = [...prefix.reverse(), ...lasso.stem];

@@ -1,7 +1,8 @@
 /** The steps of the call level in words. */
 import type { Notation } from '../service.ts';
 import type { Result } from '../store.ts';
-import type { CallerStep } from './step.ts';
+import type { CallerModel } from './model.ts';
+import { type CallerStep, unwrapped } from './step.ts';
 import type { CallerEdge, Step } from './tables.ts';
 
 /** Plain data as the user would write it in a program. */
@@ -41,6 +42,20 @@ export function describeStep(step: Step): string {
   }
 }
 
+/** The calls of the workflows and jobs that take no step in the cycle of a lasso. */
+export function describeWaits(
+  callers: readonly CallerModel[],
+  path: readonly Step[],
+  loopsFrom: number,
+): readonly string[] {
+  return callers.flatMap((caller) => {
+    const last = path.findLastIndex((step) => step.of === 'caller' && step.caller === caller);
+    if (caller.kind === 'worker' || last >= loopsFrom) return [];
+    const { calls } = (path[last] as CallerEdge | undefined)?.step.next.position ?? caller.start;
+    return calls.map(({ text }) => `${caller.id}: waits in ${text}`);
+  });
+}
+
 function describeCallerStep({ from: { position }, step }: CallerEdge): string {
   const call = step.call?.text;
   const result = step.result === undefined ? '' : describeResult(unwrapped(step.result, step));
@@ -77,9 +92,6 @@ function describeCallerStep({ from: { position }, step }: CallerEdge): string {
       return `crashes${call === undefined ? '' : ` during ${call}`}, and starts again`;
   }
 }
-
-const unwrapped = (result: Result, { call }: CallerStep): Result =>
-  call?.isWrapped === true && 'output' in result ? (result.output as Result) : result;
 
 /** What the policies and the orchestrator make of the result, if they do not simply pass it on. */
 function describeSequel({ result, sequel }: CallerStep): string {

@@ -122,12 +122,17 @@ function callerModel(
   }
 
   let positionCount = 0;
-  function positionAfter(history: readonly HistoryEvent[]): Position {
+  function positionAfter(history: readonly HistoryEvent[], timedOut: readonly Call[]): Position {
     const { pending, outcome } = replay(program, history);
+    const calls = pending.flatMap((step) => (step.kind === 'call' ? [callOf(step.id, step)] : []));
     const successors = new Map<string, Position>();
     const after = (event: HistoryEvent): Position => {
       const key = dataKey(event);
-      if (!successors.has(key)) successors.set(key, positionAfter([...history, event]));
+      if (!successors.has(key)) {
+        const isTimeout = 'error' in event && event.error === 'timeout';
+        const exhausted = isTimeout ? calls.filter((call) => call.key === event.id) : [];
+        successors.set(key, positionAfter([...history, event], [...timedOut, ...exhausted]));
+      }
       return successors.get(key) as Position;
     };
     const isCancellable =
@@ -137,7 +142,8 @@ function callerModel(
     return {
       key: String(positionCount++),
       history,
-      calls: pending.flatMap((step) => (step.kind === 'call' ? [callOf(step.id, step)] : [])),
+      timedOut,
+      calls,
       sleeps: pending.flatMap((step) =>
         step.kind === 'sleep' ? [{ key: step.id, text: `sleep(${step.ms})` }] : [],
       ),
@@ -151,7 +157,7 @@ function callerModel(
   return {
     id,
     kind: process.kind,
-    start: positionAfter([]),
+    start: positionAfter([], []),
     owns: (address, key) =>
       process.kind === 'workflow'
         ? key?.startsWith(`${id}:`) === true

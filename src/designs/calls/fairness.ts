@@ -1,33 +1,107 @@
 /**
- * Fairness at the call level. Calls are strongly fair: a call that can take effect again and again eventually does, and
- * likewise one that can succeed, or get any response. So a lease or a transaction does not expire too
- * early forever. Sleeps, the timers of services and the timeout of a waiting call are weakly fair. Faults, transient
- * errors and late requests have no fairness.
+ * Fairness at the call level, as docs/call-level.md states it. Each step has a kind, which says all that the rule needs:
+ * the class that the step enables, the classes that it discharges, and the classes that it preempts. A kind depends only
+ * on the state of one caller and the result of one request, or on the name of one timer.
  */
-import type { FairnessClasses } from '../../checker/search/fairness.ts';
+import type { FairnessClasses, Livelocks } from '../../checker/search/fairness.ts';
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { CallerState } from './caller-state.ts';
 import type { CallerModel } from './model.ts';
-import type { CallerStep } from './step.ts';
+import { type CallerStep, unwrapped } from './step.ts';
 
 export const fairnessDescription =
-  'strong for calls (one that can succeed again and again eventually does); weak for sleeps and timers; ' +
-  'no policy blocks a call forever; a crashed process restarts; none for faults and late requests';
+  'strong for calls (one that can succeed again and again eventually does); weak for sleeps and timers, ' +
+  'but no timer of a service always expires too early; no policy blocks a call forever; a crashed process restarts; ' +
+  'none for faults and late requests';
+
+/** How far an attempt gets: no execution, a rejection, a success without and with an effect. */
+const ranks = ['failure', 'rejection', 'success', 'effect'] as const;
+
+interface Kind {
+  readonly action: number;
+  readonly discharged: readonly number[];
+  /** For a timer of a service: its description. It preempts the classes of all callers. */
+  readonly timer?: string;
+  /** For an attempt: its call, the class of any response to it, and the classes of better results, which it preempts. */
+  readonly attempt?: {
+    readonly text: string;
+    readonly response: number;
+    readonly better: readonly number[];
+    /** Whether it succeeds without an output, so that its caller cannot tell whether it had an effect. */
+    readonly isSilent: boolean;
+  };
+}
+
+/** The kind of the step that leaves a state beyond the constraint. It is fair, so no execution stops there. */
+export const beyondConstraint = 1;
+
+type Labelled = { readonly kind: number };
 
 /** Numbers the fairness classes and the kinds of steps. Class 0 and kind 0 have no fairness. */
-export class CallFairness implements FairnessClasses<{ readonly kind: number }> {
-  readonly #classes = new Map<string, number>();
-  readonly #isStrong = [false];
-  readonly #kinds = new Map([['0', 0]]);
-  readonly #actions = [0];
-  readonly #discharged: (readonly number[])[] = [[]];
+export class CallFairness implements FairnessClasses<Labelled> {
+  readonly #classIds = new Map<string, number>();
+  readonly #classes = [
+    { isStrong: false, isOfCaller: false },
+    { isStrong: false, isOfCaller: false },
+  ];
+  readonly #kindIds = new Map<string, number>();
+  readonly #kinds: Kind[] = [];
 
-  readonly kindOf = ({ kind }: { readonly kind: number }): number => kind;
-  readonly actionOf = (kind: number): number => this.#actions[kind] as number;
-  readonly dischargedBy = (kind: number) => this.#discharged[kind] as readonly number[];
-  readonly isStrong = (fairness: number): boolean => this.#isStrong[fairness] === true;
+  constructor() {
+    this.#kind({ action: 0, discharged: [] });
+    this.#kind({ action: beyondConstraint, discharged: [beyondConstraint] });
+  }
+
+  readonly kindOf = ({ kind }: Labelled): number => kind;
+  readonly actionOf = (kind: number): number => this.#at(kind).action;
+  readonly dischargedBy = (kind: number) => this.#at(kind).discharged;
+  readonly isStrong = (fairness: number): boolean => this.#classes[fairness]?.isStrong === true;
+
+  readonly preempts = (kind: number, fairness: number): boolean => {
+    const { timer, attempt } = this.#at(kind);
+    if (timer !== undefined) return this.#classes[fairness]?.isOfCaller === true;
+    return attempt?.better.includes(fairness) === true;
+  };
+
+  /** Fair scheduling alone: each call gets a response, which may be an error every time. */
+  readonly scheduling: FairnessClasses<Labelled> = {
+    kindOf: this.kindOf,
+    isStrong: this.isStrong,
+    actionOf: (kind) => {
+      const { action, attempt } = this.#at(kind);
+      return action === 0 ? 0 : (attempt?.response ?? action);
+    },
+    dischargedBy: (kind) => {
+      const { action, attempt, discharged } = this.#at(kind);
+      return action === 0 && attempt ? [attempt.response, ...discharged] : discharged;
+    },
+  };
+
+  /** What a `holds` assumes beyond fair scheduling, given the cycles that this would allow. */
+  assumptionsAbout(livelocks: readonly Livelocks[]): readonly string[] {
+    const [calls, timers] = [new Set<string>(), new Set<string>()];
+    for (const { taken, enabled } of livelocks) {
+      const classes = new Set([...enabled].map(this.actionOf));
+      const repeated = new Set([...taken].map(this.actionOf));
+      for (const { attempt, timer } of [...taken].map((kind) => this.#at(kind))) {
+        if (timer !== undefined) timers.add(timer);
+        if (attempt === undefined) continue;
+        const isAwaited = (better: number) =>
+          classes.has(better) && !(attempt.isSilent && repeated.has(better));
+        if (attempt.better.some(isAwaited)) calls.add(attempt.text);
+      }
+    }
+    const names = calls.size > maxCallsNamed ? [...calls].map(operationOf) : [...calls];
+    const listed = (texts: Iterable<string>) => joinWithAnd([...new Set(texts)].sort());
+    return [
+      ...(calls.size > 0 ? [`calls of ${listed(names)} eventually succeed`] : []),
+      ...(timers.size > 0 ? [`it is not always too early when ${listed(timers)}`] : []),
+    ];
+  }
 
   ofTimer(service: string, name: string): number {
-    return this.#kind(this.#class('expiry', service, name), []);
+    const action = this.#class('timer', service, name);
+    return this.#kind({ action, discharged: [action], timer: `"${name}" at ${service}` });
   }
 
   /** A step that ends a sleep or a waiting call of its program also ends the obligation to let that expire. */
@@ -37,48 +111,67 @@ export class CallFairness implements FairnessClasses<{ readonly kind: number }> 
     step: CallerStep,
     hasEffect: boolean,
   ): number {
-    const action = actionOf(step, hasEffect);
     const after = step.next.position;
     const hasAdvanced = step.type === 'wake' || typeof step.sequel === 'object';
     const remaining = after === caller.start ? [] : [...after.calls, ...after.sleeps];
-    const ended = (hasAdvanced ? [...position.calls, ...position.sleeps] : []).filter(
-      ({ key }) => !remaining.some((other) => other.key === key),
-    );
-    const subject = action === 'expiry' ? `${step.key}` : `${step.key} ${step.call?.text}`;
-    return this.#kind(action === undefined ? 0 : this.#class(action, caller.id, subject), [
-      ...ended.map(({ key }) => this.#class('expiry', caller.id, key)),
-      ...executions
-        .slice(0, Math.max(0, executions.indexOf(action ?? '')))
-        .map((lesser) => this.#class(lesser, caller.id, subject)),
-    ]);
+    const ended = (hasAdvanced ? [...position.calls, ...position.sleeps] : [])
+      .filter(({ key }) => !remaining.some((other) => other.key === key))
+      .map(({ key }) => this.#class('expiry', caller.id, key));
+    const name = actionOf(step, hasEffect);
+    if (name === undefined) return this.#kind({ action: 0, discharged: ended });
+    const text = step.call?.text ?? '';
+    const classOf = (action: string) =>
+      this.#class(action, caller.id, action === 'expiry' ? `${step.key}` : `${step.key} ${text}`);
+    const rank = (ranks as readonly string[]).indexOf(name);
+    if (rank < 0)
+      return this.#kind({ action: classOf(name), discharged: [classOf(name), ...ended] });
+    const executions = ranks.slice(1).map(classOf);
+    const reached = executions.slice(0, rank);
+    return this.#kind({
+      action: reached.at(-1) ?? 0,
+      discharged: [...reached, ...ended],
+      attempt: {
+        text,
+        response: executions[0] as number,
+        better: executions.slice(rank),
+        isSilent: name === 'success' && (step.result as { output?: unknown }).output === undefined,
+      },
+    });
+  }
+
+  #at(kind: number): Kind {
+    return this.#kinds[kind] as Kind;
   }
 
   #class(action: string, owner: string, key: string): number {
     const name = JSON.stringify([action, owner, key]);
-    const known = this.#classes.get(name);
+    const known = this.#classIds.get(name);
     if (known !== undefined) return known;
-    this.#classes.set(name, this.#isStrong.length);
-    return this.#isStrong.push(action !== 'expiry') - 1;
+    this.#classIds.set(name, this.#classes.length);
+    const isOfCaller = action !== 'timer';
+    return this.#classes.push({ isOfCaller, isStrong: isOfCaller && action !== 'expiry' }) - 1;
   }
 
-  #kind(action: number, others: readonly number[]): number {
-    const name = [action, ...others].join();
-    const known = this.#kinds.get(name);
+  #kind(kind: Kind): number {
+    const name = `${kind.action} ${kind.attempt?.response} ${kind.attempt?.isSilent} ${kind.discharged}`;
+    const known = this.#kindIds.get(name);
     if (known !== undefined) return known;
-    this.#kinds.set(name, this.#actions.length);
-    this.#discharged.push(action === 0 ? others : [action, ...others]);
-    return this.#actions.push(action) - 1;
+    this.#kindIds.set(name, this.#kinds.length);
+    return this.#kinds.push(kind) - 1;
   }
 }
 
-/** The ways to execute a call. Each also meets the obligations to those before it. */
-const executions = ['rejection', 'success', 'effect'];
+/** More calls than this are named by their operations. */
+const maxCallsNamed = 4;
+
+const operationOf = (text: string): string => text.split('(')[0] as string;
 
 function actionOf(step: CallerStep, hasEffect: boolean): string | undefined {
   const { type, result, isFailure, isStale, isApproximate, whileBlocked } = step;
-  if (isFailure === true || isStale === true || isApproximate === true) return undefined;
+  if (isFailure === true || type === 'reject') return 'failure';
+  if (isStale === true || isApproximate === true) return undefined;
   if (type === 'wake' || whileBlocked === true) return 'expiry';
   if (type === 'respond' || type === 'end') return type;
-  if (type !== 'call' && type !== 'execute') return undefined;
-  return 'error' in (result as object) ? 'rejection' : hasEffect ? 'effect' : 'success';
+  if (result === undefined || (type !== 'call' && type !== 'execute')) return undefined;
+  return 'error' in unwrapped(result, step) ? 'rejection' : hasEffect ? 'effect' : 'success';
 }

@@ -21,14 +21,12 @@ export function decideWithFewerFaultsFirst(
   properties: readonly Property<unknown>[],
 ): CallResult {
   const { options } = check;
-  const maxStates = Math.min(options.maxStates, smallSearchStates);
-  const small = { ...check, options: { ...options, maxStates } };
   const temporal = properties.filter(isTemporal);
   const mayStop = options.stopAtViolation !== false && options.counterexamples === 1;
-  const violated = mayStop && temporal.length > 0 ? violatedWithFewFaults(small, temporal) : [];
+  const violated = mayStop && temporal.length > 0 ? violatedWithFewFaults(check, temporal) : [];
   if (violated.length === 0) return decide(check, properties);
   // A small design still gets its shortest counterexample, and a verdict on every property.
-  const result = decide(small, properties);
+  const result = decide(small(check), properties);
   if (result.verdict !== 'unknown') return result;
   // These two explain why a search has not finished, which no longer matters.
   const { growth: _, remarks: __, ...unfinished } = result;
@@ -41,7 +39,12 @@ export function decideWithFewerFaultsFirst(
   };
 }
 
-function violatedWithFewFaults(
+const small = ({ options, ...check }: CallCheck): CallCheck => ({
+  ...check,
+  options: { ...options, maxStates: Math.min(options.maxStates, smallSearchStates) },
+});
+
+export function violatedWithFewFaults(
   check: CallCheck,
   properties: readonly Property<unknown>[],
 ): readonly CheckedProperty[] {
@@ -49,7 +52,7 @@ function violatedWithFewFaults(
   const { timeouts = 1, crashes } = check.faults;
   for (const bounds of fewFaults) {
     if (bounds.timeouts > timeouts || bounds.crashes > crashes) continue;
-    const result = decide({ ...check, faults: { ...check.faults, ...bounds } }, properties);
+    const result = decide({ ...small(check), faults: { ...check.faults, ...bounds } }, properties);
     const violated = result.properties.filter(({ verdict }) => verdict === 'violated');
     if (violated.length > 0 || !result.complete) return violated;
   }

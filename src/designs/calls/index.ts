@@ -6,12 +6,14 @@
  */
 import { check, validateCheckOptions } from '../../checker/check.ts';
 import type { CheckOptions, CheckResult, ValidatedOptions } from '../../checker/check-contract.ts';
+import { resolveConfig } from '../../checker/config.ts';
 import type { Search } from '../../checker/own-search.ts';
 import { UserError } from '../../model/data/errors.ts';
 import { initialState } from '../../model/relation/relation.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { Design } from '../design.ts';
 import { type DesignOrigin, recoverDesign } from '../origin.ts';
+import { crossChecked } from './cross-check.ts';
 import { designModel } from './design-model.ts';
 import { decideWithFewerFaultsFirst } from './fewer-faults.ts';
 import type { CallModel } from './model.ts';
@@ -28,6 +30,7 @@ import {
   published,
   withoutCallLevel,
 } from './setup.ts';
+import { withStuckCalls, withStuckMessages } from './stuck.ts';
 
 /** The search that `original`, the message level of the design, carries. */
 export function searchOfDesign(design: Design, original: AnySystem): Search & DesignOrigin {
@@ -41,11 +44,32 @@ export function searchOfDesign(design: Design, original: AnySystem): Search & De
 
 function checkLevels(system: AnySystem, options: CheckOptions): CheckResult {
   const calls = checkCalls(system, options);
-  if (calls === undefined) return check(system, options);
+  if (calls === undefined) return checkMessages(system, options);
   if ('result' in calls) return calls.result;
   // The message level has no bound on timeouts, so it covers every one.
   const { timeouts: _, ...scope } = options.scope ?? {};
-  return withoutCallLevel(check(system, { ...options, scope }), calls.whyNot);
+  return withoutCallLevel(checkMessages(system, { ...options, scope }), calls.whyNot);
+}
+
+function checkMessages(system: AnySystem, options: CheckOptions): CheckResult {
+  return withStuckMessages(system, options, check(admittingViolations(system, options), options));
+}
+
+/**
+ * The message level does not evaluate a state beyond the constraint, so one that violates an invariant is admitted.
+ * That state ends the search; a search that went on from there might never end.
+ */
+function admittingViolations(system: AnySystem, options: CheckOptions): AnySystem {
+  const { constraint } = system;
+  const { counterexamples = 1, stopAtViolation = counterexamples === 1 } = options;
+  if (constraint === undefined || !stopAtViolation) return system;
+  const invariants = resolveConfig(system, options).applicable.filter(
+    (property) => property.kind === 'invariant',
+  );
+  return {
+    ...system,
+    constraint: (view) => constraint(view) || invariants.some(({ holds }) => !holds(view)),
+  };
 }
 
 /** Checks a design at the call level alone. Undefined if the system has none, or the options ask for the message level. */
@@ -83,11 +107,13 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
     throw new Unsupported(
       `"${restricted.name}" selects decisions of the message level with its option without`,
     );
-  const result = decideWithFewerFaultsFirst(
-    { model, faults, options, config, copies: copiesOf(system, options) },
-    properties,
-  );
-  return published(result, config, true, hasWorkflows ? orchestratorAssumption : callAssumption);
+  const request = { model, faults, options, config, copies: copiesOf(system, options) };
+  const decided = withStuckCalls(request, decideWithFewerFaultsFirst(request, properties));
+  const assumption = hasWorkflows ? orchestratorAssumption : callAssumption;
+  const result = published(decided, config, true, assumption);
+  return result.verdict === 'holds' && options.randomWalks === true
+    ? crossChecked(config.instance, design.build(parameters), result)
+    : result;
 }
 
 function timeoutsOf(value: unknown): number | undefined {

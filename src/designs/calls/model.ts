@@ -48,6 +48,8 @@ export interface Position {
   readonly key: string;
   /** The results so far, if the key depends on all of them, so that a loop never returns to a position. */
   readonly history?: readonly unknown[];
+  /** The calls that have failed with a timeout on the way here. */
+  readonly timedOut?: readonly Call[];
   readonly calls: readonly Call[];
   readonly sleeps: readonly { readonly key: string; readonly text: string }[];
   /** The calls that the program started and abandoned on its way here, without waiting in between. */

@@ -96,3 +96,8 @@ export function timeoutsToExhaust(policies: readonly Policy[]): number {
       1,
     );
 }
+
+export const hasUnlimitedAttempts = (policies: readonly Policy[]): boolean =>
+  policies.some(
+    ({ kind, options }) => kind === 'retry' && (options as ResolvedRetryOptions).attempts === null,
+  );

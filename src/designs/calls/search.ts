@@ -13,7 +13,7 @@ import { byIndex, createTables, type Step } from './tables.ts';
 
 export interface CallSearch {
   readonly model: CallModel;
-  /** Without `timeouts`, the bound lets each workflow and job exhaust the attempts of one call. */
+  /** Without `timeouts`, the bound is that of needs.ts. */
   readonly faults: Omit<CallFaults, 'timeouts'> & { readonly timeouts: number | undefined };
   readonly options: ValidatedOptions;
 }
@@ -22,6 +22,9 @@ export interface SearchedCalls {
   readonly result: SearchResult<PathStep>;
   readonly timeouts: number;
   readonly growth: Growth | undefined;
+  readonly mayWaitForever: boolean;
+  /** What the liveness properties that hold assume beyond fair scheduling. */
+  readonly assumptions: readonly string[];
 }
 
 /** With `isExact`, the search leaves out the steps that over-approximate, so it can refute but not prove. */
@@ -49,7 +52,7 @@ function searchOnce(
   const has = (wanted: Property['kind']) => properties.some(({ kind }) => kind === wanted);
   const tableOptions = { hasLosses: has('alwaysPossible'), isExact };
   const tables = createTables(model, { ...faults, timeouts: faults.timeouts ?? 0 }, tableOptions);
-  const bound = () => faults.timeouts ?? tables.defaultTimeouts();
+  const bound = () => faults.timeouts ?? tables.needs.timeouts;
   // The calls of a program are known only once it has made them, so the search starts again when the default grows.
   for (;;) {
     const timeouts = bound();
@@ -97,6 +100,10 @@ function searchOnce(
       result,
       timeouts,
       growth: growthOf(result.trail),
+      mayWaitForever: tables.needs.mayWaitForever,
+      assumptions: tables.fairness.assumptionsAbout(
+        result.verdicts.flatMap(({ livelocks }) => livelocks ?? []),
+      ),
     };
   }
 }

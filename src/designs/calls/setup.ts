@@ -71,7 +71,7 @@ export const copiesOf = (system: AnySystem, { scope }: ValidatedOptions): number
   Number(scope?.copies ?? system.scope?.copies ?? 64);
 
 export function published(
-  { timeouts, ...result }: CallResult,
+  { timeouts, mayWaitForever: _, assumptions = [], ...result }: CallResult,
   config: CheckConfig,
   isDesign: boolean,
   assumption: string,
@@ -80,7 +80,13 @@ export function published(
     .map(({ name }) => name)
     .filter((name) => !result.properties.some((property) => property.name === name));
   const calls = { isDesign, ...(timeouts !== Infinity && { timeouts }) };
-  return { ...result, skipped, notAsked: skipped, assumptions: [assumption], calls };
+  return {
+    ...result,
+    skipped,
+    notAsked: skipped,
+    assumptions: [...assumptions, assumption],
+    calls,
+  };
 }
 
 export const withoutCallLevel = (result: CheckResult, whyNot: string): CheckResult =>

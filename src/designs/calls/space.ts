@@ -12,6 +12,7 @@ import {
 } from '../../checker/search/space.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import { StateError } from '../../model/data/state-error.ts';
+import { beyondConstraint } from './fairness.ts';
 import type { CallFaults, Visible } from './model.ts';
 import type { CallerEdge, Step, Tables } from './tables.ts';
 
@@ -30,13 +31,14 @@ export interface SpaceOptions {
   readonly subsumes: boolean;
   /** Whether each state has a step that changes nothing, as most steps of the message level appear here. */
   readonly stutters: boolean;
-  /** Whether the states with this view are within the constraint. */
+  /** Whether the states with this view are within the constraint. The others are evaluated, but not expanded. */
   admits(view: number): boolean;
 }
 
 type Emit = (step: Step, timeouts: number, crashes: number) => void;
 
 const stutter: Step = { of: 'nobody', kind: 0 };
+const beyond: Step = { of: 'nobody', kind: beyondConstraint };
 const crash: Step = { of: 'orchestrator', kind: 0, cost: 'crashes' };
 const failover: Step = { of: 'orchestrator', kind: 0, cost: 'timeouts' };
 
@@ -79,12 +81,16 @@ export class CallSpace implements Space<Step, number> {
   audit(): void {}
 
   begin(onState: (index: number) => void): number {
-    if (this.#add(0, 0) === 0) onState(0);
+    if (this.#options.admits(this.#addView())) onState(this.#add(0, 0));
     return 1;
   }
 
   expand(source: number, visit: SuccessorVisitor<Step>): void {
     try {
+      if (!this.#options.admits(this.view(source))) {
+        visit(outsideConstraint, false, beyond);
+        return;
+      }
       this.#successors(source, (step, timeouts, crashes) => {
         const { size } = this;
         const target = this.#add(timeouts, crashes);
@@ -158,8 +164,7 @@ export class CallSpace implements Space<Step, number> {
       this.#newest.push(-1);
       this.#viewOfRow.push(this.#addView());
     }
-    const { subsumes, admits } = this.#options;
-    if (!admits(this.#viewOfRow.at(row))) return outsideConstraint;
+    const { subsumes } = this.#options;
     const newest = this.#newest.at(row);
     for (let state = newest; state >= 0; state = this.#previous.at(state)) {
       const fewerTimeouts = timeouts - this.#timeouts.at(state);

@@ -43,3 +43,7 @@ export interface CallerStep {
   /** Whether the real system may be unable to take the step. */
   readonly isApproximate?: boolean;
 }
+
+/** The result as the client of a component passes it on. */
+export const unwrapped = (result: Result, { call }: CallerStep): Result =>
+  call?.isWrapped === true && 'output' in result ? (result.output as Result) : result;

@@ -10,7 +10,7 @@ import { type CallerState, callerKey, dataKey, requestKey } from './caller-state
 import { type Arrival, callerRules } from './caller-steps.ts';
 import { CallFairness } from './fairness.ts';
 import type { Call, CallerModel, CallFaults, CallModel, ServiceModel } from './model.ts';
-import { timeoutsToExhaust } from './policies.ts';
+import { Needs } from './needs.ts';
 import type { CallerStep } from './step.ts';
 
 /** The label of a transition. `kind` is its fairness kind. */
@@ -81,6 +81,7 @@ export function createTables(
   { hasLosses, isExact }: { readonly hasLosses: boolean; readonly isExact: boolean },
 ) {
   const fairness = new CallFairness();
+  const needs = new Needs();
   const results = dataTable<Result>();
   const requests = new Map<string, Request>();
 
@@ -101,12 +102,14 @@ export function createTables(
     if (known !== undefined) return known;
     const service = model.services.indexOf(call.service);
     const { states } = services[service] as (typeof services)[number];
-    const executionsIn = byIndex((before) =>
-      call.service.execute(states.all[before], call.request).map(({ state, result }) => {
+    const executionsIn = byIndex((before) => {
+      const executions = call.service.execute(states.all[before], call.request);
+      if (executions.length === 0) needs.noteBlocked(call);
+      return executions.map(({ state, result }) => {
         const after = states.idOf(state);
         return { state: after, outcome: 2 * results.idOf(result) + (after === before ? 0 : 1) };
-      }),
-    );
+      });
+    });
     requests.set(requestKey(call), { service, executionsIn });
     return requestOf(call);
   }
@@ -116,12 +119,9 @@ export function createTables(
     const states = new Interner<CallerState>();
     const outcomes = dataTable<unknown>();
     outcomes.idOf(undefined);
-    let neededTimeouts = 0;
+    const mayRepeat = (call: Call): boolean => rules.mayRepeat(call) || faults.failover;
     const idOf = (state: CallerState): number => {
-      for (const { call } of state.open) {
-        const resends = rules.mayRepeat(call) || faults.failover ? 1 : 0;
-        neededTimeouts = Math.max(neededTimeouts, resends, timeoutsToExhaust(call.policies));
-      }
+      needs.noteState(caller, state, mayRepeat);
       return states.of(callerKey(state), state);
     };
     idOf(rules.initial);
@@ -171,24 +171,8 @@ export function createTables(
         const { hasEnded, position } = states.all[id] as CallerState;
         return hasEnded ? outcomes.idOf(position.outcome?.data) : 0;
       }),
-      neededTimeouts: () => neededTimeouts,
     };
   });
 
-  return {
-    services,
-    callers,
-    fairness,
-    /**
-     * The timeouts with which every workflow and job, and one worker, can exhaust the attempts of one of the calls that
-     * have been seen so far.
-     */
-    defaultTimeouts(): number {
-      let [sum, ofWorkers] = [0, 0];
-      for (const { caller, neededTimeouts } of callers)
-        if (caller.kind === 'worker') ofWorkers = Math.max(ofWorkers, neededTimeouts());
-        else sum += neededTimeouts();
-      return sum + ofWorkers;
-    },
-  };
+  return { services, callers, fairness, needs };
 }

@@ -13,8 +13,9 @@ import type { Growth } from '../../checker/growth.ts';
 import type { Witness } from '../../checker/search/paths.ts';
 import type { VerdictWithWitness } from '../../checker/search/verdicts.ts';
 import { isTemporal, type Property } from '../../model/system/property.ts';
-import { describeStep } from './describe.ts';
+import { describeStep, describeWaits } from './describe.ts';
 import { fairnessDescription } from './fairness.ts';
+import type { CallModel } from './model.ts';
 import { replayPath } from './replay.ts';
 import { type CallSearch, type SearchedCalls, searchCalls } from './search.ts';
 import { historyPrefix, isApproximate, type PathStep } from './space.ts';
@@ -27,6 +28,7 @@ export interface CallCheck extends CallSearch {
 
 export type CallResult = Omit<CheckResult, 'calls' | 'skipped' | 'notAsked'> & {
   readonly timeouts: number;
+  readonly mayWaitForever: boolean;
 };
 
 export function decide(check: CallCheck, properties: readonly Property<unknown>[]): CallResult {
@@ -57,7 +59,7 @@ function confirm(
   searched: SearchedCalls,
   found: VerdictWithWitness<PathStep>,
 ): CheckedProperty {
-  const { witness: path, others = [], ...verdict } = found;
+  const { witness: path, others = [], livelocks: _, ...verdict } = found;
   if (path === undefined) return verdict;
   const witness = withoutIdling(path);
   const exact = witness.path.some(isApproximate)
@@ -65,7 +67,12 @@ function confirm(
     : undefined;
   const shown = exact ?? replayed(check, verdict.name, witness);
   if (shown === undefined)
-    return { ...verdict, verdict: 'unknown', reason: 'not replayed', calls: callsOf(witness) };
+    return {
+      ...verdict,
+      verdict: 'unknown',
+      reason: 'not replayed',
+      calls: callsOf(check.model, witness),
+    };
   const isList = check.options.counterexamples > 1 && verdict.verdict === 'violated';
   const more = others.flatMap((other) => replayed(check, verdict.name, other) ?? []);
   const counterexamples = [shown, ...more].map(({ counterexample }) => counterexample);
@@ -91,7 +98,11 @@ function withoutIdling(witness: Witness<PathStep>): Witness<PathStep> {
 function replayed({ config, model, copies }: CallCheck, name: string, witness: Witness<PathStep>) {
   const { instance } = config;
   const scope = { ...config.scope, copies };
-  const property = instance.properties.find((candidate) => candidate.name === name) as Property;
+  const own = model.properties.find((candidate) => candidate.name === name) as Property;
+  // The replay evaluates only a property that a finite execution decides.
+  const property = isSafety(own.kind)
+    ? (instance.properties.find((candidate) => candidate.name === name) as Property)
+    : own;
   const replay = replayPath({ instance, scope, model }, property, witness.path);
   if (replay === undefined) return undefined;
   const settings = { scope, reduced: false, tickMs: undefined, before: [] };
@@ -99,16 +110,21 @@ function replayed({ config, model, copies }: CallCheck, name: string, witness: W
   const standsStill = witness.loopsFrom === witness.path.length;
   const path = { path: [replay.decisions], from: 0, ...(standsStill && { loopsFrom: 1 }) };
   const counterexample = toRunFile(instance, name, settings, path);
-  return { counterexample, ...(replay.isFaithful && { calls: callsOf(witness) }) };
+  return { counterexample, ...(replay.isFaithful && { calls: callsOf(model, witness) }) };
 }
 
-function callsOf({ path, loopsFrom }: Witness<PathStep>): NonNullable<CheckedProperty['calls']> {
-  return { steps: path.map(describeStep), ...(loopsFrom !== undefined && { loopsFrom }) };
+function callsOf(
+  { callers }: CallModel,
+  { path, loopsFrom }: Witness<PathStep>,
+): NonNullable<CheckedProperty['calls']> {
+  const steps = path.map(describeStep);
+  if (loopsFrom === undefined) return { steps };
+  return { steps: [...steps, ...describeWaits(callers, path, loopsFrom)], loopsFrom };
 }
 
 function resultOf(
   { config, options }: CallCheck,
-  { result, timeouts, growth }: SearchedCalls,
+  { result, timeouts, growth, mayWaitForever, assumptions }: SearchedCalls,
   properties: readonly CheckedProperty[],
 ): CallResult {
   const { instance, timing, scope, applicable } = config;
@@ -127,6 +143,8 @@ function resultOf(
     order: options.order,
     properties,
     timeouts,
+    mayWaitForever,
+    assumptions,
     ...(options.safetyOnly === true && { safetyOnly: true }),
     ...(growth !== undefined && describeGrowth(growth)),
     ...(hasLiveness && { fairness: fairnessDescription }),

@@ -1,4 +1,5 @@
 /** Advances sequential code by one event, for the machines of workflows and jobs. */
+import type { View } from '../../model/system/view.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import {
   type HistoryEvent,
@@ -37,6 +38,19 @@ export function advance(program: Program, before: Position, event?: HistoryEvent
     abandoned: without(before.pending, pending),
     outcome,
   };
+}
+
+/** Beyond this many steps a body is taken to loop forever, so that it is stuck before it reaches the stepper's limit. */
+const maxStepsOfProgress = 1500;
+
+/** The number of steps that each body has taken. A long loop makes progress although it changes no service. */
+export function stepsTaken({ all }: View): number {
+  let steps = 0;
+  for (const process of all) {
+    const { history } = Object(process.up && process.context) as Partial<Position>;
+    if (Array.isArray(history)) steps += Math.min(history.length, maxStepsOfProgress);
+  }
+  return steps;
 }
 
 /** The key of a step. An orchestrator finds the policies of a call by the last part of its key. */

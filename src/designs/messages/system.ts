@@ -17,6 +17,7 @@ import { liftProperty, type ProcessesByName } from '../view.ts';
 import { clientNode } from './client-node.ts';
 import { designDisplay } from './display.ts';
 import { jobNode } from './job-node.ts';
+import { stepsTaken } from './progress.ts';
 import { registry } from './registry.ts';
 import { designView, isSettled, outcomeObserver } from './view.ts';
 import { engineWorkflow } from './workflow-family.ts';
@@ -41,7 +42,7 @@ export function messageLevel(
     blocked: needsAllNodes,
     fairRestarts: true,
     // The keys of calls rise forever while a worker polls, which is no progress.
-    progress: toDesignView,
+    progress: (view) => [toDesignView(view), stepsTaken(view)],
     display: designDisplay(design),
     ...(description !== undefined && { description }),
     ...(scenarios && { scenarios }),

@@ -168,10 +168,10 @@ export function isEvaluatedInReplay(
 
 /**
  * Whether the file holds a complete run whose ending can be classified: a simulated run, or a stuck run found by
- * fuzzing, which names no property.
+ * fuzzing or by a check, which names no property.
  */
 function endsInQuiescence({ origin, property }: RunFile['header']): boolean {
-  return origin === 'run' || (origin === 'fuzz' && property === undefined);
+  return origin === 'run' || (origin !== 'explorer' && property === undefined);
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Decides whether a run that ends with pending work or goals is stuck, by continuing it fairly. */
 import type { Decision } from '../../model/relation/decision.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
+import type { Instance } from '../../model/system/instance.ts';
 import { keepsDelivered } from '../../model/system/network.ts';
 import type { Property, PropertyVerdict } from '../../model/system/property.ts';
 import type { State } from '../../model/system/state.ts';
@@ -79,19 +80,28 @@ export function judgeProgress(
   const waits = waitsOf(instance, state, goals.predicates(), result.sent);
   const final = classifyFinalState(instance, viewOf(instance, state));
   const ending =
-    goals.hasWork && final.outcome !== 'stuck' ? final : endingOf(continuation, final, waits);
+    goals.hasWork && final.outcome !== 'stuck'
+      ? final
+      : endingOf(instance, continuation, final, waits);
   const isExplained = goals.hasWork || options.ending.outcome !== 'blocked';
   return { ending: isExplained ? ending : options.ending, liveness, waits, ...evidence };
 }
 
-function endingOf({ end, untilMs }: Continuation, final: Ending, waits: readonly Wait[]): Ending {
+function endingOf(
+  { system }: Instance,
+  { end, untilMs }: Continuation,
+  final: Ending,
+  waits: readonly Wait[],
+): Ending {
   const declared = final.outcome === 'stuck' ? final.reason : undefined;
   const what = declared ?? describeWaits(waits);
   if (end === 'deadlock' || end === 'livelock') return { outcome: 'stuck', reason: what };
+  const advice =
+    system.progress === undefined
+      ? 'if that is no progress, declare its `progress`'
+      : 'if its work takes longer, give a later horizon';
   const why =
-    end === 'faults'
-      ? 'the faults have not ended'
-      : 'the system is still changing (if that is no progress, declare its `progress`)';
+    end === 'faults' ? 'the faults have not ended' : `the system is still changing (${advice})`;
   return { outcome: 'unknown', reason: `continued until ${untilMs} ms, ${why}; ${what}` };
 }
 

@@ -1,0 +1,112 @@
+/**
+ * Tests a `holds` of the call level with a few simulated runs. They share no table with the search, and they know the
+ * declared durations, which can exclude a success that fairness assumes.
+ */
+import type { CheckedProperty, CheckResult } from '../../checker/check-contract.ts';
+import { isSafety } from '../../checker/config.ts';
+import { apply, initialState } from '../../model/relation/relation.ts';
+import { viewOf } from '../../model/relation/state-view.ts';
+import type { Schedule } from '../../model/situation/faults.ts';
+import type { Instance } from '../../model/system/instance.ts';
+import type { Run } from '../../simulator/options.ts';
+import { runFileOf } from '../../simulator/replay/run-file.ts';
+import { simulate } from '../../simulator/run.ts';
+import type { Parts } from '../design.ts';
+import { TimeoutCounter } from '../messages/timeouts.ts';
+import { withRemark } from './setup.ts';
+import { stuck } from './stuck.ts';
+
+/** A run with pending work or goals is continued beyond this. */
+const horizonMs = 2000;
+
+const runsWithoutFaults = 3;
+
+/** When a process crashes, in each of the other runs. */
+const crashTimesMs = [5, 15, 40];
+
+/** No further run starts once the runs have taken this many steps, or one for each transition of a larger search. */
+const minSteps = 5000;
+
+export function crossChecked(instance: Instance, parts: Parts, result: CheckResult): CheckResult {
+  const { parameters } = instance;
+  const isProved = ({ name }: { name: string }) => result.properties.some((p) => p.name === name);
+  const system = { ...instance.system, properties: instance.system.properties.filter(isProved) };
+  const sample = { count: 0, steps: 0 };
+  let beyond: string | undefined;
+  for (const faults of schedules(instance, parts, result)) {
+    if (sample.steps >= Math.max(minSteps, result.generated)) break;
+    const run = simulate(system, {
+      seed: ++sample.count,
+      parameters,
+      faults,
+      horizonMs,
+      trace: 'decisions',
+    });
+    sample.steps += run.trace.length + (run.continuation?.steps ?? 0);
+    const found = violationOf(run, result.safetyOnly === true);
+    if (found === undefined) continue;
+    const excess =
+      faults.length === 0 && !isSafety(found.kind)
+        ? undefined
+        : excessOf(instance, parts, run, result.calls?.timeouts ?? Infinity);
+    if (excess === undefined) return refuted(result, found, run, sample);
+    beyond ??= `A simulated run beyond the bounds violates "${found.name}": ${excess}.`;
+  }
+  const checked = { ...result, randomWalks: sample };
+  return beyond === undefined ? checked : withRemark(checked, beyond);
+}
+
+function schedules({ nodes }: Instance, parts: Parts, { scope }: CheckResult): readonly Schedule[] {
+  const callers = nodes.filter(({ id }) => id !== 'client' && !Object.hasOwn(parts.services, id));
+  const crashes = (scope?.crashes === 0 || callers.length === 0 ? [] : crashTimesMs).map(
+    (atMs, index): Schedule => [
+      { fault: 'crash', node: callers[index % callers.length]?.id as string, atMs, forMs: 20 },
+    ],
+  );
+  return [...Array.from({ length: runsWithoutFaults }, () => []), ...crashes];
+}
+
+function violationOf({ properties, outcome }: Run, isSafetyOnly: boolean) {
+  const violated = properties.find(({ verdict }) => verdict === 'violated');
+  if (violated !== undefined || outcome !== 'stuck' || isSafetyOnly) return violated;
+  return { name: stuck, kind: 'eventually', verdict: 'violated', exercised: true } as const;
+}
+
+/** How the run exceeds the bounds before its last step, if it does. */
+function excessOf(instance: Instance, parts: Parts, { trace }: Run, timeouts: number) {
+  const counter = new TimeoutCounter(parts);
+  let { state } = initialState(instance);
+  for (const { decision } of trace) {
+    if (instance.system.constraint?.(viewOf(instance, state)) === false)
+      return 'it leaves the constraint';
+    const step = apply(instance, state, decision);
+    counter.take(decision, step.effects);
+    state = step.state;
+  }
+  return counter.count > timeouts
+    ? `to cover it, add --scope timeouts=${counter.count}`
+    : undefined;
+}
+
+function refuted(
+  result: CheckResult,
+  found: CheckedProperty,
+  run: Run,
+  sample: { readonly count: number; readonly steps: number },
+): CheckResult {
+  const others = result.properties.filter(({ name }) => name !== found.name);
+  const position = result.properties.findIndex(({ name }) => name === found.name);
+  const violated = { ...found, counterexample: runFileOf(run) };
+  const cause = isSafety(found.kind)
+    ? 'Either the design depends on something outside its state, or this is a bug in Counterpoint: please report it.'
+    : 'With the declared durations, what fairness assumes does not happen: look for work that outlasts its lease or timeout.';
+  return withRemark(
+    {
+      ...result,
+      verdict: 'violated',
+      properties: others.toSpliced(position < 0 ? others.length : position, 0, violated),
+      randomWalks: { ...sample, violated: found.name },
+    },
+    `The search found no violation, but a simulated run did. ${cause}`,
+  );
+}

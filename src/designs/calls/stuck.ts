@@ -1,0 +1,95 @@
+/**
+ * Looks for a workflow or job that waits forever, which `run` and `fuzz` report as stuck. This is the liveness property
+ * that each of them ends. A worker never ends, so an idle one violates nothing.
+ */
+import { check } from '../../checker/check.ts';
+import {
+  type CheckedProperty,
+  type CheckOptions,
+  type CheckResult,
+  withoutCheckpoint,
+} from '../../checker/check-contract.ts';
+import { sealRunFile } from '../../model/relation/run-checksum.ts';
+import type { RunFile } from '../../model/relation/trace.ts';
+import { eventually, worseVerdict } from '../../model/system/property.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import { replay } from '../../simulator/replay/replay.ts';
+import { fairnessDescription } from './fairness.ts';
+import { decideWithFewerFaultsFirst, violatedWithFewFaults } from './fewer-faults.ts';
+import type { CallModel, Visible } from './model.ts';
+import type { CallCheck, CallResult } from './verdicts.ts';
+
+export const stuck = 'stuck';
+
+/** Adds the verdict on waiting to a result of the call level, unless it holds. */
+export function withStuckCalls(given: CallCheck, result: CallResult): CallResult {
+  const { model, faults, options, config } = given;
+  if (!result.mayWaitForever || result.verdict === 'violated' || options.safetyOnly) return result;
+  const ends = eventually<unknown>(stuck, (visible) =>
+    (visible as Visible).outcomes.every(
+      (outcome, at) => outcome !== undefined || model.callers[at]?.kind === 'worker',
+    ),
+  );
+  const { constraint } = model;
+  const ofOutcomes: CallModel = {
+    ...model,
+    properties: [ends],
+    view: (visible) => visible,
+    constraint: constraint && ((visible) => constraint(model.view(visible as Visible))),
+  };
+  const check = { ...given, model: ofOutcomes, faults: { ...faults, timeouts: result.timeouts } };
+  const { system } = config.instance;
+  if (!result.complete) return withWaiting(system, result, violatedWithFewFaults(check, [ends])[0]);
+  const { properties, assumptions = [] } = decideWithFewerFaultsFirst(check, [ends]);
+  return {
+    ...withWaiting(system, result, properties[0]),
+    fairness: fairnessDescription,
+    assumptions: [...new Set([...(result.assumptions ?? []), ...assumptions])],
+  };
+}
+
+/** The same for a result of the message level. A node that is down excuses waiting there, so no fault is allowed. */
+export function withStuckMessages(system: AnySystem, options: CheckOptions, result: CheckResult) {
+  const { settled } = system;
+  const { safetyOnly, after, operations, workload } = options;
+  if (result.verdict !== 'holds' || settled === undefined || safetyOnly) return result;
+  if ((after ?? operations ?? workload) !== undefined) return result;
+  const { properties: _, ...others } = withoutCheckpoint(options);
+  const scope = { ...options.scope, crashes: 0, partitions: 0, loss: false };
+  const { properties } = check(
+    { ...system, properties: [eventually(stuck, settled)] },
+    { ...others, scope, symmetry: false, randomWalks: false },
+  );
+  return withWaiting(system, result, properties[0]);
+}
+
+/** An execution that a bound cuts off, or whose timers are held back, has not been shown to wait. */
+function withWaiting<R extends Pick<CheckResult, 'verdict' | 'properties'>>(
+  system: AnySystem,
+  result: R,
+  found: CheckedProperty | undefined,
+): R {
+  if (found === undefined || found.verdict === 'holds') return result;
+  if (found.reason === 'bounds' || found.reason === 'late timers') return result;
+  const { counterexample: file, counterexamples: _, ...verdict } = found;
+  const property = {
+    ...verdict,
+    ...(file && { counterexample: asStuck(system, file as RunFile) }),
+  };
+  return {
+    ...result,
+    verdict: worseVerdict(result.verdict, found.verdict),
+    properties: [...result.properties, property],
+  };
+}
+
+/** The file of a stuck run names no property, since the system has none for it. */
+function asStuck(system: AnySystem, file: RunFile): RunFile {
+  const { property: _, loopsFrom: __, ...header } = file.header;
+  const reason = 'a workflow or job waits forever';
+  return sealRunFile(
+    { ...file, header, footer: { state: file.footer.state } },
+    { system: system.name, verdict: 'violated', violated: [], outcome: 'stuck', reason },
+    replay(system, file).end,
+  );
+}
