@@ -11,6 +11,9 @@ import { addModuleInputs, moduleHash } from './module-files.ts';
 import { isModule, typeScriptExtensions } from './specifier.ts';
 import { importTypeScript } from './typescript.ts';
 
+/** With this condition, which threads inherit, even a JavaScript module gets TypeScript when it imports `counterpoint`. */
+const importsSources = process.execArgv.includes('--conditions=counterpoint-source');
+
 /** The exports of the user's module, and its hash. */
 export async function loadExports(
   specifier: string,
@@ -36,7 +39,7 @@ export async function loadModule(path: string, typed: string, hash: string): Pro
   addModuleInputs(path, typed);
   try {
     return await recordLoadedFiles(`${url} ${hash}`, () =>
-      typeScriptExtensions.includes(extname(path))
+      typeScriptExtensions.includes(extname(path)) || importsSources
         ? importTypeScript(url, `v=${hash.slice(0, 8)}`)
         : (import(`${url}?${hash.slice(0, 8)}`) as Promise<unknown>),
     );
