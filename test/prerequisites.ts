@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findBinaries } from '../src/real-services/postgres/server.ts';
+import { findBinary } from '../src/real-services/redis/server.ts';
 import { hasSharedFolder, sharedFolder } from './shared-folder.ts';
 
 export const chromiumPath = '/usr/bin/chromium';
@@ -33,6 +34,7 @@ const probes = {
   postgres: () => findBinaries() !== undefined,
   prometheus: () => succeeds('prometheus', '--version'),
   promtool: () => succeeds('promtool', '--version'),
+  redis: () => findBinary() !== undefined,
   // Spin generates a verifier in C.
   spin: () => succeeds('spin', '-V') && succeeds('gcc', '--version'),
   temporal: () =>

@@ -18,6 +18,7 @@ const threadEntries = {
   study: 'cli/threads/study-worker.js',
   program: 'real-services/program/worker.js',
   postgres: 'real-services/postgres/worker.js',
+  redis: 'real-services/redis/worker.js',
 };
 
 /** A program that imports the sources, such as a benchmark, has not updated `dist` yet. */

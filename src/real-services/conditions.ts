@@ -5,6 +5,7 @@ import { markReadOnly, toBoolean, validateSynchronous } from '../model/data/user
 import type { Observer } from '../model/system/system.ts';
 import type { ConditionQuery } from './postgres/queries.ts';
 import { splitStatements } from './postgres/sql-text.ts';
+import type { KeyQuery } from './redis/queries.ts';
 
 /** How an operation of a client has ended: with what its function returned, or with the message of what it threw. */
 export interface OperationResult {
@@ -23,15 +24,20 @@ export type Row = Readonly<Record<string, any>>;
 
 /**
  * A condition is an SQL query for offending rows, or a predicate, or a query with a predicate over its rows. With
- * several databases, a query names its own.
+ * several databases, a query names its own. A pattern of Redis `keys` can take the place of the query, and then each key
+ * is a row, or stand beside it.
  */
 export type Condition<V> =
   | string
   | ((view: V) => boolean)
   | {
-      readonly sql: string;
+      readonly sql?: string;
       readonly database?: string;
-      readonly holds?: (rows: readonly Row[], view: V) => boolean;
+      readonly keys?: string;
+      /** The node of the keys, if there are several. */
+      readonly redis?: string;
+      /** `view.keys` has the value of each key that matches. */
+      readonly holds?: (rows: readonly Row[], view: V & { readonly keys: Row }) => boolean;
     };
 
 export interface Observed {
@@ -96,6 +102,8 @@ export function observerOf(keepsResults: boolean): Observer<Observed> {
 export interface ResolvedCondition<V> {
   readonly name: string;
   readonly query?: ConditionQuery & { readonly database: string | undefined };
+  /** Beside a `query`, it has another name than the condition. */
+  readonly keyQuery?: KeyQuery & { readonly node: string | undefined };
   readonly readsView: boolean;
   /** True if it holds, or has not been evaluated. */
   holds(observed: Observed, view: () => V): boolean;
@@ -108,26 +116,50 @@ export function resolveCondition<V>(name: string, condition: Condition<V>): Reso
     return { name, readsView: true, holds: (_, view) => toBoolean(condition(view()), label) };
   }
   const options = typeof condition === 'string' ? { sql: condition } : condition;
-  validateOptions(label, options, { sql: true, database: true, holds: true });
-  const { sql, database, holds } = options as Exclude<
+  validateOptions(label, options, {
+    sql: true,
+    database: true,
+    keys: true,
+    redis: true,
+    holds: true,
+  });
+  const { sql, database, keys, redis, holds } = options as Exclude<
     Condition<V>,
     string | ((view: V) => boolean)
   >;
+  const hasSql = keys === undefined || sql !== undefined;
   const statements = typeof sql === 'string' ? splitStatements(sql) : [];
-  if (statements.length !== 1 || !/^(select|with|table|values|\()$/.test(statements[0]?.verb ?? ''))
-    throw new UserError(
-      `${label} is ${formatValue(sql)}; it must be one query for the offending rows, such as "select id from orders where total < 0"`,
-      'real-service-failed',
+  const isQuery =
+    statements.length === 1 && /^(select|with|table|values|\()$/.test(statements[0]?.verb ?? '');
+  const reject = (problem: string) => new UserError(`${label} ${problem}`, 'real-service-failed');
+  if (hasSql && !isQuery)
+    throw reject(
+      `is ${formatValue(sql)}; it must be one query for the offending rows, such as "select id from orders where total < 0"`,
     );
+  if (keys !== undefined && (typeof keys !== 'string' || keys === ''))
+    throw reject(`has ${formatValue(keys)} as keys; it must be a pattern, such as "lock:*"`);
+  if (keys !== undefined && hasSql && holds === undefined)
+    throw reject('has sql and keys, so it needs holds: (rows, { keys }) => ... to compare them');
+  if (!hasSql && database !== undefined)
+    throw reject(`has a database but no sql; name the node of its keys with redis: '${database}'`);
+  if (keys === undefined && redis !== undefined)
+    throw reject('names a Redis node but no keys; add a pattern, such as keys: "lock:*"');
   if (holds !== undefined) validateSynchronous(holds, `${label}: holds`);
+  const needsAllRows = holds !== undefined;
+  const keysName = hasSql ? `${name} (keys)` : name;
   return {
     name,
-    query: { name, sql, database, needsAllRows: holds !== undefined },
-    readsView: holds !== undefined,
+    ...(sql !== undefined && { query: { name, sql, database, needsAllRows } }),
+    ...(keys && { keyQuery: { name: keysName, pattern: keys, node: redis, needsAllRows } }),
+    readsView: needsAllRows,
     holds(observed, view) {
-      if (!Object.hasOwn(observed.rows, name)) return true;
-      const rows = observed.rows[name] as readonly Row[];
-      return holds === undefined ? rows.length === 0 : toBoolean(holds(rows, view()), label);
+      const rowsOf = (query: string) =>
+        Object.hasOwn(observed.rows, query) ? observed.rows[query] : undefined;
+      const [rows, keyRows] = [rowsOf(name), keys === undefined ? [] : rowsOf(keysName)];
+      if (rows === undefined || keyRows === undefined) return true;
+      if (holds === undefined) return rows.length === 0;
+      const values = Object.fromEntries(keyRows.map(({ key, value }) => [key, value]));
+      return toBoolean(holds(rows, { ...view(), keys: values }), label);
     },
   };
 }
@@ -137,21 +169,57 @@ export function queriesByDatabase<V>(
   conditions: readonly ResolvedCondition<V>[],
   databases: readonly string[],
 ): ReadonlyMap<string, readonly ConditionQuery[]> {
-  const queries = new Map(databases.map((database) => [database, [] as ConditionQuery[]]));
-  for (const { name, query } of conditions) {
-    if (query === undefined) continue;
-    const { database = databases.length === 1 ? databases[0] : undefined, ...rest } = query;
-    const list = queries.get(database ?? '');
+  const queries = conditions.flatMap(({ name, query }) => {
+    if (query === undefined) return [];
+    const { database, ...rest } = query;
+    return [{ name, node: database, query: rest }];
+  });
+  return byNode(queries, databases, {
+    missing: 'is SQL, but no node is a database; add one with postgres()',
+    noun: 'database',
+    example: `{ database: '${databases[0]}', sql: ... }`,
+  });
+}
+
+/** The patterns of keys of each Redis node. */
+export function keyQueriesByNode<V>(
+  conditions: readonly ResolvedCondition<V>[],
+  nodes: readonly string[],
+): ReadonlyMap<string, readonly KeyQuery[]> {
+  const queries = conditions.flatMap(({ name, keyQuery }) => {
+    if (keyQuery === undefined) return [];
+    const { node, ...query } = keyQuery;
+    return [{ name, node, query }];
+  });
+  return byNode(queries, nodes, {
+    missing: 'reads keys, but no node is a Redis server; add one with redis()',
+    noun: 'Redis node',
+    example: `{ redis: '${nodes[0]}', keys: ... }`,
+  });
+}
+
+function byNode<Q>(
+  queries: readonly {
+    readonly name: string;
+    readonly node: string | undefined;
+    readonly query: Q;
+  }[],
+  nodes: readonly string[],
+  { missing, noun, example }: Readonly<Record<'missing' | 'noun' | 'example', string>>,
+): ReadonlyMap<string, readonly Q[]> {
+  const lists = new Map(nodes.map((node) => [node, [] as Q[]]));
+  for (const { name, node = nodes.length === 1 ? nodes[0] : undefined, query } of queries) {
+    const list = lists.get(node ?? '');
     if (list === undefined)
       throw new UserError(
-        databases.length === 0
-          ? `the condition "${name}" is SQL, but no node is a database; add one with postgres()`
-          : database === undefined
-            ? `the condition "${name}" must name its database, as in { database: '${databases[0]}', sql: ... }`
-            : `the condition "${name}" names the database "${database}"${suggestion(database, databases)}`,
+        nodes.length === 0
+          ? `the condition "${name}" ${missing}`
+          : node === undefined
+            ? `the condition "${name}" must name its ${noun}, as in ${example}`
+            : `the condition "${name}" names the ${noun} "${node}"${suggestion(node, nodes)}`,
         'real-service-failed',
       );
-    list.push(rest);
+    list.push(query);
   }
-  return queries;
+  return lists;
 }

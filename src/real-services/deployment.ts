@@ -6,7 +6,7 @@ import { suggestion, UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import { defineNode, type Node, type Process } from '../model/machine/process.ts';
 import type { Nodes, View } from '../model/system/view.ts';
-import { queriesByDatabase, type ResolvedCondition } from './conditions.ts';
+import { keyQueriesByNode, queriesByDatabase, type ResolvedCondition } from './conditions.ts';
 import { executorOf } from './node/executor.ts';
 import { type RealNode, realProcess } from './node/machine.ts';
 import type { NodeDeclaration } from './nodes.ts';
@@ -14,6 +14,7 @@ import type { DatabaseSettings } from './postgres/lockstep.ts';
 import type { DatabaseDefinition } from './postgres/worker.ts';
 import type { ProgramSettings } from './program/incarnation.ts';
 import type { ProgramDefinition } from './program/worker.ts';
+import type { RedisSettings } from './redis/lockstep.ts';
 
 export interface Deployment {
   readonly nodes: Nodes;
@@ -25,9 +26,10 @@ export interface Deployment {
 const workers = {
   program: threadEntry('program'),
   postgres: threadEntry('postgres'),
+  redis: threadEntry('redis'),
 };
 
-const kinds = ['program', 'client', 'postgres', 'gateway'];
+const kinds = ['program', 'client', 'postgres', 'redis', 'gateway'];
 
 export function deploy<V>(
   declarations: Readonly<Record<string, NodeDeclaration>>,
@@ -38,6 +40,10 @@ export function deploy<V>(
   for (const [name, declaration] of entries) validateNode(name, declaration, names);
   const databases = names.filter((name) => declarations[name]?.kind === 'postgres');
   const queries = queriesByDatabase(conditions, databases);
+  const keyQueries = keyQueriesByNode(
+    conditions,
+    names.filter((name) => declarations[name]?.kind === 'redis'),
+  );
   const services = entries.flatMap(([name, node]) =>
     node.kind === 'gateway' ? [[name, node.service] as const] : [],
   );
@@ -56,11 +62,16 @@ export function deploy<V>(
     ]),
   );
   const real = entries.map(([name, node]): RealNode => {
-    const common = { name, kind: node.kind, addresses };
+    const common = { name, kind: node.kind as RealNode['kind'], addresses };
     if (node.kind === 'postgres') {
       const definition: DatabaseDefinition = { node: name, schema: node.schema };
       const settings: DatabaseSettings = { queries: queries.get(name) ?? [] };
       return { ...common, executor: executorOf(workers.postgres, definition), settings };
+    }
+    if (node.kind === 'redis') {
+      const { persistence } = node;
+      const settings: RedisSettings = { persistence, queries: keyQueries.get(name) ?? [] };
+      return { ...common, executor: executorOf(workers.redis, { node: name }), settings };
     }
     const base: ProgramSettings = { node: name, env: {}, hosts, databases };
     if (node.kind === 'gateway') {
@@ -95,10 +106,10 @@ export function deploy<V>(
 function validateNode(name: string, node: NodeDeclaration, names: readonly string[]): void {
   if (!kinds.includes(node?.kind))
     throw new UserError(
-      `the node ${name} is ${formatValue(node)}; it must be the result of program, client, postgres or httpService`,
+      `the node ${name} is ${formatValue(node)}; it must be the result of program, client, postgres, redis or httpService`,
       'real-service-failed',
     );
-  if (node.kind === 'postgres' || node.kind === 'gateway') return;
+  if (node.kind !== 'program' && node.kind !== 'client') return;
   for (const [host, target] of Object.entries(node.hosts ?? {}))
     if (!names.includes(target))
       throw new UserError(

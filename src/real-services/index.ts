@@ -1,6 +1,6 @@
 /**
- * Real services: `counterpoint/real-services`. Unchanged Node programs and a real PostgreSQL server run as nodes of the
- * simulator. Read `system.ts` first. `node` makes either of them a process, and `program` and `postgres` host them.
+ * Real services: `counterpoint/real-services`. Unchanged Node programs and real PostgreSQL and Redis servers run as nodes of
+ * the simulator. Read `system.ts` first. `node` makes each of them a process, and `program`, `postgres` and `redis` host them.
  */
 export type { Condition, OperationResult, Row } from './conditions.ts';
 export {
@@ -10,5 +10,7 @@ export {
   type ProgramOptions,
   postgres,
   program,
+  type RedisOptions,
+  redis,
 } from './nodes.ts';
 export { defineRealServices, type RealServicesOptions, type RealServicesView } from './system.ts';

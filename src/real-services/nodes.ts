@@ -22,6 +22,15 @@ export interface ClientOptions extends Pick<ProgramOptions, 'env' | 'hosts'> {
   readonly operations: readonly Omit<ClientOperation, 'call'>[];
 }
 
+/** The options of {@link redis}. */
+export interface RedisOptions {
+  /**
+   * What a crash keeps. With `'none'`, the default, it loses every key. The others are an append-only file with that
+   * `appendfsync`: `'everysec'` loses the writes of up to a second, and `'always'` no write that was acknowledged.
+   */
+  readonly persistence?: 'none' | 'everysec' | 'always';
+}
+
 export interface ProgramNode extends ProgramOptions {
   readonly kind: 'program' | 'client';
   readonly entry: string;
@@ -33,13 +42,17 @@ export interface PostgresNode {
   readonly schema: readonly SchemaSource[];
 }
 
+export interface RedisNode extends Required<RedisOptions> {
+  readonly kind: 'redis';
+}
+
 export interface ModelNode<S = unknown> {
   readonly kind: 'gateway';
   readonly service: Service<S>;
   readonly routes: Readonly<Record<string, string>>;
 }
 
-export type NodeDeclaration = ProgramNode | PostgresNode | ModelNode;
+export type NodeDeclaration = ProgramNode | PostgresNode | RedisNode | ModelNode;
 
 /**
  * A node that runs an unchanged Node program. Other nodes reach it by its name, on any port on which it listens.
@@ -88,6 +101,22 @@ export function postgres(...schema: readonly (string | URL)[]): PostgresNode {
       ? { sql: source }
       : { path: pathOf(source as URL, 'postgres: the schema') };
   return { kind: 'postgres', schema: schema.map(sourceOf) };
+}
+
+/**
+ * A node that runs a private Redis or Valkey server. It accepts any port, user and password.
+ *
+ *     queue: redis({ persistence: 'always' })
+ */
+export function redis(options: RedisOptions = {}): RedisNode {
+  validateOptions('redis', options, { persistence: true });
+  const { persistence = 'none' } = options;
+  if (!['none', 'everysec', 'always'].includes(persistence))
+    throw new UserError(
+      `redis: persistence is ${formatValue(persistence)}; it must be 'none', 'everysec' or 'always'`,
+      'real-service-failed',
+    );
+  return { kind: 'redis', persistence };
 }
 
 /**

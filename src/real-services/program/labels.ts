@@ -1,6 +1,7 @@
 /** Names a segment after what it carries, so that metrics and crash points speak of requests and statements. */
+import { nameOf, sessionCommands } from '../redis/commands.ts';
 
-/** The label of bytes that are neither SQL nor the start of an HTTP message. */
+/** The label of bytes that are neither SQL nor the start of a Redis command or an HTTP message. */
 export const dataLabel = 'data';
 
 export function labelOf(data: string, isToDatabase: boolean): string {
@@ -8,6 +9,9 @@ export function labelOf(data: string, isToDatabase: boolean): string {
     const verb = /^(?:Q.{4}|P.{4}[^\0]*\0)[\s(]*([a-z]+)/is.exec(data)?.[1];
     return `SQL ${verb?.toLowerCase() ?? (/^[PBQ]/.test(data) ? 'statement' : 'session')}`;
   }
+  const words = /^\*\d+\r\n\$\d+\r\n(\w+)\r\n(?:\$\d+\r\n(\w+)\r\n)?/.exec(data)?.slice(1);
+  if (words !== undefined)
+    return `Redis ${sessionCommands.includes(nameOf(words)) ? 'session' : nameOf(words)}`;
   // The rest of a path often has ids, which would give every request its own name.
   const [, method, path, status] =
     /^(?:([A-Z]+) (\/(?:(?:api|v\d+)\/)*[a-z_-]*)\S* HTTP\/1|HTTP\/1\.\d (\d{3}))/.exec(data) ?? [];

@@ -90,7 +90,9 @@ function connect(this: Socket, ...args: unknown[]): Socket {
   const isLocalAndClosed = peer === node && !owner.listeners.has(Number(port));
   if (peer === undefined || isLocalAndClosed)
     throw unsupported(
-      `a connection to ${name}:${port}, which is no node (map it to one with "hosts")`,
+      Number(port) === 6379
+        ? `a connection to ${name}:${port}, which is no node (add one with redis(), and map the address to it with "hosts")`
+        : `a connection to ${name}:${port}, which is no node (map it to one with "hosts")`,
     );
   if (listener) this.once('connect', listener);
   this.connecting = true;

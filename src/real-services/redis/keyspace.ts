@@ -1,0 +1,157 @@
+/** The data of a Redis node: which keys change, when they expire in virtual time, and the reset before each run. */
+import { epochMs } from '../node/protocol.ts';
+import { Connection } from './connection.ts';
+import { type Command, isError, itemsOf, type Reply, textOf } from './resp.ts';
+import { type Server, startServer } from './server.ts';
+import { expiryOffsetMs } from './shim.ts';
+
+/** Hashes and sorted sets stay lists, whose order is the same in every process. */
+const serverSettings = Object.fromEntries(
+  ['hash', 'zset'].flatMap((type) =>
+    ['entries', 'value'].map((limit) => [`${type}-max-listpack-${limit}`, '1000000000']),
+  ),
+);
+
+/** A script that runs `body` in each database that has keys, and returns the `rows` that it adds. */
+export const inEachDatabase = (body: string): string => `local rows = {}
+  for db = 0, 15 do
+    redis.call('SELECT', db)
+    if redis.call('DBSIZE') > 0 then ${body} end
+  end
+  return rows`;
+
+const readExpiries = inEachDatabase(`for _, key in ipairs(ARGV) do
+  local at = redis.call('PEXPIRETIME', key)
+  if at >= 0 then rows[#rows + 1] = { db, key, at } end
+end`);
+
+const dumpKeys = inEachDatabase(`for _, key in ipairs(redis.call('KEYS', '*')) do
+  rows[#rows + 1] = { db, key, math.max(0, redis.call('PEXPIRETIME', key)), redis.call('DUMP', key) }
+end`);
+
+export interface Expiry {
+  readonly database: string;
+  readonly key: string;
+  /** The first time on the node's clock at which the key is gone: Redis keeps it through its last millisecond. */
+  readonly dueAt: number;
+  /** How long it had to live when it got this expiry. */
+  readonly ms: number;
+}
+
+export interface Changes {
+  readonly keys: readonly string[];
+  /** Also true if no key is named, as after FLUSHALL or XACK. */
+  readonly hasChanged: boolean;
+}
+
+export class Keyspace {
+  readonly server: Server;
+  /** The connection for the simulator's own commands. */
+  readonly control: Connection;
+  /** Is told of every changed key. Unlike keyspace notifications, programs cannot see that. */
+  readonly #tracker: Connection;
+  /** By key, with an element for each database in which the key expires. */
+  readonly #expiries = new Map<string, Expiry[]>();
+  #initial: (readonly string[])[] = [];
+  #changeCount = '';
+
+  private constructor(server: Server, control: Connection, tracker: Connection) {
+    this.server = server;
+    this.control = control;
+    this.#tracker = tracker;
+  }
+
+  static async create(): Promise<Keyspace> {
+    const server = await startServer(serverSettings);
+    const [control, tracker] = [await Connection.open(server), await Connection.open(server)];
+    await tracker.call('HELLO', '3');
+    await tracker.call('CLIENT', 'TRACKING', 'ON', 'BCAST');
+    return new Keyspace(server, control, tracker);
+  }
+
+  get expiries(): Expiry[] {
+    return [...this.#expiries.values()].flat();
+  }
+
+  /** Makes the present keys those that `reset` restores. */
+  async keep(): Promise<void> {
+    this.#initial = rowsOf(await this.control.call('EVAL', dumpKeys, '0'));
+  }
+
+  reset(): Promise<void> {
+    this.#expiries.clear();
+    return this.#run([
+      ['FLUSHALL', 'SYNC'],
+      ...this.#initial.flatMap(([database = '', key = '', at = '', value = '']) => [
+        ['SELECT', database],
+        ['RESTORE', key, at, value, 'ABSTTL'],
+      ]),
+    ]);
+  }
+
+  /** As a restart does. The programs' settings are lost in any case. */
+  async restart(losesData: boolean, now: number): Promise<void> {
+    await this.#run([notifyOf(''), ...(losesData ? [['FLUSHALL', 'SYNC']] : [])]);
+    await this.changes(now);
+  }
+
+  /** What has changed since the last call. */
+  async changes(now: number): Promise<Changes> {
+    const replies = await this.#tracker.exchange([['INFO', 'persistence']]);
+    const changeCount = /rdb_changes_since_last_save:\d+/.exec(replies.map(textOf).join())?.[0];
+    const invalidated = replies.filter(({ type }) => type === '>').map((push) => itemsOf(push)[1]);
+    const keys = [...new Set(invalidated.flatMap(itemsOf).map(textOf))].sort();
+    const isFlushed = invalidated.some((reply) => reply?.type === '_');
+    const hasChanged = invalidated.length > 0 || changeCount !== this.#changeCount;
+    this.#changeCount = changeCount ?? '';
+    await this.#readExpiries(
+      isFlushed ? [...new Set([...keys, ...this.#expiries.keys()])] : keys,
+      now,
+    );
+    return { keys, hasChanged };
+  }
+
+  /** Deletes the keys that are due, oldest first, and notifies subscribers as the server would. */
+  async expire(now: number): Promise<readonly Expiry[]> {
+    const due = this.expiries
+      .filter(({ dueAt }) => dueAt <= now)
+      .sort((a, b) => a.dueAt - b.dueAt || (a.key < b.key ? -1 : Number(a.key > b.key)));
+    if (due.length === 0) return due;
+    const flags = textOf(itemsOf(await this.control.call('CONFIG', 'GET', notifySetting))[1]);
+    const notifies = (flag: string): boolean => /[xA]/.test(flags) && flags.includes(flag);
+    await this.#run([
+      notifyOf(''),
+      ...due.flatMap(({ database, key }) => [
+        ['SELECT', database],
+        ['DEL', key],
+        ...(notifies('K') ? [['PUBLISH', `__keyspace@${database}__:${key}`, 'expired']] : []),
+        ...(notifies('E') ? [['PUBLISH', `__keyevent@${database}__:expired`, key]] : []),
+      ]),
+      notifyOf(flags),
+    ]);
+    return due;
+  }
+
+  async #readExpiries(keys: readonly string[], now: number): Promise<void> {
+    if (keys.length === 0) return;
+    const rows = rowsOf(await this.control.call('EVAL', readExpiries, '0', ...keys));
+    const found = rows.map(([database = '', key = '', at]): Expiry => {
+      const dueAt = Number(at) - expiryOffsetMs - epochMs + 1;
+      const known = this.#expiries.get(key)?.find((expiry) => expiry.dueAt === dueAt);
+      return { database, key, dueAt, ms: known?.ms ?? dueAt - 1 - Math.floor(now) };
+    });
+    for (const key of keys) this.#expiries.delete(key);
+    for (const expiry of found)
+      this.#expiries.set(expiry.key, [...(this.#expiries.get(expiry.key) ?? []), expiry]);
+  }
+
+  async #run(commands: readonly Command[]): Promise<void> {
+    const failure = (await this.control.exchange(commands)).find(isError);
+    if (failure !== undefined) throw new Error(`invariant broken: Redis says ${failure.value}`);
+  }
+}
+
+const notifySetting = 'notify-keyspace-events';
+const notifyOf = (flags: string): Command => ['CONFIG', 'SET', notifySetting, flags];
+
+const rowsOf = (reply: Reply): string[][] => itemsOf(reply).map((row) => itemsOf(row).map(textOf));

@@ -1,0 +1,209 @@
+/**
+ * The Lua code that stands between a script and the server. It gives commands the virtual time and the seed, and sorts what
+ * the server lists in the order of a hash table, which differs in each process. A command of a client that needs this runs
+ * as a script too, so there is one implementation.
+ */
+import { epochMs } from '../node/protocol.ts';
+import { commandGroups, dataCommands } from './commands.ts';
+
+/**
+ * An expiry is stored this much later than its virtual time, so that the server never reaches it. The programs' clock
+ * cannot be moved instead: BullMQ's scores lose their precision after 2039.
+ */
+export const expiryOffsetMs = 4e12;
+
+/** Starts the error of a script that has used what is not simulated. */
+export const unsupportedPrefix = 'NOTSIMULATED ';
+
+const expiry = `
+local function deadline(amount, unitMs, isRelative) return amount * unitMs + (isRelative and now or 0) end
+local units = { ex = 1000, px = 1, exat = 1000, pxat = 1 }
+
+-- Turns EX, PX and EXAT into PXAT. The server rejects what is left as it is.
+local function withExpiry(first) return function(call, a)
+  local at
+  for i = first, #a - 1 do
+    local option, amount = lower(a[i]), whole(a[i + 1])
+    if units[option] and amount and amount > 0 and not at then
+      at = deadline(amount, units[option], #option == 2)
+      a[i], a[i + 1] = 'PXAT', digits(at + offset)
+    end
+  end
+  local reply = call(unpack(a))
+  if at and at < now and real.pcall('PEXPIRETIME', a[2]) == at + offset then real.call('DEL', a[2]) end
+  return reply
+end end
+handlers.set, handlers.getex = withExpiry(4), withExpiry(3)
+
+for prefix, unitMs in pairs({ [''] = 1000, p = 1 }) do
+  handlers[prefix .. 'setex'] = function(call, a)
+    local amount = whole(a[3])
+    if #a ~= 4 or not amount or amount <= 0 then return call(unpack(a)) end
+    return call('SET', a[2], a[4], 'PXAT', digits(deadline(amount, unitMs, true) + offset))
+  end
+  for suffix, isRelative in pairs({ [''] = true, at = false }) do
+    handlers[prefix .. 'expire' .. suffix] = function(call, a)
+      if whole(a[3]) then
+        local at = deadline(whole(a[3]), unitMs, isRelative)
+        a[1], a[3] = 'PEXPIREAT', at <= now and '1' or digits(at + offset)
+      end
+      return call(unpack(a))
+    end
+  end
+  for name, since in pairs({ ttl = now, expiretime = 0 }) do
+    handlers[prefix .. name] = function(call, a)
+      local at = call('PEXPIRETIME', unpack(a, 2))
+      if type(at) ~= 'number' or at < 0 then return at end
+      return math.floor((at - offset - since) / unitMs + 0.5)
+    end
+  end
+end
+
+function handlers.time() return { digits(math.floor(now / 1000)), digits(nowUs % 1e6) } end`;
+
+const order = `
+-- Redis lists a small set of integers in numeric order.
+local function sorted(list)
+  if isFailure(list) then return list end
+  local isNumeric = true
+  for _, item in ipairs(list) do isNumeric = isNumeric and whole(item) end
+  table.sort(list, function(a, b)
+    if isNumeric and tonumber(a) ~= tonumber(b) then return tonumber(a) < tonumber(b) end
+    return a < b
+  end)
+  return list
+end
+for _, name in ipairs({ 'keys', 'smembers', 'sinter', 'sunion', 'sdiff', 'pubsub channels', 'pubsub shardchannels' }) do
+  handlers[name] = function(call, a) return sorted(call(unpack(a))) end
+end
+
+-- A scan returns everything at once, as it may.
+for name, cursor in pairs({ scan = 2, sscan = 3 }) do
+  handlers[name] = function(call, a)
+    local items, isSeen = {}, {}
+    if whole(a[cursor]) then a[cursor] = '0' end
+    repeat
+      local page = call(unpack(a))
+      if isFailure(page) then return page end
+      for _, item in ipairs(page[2]) do
+        if not isSeen[item] then isSeen[item], items[#items + 1] = true, item end
+      end
+      a[cursor] = page[1]
+    until page[1] == '0'
+    return { '0', sorted(items) }
+  end
+end
+
+local function draw(list, count)
+  local drawn = {}
+  while #drawn < math.abs(count) and #list > 0 do
+    local index = math.random(#list)
+    drawn[#drawn + 1] = list[index]
+    if count > 0 then list[index] = list[#list]; list[#list] = nil end
+  end
+  return drawn
+end
+function handlers.randomkey() return draw(sorted(real.call('KEYS', '*')), 1)[1] or false end
+for name, removes in pairs({ spop = true, srandmember = false }) do
+  handlers[name] = function(call, a)
+    local count = whole(a[3] or 1)
+    if #a > 3 or not count or (removes and count < 0) then return call(unpack(a)) end
+    local members = sorted(call('SMEMBERS', a[2]))
+    if isFailure(members) then return members end
+    local drawn = draw(members, count)
+    for _, member in ipairs(removes and drawn or {}) do real.call('SREM', a[2], member) end
+    return a[3] and drawn or drawn[1] or false
+  end
+end
+
+local constantInfo = ' redis_version valkey_version server_name redis_mode server_mode loading async_loading role'
+  .. ' connected_slaves maxmemory maxmemory_policy cluster_enabled '
+function handlers.info(call, a)
+  local lines = {}
+  for line, field in string.gmatch(call(unpack(a)), '(([^:\\r\\n]+)[^\\r\\n]*)') do
+    if string.find(field, '^#') or string.find(constantInfo, ' ' .. field .. ' ', 1, true) then lines[#lines + 1] = line end
+  end
+  return table.concat(lines, '\\r\\n') .. '\\r\\n'
+end`;
+
+const streams = `
+function handlers.xadd(call, a)
+  local i = 3
+  while true do
+    local option = lower(a[i])
+    if option == 'maxlen' or option == 'minid' then i = i + ((a[i + 1] == '~' or a[i + 1] == '=') and 3 or 2)
+    elseif option == 'limit' then i = i + 2
+    elseif option == 'nomkstream' or option == 'keepref' or option == 'delref' or option == 'acked' then i = i + 1
+    else break end
+  end
+  if a[i] ~= '*' then return call(unpack(a)) end
+  a[i] = digits(now) .. '-*'
+  local reply = real.pcall(unpack(a))
+  if not isFailure(reply) then return reply end
+  -- As in Redis, the id follows a last one that is ahead of the clock.
+  local info = real.pcall('XINFO', 'STREAM', a[2])
+  for j = 1, #info, 2 do
+    if info[j] == 'last-generated-id' then a[i] = string.match(info[j + 1], '%d+') .. '-*' end
+  end
+  return call(unpack(a))
+end
+
+handlers['xinfo stream'] = function(call, a)
+  return #a > 3 and reject('the Redis command XINFO STREAM FULL') or call(unpack(a))
+end
+function handlers.xpending(call, a)
+  return #a > 3 and reject('the idle times of the Redis command XPENDING') or call(unpack(a))
+end
+for _, name in ipairs({ 'xclaim', 'xautoclaim' }) do
+  handlers[name] = function(call, a)
+    if (whole(a[5]) or 0) > 0 then reject('an idle time in the Redis command ' .. string.upper(name)) end
+    return call(unpack(a))
+  end
+end`;
+
+/** The client's last two arguments are the time in µs since the start of the run, and the seed. */
+const shim = `
+local real, handlers, rejected = redis, {}
+math.randomseed(tonumber(table.remove(ARGV)))
+local nowUs = ${epochMs * 1000} + tonumber(table.remove(ARGV))
+local now, offset = math.floor(nowUs / 1000), ${expiryOffsetMs}
+
+local function lower(word) return string.lower(tostring(word)) end
+local function digits(number) return string.format('%.0f', number) end
+local function isFailure(reply) return type(reply) == 'table' and reply.err ~= nil end
+local function whole(word)
+  if type(word) == 'number' then return word % 1 == 0 and word or nil end
+  return type(word) == 'string' and (word == '0' or string.find(word, '^-?[1-9]%d*$')) and tonumber(word) or nil
+end
+local function reject(facility)
+  rejected = rejected or { err = '${unsupportedPrefix}' .. facility .. ';' }
+  error(rejected)
+end
+${expiry}
+${order}
+${streams}
+
+local function dispatch(call, ...)
+  local first, second = ...
+  local name = lower(first)
+  if string.find(',${commandGroups.join()},', ',' .. name .. ',', 1, true) then name = name .. ' ' .. lower(second) end
+  if handlers[name] then return handlers[name](call, { ... }) end
+  if string.find(',${dataCommands.join()},', ',' .. name .. ',', 1, true) then return call(...) end
+  reject('the Redis command ' .. string.upper(name) .. ' in a script')
+end
+local api = setmetatable({
+  call = function(...) return dispatch(real.call, ...) end,
+  pcall = function(...) return dispatch(real.pcall, ...) end,
+  setresp = function(version) if version ~= 2 then reject('redis.setresp in a Redis script') end end,
+}, { __index = real })
+local function escape() reject('load, loadstring, getfenv or os.clock in a Redis script') end
+local globals = setmetatable({ redis = api, server = api }, { __index = _G })
+local result = script(api, api, globals, escape, escape, escape, { clock = escape })
+return rejected or result`;
+
+/** The script with the shim. It keeps its line numbers, and the line of its flags stays first. */
+export function shimmed(script: string): string {
+  const flags = /^#!.*\n/.exec(script)?.[0] ?? '';
+  const head = 'local function script(redis, server, _G, load, loadstring, getfenv, os, ...)';
+  return `${flags}${head} ${script.slice(flags.length)}\nend${shim}`;
+}

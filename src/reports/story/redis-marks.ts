@@ -1,0 +1,37 @@
+/** What a Redis node reports for traces, and how a command reads there. */
+
+/** A command, in the mark `redis`. One that blocks is reported again when it ends. Long values are cut. */
+export interface RedisMark {
+  readonly client: string;
+  readonly session: number;
+  /** In upper case, with its subcommand: `SET`, `XGROUP CREATE`. */
+  readonly command: string;
+  /** The words after the name. Those of a script start with the number of its keys. */
+  readonly arguments: readonly string[];
+  /** The opening comment or the code of a script. */
+  readonly script?: string;
+  /** The keys among the arguments. */
+  readonly keys: readonly string[];
+  /** The keys that were written. Those of a transaction are reported with its EXEC. */
+  readonly changed: readonly string[];
+  readonly result: string;
+  readonly isError?: boolean;
+  readonly isEmpty?: boolean;
+  readonly isWaiting?: boolean;
+  /** A part of the handshake of a client library. */
+  readonly isSetUp?: boolean;
+}
+
+/** The mark `expired`: a key has reached its expiry, `ms` after it got it. */
+export interface ExpiryMark {
+  readonly key: string;
+  readonly ms: number;
+}
+
+/** As in `redis-cli`. A script with a comment is named by it, and is followed by its values but not its keys. */
+export function commandText(mark: RedisMark): string {
+  const quoted = (word: string): string => (/^[^\s']+$/.test(word) ? word : `'${word}'`);
+  const { command, script } = mark;
+  const words = mark.arguments.slice(script === undefined ? 0 : 1).map(quoted);
+  return [script === undefined ? command : `script "${script}"`, ...words].join(' ');
+}
