@@ -27,7 +27,6 @@ import { stageSummary } from '../../src/cli/output/stages-output.ts';
 import { unhandledWarning } from '../../src/cli/output/unhandled.ts';
 import type { Lab, Rules } from '../../src/labs/index.ts';
 import { linkedRun } from '../../src/reports/page/run-link.ts';
-import { choosesBounds } from '../../src/verify/verify.ts';
 import { counterexampleOf, findingOf, rowsOf } from './findings.ts';
 import type { Exports } from './module.ts';
 import { type Finding, type Job, pairsOf, type Report, type Settings } from './protocol.ts';
@@ -134,7 +133,6 @@ function checkSystem(
     stages = [],
   } = verify(system, {
     ...given,
-    stages: choosesBounds(given),
     maxStates,
     stopAtGrowth: true,
     onProgress: ({ distinct }) => progress(() => `Checking: ${pluralize(distinct, 'state')}`),

@@ -81,7 +81,8 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
   readonly exactKeyOrder?: boolean;
   /**
    * After a `holds` verdict, take a few random walks in the same scope that share no cache with the search, and report
-   * any violation that they find. If key order was only sampled, take 5,000. Under timed timing, take only those. Default false; `verify` sets it.
+   * any violation that they find. If key order was only sampled, take 5,000. Under timed timing, take only those.
+   * At the call level of a design, they are simulated runs. Default false; `verify` sets it.
    */
   readonly randomWalks?: boolean;
   /**
@@ -179,6 +180,8 @@ export interface CheckResult {
    * Whether the `copies` limit on equal in-flight messages was reached, so a higher limit would cover more executions.
    */
   readonly merged: boolean;
+  /** @internal Present if `maxStates` has ended the search that would have tried a higher `copies` limit. */
+  readonly needsBudgetForCopies?: true;
   /** Whether dominated transitions were skipped, so that the counts are of the reduced graph. */
   readonly reduced: boolean;
   /** Present if only safety and reachability properties were checked. */

@@ -56,6 +56,7 @@ export function checkSystem(system: AnySystem, options: ValidatedOptions): Check
   const isLarge = baseline.distinct > smallCheckStates;
   if (isLarge && baseline.verdict === 'unknown') return baseline;
   let budget = Math.min(options.maxStates, copiesBudgetOf(baseline));
+  const isBudgetLow = budget < copiesBudgetOf(baseline);
   for (const copies of isLarge ? [2, 64] : [2, 3, 4, 16, 64]) {
     const scope = { ...options.scope, copies };
     const widened = checkWith({ ...options, scope, maxStates: budget });
@@ -69,7 +70,8 @@ export function checkSystem(system: AnySystem, options: ValidatedOptions): Check
     // In a large check, the searches for all copy limits share one state budget.
     if (isLarge) budget -= widened.distinct;
     // A higher copy limit never gives fewer states, so the next search would exceed the budget.
-    if (widened.distinct >= budget) return baseline;
+    if (widened.distinct >= budget)
+      return isBudgetLow ? { ...baseline, needsBudgetForCopies: true } : baseline;
   }
   // Even the highest copy limit was reached, as happens with a machine that retransmits forever.
   return baseline;
@@ -80,11 +82,6 @@ const smallCheckStates = 10_000;
 
 const copiesBudgetOf = ({ distinct }: CheckResult): number =>
   4 * Math.max(distinct, smallCheckStates);
-
-/** Whether a check with a larger budget than `maxStates` might have raised its copy limit further. */
-export function needsBudgetForCopies(result: CheckResult, maxStates: number): boolean {
-  return result.merged && result.scope?.loss !== true && copiesBudgetOf(result) > maxStates;
-}
 
 function haveSameVerdicts(baseline: CheckResult, widened: CheckResult): boolean {
   return baseline.properties.every(({ verdict }, index) => {

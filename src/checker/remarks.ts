@@ -8,9 +8,19 @@ import type { Moves } from './states/moves.ts';
 
 /** Something that a search never exercised, although its verdict may depend on it, or what the call level did. */
 export interface Remark {
-  readonly kind: 'unwritten-log' | 'unfired-timeout' | 'call-level';
+  readonly kind:
+    | 'unwritten-log'
+    | 'unfired-timeout'
+    | 'call-level'
+    | 'never-called'
+    | 'never-succeeds'
+    | 'never-completes'
+    | 'constant-data'
+    | 'missing-field';
   /** The processes whose logs or timers are meant. */
   readonly processes: readonly Address[];
+  /** The operations, processes, properties or fields of a design that are meant. */
+  readonly subjects?: readonly string[];
   /** The remark in whole sentences. */
   readonly message: string;
 }

@@ -12,7 +12,8 @@ const maxProbeStates = 500_000;
 /**
  * Searches the other configurations, each with half of the remaining time, and then calls `verifyFirst`. A violation in
  * any of them is the result. The system's defaults hold only if every configuration does; with given parameters, the
- * caller has asked about the first one, and the others are searched only for violations.
+ * caller has asked about the first one, and the others are searched only for violations. They need not finish, unless
+ * it is the caller's budget that ends them.
  */
 export function verifyConfigurations(
   system: AnySystem,
@@ -39,7 +40,9 @@ export function verifyConfigurations(
     const { verdict, distinct } = result;
     if (verdict === 'violated') return evidence;
     if (stop === 'interrupt') return { ...evidence, result: { ...result, verdict: 'unknown' } };
-    if (verdict === 'unknown' && !areProbes) undecided ??= evidence;
+    const isCutShort =
+      !result.complete && (stop !== undefined || (options.maxStates ?? Infinity) < maxProbeStates);
+    if (verdict === 'unknown' && (!areProbes || isCutShort)) undecided ??= evidence;
     alsoChecked.push({ parameters: chosenParameters, verdict, distinct });
   }
   const evidence = verifyFirst();

@@ -44,6 +44,10 @@ export class Searcher {
       system.kind === 'system'
         ? searchOf(system, polled).run(system, polled, () => this.#stop !== undefined)
         : check(system, polled);
+    const isCallersBudget =
+      options.maxStates !== undefined && options.maxStates === this.options.maxStates;
+    if (result.verdict === 'holds' && result.needsBudgetForCopies === true && isCallersBudget)
+      return { ...result, verdict: 'unknown', complete: false };
     return result.properties.length === 0 ? { ...result, verdict: 'unknown' } : result;
   }
 

@@ -14,9 +14,8 @@ import type { ConfigurationResult, Evidence } from './verification.ts';
 const minStateBudget = 20_000;
 
 /**
- * Searches the smallest values for safety violations, within the bounds of the first stage if there is one. Goals are
- * left out, since a system with no client or a single attempt may rightly never reach them. A search that does not
- * finish leaves the verdict as it is: the claim is about the default values.
+ * Searches the smallest values for safety violations. A search that does not finish within its share leaves the verdict
+ * as it is, since the claim is about the default values. One that the caller's budget ends sooner makes it unknown.
  */
 export function withSmallest(
   declared: AnySystem,
@@ -24,40 +23,47 @@ export function withSmallest(
   searcher: Searcher,
 ): Evidence {
   if (evidence.result.verdict === 'violated' || searcher.stop !== undefined) return evidence;
-  const [stage = { description: '' }] = stagesOf(declared);
-  const { system: staged, options } = stageSearch(
-    declared,
-    { ...stage, reaches: {} },
-    searcher.options,
-  );
-  const properties = staged.properties.filter(
-    ({ name, kind }) =>
-      isSafety(kind) && kind !== 'reachable' && (options.properties?.includes(name) ?? true),
-  );
-  if (properties.length === 0) return evidence;
-  const system = { ...staged, properties };
-  const candidates = smallestParameters(declared, searcher.options.parameters).filter(
-    (values) =>
-      Object.entries(values).some(([name, value]) => options.parameters?.[name] !== value) &&
-      accepts(system, { ...options.parameters, ...values }),
-  );
+  const searches = smallestSearches(declared, searcher.options);
   const { distinct } = evidence.stages?.[0] ?? evidence.result;
-  const share = Math.max(minStateBudget, Math.floor(distinct / (2 * candidates.length)));
-  const { properties: _, ...bounds } = options;
-  const budget = { maxStates: Math.min(share, options.maxStates ?? share), randomWalks: false };
+  const share = Math.max(minStateBudget, Math.floor(distinct / (2 * searches.length)));
+  const maxStates = Math.min(share, searcher.options.maxStates ?? share);
   const smallest: ConfigurationResult[] = [];
-  for (const values of candidates) {
-    const parameters = { ...options.parameters, ...values };
-    const result = trySearch(system, { ...bounds, ...budget, parameters }, searcher);
+  let reported = evidence;
+  for (const { values, system, options } of searches) {
+    const result = trySearch(system, { ...options, maxStates, randomWalks: false }, searcher);
     if (typeof result === 'string') {
       smallest.push({ parameters: values, verdict: 'unknown', distinct: 0, error: result });
       continue;
     }
     smallest.push({ parameters: values, verdict: result.verdict, distinct: result.distinct });
     if (result.verdict === 'violated') return { result, chosenParameters: values, smallest };
+    if (maxStates < share && !result.complete && reported.result.verdict === 'holds')
+      reported = { result, chosenParameters: values };
     if (searcher.stop !== undefined) break;
   }
-  return smallest.length === 0 ? evidence : { ...evidence, smallest };
+  return smallest.length === 0 ? evidence : { ...reported, smallest };
+}
+
+/**
+ * One search for each choice of smallest values, within the bounds of the first stage if there is one. Goals are left
+ * out, since a system with no client or a single attempt may rightly never reach them.
+ */
+export function smallestSearches(declared: AnySystem, given: CheckOptions) {
+  const [stage = { description: '' }] = stagesOf(declared);
+  const { system: staged, options } = stageSearch(declared, { ...stage, reaches: {} }, given);
+  const { properties: names, ...bounds } = options;
+  const properties = staged.properties.filter(
+    ({ name, kind }) => isSafety(kind) && kind !== 'reachable' && (names?.includes(name) ?? true),
+  );
+  if (properties.length === 0) return [];
+  const system = { ...staged, properties };
+  return smallestParameters(declared, given.parameters).flatMap((values) => {
+    const parameters = { ...options.parameters, ...values };
+    const isNew = Object.keys(values).some((name) => options.parameters?.[name] !== values[name]);
+    return isNew && accepts(system, parameters)
+      ? [{ values, system, options: { ...bounds, parameters } }]
+      : [];
+  });
 }
 
 function accepts(system: AnySystem, parameters: Readonly<Record<string, unknown>>): boolean {

@@ -22,10 +22,7 @@ export function verifyInStages(
   const firstUnproved = results.findIndex(({ verdict }) => verdict !== 'holds');
   const isViolated = results.at(-1)?.verdict === 'violated';
   const stage = firstUnproved < 0 || isViolated ? results.length - 1 : firstUnproved;
-  const reported = results[stage] as CheckResult;
-  // If the check was interrupted between two stages, all completed stages may hold, but the overall verdict is unknown.
-  const isUnfinished = results.length < stages.length && reported.verdict === 'holds';
-  const result: CheckResult = isUnfinished ? { ...reported, verdict: 'unknown' } : reported;
+  const result = results[stage] as CheckResult;
   return withSampling(
     system,
     { result, stage, stages: summaries },

@@ -9,7 +9,7 @@ export interface VerifyOptions<TParameters = Readonly<Record<string, unknown>>>
   extends CheckOptions<TParameters> {
   /**
    * Whether `verify` chooses bounds of its own: the system's stages or smaller scopes, sampling, and the smallest
-   * parameter values. Default: true, unless an option other than `threads` and the callbacks is given.
+   * parameter values. Default: true, unless an option other than a budget, `threads` and the callbacks is given.
    */
   readonly stages?: boolean;
   /** Budget: the wall-clock time for all searches together, beyond which the verdict is `unknown`. */
@@ -35,6 +35,8 @@ export interface Verification {
   readonly alsoChecked?: readonly ConfigurationResult[];
   /** The searches for safety violations with the smallest parameter values. */
   readonly smallest?: readonly ConfigurationResult[];
+  /** The searches that the options have turned off: the system's stages, and those of its smallest values. */
+  readonly omitted?: readonly ('stages' | 'smallest')[];
   /** Why the verification ended early: `onProgress` returned false, or `maxSeconds` had passed. */
   readonly stop?: 'interrupt' | 'seconds';
 }

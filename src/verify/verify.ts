@@ -9,7 +9,7 @@ import type { AnyTransitionSystem } from '../model/system/transition-system.ts';
 import { validateSystem } from '../model/system/validate-system.ts';
 import { verifyConfigurations } from './configurations.ts';
 import { Searcher } from './searcher.ts';
-import { withSmallest } from './smallest.ts';
+import { smallestSearches, withSmallest } from './smallest.ts';
 import { verifyInStages, verifySmaller, withSampling } from './stages.ts';
 import type { Evidence, Verification, VerifyOptions } from './verification.ts';
 
@@ -40,11 +40,24 @@ export function verify(
         )
       : verifyAsGiven(system, searcher);
   const { stop } = searcher;
-  return { verdict: evidence.result.verdict, ...(stop && { stop }), ...evidence };
+  // Whatever was still to be searched might have found a violation.
+  const isUnfinished = stop !== undefined && evidence.result.verdict === 'holds';
+  const result = isUnfinished
+    ? { ...evidence.result, verdict: 'unknown' as const }
+    : evidence.result;
+  return { verdict: result.verdict, ...(stop && { stop }), ...evidence, result };
 }
 
-/** The options that change neither the states nor the budget of a search. */
-const neutralOptions = ['threads', 'onProgress', 'pulse', 'onStage'];
+/** The options that do not change what is searched. A budget can make a verdict unknown, and do nothing else. */
+const neutralOptions = [
+  'maxStates',
+  'maxSeconds',
+  'stopAtGrowth',
+  'threads',
+  'onProgress',
+  'pulse',
+  'onStage',
+];
 
 /** Whether `verify` chooses bounds of its own with these options. An empty `parameters` or `scope` asks for nothing. */
 export function choosesBounds({ stages, parameters, scope, ...others }: VerifyOptions): boolean {
@@ -60,9 +73,14 @@ export function choosesBounds({ stages, parameters, scope, ...others }: VerifyOp
 function verifyAsGiven(system: AnySystem | AnyTransitionSystem, searcher: Searcher): Evidence {
   const search = () => ({ result: searcher.search(system, searcher.options) });
   // A prefix of decisions belongs to one configuration.
-  return system.kind === 'system' && searcher.options.after === undefined
-    ? verifyConfigurations(system, searcher, search)
-    : search();
+  if (system.kind !== 'system' || searcher.options.after !== undefined) return search();
+  const evidence = verifyConfigurations(system, searcher, search);
+  if (evidence.result.verdict === 'violated') return evidence;
+  const omitted = [
+    ...(stagesOf(system).length > 0 ? (['stages'] as const) : []),
+    ...(smallestSearches(system, searcher.options).length > 0 ? (['smallest'] as const) : []),
+  ];
+  return omitted.length === 0 ? evidence : { ...evidence, omitted };
 }
 
 function verifyWithOwnBounds(system: AnySystem, searcher: Searcher): Evidence {

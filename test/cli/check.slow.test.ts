@@ -180,7 +180,7 @@ describe('check', () => {
 
   test('an exhausted state budget gives unknown and exit 3, and no property holds', async () => {
     const { code, out } = await counterpoint(
-      splitArguments('check two-phase-commit --max-states 2000 --json'),
+      splitArguments('check two-phase-commit --max-states 2000 --no-stages --json'),
     );
     expect(code).toBe(3);
     const document = JSON.parse(out) as { properties: { verdict: string }[] };
@@ -286,16 +286,17 @@ describe('check --counterexamples', () => {
 });
 
 test('a check that exhausts its budget suggests a smaller configuration', async () => {
-  const builtIn = await counterpoint(splitArguments('check paxos --max-states 1000'));
+  const builtIn = await counterpoint(splitArguments('check paxos --max-states 1000 --no-stages'));
   expect(builtIn.out).toContain('\n  counterpoint check paxos\n');
-  const userSystem = await counterpoint(['check', folder.file('broken.ts'), '--max-states', '5']);
+  const budget = ['--max-states', '5', '--no-stages'];
+  const userSystem = await counterpoint(['check', folder.file('broken.ts'), ...budget]);
   expect([userSystem.code, userSystem.out.replace(/\s+/g, ' ')]).toEqual([
     3,
     expect.stringContaining('or fewer faults (--scope crashes=0 loss=false duplication=false)'),
   ]);
   // A user's system with the same name as a built-in one.
   folder.write('locks.ts', modules.broken.replace("'broken'", "'locks'"));
-  const namesake = await counterpoint(['check', folder.file('locks.ts'), '--max-states', '5']);
+  const namesake = await counterpoint(['check', folder.file('locks.ts'), ...budget]);
   expect(namesake.out).toMatch(/^two-phase-commit\/locks, /m);
   expect(namesake.out).toContain('A smaller configuration may finish');
 });

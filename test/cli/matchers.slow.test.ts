@@ -58,8 +58,12 @@ test('a run of a variant is shown as it was recorded', async () => {
 });
 
 test('unknown fails, also with not', () => {
-  expect(failureOf(() => expect(system).toHold({ maxStates: 3 })).message).toContain('unknown');
-  expect(failureOf(() => expect(system).not.toHold({ maxStates: 3 })).message).toContain('unknown');
+  expect(failureOf(() => expect(system).toHold({ maxStates: 3, stages: false })).message).toContain(
+    'unknown',
+  );
+  expect(
+    failureOf(() => expect(system).not.toHold({ maxStates: 3, stages: false })).message,
+  ).toContain('unknown');
 });
 
 test('a result in place of the system is rejected', () => {

@@ -22,7 +22,7 @@ const withProperties = (changes: object): AnySystem => ({
   ...design,
   properties: design.properties.map((property) => ({ ...property, ...changes })),
 });
-const resultOf = (system: AnySystem) => verify(system, { maxStates: 300, threads: 1 }).result;
+const resultOf = (system: AnySystem) => verify(system, { maxStates: 300, stages: false }).result;
 
 test.each<[string, AnySystem]>([
   ['name', { ...design, name: 'other' }],

@@ -25,6 +25,11 @@ const entryPoints: Readonly<Record<string, EntryPoint>> = {
     const { code } = await counterpoint(['check', file]);
     return ['holds', 'violated', undefined, 'unknown'][code];
   },
+  async 'command with large budgets'(_, file) {
+    const budgets = ['--max-seconds', '600', '--max-states', '100000000'];
+    const { code } = await counterpoint(['check', file, ...budgets]);
+    return ['holds', 'violated', undefined, 'unknown'][code];
+  },
   matcher(system) {
     // `unknown` fails both with and without `.not`.
     if (matchers.toHold.call({ isNot: false }, system).pass) return 'holds';

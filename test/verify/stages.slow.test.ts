@@ -189,8 +189,12 @@ test('inherited stages apply only to the model that they were chosen for', () =>
 
 test('an option of the search turns the stages off, unless they are requested', () => {
   const stages = [stageUpTo(2)];
-  expect(inStages(counter(500), stages, { maxStates: 50 })).toMatchObject({ verdict: 'unknown' });
-  expect(inStages(counter(500), stages, { maxStates: 50, stages: true }).verdict).toBe('holds');
+  const search = { maxStates: 50, order: 'depth-first' } as const;
+  expect(inStages(counter(500), stages, search)).toMatchObject({
+    verdict: 'unknown',
+    omitted: ['stages'],
+  });
+  expect(inStages(counter(500), stages, { ...search, stages: true }).verdict).toBe('holds');
   expect(inStages(counter(500), stages, { stages: false }).verdict).toBe('violated');
 });
 

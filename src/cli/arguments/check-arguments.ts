@@ -16,6 +16,7 @@ export interface CheckArguments {
   readonly scope?: Readonly<Record<string, string>>;
   readonly maxStates?: number;
   readonly maxSeconds?: number;
+  readonly stages?: boolean;
   readonly counterexamples?: number;
   readonly fingerprints?: boolean;
   readonly depthFirst?: boolean;
@@ -75,6 +76,7 @@ export async function checkRequestOf(
       ...(timing !== undefined && { timing }),
       ...(maxStates !== undefined && { maxStates }),
       ...(maxSeconds !== undefined && { maxSeconds }),
+      ...(flags.stages === false && { stages: false }),
       ...(counterexamples !== undefined && { counterexamples }),
       ...(flags.fingerprints === true && { store: 'fingerprints' }),
       ...(flags.depthFirst === true && { order: 'depth-first' }),
@@ -131,6 +133,7 @@ export function reproduceCommand({ typed }: NamedSystem, flags: CheckArguments, 
     args.push('--scope', `${name}=${value}`);
   if (flags.maxStates !== undefined) args.push('--max-states', String(flags.maxStates));
   if (flags.maxSeconds !== undefined) args.push('--max-seconds', String(flags.maxSeconds));
+  if (flags.stages === false) args.push('--no-stages');
   if (flags.confirm !== undefined) args.push('--confirm', flags.confirm);
   if (flags.counterexamples !== undefined)
     args.push('--counterexamples', String(flags.counterexamples));

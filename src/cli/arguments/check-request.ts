@@ -84,7 +84,7 @@ export async function executeCheck(
 
 /** The options that describe the model of the reported search. */
 function searchedModel(
-  { maxSeconds: _, ...options }: VerifyOptions,
+  { maxSeconds: _, stages: __, ...options }: VerifyOptions,
   { result }: Verification,
 ): CheckOptions {
   return {

@@ -51,6 +51,10 @@ export function declareChecking({ add, io, finish }: Declarations): void {
       parsePositiveNumber('--max-seconds', 'seconds'),
     )
     .option(
+      '--no-stages',
+      'search only the default configuration: no stages, sampling or smallest parameter values',
+    )
+    .option(
       '--counterexamples <n>',
       'maximum counterexamples per property, each with a different kind of last step; default 1',
       positiveIntegerParser('--counterexamples', 'counterexamples'),

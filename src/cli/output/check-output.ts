@@ -38,6 +38,7 @@ export function checkJson(
     chosenParameters,
     alsoChecked,
     smallest,
+    omitted,
     stage,
     stages,
     sampling,
@@ -82,6 +83,7 @@ export function checkJson(
     ...(chosenParameters && { chosenParameters }),
     ...(alsoChecked === undefined ? {} : { alsoChecked }),
     ...(smallest && { smallest }),
+    ...(omitted && { omitted }),
     ...(result.remarks && { remarks: result.remarks }),
     ...(result.calls && { calls: result.calls }),
     ...(result.safetyOnly && { safetyOnly: true }),
@@ -227,8 +229,12 @@ function keyOrderNote(
   ];
 }
 
-function randomWalkNote({ randomWalks, keyOrder }: CheckResult, width: number): readonly string[] {
-  if (randomWalks?.violated === undefined) return [];
+function randomWalkNote(
+  { randomWalks, keyOrder, calls }: CheckResult,
+  width: number,
+): readonly string[] {
+  // The call level explains its run in a remark.
+  if (randomWalks?.violated === undefined || calls !== undefined) return [];
   const cause = {
     exact: 'The search ran out of budget before it reached that state.',
     sampled:

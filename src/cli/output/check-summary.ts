@@ -1,4 +1,5 @@
 /** The summary of a check: its verdict, its bounds, and everything that limits a `holds`. */
+import type { Remark } from '../../checker/remarks.ts';
 import type { AnySystem, AnyTransitionSystem, CheckResult, Property } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
@@ -14,7 +15,10 @@ import {
 import { wrapText } from './layout.ts';
 import { summaryText, type Terminal } from './summary.ts';
 
-type Evidence = Pick<CheckResponse, 'result' | 'stage' | 'stages' | 'chosenParameters' | 'stop'>;
+type Evidence = Pick<
+  CheckResponse,
+  'result' | 'stage' | 'stages' | 'chosenParameters' | 'stop' | 'omitted'
+>;
 
 export function checkSummary(
   evidence: Evidence,
@@ -44,7 +48,7 @@ export function checkSummary(
     [
       ['Bounds', bounds.filter(Boolean).join(', ')],
       ['Assumes', isClaim && assumptions.join('; ')],
-      ['Limits', verdict === 'holds' && limitsOf(result, system).join('; ')],
+      ['Limits', verdict === 'holds' && limitsOf(evidence, system).join('; ')],
     ],
     io,
   );
@@ -71,8 +75,11 @@ function describeVerdict({ result, stop, stage, stages = [] }: Evidence): string
 }
 
 /** What a `holds` does not cover, apart from its bounds. */
-function limitsOf(result: CheckResult, system: AnySystem | AnyTransitionSystem): readonly string[] {
-  const { properties, safetyOnly, outside, bounds, collisionProbability } = result;
+function limitsOf(
+  { result, omitted = [] }: Evidence,
+  system: AnySystem | AnyTransitionSystem,
+): readonly string[] {
+  const { properties, safetyOnly, outside, bounds, collisionProbability, remarks = [] } = result;
   const declared = (system.properties ?? []) as readonly Property[];
   const isChecked = ({ name }: Property) => properties.some((checked) => checked.name === name);
   const unchecked = declared.filter((property) => !isChecked(property));
@@ -84,13 +91,38 @@ function limitsOf(result: CheckResult, system: AnySystem | AnyTransitionSystem):
       'does not exclude blocking while a node is down',
     safetyOnly === true && 'safety properties only',
     safetyOnly !== true && unchecked.length > 0 && `${listed(unchecked)} not checked`,
-    vacuous.length > 0 && `${listed(vacuous)} never applied`,
-    result.remarks !== undefined &&
-      `see the ${result.remarks.length === 1 ? 'note' : 'notes'} above`,
+    omitted.length > 0 &&
+      `these options leave out ${joinWithAnd(omitted.map((search) => omittedSearches[search]))}`,
+    vacuous.length > 0 &&
+      `${listed(vacuous)} never ${result.calls?.isDesign === true ? 'exercised' : 'applied'}`,
+    ...unexercised(remarks),
+    remarks.some(({ subjects }) => subjects === undefined) &&
+      `see the ${remarks.length === 1 ? 'note' : 'notes'} above`,
     outside > 0 && `nothing checked beyond ${describeBounds(bounds)}`,
     collisionProbability !== undefined &&
       `a hash collision hid a state with probability ${collisionProbability.toExponential(0)}`,
   ].filter((limit) => limit !== false);
+}
+
+const omittedSearches = { stages: 'the stages', smallest: 'the smallest parameter values' };
+
+/** For each kind of remark: the plural of its subjects, and what is said of one and of several. */
+const unexercisedPhrases = [
+  ['never-called', 'operations', 'is never called', 'are never called'],
+  ['never-succeeds', 'operations', 'never succeeds', 'never succeed'],
+  ['never-completes', 'processes', 'never completes', 'never complete'],
+  ['missing-field', 'fields', 'exists in no state', 'exist in no state'],
+] as const;
+
+function unexercised(remarks: readonly Remark[]): readonly string[] {
+  return unexercisedPhrases.flatMap(([kind, plural, ofOne, ofSeveral]) => {
+    const names = [
+      ...new Set(remarks.flatMap((remark) => (remark.kind === kind && remark.subjects) || [])),
+    ];
+    if (names.length === 0) return [];
+    const subject = names.length > 2 ? `${names.length} ${plural}` : joinWithAnd(names);
+    return `${subject} ${names.length === 1 ? ofOne : ofSeveral}`;
+  });
 }
 
 /** Whether every goal that must stay reachable may be reached by restarting a crashed node. */

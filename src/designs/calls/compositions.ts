@@ -1,7 +1,6 @@
 /** The search of a system of built-in compositions and services, which combines the message level and the call level. */
 import { check, validateCheckOptions } from '../../checker/check.ts';
 import type { CheckOptions, CheckResult, ValidatedOptions } from '../../checker/check-contract.ts';
-import { needsBudgetForCopies } from '../../checker/check-system.ts';
 import type { Search } from '../../checker/own-search.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
@@ -51,9 +50,7 @@ function checkLevels(
   if (isStopped() || small.verdict === 'violated') return small;
   const isCutShort = maxStates > smallSearchStates;
   if (small.complete)
-    return isCutShort && needsBudgetForCopies(small, smallSearchStates)
-      ? check(system, options)
-      : small;
+    return isCutShort && small.needsBudgetForCopies === true ? check(system, options) : small;
   const calls = checkCompositions(system, options);
   const decided = 'result' in calls ? calls.result : undefined;
   if (decided?.verdict === 'violated') return decided;
