@@ -99,6 +99,23 @@ export interface Service<S = unknown, C = unknown, TOperation = string> {
   /** The options of its dispatcher. */
   readonly options: ServiceOptions;
   readonly notation?: (operation: string, input: unknown) => Notation | undefined;
+  /** @internal Set by the ready-made services, of which a design needs only some operations. */
+  readonly isComponent?: true;
+  /** @internal The operations that get their input as a {@link FromCaller}, as a server knows its connections. */
+  readonly readsCaller?: readonly string[];
+  /** @internal Where a component is kinder than its original, if that concerns this request. A verdict lists these. */
+  readonly assumptions?: (
+    operation: string,
+    input: unknown,
+    stateBefore: never,
+    output: unknown,
+  ) => Iterable<string>;
+}
+
+export interface FromCaller<I> {
+  /** The id of the calling program. It stays the same when a job or worker starts again. */
+  readonly caller: string;
+  readonly input: I;
 }
 
 const knownOptions: FieldsOf<ServiceDefinition<unknown, unknown, unknown>> = {

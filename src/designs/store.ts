@@ -27,7 +27,13 @@ export interface Request {
   readonly input: unknown;
   /** Identifies the call. All its retries and resends have the same key. */
   readonly key: string;
+  /** The id of the calling program. Default: the one with which the key begins. */
+  readonly caller?: string;
 }
+
+/** The keys of a job or worker are `name:restarts.round:step`, and those of a workflow `name:input:step`. */
+const callerOf = ({ caller, key }: Request): string =>
+  caller ?? /^[^:]+(?=:\d+\.\d+:)|^[^:]+:\d+(?=:)/.exec(key)?.[0] ?? '';
 
 /** An executed request. `store` is the same object as before if nothing has changed. */
 export interface Applied {
@@ -154,16 +160,18 @@ export function attemptRequest(
 }
 
 function runOperation(
-  { name, handlers }: NamedService,
+  { name, handlers, readsCaller }: NamedService,
   draft: unknown,
-  { operation, input }: Request,
+  request: Request,
   choices: readonly number[],
 ): Result | Exclude<Attempt, Applied> {
+  const { operation, input } = request;
+  const given = readsCaller?.includes(operation) ? { caller: callerOf(request), input } : input;
   const label = `${name}.${operation}`;
   const current: typeof running = { choices: [...choices] };
   running = current;
   try {
-    const output = handlers[operation]?.(draft as never, copyOf(input) as never);
+    const output = handlers[operation]?.(draft as never, copyOf(given) as never);
     // The operation may have caught its own suspension.
     return current.suspended ?? { output: snapshotOf(output, `the response of ${label}`) };
   } catch (error) {

@@ -52,8 +52,29 @@ describe('the queue', () => {
     expect(bodiesOf(broker.possible('receive'))).toEqual(['b1']);
     broker.fire();
     expect(bodiesOf(broker.possible('receive'))).toEqual(['a1', 'b1']);
+    broker.call('receive');
     broker.call('ack', 1);
     expect(bodiesOf(broker.possible('receive'))).toEqual(['a2', 'b1']);
+  });
+
+  test('a FIFO queue rejects a receipt after its visibility timeout, and a standard queue need not (DeleteMessage)', () => {
+    const acksOf = (options: { fifoKey?: () => string }) => {
+      const broker = drive(queue({ messages: ['a'], ...options }));
+      const call = (caller: string, operation: string, input?: number) =>
+        broker.call(operation, input, `${caller}:0.0:1`);
+      call('ann', 'receive');
+      broker.fire();
+      call('bob', 'receive');
+      const ofEarlierDelivery = call('ann', 'ack', 1);
+      if (options.fifoKey === undefined) return [ofEarlierDelivery];
+      broker.fire();
+      const whileVisible = call('bob', 'ack', 1);
+      call('ann', 'receive');
+      return [ofEarlierDelivery, whileVisible, call('ann', 'ack', 1), call('bob', 'ack', 1)];
+    };
+    const expired = { error: 'receipt-expired' };
+    expect(acksOf({ fifoKey: () => 'all' })).toEqual([expired, expired, {}, expired]);
+    expect(acksOf({})).toEqual([{}]);
   });
 
   test('a duplicate is accepted and dropped, even after the first was deleted (MessageDeduplicationId)', () => {
@@ -114,4 +135,5 @@ test('invalid options are rejected', () => {
   expect(() => queue({ visibilityMs: -1 })).toThrow('visibilityMs is -1');
   expect(() => lease({ ttlMs: Number.NaN })).toThrow('ttlMs is NaN');
   expect(() => cache({ ttlMs: 0 })).toThrow('ttlMs is 0');
+  expect(() => cache({ evictAfterMs: -1 })).toThrow('evictAfterMs is -1');
 });

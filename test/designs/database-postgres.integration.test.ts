@@ -1,20 +1,22 @@
-/** The database component and a real PostgreSQL give the same results, errors and waits for the same schedules. */
+/** Whatever a real PostgreSQL does with a schedule, the database component can do: the same results, errors and waits. */
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Connection, type SqlError } from '../../src/real-services/postgres/connection.ts';
 import { type Server, startServer } from '../../src/real-services/postgres/server.ts';
 import { hasTool } from '../prerequisites.ts';
+import { component, follow } from './database-sessions.ts';
 import {
   anomaliesOf,
-  component,
-  type Isolation,
+  type Condition,
+  contended,
+  type Item,
   initialRows,
   interleave,
+  type Observation,
   type Script,
-  type Session,
   type Statement,
   type Subject,
-  schedules,
+  schedulesAt,
 } from './transactions.ts';
 
 const levels = {
@@ -27,19 +29,32 @@ const errors: Readonly<Record<string, string>> = {
   40001: 'serialization-failure',
 };
 
+function conditionOf(where: Condition): string {
+  if ('id' in where) return `id = ${where.id}`;
+  const { value } = where;
+  if (value === null) return 'value IS NULL';
+  if ('gte' in value) return `value >= ${value.gte}`;
+  return value.not === null ? 'value IS NOT NULL' : `value <> ${value.not}`;
+}
+
+const insertOf = (row: Item) =>
+  `INSERT INTO items (${Object.keys(row)}) VALUES (${Object.values(row).map(String)}) RETURNING *`;
+
 function sqlOf(step: Statement): string {
-  if (step.kind === 'insert')
-    return `INSERT INTO items VALUES (${step.id}, ${step.value}) RETURNING *`;
-  const where =
-    'id' in step.where ? `WHERE id = ${step.where.id}` : `WHERE value >= ${step.where.value.gte}`;
-  if (step.kind === 'select') return `SELECT * FROM items ${where} ORDER BY id`;
-  if (step.kind === 'selectForUpdate') return `SELECT * FROM items ${where} ORDER BY id FOR UPDATE`;
+  if (step.kind === 'insert') return insertOf(step.row);
+  const where = `WHERE ${conditionOf(step.where)}`;
+  if (step.kind === 'set') return `UPDATE items SET value = ${step.value} ${where} RETURNING *`;
+  if (step.kind === 'increment')
+    return `UPDATE items SET ${step.column} = ${step.column} + 1 ${where} RETURNING *`;
   if (step.kind === 'delete') return `DELETE FROM items ${where} RETURNING *`;
-  return `UPDATE items SET value = ${step.kind === 'set' ? step.value : 'value + 1'} ${where} RETURNING *`;
+  return `SELECT * FROM items ${where} ${step.kind === 'select' ? '' : 'FOR UPDATE'}`;
 }
 
 const toRows = (rows: readonly (string | null)[][]) =>
-  rows.map(([id, value]) => ({ id: Number(id), value: Number(value) }));
+  rows
+    .map((row) => row.map((text) => (text === null ? null : Number(text))))
+    .map(([id, value = null, code = null]) => ({ id: id as number, value, code }))
+    .sort((a, b) => a.id - b.id);
 
 describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
   let server: Server;
@@ -48,72 +63,69 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
   beforeAll(async () => {
     server = await startServer({ deadlock_timeout: '1h' });
     const open = () => Connection.open(server, 'postgres');
-    [observer, ...connections] = [await open(), await open(), await open()];
-    await observer.query('CREATE TABLE items (id int UNIQUE, value int)');
+    [observer, ...connections] = [await open(), await open(), await open(), await open()];
+    await observer.query('CREATE TABLE items (id int UNIQUE, value int, code int UNIQUE)');
   }, 300_000);
   afterAll(() => server.stop());
 
   /** The steps that have been sent and have not ended. */
-  const running = new Map<Connection, Promise<void>>();
+  const running = new Map<Connection, Promise<unknown>>();
 
-  function sessionOf(
-    { statements, commits }: Script,
-    connection: Connection,
-    isolation: Isolation,
-  ): Session {
+  function sessionOf({ isolation, statements, end }: Script, connection: Connection) {
     const results: unknown[] = [];
-    let position = -1;
-    let error: string | undefined;
-    let isOver = false;
-    async function next(): Promise<void> {
-      const statement = error === undefined ? statements[position] : undefined;
+    const steps = statements.map((statement) => async (): Promise<unknown> => {
+      const rows = toRows(await connection.query(sqlOf(statement)));
+      return results.push(statement.kind.startsWith('select') ? rows : rows.length);
+    });
+    if (end !== 'autocommit') {
       // The component takes its snapshot at the start, and PostgreSQL at the first query.
-      if (position++ < 0)
-        await connection.query(`BEGIN ISOLATION LEVEL ${levels[isolation]}; SELECT 1`);
-      else if (statement !== undefined) {
-        const rows = toRows(await connection.query(sqlOf(statement)));
-        results.push(statement.kind.startsWith('select') ? rows : rows.length);
-      } else {
-        await connection.query(commits && error === undefined ? 'COMMIT' : 'ROLLBACK');
-        results.push(error ?? (commits ? 'committed' : 'rolled back'));
-        isOver = true;
-      }
+      steps.unshift(() => connection.query(`BEGIN ISOLATION LEVEL ${levels[isolation]}; SELECT 1`));
+      steps.push(() => connection.query(end).then(() => results.push(end)));
     }
-    const noteError = ({ code }: SqlError): void => {
-      error = errors[code] ?? code;
-    };
+    async function fail({ code }: SqlError) {
+      results.push(errors[code] ?? code);
+      steps.length = 0;
+      await connection.query('ROLLBACK');
+    }
     return {
       results,
-      get isOver() {
-        return isOver;
+      start() {
+        const step = (steps.shift() as () => Promise<unknown>)().catch(fail);
+        running.set(
+          connection,
+          step.then(() => running.delete(connection)),
+        );
       },
-      async step() {
-        const step = running.get(connection) ?? next().catch(noteError);
-        running.set(connection, step);
-        let isDone = false;
-        void step.then(() => (isDone = true));
-        while (!isDone)
+      async status(): Promise<Observation['statuses'][number]> {
+        while (running.has(connection))
           if ((await observer.column(`SELECT pg_blocking_pids(${connection.pid})`))[0] !== '{}')
-            return false;
-        return running.delete(connection);
+            return 'waiting';
+        return steps.length > 0 ? 'idle' : 'over';
       },
     };
   }
 
-  async function postgres(scripts: readonly Script[], isolation: Isolation): Promise<Subject> {
-    for (const [connection, step] of running) {
-      await observer.query(`SELECT pg_cancel_backend(${connection.pid})`);
+  async function postgres(scripts: readonly Script[]): Promise<Subject> {
+    for (const [{ pid }, step] of running) {
+      await observer.query(`SELECT pg_cancel_backend(${pid})`);
       await step;
     }
-    running.clear();
-    for (const connection of connections) await connection.query('ROLLBACK');
-    const rows = initialRows.map(({ id, value }) => `(${id}, ${value})`).join(', ');
-    await observer.query(`DELETE FROM items; INSERT INTO items VALUES ${rows}`);
-    return {
-      sessions: scripts.map((script, index) =>
-        sessionOf(script, connections[index] as Connection, isolation),
-      ),
-      rows: async () => toRows(await observer.query('SELECT * FROM items ORDER BY id')),
+    for (const [at, connection] of connections.entries()) {
+      const level = levels[scripts[at]?.isolation ?? 'read-committed'];
+      await connection.query(`ROLLBACK; SET default_transaction_isolation = '${level}'`);
+    }
+    await observer.query(['DELETE FROM items', ...initialRows.map(insertOf)].join('; '));
+    const sessions = scripts.map((script, at) => sessionOf(script, connections[at] as Connection));
+    return async (session) => {
+      sessions[session]?.start();
+      await sessions[session]?.status();
+      const statuses: Observation['statuses'][number][] = [];
+      for (const { status } of sessions) statuses.push(await status());
+      return {
+        results: sessions.map(({ results }) => [...results]),
+        statuses,
+        rows: toRows(await observer.query('SELECT * FROM items')),
+      };
     };
   }
 
@@ -121,36 +133,38 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     expect(await anomaliesOf(component)).toEqual(await anomaliesOf(postgres));
   });
 
-  test.each(['read-committed', 'snapshot'] as const)(
-    'generated schedules agree under %s',
-    async (isolation) => {
-      const seen = { waited: 0, failed: 0, cutShort: 0 };
-      for (const { scripts, order } of fc.sample(schedules, { seed: 1, numRuns: 400 })) {
-        const { waits } = await interleave(component(scripts, isolation), order);
-        // The documented difference: a statement that waits is run afresh, while PostgreSQL keeps the rows that it has
-        // found and locked. Such a schedule is compared up to that wait.
-        const differsAt = waits.findIndex(({ session, statement }) => {
-          const step = scripts[session]?.statements[statement] as Statement;
-          const mayFindNewRow =
-            isolation === 'read-committed' &&
-            scripts[1 - session]?.statements.some(({ kind }) => kind === 'insert');
-          return step.kind !== 'insert' && (!('id' in step.where) || mayFindNewRow);
-        });
-        const observe = async (subject: Subject) => ({
-          schedule: JSON.stringify({ scripts, order }),
-          ...(await interleave(subject, order, differsAt < 0 ? undefined : differsAt + 1)),
-          results: structuredClone(subject.sessions.map(({ results }) => results)),
-          rows: await subject.rows(),
-        });
-        const real = await observe(await postgres(scripts, isolation));
-        expect(await observe(component(scripts, isolation))).toEqual(real);
-        if (differsAt >= 0) seen.cutShort++;
-        else if (waits.length > 0) seen.waited++;
-        if (real.results.some((list) => Object.values(errors).includes(list.at(-1) as string)))
-          seen.failed++;
-      }
-      expect(Math.min(seen.waited, seen.failed)).toBeGreaterThan(20);
-      expect(seen.cutShort).toBeLessThan(80);
-    },
-  );
+  test.each([
+    ['read committed', schedulesAt('read-committed')],
+    ['snapshot isolation', schedulesAt('snapshot')],
+    ['serializable', schedulesAt('serializable')],
+    ['mixed levels', schedulesAt('read-committed', 'snapshot', 'serializable')],
+  ])('generated schedules agree under %s', async (_, schedules) => {
+    const numRuns = 300;
+    const counts = { waited: 0, failed: 0, hadChoice: 0, cutShort: 0 };
+    for (const schedule of fc.sample(fc.oneof(schedules, contended(schedules)), {
+      seed: 1,
+      numRuns,
+    })) {
+      const { scripts } = schedule;
+      const trace = await interleave(await postgres(scripts), schedule);
+      const { difference, hasOtherOutcome } = follow(scripts, trace);
+      // The documented difference: PostgreSQL fails serializable transactions sooner, and also without need.
+      const failsSooner =
+        scripts.filter(({ isolation }) => isolation === 'serializable').length > 1 &&
+        difference?.seen.results.some(
+          (list, at) =>
+            scripts[at]?.isolation === 'serializable' &&
+            list.at(-1) === 'serialization-failure' &&
+            difference.instead.results[at]?.at(-1) !== 'serialization-failure',
+        );
+      if (failsSooner) counts.cutShort++;
+      else expect(difference?.instead, JSON.stringify(schedule)).toEqual(difference?.seen);
+      if (hasOtherOutcome) counts.hadChoice++;
+      if (trace.some(({ seen }) => seen.statuses.includes('waiting'))) counts.waited++;
+      const ends = trace.at(-1)?.seen.results.map((list) => list.at(-1)) ?? [];
+      if (Object.values(errors).some((error) => ends.includes(error))) counts.failed++;
+    }
+    expect(Math.min(counts.waited, counts.failed)).toBeGreaterThan(numRuns / 5);
+    expect(Math.max(counts.cutShort, counts.hadChoice)).toBeLessThan(numRuns / 3);
+  });
 });

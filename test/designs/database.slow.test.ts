@@ -2,15 +2,16 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { database } from '../../src/designs/index.ts';
+import { component } from './database-sessions.ts';
 import { drive } from './driver.ts';
 import {
   anomalies,
   anomaliesOf,
-  component,
   interleave,
+  read,
+  type Schedule,
   type Script,
-  type Subject,
-  schedules,
+  schedulesAt,
 } from './transactions.ts';
 
 test('each isolation level allows the anomalies that PostgreSQL documents', async () => {
@@ -20,34 +21,39 @@ test('each isolation level allows the anomalies that PostgreSQL documents', asyn
 });
 
 test('serializable transactions that commit have the results of a serial order, and snapshots need not', async () => {
-  const describe = async (subject: Subject, results: readonly unknown[]) =>
-    JSON.stringify([results, await subject.rows()]);
+  const endOf = async (schedule: Schedule) =>
+    (await interleave(component(schedule.scripts), schedule)).at(-1)?.seen;
+  const orders = (sessions: number[]): number[][] =>
+    sessions.length === 0
+      ? [[]]
+      : sessions.flatMap((first, at) =>
+          orders(sessions.toSpliced(at, 1)).map((rest) => [first, ...rest]),
+        );
   const failures = { serializable: 0, snapshot: 0 };
   for (const isolation of ['serializable', 'snapshot'] as const)
-    for (const { scripts: generated, order } of fc.sample(schedules, { seed: 1, numRuns: 60 })) {
+    for (const generated of fc.sample(schedulesAt(isolation), { seed: 1, numRuns: 80 })) {
       // Each transaction first reads a row, so that conflicts are frequent.
-      const scripts = generated.map(
-        ({ statements }, index): Script => ({
-          statements: [{ kind: 'select', where: { id: index + 1 } }, ...statements.slice(0, 2)],
-          commits: true,
+      const scripts = generated.scripts.map(
+        ({ statements }, at): Script => ({
+          isolation,
+          statements: [read(at + 1), ...statements.slice(0, 1)],
+          end: 'commit',
         }),
       );
-      const subject = component(scripts, isolation);
-      const { isComplete } = await interleave(subject, order);
-      const results = subject.sessions.map((session) => session.results);
-      if (!isComplete || results.some((list) => list.at(-1) !== 'committed')) continue;
-      const serial: string[] = [];
-      for (const first of [0, 1]) {
-        const alone = component(scripts, 'read-committed');
-        await interleave(alone, Array(5).fill(first));
-        serial.push(
-          await describe(
-            alone,
-            alone.sessions.map((session) => session.results),
-          ),
-        );
+      const end = await endOf({ scripts, order: generated.order });
+      const committed = [0, 1, 2].filter((at) => end?.results[at]?.at(-1) === 'commit');
+      let isSerial = committed.length === 0;
+      for (const order of orders(committed)) {
+        if (isSerial) break;
+        const serial = await endOf({
+          scripts: order.map((at) => scripts[at] as Script),
+          order: order.flatMap((_, at) => Array(4).fill(at)),
+        });
+        isSerial =
+          JSON.stringify([serial?.results, serial?.rows]) ===
+          JSON.stringify([order.map((at) => end?.results[at]), end?.rows]);
       }
-      if (!serial.includes(await describe(subject, results))) failures[isolation]++;
+      if (!isSerial) failures[isolation]++;
     }
   expect(failures).toEqual({
     serializable: 0,

@@ -15,7 +15,7 @@ export function drive<S>(definition: Service<S>) {
     /** The results that the request can have. The state does not change. */
     possible: (operation: string, input?: unknown) =>
       alternatives(operation, input).map(({ result }) => result),
-    /** Takes the first alternative. Undefined if the request must wait. */
+    /** Takes the first alternative. A key such as `ann:0.0:1` names the caller. Undefined if the request must wait. */
     call(operation: string, input?: unknown, key?: string): Result | undefined {
       const [first] = alternatives(operation, input, key);
       store = first?.store ?? store;

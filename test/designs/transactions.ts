@@ -1,156 +1,122 @@
-/** Interleaved transactions on one table, as data, and their execution by the database component through its client. */
+/** Interleaved transactions on one table, as data: generated schedules, and the classic anomalies. */
 import fc from 'fast-check';
-import { withClients } from '../../src/designs/clients.ts';
-import {
-  CallError,
-  type Clients,
-  database,
-  job,
-  reject,
-  type Statements,
-  type Steps,
-} from '../../src/designs/index.ts';
-import { type HistoryEvent, replay } from '../../src/designs/stepper.ts';
-import { drive } from './driver.ts';
 
 export type Isolation = 'read-committed' | 'snapshot' | 'serializable';
-export type Condition = { readonly id: number } | { readonly value: { readonly gte: number } };
+export type Item = { id: number; value?: number | null; code?: number | null };
+export type Condition =
+  | { readonly id: number }
+  | { readonly value: null | { readonly gte: number } | { readonly not: number | null } };
 export type Statement =
-  | {
-      readonly kind: 'select' | 'selectForUpdate' | 'delete' | 'increment';
-      readonly where: Condition;
-    }
-  | { readonly kind: 'set'; readonly where: Condition; readonly value: number }
-  | { readonly kind: 'insert'; readonly id: number; readonly value: number };
+  | { readonly kind: 'select' | 'selectForUpdate' | 'delete'; readonly where: Condition }
+  | { readonly kind: 'increment'; readonly where: Condition; readonly column: 'id' | 'value' }
+  | { readonly kind: 'set'; readonly where: Condition; readonly value: number | null }
+  | { readonly kind: 'insert'; readonly row: Item };
 
+/** A session takes one step to begin, one for each statement, and one to end. An error ends it at once. */
 export interface Script {
+  readonly isolation: Isolation;
   readonly statements: readonly Statement[];
-  readonly commits: boolean;
+  /** With `autocommit`, each statement is on its own, and there are no other steps. */
+  readonly end: 'commit' | 'rollback' | 'autocommit';
 }
 
-/** A transaction takes one step to begin, one for each statement until one fails, and one to end. */
-export interface Session {
-  /** Takes the next step, or continues the one that waits. Returns false if it must wait. */
-  step(): Promise<boolean>;
-  readonly isOver: boolean;
-  /** The results of its statements, and then `committed` or its error. */
-  readonly results: readonly unknown[];
+export interface Schedule {
+  readonly scripts: readonly Script[];
+  /** The sessions that take the first steps. */
+  readonly order: readonly number[];
 }
 
-export interface Subject {
-  readonly sessions: readonly Session[];
-  rows(): Promise<unknown>;
+/** What can be seen when every session is idle or waits for a lock. */
+export interface Observation {
+  /** For each session: the results of its statements, and then `commit`, `rollback` or its error. */
+  readonly results: readonly (readonly unknown[])[];
+  readonly statuses: readonly ('idle' | 'waiting' | 'over')[];
+  readonly rows: readonly Item[];
 }
 
-export const initialRows = [1, 2].map((id) => ({ id, value: 10 * id }));
-type Schema = { items: (typeof initialRows)[number] };
+/** Lets a session take its next step. */
+export type Subject = (session: number) => Observation | Promise<Observation>;
+export type Trace = readonly { readonly session: number; readonly seen: Observation }[];
+
+export const initialRows: Item[] = [1, 2].map((id) => ({ id, value: 10 * id }));
 
 const id = fc.integer({ min: 1, max: 3 });
-const value = fc.constantFrom(10, 20, 30);
+const number = fc.constantFrom(10, 20, 30);
+const value = fc.constantFrom(10, 20, 30, null);
 const where = fc.oneof(
-  { arbitrary: fc.record({ id }), weight: 3 },
-  fc.record({ value: fc.record({ gte: value }) }),
+  { arbitrary: fc.record({ id }), weight: 4 },
+  { arbitrary: fc.record({ value: fc.record({ gte: number }) }), weight: 2 },
+  { arbitrary: fc.record({ value: fc.record({ not: value }) }), weight: 2 },
+  fc.constant({ value: null }),
 );
+const row = fc.record({ id: fc.nat(4), value, code: fc.constant(1) }, { requiredKeys: ['id'] });
 const statement: fc.Arbitrary<Statement> = fc.oneof(
-  {
-    arbitrary: fc.record({
-      kind: fc.constantFrom('select', 'selectForUpdate', 'delete', 'increment'),
-      where,
-    }),
-    weight: 4,
-  },
+  fc.record({ kind: fc.constant('select'), where }),
+  fc.record({ kind: fc.constantFrom('selectForUpdate', 'delete'), where }),
+  fc.record({ kind: fc.constant('increment'), where, column: fc.constantFrom('id', 'value') }),
   fc.record({ kind: fc.constant('set'), where, value }),
-  fc.record({ kind: fc.constant('insert'), id, value }),
+  fc.record({ kind: fc.constant('insert'), row }),
 );
-const script = fc.record({
-  statements: fc.array(statement, { minLength: 1, maxLength: 3 }),
-  commits: fc.constantFrom(true, true, true, false),
-});
 
-/** Two transactions, and the order of their first steps. */
-export const schedules = fc.record({
-  scripts: fc.tuple(script, script),
-  order: fc.array(fc.nat(1), { minLength: 10, maxLength: 10 }),
-});
-
-function send(tx: Statements<Schema>, step: Statement): Steps<unknown> {
-  if (step.kind === 'insert') return tx.insert('items', { id: step.id, value: step.value });
-  if (step.kind === 'set') return tx.update('items', step.where, { value: step.value });
-  if (step.kind === 'increment') return tx.update('items', step.where, { value: { increment: 1 } });
-  return tx[step.kind]('items', step.where);
-}
-
-export function component(scripts: readonly Script[], isolation: Isolation): Subject {
-  const definition = database<Schema>({ items: { unique: ['id'], rows: initialRows } });
-  const server = drive(definition);
-  const { db } = withClients({ db: { ...definition, name: 'db' } }, (clients) => clients)
-    .result as {
-    db: Clients<{ db: typeof definition }>['db'];
-  };
-  const sessions = scripts.map(({ statements, commits }): Session => {
-    let results: unknown[] = [];
-    const process = job(function* () {
-      results = [];
-      try {
-        yield* db.transaction(function* (tx) {
-          for (const step of statements) results.push(yield* send(tx, step));
-          if (!commits) reject('rolled back');
-        }, isolation);
-        results.push('committed');
-      } catch (error) {
-        results.push(error instanceof CallError ? error.code : error);
-      }
+/** Three sessions, each at one of these levels. */
+export function schedulesAt(...levels: [Isolation, ...Isolation[]]): fc.Arbitrary<Schedule> {
+  const script = (...ends: Script['end'][]) =>
+    fc.record({
+      isolation: fc.constantFrom(...levels),
+      statements: fc.array(statement, { minLength: 1, maxLength: 3 }),
+      end: fc.constantFrom('commit', 'commit', ...ends),
     });
-    const history: HistoryEvent[] = [];
-    const progress = () => replay({ name: 'session', process, input: null }, history);
-    return {
-      async step() {
-        const [next] = progress().pending;
-        const result = next?.kind === 'call' ? server.call(next.operation, next.input) : undefined;
-        if (next !== undefined && result !== undefined) history.push({ id: next.id, ...result });
-        return result !== undefined;
-      },
-      get isOver() {
-        return progress().outcome !== undefined;
-      },
-      get results() {
-        progress();
-        return results;
-      },
-    };
+  return fc.noBias(
+    fc.record({
+      scripts: fc.tuple(script(), script('rollback'), script('autocommit', 'autocommit')),
+      order: fc.array(fc.nat(2), { minLength: 12, maxLength: 12 }),
+    }),
+  );
+}
+
+/** The first session makes its changes, and the second then starts, so that its statements often wait for them. */
+export const contended = (schedules: fc.Arbitrary<Schedule>): fc.Arbitrary<Schedule> =>
+  fc.noBias(fc.tuple(schedules, id)).map(([{ scripts, order }, id]) => {
+    const [first, ...others] = scripts as [Script, ...Script[]];
+    const statements = [set(Math.min(id, 2), 10 * id), ...first.statements.slice(0, 2)];
+    return { scripts: [{ ...first, statements }, ...others], order: [0, 0, 1, 1, ...order] };
   });
-  return { sessions, rows: async () => server.state.items };
-}
 
-/** Takes steps in this order, and then in turns. Returns the steps that waited; it stops at a deadlock. */
-export async function interleave({ sessions }: Subject, order: readonly number[], maxWaits = 99) {
-  const waits: { readonly session: number; readonly statement: number }[] = [];
-  let waiting: Session | undefined;
-  for (let turn = 0; sessions.some(({ isOver }) => !isOver); turn++) {
-    const index = order[turn] ?? turn % 2;
-    const session = sessions[index] as Session;
-    if (session.isOver || session === waiting) continue;
-    if (await session.step()) {
-      if (await waiting?.step()) waiting = undefined;
-      continue;
-    }
-    waits.push({ session: index, statement: session.results.length });
-    if (waiting !== undefined || waits.length >= maxWaits) return { waits, isComplete: false };
-    waiting = session;
+/**
+ * Takes steps in the schedule's order, and then in turns. It stops when two sessions wait: that is a deadlock, or they
+ * would later race with each other.
+ */
+export async function interleave(step: Subject, { scripts, order }: Schedule): Promise<Trace> {
+  const trace: Trace[number][] = [];
+  let statuses: Observation['statuses'] = scripts.map(() => 'idle');
+  const isStuck = () => statuses.filter((status) => status === 'waiting').length > 1;
+  for (let turn = 0; statuses.includes('idle') && !isStuck(); turn++) {
+    const session = order[turn] ?? turn % scripts.length;
+    if (statuses[session] !== 'idle') continue;
+    const seen = await step(session);
+    trace.push({ session, seen });
+    statuses = seen.statuses;
   }
-  return { waits, isComplete: true };
+  return trace;
 }
 
-const read = (id: number): Statement => ({ kind: 'select', where: { id } });
-const set = (id: number, value: number): Statement => ({ kind: 'set', where: { id }, value });
+export const read = (id: number): Statement => ({ kind: 'select', where: { id } });
+export const set = (id: number, value: number): Statement => ({
+  kind: 'set',
+  where: { id },
+  value,
+});
+export const insert = (id: number): Statement => ({ kind: 'insert', row: { id, value: 30 } });
 const large: Statement = { kind: 'select', where: { value: { gte: 30 } } };
-const insert = (id: number): Statement => ({ kind: 'insert', id, value: 30 });
-const bothCommit = (results: readonly (readonly unknown[])[]) =>
-  results.every((list) => list.at(-1) === 'committed');
-const sees = (value: number) => (results: readonly (readonly unknown[])[]) =>
+const allCommit = (results: Observation['results']) =>
+  results.every((list) => list.at(-1) === 'commit');
+const sees = (value: number) => (results: Observation['results']) =>
   JSON.stringify(results[0]).includes(`"value":${value}`);
 
-/** The anomalies of Berenson and others (1995), with the levels that allow each in table 13.1 of PostgreSQL's manual. */
+/**
+ * The anomalies of Berenson and others (1995) and of Fekete and others (2004), with the levels that allow each in table
+ * 13.1 of PostgreSQL's manual. The last schedule is serializable, although not in the order of its commits.
+ */
 export const anomalies = [
   ['dirty read', [[read(1)], [set(1, 11)]], [0, 1, 1, 0], sees(11), []],
   [
@@ -171,7 +137,7 @@ export const anomalies = [
       [read(1), set(1, 11)],
     ],
     [],
-    bothCommit,
+    allCommit,
     ['read-committed'],
   ],
   [
@@ -181,7 +147,7 @@ export const anomalies = [
       [read(1), set(2, 21)],
     ],
     [],
-    bothCommit,
+    allCommit,
     ['read-committed', 'snapshot'],
   ],
   [
@@ -191,25 +157,51 @@ export const anomalies = [
       [large, insert(4)],
     ],
     [],
-    bothCommit,
+    allCommit,
     ['read-committed', 'snapshot'],
+  ],
+  [
+    'a reader that commits before the pivot',
+    [[read(1), set(2, 21)], [set(1, 11)], [read(1), read(2)]],
+    [0, 0, 1, 1, 1, 2, 2, 2, 2],
+    allCommit,
+    ['read-committed', 'snapshot'],
+  ],
+  [
+    'a reader that commits after the pivot',
+    [[read(1), set(2, 21)], [set(1, 11)], [read(1), read(2)]],
+    [0, 0, 1, 1, 1, 2, 2, 2, 0, 0],
+    allCommit,
+    ['read-committed', 'snapshot'],
+  ],
+  [
+    'a duplicate key after a select that has found none',
+    [
+      [read(3), insert(3)],
+      [read(3), insert(3)],
+    ],
+    [],
+    (results: Observation['results']) => results.flat().includes('duplicate-key'),
+    ['read-committed', 'snapshot'],
+  ],
+  [
+    'a write after a stale read',
+    [[large, set(2, 21)], [insert(3)]],
+    [0, 0, 1, 1, 1],
+    allCommit,
+    ['read-committed', 'snapshot', 'serializable'],
   ],
 ] as const;
 
 /** The levels at which the subject shows each anomaly. */
-export async function anomaliesOf(
-  open: (scripts: Script[], isolation: Isolation) => Subject | Promise<Subject>,
-) {
+export async function anomaliesOf(open: (scripts: Script[]) => Subject | Promise<Subject>) {
   const found: [string, Isolation[]][] = [];
   for (const [name, lists, order, isShown] of anomalies) {
     const levels: Isolation[] = [];
     for (const isolation of ['read-committed', 'snapshot', 'serializable'] as const) {
-      const subject = await open(
-        lists.map((statements) => ({ statements, commits: true })),
-        isolation,
-      );
-      await interleave(subject, order);
-      if (isShown(subject.sessions.map(({ results }) => results))) levels.push(isolation);
+      const scripts = lists.map((statements): Script => ({ isolation, statements, end: 'commit' }));
+      const trace = await interleave(await open(scripts), { scripts, order });
+      if (isShown(trace.at(-1)?.seen.results ?? [])) levels.push(isolation);
     }
     found.push([name, levels]);
   }

@@ -25,6 +25,7 @@ export const describeWritten = (service: string, { operation, inputs, remark }: 
 
 export function describeResult(result: Result): string {
   if ('error' in result) return `fails with ${result.error}`;
+  if ('waits' in result) return 'must wait for a lock';
   const { output } = result;
   return output === undefined || output === null ? 'succeeds' : `returns ${describeValue(output)}`;
 }

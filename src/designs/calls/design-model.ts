@@ -68,8 +68,10 @@ const outcomeOf = ({ input: _, ...outcome }: Execution) =>
 
 function serviceModel(service: NamedService): ServiceModel {
   const options = resolveOptions(service.name, service.options);
+  const assumptions = new Set<string>();
   return {
     id: service.name,
+    assumptions,
     initial: initialStore(service),
     failures: failuresOf(options),
     execute(state, data) {
@@ -77,7 +79,15 @@ function serviceModel(service: NamedService): ServiceModel {
       if (options.errorRate === 1) return [{ state, result: { error: 'error' } }];
       // The response under the key of a call is part of its caller's state, and is forgotten with the call.
       const hasKeyOfCall = service.idempotent.get(request.operation) === true;
-      return applyRequest(service, before, request).map(({ store, result }) => ({
+      const ways = applyRequest(service, before, request);
+      for (const { result } of ways) {
+        const output = 'output' in result ? result.output : undefined;
+        const { operation, input } = request;
+        for (const text of service.assumptions?.(operation, input, before.state as never, output) ??
+          [])
+          assumptions.add(text);
+      }
+      return ways.map(({ store, result }) => ({
         state: hasKeyOfCall ? { state: store.state, results: before.results } : store,
         result,
       }));
@@ -99,7 +109,9 @@ function callerModel(
   const { id, process } = program;
 
   function callOf(key: string, { service: name, operation, input, stack }: CallInstruction): Call {
-    const { idempotent, retention, readOnly, notation } = parts.services[name] as NamedService;
+    const { idempotent, retention, readOnly, notation, readsCaller } = parts.services[
+      name
+    ] as NamedService;
     const written = notation?.(operation, input);
     const keyOf = idempotent.get(operation);
     const isReadOnly = readOnly.includes(operation);
@@ -111,7 +123,12 @@ function callerModel(
     return {
       key,
       service: services.find((service) => service.id === name) as ServiceModel,
-      request: { operation, input, key: 'call' } satisfies Request,
+      request: {
+        operation,
+        input,
+        key: 'call',
+        ...(readsCaller?.includes(operation) && { caller: id }),
+      } satisfies Request,
       text: written ? describeWritten(name, written) : describeCall(`${name}.${operation}`, input),
       isWrapped: written?.isWrapped === true,
       policies: needsTimeout ? [...policies, defaultTimeout] : policies,

@@ -110,7 +110,11 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   const request = { model, faults, options, config, copies: copiesOf(system, options) };
   const decided = withStuckCalls(request, decideWithFewerFaultsFirst(request, properties));
   const assumption = hasWorkflows ? orchestratorAssumption : callAssumption;
-  const result = published(decided, config, true, assumption);
+  const ofComponents = model.services.flatMap(({ id, assumptions = [] }) =>
+    Array.from(assumptions, (text) => `${id}: ${text}`).sort(),
+  );
+  const assumptions = [...(decided.assumptions ?? []), ...ofComponents];
+  const result = published({ ...decided, assumptions }, config, true, assumption);
   return result.verdict === 'holds' && options.randomWalks === true
     ? crossChecked(config.instance, design.build(parameters), result)
     : result;

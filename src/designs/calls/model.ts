@@ -35,6 +35,8 @@ export interface ServiceModel {
   timers(state: unknown): readonly { readonly name: string; readonly state: unknown }[];
   /** The part of a state that properties see. */
   visible(state: unknown): unknown;
+  /** Where a component is kinder than its original, as far as that concerns the requests executed so far. */
+  readonly assumptions?: ReadonlySet<string>;
 }
 
 export interface Failure {

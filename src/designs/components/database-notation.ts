@@ -11,6 +11,7 @@ export function databaseNotation(operation: string, input: unknown): Notation | 
       return { operation: kind, inputs };
     case 'statement':
       return { operation: kind, inputs, remark: `in transaction ${id}`, isWrapped: true };
+    case 'resume':
     case 'commit':
       return { operation, inputs: [id], isWrapped: true };
     default:

@@ -17,30 +17,38 @@ export type Where<R> = { readonly [C in keyof R]?: R[C] | Comparison<R[C]> };
 
 /** For each column, its new value. A number can also be changed relative to its current value. */
 export type Changes<R> = {
-  readonly [C in keyof R]?: R[C] | (R[C] extends number ? { readonly increment: number } : never);
+  readonly [C in keyof R]?: R[C] | Increment<R[C]>;
 };
+
+type Increment<V> = V extends number ? { readonly increment: number } : never;
 
 /** Equal data has equal text, because a service gets its state and its inputs with sorted keys. */
 export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
 
 const comparisons: Readonly<Record<string, (value: never, bound: never) => boolean>> = {
   not: (value, bound) => !isSame(value, bound),
-  lt: (value, bound) => value !== null && value < bound,
-  lte: (value, bound) => value !== null && value <= bound,
-  gt: (value, bound) => value !== null && value > bound,
-  gte: (value, bound) => value !== null && value >= bound,
+  lt: (value, bound) => bound !== null && value < bound,
+  lte: (value, bound) => bound !== null && value <= bound,
+  gt: (value, bound) => bound !== null && value > bound,
+  gte: (value, bound) => bound !== null && value >= bound,
 };
 
 const isObject = (value: unknown): value is Row => typeof value === 'object' && value !== null;
 
+/** As in SQL, a column that a row omits is null. */
+export const valueIn = (row: Row, column: string): unknown =>
+  Object.hasOwn(row, column) ? row[column] : null;
+
+/** `null` stands for `IS NULL`, and `{ not: null }` for `IS NOT NULL`. A null satisfies no comparison. */
 export function matches(row: Row, where: Row): boolean {
   return Object.entries(where).every(([column, condition]) => {
-    const value = row[column];
+    const value = valueIn(row, column);
     if (!isObject(condition) || isSame(value, condition)) return isSame(value, condition);
     return Object.entries(condition).every(([name, bound]) => {
+      if (value === null) return false;
       if (Object.hasOwn(comparisons, name))
         return comparisons[name]?.(value as never, bound as never);
-      if (isObject(value) || value === null || value === undefined) return false;
+      if (isObject(value)) return false;
       throw new UserError(
         `the condition on the column ${column} has "${name}"; expected one of ${Object.keys(comparisons).join(', ')}`,
         'invalid-system',
@@ -53,14 +61,17 @@ export function changed(row: Row, changes: Row): Row {
   const columns = Object.keys({ ...row, ...changes }).sort();
   return Object.fromEntries(
     columns.map((column) => {
-      const [value, change = value] = [row[column], changes[column]];
-      if (typeof value !== 'number' || !isObject(change)) return [column, change];
-      if (typeof change.increment !== 'number')
-        throw new UserError(
-          `the column ${column} is set to ${JSON.stringify(change)}; give a number, or { increment: 1 }`,
-          'invalid-system',
-        );
-      return [column, value + change.increment];
+      const value = valueIn(row, column);
+      const change = Object.hasOwn(changes, column) ? changes[column] : value;
+      if (!isObject(change) || isObject(value)) return [column, change];
+      const { increment } = change;
+      if (typeof increment === 'number' && (value === null || typeof value === 'number'))
+        return [column, value === null ? null : value + increment];
+      if (typeof value !== 'number' && increment === undefined) return [column, change];
+      throw new UserError(
+        `the column ${column} has ${JSON.stringify(value)}, and is set to ${JSON.stringify(change)}; give a value of its type, or { increment: 1 } for a number`,
+        'invalid-system',
+      );
     }),
   );
 }
@@ -69,11 +80,11 @@ export const includes = (rows: readonly Row[] | undefined, row: Row): boolean =>
   rows?.some((other) => isSame(other, row)) === true;
 
 /** The rows without one copy of each of `removed`, and with `added`. Sorted, so that equal tables are equal states. */
-export function merged(
-  rows: readonly Row[] = [],
-  removed: readonly Row[] = [],
-  added: readonly Row[] = [],
-): Row[] {
+export function merged<T extends Row>(
+  rows: readonly T[] = [],
+  removed: readonly T[] = [],
+  added: readonly T[] = [],
+): T[] {
   const result = [...rows];
   for (const row of removed) {
     const index = result.findIndex((other) => isSame(other, row));
@@ -81,6 +92,10 @@ export function merged(
   }
   return [...result, ...added].sort(compareRows);
 }
+
+/** The sorted rows, each of them once. */
+export const distinct = <T extends Row>(rows: readonly T[]): T[] =>
+  merged(rows).filter((row, at, sorted) => !isSame(row, sorted[at - 1]));
 
 /** By the first column that differs, in the order of their names. */
 function compareRows(a: Row, b: Row): number {

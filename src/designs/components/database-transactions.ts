@@ -1,19 +1,9 @@
 /**
- * The concurrency control of the database, after PostgreSQL (chapter 13 of its manual). Reads never wait. A write waits
- * for the transaction that has locked its row or its unique key. A row is identified by its value, since no statement
- * can tell equal rows apart.
+ * The transactions of the database, after PostgreSQL (chapter 13 of its manual). A row is identified by its value, since
+ * no statement can tell equal rows apart. All lists are sorted, so that states differ only in what can be observed.
  */
-import { reject } from '../errors.ts';
-import { block } from '../store.ts';
-import {
-  changed,
-  includes,
-  isSame,
-  matches,
-  merged,
-  type Row,
-  type Tables,
-} from './database-rows.ts';
+import { distinct, includes, isSame, merged, type Row, type Tables } from './database-rows.ts';
+import { noteCommit, type Overlap } from './database-serializable.ts';
 
 export type Isolation = 'read-committed' | 'snapshot' | 'serializable';
 
@@ -25,15 +15,47 @@ export type Statement = {
   readonly values?: Row;
 };
 
+/** A row that a transaction has locked or written. */
+export type Claim = {
+  readonly table: string;
+  /** The committed version; absent after an insert. */
+  readonly before?: Row;
+  /** The version that the transaction sees; absent after a delete. */
+  after?: Row | undefined;
+  isWritten?: true;
+  /** While the new version waits for a unique key: the number of keys that it already has. */
+  checkedKeys?: number | undefined;
+  /** A version that the transaction has written and replaced. Its unique keys stay taken. */
+  readonly replaced?: Row;
+};
+
+/** A row that a statement has found: a committed one, or one that its transaction has claimed. */
+export type Target = { readonly row: Row; readonly claim?: Claim };
+
+/** A statement that has found its rows, and has yet to lock or write some. */
+export interface Progress {
+  readonly statement: Statement;
+  /** It waits for the first of these rows, unless it waits for a unique key. */
+  pending: Target[];
+  /** The rows that it has locked, for `selectForUpdate`, or the number that it has written. */
+  output: Row[] | number;
+}
+
 export interface Transaction {
   readonly isolation: Isolation;
-  readonly statements: Statement[];
-  /** The committed rows that it has deleted or updated, and its own new rows. */
-  readonly removed: Tables;
-  readonly added: Tables;
-  readonly locked: Tables;
-  /** Above read committed: the tables at its start, and the rows that others have removed and added since then. */
-  readonly snapshot?: { readonly tables: Tables; readonly removed: Tables; readonly added: Tables };
+  /** The program that has begun it. */
+  readonly owner: string;
+  statements: Statement[];
+  claims: Claim[];
+  /** Above read committed: the tables at its start, and their rows that others have since updated or deleted. */
+  snapshot?: { readonly tables: Tables; readonly outdated: Tables } | undefined;
+  /** At serializable: the writes that other serializable transactions have committed since its start. */
+  overlaps?: Overlap[] | undefined;
+  waiting?: Progress | undefined;
+  /** The output of each statement that has waited, by its number from 1. */
+  outputs?: Record<number, unknown>;
+  /** Whether it is a statement on its own, which commits when it ends. */
+  readonly isAlone?: true;
 }
 
 /** What a statement sees besides its own transaction. */
@@ -44,88 +66,47 @@ export interface Surroundings {
   readonly keys: Readonly<Record<string, readonly (readonly string[])[]>>;
 }
 
-export function begin(isolation: Isolation, tables: Tables): Transaction {
-  const empty = { isolation, statements: [], removed: {}, added: {}, locked: {} };
-  return isolation === 'read-committed'
-    ? empty
-    : { ...empty, snapshot: { tables, removed: {}, added: {} } };
+export function begin(isolation: Isolation, owner: string, tables: Tables): Transaction {
+  return {
+    isolation,
+    owner,
+    statements: [],
+    claims: [],
+    snapshot: isolation === 'read-committed' ? undefined : { tables, outdated: {} },
+    overlaps: isolation === 'serializable' ? [] : undefined,
+  };
 }
 
-/** Returns the rows of a select, and otherwise the number of rows that the statement has changed. */
-export function execute(own: Transaction, statement: Statement, around: Surroundings) {
-  const { kind, table, where = {}, values = {} } = statement;
-  own.statements.push(statement);
-  if (kind === 'insert') {
-    add(own, table, values, around);
-    return 1;
-  }
-  const base = (own.snapshot?.tables ?? around.tables)[table];
-  const rows = merged(base, own.removed[table], own.added[table]).filter((row) =>
-    matches(row, where),
-  );
-  if (kind === 'select') return rows;
-  for (const row of rows) {
-    const isOwn = includes(own.added[table], row);
-    if (!isOwn) lock(own, table, row, around);
-    if (kind === 'selectForUpdate') continue;
-    if (isOwn) own.added[table] = merged(own.added[table], [row]);
-    else append(own.removed, table, [row]);
-  }
-  if (kind === 'update') for (const row of rows) add(own, table, changed(row, values), around);
-  return kind === 'selectForUpdate' ? rows : rows.length;
-}
+/** One version of each of the claims on the table that have it. */
+export const versions = (claims: readonly Claim[], table: string, which: 'before' | 'after') =>
+  claims.flatMap((claim) => (claim.table === table && claim[which] ? [claim[which]] : []));
 
-function lock(own: Transaction, table: string, row: Row, { others }: Surroundings): void {
-  // The first updater wins: a snapshot cannot overwrite a change that it has not seen.
-  if (includes(own.snapshot?.removed[table], row)) reject('serialization-failure');
-  if (others.some(({ locked }) => includes(locked[table], row))) block();
-  if (!includes(own.locked[table], row)) append(own.locked, table, [row]);
-}
-
-function add(own: Transaction, table: string, row: Row, { tables, others, keys }: Surroundings) {
-  const hasKey = (rows: readonly Row[] = []) =>
-    keys[table]?.some(
-      (key) =>
-        // As in SQL, a null equals nothing.
-        key.every((column) => (row[column] ?? null) !== null) &&
-        rows.some((other) => key.every((column) => isSame(other[column], row[column]))),
-    );
-  if (others.some(({ added, removed }) => hasKey(added[table]) || hasKey(removed[table]))) block();
-  if (hasKey(merged(tables[table], own.removed[table], own.added[table]))) reject('duplicate-key');
-  append(own.added, table, [row]);
-}
-
-function append(tables: Tables, table: string, rows: readonly Row[] = []): void {
-  if (rows.length > 0) tables[table] = merged(tables[table], [], rows);
-}
-
-/**
- * Whether a serializable transaction must fail: it has written, and another has since committed a change to a row that
- * one of its conditions covers (precision locking, Jordan and others 1981). So writers serialize in commit order.
- */
-export function hasReadConflict({ isolation, statements, snapshot, added, removed }: Transaction) {
-  const hasWritten = [added, removed].some((tables) => Object.values(tables).flat().length > 0);
-  if (isolation !== 'serializable' || !hasWritten) return false;
-  return statements.some(
-    ({ kind, table, where = {} }) =>
-      kind !== 'insert' &&
-      merged(snapshot?.removed[table], [], snapshot?.added[table]).some((row) =>
-        matches(row, where),
-      ),
-  );
-}
-
-/** The tables after the commit. The snapshots of the other transactions note what has changed. */
-export function commit({ removed, added }: Transaction, { tables, others }: Surroundings): Tables {
+/** Returns the tables after the commit. The other transactions note what concerns them. */
+export function commit(own: Transaction, { tables, others }: Surroundings): Tables {
+  const writes = own.claims.filter(({ isWritten }) => isWritten);
   const next = { ...tables };
-  for (const table of Object.keys({ ...removed, ...added })) {
-    next[table] = merged(tables[table], removed[table], added[table]);
-    for (const { snapshot } of others) {
-      if (snapshot === undefined) continue;
-      const isNew = (known: Tables) => (row: Row) => !includes(known[table], row);
-      append(snapshot.removed, table, removed[table]?.filter(isNew(snapshot.removed)));
-      append(snapshot.added, table, added[table]?.filter(isNew(snapshot.added)));
+  for (const table of new Set(writes.map((claim) => claim.table))) {
+    const removed = versions(writes, table, 'before');
+    next[table] = merged(tables[table], removed, versions(writes, table, 'after'));
+    for (const { snapshot, waiting } of others) {
+      const outdated = removed.filter((row) => includes(snapshot?.tables[table], row));
+      if (snapshot !== undefined && outdated.length > 0)
+        snapshot.outdated[table] = distinct([...(snapshot.outdated[table] ?? []), ...outdated]);
+      if (snapshot === undefined && waiting?.statement.table === table) follow(waiting, writes);
     }
   }
+  noteCommit(own, others);
   return next;
+}
+
+/** Under read committed, a waiting statement keeps the rows that it has found, and moves on to their new versions. */
+function follow(waiting: Progress, writes: readonly Claim[]): void {
+  const unused = writes.filter(({ table }) => table === waiting.statement.table);
+  const [first, ...others] = waiting.pending.flatMap((target) => {
+    const at = target.claim ? -1 : unused.findIndex(({ before }) => isSame(before, target.row));
+    if (at < 0) return [target];
+    const row = unused.splice(at, 1)[0]?.after;
+    return row === undefined ? [] : [{ row }];
+  });
+  waiting.pending = first === undefined ? [] : [first, ...merged(others)];
 }

@@ -28,7 +28,7 @@ export function lease({ ttlMs = 500, ...capacity }: LeaseOptions = {}) {
   const release = (state: { held: Held[] }, token: number): void => {
     state.held = state.held.filter((held) => held.token !== token);
   };
-  return service({
+  const server = service({
     ...capacity,
     state: { lastToken: 0, held: [] as Held[] },
     operations: {
@@ -50,4 +50,5 @@ export function lease({ ttlMs = 500, ...capacity }: LeaseOptions = {}) {
         fire: (state) => release(state, token),
       })),
   });
+  return { ...server, isComponent: true } as typeof server;
 }

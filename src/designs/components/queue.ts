@@ -1,6 +1,8 @@
 /** A message queue with at-least-once delivery, after Amazon SQS. */
 import { UserError } from '../../model/data/errors.ts';
-import { type Capacity, service } from '../service.ts';
+import { reject } from '../errors.ts';
+import { type Capacity, type FromCaller, service } from '../service.ts';
+import type { Steps } from '../steps.ts';
 import { block, choose } from '../store.ts';
 
 export interface QueueOptions<M> extends Capacity {
@@ -8,13 +10,42 @@ export interface QueueOptions<M> extends Capacity {
   readonly visibilityMs?: number;
   /** A message becomes a dead letter when this many deliveries have timed out. Default: never. */
   readonly maxReceives?: number;
-  /** Messages with the same key are delivered in order, one at a time. Default: any message can come next. */
+  /**
+   * Messages with the same key are delivered in order, one at a time, and an acknowledgement after the visibility
+   * timeout fails with `receipt-expired`. Default: any message can come next.
+   */
   readonly fifoKey?: (body: M) => string;
   /** A message is dropped if an earlier one had the same key. Default: each send adds a message. */
   readonly deduplicationKey?: (body: M) => string;
   /** The messages at the start. */
   readonly messages?: readonly M[];
 }
+
+interface Message<M> {
+  id: number;
+  body: M;
+  failures: number;
+  isHidden: boolean;
+  /** In a FIFO queue: the program that has received the hidden message. */
+  receiver?: string;
+}
+
+interface QueueState<M> {
+  sent: number;
+  messages: Message<M>[];
+  deadLetters: M[];
+  /** In a FIFO queue: the receipts that have expired, sorted. */
+  expiredReceipts?: string[];
+}
+
+interface QueueClient<M> {
+  readonly send: (body: M) => Steps;
+  readonly receive: () => Steps<{ id: number; body: M }>;
+  readonly ack: (id: number) => Steps;
+}
+
+/** A program uses the receipt of its latest delivery of a message, so a receipt needs no number of its own. */
+const receiptOf = (id: number, receiver: string): string => `${id} to ${receiver}`;
 
 /**
  * A queue with `send(body)`, `receive()`, which waits for a message, and `ack(id)`.
@@ -35,20 +66,22 @@ export function queue<M>(options: QueueOptions<M> = {}) {
       'invalid-system',
     );
   const messageOf = (body: M, id: number) => ({ id, body, failures: 0, isHidden: false });
-  return service({
+  const isFifo = fifoKey !== undefined;
+  const server = service({
     ...capacity,
     state: {
       sent: initial.length,
       messages: initial.map((body, index) => messageOf(body, index + 1)),
-      deadLetters: [] as M[],
-    },
+      deadLetters: [],
+      ...(isFifo && { expiredReceipts: [] }),
+    } as QueueState<M>,
     operations: {
       send(state, body: M) {
         state.messages.push(messageOf(body, ++state.sent));
       },
-      receive({ messages }) {
+      receive(state, { caller }: FromCaller<undefined>) {
         const seenKeys = new Set<string>();
-        const ready = messages.filter(({ body, isHidden }) => {
+        const ready = state.messages.filter(({ body, isHidden }) => {
           const key = fifoKey?.(body);
           const isBehind = key !== undefined && seenKeys.has(key);
           if (key !== undefined) seenKeys.add(key);
@@ -56,9 +89,17 @@ export function queue<M>(options: QueueOptions<M> = {}) {
         });
         const message = ready.length > 0 ? choose(ready) : block();
         message.isHidden = true;
+        if (state.expiredReceipts !== undefined) {
+          message.receiver = caller;
+          const receipt = receiptOf(message.id, caller);
+          state.expiredReceipts = state.expiredReceipts.filter((other) => other !== receipt);
+        }
         return { id: message.id, body: message.body };
       },
-      ack(state, id: number) {
+      ack(state, { caller, input: id }: FromCaller<number>) {
+        const isVisible = state.messages.some((message) => message.id === id && !message.isHidden);
+        if (isFifo && (isVisible || state.expiredReceipts?.includes(receiptOf(id, caller))))
+          reject('receipt-expired');
         state.messages = state.messages.filter((message) => message.id !== id);
       },
     },
@@ -71,11 +112,30 @@ export function queue<M>(options: QueueOptions<M> = {}) {
           afterMs: visibilityMs,
           fire(state) {
             message.isHidden = false;
+            state.expiredReceipts?.push(receiptOf(message.id, message.receiver ?? ''));
+            state.expiredReceipts?.sort();
+            delete message.receiver;
             // Without a limit failures are not counted, so that redeliveries lead back to known states.
             if (maxReceives === undefined || ++message.failures < maxReceives) return;
             state.messages = state.messages.filter(({ id }) => id !== message.id);
             state.deadLetters.push(message.body);
           },
         })),
+    client: (calls) => calls as unknown as QueueClient<M>,
   });
+  const assumptions = (operation: string): string[] => {
+    if (operation === 'ack' && !isFifo)
+      return [
+        'an acknowledged message never comes again, although in a standard queue of SQS it can',
+      ];
+    if (operation === 'send' && deduplicationKey !== undefined)
+      return ['duplicates are dropped forever, and not only for the five minutes of SQS'];
+    return [];
+  };
+  return {
+    ...server,
+    isComponent: true,
+    readsCaller: ['receive', 'ack'],
+    assumptions,
+  } as typeof server;
 }
