@@ -1,5 +1,7 @@
 /** The name of a test file decides its tiers and isolation, so it must fit what the file and its helpers do. */
+import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { areasOf } from '../areas.ts';
 import { isIsolated, tiersOf, unknownTagsOf } from '../tiers.ts';
 import { filesBelow, type Source, sourceOf } from './sources.ts';
 
@@ -45,4 +47,23 @@ test('a file that changes modules or the process is named isolated', () => {
     (file) => !isIsolated(file) && withHelpers(file).some(({ text }) => changesProcess.test(text)),
   );
   expect(misnamed).toEqual([]);
+});
+
+test('each integration file belongs to an area, by its folder or its name', () => {
+  expect(areasOf('test/cli/alerts.integration.test.ts')).toEqual(['interfaces', 'alerts']);
+  expect(areasOf('test/protocols/raft/workflow.integration.test.ts')).toEqual(['protocols']);
+  const integration = testFiles.filter((file) => tiersOf(file).includes('integration'));
+  expect(integration.filter((file) => areasOf(file).length === 0)).toEqual([]);
+});
+
+test('CONTRIBUTING.md lists exactly the files that skip tests without third-party data', () => {
+  const readsSharedData = (file: string): boolean =>
+    withHelpers(file).some(({ text }) =>
+      /^import \{[^}]*\b(hasSharedData|sharedPath)\b/m.test(text),
+    );
+  const page = readFileSync(new URL('../../CONTRIBUTING.md', import.meta.url), 'utf8');
+  const table = /^\| folder \| source .*?\n\n/ms.exec(page)?.[0] ?? '';
+  const listed = [...table.matchAll(/`(\w+\/[\w/-]+)`/g)].map(([, name]) => name);
+  const names = testFiles.filter(readsSharedData).map((file) => file.slice(5).split('.')[0]);
+  expect(listed.sort()).toEqual(names.sort());
 });

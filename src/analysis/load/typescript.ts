@@ -1,16 +1,29 @@
 /** Loads the user's TypeScript modules through tsx, which works on every supported version of Node. */
+import { realpathSync } from 'node:fs';
+import { createRequire } from 'node:module';
 
 let tsxRegistration: Promise<void> | undefined;
-/** The version in which each module was first imported. */
-const firstVersions = new Map<string, string>();
+/** The URL under which each version of each module was imported. */
+const importedUrls = new Map<string, Map<string, string>>();
 
 /** Imports a TypeScript module. Another `version` loads an edited file again. */
 export async function importTypeScript(url: string, version = ''): Promise<unknown> {
   tsxRegistration ??= registerTsx();
   await tsxRegistration;
-  if (!firstVersions.has(url)) firstVersions.set(url, version);
-  // The plain URL gives the instance that the user's other modules import.
-  return exportsOf(await import(firstVersions.get(url) === version ? url : `${url}?${version}`));
+  return exportsOf(await import(urlOfVersion(url, version)));
+}
+
+/** The first version has the plain URL, so that it is the instance that the user's other modules import. */
+function urlOfVersion(url: string, version: string): string {
+  const urls = importedUrls.get(url) ?? new Map([[version, url]]);
+  importedUrls.set(url, urls);
+  if (!urls.has(version)) {
+    urls.set(version, `${url}?${version}`);
+    // The cache of CommonJS modules ignores the query.
+    const require = createRequire(url);
+    delete require.cache[realpathSync(new URL(url))];
+  }
+  return urls.get(version) as string;
 }
 
 /** Node holds the exports of a compiled CommonJS module in its default export. */
