@@ -1,39 +1,11 @@
 /** Programs load as they do in Node, which runs each of them too. */
-import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { afterAll, describe, expect, test } from 'vitest';
-import { run } from '../../src/index.ts';
-import { client, defineRealServices } from '../../src/real-services/index.ts';
-import { folderWith, root } from '../cli/terminal.ts';
-import { resultsOf } from './results.ts';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { root } from '../cli/terminal.ts';
+import { type Files, inNode, projects, simulate } from './projects.ts';
 
-type Files = Record<string, string>;
-
-const folders: ReturnType<typeof folderWith>[] = [];
-afterAll(() => {
-  for (const folder of folders) folder.remove();
-});
-
-function project(files: Files) {
-  const folder = folderWith({ 'package.json': '{}' });
-  for (const [name, text] of Object.entries(files)) {
-    mkdirSync(dirname(folder.file(name)), { recursive: true });
-    folder.write(name, text);
-  }
-  folders.push(folder);
-  return folder;
-}
-
-/** The results of the function `main` for each input. The run is executed twice, so state that outlives a start shows. */
-function simulate(entry: string, ...inputs: string[]): unknown[] {
-  const operations = (inputs.length > 0 ? inputs : ['']).map((input) => ({ type: 'main', input }));
-  const nodes = { user: client(pathToFileURL(entry), { operations }) };
-  const result = run(defineRealServices({ name: 'modules', nodes }), { seed: 1, trace: true });
-  expect(result.reason ?? '').not.toMatch(/nondeterministic|not simulated/);
-  return resultsOf(result);
-}
+const project = projects();
 
 const counter = 'export let count = 0; export function add() { count++; return this; }';
 
@@ -144,10 +116,8 @@ test('ES modules and CommonJS give the same results as in Node', () => {
           seen[name] = (await import(new URL(name + '/main.mjs', import.meta.url))).default;
         return seen;
       }`,
-    'real.mjs': "import { main } from './entry.mjs'; console.log(JSON.stringify(await main()))",
   });
-  const real = execFileSync(process.execPath, ['--no-warnings', folder.file('real.mjs')]);
-  expect(simulate(folder.file('entry.mjs'))).toEqual([JSON.parse(String(real))]);
+  expect(simulate(folder.file('entry.mjs'))).toEqual([inNode(folder.file('entry.mjs'))]);
 });
 
 describe('TypeScript', () => {

@@ -67,15 +67,13 @@ test.each<[Probe, string]>([
   ['keys', 'crypto.generateKeyPairSync'],
   ['memory', 'process.memoryUsage'],
   ['builtin', 'counter of node:os'],
-  ['pbkdf2', 'crypto.pbkdf2'],
-  ['gzip', 'zlib.gzip'],
-  ['tls', 'TLS'],
+  ['tls', 'new TLSSocket'],
   ['host', 'cache:6379'],
   ['udp', 'UDP'],
-  ['dns', 'DNS'],
+  ['dns', 'DNS for cache'],
   ['child', 'a child process'],
   ['worker', 'a worker thread'],
-  ['write', 'writing the file'],
+  ['link', 'fs.symlink'],
 ])(
   '%s makes the run unknown and is named, although the program catches the error',
   (name, source) => {

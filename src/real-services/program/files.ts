@@ -1,63 +1,68 @@
-/** A program may read files. Asynchronous reads complete within the step, and writes are not simulated. */
+/** `fs` on the node's simulated disk. Asynchronous calls complete within the step. */
 import fs from 'node:fs';
 import { promisify } from 'node:util';
+import { descriptorFunctions } from './disk/descriptors.ts';
+import { fileHandleOf } from './disk/file-handle.ts';
+import { pathFunctions } from './disk/paths.ts';
 import { replace, unsupported } from './incarnation.ts';
 import { immediately } from './timers.ts';
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
-const reads = 'access close fstat lstat open read readdir readFile readlink realpath stat'.split(
-  ' ',
-);
-const writes =
-  'appendFile chmod chown copyFile cp link mkdir mkdtemp rename rm rmdir symlink truncate unlink utimes write writeFile writev'.split(
-    ' ',
-  );
+const functions = fs as unknown as Record<string, AnyFunction>;
 
-const synchronous = (name: string): AnyFunction =>
-  (fs as unknown as Record<string, AnyFunction>)[`${name}Sync`] as AnyFunction;
+/** Of the functions that are not simulated, these only read. All others are rejected. */
+const reads = ['statfsSync', 'opendirSync', 'globSync'];
 
-/** The callback form of a synchronous function. `read` and `write` also pass their buffer on. */
+/** The callback form of a synchronous function. Those that fill or empty a buffer also pass it on. */
 function asynchronous(name: string): AnyFunction {
   return (...args) => {
     const callback = typeof args.at(-1) === 'function' ? (args.pop() as AnyFunction) : () => {};
+    if (name === 'read' && !ArrayBuffer.isView(args[1]))
+      args.splice(1, 0, (args[1] as { buffer?: Buffer })?.buffer ?? Buffer.alloc(16_384));
     try {
-      const buffer = /^(read|write)$/.test(name) ? [args[1]] : [];
-      immediately(callback, null, synchronous(name)(...args), ...buffer);
+      const buffer = /^(read|write)v?$/.test(name) ? [args[1]] : [];
+      immediately(callback, null, functions[`${name}Sync`]?.(...args), ...buffer);
     } catch (error) {
       immediately(callback, error);
     }
   };
 }
 
-/** `log` gets what is written to the standard output and error, as loggers such as pino do. */
-export function installFiles(log: (text: string) => void): void {
-  const { openSync } = fs;
-  const reject = (path: unknown): never => {
-    throw unsupported(`writing the file ${String(path)}`);
+export function installFiles(_log?: unknown): void {
+  const simulated = { ...descriptorFunctions, ...pathFunctions };
+  const rejection = (facility: string) => (): never => {
+    throw unsupported(facility);
   };
-  for (const name of writes) replace(fs, { [`${name}Sync`]: reject });
-  replace(fs, {
-    openSync: (path: string, flags: string | number = 'r') =>
-      flags === 'r' || flags === fs.constants.O_RDONLY ? openSync(path, flags) : reject(path),
-    writeSync(descriptor: number, data: string | Uint8Array) {
-      if (descriptor !== 1 && descriptor !== 2) reject(descriptor);
-      log(Buffer.from(data).toString());
-      return Buffer.byteLength(data);
-    },
-    watch: () => {
-      throw unsupported('watching files');
-    },
-    watchFile: () => fs.watch(''),
-  });
-  for (const name of [...reads, ...writes]) {
-    const { native } = (fs as unknown as Record<string, { native?: unknown }>)[name] ?? {};
+  const names = Object.keys(fs).filter((name) => name.endsWith('Sync'));
+  for (const name of names)
+    if (!reads.includes(name)) replace(fs, { [name]: rejection(`fs.${name.slice(0, -4)}`) });
+  replace(fs, simulated);
+  for (const name of names.map((synchronous) => synchronous.slice(0, -4))) {
+    const original = functions[name];
+    if (original === undefined || name === 'exists') continue;
     const replacement = asynchronous(name);
-    replace(fs, {
-      [name]: native ? Object.assign(replacement, { native: replacement }) : replacement,
-    });
+    // A symbol tells `promisify` the names of several results.
+    for (const key of Object.getOwnPropertySymbols(original))
+      Reflect.set(replacement, key, Reflect.get(original, key));
+    if ('native' in original) Object.assign(replacement, { native: replacement });
+    replace(fs, { [name]: replacement });
     if (name in fs.promises) replace(fs.promises, { [name]: promisify(replacement) });
   }
-  for (const name of ['open', 'opendir', 'watch'])
-    replace(fs.promises, { [name]: () => Promise.reject(unsupported(`fs.promises.${name}`)) });
+  const { open, writeFile } = fs.promises;
+  const watch = rejection('watching files');
+  replace(fs, { watch, watchFile: watch });
+  replace(fs.promises, {
+    open: async (...args: [string]) => fileHandleOf(Number(await open(...args))),
+    async writeFile(path: string, data: string | AsyncIterable<string>, options?: BufferEncoding) {
+      if (typeof data === 'string' || ArrayBuffer.isView(data))
+        return writeFile(path, data, options);
+      const chunks = [];
+      for await (const chunk of data) chunks.push(Buffer.from(chunk));
+      return writeFile(path, Buffer.concat(chunks), options);
+    },
+    opendir: async () => rejection('fs.promises.opendir')(),
+    ...('glob' in fs.promises && { glob: rejection('fs.promises.glob') }),
+    watch,
+  });
 }

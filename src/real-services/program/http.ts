@@ -1,7 +1,8 @@
 /** HTTP without state that outlives a crash: a new agent for each start, and a `fetch` that uses it. */
 import http from 'node:http';
+import https from 'node:https';
 import { gunzipSync } from 'node:zlib';
-import { replace, unsupported } from './incarnation.ts';
+import { replace } from './incarnation.ts';
 
 // A program may replace the globals, as Hono does.
 const { Request, Response, Headers } = globalThis;
@@ -21,7 +22,9 @@ export function installHttp(): void {
 }
 
 export function renewAgent(): void {
-  http.globalAgent = new http.Agent({ keepAlive: true, scheduling: 'lifo', timeout: 5000 });
+  const options = { keepAlive: true, scheduling: 'lifo', timeout: 5000 } as const;
+  http.globalAgent = new http.Agent(options);
+  https.globalAgent = new https.Agent(options);
 }
 
 interface Outgoing {
@@ -61,10 +64,10 @@ async function fetch(input: string | URL | Request, init: RequestInit = {}): Pro
 
 function send({ url, method, headers, body }: Outgoing, signal: AbortSignal | undefined) {
   signal?.throwIfAborted();
-  if (url.protocol === 'https:') throw unsupported(`TLS, for ${url.origin}`);
+  const protocol = url.protocol === 'https:' ? https : http;
   return new Promise<Response>((resolve, reject) => {
     const fail = (cause: unknown): void => reject(new TypeError('fetch failed', { cause }));
-    const request = http.request(url, { method, headers }, (incoming) => {
+    const request = protocol.request(url, { method, headers }, (incoming) => {
       const chunks: Buffer[] = [];
       incoming.on('data', (chunk: Buffer) => chunks.push(chunk)).on('error', fail);
       incoming.on('end', () => resolve(responseOf(incoming, Buffer.concat(chunks))));

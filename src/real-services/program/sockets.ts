@@ -1,8 +1,8 @@
 /** `net.Socket` and `net.Server` on the simulator's TCP. Node's HTTP code and database drivers run unchanged above them. */
 import net from 'node:net';
-import tls from 'node:tls';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { SocketEvent } from '../node/protocol.ts';
+import { hostAt } from './dns.ts';
 import { current, type Incarnation, replace, unsupported } from './incarnation.ts';
 import { labelOf } from './labels.ts';
 import { immediately, Timeout } from './timers.ts';
@@ -27,6 +27,22 @@ function attach(socket: Socket, id: string, peer: NodeId): void {
   endpoints.set(socket, { id, peer, owner });
   openSockets.add(socket);
   owner.sockets.set(id, (event) => handle(socket, event));
+}
+
+/** Moves a connection to the socket that adds TLS to it. When one of the two closes, so does the other. */
+export function handOver(plain: Socket, secure: Socket): void {
+  const endpoint = endpoints.get(plain);
+  if (endpoint === undefined) throw unsupported('TLS over a stream that is no open socket');
+  const idleTimer = idleTimers.get(plain);
+  endpoints.delete(plain);
+  openSockets.delete(plain);
+  attach(secure, endpoint.id, endpoint.peer);
+  if (idleTimer !== undefined) idleTimers.set(secure, idleTimer);
+  if (plain.readableLength > 0) secure.push(plain.read());
+  secure.connecting = plain.connecting;
+  secure.once('connect', () => handle(plain, { type: 'connected', socket: endpoint.id }));
+  secure.once('close', () => plain.destroy());
+  plain.once('close', () => secure.destroy());
 }
 
 function handle(socket: Socket, event: SocketEvent): void {
@@ -83,9 +99,8 @@ function connect(this: Socket, ...args: unknown[]): Socket {
   const [{ host, port, path }, listener] = normalise(args);
   const owner = current();
   const { hosts, node } = owner.settings;
-  const name = host || 'localhost';
+  const name = hostAt(host || 'localhost');
   const peer = hosts[`${name}:${port}`] ?? hosts[name] ?? (localHost.test(name) ? node : undefined);
-  if (this instanceof tls.TLSSocket) throw unsupported('TLS');
   if (path) throw unsupported(`the Unix socket ${path}`);
   const isLocalAndClosed = peer === node && !owner.listeners.has(Number(port));
   if (peer === undefined || isLocalAndClosed)
@@ -155,7 +170,6 @@ const serverMethods: ThisType<net.Server & { allowHalfOpen?: boolean }> & Record
   {
     listen(...args: unknown[]) {
       const [{ port: requested, path }, listener] = normalise(args);
-      if (this instanceof tls.Server) throw unsupported('TLS');
       if (path) throw unsupported(`the Unix socket ${path}`);
       const { listeners } = current();
       const port = Number(requested) || 49_152 + listeners.size;

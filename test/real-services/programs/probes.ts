@@ -4,12 +4,12 @@ import { execSync } from 'node:child_process';
 import crypto from 'node:crypto';
 import dgram from 'node:dgram';
 import dns from 'node:dns/promises';
-import { readFile, writeFile } from 'node:fs/promises';
+import { readFile, symlink } from 'node:fs/promises';
+import { Socket } from 'node:net';
 import os from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { TLSSocket } from 'node:tls';
 import { Worker } from 'node:worker_threads';
-import zlib from 'node:zlib';
 
 const storage = new AsyncLocalStorage<string>();
 const counters = os as { counter?: number[] };
@@ -44,15 +44,13 @@ const probes = {
     if (counters.counter === undefined) Object.defineProperty(os, 'counter', { value: [] });
     return counters.counter?.push(1);
   },
-  pbkdf2: () => promisify(crypto.pbkdf2)('a', 'b', 1, 4, 'sha256'),
-  gzip: () => promisify(zlib.gzip)('a'),
-  tls: () => fetch('https://server/'),
+  tls: () => new TLSSocket(new Socket()),
   host: () => fetch('http://cache:6379/'),
   udp: () => dgram.createSocket('udp4').bind(0, '127.0.0.1'),
-  dns: () => dns.lookup('localhost'),
+  dns: () => dns.lookup('cache'),
   child: () => execSync('true'),
   worker: () => new Worker('', { eval: true }),
-  write: () => writeFile(`${os.tmpdir()}/counterpoint-probe`, ''),
+  link: () => symlink('a', `${os.tmpdir()}/counterpoint-probe`),
 };
 
 export type Probe = keyof typeof probes;

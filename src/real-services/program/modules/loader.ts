@@ -1,9 +1,10 @@
 /** Loads a program file by file. CommonJS goes through Node's own `Module`, whose cache is emptied at each start. */
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import Module, { isBuiltin } from 'node:module';
-import { dirname, relative } from 'node:path';
+import { dirname, isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isUserError, UserError } from '../../../model/data/errors.ts';
+import { isWritten } from '../disk/disk.ts';
 import { replace, unobserved, unsupported } from '../incarnation.ts';
 import { remember } from '../snapshots.ts';
 import { type CompiledFile, compile, originOf } from './compile.ts';
@@ -144,9 +145,11 @@ export class Loader implements Host {
   /** `require` in JavaScript asks Node first. Everything else asks it last, for its error. */
   #find(specifier: string, importer: string, kind: ImportKind, parent?: Module): string {
     const key = `${kind} ${importer} ${specifier}`;
+    const request = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier;
+    if ((request.startsWith('.') || isAbsolute(request)) && isWritten(request, importer))
+      throw unsupported(`loading ${specifier}, which the program has written`);
     const known = this.#resolved.get(key);
     if (known !== undefined) return known;
-    const request = specifier.startsWith('file:') ? fileURLToPath(specifier) : specifier;
     const found = unobserved(() => {
       const find = () => findModule(request, importer, kind);
       const asksNodeFirst = kind === 'require' && !isTypeScript(importer);

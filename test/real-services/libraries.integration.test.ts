@@ -1,0 +1,166 @@
+/** Small programs on the libraries that most backends use. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { root } from '../cli/terminal.ts';
+import { frameworkPackages, hasTool } from '../prerequisites.ts';
+import { nestShop } from './programs/nest-shop.ts';
+import { type Files, inNode, projects, runMain, simulate } from './projects.ts';
+
+const emptyProject = projects();
+
+function project(files: Files) {
+  const folder = emptyProject(files);
+  mkdirSync(folder.file('node_modules'));
+  symlinkSync(root, folder.file('node_modules/counterpoint'), 'junction');
+  for (const name of readdirSync(frameworkPackages).filter((entry) => !entry.startsWith('.')))
+    symlinkSync(join(frameworkPackages, name), folder.file(`node_modules/${name}`), 'junction');
+  /** Each command is a process of its own. */
+  const counterpoint = (command: string, ...args: string[]) => {
+    const line = [join(root, 'bin/counterpoint.mjs'), command, ...args];
+    const { status, stdout, stderr } = spawnSync(process.execPath, line, {
+      cwd: folder.path,
+      encoding: 'utf8',
+    });
+    return { status, out: stdout + stderr };
+  };
+  return { ...folder, counterpoint };
+}
+
+/** Fuzzing finds the bug, a second process replays it, and the fix holds. */
+function expectBugAndFix(files: Files, bug: string, property: string, runs: number): void {
+  const { counterpoint, file } = project(files);
+  const fuzz = (...args: string[]) =>
+    counterpoint('fuzz', 'system.mjs', '--workers', '1', '--out', 'found', ...args);
+  const violated = { status: 1, out: expect.stringContaining(property) };
+  expect(fuzz('--set', bug)).toMatchObject(violated);
+  const runFile = readdirSync(file('found')).find((name) => name.endsWith('.jsonl'));
+  expect(counterpoint('replay', `found/${runFile}`)).toMatchObject(violated);
+  expect(fuzz('--runs', String(runs))).toEqual({ status: 0, out: expect.any(String) });
+}
+
+const stripeCheckout = {
+  'user.mjs': `import Stripe from 'stripe';
+    const stripe = new Stripe('sk_test_key', { timeout: 300, maxNetworkRetries: 0 });
+    export async function pay(order) {
+      const options = process.env.SENDS_KEY === 'true' ? { idempotencyKey: order } : {};
+      for (let attempt = 1; ; attempt++)
+        try {
+          return (await stripe.paymentIntents.create({ amount: 500, currency: 'eur', description: order }, options)).id;
+        } catch (error) {
+          if (attempt === 5 || error.type !== 'StripeConnectionError') throw error;
+        }
+    }`,
+  'system.mjs': `import { service } from 'counterpoint/designs';
+    import { client, defineRealServices, httpService } from 'counterpoint/real-services';
+
+    const payments = service({
+      state: { orders: [] },
+      idempotent: true,
+      operations: { create: (state, { description }) => ({ id: 'pi_' + state.orders.push(description) }) },
+    });
+    export const system = defineRealServices({
+      name: 'stripe-checkout',
+      parameters: { sendsKey: true },
+      nodes: ({ sendsKey }) => ({
+        user: client(new URL('./user.mjs', import.meta.url), {
+          operations: [{ type: 'pay', input: 'a' }],
+          env: { SENDS_KEY: sendsKey },
+          hosts: { 'api.stripe.com': 'stripe' },
+        }),
+        stripe: httpService(payments, { 'POST /v1/payment_intents': 'create' }),
+      }),
+      invariants: { 'charged at most once': ({ services }) => services.stripe.orders.length <= 1 },
+    });`,
+};
+
+describe.runIf(hasTool('frameworks'))('libraries', () => {
+  test.runIf(hasTool('postgres'))(
+    'NestJS with TypeORM, from source and over TLS, oversells without a lock',
+    () => {
+      expectBugAndFix(nestShop, 'locks=false', 'never oversold', 10);
+    },
+  );
+
+  test('the Stripe SDK charges twice without an idempotency key', () => {
+    expectBugAndFix(stripeCheckout, 'sendsKey=false', 'charged at most once', 30);
+  });
+
+  test('bcrypt and argon2 give the hashes of Node, and take virtual time', () => {
+    const entry = project({
+      'main.mjs': `import argon2 from 'argon2'; import bcrypt from 'bcrypt';
+        const timed = async (work) => { const start = performance.now(); await work(); return performance.now() - start; };
+        const small = { memoryCost: 8192, timeCost: 3 };
+        export const main = async (input) => input === 'times'
+          ? [await timed(() => bcrypt.hash('a', 7)), await timed(() => argon2.hash('a', small))]
+          : [
+            await bcrypt.hash('a', '$2b$04$abcdefghijklmnopqrstuu'),
+            await bcrypt.compare('a', bcrypt.hashSync('a', 4)),
+            await bcrypt.compare('b', await bcrypt.hash('a', 4)),
+            await bcrypt.hash('a', 'no salt').catch(({ message }) => message),
+            await argon2.hash('a', { ...small, salt: Buffer.alloc(8) }),
+            await argon2.verify(await argon2.hash('a', small), 'a'),
+          ];`,
+    }).file('main.mjs');
+    expect(simulate(entry)).toEqual([inNode(entry)]);
+    // Each takes an eighth of the time of its usual settings.
+    expect(simulate(entry, 'times')).toEqual([
+      Array(2).fill(expect.toSatisfy((ms) => ms > 3.7 && ms < 16)),
+    ]);
+  });
+
+  test('undici makes requests, with the same digest in two processes', () => {
+    const { counterpoint } = project({
+      'app.mjs': `import http from 'node:http'; import { gzipSync } from 'node:zlib';
+        http.createServer(({ url }, response) => url === '/' ? response.end('a') : response.setHeader('content-encoding', 'gzip').end(gzipSync('b'))).listen(443);`,
+      'user.mjs': `import { fetch, request } from 'undici';
+        export const get = async () => await (await request('http://app:443')).body.text() + await (await fetch('https://app/gzip')).text();`,
+      'system.mjs': `import { client, defineRealServices, program } from 'counterpoint/real-services';
+        export const system = defineRealServices({
+          name: 'undici',
+          nodes: {
+            user: client(new URL('./user.mjs', import.meta.url), { operations: [{ type: 'get' }] }),
+            app: program(new URL('./app.mjs', import.meta.url)),
+          },
+          invariants: { answered: ({ results }) => results.every(({ output }) => output === 'ab') },
+        });`,
+    });
+    const [first, second] = [1, 2].map(() =>
+      JSON.parse(counterpoint('run', 'system.mjs', '--seed', '1', '--json').out),
+    );
+    expect(first).toMatchObject({ verdict: 'holds', digest: second.digest });
+  });
+
+  test('pino writes to a file, and its transports are rejected by name', () => {
+    const entry = project({
+      'main.mjs': `import { readFileSync } from 'node:fs'; import { once } from 'node:events'; import pino from 'pino';
+        export async function main(input) {
+          if (input === 'transport') pino({ transport: { target: 'pino/file' } });
+          const dest = import.meta.dirname + '/logs/app.log';
+          const stream = pino.destination({ dest, mkdir: true, sync: false });
+          pino(stream).info('a line');
+          await once((stream.end(), stream), 'close');
+          return JSON.parse(readFileSync(dest)).msg;
+        }`,
+    }).file('main.mjs');
+    expect(simulate(entry)).toEqual(['a line']);
+    expect(runMain(entry, 'transport').reason).toContain('a transport of pino');
+  });
+});
+
+test('a program that runs out of memory is reported as such', () => {
+  const folder = emptyProject({
+    'main.mjs':
+      'export const main = () => Array.from({ length: 10_000 }, () => new Array(100_000).fill(1.5)).length',
+    'system.mjs': `import { client, defineRealServices } from ${JSON.stringify(new URL('../../dist/real-services/index.js', import.meta.url))};
+      const user = client(new URL('./main.mjs', import.meta.url), { operations: [{ type: 'main' }] });
+      export const system = defineRealServices({ name: 'memory', nodes: { user } });`,
+  });
+  const line = [join(root, 'bin/counterpoint.mjs'), 'run', folder.file('system.mjs')];
+  const env = { ...process.env, NODE_OPTIONS: '--max-old-space-size=300' };
+  expect(spawnSync(process.execPath, line, { env, encoding: 'utf8' })).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('ran out of memory'),
+  });
+});
