@@ -18,19 +18,21 @@ const comparisons: Record<string, string> = {
   expiry: `a: set k 1 px 20; psetex l 20 1; set m 1; pexpire m 20; set n 1 px 20; persist n; set o 1 px 20; rename o p
     | 60 | a: mget k l m n o p; dbsize`,
   'expiry in other databases':
-    'a: set k 1 px 20; copy k c db 2; set m 1 px 20; move m 3 | 60 | a: select 2; dbsize; select 3; dbsize',
+    'a: set k 1 px 20; copy k c db 2; set m 1 px 20; move m 3 | 60 | a: select 2; exists c; select 3; exists m',
   'options of expiry': `a: multi; set k 1 ex 100; ttl k; set k 2 keepttl; ttl k; expire k 50 gt; expire k 50 lt; ttl k; getex k ex 7;
     ttl k; getex k persist; ttl k; ttl none; expireat k 4102444800; expiretime k; pexpiretime k; set k 3 get exat 5; exists k;
     set k 1; expire k -1; exists k; exec`,
   'wrong arguments': `a: set k; set k 1 ex 0; set k 1 ex 1.5; set k 1 ex 1 px 1; setex k -1 v; expire k x; ttl; ttl a b; time 1; spop k -1;
     spop k x; scan x; blpop k -1; blpop k x; xread block x streams s 0; eval "return 1" 2 k; eval "return 1" -1; eval x`,
-  'wrong types': 'a: set k 1; smembers k; spop k; sscan k 0; xadd k * a 1; blpop k 1; lpush l 1; set l 1 get',
-  transactions: `a: watch k; multi; set k 1 | b: set k 2 | a: exec; multi; get; set k 3; exec; multi; multi; watch k; lpush k 1; incr k;
+  'wrong types':
+    'a: set k 1; smembers k; spop k; sscan k 0; xadd k * a 1; blpop k 1; lpush l 1; set l 1 get',
+  transactions: `a: watch k | b: set k 2 | a: multi; set k 1; exec; multi; get; set k 3; exec; multi; multi; watch k; lpush k 1; incr k;
     blpop l 0; exec; multi; incr k; discard; exec; discard; get k`,
-  'a watched key that expires': 'a: set k 1 px 300; watch k; multi | 350 | a: set l 1; exec',
+  'a watched key that expires': 'a: set k 1 px 300; watch k | 350 | a: multi; set l 1; exec',
   'waiters are served oldest first':
     'b: blpop l 0; get k | a: brpop m l 0 | c: bzpopmin z 0 | d: set k 1; rpush l 1 2 3; zadd z 1 x; lrange l 0 -1',
-  'a chain of blocked moves': 'a: blmove l m left left 0 | b: blmpop 0 1 m left | c: lpush l 1; exists l m',
+  'a chain of blocked moves':
+    'a: blmove l m left left 0 | b: blmpop 0 1 m left | c: lpush l 1; exists l m',
   timeouts:
     'a: blpop l 0.01; brpoplpush l m 0.01; bzmpop .01 1 z min; xread block 10 streams s $; ping | 100 | a: ping',
   streams: `a: xadd s 1-1 f 1; xgroup create s block $ | b: xread block 0 streams s $ | c: xreadgroup group block c block 0 streams s >
@@ -46,13 +48,14 @@ const comparisons: Record<string, string> = {
     eval "return {#KEYS, #ARGV, redis.sha1hex(''), cjson.encode({1}), redis.status_reply('x')}" 1 k 1`,
   'expiry in a script': `a: eval "redis.call('set', 'k', 1, 'PX', 20) _G.redis.call('setex', 'l', 100, 1) return redis.call('ttl', 'l')" 0
     | 60 | a: exists k`,
-  connections: 'a: client setname n; client getname; echo x; select 16; select 1; set k 1 | b: get k',
+  connections:
+    'a: client setname n; client getname; echo x; select 16; select 1; set k 1 | b: get k',
 };
 
 /** The plain server's own values: its id of the connection, and its order of sets. */
 function comparable(received: Received, isOrdered = true): unknown {
   const textOf = (reply: Reply): string =>
-    (isOrdered || typeof reply.value === 'string' || reply.value === null
+    (isOrdered || reply.type === '%' || typeof reply.value === 'string' || reply.value === null
       ? encode(reply)
       : `${reply.type}${reply.value.map(textOf).sort()}`
     ).replace(/id\r\n:\d+/, 'id');
@@ -72,7 +75,8 @@ describe.runIf(hasTool('redis'))('the Redis node', () => {
     const server = await startServer();
     engines = keyspaces.map((keyspace) => new Lockstep(keyspace));
     plain = new PlainPlayer(server);
-    return () => Promise.all([server, ...keyspaces.map((each) => each.server)].map(({ stop }) => stop()));
+    return () =>
+      Promise.all([server, ...keyspaces.map((each) => each.server)].map(({ stop }) => stop()));
   });
 
   /** Plays on two servers, whose hash tables have different seeds. */
@@ -96,16 +100,32 @@ describe.runIf(hasTool('redis'))('the Redis node', () => {
     const templates = `set K V|set K V nx ex 900|set K V xx get px 900000|setex K 900 V|getex K persist|expire K 900 nx|persist K|expire K 0
       |del K|rename K K|copy K K replace|incr K|type K|sadd K V V V|srem K V|smembers K|sunion K K|sinter K K|sdiff K K|sunionstore K K K
       |sscan K 0|srandmember K 9|spop K 9|keys *|scan 0 match K|hset K V V|hgetall K|rpush K V|lpop K|sort K alpha|zadd K 1 V|zpopmin K`;
-    const word = { K: fc.constantFrom('k', 'l', 'm'), V: fc.constantFrom('1', '10', '9', 'x', '', '\xff\r\n') };
+    const word = {
+      K: fc.constantFrom('k', 'l', 'm'),
+      V: fc.constantFrom('1', '10', '9', 'x', '', '\xff\r\n'),
+    };
     const command = fc
       .constantFrom(...templates.split(/\s*\|/))
-      .chain((template) => fc.tuple(...template.split(' ').map((each) => word[each as 'K'] ?? fc.constant(each))));
-    const inScript = command.map((words) => ['eval', 'return redis.pcall(unpack(ARGV))', '0', ...words]);
+      .chain((template) =>
+        fc.tuple(...template.split(' ').map((each) => word[each as 'K'] ?? fc.constant(each))),
+      );
+    const inScript = command.map((words) => [
+      'eval',
+      'return redis.pcall(unpack(ARGV))',
+      '0',
+      ...words,
+    ]);
     await fc.assert(
-      fc.asyncProperty(fc.array(fc.oneof(command, inScript), { minLength: 30, maxLength: 30 }), fc.boolean(), async (commands, isResp3) => {
-        const steps = (isResp3 ? inResp3 : Array.from<Step>)([{ session: 'a', commands }]);
-        expect(comparable((await play(steps)).received, false)).toEqual(comparable(await plain.play(steps), false));
-      }),
+      fc.asyncProperty(
+        fc.array(fc.oneof(command, inScript), { minLength: 30, maxLength: 30 }),
+        fc.boolean(),
+        async (commands, isResp3) => {
+          const steps = (isResp3 ? inResp3 : Array.from<Step>)([{ session: 'a', commands }]);
+          expect(comparable((await play(steps)).received, false)).toEqual(
+            comparable(await plain.play(steps), false),
+          );
+        },
+      ),
       { seed: 1, numRuns: 40 },
     );
   });
@@ -117,7 +137,9 @@ describe.runIf(hasTool('redis'))('the Redis node', () => {
   });
 
   test('a command blocks for its timeout in virtual time, and reports it as a timer', async () => {
-    const { outputs, received } = await play(stepsOf('a: set k 1 ex 7200; blpop l 3600; time | 3600000'));
+    const { outputs, received } = await play(
+      stepsOf('a: set k 1 ex 7200; blpop l 3600; time | 3600000'),
+    );
     expect(outputs[2]?.timers).toEqual([
       { ms: 3_600_000, dueAt: 3_600_000 },
       { ms: 7_200_000, dueAt: 7_200_001 },
@@ -145,7 +167,9 @@ describe.runIf(hasTool('redis'))('the Redis node', () => {
 
   test('marks give each command with its keys, result and changes', async () => {
     const { marks, outputs } = await play(
-      stepsOf(`a: auth secret; set k 1 nx px 5; set k 2 nx; eval "-- Takes it.\nredis.call('lpush', 'l', ARGV[1])" 1 k \xff | 9`),
+      stepsOf(
+        `a: auth secret; set k 1 nx px 5; set k 2 nx; eval "-- Takes it.\nredis.call('lpush', 'l', ARGV[1])" 1 k \xff | 9`,
+      ),
     );
     expect(marks('redis')).toMatchObject([
       { command: 'AUTH', arguments: [], isSetUp: true },
@@ -163,8 +187,14 @@ describe.runIf(hasTool('redis'))('the Redis node', () => {
     ['function load x', 'the Redis command FUNCTION LOAD'],
     ['config set port 1', 'the Redis command CONFIG SET port 1'],
     ['multi; subscribe x', 'SUBSCRIBE in a Redis transaction'],
-    [`eval "pcall(redis.call, 'object', 'idletime', 'k') return 1" 0`, 'the Redis command OBJECT IDLETIME in a script'],
-    [`multi; eval "redis.pcall('hrandfield', 'k')" 0; exec`, 'the Redis command HRANDFIELD in a script'],
+    [
+      `eval "pcall(redis.call, 'object', 'idletime', 'k') return 1" 0`,
+      'the Redis command OBJECT IDLETIME in a script',
+    ],
+    [
+      `multi; eval "redis.pcall('hrandfield', 'k')" 0; exec`,
+      'the Redis command HRANDFIELD in a script',
+    ],
     ['xinfo stream s full', 'the Redis command XINFO STREAM FULL'],
   ])('rejects %s by name', async (commands, facility) => {
     expect((await play(stepsOf(`a: ${commands}`))).marks('unsupported')).toEqual([{ facility }]);

@@ -40,25 +40,33 @@ export async function playInLockstep(engine: Lockstep, steps: readonly Step[]) {
   for (const next of steps) {
     if (typeof next === 'number') {
       const until = now + next;
-      for (now = outputs.at(-1)?.wakeAt ?? Infinity; now <= until; now = outputs.at(-1)?.wakeAt ?? Infinity)
+      for (
+        now = outputs.at(-1)?.wakeAt ?? Infinity;
+        now <= until;
+        now = outputs.at(-1)?.wakeAt ?? Infinity
+      )
         await step({ type: 'wake' });
       now = until;
       continue;
     }
     const socket = next.session;
-    if (received[socket] === undefined) await step({ type: 'incoming', socket, peer: 'app', port: 1 });
+    if (received[socket] === undefined)
+      await step({ type: 'incoming', socket, peer: 'app', port: 1 });
     received[socket] = [];
     await step({ type: 'data', socket, data: next.commands.map(encodeCommand).join('') });
   }
   const actions: Action[] = outputs.flatMap((output) => output.actions);
   for (const action of actions)
-    if (action.type === 'write') received[action.socket]?.push(...new ReplyReader().read(action.data));
+    if (action.type === 'write')
+      received[action.socket]?.push(...new ReplyReader().read(action.data));
   const marks = (name: string) =>
-    actions.flatMap((action) => (action.type === 'mark' && action.name === name ? [action.data] : []));
+    actions.flatMap((action) =>
+      action.type === 'mark' && action.name === name ? [action.data] : [],
+    );
   return { received, outputs, marks };
 }
 
-/** Each step ends or blocks before the next. A session must not be blocked at its next step or at the end. */
+/** Each step ends or blocks before the next. A step must not end inside a transaction, nor block forever. */
 export class PlainPlayer {
   readonly #connections = new Map<string, Connection>();
   readonly #server: Server;
@@ -70,7 +78,11 @@ export class PlainPlayer {
   async play(steps: readonly Step[]): Promise<Received> {
     for (const connection of this.#connections.values()) await connection.exchange([['RESET']]);
     const control = await this.#connectionOf('control');
-    await control.exchange([['FLUSHALL'], ['SCRIPT', 'FLUSH'], ['CONFIG', 'SET', 'notify-keyspace-events', '']]);
+    await control.exchange([
+      ['FLUSHALL'],
+      ['SCRIPT', 'FLUSH'],
+      ['CONFIG', 'SET', 'notify-keyspace-events', ''],
+    ]);
     const pending: Record<string, Promise<Reply[]>[]> = {};
     for (const step of steps) {
       if (typeof step === 'number') {
