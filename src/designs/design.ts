@@ -11,7 +11,7 @@ import type { Sweep } from '../model/system/sweep.ts';
 import type { FuzzSpace } from '../model/system/system.ts';
 import { type Clients, type ServicesByName, type Stack, withClients } from './clients.ts';
 import { mapValues } from './data.ts';
-import { rejectMistakesInSource } from './guards/source-checks.ts';
+import { checkSource } from './guards/source-checks.ts';
 import type { DesignProcess } from './process.ts';
 import { validateName } from './service.ts';
 import type { Outcome, Program } from './stepper.ts';
@@ -70,6 +70,8 @@ export interface Parts {
   readonly services: Readonly<Record<string, NamedService>>;
   readonly processes: Readonly<Record<string, DesignProcess>>;
   readonly stacks: Readonly<Record<string, Stack>>;
+  /** Mistakes in the source text that these parameters may never reach, as sentences. */
+  readonly suspicions: readonly string[];
   /** One for each input of a workflow, each job and each worker. */
   readonly programs: readonly DeclaredProgram[];
 }
@@ -126,8 +128,8 @@ function partsOf(options: AnyOptions, parameters: Parameters): Parts {
       ? process.inputs.map((input, index) => ({ id: `${name}:${index + 1}`, name, process, input }))
       : [{ id: name, name, process, input: name }],
   );
-  rejectMistakesInSource(options, services, processes);
-  return { parameters, services, processes, stacks, programs };
+  const suspicions = checkSource(options, services, processes);
+  return { parameters, services, processes, stacks, suspicions, programs };
 }
 
 export function namedServices(owner: string, services: ServicesByName): Parts['services'] {

@@ -12,7 +12,7 @@ import {
   service,
   workflow,
 } from '../../src/designs/index.ts';
-import { type AnySystem, run, verify } from '../../src/index.ts';
+import { type AnySystem, oneOf, run, verify } from '../../src/index.ts';
 
 type Operation = (state: { total: number }, ...inputs: never[]) => unknown;
 
@@ -243,4 +243,29 @@ test('a helper of processes without yield*, and a clock in a property, are rejec
       ],
     }),
   ).toThrow('a property calls Date.now(); a design has no clock');
+});
+
+test('a mistake in a branch that a parameter turns off is only a remark', () => {
+  const system = defineDesign({
+    name: 'switched',
+    parameters: { bug: oneOf(['none', 'forgets']) },
+    services: servicesWith(() => {}),
+    processes({ bank }, { bug }) {
+      function* pay() {
+        yield* bank.charge(1);
+      }
+      return {
+        order: job(function* () {
+          if (bug === 'forgets') pay();
+          else yield* pay();
+        }),
+      };
+    },
+    properties: ({ invariant }) => [invariant('no debt', ({ bank }) => bank.total >= 0)],
+  });
+  const { verdict, remarks = [] } = verify(system, { randomWalks: false }).result;
+  expect([verdict, remarks[0]?.message]).toEqual([
+    'holds',
+    expect.stringContaining('never runs pay('),
+  ]);
 });

@@ -115,7 +115,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
     counterexample,
     otherCounterexamples(result, details).join(''),
     searchText(response, details),
-    showsProperties && propertyTable(result.properties, io),
+    showsProperties && propertyTable(withConstantData(result), io),
     showsFairness && wrapText(`Fairness: ${result.fairness}.`, width),
     isVerbose && verboseNotes.join(''),
     [
@@ -133,6 +133,16 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
     details.notes.map((note) => wrapText(note, width)).join(''),
     counterexampleCommands(result, details),
     checkSummary(response, details.system, io),
+  );
+}
+
+/** Gives the table the reason why a property of a design was not exercised. */
+function withConstantData({ properties, remarks = [] }: CheckResult) {
+  const names = remarks.flatMap(({ kind, subjects = [] }) =>
+    kind === 'constant-data' ? subjects : [],
+  );
+  return properties.map((property) =>
+    names.includes(property.name) ? { ...property, reason: 'constant data' } : property,
   );
 }
 

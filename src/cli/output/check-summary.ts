@@ -94,7 +94,9 @@ function limitsOf(
     omitted.length > 0 &&
       `these options leave out ${joinWithAnd(omitted.map((search) => omittedSearches[search]))}`,
     vacuous.length > 0 &&
-      `${listed(vacuous)} never ${result.calls?.isDesign === true ? 'exercised' : 'applied'}`,
+      (result.calls?.isDesign === true
+        ? `never exercised: ${listed(vacuous)}`
+        : `${listed(vacuous)} never applied`),
     ...unexercised(remarks),
     remarks.some(({ subjects }) => subjects === undefined) &&
       `see the ${remarks.length === 1 ? 'note' : 'notes'} above`,

@@ -155,6 +155,7 @@ export function propertyNote({
   if (reason === 'not replayed') return 'a counterexample of calls did not replay with messages';
   if (reason === 'bounds') return 'depends on states beyond the bounds';
   if (reason === 'late timers') return 'depends on a timer that may never fire';
+  if (reason === 'constant data') return 'untested: what it reads never changes';
   if (!exercised && kind === 'linearizable') return 'no operation ever got a response';
   if (!exercised)
     return verdict === 'unknown'

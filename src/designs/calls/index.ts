@@ -11,6 +11,7 @@ import type { Search } from '../../checker/own-search.ts';
 import { UserError } from '../../model/data/errors.ts';
 import { initialState } from '../../model/relation/relation.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import { Coverage } from '../coverage/coverage.ts';
 import type { Design } from '../design.ts';
 import { type DesignOrigin, recoverDesign } from '../origin.ts';
 import { crossChecked } from './cross-check.ts';
@@ -90,7 +91,8 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   // This reports the mistakes that only the start of the real processes shows.
   initialState(config.instance);
   const { parameters } = config.instance;
-  const model = designModel(design, parameters) as CallModel;
+  const coverage = new Coverage(design, parameters, designModel(design, parameters));
+  const model = coverage.model as CallModel;
   const hasWorkflows = model.callers.some(({ kind }) => kind === 'workflow');
   const failover = hasWorkflows && parameters.engine !== 'central';
   const faults = {
@@ -114,7 +116,9 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
     Array.from(assumptions, (text) => `${id}: ${text}`).sort(),
   );
   const assumptions = [...(decided.assumptions ?? []), ...ofComponents];
-  const result = published({ ...decided, assumptions }, config, true, assumption);
+  const result = coverage.annotate(
+    published({ ...decided, assumptions }, config, true, assumption),
+  );
   return result.verdict === 'holds' && options.randomWalks === true
     ? crossChecked(config.instance, design.build(parameters), result)
     : result;

@@ -63,10 +63,11 @@ function searchOnce(
       {
         subsumes,
         stutters: has('transition'),
-        admits:
-          model.constraint === undefined
-            ? () => true
-            : byIndex((view) => model.constraint?.(viewAt(view)) !== false),
+        admits: byIndex((view) => {
+          // Coverage needs every view, also once no property is left to evaluate.
+          const visible = viewAt(view);
+          return model.constraint?.(visible) !== false;
+        }),
       },
     );
     const ofViews = properties.map((property) =>

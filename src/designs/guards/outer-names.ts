@@ -2,14 +2,20 @@
 import { type AnyNode, parse } from 'acorn';
 import { ancestor, full } from 'acorn-walk';
 
-/** A path is a name and its fixed fields: `seen`, `totals.charged`. */
+export interface Use {
+  /** A name and its fixed fields: `seen`, `totals.charged`. */
+  readonly path: string;
+  /** Whether it is in a branch whose condition reads another outer name, which can be a parameter. */
+  readonly isSwitched: boolean;
+}
+
 export interface OuterNames {
-  readonly reads: readonly string[];
+  readonly reads: readonly Use[];
   /** Assigned, incremented or deleted, or changed by a method such as `push` whose result is discarded. */
-  readonly writes: readonly string[];
-  readonly calls: readonly string[];
+  readonly writes: readonly Use[];
+  readonly calls: readonly Use[];
   /** The functions, outer or not, that are called as a statement, so that their result is discarded. */
-  readonly discardedCalls: readonly string[];
+  readonly discardedCalls: readonly Use[];
   /** The names that the function declares once, as a generator function. */
   readonly generators: readonly string[];
 }
@@ -38,7 +44,7 @@ function parseFunction(source: string): AnyNode | undefined {
 }
 
 function analyse(tree: AnyNode | undefined): OuterNames {
-  const uses: Record<Exclude<keyof OuterNames, 'generators'>, string[]> = {
+  const uses: Record<Exclude<keyof OuterNames, 'generators'>, Use[]> = {
     reads: [],
     writes: [],
     calls: [],
@@ -50,13 +56,19 @@ function analyse(tree: AnyNode | undefined): OuterNames {
   const visit = (node: AnyNode, _: unknown, ancestors: readonly AnyNode[]): void => {
     if (node.type !== 'Identifier') return;
     const { path, isWrite, isDiscarded, isCall } = useOf(node.name, ancestors);
-    if (isCall && isDiscarded) discardedCalls.push(path);
+    const isSwitch = (name: string): boolean => !declared.has(name) && name !== node.name;
+    const add = (list: Use[], used = path) =>
+      list.push({
+        path: used,
+        isSwitched: conditionsOf(ancestors).flatMap(valuesIn).some(isSwitch),
+      });
+    if (isCall && isDiscarded) add(discardedCalls);
     if (declared.has(node.name)) return;
-    if (isCall) calls.push(path);
-    if (isCall && isDiscarded && mutators.test(path)) writes.push(path.replace(mutators, ''));
+    if (isCall) add(calls);
+    if (isCall && isDiscarded && mutators.test(path)) add(writes, path.replace(mutators, ''));
     else {
-      if (isWrite) writes.push(path);
-      if (!(isWrite && isDiscarded)) reads.push(isCall ? path.replace(/\.[^.]*$/, '') : path);
+      if (isWrite) add(writes);
+      if (!(isWrite && isDiscarded)) add(reads, isCall ? path.replace(/\.[^.]*$/, '') : path);
     }
   };
   ancestor(tree, { Identifier: visit, VariablePattern: visit } as never);
@@ -82,6 +94,29 @@ function useOf(name: string, ancestors: readonly AnyNode[]) {
     (use?.type === 'UnaryExpression' && use.operator === 'delete');
   const isCall = use?.type === 'CallExpression' && use.callee === target;
   return { path, isWrite, isCall, isDiscarded: isDiscardedAt(ancestors, at - 1) };
+}
+
+/** The conditions on which it depends whether the last of `ancestors` is evaluated. */
+function conditionsOf(ancestors: readonly AnyNode[]): AnyNode[] {
+  return ancestors.flatMap((node, at) => {
+    const condition =
+      node.type === 'IfStatement' || node.type === 'ConditionalExpression'
+        ? node.test
+        : (node.type === 'LogicalExpression' && node.left) ||
+          (node.type === 'SwitchStatement' && node.discriminant);
+    return condition === false || condition === ancestors[at + 1] ? [] : condition;
+  });
+}
+
+/** The names whose values a condition compares. Clients and functions that it calls are left out. */
+function valuesIn(condition: AnyNode): string[] {
+  const names: string[] = [];
+  ancestor(condition, {
+    Identifier({ name }, _, ancestors) {
+      if (name !== 'undefined' && !useOf(name, ancestors).isCall) names.push(name);
+    },
+  });
+  return names;
 }
 
 /** A minifier joins statements with commas, and turns `if (a) b()` into `a && b()`. */

@@ -1,11 +1,11 @@
 /**
- * Rejects the mistakes that running a design does not show reliably, from the source text of its functions: a variable
- * that one function sets and another reads, a generator that is never started, and a clock in a property.
+ * Finds the mistakes that running a design does not show reliably, in the source text of its functions: a variable that
+ * one function sets and another reads, a generator that is never started, and a clock in a property.
  */
 import type { Impurity } from '../../model/machine/purity.ts';
 import type { DesignProcess } from '../process.ts';
 import type { NamedService } from '../store.ts';
-import { outerNamesOf } from './outer-names.ts';
+import { outerNamesOf, type Use } from './outer-names.ts';
 import { definitionLine } from './source-lines.ts';
 import { alternatives, mistake, outerVariableAdvice } from './user-code.ts';
 
@@ -17,11 +17,18 @@ interface Definition {
 
 type Owned = readonly [owner: string, code: object];
 
-export function rejectMistakesInSource(
+interface Finding {
+  readonly code: object;
+  readonly message: string;
+  readonly isSwitched: boolean;
+}
+
+/** Throws for a mistake. Returns those in a branch that a parameter may turn off, as sentences for a remark. */
+export function checkSource(
   definition: Definition,
   services: Readonly<Record<string, NamedService>>,
   processes: Readonly<Record<string, DesignProcess>>,
-): void {
+): readonly string[] {
   const bodies = Object.entries(processes).map(
     ([name, { kind, body }]): Owned => [`the ${kind} ${name}`, body],
   );
@@ -30,9 +37,17 @@ export function rejectMistakesInSource(
     ['the constraint', definition.constraint],
   ]);
   const operations = Object.values(services).flatMap(functionsOf);
-  rejectUnstartedGenerators(bodies, outerNamesOf(definition.processes).generators);
-  rejectSharedVariables([...bodies, ...operations, ...predicates], Object.keys(services));
-  for (const predicate of predicates) rejectImpureGlobals(predicate);
+  const { generators } = outerNamesOf(definition.processes);
+  const findings = [
+    ...bodies.flatMap((body) => unstartedGenerators(body, generators)),
+    ...sharedVariables([...bodies, ...operations, ...predicates], Object.keys(services)),
+    ...predicates.flatMap(impureGlobals),
+  ];
+  const certain = findings.find(({ isSwitched }) => !isSwitched);
+  if (certain !== undefined) throw mistake(certain.message, definitionLine(certain.code) ?? '');
+  return findings
+    .filter(({ code }, index) => findings.findIndex((other) => other.code === code) === index)
+    .map(({ message }) => `In a branch that these parameters may turn off, ${message}.`);
 }
 
 const owned = (entries: readonly (readonly [string, unknown])[]): Owned[] =>
@@ -46,49 +61,52 @@ const functionsOf = ({ name, handlers, idempotent, timers }: NamedService): Owne
     [`a timer of ${name}`, timers],
   ]);
 
-function rejectUnstartedGenerators(bodies: readonly Owned[], outer: readonly string[]): void {
-  for (const [owner, body] of bodies) {
-    const { discardedCalls, generators, calls } = outerNamesOf(body);
-    const forgotten = discardedCalls.find(
-      (name) => generators.includes(name) || (outer.includes(name) && calls.includes(name)),
-    );
-    if (forgotten !== undefined)
-      throw mistake(
-        `${owner} never runs ${forgotten}(...); write yield* before it, or put it into all([...])`,
-        definitionLine(body) ?? '',
-      );
-  }
+function unstartedGenerators([owner, code]: Owned, outer: readonly string[]): Finding[] {
+  const { discardedCalls, generators, calls } = outerNamesOf(code);
+  const isGenerator = ({ path }: Use): boolean =>
+    generators.includes(path) || (outer.includes(path) && calls.some((use) => use.path === path));
+  return discardedCalls.filter(isGenerator).map(({ path, isSwitched }) => ({
+    code,
+    isSwitched,
+    message: `${owner} never runs ${path}(...); write yield* before it, or put it into all([...])`,
+  }));
 }
 
 /** A variable that is only written, such as a log for debugging, changes no behaviour. Clients are not variables. */
-function rejectSharedVariables(functions: readonly Owned[], clients: readonly string[]): void {
-  for (const [writer, code] of functions)
-    for (const written of outerNamesOf(code).writes) {
-      if (clients.includes(written.split('.').at(-1) ?? '')) continue;
-      const [reader] =
-        functions.find(([, other]) =>
-          outerNamesOf(other).reads.some((read) => overlap(read, written)),
-        ) ?? [];
-      if (reader !== undefined)
-        throw mistake(
-          `${writer} changes the outer variable ${written}, which ${reader === writer ? 'it also' : reader} reads; ${outerVariableAdvice}`,
-          definitionLine(code) ?? '',
-        );
-    }
+function sharedVariables(functions: readonly Owned[], clients: readonly string[]): Finding[] {
+  const readsOf = (written: string) =>
+    functions.flatMap(([reader, code]) =>
+      outerNamesOf(code)
+        .reads.filter(({ path }) => overlap(path, written))
+        .map(({ isSwitched }) => ({ reader, isSwitched })),
+    );
+  return functions.flatMap(([writer, code]) =>
+    outerNamesOf(code)
+      .writes.filter(({ path }) => !clients.includes(path.split('.').at(-1) ?? ''))
+      .flatMap((write) =>
+        readsOf(write.path).map(({ reader, isSwitched }) => ({
+          code,
+          isSwitched: isSwitched || write.isSwitched,
+          message: `${writer} changes the outer variable ${write.path}, which ${reader === writer ? 'it also' : reader} reads; ${outerVariableAdvice}`,
+        })),
+      ),
+  );
 }
 
 const overlap = (a: string, b: string): boolean =>
   `${a}.`.startsWith(`${b}.`) || `${b}.`.startsWith(`${a}.`);
 
-const impureGlobals: Readonly<Record<string, Impurity>> = {
-  'Date.now': 'clock',
-  'performance.now': 'clock',
-  'Math.random': 'randomness',
-};
+const impurities = new Map<string, Impurity>([
+  ['Date.now', 'clock'],
+  ['performance.now', 'clock'],
+  ['Math.random', 'randomness'],
+]);
 
 /** A predicate runs too often to be guarded each time, and its first calls may not reach the branch with the clock. */
-function rejectImpureGlobals([owner, code]: Owned): void {
-  for (const [called, kind] of Object.entries(impureGlobals))
-    if (outerNamesOf(code).calls.includes(called))
-      throw mistake(`${owner} calls ${called}(); ${alternatives[kind]}`, '');
+function impureGlobals([owner, code]: Owned): Finding[] {
+  return outerNamesOf(code).calls.flatMap(({ path, isSwitched }) => {
+    const kind = impurities.get(path);
+    if (kind === undefined) return [];
+    return { code, isSwitched, message: `${owner} calls ${path}(); ${alternatives[kind]}` };
+  });
 }
