@@ -145,6 +145,8 @@ export class Lockstep implements Engine<RedisSettings> {
   /** Reports a command, if any, and what it has set off in other sessions. */
   async #follow(outcome?: Outcome): Promise<void> {
     const served = await this.#sessions.served();
+    for (const each of outcome === undefined ? served : [outcome, ...served])
+      await this.#sessions.stampDeliveries(each, this.#now);
     const { keys, hasChanged } = await this.#keyspace.changes(this.#now);
     this.#step.hasChanged ||= hasChanged;
     for (const key of keys) this.#step.writes.add(fromUtf8(key));

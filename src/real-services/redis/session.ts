@@ -25,8 +25,8 @@ export class Session {
   /** The commands since MULTI. They are sent with EXEC, whose time they must see. */
   transaction: Command[] | undefined;
   protocol: 2 | 3 = 2;
+  database = '0';
   #name = '';
-  #database = '0';
   /** The channels or patterns, by the prefix of their commands: none, `p` or `s`. */
   readonly #subscriptions = new Map(['', 'p', 's'].map((prefix) => [prefix, new Set<string>()]));
 
@@ -50,13 +50,13 @@ export class Session {
   note(command: Command, reply: Reply): void {
     const name = nameOf(command);
     if (isError(reply)) return;
-    if (name === 'select') this.#database = command[1] ?? '';
+    if (name === 'select') this.database = command[1] ?? '';
     else if (name === 'client setname') this.#name = command[2] ?? '';
     else if (name === 'hello') {
       this.protocol = reply.type === '%' ? 3 : 2;
       if (/^setname$/i.test(command.at(-2) ?? '')) this.#name = command.at(-1) ?? '';
     } else if (name === 'reset') {
-      [this.protocol, this.#name, this.#database, this.transaction] = [2, '', '0', undefined];
+      [this.protocol, this.#name, this.database, this.transaction] = [2, '', '0', undefined];
       for (const subscriptions of this.#subscriptions.values()) subscriptions.clear();
     } else if (subscriptionCommands.includes(name) && textOf(itemsOf(reply)[0]) === name)
       this.subscribedBy(name)[name.includes('un') ? 'delete' : 'add'](textOf(itemsOf(reply)[1]));
@@ -66,6 +66,6 @@ export class Session {
   describe(): string {
     const flags = this.blocked ? 'b' : this.isSubscribed ? 'P' : 'N';
     const address = `${this.client}:${49_152 + this.number}`;
-    return `id=${this.number} addr=${address} name=${this.#name} flags=${flags} db=${this.#database}\n`;
+    return `id=${this.number} addr=${address} name=${this.#name} flags=${flags} db=${this.database}\n`;
   }
 }

@@ -10,7 +10,14 @@ import { type Command, isError, itemsOf, type Reply, status, textOf } from './re
 import { type Script, Scripts } from './scripts.ts';
 import { type Blocked, Session } from './session.ts';
 import { unsupportedPrefix } from './shim.ts';
-import { inPatternOrder, type Translation, translate } from './translation.ts';
+import { stampCommand } from './shim-streams.ts';
+import {
+  inPatternOrder,
+  type Surroundings,
+  type Translation,
+  throughShim,
+  translate,
+} from './translation.ts';
 
 /** What a command has led to. */
 export interface Outcome {
@@ -104,6 +111,20 @@ export class Sessions {
     return outcomes;
   }
 
+  /** Gives the entries that XREADGROUP has delivered the virtual time of their delivery. */
+  async stampDeliveries(
+    { session, command, replies, parts = [] }: Outcome,
+    now: number,
+  ): Promise<void> {
+    for (const part of parts) await this.stampDeliveries(part, now);
+    if (nameOf(command) !== 'xreadgroup' || itemsOf(replies[0]).length === 0) return;
+    const stamp = await throughShim(
+      [stampCommand, ...command.slice(1)],
+      this.#around(session, now),
+    );
+    await this.#keyspace.control.exchange([['SELECT', session.database], stamp.command]);
+  }
+
   async timeOut(session: Session): Promise<Outcome> {
     await this.#keyspace.control.call('CLIENT', 'UNBLOCK', session.backend.id, 'TIMEOUT');
     return unblocked(session);
@@ -142,8 +163,12 @@ export class Sessions {
 
   async #translate(session: Session, command: Command, now: number): Promise<Translation> {
     if (isError(await this.#verdictOn(command))) return { command };
+    return translate(command, this.#around(session, now));
+  }
+
+  #around(session: Session, now: number): Surroundings {
     const count = ++this.#counts.commands;
-    return translate(command, { session, sessions: this.open, scripts: this.#scripts, now, count });
+    return { session, sessions: this.open, scripts: this.#scripts, now, count };
   }
 
   /** What the server replies to the command after MULTI: QUEUED, or an error, as for a wrong number of arguments. */

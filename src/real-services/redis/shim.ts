@@ -5,6 +5,7 @@
  */
 import { epochMs } from '../node/protocol.ts';
 import { commandGroups, dataCommands } from './commands.ts';
+import { streams } from './shim-streams.ts';
 
 /**
  * An expiry is stored this much later than its virtual time, so that the server never reaches it. The programs' clock
@@ -126,42 +127,7 @@ function handlers.info(call, a)
   return table.concat(lines, '\\r\\n') .. '\\r\\n'
 end`;
 
-const streams = `
-function handlers.xadd(call, a)
-  local i = 3
-  while true do
-    local option = lower(a[i])
-    if option == 'maxlen' or option == 'minid' then i = i + ((a[i + 1] == '~' or a[i + 1] == '=') and 3 or 2)
-    elseif option == 'limit' then i = i + 2
-    elseif option == 'nomkstream' or option == 'keepref' or option == 'delref' or option == 'acked' then i = i + 1
-    else break end
-  end
-  if a[i] ~= '*' then return call(unpack(a)) end
-  a[i] = digits(now) .. '-*'
-  local reply = real.pcall(unpack(a))
-  if not isFailure(reply) then return reply end
-  -- As in Redis, the id follows a last one that is ahead of the clock.
-  local info = real.pcall('XINFO', 'STREAM', a[2])
-  for j = 1, #info, 2 do
-    if info[j] == 'last-generated-id' then a[i] = string.match(info[j + 1], '%d+') .. '-*' end
-  end
-  return call(unpack(a))
-end
-
-handlers['xinfo stream'] = function(call, a)
-  return #a > 3 and reject('the Redis command XINFO STREAM FULL') or call(unpack(a))
-end
-function handlers.xpending(call, a)
-  return #a > 3 and reject('the idle times of the Redis command XPENDING') or call(unpack(a))
-end
-for _, name in ipairs({ 'xclaim', 'xautoclaim' }) do
-  handlers[name] = function(call, a)
-    if (whole(a[5]) or 0) > 0 then reject('an idle time in the Redis command ' .. string.upper(name)) end
-    return call(unpack(a))
-  end
-end`;
-
-/** The client's last two arguments are the time in µs since the start of the run, and the seed. */
+/** The last two arguments of a script are the time in µs since the start of the run, and the seed. */
 const shim = `
 local real, handlers, rejected = redis, {}
 math.randomseed(tonumber(table.remove(ARGV)))

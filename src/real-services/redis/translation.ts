@@ -86,7 +86,7 @@ function resp3TypeOf(name: string): string | undefined {
   return /^(smembers|sinter|sunion|sdiff|spop)$/.test(name) ? '~' : undefined;
 }
 
-async function throughShim(command: Command, around: Surroundings): Promise<Translation> {
+export async function throughShim(command: Command, around: Surroundings): Promise<Translation> {
   const script = (await around.scripts.compile('return redis.pcall(unpack(ARGV))')) as Script;
   const name = nameOf(command);
   return {

@@ -37,6 +37,11 @@ const comparisons: Record<string, string> = {
     'a: blpop l 0.01; brpoplpush l m 0.01; bzmpop .01 1 z min; xread block 10 streams s $; ping | 100 | a: ping',
   streams: `a: xadd s 1-1 f 1; xgroup create s block $ | b: xread block 0 streams s $ | c: xreadgroup group block c block 0 streams s >
     | a: xadd s maxlen ~ 9 2-1 f 2; xpending s block; xack s block 2-1; xinfo groups s; xinfo stream s; xadd s 9999999999999-1 f 3; xadd s * f 4`,
+  'claims of pending entries': `a: xgroup create s g 0 mkstream | b: xreadgroup group g b block 0 streams s > | a: xadd s 1 f 1; xadd s 2 f 2;
+    xadd s 3 f 3; xadd s 4 f 4; eval "return redis.call('xreadgroup', 'group', 'g', 'a', 'streams', 's', '>')" 0; xdel s 2 | 30
+    | a: xclaim s g c 900000 1 3; xautoclaim s g c 20 0 count 2; xautoclaim s g d 900000 (2 justid; xclaim s g d 20 3 9 justid;
+    xclaim s g e 0 4 idle 950000 retrycount 7; xautoclaim s g f 900000 -; xpending s g idle 900000 - + 9; xpending s g;
+    xautoclaim s x c 0 0; xautoclaim s g c 0 0 count 0; xautoclaim s g c 0 0 x; xclaim s x c 0 1; xclaim s g c 0 1 x; xpending s g - +`,
   'publish and subscribe': `a: subscribe x y; psubscribe x* | b: publish x 1; eval "redis.call('publish', 'y', 2)" 0; pubsub numsub x
     | a: ping; unsubscribe x; unsubscribe; punsubscribe; get k | b: publish x 2`,
   'a subscriber that sends commands': 'a: subscribe x; get k; set k 1; publish x 1; reset; get k',
@@ -152,6 +157,18 @@ describe.runIf(hasTool('redis'))('the Redis node', () => {
     expect((await repliesTo(text)).slice(-2)).toEqual([
       ['OK', `${epochMs + 1500}-0`, [`${epochMs / 1000 + 1}`, '500000']],
       '100',
+    ]);
+  });
+
+  test('a pending entry is idle in virtual time, from when a blocked reader got it', async () => {
+    const claim = 'xautoclaim s g c 60000 0 justid; xpending s g - + 9';
+    const text = `a: select 1; xgroup create s g 0 mkstream | b: select 1; xreadgroup group g b block 0 streams s > | 7
+      | a: xadd s 1 f 1 | 59999 | a: ${claim} | 1 | a: ${claim}`;
+    expect((await repliesTo(text)).slice(-4)).toEqual([
+      ['0-0', [], []],
+      [['1-0', 'b', '59999', '1']],
+      ['0-0', ['1-0'], []],
+      [['1-0', 'c', '0', '1']],
     ]);
   });
 
