@@ -13,6 +13,7 @@ import {
   initialRows,
   interleave,
   type Observation,
+  readingFirst,
   type Script,
   type Statement,
   type Subject,
@@ -137,7 +138,7 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     ['read committed', schedulesAt('read-committed')],
     ['snapshot isolation', schedulesAt('snapshot')],
     ['serializable', schedulesAt('serializable')],
-    ['mixed levels', schedulesAt('read-committed', 'snapshot', 'serializable')],
+    ['mixed levels', readingFirst(schedulesAt('read-committed', 'snapshot', 'serializable'))],
   ])('generated schedules agree under %s', async (_, schedules) => {
     const numRuns = 300;
     const counts = { waited: 0, failed: 0, hadChoice: 0, cutShort: 0 };

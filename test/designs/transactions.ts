@@ -82,6 +82,19 @@ export const contended = (schedules: fc.Arbitrary<Schedule>): fc.Arbitrary<Sched
     return { scripts: [{ ...first, statements }, ...others], order: [0, 0, 1, 1, ...order] };
   });
 
+/** Each session first reads every row, so that each write conflicts with the reads of the others. */
+export const readingFirst = (schedules: fc.Arbitrary<Schedule>): fc.Arbitrary<Schedule> =>
+  schedules.map(({ scripts, order }) => ({
+    scripts: scripts.map((script) => ({
+      ...script,
+      statements: [
+        { kind: 'select', where: { value: { not: null } } },
+        ...script.statements.slice(0, 2),
+      ],
+    })),
+    order,
+  }));
+
 /**
  * Takes steps in the schedule's order, and then in turns. It stops when two sessions wait: that is a deadlock, or they
  * would later race with each other.

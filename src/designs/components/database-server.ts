@@ -19,7 +19,7 @@ import {
 } from './database-transactions.ts';
 
 /** An aborted transaction keeps its id until its client ends it, since statements can be late. */
-type Aborted = { readonly error: string; readonly owner: string };
+type Aborted = { readonly error: string; readonly owner?: string | undefined };
 export type State = { readonly openTransactions: Record<number, Transaction | Aborted> };
 
 export type Response =
@@ -111,7 +111,7 @@ export function databaseOperations(keys: Surroundings['keys'], defaultIsolation:
       delete state.openTransactions[id];
     },
     disconnect(state: State, id: number) {
-      abort(state, id, 'transaction-aborted');
+      state.openTransactions[id] = { error: 'transaction-aborted' };
     },
   };
 }
@@ -138,7 +138,7 @@ function open({ openTransactions }: State, transaction: Transaction): number {
 }
 
 function abort({ openTransactions }: State, id: number, error: string): void {
-  openTransactions[id] = { error, owner: openTransactions[id]?.owner ?? '' };
+  openTransactions[id] = { error, owner: openTransactions[id]?.owner };
 }
 
 /** A rejection aborts the transaction. It becomes a response, because a rejected operation changes nothing. */
