@@ -1,6 +1,7 @@
 /** A fuzzing campaign: it schedules batches of runs, merges their results in order, and shrinks new failures. */
 
 import { UserError } from '../model/data/errors.ts';
+import type { Activity } from '../model/system/activity.ts';
 import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { propertiesAndLemmas } from '../model/system/lemmas.ts';
@@ -71,6 +72,8 @@ export interface FuzzResult {
   readonly verdict: Verdict;
   /** For real services: why some run cannot be trusted, or why no run has tested anything. */
   readonly reason?: string;
+  /** For real services: the statuses by route, the writes by table, and the timers of all runs. */
+  readonly activity?: Activity;
   /** The verdict of each property over all runs. It counts as `exercised` if at least one run exercised it. */
   readonly properties: readonly PropertyVerdict[];
   /** The violations, in the order found. One property can have several, with different causes. */
@@ -105,6 +108,7 @@ export class Campaign {
   readonly #verdicts: MergedVerdicts;
   readonly #violations: Violation[] = [];
   readonly #failingRuns = new Map<string, number>();
+  readonly #failingStarts = new Map<string, number>();
   readonly #strategies: Partial<Record<StrategyName, number>> = {};
   #coverage: Coverage;
   #plannedRuns = 0;
@@ -150,7 +154,11 @@ export class Campaign {
     if (this.#runs + this.#skippedRuns >= this.#maxRuns) return true;
     // Audited runs are slow, so they end with the first batch that fails, or decides nothing.
     if (this.#audit !== undefined && this.#options.runs === undefined)
-      return this.#violations.length > 0 || this.#undecidedRuns === this.#runs;
+      return (
+        this.#violations.some(({ duringStart }) => !duringStart) ||
+        this.#undecidedRuns === this.#runs ||
+        this.#audit.vacuity !== undefined
+      );
     const canStopAfterViolation =
       this.#violations.length > 0 &&
       (this.#runs >= simpleRuns || this.#steps >= defaultBudget.stepsIfFailed);
@@ -177,8 +185,10 @@ export class Campaign {
 
   add(batch: Batch, result: BatchResult): FuzzProgress {
     for (const failure of result.failures) {
+      const isByStart = 'generated' in failure && failure.isByStart === true;
+      const failingRuns = isByStart ? this.#failingStarts : this.#failingRuns;
       for (const property of failure.broken)
-        this.#failingRuns.set(property, (this.#failingRuns.get(property) ?? 0) + 1);
+        failingRuns.set(property, (failingRuns.get(property) ?? 0) + 1);
       // Only the `faults` strategy can distinguish causes by fault kind; the other strategies inject too many faults,
       // or none.
       const { hasSlowRuns, messagesToShrink } = fuzzProfileOf(this.#system);
@@ -187,7 +197,9 @@ export class Campaign {
       const property = failure.broken.find((name) =>
         canClassifyCause
           ? isNewCause(name, failure.generated.faults, this.#violations)
-          : this.#violations.every((existing) => existing.property !== name),
+          : this.#violations.every(
+              ({ property, duringStart }) => property !== name || (duringStart && !isByStart),
+            ),
       );
       if (property === undefined) continue;
       const maxMessages =
@@ -197,7 +209,13 @@ export class Campaign {
         maxMessages,
       });
       const foundInRun = this.#runs + failure.index + 1;
-      this.#violations.push({ ...shrunk, strategy: batch.strategy, foundInRun, inRuns: 1 });
+      this.#violations.push({
+        ...shrunk,
+        ...(isByStart && shrunk.faults.length > 0 && { duringStart: true }),
+        strategy: batch.strategy,
+        foundInRun,
+        inRuns: 1,
+      });
     }
     this.#runs += result.runs;
     this.#truncatedRuns += result.truncatedRuns;
@@ -223,7 +241,9 @@ export class Campaign {
     const reason = this.#audit?.doubt ?? this.#audit?.vacuity;
     const violations = this.#violations.map((violation) => ({
       ...violation,
-      inRuns: this.#failingRuns.get(violation.property) ?? 1,
+      inRuns:
+        (violation.duringStart ? this.#failingStarts : this.#failingRuns).get(violation.property) ??
+        1,
     }));
     return {
       system: this.#system.name,
@@ -241,6 +261,7 @@ export class Campaign {
             ? 'holds'
             : 'unknown',
       ...(reason !== undefined && { reason }),
+      ...(this.#audit && { activity: this.#audit.activity }),
       properties: this.#verdicts.verdicts(isDone && reason === undefined),
       violations,
       coverage: this.#coverage,

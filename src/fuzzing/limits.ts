@@ -7,7 +7,7 @@ import type { Fault, Schedule } from '../model/situation/faults.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { fullScope } from '../model/system/scope.ts';
 import { nodeAt, type State } from '../model/system/state.ts';
-import { faultKinds } from '../simulator/faults/catalogue.ts';
+import { allFaultKinds } from '../simulator/faults/catalogue.ts';
 import { faultModelOf } from '../simulator/faults/fault-model.ts';
 
 /** Whether the system declares that this kind of fault does not happen. Throws a UserError for an unknown kind. */
@@ -21,9 +21,9 @@ export function isExcluded(instance: Instance, kind: Fault['fault']): boolean {
       'invalid-option',
     );
   for (const excludedKind of excludedFaults)
-    if (!faultKinds.includes(excludedKind))
+    if (!allFaultKinds.includes(excludedKind))
       throw new UserError(
-        `${label} names "${excludedKind}", which is not a known kind of fault${suggestion(excludedKind, faultKinds)}`,
+        `${label} names "${excludedKind}", which is not a known kind of fault${suggestion(excludedKind, allFaultKinds)}`,
         'invalid-option',
       );
   return excludedFaults.includes(kind) || limitOf(instance, kind) === 0;

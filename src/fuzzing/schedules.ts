@@ -4,24 +4,22 @@
 
 import fc from 'fast-check';
 import { suggestion, UserError } from '../model/data/errors.ts';
-import { type NodeId, nodeOfAddress } from '../model/machine/effects.ts';
 import type { TraceEntry } from '../model/relation/trace.ts';
 import type { Fault, Schedule } from '../model/situation/faults.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
-import { catalogue, faultKinds } from '../simulator/faults/catalogue.ts';
-import { crashPointsOf, pointName } from '../simulator/faults/crash-points.ts';
-import { failingNodes } from '../simulator/faults/failing-nodes.ts';
+import { allFaultKinds, faultKinds } from '../simulator/faults/catalogue.ts';
 import { faultModelOf } from '../simulator/faults/fault-model.ts';
 import { type Situation, situationOf } from '../simulator/run-settings.ts';
-import { livenessOf } from '../simulator/verdicts/unfinished.ts';
-import { type Bounds, faultArbitrary } from './generated-faults.ts';
+import { anyFault, crashAtPoint, crashPointsIn } from './any-fault.ts';
+import type { Bounds } from './generated-faults.ts';
 import { validateFuzzOptions } from './known-options.ts';
 import { isExcluded, withinLimits } from './limits.ts';
-import { stallArbitraries } from './stalls.ts';
+import { afterStart, outlastingTimers } from './program-faults.ts';
 import { runUntilStorm } from './storms.ts';
+import { surveyOf } from './survey.ts';
 
 /** Options for generated fault schedules. All have defaults. */
 export interface ScheduleOptions {
@@ -101,9 +99,17 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
   const { instance } = situation;
   const atMost = validateCount('atMost', options.atMost ?? 3, 0);
   let sampled: readonly TraceEntry[] | undefined;
-  const sample = () => (sampled ??= sampleTrace(system, situation, options.workload));
+  const survey = surveyOf(system, options);
+  // A given time limit applies as it stands.
+  const startMs = options.beginsBeforeMs === undefined ? (survey?.startEndsMs ?? 0) : 0;
+  const sample = () =>
+    (sampled ??= survey
+      ? [...(startMs > 0 ? [] : survey.start), ...survey.work]
+      : sampleTrace(system, situation, options.workload));
   const { faultBounds, slowNodes } = fuzzProfileOf(system);
-  const defaults = faultBounds(sample);
+  const defaults = faultBounds(() =>
+    sample().map((entry) => ({ ...entry, atUs: (entry.atUs ?? 0) - 1000 * startMs })),
+  );
   const { beginsBeforeMs = defaults.beginsBeforeMs, lastsAtMostMs = defaults.lastsAtMostMs } =
     options;
   const bounds: Bounds = {
@@ -112,54 +118,47 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
     everyFaultEnds: options.everyFaultEnds ?? defaults.everyFaultEnds,
     diskLosses: options.diskLosses ?? faultModelOf(instance).losesDisks,
   };
-  const kinds = validateKinds(options.kinds ?? defaultKinds(instance)).filter(
+  const kinds = validateKinds(options.kinds ?? defaultKinds(instance), system).filter(
     (kind) => (kind !== 'partition' && kind !== 'hold') || instance.nodes.length > 1,
   );
-  const points =
-    kinds.includes('crash') && (options.crashPoints ?? true)
-      ? crashPointsIn(instance, sample())
-      : [];
-  const faults = kinds.map((kind) => ({
-    arbitrary: faultArbitrary(kind, instance, bounds),
-    weight: catalogue[kind].isFrequent === true ? 4 : 1,
-  }));
-  if (points.length > 0) {
-    // Just over half of the faults are crashes at the nth message or write, which a random time would rarely hit.
-    const otherFaultsWeight = faults.reduce((sum, { weight }) => sum + weight, 0);
-    faults.push({ arbitrary: crashAtPoint(points, bounds, 1), weight: otherFaultsWeight + 2 });
-  }
-  if (slowNodes !== undefined) {
-    // Each kind of stall is half as frequent as all other faults together.
-    const stalls = stallArbitraries(slowNodes(instance.parameters), sample(), bounds);
-    const weight = Math.ceil(faults.reduce((sum, fault) => sum + fault.weight, 0) / 2);
-    for (const arbitrary of kinds.flatMap((kind) => stalls[kind] ?? []))
-      faults.push({ arbitrary, weight });
-  }
-  const workPoints = pointsDuringWork(instance, points);
-  if (workPoints.length > 0) {
-    // Bias towards crashes that interrupt accepted work and are followed by a restart, since only those test recovery.
-    const weight = Math.ceil(faults.reduce((sum, fault) => sum + fault.weight, 0) / 2);
-    faults.push({
-      arbitrary: crashAtPoint(workPoints, { ...bounds, everyFaultEnds: true }, 0),
-      weight,
+  const usesPoints = options.crashPoints ?? true;
+  const points = kinds.includes('crash') && usesPoints ? crashPointsIn(instance, sample()) : [];
+  const scheduleOf = (fault: fc.Arbitrary<Fault> | undefined, maxLength: number) =>
+    fault === undefined
+      ? fc.constant([])
+      : fc
+          .uniqueArray(fault, {
+            maxLength,
+            selector: slowNodes === undefined ? faultKey : stallKey,
+          })
+          .map((schedule) =>
+            withinLimits(instance, schedule).toSorted((a, b) => (a.atMs ?? -1) - (b.atMs ?? -1)),
+          );
+  let fault = anyFault(instance, { kinds, bounds, points, sample, usesPoints });
+  if (fault && survey && system.execution && options.lastsAtMostMs === undefined)
+    fault = outlastingTimers(fault, survey, bounds, system.execution.timersUpToMs);
+  if (survey !== undefined && startMs > 0) {
+    // A long start would attract most faults, and its failures would hide all others. So it gets a tenth of the runs.
+    const duringStart = anyFault(instance, {
+      kinds,
+      bounds: { ...bounds, beginsBeforeMs: startMs },
+      points: kinds.includes('crash') && usesPoints ? crashPointsIn(instance, survey.start) : [],
+      sample: () => survey.start,
+      usesPoints,
     });
+    const later = scheduleOf(
+      fault?.map((one) => afterStart(survey, one)),
+      atMost,
+    );
+    const early = atMost > 0 && duringStart ? duringStart.map((one): Schedule => [one]) : later;
+    return { mixed: fc.oneof({ arbitrary: later, weight: 9 }, early), crashAtWrite: undefined };
   }
   const writePoints = points.flatMap(({ node, occurrences }) => {
     const writes = occurrences.filter(({ isRecord }) => isRecord);
     return writes.length === 0 ? [] : [{ node, occurrences: writes }];
   });
   return {
-    mixed:
-      faults.length === 0
-        ? fc.constant([])
-        : fc
-            .uniqueArray(fc.oneof(...faults), {
-              maxLength: atMost,
-              selector: slowNodes === undefined ? faultKey : stallKey,
-            })
-            .map((schedule) =>
-              withinLimits(instance, schedule).toSorted((a, b) => (a.atMs ?? -1) - (b.atMs ?? -1)),
-            ),
+    mixed: scheduleOf(fault, atMost),
     crashAtWrite:
       writePoints.length === 0 || atMost === 0
         ? undefined
@@ -169,25 +168,13 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
 
 function defaultKinds(instance: Instance): readonly Fault['fault'][] {
   const { tolerates } = faultModelOf(instance);
-  return faultKinds.filter((kind) => {
+  return allFaultKinds.filter((kind) => {
     if (isExcluded(instance, kind)) return false;
     if (kind === 'crash' || kind === 'partition') return true;
     // Separate `restart` and `heal` faults are not needed: a crash's duration restarts the node, and `heal` only ends
     // other faults.
     return kind !== 'restart' && kind !== 'heal' && tolerates(kind);
   });
-}
-
-interface NodePoints {
-  readonly node: NodeId;
-  readonly occurrences: readonly Occurrences[];
-}
-
-/** How often a message or record occurs in the sample run. */
-interface Occurrences {
-  readonly message: string;
-  readonly times: number;
-  readonly isRecord: boolean;
 }
 
 /** The trace of one run of the scenario without generated faults. */
@@ -204,91 +191,6 @@ function sampleTrace(
   return runUntilStorm(system, { seed: 1, ...runOptions, parameters, trace: true }).done.trace;
 }
 
-/** Collects each node's crash points: its messages and log writes. */
-function crashPointsIn(instance: Instance, trace: readonly TraceEntry[]): readonly NodePoints[] {
-  const nodes = fuzzProfileOf(instance.system).crashesClients
-    ? instance.nodes.map(({ id }) => id)
-    : failingNodes(instance);
-  const recordNames = new Set(
-    trace.flatMap(({ effects }) =>
-      effects.flatMap((effect) => (effect.type === 'send' ? [] : (pointName(effect) ?? []))),
-    ),
-  );
-  return nodes.flatMap((node) => {
-    const times = new Map<string, number>();
-    for (const { message, nth } of crashPointsOf(trace, node)) times.set(message, nth);
-    const occurrences = [...times].map(([message, count]): Occurrences => {
-      return { message, times: count, isRecord: recordNames.has(message) };
-    });
-    return occurrences.length === 0 ? [] : [{ node, occurrences }];
-  });
-}
-
-/**
- * Only this many of a message's first occurrences serve as crash points during accepted work, since generated runs have
- * only a few operations.
- */
-const earlyOccurrences = 5;
-
-/**
- * Selects the crash points that interrupt accepted work: the first few messages that a node which accepts work, such as
- * an orchestrator, exchanges with other nodes.
- */
-function pointsDuringWork(
-  instance: Instance,
-  points: readonly NodePoints[],
-): readonly NodePoints[] {
-  const workers = new Set(livenessOf(instance).map(({ address }) => nodeOfAddress(address)));
-  const externalMessages = new Set(
-    points
-      .filter(({ node }) => !workers.has(node))
-      .flatMap(({ occurrences }) => occurrences.map(({ message }) => message)),
-  );
-  return points.flatMap(({ node, occurrences }) => {
-    const early = occurrences
-      .filter(({ message }) => workers.has(node) && externalMessages.has(message))
-      .map((occurrence) => ({
-        ...occurrence,
-        times: Math.min(occurrence.times, earlyOccurrences),
-      }));
-    return early.length === 0 ? [] : [{ node, occurrences: early }];
-  });
-}
-
-/**
- * An arbitrary for a crash at one of the points. `extraOccurrences` is the number of occurrences allowed beyond those in the sample
- * run, since faults cause retransmissions.
- */
-function crashAtPoint(
-  points: readonly NodePoints[],
-  bounds: Bounds,
-  extraOccurrences: number,
-): fc.Arbitrary<Fault> {
-  const locationArbitrary = ({ node, occurrences }: NodePoints) =>
-    fc
-      .oneof(
-        ...occurrences.map(({ message, times }) =>
-          fc.record(
-            {
-              moment: fc.constantFrom('before' as const, 'after' as const),
-              nth: fc.integer({ min: 1, max: times + extraOccurrences }),
-              message: fc.constant(message),
-            },
-            { noNullPrototype: true },
-          ),
-        ),
-      )
-      .map((point) => ({ node, point }));
-  const anyLocation = fc.oneof(...points.map(locationArbitrary));
-  const forMs = fc.integer({ min: 1, max: bounds.lastsAtMostMs });
-  const temporary = fc
-    .tuple(anyLocation, forMs)
-    .map(([location, downMs]): Fault => ({ fault: 'crash', ...location, forMs: downMs }));
-  if (bounds.everyFaultEnds) return temporary;
-  const permanent = anyLocation.map((location): Fault => ({ fault: 'crash', ...location }));
-  return fc.oneof({ withCrossShrink: true }, { arbitrary: temporary, weight: 2 }, permanent);
-}
-
 /**
  * The deduplication key of a fault. A schedule has at most one loss and one duplication fault, since a second would
  * only end the first early.
@@ -302,11 +204,15 @@ function faultKey(fault: Fault): string {
 const stallKey = (fault: Fault): string =>
   fault.fault === 'slow' ? `slow ${fault.node}` : faultKey(fault);
 
-function validateKinds(kinds: readonly Fault['fault'][]): readonly Fault['fault'][] {
+function validateKinds(
+  kinds: readonly Fault['fault'][],
+  system: AnySystem,
+): readonly Fault['fault'][] {
+  const known = system.execution === undefined ? faultKinds : allFaultKinds;
   for (const kind of kinds)
-    if (!faultKinds.includes(kind))
+    if (!known.includes(kind))
       throw new UserError(
-        `the schedules' option kinds contains "${kind}", which is not a known kind of fault${suggestion(kind, faultKinds)}`,
+        `the schedules' option kinds contains "${kind}", which is not a known kind of fault${suggestion(kind, known)}`,
         'invalid-faults',
       );
   return kinds;

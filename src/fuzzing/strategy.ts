@@ -19,8 +19,10 @@ export const isTimed = (strategy: StrategyName): boolean =>
   strategy === 'faults' || strategy === 'nemesis';
 
 /** A failing run as plain data, before it is shrunk. */
-export type Failure = { readonly broken: readonly string[] } & (
-  | { readonly generated: GeneratedRun }
+export type Failure = {
+  readonly broken: readonly string[];
+} /** `isByStart`: its faults hit the first start of real services. */ & (
+  | { readonly generated: GeneratedRun; readonly isByStart?: true }
   | { readonly walk: GeneratedWalk }
 );
 

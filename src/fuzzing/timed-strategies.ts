@@ -5,13 +5,15 @@ import seedrandom from 'seedrandom';
 import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
+import type { Run } from '../simulator/options.ts';
 import { drawAimedRun } from './aimed-runs.ts';
 import { type Attempt, attempt } from './attempt.ts';
 import { configurationGenerator } from './configurations.ts';
 import type { CoverageRecorder } from './coverage.ts';
 import { drawNemesisRun } from './nemesis.ts';
-import { type ScenarioOptions, scenarios } from './scenarios.ts';
+import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
 import type { RunResult, Strategy } from './strategy.ts';
+import { failsByStart, surveyOf } from './survey.ts';
 
 export function faultsStrategy(
   system: AnySystem,
@@ -21,12 +23,38 @@ export function faultsStrategy(
   const arbitrary = scenarios(system, options);
   // fast-check favours extreme values in its first runs, and slow runs are too few for that.
   const unbiased = fuzzProfileOf(system).hasSlowRuns;
+  const survey = surveyOf(system, options);
   return function* (seed, runs, coverage) {
-    for (const generated of fc.sample(arbitrary, { seed, numRuns: runs, unbiased })) {
-      const result = runWithCoverage(coverage, () => attempt(system, instance, generated, true));
-      // Report the run with its generated horizon, even if `attempt` extended it, because shrinking starts from the
-      // generated run.
-      yield result.failure ? { ...result, failure: { ...result.failure, generated } } : result;
+    let hasFailed = false;
+    for (const [index, drawn] of fc
+      .sample(arbitrary, { seed, numRuns: runs, unbiased })
+      .entries()) {
+      // A failure of the survey must be reported even if no generated run has it.
+      const generated: GeneratedRun =
+        (index === runs - 1 && !hasFailed && survey?.failing) || drawn;
+      let done: Run | undefined;
+      const result = runWithCoverage(coverage, () => {
+        const attempted = attempt(system, instance, generated, true);
+        ({ done } = attempted);
+        return attempted;
+      });
+      const isByStart: boolean =
+        survey !== undefined &&
+        result.failure !== undefined &&
+        failsByStart(survey, generated.faults, done);
+      hasFailed ||= result.failure !== undefined && !isByStart;
+      yield {
+        ...result,
+        // Report the run with its generated horizon, even if `attempt` extended it, because shrinking starts from the
+        // generated run.
+        failure: result.failure && {
+          ...result.failure,
+          generated,
+          ...(isByStart && { isByStart }),
+        },
+        // Only runs without faults show whether a system is vacuous.
+        audit: result.audit && { ...result.audit, vacuity: survey?.vacuity },
+      };
     }
   };
 }

@@ -1,8 +1,7 @@
 /** Decides after each run of real services whether its result can be trusted. */
-import type { RunAudit } from '../model/system/opaque-execution.ts';
-import type { Observed } from './conditions.ts';
+import type { Observed, ResolvedCondition } from './conditions.ts';
 import type { RealNode } from './node/machine.ts';
-import { controlLabel } from './node/tcp.ts';
+import type { RunLog } from './run-log.ts';
 
 /** Each failure is executed again, and of the passing runs the first few and then every tenth. */
 const repeatedRuns = { first: 3, every: 10 };
@@ -39,13 +38,43 @@ export class Auditor {
   }
 }
 
-/** Why a run has tested nothing, if so. */
-export function vacuity({ delivered, operations }: RunAudit): string | undefined {
-  const has = (pattern: RegExp): boolean => delivered.some((type) => pattern.test(type));
-  if (operations.invoked > 0 && operations.returned === 0)
-    return 'no operation of a client succeeded';
-  if (has(/^HTTP /) && !has(/^HTTP [123]/)) return 'every HTTP response was an error';
-  if (has(/^SQL error/) && !has(/^SQL result/)) return 'every SQL statement failed';
-  const isSetUp = (type: string): boolean => type === controlLabel || type === 'SQL session';
-  return delivered.every(isSetUp) && operations.returned === 0 ? 'no request was made' : undefined;
+interface Readable {
+  readonly results: Observed['results'];
+  readonly services: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * The conditions for which nothing that they read has changed in the run. A predicate is called once more, to see what
+ * it reads. Results count as changed if they differ from each other, or if any data has changed.
+ */
+export function unchangedConditions<V extends Readable>(
+  conditions: readonly ResolvedCondition<V>[],
+  { observed, view, log }: { readonly observed: Observed; readonly view: V; readonly log: RunLog },
+  changedServices: readonly string[],
+): string[] {
+  const hasNewResults =
+    log.haveResultsDiffered || log.hasChangedTables || changedServices.length > 0;
+  const isUnchanged = ({ query, keyQuery, readsView, holds }: ResolvedCondition<V>): boolean => {
+    const changes = [query, keyQuery].flatMap((read) =>
+      read ? log.hasChangedTablesOf(read.name) : [],
+    );
+    const services = new Proxy(
+      { ...view.services },
+      {
+        get(states, service: string) {
+          changes.push(changedServices.includes(service));
+          return states[service];
+        },
+      },
+    );
+    const results = new Proxy([...view.results], {
+      get(list, key) {
+        changes.push(hasNewResults);
+        return Reflect.get(list, key);
+      },
+    });
+    if (readsView) holds(observed, () => ({ ...view, services, results }));
+    return changes.length > 0 && !changes.includes(true);
+  };
+  return conditions.filter(isUnchanged).map(({ name }) => name);
 }

@@ -4,12 +4,14 @@ import { registry } from '../designs/messages/registry.ts';
 import { threadEntry } from '../files/installation.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
+import { canonical } from '../model/data/plain-data.ts';
 import { defineNode, type Node, type Process } from '../model/machine/process.ts';
+import type { NodeRole } from '../model/system/opaque-execution.ts';
 import type { Nodes, View } from '../model/system/view.ts';
 import { keyQueriesByNode, queriesByDatabase, type ResolvedCondition } from './conditions.ts';
 import { executorOf } from './node/executor.ts';
-import { type RealNode, realProcess } from './node/machine.ts';
-import type { NodeDeclaration } from './nodes.ts';
+import { type Environment, isStore, type RealNode, realProcess } from './node/machine.ts';
+import type { NodeDeclaration, ProgramNode } from './nodes.ts';
 import type { DatabaseSettings } from './postgres/lockstep.ts';
 import type { DatabaseDefinition } from './postgres/worker.ts';
 import type { ProgramSettings } from './program/incarnation.ts';
@@ -17,10 +19,18 @@ import type { ProgramDefinition } from './program/worker.ts';
 import type { RedisSettings } from './redis/lockstep.ts';
 
 export interface Deployment {
-  readonly nodes: Nodes;
   readonly real: readonly RealNode[];
+  readonly roles: Readonly<Record<string, NodeRole>>;
+  /** `key` is the same for deployments whose stores hold the same data after it. */
+  readonly setUp: {
+    readonly key: string;
+    readonly programs: readonly (RealNode & { readonly entry: string })[];
+  };
+  readonly nodesWith: (environment: Environment, hasOperations?: boolean) => Nodes;
   /** The state of each modelled service. */
   readonly statesOf: (view: View) => Readonly<Record<string, unknown>>;
+  /** The modelled services whose state is not their first. */
+  readonly changedServices: (view: View) => readonly string[];
 }
 
 const workers = {
@@ -29,15 +39,27 @@ const workers = {
   redis: threadEntry('redis'),
 };
 
-const kinds = ['program', 'client', 'postgres', 'redis', 'gateway'];
+const roles: Readonly<Record<NodeDeclaration['kind'], NodeRole>> = {
+  program: 'program',
+  client: 'client',
+  postgres: 'store',
+  redis: 'store',
+  gateway: 'model',
+};
 
 export function deploy<V>(
   declarations: Readonly<Record<string, NodeDeclaration>>,
   conditions: readonly ResolvedCondition<V>[],
+  setUp: readonly ProgramNode[],
 ): Deployment {
   const entries = Object.entries(declarations ?? {});
   const names = entries.map(([name]) => name);
   for (const [name, declaration] of entries) validateNode(name, declaration, names);
+  const stores = entries.filter(([, { kind }]) => roles[kind] === 'store');
+  validateSetUp(
+    setUp,
+    stores.map(([name]) => name),
+  );
   const databases = names.filter((name) => declarations[name]?.kind === 'postgres');
   const queries = queriesByDatabase(conditions, databases);
   const keyQueries = keyQueriesByNode(
@@ -61,8 +83,8 @@ export function deploy<V>(
       [name.toLowerCase(), name],
     ]),
   );
-  const real = entries.map(([name, node]): RealNode => {
-    const common = { name, kind: node.kind as RealNode['kind'], addresses };
+  const realNodeOf = (name: string, node: NodeDeclaration): RealNode => {
+    const common = { name, kind: node.kind, addresses };
     if (node.kind === 'postgres') {
       const definition: DatabaseDefinition = { node: name, schema: node.schema };
       const settings: DatabaseSettings = { queries: queries.get(name) ?? [] };
@@ -78,33 +100,74 @@ export function deploy<V>(
       const executor = executorOf(workers.program, { node: name } satisfies ProgramDefinition);
       return { ...common, executor, settings: { ...base, routes: node.routes } };
     }
-    const { entry, env = {}, restartAfterMs, operations } = node;
+    const { entry, env = {}, args, restartAfterMs, operations } = node;
     const settings: ProgramSettings = {
       ...base,
       env: Object.fromEntries(Object.entries(env).map(([key, value]) => [key, String(value)])),
       hosts: { ...hosts, ...node.hosts },
+      ...(args !== undefined && { args }),
       ...(restartAfterMs !== undefined && { restartAfterMs }),
     };
     const executor = executorOf(workers.program, { node: name, entry } satisfies ProgramDefinition);
     return { ...common, executor, settings, ...(operations && { operations }) };
+  };
+  const key = setUp.length === 0 ? '' : JSON.stringify([stores, setUp]);
+  const real = entries
+    .map(([name, node]) => realNodeOf(name, node))
+    .map((node) => (isStore(node) ? { ...node, executor: node.executor.afterSetUp(key) } : node));
+  // Only the stores run during the set-up, so any other host is rejected as no node.
+  const storeHosts = Object.entries(hosts).filter(([, node]) =>
+    stores.some(([name]) => name === node),
+  );
+  const programs = setUp.map((declaration, index) => {
+    const node = realNodeOf(`set-up-${index + 1}`, declaration);
+    const reachable = { ...Object.fromEntries(storeHosts), ...declaration.hosts };
+    const settings = { ...(node.settings as ProgramSettings), hosts: reachable };
+    return { ...node, settings, entry: declaration.entry };
   });
-  const nodeOf = (node: RealNode): Process | Node => {
+  const nodeOf = (node: RealNode, environment: Environment): Process | Node => {
     const model = (models.nodes as Nodes)[node.name] as Node | undefined;
-    if (model === undefined) return realProcess(node);
+    if (model === undefined) return realProcess(node, environment);
     return defineNode({
-      processes: { ...model.processes, http: realProcess(node) },
+      processes: { ...model.processes, http: realProcess(node, environment) },
       families: model.families,
     });
   };
+  const statesOf: Deployment['statesOf'] = models.states;
   return {
-    nodes: Object.fromEntries(real.map((node) => [node.name, nodeOf(node)])),
     real,
-    statesOf: models.states,
+    roles: Object.fromEntries(entries.map(([name, { kind }]) => [name, roles[kind]])),
+    setUp: { key, programs },
+    nodesWith: (environment, hasOperations = true) =>
+      Object.fromEntries(
+        real.map(({ operations, ...node }) => [
+          node.name,
+          nodeOf({ ...node, ...(hasOperations && operations && { operations }) }, environment),
+        ]),
+      ),
+    statesOf,
+    changedServices: (view) =>
+      services
+        .filter(([name, { state }]) => canonical(statesOf(view)[name]) !== canonical(state))
+        .map(([name]) => name),
   };
 }
 
+function validateSetUp(programs: readonly ProgramNode[], stores: readonly string[]): void {
+  const reject = (problem: string) => new UserError(`setUp ${problem}`, 'real-service-failed');
+  if (!Array.isArray(programs) || programs.some((node) => node?.kind !== 'program'))
+    throw reject(`is ${formatValue(programs)}; it must be a list of the results of program`);
+  if (programs.length > 0 && stores.length === 0)
+    throw reject('has no node to fill; add one with postgres() or redis()');
+  for (const [index, node] of programs.entries()) {
+    validateNode(`set-up-${index + 1}`, node, stores);
+    if (node.restartAfterMs !== undefined)
+      throw reject(`runs each program once; remove restartAfterMs from program ${index + 1}`);
+  }
+}
+
 function validateNode(name: string, node: NodeDeclaration, names: readonly string[]): void {
-  if (!kinds.includes(node?.kind))
+  if (!Object.hasOwn(roles, node?.kind))
     throw new UserError(
       `the node ${name} is ${formatValue(node)}; it must be the result of program, client, postgres, redis or httpService`,
       'real-service-failed',

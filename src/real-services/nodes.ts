@@ -10,6 +10,8 @@ import type { SchemaSource } from './postgres/schema-files.ts';
 export interface ProgramOptions {
   /** All of its `process.env`. Nothing is inherited. */
   readonly env?: Readonly<Record<string, string | number | boolean>>;
+  /** Its command-line arguments. */
+  readonly args?: readonly string[];
   /** The nodes behind addresses that it cannot be told, by `host` or `host:port`: `{ 'localhost:5432': 'db' }`. */
   readonly hosts?: Readonly<Record<string, string>>;
   /** Declares that it may exit, and that a supervisor starts it again after this time. By default an exit is a violation. */
@@ -60,8 +62,13 @@ export type NodeDeclaration = ProgramNode | PostgresNode | RedisNode | ModelNode
  *     orders: program(new URL('./orders.ts', import.meta.url), { env: { DATABASE_URL: 'postgres://db/shop' } })
  */
 export function program(entry: URL, options: ProgramOptions = {}): ProgramNode {
-  validateOptions('program', options, { env: true, hosts: true, restartAfterMs: true });
-  const { restartAfterMs = 1 } = options;
+  validateOptions('program', options, { env: true, args: true, hosts: true, restartAfterMs: true });
+  const { restartAfterMs = 1, args = [] } = options;
+  if (!(Array.isArray(args) && args.every((argument) => typeof argument === 'string')))
+    throw new UserError(
+      `program: args is ${formatValue(args)}; it must be a list of strings, such as ['migrate']`,
+      'real-service-failed',
+    );
   if (!(Number.isFinite(restartAfterMs) && restartAfterMs > 0))
     throw new UserError(
       `program: restartAfterMs is ${formatValue(restartAfterMs)}; it must be a number above 0`,
@@ -83,7 +90,16 @@ export function client(entry: URL, options: ClientOptions): ProgramNode {
       'real-service-failed',
     );
   const operations = options.operations.map((operation, index) => {
-    validateOptions(`client: operation ${index + 1}`, operation, { type: true, input: true });
+    validateOptions(`client: operation ${index + 1}`, operation, {
+      type: true,
+      input: true,
+      expectsRejection: true,
+    });
+    if (typeof (operation.expectsRejection ?? false) !== 'boolean')
+      throw new UserError(
+        `client: operation ${index + 1} has ${formatValue(operation.expectsRejection)} as expectsRejection; it must be true or false`,
+        'real-service-failed',
+      );
     return { ...operation, call: String(index + 1) };
   });
   return { ...options, operations, kind: 'client', entry: pathOf(entry, 'client: the entry file') };

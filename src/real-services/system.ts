@@ -8,7 +8,7 @@ import type { Scenario } from '../model/situation/scenario.ts';
 import type { Sweep } from '../model/system/sweep.ts';
 import { defineSystem, type System } from '../model/system/system.ts';
 import type { Nodes, View } from '../model/system/view.ts';
-import { Auditor, vacuity } from './audit.ts';
+import { unchangedConditions } from './audit.ts';
 import {
   type Condition,
   type Observed,
@@ -17,10 +17,13 @@ import {
   type ResolvedCondition,
   resolveCondition,
 } from './conditions.ts';
-import { type Deployment, deploy } from './deployment.ts';
+import { deploy } from './deployment.ts';
 import { fuzzProfile } from './fuzzing.ts';
 import type { RealContext } from './node/machine.ts';
-import type { ModelNode, NodeDeclaration } from './nodes.ts';
+import { segmentOf } from './node/tcp-state.ts';
+import type { ModelNode, NodeDeclaration, ProgramNode } from './nodes.ts';
+import { TestBed } from './test-bed.ts';
+import { vacuityOf } from './vacuity.ts';
 
 type Declarations = Readonly<Record<string, NodeDeclaration>>;
 
@@ -48,12 +51,20 @@ export interface RealServicesOptions<P extends ParameterSpecs, N extends Declara
   readonly parameters?: P;
   /** The nodes by host name. */
   readonly nodes: N | ((parameters: ParameterValues<P>) => N);
+  /** Migration and seed programs. They run once, in this order, and every run starts with the data that they leave. */
+  readonly setUp?:
+    | readonly ProgramNode[]
+    | ((parameters: ParameterValues<P>) => readonly ProgramNode[]);
   /** Conditions, by name, that must hold after every commit and response. */
   readonly invariants?: Conditions<NoInfer<N>, P>;
   /** Conditions, by name, that must hold once the faults have ended. */
   readonly endConditions?: Conditions<NoInfer<N>, P>;
   /** How much longer a run continues for its end conditions and open operations. Default 30,000. */
   readonly settleWithinMs?: number;
+  /** How long clients wait for the programs to listen. Default 30,000. */
+  readonly startWithinMs?: number;
+  /** The longest timer of a program that runs and generated faults outlast. Default 120,000. */
+  readonly timersUpToMs?: number;
   /** Default: one data centre, with a latency of 0.5 to 4 ms. */
   readonly scenarios?: Readonly<Record<string, Scenario>>;
   /** Parameter sweeps by name, which `compare` runs. */
@@ -67,7 +78,10 @@ const knownOptions: FieldsOf<RealServicesOptions<ParameterSpecs, Declarations>> 
   nodes: true,
   invariants: true,
   endConditions: true,
+  setUp: true,
   settleWithinMs: true,
+  startWithinMs: true,
+  timersUpToMs: true,
   scenarios: true,
   sweeps: true,
 };
@@ -109,42 +123,52 @@ export function defineRealServices<
     nodes,
     invariants = {},
     endConditions = {},
+    setUp = [],
     settleWithinMs = 30_000,
+    startWithinMs = 30_000,
+    timersUpToMs = 120_000,
     scenarios,
     ...rest
   } = options;
-  if (!(Number.isFinite(settleWithinMs) && settleWithinMs > 0))
-    throw new UserError(
-      `defineRealServices: settleWithinMs is ${formatValue(settleWithinMs)}; it must be a number above 0`,
-      'real-service-failed',
-    );
+  const limits = { settleWithinMs, startWithinMs, timersUpToMs };
+  for (const [name, ms] of Object.entries(limits))
+    if (!(Number.isFinite(ms) && ms > 0))
+      throw new UserError(
+        `defineRealServices: ${name} is ${formatValue(ms)}; it must be a number above 0`,
+        'real-service-failed',
+      );
   const resolve = (conditions: typeof invariants) =>
     Object.entries(conditions).map(([name, condition]) => resolveCondition(name, condition));
   const [always, atEnd] = [resolve(invariants), resolve(endConditions)];
   const conditions = [...always, ...atEnd];
-  const queries = conditions.filter(({ query }) => query !== undefined).map(({ name }) => name);
+  const queries = conditions.flatMap(({ query, keyQuery }) =>
+    [query, keyQuery].flatMap((read) => read?.name ?? []),
+  );
 
-  const deployments = new Map<string, Deployment & { readonly auditor: Auditor }>();
-  const deploymentOf = (parameters: View['parameters']) => {
+  const testBeds = new Map<string, TestBed>();
+  const testBedOf = (parameters: View['parameters']): TestBed => {
     const key = JSON.stringify(parameters);
-    if (!deployments.has(key)) {
+    if (!testBeds.has(key)) {
       const deployment = deploy(
         typeof nodes === 'function' ? nodes(parameters as never) : nodes,
         conditions,
+        typeof setUp === 'function' ? setUp(parameters as never) : setUp,
       );
-      deployments.set(key, { ...deployment, auditor: new Auditor(deployment.real, queries) });
+      testBeds.set(key, new TestBed(deployment, queries, limits));
     }
-    return deployments.get(key) as Deployment & { readonly auditor: Auditor };
+    return testBeds.get(key) as TestBed;
   };
+  const deploymentOf = (parameters: View['parameters']) => testBedOf(parameters).deployment;
+  const userViewOf = (view: RunView): RealServicesView<Declarations, never> => ({
+    results: view.observed.results,
+    services: deploymentOf(view.parameters).statesOf(view) as never,
+    parameters: view.parameters as never,
+  });
   // After a rejected facility, a program no longer does what it would do in production.
   const predicateOf =
     (condition: ResolvedCondition<RealServicesView<Declarations, never>>) => (view: RunView) =>
       view.observed.unsupported !== undefined ||
-      condition.holds(view.observed, () => ({
-        results: view.observed.results,
-        services: deploymentOf(view.parameters).statesOf(view) as never,
-        parameters: view.parameters as never,
-      }));
+      condition.holds(view.observed, () => userViewOf(view));
   const clientsOf = (view: RunView) =>
     deploymentOf(view.parameters)
       .real.filter(({ kind }) => kind === 'client')
@@ -155,7 +179,7 @@ export function defineRealServices<
 
   return defineSystem<ParameterSpecs, Nodes, Observed>({
     ...rest,
-    nodes: (parameters) => deploymentOf(parameters).nodes,
+    nodes: (parameters) => testBedOf(parameters).nodes,
     network: { loss: true },
     observe: observerOf(conditions.some(({ readsView }) => readsView)),
     properties: ({ invariant, leadsTo }) => [
@@ -185,6 +209,11 @@ export function defineRealServices<
       caveat:
         'This is a sample, not a proof. Races inside one SQL statement and database recovery are not covered.',
       settleWithinMs,
+      timersUpToMs,
+      rolesOf: (parameters) => deploymentOf(parameters).roles,
+      segmentOf,
+      watch: (parameters) => testBedOf(parameters).watch(),
+      vacuityOf,
       fuzzing: fuzzProfile((parameters) =>
         deploymentOf(parameters)
           .real.filter(({ kind }) => kind === 'postgres')
@@ -208,10 +237,16 @@ export function defineRealServices<
             : []),
         ];
       },
-      audit(run) {
-        const { observed, parameters } = run.end as RunView;
-        const doubt = deploymentOf(parameters).auditor.doubt(observed, run.hasFailed);
-        return { doubt, vacuity: run.hasFailed ? undefined : vacuity(run) };
+      audit({ end, hasFailed, hasFaults }) {
+        const { observed, parameters } = end as RunView;
+        const { auditor, log, deployment } = testBedOf(parameters);
+        const doubt = auditor.doubt(observed, hasFailed);
+        const run = { observed, view: userViewOf(end as RunView), log };
+        const isJudged = !hasFailed && doubt === undefined;
+        const activity = log.activity(
+          isJudged ? unchangedConditions(conditions, run, deployment.changedServices(end)) : [],
+        );
+        return { doubt, activity, vacuity: hasFailed ? undefined : vacuityOf(activity, hasFaults) };
       },
     },
   }) as unknown as System<P>;

@@ -90,7 +90,7 @@ function lastPlanned({
  * time.
  */
 function lastStartOf(fault: Fault): readonly PlannedEvent[] {
-  if (fault.fault === 'crash' && fault.point !== undefined) return [];
+  if ('point' in fault && fault.point !== undefined) return [];
   const { everyMs = 0, times = 1 } = ('repeat' in fault ? fault.repeat : undefined) ?? {};
   const atMs = (fault.atMs ?? 0) + everyMs * (times - 1);
   const nodeSuffix = 'node' in fault ? ` of ${fault.node}` : '';

@@ -6,7 +6,7 @@ import type { FieldsOf } from '../model/data/fields.ts';
 import type { Address, NodeId } from '../model/machine/effects.ts';
 import type { Executed } from '../model/node/node.ts';
 import type { TraceEntry, TraceLevel } from '../model/relation/trace.ts';
-import type { CrashFault, Schedule } from '../model/situation/faults.ts';
+import type { CrashFault, ProcessFault, Schedule } from '../model/situation/faults.ts';
 import type { Latency, LinkRule } from '../model/situation/latency.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
@@ -138,7 +138,7 @@ export interface Run {
   /** The loops that generated the operations, if any. */
   readonly workload: Loops | undefined;
   /** Crashes that did not happen because the run never reached their crash point. */
-  readonly unreached: readonly CrashFault[];
+  readonly unreached: readonly (CrashFault | ProcessFault)[];
   readonly verdict: Verdict;
   readonly outcome: Outcome;
   /** Why the run is blocked or stuck, why its outcome is unknown, or when it recovers if that is after its end. */
@@ -147,7 +147,7 @@ export interface Run {
   readonly continuation?: Continuation;
   /** What waits for what, if the continuation did not finish. */
   readonly waits?: readonly Wait[];
-  /** For real services: what makes the run inconclusive, if anything. */
+  /** For real services: what the run has tested, and what makes it inconclusive, if anything. */
   readonly audit?: AuditResult;
   /** Whether a paused or very slow node, or held messages, prevented progress at the end of the run. */
   readonly suspended: boolean;

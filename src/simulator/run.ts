@@ -19,6 +19,7 @@ import type { Timeline } from './kernel/timeline.ts';
 import { type Run, type RunOptions, runOptionFields } from './options.ts';
 import { prepareSystem, withOperations } from './prepared.ts';
 import { rejectPartialRerun } from './reruns.ts';
+import { hasEndlessLoop, runPastTimers } from './run-length.ts';
 import { scenarioOf, settingsOf } from './run-settings.ts';
 import { audited } from './verdicts/audit.ts';
 import { startsAllOperations } from './verdicts/dead-ends.ts';
@@ -64,6 +65,9 @@ export function simulate(
   validateLinks(instance, requested);
   const faults = validateSchedule(instance, requested.faults);
   const settings = options.horizonMs === undefined ? extendHorizon(requested) : requested;
+  const mayLastLonger =
+    (options.horizonMs ?? scenario?.horizonMs) === undefined && !hasEndlessLoop(settings);
+  let { horizonMs } = settings;
   const evaluator = createPropertyEvaluator(instance);
   // Clocks and randomness are forbidden for the whole run, since predicates must be pure too.
   const { histograms, listener, trace = false } = options;
@@ -77,8 +81,12 @@ export function simulate(
   const { simulation, judged } = withoutClockOrRandom(() => {
     const newSimulation = new Simulation(prepared, settings, faults, seed, recording, timeline);
     try {
-      if (evaluator.evaluateState(newSimulation.state))
-        newSimulation.run(settings.horizonMs, evaluator.evaluateState);
+      const { watch, state } = newSimulation;
+      if (evaluator.evaluateState(state)) {
+        if (watch !== undefined && mayLastLonger)
+          horizonMs = runPastTimers(newSimulation, watch, horizonMs, evaluator.evaluateState);
+        else newSimulation.run(horizonMs, evaluator.evaluateState);
+      }
       evaluator.confirm();
     } catch (error) {
       throw withPathToState(
@@ -101,7 +109,7 @@ export function simulate(
     simulation.isSuspended || needsSlowNodes(instance, state, simulation.slowNodes);
   const pastHorizon = isDrained
     ? undefined
-    : beyondHorizon(settings, instance, state, simulation.pausedNodes);
+    : beyondHorizon({ ...settings, horizonMs }, instance, state, simulation.pausedNodes);
   const runEnd = { isDrained, isSuspended, isCutShort, now, beyondHorizon: pastHorizon };
   const atHorizon = classifyRunEnd(instance, end, runEnd, metrics);
   const { ending, liveness, continuation, waits }: Progress = isCutShort
@@ -155,9 +163,8 @@ export function simulate(
     // Without a trace, states may be shared with other runs, so the caller gets a copy.
     end: traceLevel === 'off' ? mappedView(new MutableCopies())(end) : end,
   };
-  return system.execution
-    ? audited(result, system.execution, viewOf(instance, simulation.state))
-    : result;
+  if (system.execution === undefined) return result;
+  return audited(result, system.execution, viewOf(instance, simulation.state), pastHorizon);
 }
 
 const isViolated = ({ verdict }: PropertyVerdict): boolean => verdict === 'violated';

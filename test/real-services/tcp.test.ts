@@ -2,7 +2,8 @@
 import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
 import type { SocketAction, SocketEvent } from '../../src/real-services/node/protocol.ts';
-import { newTcpState, type Segment, TcpStep } from '../../src/real-services/node/tcp.ts';
+import { TcpStep } from '../../src/real-services/node/tcp.ts';
+import { newTcpState, type Segment } from '../../src/real-services/node/tcp-state.ts';
 
 type Name = 'client' | 'server';
 
@@ -106,7 +107,7 @@ test('an idle connection is reset when its peer restarts, even if the first noti
   const network = new Network(writes(['request']));
   network.drain();
   network.states.server = newTcpState(500);
-  network.step('server', (tcp) => tcp.announceRestart(['client']));
+  network.step('server', (tcp) => tcp.announce('restarted', ['client']));
   network.flight.length = 0;
   network.drain();
   expect(network.events.client.at(-1)).toEqual({

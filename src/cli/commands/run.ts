@@ -278,7 +278,7 @@ function assertCrashPointsReached(
   );
 }
 
-function describeCrash({ node, point }: CrashFault): string {
+function describeCrash({ node, point }: Pick<CrashFault, 'node' | 'point'>): string {
   return point === undefined
     ? `the crash of ${node}`
     : `the crash point ${node}@${point.moment}:${point.nth}:${point.message ?? point.any}`;

@@ -8,6 +8,7 @@ import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
+import { activityText, describeLimits } from './activity-text.ts';
 import { formatCount, formatSettings, notEvaluatedNote, pluralize } from './formatting.ts';
 import { table, wrapText } from './layout.ts';
 import { propertyTable } from './property-table.ts';
@@ -44,11 +45,13 @@ export function fuzzJson(result: FuzzResult, violations: readonly SavedViolation
     truncatedRuns: result.truncatedRuns,
     undecidedRuns: result.undecidedRuns,
     ...(result.reason === undefined ? {} : { reason: result.reason }),
+    ...(result.activity && { activity: result.activity }),
     strategies: result.strategies,
     verdict,
     properties,
     violations: violations.map((violation) => ({
       property: violation.property,
+      ...(violation.duringStart && { duringStart: true }),
       strategy: violation.strategy,
       seed: violation.seed,
       parameters: violation.parameters,
@@ -92,12 +95,16 @@ export function fuzzText(
     scenario !== undefined && `scenario ${scenario}`,
     formatSettings(parameters),
   ];
-  const showsProperties = isVerbose || violations.length === 0;
+  const [early, others] = [true, undefined].map((flag) =>
+    violations.filter(({ duringStart }) => duringStart === flag),
+  ) as [ShownViolation[], ShownViolation[]];
+  const showsProperties = isVerbose || others.length === 0;
   return sections(
-    ...violations.map((violation) => violationText(violation, result, details)),
+    ...[...early, ...others].map((violation) => violationText(violation, result, details)),
     showsProperties && wrapText(setup.filter(Boolean).join(', '), io.width, 0, 2),
     showsProperties && propertyTable(result.properties, io),
     showsProperties && notEvaluatedNote(details.system, result.properties, io.width),
+    showsProperties && result.activity && activityText(result.activity, io),
     isVerbose && strategiesText(result, io),
     isVerbose && coverageText(result, io).join(''),
     commandsText(
@@ -112,12 +119,17 @@ export function fuzzText(
       describeVerdict(result),
       [
         ['Bounds', `${pluralize(runs, 'run')} from seed ${seed}`],
+        others.length === 0 && early.length > 0
+          ? ['Start', result.reason ?? 'Only faults during the first start violated a property.']
+          : [
+              'Scope',
+              violations.some(({ beyondScope }) => beyondScope.length > 0) &&
+                'a counterexample has more faults than the system declares',
+            ],
         [
-          'Scope',
-          violations.some(({ beyondScope }) => beyondScope.length > 0) &&
-            'a counterexample has more faults than the system declares',
+          'Limits',
+          verdict === 'holds' && describeLimits(details.system.execution, result.activity),
         ],
-        ['Limits', verdict === 'holds' && details.system.execution?.caveat],
         ['Cut short', describeTruncation(result)],
       ],
       io,
@@ -180,8 +192,8 @@ function describeExcess({ beyondScope }: Violation): string {
   return `This needs ${joinWithAnd(needs)}, beyond the system's \`scope\`, so \`check\` does not cover it. To stay within the scope, set \`limits\` or \`excludedFaults\` in the system's \`fuzz\`.`;
 }
 
-const nameOf = ({ property }: Violation): string =>
-  property === 'stuck' ? 'the run is stuck' : property;
+const nameOf = ({ property, duringStart }: Violation): string =>
+  `${property === 'stuck' ? 'the run is stuck' : property}${duringStart ? ' (by a fault during the first start)' : ''}`;
 
 function violationText(
   violation: ShownViolation,

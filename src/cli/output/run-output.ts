@@ -11,6 +11,7 @@ import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import type { CrashRow } from '../../studies/crash-table.ts';
 import type { Io } from '../io.ts';
+import { activityText, describeLimits } from './activity-text.ts';
 import { alertRows, type FiredAlert } from './fired-alerts.ts';
 import {
   describeDurations,
@@ -49,6 +50,7 @@ export function runJson(result: Run, settings: PresetSettings | undefined) {
     virtualMs,
     ...(result.continuation && { continuation: result.continuation }),
     ...(result.waits && { waits: result.waits }),
+    ...(result.audit && { activity: result.audit.activity }),
     // Present if the fault preset also sets latencies or other conditions. The key name `weather` is kept for
     // compatibility.
     ...(settings === undefined ? {} : { weather: settings }),
@@ -94,6 +96,7 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
     story,
     violated === undefined && propertyTable(result.properties, io),
     violated === undefined && notEvaluatedNote(system, result.properties, width),
+    violated === undefined && result.audit && activityText(result.audit.activity, io),
     table(undefined, metricRows(result, output.alerts), io),
     output.notes,
     trace !== undefined || verdict === 'violated'
@@ -107,7 +110,10 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
         ? [
             ['Outcome', describeOutcome(outcome, reason, end, hadFault, metrics.operations)],
             ['Limits', describeUnstarted(result)],
-            ['Limits', verdict === 'holds' && system.execution?.caveat],
+            [
+              'Limits',
+              verdict === 'holds' && describeLimits(system.execution, result.audit?.activity),
+            ],
           ]
         : [['Waiting', result.waits !== undefined && reason]],
       io,

@@ -20,6 +20,7 @@ import {
 import { type NodeRun, runNode, type Trigger } from '../node/node-run.ts';
 import { tailLength } from '../node/storage.ts';
 import { matchOperation, possibleOperations } from '../situation/demand.ts';
+import { isFaultEvent } from '../situation/faults.ts';
 import type { Instance } from '../system/instance.ts';
 import { declaredChoices } from './choices.ts';
 import {
@@ -144,7 +145,8 @@ function validateChoice(
   const choice =
     choices.find((candidate) => candidate.event === event) ??
     choices.find((candidate) => canonical(candidate.event) === canonical(event));
-  if (choice === undefined || choice.weight === 0)
+  const isInjected = declared.isExternal === true && isFaultEvent(event);
+  if (!isInjected && (choice === undefined || choice.weight === 0))
     rejectDecision(decision, `${process} declares no such choice`);
   if (!stepper.handles(running.state, event))
     rejectDecision(decision, `${process} has no enabled transition for this event`);

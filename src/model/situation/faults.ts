@@ -195,7 +195,50 @@ export type LastingFault =
   | FailedWriteFault
   | ReadErrorFault;
 
-export type Fault = CrashFault | RestartFault | HealFault | LastingFault;
+/** A fault of a real process or its connections, at a time or at a point. */
+interface TriggeredFault<K extends string> {
+  readonly fault: K;
+  readonly node: NodeId;
+  readonly atMs?: number;
+  readonly point?: CrashPoint;
+}
+
+/** The process dies, as by SIGKILL. Its host closes its connections, and refuses new ones for `forMs`. */
+export interface KillFault extends TriggeredFault<'kill'> {
+  readonly forMs: number;
+}
+
+/** A program gets SIGTERM, and is killed if it has not exited after `graceMs`. It starts again `forMs` after its end. */
+export interface TerminateFault extends TriggeredFault<'terminate'> {
+  /** Default 30,000, as in Kubernetes. */
+  readonly graceMs?: number;
+  readonly forMs: number;
+}
+
+/** Resets the connection of the message at `point`, or at `atMs` all connections of the node. */
+export type ResetFault = TriggeredFault<'reset'>;
+
+/** The message at `point`, and what follows it on its connection, arrives `forMs` late. */
+export interface StallFault extends TriggeredFault<'stall'> {
+  /** Only messages from this time on are counted. Default 0. */
+  readonly atMs?: number;
+  readonly point: CrashPoint;
+  readonly forMs: number;
+}
+
+/** The faults that only real services have. */
+export type ProcessFault = KillFault | TerminateFault | ResetFault | StallFault;
+
+/** The events by which such faults reach a real process. Each is a decision `choose`, so it replays. */
+export type FaultEvent =
+  | { readonly type: 'fault.kill' | 'fault.start' }
+  | { readonly type: 'fault.terminate'; readonly graceMs: number; readonly forMs: number }
+  | { readonly type: 'fault.reset'; readonly peer?: NodeId; readonly connection?: string };
+
+export const isFaultEvent = (event: { readonly type: string }): event is FaultEvent =>
+  event.type.startsWith('fault.');
+
+export type Fault = CrashFault | RestartFault | HealFault | LastingFault | ProcessFault;
 
 /** The faults of a run, as data. */
 export type Schedule = readonly Fault[];

@@ -1,5 +1,7 @@
 /** What a system brings along if the states of its nodes can be neither copied nor compared, like those of real programs. */
 import { UserError } from '../data/errors.ts';
+import type { Message, NodeId } from '../machine/effects.ts';
+import { type Activity, mergeActivities } from './activity.ts';
 import type { FuzzProfile } from './fuzz-profile.ts';
 import type { View } from './view.ts';
 
@@ -7,9 +9,7 @@ import type { View } from './view.ts';
 export interface RunAudit {
   readonly end: View;
   readonly hasFailed: boolean;
-  /** The types of the messages that were delivered. */
-  readonly delivered: readonly string[];
-  readonly operations: { readonly invoked: number; readonly returned: number };
+  readonly hasFaults: boolean;
 }
 
 /** Either reason makes the verdict of a run unknown. */
@@ -18,12 +18,27 @@ export interface AuditResult {
   readonly doubt: string | undefined;
   /** Why the run has tested nothing. A sample is unknown only if all of its runs are vacuous. */
   readonly vacuity: string | undefined;
+  readonly activity: Activity;
 }
 
 /** The audit of a sample of runs: the first doubt, and the first vacuity if every run was vacuous. */
 export function mergeAudits(first?: AuditResult, second?: AuditResult): AuditResult | undefined {
   if (first === undefined || second === undefined) return first ?? second;
-  return { doubt: first.doubt ?? second.doubt, vacuity: second.vacuity && first.vacuity };
+  return {
+    doubt: first.doubt ?? second.doubt,
+    vacuity: second.vacuity && first.vacuity,
+    activity: mergeActivities(first.activity, second.activity),
+  };
+}
+
+export type NodeRole = 'program' | 'client' | 'store' | 'model';
+
+/** What the simulator asks about the programs during a run. */
+export interface RunWatch {
+  /** Whether clients may start operations. */
+  readonly isReady: (nowMs: number) => boolean;
+  /** Whether the run should go on for a timer. Faults and operations have begun or ended until `disturbedUntilMs`. */
+  readonly awaitsTimer: (nowMs: number, disturbedUntilMs: number) => boolean;
 }
 
 export interface OpaqueExecution {
@@ -38,6 +53,17 @@ export interface OpaqueExecution {
   readonly factsAbout: (property: string, view: View) => readonly string[];
   /** The tables that a property reads. */
   readonly tablesOf: (property: string) => readonly string[];
+  /** Neither runs nor generated faults outlast a longer timer. */
+  readonly timersUpToMs: number;
+  readonly rolesOf: (parameters: View['parameters']) => Readonly<Record<NodeId, NodeRole>>;
+  /** For a message with data: its connection, as the sender names it, and its place there. */
+  readonly segmentOf: (
+    message: Message,
+  ) => { readonly connection: string; readonly seq: number } | undefined;
+  /** Called once, before each run. */
+  readonly watch: (parameters: View['parameters']) => RunWatch;
+  /** Why some runs without faults have tested nothing, if so. */
+  readonly vacuityOf: (activity: Activity) => string | undefined;
   /** Called once, after each run. Its states cannot be continued afterwards. */
   readonly audit: (run: RunAudit) => AuditResult;
 }

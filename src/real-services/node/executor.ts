@@ -20,6 +20,8 @@ export class Executor {
   readonly #definition: unknown;
   /** The steps since `forget`, by the history that they lead to. The simulator computes some steps twice. */
   readonly #steps = new Map<string, Step>();
+  /** The inputs of each set-up program, for a thread that starts again. */
+  readonly #kept: (readonly string[])[] = [];
   #thread: Thread | undefined;
   #liveHistory: string | undefined;
   #difference: string | undefined;
@@ -31,8 +33,27 @@ export class Executor {
 
   /** Starts the thread, if it does not run yet. Throws a UserError if the program or the schema cannot be loaded. */
   start(): Thread {
-    this.#thread ??= new Thread(this.#module, this.#definition);
-    return this.#thread;
+    if (this.#thread !== undefined) return this.#thread;
+    const thread = new Thread(this.#module, this.#definition);
+    for (const inputs of this.#kept) {
+      for (const [index, input] of inputs.entries())
+        thread.call({ type: 'step', input, isFirst: index === 0 });
+      thread.call({ type: 'keep' });
+    }
+    this.#thread = thread;
+    return thread;
+  }
+
+  /** The executor of the same definition whose data a set-up with this key fills. */
+  afterSetUp(key: string): Executor {
+    return executorOf(this.#module, this.#definition, key);
+  }
+
+  /** Makes the data after the recorded steps, which had no crash, the start of all later runs. */
+  keep(): void {
+    this.start().call({ type: 'keep' });
+    this.#kept.push([...this.#steps.values()].map(({ input }) => input));
+    this.forget();
   }
 
   step(parent: string, event: Input): { readonly history: string; readonly output: Output } {
@@ -116,8 +137,8 @@ function describeDifference(first: string, second: string): string {
 const executors = new Map<string, Executor>();
 
 /** The executor of a definition. Systems and their variants share it, and with it the thread and the database server. */
-export function executorOf(module: URL, definition: unknown): Executor {
-  const key = JSON.stringify([module, definition]);
+export function executorOf(module: URL, definition: unknown, setUp = ''): Executor {
+  const key = JSON.stringify([module, definition, setUp]);
   const executor = executors.get(key) ?? new Executor(module, definition);
   executors.set(key, executor);
   return executor;

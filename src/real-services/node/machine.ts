@@ -10,20 +10,32 @@ import {
   write,
 } from '../../model/machine/effects.ts';
 import { defineProcess, type Process } from '../../model/machine/process.ts';
+import { type FaultEvent, isFaultEvent } from '../../model/situation/faults.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import { type Executor, emptyHistory } from './executor.ts';
-import type { Action, ClientOperation, NodeEvent } from './protocol.ts';
-import { newTcpState, nextRetransmission, type Segment, type TcpState, TcpStep } from './tcp.ts';
+import type { Action, ClientOperation, Input, NodeEvent, Output } from './protocol.ts';
+import { TcpStep } from './tcp.ts';
+import { newTcpState, nextRetransmission, type Segment, type TcpState } from './tcp-state.ts';
 
 export interface RealNode {
   readonly name: NodeId;
-  readonly kind: 'program' | 'client' | 'postgres' | 'gateway';
+  readonly kind: 'program' | 'client' | 'postgres' | 'redis' | 'gateway';
   readonly executor: Executor;
   /** What the engine gets at each start. */
   readonly settings: unknown;
   /** The process that handles TCP on each node. */
   readonly addresses: Readonly<Record<NodeId, Address>>;
   readonly operations?: readonly ClientOperation[];
+}
+
+export const isStore = ({ kind }: RealNode): boolean => kind === 'postgres' || kind === 'redis';
+
+/** What the nodes of a deployment share. */
+export interface Environment {
+  /** Runs the set-up phase, if it has not run yet. Returns its length, at which the clocks of a run start. */
+  readonly setUp: () => number;
+  /** Is told of each step of an engine, possibly more than once. */
+  readonly record: (node: RealNode, history: string, input: Input, output: Output) => void;
 }
 
 export interface RealContext {
@@ -50,6 +62,7 @@ type MachineEvent = { readonly now: number; readonly from?: string } & (
   | { readonly type: 'timer.wake' | 'timer.retransmit' }
   | { readonly type: 'timer.work'; readonly socket: string }
   | ClientOperation
+  | FaultEvent
 );
 
 interface StepResult {
@@ -59,10 +72,10 @@ interface StepResult {
   readonly work: readonly string[];
 }
 
-export function realProcess(node: RealNode): Process {
-  const step = enqueueActions<RealContext, MachineEvent, undefined>(
-    ({ context, event, enqueue }) => {
-      const next = takeStep(node, context, event);
+export function realProcess(node: RealNode, environment: Environment): Process {
+  const actionOf = (isAlive: boolean) =>
+    enqueueActions<RealContext, MachineEvent, undefined>(({ context, event, enqueue }) => {
+      const next = takeStep(node, environment, context, event, isAlive);
       for (const effect of next.effects) enqueue.emit(effect as never);
       for (const socket of next.work)
         enqueue.raise({ type: 'timer.work', socket } as never, { delay: 'commit' as never });
@@ -83,19 +96,37 @@ export function realProcess(node: RealNode): Process {
           });
       }
       enqueue.assign(next.context);
-    },
-  );
+    });
+  const [step, deadStep] = [actionOf(true), actionOf(false)];
   const machine = setup({ delays: { start: 0, commit: 0 } }).createMachine({
     id: node.kind,
     context: ({ input }: { readonly input?: Partial<RealContext> }): RealContext => {
       node.executor.start();
+      environment.setUp();
       const idle = { tcp: newTcpState(0), wakeAt: null, retransmitAt: null, open: 0 };
       return { history: emptyHistory, isRestart: false, ...idle, ...input };
     },
     initial: 'starting',
     states: {
-      starting: { after: { start: { target: 'running', actions: step as never } } },
-      running: { on: { '*': { actions: step as never } } },
+      starting: {
+        after: { start: { target: 'running', actions: step as never } },
+        on: { 'fault.kill': { target: 'dead', actions: deadStep as never } },
+      },
+      // The host is up, and the process is not.
+      dead: {
+        on: {
+          'fault.start': { target: 'running', actions: step as never },
+          '*': { guard: ({ event }) => !isFaultEvent(event), actions: deadStep as never },
+        },
+      },
+      running: {
+        on: {
+          '*': {
+            guard: ({ event }) => event.type !== 'fault.kill' && event.type !== 'fault.start',
+            actions: step as never,
+          },
+        },
+      },
     },
   });
   const recover = (records: readonly CommitRecord[]) => ({
@@ -109,12 +140,11 @@ export function realProcess(node: RealNode): Process {
     isExternal: true,
     // A database is up before the programs, as an orchestrator would arrange. The start time also seeds `Math.random`.
     delays: {
-      start:
-        node.kind === 'postgres'
-          ? uniform(0, 1)
-          : node.kind === 'client'
-            ? uniform(20, 40)
-            : uniform(1, 20),
+      start: isStore(node)
+        ? uniform(0, 1)
+        : node.kind === 'client'
+          ? uniform(20, 40)
+          : uniform(1, 20),
       commit: exponential(1, 0.1),
     },
     work: ['commit'],
@@ -123,26 +153,44 @@ export function realProcess(node: RealNode): Process {
   } as never);
 }
 
-function takeStep(node: RealNode, context: RealContext, event: MachineEvent): StepResult {
+function takeStep(
+  node: RealNode,
+  environment: Environment,
+  context: RealContext,
+  event: MachineEvent,
+  isAlive: boolean,
+): StepResult {
   const effects: Effect[] = [];
   const work: string[] = [];
-  const isStart = event.type.startsWith('xstate.after');
+  const isKill = event.type === 'fault.kill';
+  const isStart = event.type.startsWith('xstate.after') || event.type === 'fault.start';
   // Virtual time is rounded to microseconds, so a timer can fire a little before its time.
   const now = event.type === 'timer.wake' ? Math.max(event.now, context.wakeAt ?? 0) : event.now;
-  const tcp = new TcpStep(isStart ? newTcpState(now) : context.tcp, now, (peer, segment) =>
-    effects.push(send(node.addresses[peer] ?? peer, segment)),
+  const tcp = new TcpStep(
+    isStart || isKill ? newTcpState(now) : context.tcp,
+    now,
+    (peer, segment) => effects.push(send(node.addresses[peer] ?? peer, segment)),
   );
-  if (isStart && context.isRestart)
-    tcp.announceRestart(Object.keys(node.addresses).filter((peer) => peer !== node.name));
+  if (isKill || (isStart && context.isRestart))
+    tcp.announce(
+      isKill ? 'killed' : 'restarted',
+      Object.keys(node.addresses).filter((peer) => peer !== node.name),
+    );
   if (event.type === 'timer.retransmit') tcp.retransmit(Math.max(now, context.retransmitAt ?? 0));
   const events = isStart
     ? [{ type: 'start', settings: node.settings } as const]
     : eventsOf(event, tcp);
   let { history, wakeAt, open } = context;
-  if (events.length > 0) {
-    const step = node.executor.step(history, { now, events });
+  if (!isAlive) {
+    for (const incoming of events)
+      if (incoming.type === 'incoming') tcp.perform({ type: 'refuse', socket: incoming.socket });
+  } else if (events.length > 0) {
+    const startMs = environment.setUp();
+    const input = { now: startMs + now, events };
+    const step = node.executor.step(history, input);
+    environment.record(node, step.history, input, step.output);
     history = step.history;
-    wakeAt = step.output.wakeAt;
+    wakeAt = step.output.wakeAt === null ? null : step.output.wakeAt - startMs;
     open += events.filter(({ type }) => type === 'operation').length;
     for (const action of step.output.actions) {
       if (action.type === 'mark' && ['returned', 'failed'].includes(action.name)) open--;
@@ -168,6 +216,11 @@ function eventsOf(event: MachineEvent, tcp: TcpStep): readonly NodeEvent[] {
   if ('tcp' in event) return tcp.receive(event.from?.split('/')[0] ?? '', event.tcp);
   if (event.type === 'timer.retransmit') return [];
   if (event.type === 'timer.wake') return [{ type: 'wake' }];
+  if (isFaultEvent(event)) {
+    if (event.type === 'fault.reset') return tcp.abort(event);
+    if (event.type !== 'fault.terminate') return [];
+    return [{ type: 'terminate', graceMs: event.graceMs, forMs: event.forMs }];
+  }
   if ('socket' in event) return [{ type: 'worked', socket: event.socket }];
   if (event.from === undefined) {
     const { now: _, ...operation } = event;

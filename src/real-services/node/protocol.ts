@@ -32,6 +32,8 @@ export interface ClientOperation {
   readonly type: string;
   readonly input?: unknown;
   readonly call?: string;
+  /** Declares that the programs reject it, so that its errors are no sign of a mistake in the set-up. */
+  readonly expectsRejection?: boolean;
 }
 
 export type NodeEvent<TSettings = unknown> =
@@ -40,6 +42,8 @@ export type NodeEvent<TSettings = unknown> =
   /** The time that the last output named in `wakeAt` has come. */
   | { readonly type: 'wake' }
   | { readonly type: 'operation'; readonly operation: ClientOperation }
+  /** SIGTERM, and SIGKILL after `graceMs`. The program starts again `forMs` after its end. */
+  | { readonly type: 'terminate'; readonly graceMs: number; readonly forMs: number }
   /** The work that a `work` action began is done. */
   | { readonly type: 'worked'; readonly socket: string }
   /** The response of a modelled service to a `call` action. */
@@ -92,6 +96,8 @@ export interface Output {
 export interface PendingTimer {
   readonly ms: number;
   readonly dueAt: number;
+  /** Whether it is not the node's own, but ends a grace period or a downtime. */
+  readonly isSupervisor?: true;
 }
 
 /** What a worker thread hosts. Its outputs must depend only on the inputs since `reset`. */

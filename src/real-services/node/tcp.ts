@@ -4,67 +4,15 @@
  */
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { SocketAction, SocketEvent } from './protocol.ts';
-
-/** The message type of segments without data. */
-export const controlLabel = 'TCP';
-
-interface Header {
-  /** `restarted` tells a peer that the connections of earlier incarnations are gone. */
-  readonly kind: 'syn' | 'syn-ack' | 'data' | 'fin' | 'ack' | 'rst' | 'restarted';
-  /** Endpoints are named `incarnation:socket` and never reused, so a late copy cannot enter a new connection. */
-  readonly source: string;
-  readonly target?: string;
-  readonly seq?: number;
-  readonly ack?: number;
-  readonly port?: number;
-  readonly data?: string;
-  readonly code?: string;
-}
-
-export interface Segment {
-  readonly type: string;
-  readonly tcp: Header;
-}
-
-interface Connection {
-  readonly peer: NodeId;
-  /** The other endpoint; unknown until its first segment arrives. */
-  readonly remote?: string;
-  readonly sent: number;
-  readonly received: number;
-  readonly unacknowledged: readonly Segment[];
-  /** Segments that have overtaken an earlier one. */
-  readonly early: readonly Header[];
-  readonly retransmitAt: number;
-  readonly timeoutMs: number;
-  readonly hasEnded?: true;
-  readonly hasPeerEnded?: true;
-  readonly isClosed?: true;
-}
-
-export interface TcpState {
-  /** The time at which the node started, in µs. */
-  readonly incarnation: number;
-  readonly accepted: number;
-  readonly connections: Readonly<Record<string, Connection>>;
-}
-
-/** The first timeout is that of Linux. Its backoff ends earlier here, so that a run recovers soon after a fault. */
-const retransmission = { firstMs: 200, longestMs: 1000 };
-
-export const newTcpState = (nowMs: number): TcpState => ({
-  incarnation: Math.round(nowMs * 1000),
-  accepted: 0,
-  connections: {},
-});
-
-/** When the next unacknowledged segment is sent again. */
-export function nextRetransmission({ connections }: TcpState): number | null {
-  let earliest: number | null = null;
-  for (const { unacknowledged, retransmitAt } of Object.values(connections))
-    if (unacknowledged.length > 0 && retransmitAt < (earliest ?? Infinity)) earliest = retransmitAt;
-  return earliest;
-}
+import {
+  type Connection,
+  controlLabel,
+  type Header,
+  type Notice,
+  retransmission,
+  type Segment,
+  type TcpState,
+} from './tcp-state.ts';
 
 const incarnationOf = (endpoint: string): number => Number.parseInt(endpoint, 10);
 
@@ -85,19 +33,26 @@ export class TcpStep {
     this.#send = send;
   }
 
-  announceRestart(peers: readonly NodeId[]): void {
-    for (const peer of peers) {
-      const socket = `restart-${peer}`;
-      this.#open(socket, peer, { hasEnded: true, hasPeerEnded: true, isClosed: true });
-      this.#enqueue(socket, controlLabel, { kind: 'restarted' });
-    }
+  announce(kind: 'restarted' | 'killed', peers: readonly NodeId[]): void {
+    for (const peer of peers) this.#notify(`restart-${peer}`, peer, kind);
+  }
+
+  /** Resets the connection with that endpoint of a peer at both ends, or else all connections. */
+  abort(only: { readonly peer?: NodeId; readonly connection?: string }): readonly SocketEvent[] {
+    return Object.entries(this.#connections).flatMap(([socket, { peer, remote, isClosed }]) => {
+      const isMeant = (only.peer ?? peer) === peer && (only.connection ?? remote) === remote;
+      if (!isMeant || remote === undefined || isClosed) return [];
+      this.#notify(`abort-${socket}`, peer, 'aborted', remote);
+      return this.#reset(socket);
+    });
   }
 
   /** Handles a segment, and returns what the program learns from it. */
   receive(peer: NodeId, header: Header): readonly SocketEvent[] {
     const { kind, source, target = '' } = header;
     if (kind === 'syn') return this.#receiveSyn(peer, header);
-    if (kind === 'restarted') return this.#receiveRestart(peer, source);
+    if (kind === 'restarted' || kind === 'killed' || kind === 'aborted')
+      return this.#receiveNotice(peer, header);
     const socket = target.slice(target.indexOf(':') + 1);
     const connection =
       incarnationOf(target) === this.#incarnation ? this.#connections[socket] : undefined;
@@ -179,13 +134,25 @@ export class TcpStep {
     return [{ type: 'incoming', socket, peer, port }];
   }
 
-  #receiveRestart(peer: NodeId, source: string): readonly SocketEvent[] {
+  #notify(socket: string, peer: NodeId, kind: Notice, target?: string): void {
+    this.#open(socket, peer, { hasEnded: true, hasPeerEnded: true, isClosed: true });
+    this.#enqueue(socket, controlLabel, { kind, ...(target !== undefined && { target }) });
+  }
+
+  #receiveNotice(peer: NodeId, { kind, source, target }: Header): readonly SocketEvent[] {
     this.#sendControl(peer, { kind: 'ack', source: '', target: source, ack: 1 });
-    return Object.entries(this.#connections).flatMap(([socket, { peer: other, remote }]) =>
-      other === peer && remote !== undefined && incarnationOf(remote) < incarnationOf(source)
-        ? this.#reset(socket)
-        : [],
-    );
+    return Object.entries(this.#connections).flatMap(([socket, connection]) => {
+      const { remote, unacknowledged, isClosed, hasPeerEnded } = connection;
+      const isGone =
+        kind === 'aborted'
+          ? this.#endpoint(socket) === target
+          : remote !== undefined && incarnationOf(remote) < incarnationOf(source);
+      if (connection.peer !== peer || !isGone) return [];
+      // The kernel closes the sockets of a dead process in order, unless it has data that the process never read.
+      if (kind !== 'killed' || unacknowledged.length > 0 || isClosed) return this.#reset(socket);
+      this.#update(socket, { hasPeerEnded: true });
+      return hasPeerEnded ? [] : [{ type: 'end', socket } as const];
+    });
   }
 
   #reset(socket: string, code = 'ECONNRESET'): readonly SocketEvent[] {
@@ -208,7 +175,7 @@ export class TcpStep {
     let { received } = connection;
     for (;;) {
       const next = arrived.find(({ seq }) => seq === received);
-      if (next === undefined) break;
+      if (next === undefined || connection.hasPeerEnded) break;
       received++;
       if (next.kind === 'fin') this.#update(socket, { hasPeerEnded: true });
       if (next.kind === 'data') events.push({ type: 'data', socket, data: next.data ?? '' });
@@ -219,7 +186,11 @@ export class TcpStep {
     return connection.isClosed ? [] : events;
   }
 
-  #enqueue(socket: string, type: string, fields: Pick<Header, 'kind' | 'port' | 'data'>): void {
+  #enqueue(
+    socket: string,
+    type: string,
+    fields: Pick<Header, 'kind' | 'port' | 'data' | 'target'>,
+  ): void {
     const { peer, remote, sent, received, unacknowledged } = this.#connections[
       socket
     ] as Connection;

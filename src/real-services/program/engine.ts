@@ -24,6 +24,8 @@ import { installTimers } from './timers.ts';
 const isRejection = (action: Action): boolean =>
   action.type === 'mark' && action.name === 'unsupported';
 
+const supervisorTimer = (ms: number, dueAt: number) => ({ ms, dueAt, isSupervisor: true }) as const;
+
 const realSetImmediate = setImmediate;
 
 /** More callbacks of `setImmediate` in one step mean a loop in which virtual time would never advance. */
@@ -72,8 +74,23 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     const mistake = this.#loader?.mistake ?? this.#mistake;
     if (mistake !== undefined) throw mistake;
     const owner = current();
-    const wakeAt = owner.hasExited ? this.#restartAt : (owner.nextWakeup()?.at ?? null);
-    return { actions: owner.actions, wakeAt };
+    const { termination, actions } = owner;
+    if (termination !== undefined && owner.isIdle) this.#exit(undefined);
+    if (termination !== undefined && termination.killAt <= owner.now) this.#exit('SIGKILL');
+    if (owner.hasExited) {
+      const dueAt = this.#restartAt;
+      const timers = dueAt === null ? [] : [supervisorTimer(dueAt - owner.now, dueAt)];
+      return { actions, wakeAt: dueAt, timers };
+    }
+    const wakeAt = Math.min(owner.nextWakeup()?.at ?? Infinity, termination?.killAt ?? Infinity);
+    const grace = termination && supervisorTimer(termination.graceMs, termination.killAt);
+    return {
+      actions,
+      wakeAt: wakeAt === Infinity ? null : wakeAt,
+      timers: [...owner.timers.list(), ...(grace ? [grace] : [])],
+      ports: [...owner.listeners.keys()],
+      ...(Number(process.exitCode ?? 0) !== 0 && { exitCode: Number(process.exitCode) }),
+    };
   }
 
   #handle(event: NodeEvent): void {
@@ -87,15 +104,16 @@ export class ProgramEngine implements Engine<ProgramSettings> {
       accept?.(socket, peer);
     } else if (owner.hasExited) return;
     else if (event.type === 'operation') void this.#perform(event.operation);
+    else if (event.type === 'terminate') this.#terminate(event.graceMs, event.forMs);
     else if (event.type === 'response') this.#gateway?.respond(event);
     else if (event.type !== 'wake' && event.type !== 'worked')
       owner.sockets.get(event.socket)?.(event);
   }
 
   #start(): void {
-    const { env, routes = {} } = current().settings;
+    const { env, args, routes = {} } = current().settings;
     this.#restartAt = null;
-    this.#process.renew(env);
+    this.#process.renew(env, args);
     discardSockets();
     renewAgent();
     if (this.#loader === undefined) this.#gateway = startGateway(routes);
@@ -104,6 +122,13 @@ export class ProgramEngine implements Engine<ProgramSettings> {
         this.#onUncaught(error);
         return undefined;
       });
+  }
+
+  /** As in Node, SIGTERM ends the process at once unless the program listens for it. */
+  #terminate(graceMs: number, forMs: number): void {
+    const owner = current();
+    owner.termination ??= { killAt: owner.now + graceMs, graceMs, forMs };
+    if (!process.emit('SIGTERM', 'SIGTERM')) this.#exit('SIGTERM');
   }
 
   async #wake(): Promise<void> {
@@ -196,12 +221,14 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     const owner = current();
     if (owner.hasExited) return;
     // Nothing has reached the program yet, so no fault is to blame.
-    if (reason !== undefined && owner.now === owner.startedAt && !owner.actions.some(isRejection))
+    const isLoading = owner.now === owner.startedAt && owner.termination === undefined;
+    if (reason !== undefined && isLoading && !owner.actions.some(isRejection))
       this.#mistake = new UserError(
         `it exits while it loads (${reason}); check its env and its installed packages`,
         'real-service-failed',
       );
-    const { restartAfterMs } = owner.settings;
+    // However it ends after SIGTERM, it was asked to.
+    const restartAfterMs = owner.termination?.forMs ?? owner.settings.restartAfterMs;
     owner.mark('exited', {
       reason,
       isExpected: reason === undefined || restartAfterMs !== undefined,

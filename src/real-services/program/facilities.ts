@@ -64,7 +64,6 @@ export function rejectFacilities(): void {
       ? 'a worker thread, for a transport of pino (log to the standard output instead)'
       : 'a worker thread',
   );
-  reject(process, /^kill$/, () => 'process.kill');
   reject(globalThis, /^(WebSocket|EventSource)$/, (name) => `Node’s ${name}`);
   const format = Object.getOwnPropertyDescriptor(Intl.DateTimeFormat.prototype, 'format')?.get;
   Object.defineProperty(Intl.DateTimeFormat.prototype, 'format', {

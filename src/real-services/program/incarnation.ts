@@ -3,10 +3,13 @@ import type { NodeId } from '../../model/machine/effects.ts';
 import { Alea } from '../../simulator/kernel/alea.ts';
 import { EventQueue } from '../../simulator/kernel/event-queue.ts';
 import type { Action, SocketEvent } from '../node/protocol.ts';
+import { PendingTimers } from './pending-timers.ts';
 
 export interface ProgramSettings {
   readonly node: NodeId;
   readonly env: Readonly<Record<string, string>>;
+  /** What follows the entry file in `process.argv`. */
+  readonly args?: readonly string[];
   /** The node behind each `host` or `host:port`. */
   readonly hosts: Readonly<Record<string, NodeId>>;
   readonly databases: readonly NodeId[];
@@ -20,6 +23,8 @@ export interface Wakeup {
   readonly at: number;
   /** Undefined once the timer is cleared or refreshed. */
   run: (() => void) | undefined;
+  /** Whether it keeps the process alive. Default: true. */
+  hasRef?: () => boolean;
   /** Real work that must be complete before it runs. */
   ready?: Promise<unknown>;
 }
@@ -32,7 +37,12 @@ export class Incarnation {
   now: number;
   actions: Action[] = [];
   hasExited = false;
+  /** After SIGTERM: when the process is killed, and how long it stays down. */
+  termination:
+    | { readonly killAt: number; readonly graceMs: number; readonly forMs: number }
+    | undefined;
   socketCount = 0;
+  readonly timers = new PendingTimers();
   readonly sockets = new Map<string, (event: SocketEvent) => void>();
   readonly listeners = new Map<number, (socket: string, peer: NodeId) => void>();
   readonly immediates: (() => void)[] = [];
@@ -58,7 +68,16 @@ export class Incarnation {
   schedule(delayMs: number, run: () => void): Wakeup {
     const wakeup = { at: this.now + delayMs, run };
     this.#wakeups.push(wakeup);
+    this.timers.add(delayMs, wakeup);
     return wakeup;
+  }
+
+  /** Whether the event loop is empty, so that Node would exit. */
+  get isIdle(): boolean {
+    const isReferenced = ({ run, hasRef }: Wakeup) => run !== undefined && (hasRef?.() ?? true);
+    return (
+      this.listeners.size + this.sockets.size === 0 && !this.#wakeups.events.some(isReferenced)
+    );
   }
 
   /** The earliest timer that is still armed. */

@@ -1,6 +1,6 @@
 /** The state of the Node process that a program sees, which is the same at each start. */
 import os from 'node:os';
-import { current, replace } from './incarnation.ts';
+import { current, replace, unsupported } from './incarnation.ts';
 import { rememberGlobals, restoreAll } from './snapshots.ts';
 
 /** Thrown by `process.exit`, so that the code after it does not run. */
@@ -21,8 +21,11 @@ export function framesOf(error: unknown): readonly NodeJS.CallSite[] {
 }
 
 export class ProcessState {
+  readonly #entry: string;
+
   /** Call it last, since each start returns to the globals of this moment. */
   constructor(entry: string, exit: (code: number) => void) {
+    this.#entry = entry;
     const write = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
       log(Buffer.from(chunk).toString());
       if (typeof rest.at(-1) === 'function') process.nextTick(rest.at(-1) as () => void);
@@ -33,11 +36,20 @@ export class ProcessState {
     replace(process, {
       pid: 1,
       ppid: 0,
-      argv: ['node', entry],
       emitWarning() {},
       exit(code: number | string = process.exitCode ?? 0) {
         exit(Number(code));
         throw new Exit();
+      },
+      // A handler of SIGTERM often ends by removing itself and raising the signal again.
+      kill(pid: number, signal: NodeJS.Signals = 'SIGTERM') {
+        if (pid !== process.pid || current().termination === undefined)
+          throw unsupported('process.kill');
+        const signalNumber = os.constants.signals[signal];
+        if (signalNumber === undefined) return true;
+        if (process.listenerCount(signal) === 0) process.exit(128 + signalNumber);
+        current().immediates.push(() => process.emit(signal, signal));
+        return true;
       },
     });
     replace(os, { hostname: () => current().settings.node, networkInterfaces: () => ({}) });
@@ -45,9 +57,9 @@ export class ProcessState {
   }
 
   /** Removes what an earlier start has left behind. */
-  renew(env: Readonly<Record<string, string>>): void {
+  renew(env: Readonly<Record<string, string>>, args: readonly string[] = []): void {
     restoreAll();
-    replace(process, { env: { ...env } });
+    replace(process, { env: { ...env }, argv: ['node', this.#entry, ...args] });
     process.exitCode = undefined;
     for (const event of process.eventNames())
       if (event !== 'newListener' && event !== 'removeListener') process.removeAllListeners(event);

@@ -69,6 +69,7 @@ export class Timeout extends Pending {
       if (this.#repeats) this.refresh();
       this.run();
     });
+    this.#wakeup.hasRef = () => this.hasRef();
     return this;
   }
 

@@ -3,6 +3,7 @@
  * slice. Instead the faults come first, then the statements on the tables that the violated query names, then requests.
  */
 import type { Executed } from '../../model/node/node.ts';
+import { type FaultEvent, isFaultEvent } from '../../model/situation/faults.ts';
 import { type ApplicationEntry, oneLine, type SqlMark } from '../story/application-trace.ts';
 import type { Causes } from '../story/causes.ts';
 
@@ -40,15 +41,23 @@ export function applicationRows(
   tables: readonly string[] = [],
 ): readonly Omit<Causes['rows'][number], 'changes'>[] {
   const statements = new Statements(new RegExp(`\\b(${tables.join('|') || '$^'})\\b`, 'i'));
+  const killedAt = new Set(
+    trace
+      .filter(({ decision }) => decision.type === 'choose' && decision.event.type === 'fault.kill')
+      .map((entry) => `${actorOf(entry)} ${entry.atUs}`),
+  );
   const candidates = trace.flatMap((entry, step) => {
     const atMs = (entry.atUs ?? 0) / 1000;
+    // The crash and the restart of the host are how a kill is done, and no events of their own.
+    const isPartOfKill = killedAt.has(`${actorOf(entry)} ${entry.atUs}`);
+    const isHidden = isPartOfKill && ['crash', 'restart'].includes(entry.decision.type);
     const rows = [
-      ...rowsOfDecision(entry, atMs),
+      ...(isHidden ? [] : rowsOfDecision(entry, atMs)),
       ...(entry.statements ?? []).flatMap(
         (statement) => statements.rowOf(statement, entry, atMs) ?? [],
       ),
       ...entry.effects.flatMap(rowOfMark),
-      ...rowOfCrash(entry),
+      ...(isPartOfKill ? [] : rowOfCrash(entry)),
     ];
     return rows.map((row): Candidate => ({ ...row, step, atMs }));
   });
@@ -91,6 +100,8 @@ function rowsOfDecision({ decision, transit }: ApplicationEntry, atMs: number): 
   const fault = (sentence: Sentence): Draft[] => [{ sentence, rank: ranks.fault }];
   if (decision.type === 'crash') return fault(`${decision.node} crashes.`);
   if (decision.type === 'restart') return fault(`${decision.node} restarts.`);
+  if (decision.type === 'choose' && isFaultEvent(decision.event))
+    return fault(`${decision.process} ${describeFaultEvent(decision.event)}.`);
   if (decision.type === 'mend') return fault('The network heals.');
   if (decision.type === 'cut')
     return fault(
@@ -115,11 +126,22 @@ function rowsOfDecision({ decision, transit }: ApplicationEntry, atMs: number): 
   return [{ sentence, rank, ...(isLate && { sinceMs: atMs - transit.ms }) }];
 }
 
-function rowOfCrash({ decision }: ApplicationEntry): Draft[] {
-  if (!('crashAfter' in decision) || decision.crashAfter === undefined) return [];
-  const node =
-    'to' in decision ? decision.to : 'process' in decision ? decision.process : decision.node;
-  return [{ sentence: `${node} crashes before it sends its next message.`, rank: ranks.fault }];
+function describeFaultEvent(event: FaultEvent): string {
+  if (event.type === 'fault.terminate') return 'gets SIGTERM';
+  if (event.type === 'fault.reset')
+    return `has its ${event.peer === undefined ? 'connections' : `connection with ${event.peer}`} reset`;
+  return event.type === 'fault.kill' ? 'is killed, and refuses connections' : 'starts again';
+}
+
+function actorOf({ decision }: ApplicationEntry): string {
+  if ('to' in decision) return decision.to;
+  return 'process' in decision ? decision.process : 'node' in decision ? decision.node : '';
+}
+
+function rowOfCrash(entry: ApplicationEntry): Draft[] {
+  if (!('crashAfter' in entry.decision) || entry.decision.crashAfter === undefined) return [];
+  const sentence = `${actorOf(entry)} crashes before it sends its next message.`;
+  return [{ sentence, rank: ranks.fault }];
 }
 
 function rowOfMark(effect: Executed): Draft[] {

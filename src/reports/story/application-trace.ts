@@ -5,6 +5,7 @@
 import { type Message, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Envelope, Executed } from '../../model/node/node.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
+import { isFaultEvent } from '../../model/situation/faults.ts';
 import type { View } from '../../model/system/view.ts';
 
 /** The fields of a segment that matter here; see src/real-services/node/tcp.ts. */
@@ -103,6 +104,8 @@ class Projection {
     const projected = { ...entry, effects, statements };
     const hasCrashed = 'crashAfter' in decision && decision.crashAfter !== undefined;
     if (decision.type === 'drop') return undefined;
+    if (decision.type === 'choose' && isFaultEvent(decision.event))
+      return { ...projected, decision: { ...decision, process: nodeOfAddress(decision.process) } };
     if (decision.type === 'deliver') {
       const delivery = this.#deliver(decision, entry);
       if (delivery !== undefined) return { ...projected, ...delivery };

@@ -57,6 +57,16 @@ export function faultClause(fault: Fault): string {
       return `messages${describeLinkList(fault.links)} take longer by ${describeDistribution(fault.by)} ${describeSpan(fault)}`;
     case 'packet-loss':
       return `${Math.round(fault.probability * 1000) / 10} % of the packets${describeLinkList(fault.links)} are lost and sent again after ${ms(fault.resendAfterMs ?? 200)} ms ${describeSpan(fault)}`;
+    case 'kill':
+      return `${fault.node} is killed ${describeTrigger(fault)}, and refuses connections for ${ms(fault.forMs)} ms`;
+    case 'terminate': {
+      const grace = fault.graceMs === undefined ? '' : `, has ${ms(fault.graceMs)} ms to exit,`;
+      return `${fault.node} gets SIGTERM ${describeTrigger(fault)}${grace} and starts again after ${ms(fault.forMs)} ms`;
+    }
+    case 'reset':
+      return `${fault.node} has ${fault.point ? 'a connection' : 'its connections'} reset ${describeTrigger(fault)}`;
+    case 'stall':
+      return `${fault.node} gets the ${describeCrashPoint(fault.point)} ${ms(fault.forMs)} ms late`;
     case 'heal': {
       const healed = fault.nodes === undefined ? 'everything' : fault.nodes.join(', ');
       return `${healed} is healed at ${ms(fault.atMs ?? 0)} ms`;
@@ -77,11 +87,15 @@ function writesOf({ probability = 1 }: LostForceFault | FailedWriteFault): strin
     : `${Math.round(probability * 1000) / 10} % of the forced writes`;
 }
 
-function crashClause({ node, atMs, point, forMs, loseDisk, tail }: CrashFault): string {
-  const timeText =
-    point === undefined
-      ? `at ${ms(atMs ?? 0)} ms`
-      : `right ${point.moment} the ${describeCrashPoint(point)}`;
+function describeTrigger({ atMs, point }: Pick<CrashFault, 'atMs' | 'point'>): string {
+  return point === undefined
+    ? `at ${ms(atMs ?? 0)} ms`
+    : `right ${point.moment} the ${describeCrashPoint(point)}`;
+}
+
+function crashClause(fault: CrashFault): string {
+  const { node, forMs, loseDisk, tail } = fault;
+  const timeText = describeTrigger(fault);
   const disk = loseDisk === true ? ', loses its disk' : '';
   const restartText = forMs === undefined ? 'stays down' : `restarts after ${ms(forMs)} ms`;
   return `${node} crashes ${timeText}${disk} and ${restartText}${describeTail(tail)}`;

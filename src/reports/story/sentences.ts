@@ -259,7 +259,7 @@ export function faultSentence(fault: Fault): string {
 }
 
 /** Reports a scheduled crash that was never reached. Otherwise the run would seem to have survived it. */
-export function unreachedSentence({ node, point }: CrashFault): string {
+export function unreachedSentence({ node, point }: Pick<CrashFault, 'node' | 'point'>): string {
   const reason = point === undefined ? '' : `: there was no ${describeCrashPoint(point)}`;
   return `${node} never reached its crash point${reason}.`;
 }

@@ -60,6 +60,7 @@ export class Deliveries {
     if (!node.up) return this.#drop(envelope, 'down');
     if (isCut(execution.state, source, target)) return this.#drop(envelope, 'cut');
     if (this.#busy.mustWait(target, pending)) return;
+    if (this.#parts.injector.processes.intercept(pending, envelope)) return;
     const linkName = scheduler.links.name(source, target);
     const decision: ActingDecision = { type: 'deliver', from, to, message };
     if (this.#staysInNetwork(target, node, decision)) {

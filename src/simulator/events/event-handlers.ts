@@ -5,10 +5,12 @@ import { enabledChoices } from '../../model/relation/choices.ts';
 import type { ActingDecision, WriteResult } from '../../model/relation/decision.ts';
 import { nextOperation } from '../../model/relation/node-step.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
+import type { FaultEvent } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import type { RunWatch } from '../../model/system/opaque-execution.ts';
 import type { ActiveFaults } from '../faults/active-faults.ts';
 import type { FaultAction, Injector } from '../faults/injector.ts';
-import type { PendingEvent } from '../kernel/pending.ts';
+import { type PendingEvent, rescheduled } from '../kernel/pending.ts';
 import type { Streams } from '../kernel/random.ts';
 import type { Timeline } from '../kernel/timeline.ts';
 import type { MetricsRecorder } from '../metrics/recorder.ts';
@@ -18,6 +20,9 @@ import { Deliveries } from './deliveries.ts';
 import type { Execution, ExecutionParts } from './execution.ts';
 import type { NodeSchedule } from './node-schedule.ts';
 import type { Scheduler } from './scheduler.ts';
+
+/** How often a waiting client asks again whether the programs listen. */
+const readinessPeriodUs = 50_000;
 
 export class EventHandlers {
   readonly #instance: Instance;
@@ -31,8 +36,16 @@ export class EventHandlers {
   readonly #scheduler: Scheduler;
   readonly #recorder: MetricsRecorder;
   readonly #driver: WorkloadDriver | undefined;
+  readonly #watch: RunWatch | undefined;
 
-  constructor(instance: Instance, execution: Execution, busy: BusyNodes, parts: ExecutionParts) {
+  constructor(
+    instance: Instance,
+    execution: Execution,
+    busy: BusyNodes,
+    parts: ExecutionParts,
+    watch: RunWatch | undefined,
+  ) {
+    this.#watch = watch;
     this.#instance = instance;
     this.#execution = execution;
     this.#busy = busy;
@@ -50,6 +63,7 @@ export class EventHandlers {
   isObsolete(pending: PendingEvent): boolean {
     switch (pending.kind) {
       case 'fault':
+      case 'signal':
         return false;
       case 'ask':
         return this.#driver?.isObsolete(pending) === true;
@@ -112,8 +126,13 @@ export class EventHandlers {
         else this.#scheduler.scheduleChoices(node, schedule, execution.node(node));
         return;
       }
+      case 'signal':
+        if (!this.#busy.mustWait(pending.node, pending)) this.#signal(pending.node, pending.event);
+        return;
       case 'operation': {
         const schedule = execution.scheduleOf(pending.node);
+        if (this.#watch?.isReady(pending.at / 1000) === false)
+          return this.#timeline.schedule(rescheduled(pending, pending.at + readinessPeriodUs));
         if (this.#busy.mustWait(pending.node, pending)) return;
         schedule.operating.delete(pending.position);
         return this.#invoke(pending.node, pending.position);
@@ -129,6 +148,16 @@ export class EventHandlers {
         for (const index of execution.schedules.keys()) execution.recordStatus(index);
         return;
       }
+    }
+  }
+
+  /** Gives the event of a fault to the real process of a node, unless it is down or has no use for it. */
+  #signal(node: number, event: FaultEvent): void {
+    const execution = this.#execution;
+    for (const { address, process, stepper } of execution.scheduleOf(node).definition.processes) {
+      const running = findProcess(execution.node(node), address);
+      if (process.isExternal && running !== undefined && stepper.handles(running.state, event))
+        execution.act(node, { type: 'choose', process: address, event });
     }
   }
 

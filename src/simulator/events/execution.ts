@@ -18,11 +18,10 @@ import {
 } from '../../model/relation/decision.ts';
 import { apply, type Step } from '../../model/relation/relation.ts';
 import type { TraceEntry, TraceLevel } from '../../model/relation/trace.ts';
-import type { CrashFault } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { State } from '../../model/system/state.ts';
 import type { ActiveFaults } from '../faults/active-faults.ts';
-import { type DueCrash, firstCrashIn } from '../faults/crash-points.ts';
+import { type DueCrash, type FatalFault, firstCrashIn } from '../faults/crash-points.ts';
 import type { Injector } from '../faults/injector.ts';
 import { digestEffect } from '../kernel/digest-effects.ts';
 import type { PendingEvent } from '../kernel/pending.ts';
@@ -180,7 +179,7 @@ export class Execution {
     scheduler.scheduleChoices(node, schedule, state);
   }
 
-  crash(fault: CrashFault): void {
+  crash(fault: FatalFault): void {
     const { id, index } = this.#instance.node(fault.node);
     if (!this.node(index).up) return;
     this.apply({ type: 'crash', node: id });
@@ -252,12 +251,14 @@ export class Execution {
     return Math.floor(this.#parts.streams.draw('tail', definition.id) * tailChoices);
   }
 
-  #afterCrash(node: number, fault: CrashFault): void {
+  #afterCrash(node: number, fault: FatalFault): void {
     const schedule = this.scheduleOf(node);
     this.#invalidateEvents(node);
-    schedule.tail = fault.tail;
-    if (fault.loseDisk === true) this.apply({ type: 'loseDisk', node: fault.node });
     const { timeline } = this.#parts;
+    schedule.tail = fault.fault === 'crash' ? fault.tail : 'kept';
+    if (fault.fault === 'kill')
+      timeline.schedule({ at: timeline.now, kind: 'fault', occurrence: { fault }, moment: 'turn' });
+    else if (fault.loseDisk === true) this.apply({ type: 'loseDisk', node: fault.node });
     if (fault.forMs !== undefined)
       timeline.schedule({
         at: timeline.now + toMicroseconds(fault.forMs),

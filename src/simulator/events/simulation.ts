@@ -8,8 +8,9 @@ import { UserError } from '../../model/data/errors.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { Envelope, Executed, NodeDefinition } from '../../model/node/node.ts';
 import type { TraceEntry, TraceLevel } from '../../model/relation/trace.ts';
-import type { CrashFault, Schedule } from '../../model/situation/faults.ts';
+import type { CrashFault, ProcessFault, Schedule } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import type { RunWatch } from '../../model/system/opaque-execution.ts';
 import type { State } from '../../model/system/state.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import { planCrash } from '../faults/crash-points.ts';
@@ -66,6 +67,8 @@ export class Simulation {
   readonly start: readonly Executed[];
   /** Whether the run ended because no event was left. */
   isDrained = false;
+  readonly watch: RunWatch | undefined;
+  readonly #injector: Injector;
   readonly #timeline: Timeline;
   readonly #faults: ActiveFaults;
   readonly #recorder: MetricsRecorder;
@@ -130,7 +133,9 @@ export class Simulation {
     );
     this.#endsAtRest = settings.endsAtRest && driver === undefined && !hasTriggeredRestart;
     this.#busy = new BusyNodes(execution, scheduler, active, streams, timeline);
-    this.#handlers = new EventHandlers(instance, execution, this.#busy, parts);
+    this.#injector = injector;
+    this.watch = instance.system.execution?.watch(instance.parameters);
+    this.#handlers = new EventHandlers(instance, execution, this.#busy, parts, this.watch);
     for (const fault of pointCrashes) {
       const schedule = execution.scheduleOf(instance.node(fault.node).index);
       schedule.crashes = [...schedule.crashes, planCrash(fault)];
@@ -156,7 +161,10 @@ export class Simulation {
     return this.#execution.trace;
   }
 
-  /** Runs until no event is left, the horizon is reached, or `onState` returns false. */
+  /**
+   * Runs until no event is left, the horizon is reached, or `onState` returns false. It can be called again with a
+   * later horizon.
+   */
   run(horizonMs: number, onState: StateListener): void {
     const execution = this.#execution;
     const horizon = toMicroseconds(horizonMs);
@@ -179,16 +187,12 @@ export class Simulation {
     this.#execution.observer = observer;
     this.#injectsCrashes = false;
     for (const schedule of this.#execution.schedules) schedule.crashes = [];
+    this.#injector.processes.forget();
   }
 
   /** Handles the earliest event, whatever its time. Returns false if none is left. */
   advance(): boolean {
-    const overdue = this.#overdue;
-    if (overdue === undefined) return this.#handleNext(Number.POSITIVE_INFINITY);
-    this.#overdue = undefined;
-    this.#handle(overdue);
-    this.#busy.releaseDeferred();
-    return true;
+    return this.#handleNext(Number.POSITIVE_INFINITY);
   }
 
   /** The events that are still to happen, in no particular order. */
@@ -210,15 +214,17 @@ export class Simulation {
   /** Handles the earliest event. Returns false if there is none up to the horizon. */
   #handleNext(horizon: number): boolean {
     const timeline = this.#timeline;
-    const pending = timeline.takeNext();
+    const overdue = this.#overdue;
+    const pending = overdue ?? timeline.takeNext();
+    this.#overdue = undefined;
     if (pending === undefined) {
       // The run's end time is that of its last decision, not that of any obsolete events dequeued after it.
       timeline.now = this.#execution.decidedAt;
       this.isDrained = true;
       return false;
     }
-    this.#busy.beginEvent(pending);
-    if (!this.#handlers.isObsolete(pending)) {
+    if (overdue === undefined) this.#busy.beginEvent(pending);
+    if (overdue !== undefined || !this.#handlers.isObsolete(pending)) {
       if (pending.at > horizon) {
         timeline.now = horizon;
         this.#overdue = pending;
@@ -261,9 +267,12 @@ export class Simulation {
     return withRatios(this.#recorder.metrics(this.now, this.isDrained), ratios);
   }
 
-  /** The planned crashes whose crash point was never reached. */
-  unreachedCrashes(): readonly CrashFault[] {
-    return this.#execution.schedules.flatMap(({ crashes }) => crashes.map(({ fault }) => fault));
+  /** The planned faults whose point was never reached. */
+  unreachedCrashes(): readonly (CrashFault | ProcessFault)[] {
+    return [
+      ...this.#execution.schedules.flatMap(({ crashes }) => crashes.map(({ fault }) => fault)),
+      ...this.#injector.processes.unreached,
+    ];
   }
 
   /** Whether a node is paused or messages are held at the end, which makes the outcome inconclusive. */
@@ -320,7 +329,7 @@ export class Simulation {
 const beginsCrash = (pending: PendingEvent): boolean =>
   pending.kind === 'fault' &&
   pending.moment === 'begin' &&
-  pending.occurrence.fault.fault === 'crash';
+  ['crash', 'kill', 'terminate', 'reset'].includes(pending.occurrence.fault.fault);
 
 const readsClock = ({ processes, families }: NodeDefinition): boolean =>
   [...processes, ...families.values()].some(({ process }) => process.clock === true);

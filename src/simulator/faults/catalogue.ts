@@ -2,7 +2,7 @@
  * The fault catalogue: the meaning and fields of each kind of fault, and how to generate it. Validation, random
  * schedules and the tables of docs/faults.md are all derived from it. The file is long because it is one table.
  */
-import type { Fault } from '../../model/situation/faults.ts';
+import type { CrashFault, Fault, ProcessFault } from '../../model/situation/faults.ts';
 import { linkChoiceError } from './partitions.ts';
 
 /** The values that a field of a fault can have. */
@@ -55,6 +55,7 @@ export type Prerequisite =
   | 'recovery'
   | 'failed writes'
   | 'lost forces'
+  | 'real services'
   /** The fault appears in random schedules only if the user requests it by name. */
   | 'a request';
 
@@ -130,6 +131,41 @@ const linkChoiceFields = {
   },
 } as const;
 
+const arrivalField = {
+  kind: 'point',
+  meaning:
+    '`{ moment, nth, message }`: before or after the n-th request, statement or response of that name that reaches the node; or, instead of `message`, `any`: "receive"',
+} as const;
+const crashTimeField = {
+  kind: 'duration',
+  meaning: 'when it happens; give this or `point`',
+} as const;
+const crashPointField = {
+  kind: 'point',
+  meaning:
+    '`{ moment, nth, message }`: immediately before or after the n-th message or log record of that name; or, instead of `message`, `any`: "send", "receive", "write" or "decision"',
+} as const;
+const downtimeField = {
+  kind: 'duration',
+  required: true,
+  meaning: 'how long the process is gone',
+} as const;
+
+type Trigger = Pick<CrashFault, 'atMs' | 'point'> & Pick<Fault, 'fault'>;
+
+function triggerProblem({ fault, atMs, point }: Trigger): string | undefined {
+  if ((atMs === undefined) === (point === undefined))
+    return `give either atMs or point as the time of the ${fault === 'terminate' ? 'signal' : fault}`;
+  if (point === undefined || (point.message === undefined) !== (point.any === undefined))
+    return undefined;
+  return 'give the point either a message or any (send, receive, write, decision)';
+}
+
+const arrivalProblem = (trigger: Trigger): string | undefined =>
+  (trigger.point?.any ?? 'receive') === 'receive'
+    ? triggerProblem(trigger)
+    : `the point counts what reaches the node, so any is "receive", not "${trigger.point?.any}"`;
+
 export const catalogue: {
   readonly [K in Fault['fault']]: CatalogueEntry<Extract<Fault, { readonly fault: K }>>;
 } = {
@@ -139,12 +175,8 @@ export const catalogue: {
     alsoIn: 'VOPR, FoundationDB, turmoil, madsim, Jepsen, etcd; points: etcd; torn records: VOPR',
     fields: {
       node: nodeField,
-      atMs: { kind: 'duration', meaning: 'when the node crashes; give this or `point`' },
-      point: {
-        kind: 'point',
-        meaning:
-          '`{ moment, nth, message }`: immediately before or after the n-th message or log record of that name; or, instead of `message`, `any`: "send", "receive", "write" or "decision"',
-      },
+      atMs: crashTimeField,
+      point: crashPointField,
       forMs: {
         kind: 'duration',
         meaning: 'how long the node is down; default: to the end of the run',
@@ -158,13 +190,7 @@ export const catalogue: {
           'prefix and then a torn record, which fails its checksum',
       },
     },
-    problem: ({ atMs, point }) => {
-      if ((atMs === undefined) === (point === undefined))
-        return 'give either atMs or point as the time of the crash';
-      if (point === undefined || (point.message === undefined) !== (point.any === undefined))
-        return undefined;
-      return 'give the point either a message or any (send, receive, write, decision)';
-    },
+    problem: triggerProblem,
     needs: 'recovery',
     ends: 'never',
     isFrequent: true,
@@ -442,7 +468,63 @@ export const catalogue: {
     },
     needs: 'nothing',
   },
+  kill: {
+    meaning:
+      'real services: a process dies, but its host stays up, closes its connections and refuses new ones',
+    mapsTo: '(crash) or `crashAfter`; (restart) and (choose) at once; (choose) at the end',
+    alsoIn: 'Jepsen, Antithesis',
+    fields: { node: nodeField, atMs: crashTimeField, point: crashPointField, forMs: downtimeField },
+    problem: triggerProblem,
+    needs: 'real services',
+  },
+  terminate: {
+    meaning:
+      'real services: a program gets SIGTERM, and is killed if it still runs after a grace period',
+    mapsTo: '(choose)',
+    alsoIn: 'Antithesis',
+    fields: {
+      node: nodeField,
+      atMs: crashTimeField,
+      point: arrivalField,
+      graceMs: { kind: 'duration', meaning: 'the grace period; default 30000' },
+      forMs: downtimeField,
+    },
+    problem: arrivalProblem,
+    needs: 'real services',
+  },
+  reset: {
+    meaning:
+      'real services: the connection of one message is reset at both ends; with `atMs`, all connections of the node',
+    mapsTo: '(choose)',
+    alsoIn: 'Toxiproxy',
+    fields: { node: nodeField, atMs: crashTimeField, point: arrivalField },
+    problem: arrivalProblem,
+    needs: 'real services',
+  },
+  stall: {
+    meaning: 'real services: one message is late, and with it the rest of its connection',
+    mapsTo: 'when (deliver) comes',
+    alsoIn: 'Toxiproxy',
+    fields: {
+      node: nodeField,
+      atMs: atMsField,
+      point: { ...arrivalField, required: true },
+      forMs: { kind: 'duration', required: true, meaning: 'how late the message is' },
+    },
+    problem: (fault) =>
+      fault.point.moment === 'after'
+        ? 'a message stalls before it arrives, so the moment is "before"'
+        : arrivalProblem({ fault: 'stall', point: fault.point }),
+    needs: 'real services',
+  },
 };
 
-/** The names of all kinds of faults. */
-export const faultKinds = Object.keys(catalogue) as readonly Fault['fault'][];
+export const allFaultKinds = Object.keys(catalogue) as readonly Fault['fault'][];
+
+export const isProcessFault = (fault: Fault): fault is ProcessFault =>
+  catalogue[fault.fault].needs === 'real services';
+
+/** The names of the kinds of faults that any system can get. Real services have the others of the catalogue too. */
+export const faultKinds: readonly Fault['fault'][] = allFaultKinds.filter(
+  (kind) => catalogue[kind].needs !== 'real services',
+);

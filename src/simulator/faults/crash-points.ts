@@ -5,7 +5,15 @@
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Executed } from '../../model/node/node.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
-import type { CrashFault, CrashPoint, NamedPoint } from '../../model/situation/faults.ts';
+import type {
+  CrashFault,
+  CrashPoint,
+  KillFault,
+  NamedPoint,
+} from '../../model/situation/faults.ts';
+
+/** The faults that crash a node. */
+export type FatalFault = CrashFault | KillFault;
 
 /** Counts down to a crash point on one node. */
 export interface CrashCountdown {
@@ -21,11 +29,11 @@ export interface CrashCountdown {
 
 /** A planned crash with its counter. */
 export interface PlannedCrash {
-  readonly fault: CrashFault;
+  readonly fault: FatalFault;
   readonly countdown: CrashCountdown;
 }
 
-export function planCrash(fault: CrashFault): PlannedCrash {
+export function planCrash(fault: FatalFault): PlannedCrash {
   const { point } = fault;
   if (point === undefined) throw new Error('invariant broken: the crash has no point');
   return { fault, countdown: { point, remaining: point.nth, awaitsDurable: 0 } };
@@ -130,7 +138,7 @@ function matchesEffect({ message, any }: CrashPoint, effect: Executed): boolean 
 
 /** A crash that is due in the current step. */
 export interface DueCrash {
-  readonly fault: CrashFault;
+  readonly fault: FatalFault;
   readonly position: CrashPosition;
 }
 

@@ -33,6 +33,7 @@ export function faultModelOf({ network, nodes, timing, system }: Instance): Faul
     recovery: recovering.length > 0,
     'failed writes': failedWrites > 0 && recovering.length > 0,
     'lost forces': lostForces > 0,
+    'real services': system.execution !== undefined,
   };
   return {
     tolerates: (kind) => {

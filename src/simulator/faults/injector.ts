@@ -14,6 +14,7 @@ import type {
   LastingFault,
   LinkList,
   PartitionFault,
+  ProcessFault,
   RestartFault,
   Schedule,
 } from '../../model/situation/faults.ts';
@@ -25,13 +26,16 @@ import type { Streams } from '../kernel/random.ts';
 import { toMicroseconds } from '../kernel/sampling.ts';
 import type { Timeline } from '../kernel/timeline.ts';
 import type { ActiveFaults, Occurrence } from './active-faults.ts';
+import { isProcessFault } from './catalogue.ts';
+import type { FatalFault } from './crash-points.ts';
 import { currentLeader, targetsLeader } from './leader.ts';
 import { chosenLinks } from './partitions.ts';
+import { ProcessFaults } from './process-faults.ts';
 
 /** What the simulation must do at once when a fault begins or ends. */
 export type FaultAction =
   | { readonly type: 'apply'; readonly decision: Decision }
-  | { readonly type: 'crash'; readonly fault: CrashFault }
+  | { readonly type: 'crash'; readonly fault: FatalFault }
   | { readonly type: 'restart'; readonly node: NodeId }
   /**
    * A disk fault of the node has ended. If the node is down because of its disk and no other disk fault is active, it
@@ -50,6 +54,7 @@ export type FaultAction =
 type Actions = Generator<FaultAction, void>;
 
 export class Injector {
+  readonly processes: ProcessFaults;
   readonly #instance: Instance;
   readonly #active: ActiveFaults;
   readonly #streams: Streams;
@@ -65,14 +70,16 @@ export class Injector {
     this.#active = active;
     this.#streams = streams;
     this.#timeline = timeline;
+    this.processes = new ProcessFaults(instance, timeline);
   }
 
   /** Schedules the faults that have a start time. Returns the crashes that are triggered by a crash point instead. */
-  plan(schedule: Schedule): readonly CrashFault[] {
-    const pointCrashes: CrashFault[] = [];
+  plan(schedule: Schedule): readonly FatalFault[] {
+    const pointCrashes: FatalFault[] = [];
     for (const fault of schedule) {
-      if (fault.fault === 'crash' && fault.point !== undefined) {
-        pointCrashes.push(fault);
+      if ('point' in fault && fault.point !== undefined && fault.atMs === undefined) {
+        if (fault.fault === 'crash' || fault.fault === 'kill') pointCrashes.push(fault);
+        else this.processes.awaitArrival(fault);
         continue;
       }
       if (fault.fault === 'restart' && fault.mark !== undefined) {
@@ -110,8 +117,9 @@ export class Injector {
    * returns the current state, for partitions that depend on it.
    */
   *handle({ occurrence, moment, at }: PendingFault, view: () => View): Actions {
-    if (this.#isHealed) return;
     const { fault } = occurrence;
+    if (isProcessFault(fault)) return yield* this.#handleProcessFault(fault, moment);
+    if (this.#isHealed) return;
     if (fault.fault === 'crash') {
       if (targetsLeader(this.#instance, fault)) yield* this.#crashLeader(fault, at, view);
       else if (moment === 'begin') yield { type: 'crash', fault };
@@ -129,6 +137,20 @@ export class Injector {
         if (moment === 'end') yield* this.#end(lasting);
         else yield* this.#toggleStrobe(lasting, at);
       }
+    }
+  }
+
+  /** A kill turns as soon as its node has crashed. A `heal` does not shorten these faults. */
+  *#handleProcessFault(fault: ProcessFault, moment: PendingFault['moment']): Actions {
+    if (moment === 'begin' && this.#isHealed) return;
+    if (fault.fault !== 'kill') {
+      if (moment === 'begin') this.processes.begin(fault);
+    } else if (moment === 'begin') yield { type: 'crash', fault };
+    else if (moment === 'end') this.processes.signal(fault.node, { type: 'fault.start' });
+    else {
+      // The signal comes before the timer that would start the process.
+      this.processes.signal(fault.node, { type: 'fault.kill' });
+      yield { type: 'restart', node: fault.node };
     }
   }
 
@@ -243,6 +265,7 @@ export class Injector {
       } else yield* this.#end(occurrence);
     }
     this.#isHealed = true;
+    this.processes.forget();
     yield { type: 'forgetCrashes' };
     for (const { id } of this.#instance.nodes)
       if (isHealed(id)) yield { type: 'restart', node: id };
@@ -259,5 +282,5 @@ function* diskSpeedChange(fault: LastingFault, sign: 1 | -1): Actions {
 }
 
 function isLasting(fault: Fault): fault is LastingFault {
-  return fault.fault !== 'crash' && fault.fault !== 'restart' && fault.fault !== 'heal';
+  return !['crash', 'restart', 'heal'].includes(fault.fault) && !isProcessFault(fault);
 }

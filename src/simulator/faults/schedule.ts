@@ -20,8 +20,15 @@ import {
 } from '../../model/data/schemas.ts';
 import type { CrashPoint, Fault, Schedule, Span } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
-import { type CatalogueEntry, catalogue, type Field, faultKinds } from './catalogue.ts';
+import {
+  allFaultKinds,
+  type CatalogueEntry,
+  catalogue,
+  type Field,
+  isProcessFault,
+} from './catalogue.ts';
 import { targetsLeader, validateLeaderCrash } from './leader.ts';
+import { validateProcessFault } from './process-faults.ts';
 
 /** Returns the schedule if it is valid for the system. Throws a {@link UserError} otherwise. */
 export function validateSchedule(instance: Instance, schedule: Schedule): Schedule {
@@ -32,6 +39,7 @@ export function validateSchedule(instance: Instance, schedule: Schedule): Schedu
       continue;
     }
     validateNodes(instance, fault);
+    if (isProcessFault(fault)) validateProcessFault(instance, fault, faultLabel(fault, index));
     if ('shape' in fault && fault.shape === 'primaries' && instance.system.primaries === undefined)
       throw new UserError(
         `${faultLabel(fault, index)}: "${instance.system.name}" does not declare its primaries; declare \`primaries\`, or use another shape`,
@@ -86,7 +94,7 @@ const fieldSchemas: Readonly<Record<Exclude<Field['kind'], 'word'>, Schema>> = {
 
 const faultSchema = unionSchema(
   'fault',
-  Object.fromEntries(faultKinds.map((kind) => [kind, schemaOfKind(kind)])),
+  Object.fromEntries(allFaultKinds.map((kind) => [kind, schemaOfKind(kind)])),
 );
 
 function schemaOfKind(kind: Fault['fault']): Schema {

@@ -3,7 +3,7 @@ import { mergeFields } from '../../model/data/merge-fields.ts';
 import type { Address } from '../../model/machine/effects.ts';
 import type { Timer } from '../../model/machine/timers.ts';
 import type { RoutedEnvelope } from '../../model/node/node.ts';
-import type { Fault } from '../../model/situation/faults.ts';
+import type { Fault, FaultEvent } from '../../model/situation/faults.ts';
 import type { ScheduledChoice } from '../events/choices.ts';
 import type { Occurrence } from '../faults/active-faults.ts';
 import type { WorkloadCause } from '../workload/client-state.ts';
@@ -41,6 +41,7 @@ export type PendingEvent =
       (
         | { readonly kind: 'arrival'; readonly envelope: RoutedEnvelope }
         | { readonly kind: 'durable'; readonly node: number; readonly incarnation: number }
+        | { readonly kind: 'signal'; readonly node: number; readonly event: FaultEvent }
         | { readonly kind: 'choice'; readonly node: number; readonly choice: ScheduledChoice }
         | {
             readonly kind: 'operation';

@@ -1,17 +1,24 @@
 /** Withdraws the verdict of a run with opaque states that cannot be trusted, or has tested nothing. */
 import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import type { View } from '../../model/system/view.ts';
+import type { PendingAtHorizon } from '../horizon.ts';
 import type { Run } from '../options.ts';
 
 /** `end` is the last state of the run's continuation, if it had one. */
-export function audited(run: Run, { audit, settleWithinMs }: OpaqueExecution, end: View): Run {
-  const { messagesByType, operations } = run.metrics;
-  const delivered = Object.keys(messagesByType).filter((type) => messagesByType[type]?.delivered);
-  const found = audit({ end, hasFailed: run.verdict === 'violated', delivered, operations });
+export function audited(
+  run: Run,
+  { audit, settleWithinMs }: OpaqueExecution,
+  end: View,
+  pastHorizon: PendingAtHorizon | undefined,
+): Run {
+  const hasFailed = run.verdict === 'violated';
+  const found = audit({ end, hasFailed, hasFaults: run.faults.length > 0 });
   const undecided =
-    run.verdict === 'unknown' || run.outcome === 'blocked'
-      ? `the end conditions were not evaluated: ${run.reason}`
-      : undefined;
+    pastHorizon !== undefined && !hasFailed
+      ? `the run ended at ${run.virtualMs} ms, before ${pastHorizon.what}; raise the horizon`
+      : run.verdict === 'unknown' || run.outcome === 'blocked'
+        ? `the end conditions were not evaluated: ${run.reason}`
+        : undefined;
   const result = { ...found, doubt: found.doubt ?? undecided };
   const reason = result.doubt ?? result.vacuity;
   if (reason === undefined) {

@@ -1,0 +1,51 @@
+/** What runs of real services have tested: statuses by route, writes by table, and the timers that never fired. */
+import type { Activity } from '../../model/system/activity.ts';
+import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
+import type { Io } from '../io.ts';
+import { formatCount } from './formatting.ts';
+import { table } from './layout.ts';
+import { sections } from './summary.ts';
+
+const maxRows = 20;
+const maxTimers = 5;
+
+export function activityText({ routes, writes }: Activity, io: Io): string {
+  const tableOf = (heading: string[], rows: string[][]): string | false => {
+    const omitted =
+      rows.length > maxRows ? [[`and ${rows.length - maxRows} more`, 'see --json']] : [];
+    return rows.length > 0 && table(heading, [...rows.slice(0, maxRows), ...omitted], io);
+  };
+  const byName = <T>(record: Readonly<Record<string, T>>) =>
+    Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1));
+  const statusRows = byName(routes).map(([route, { statuses }]) => [
+    route,
+    Object.entries(statuses)
+      .map(([status, count]) => `${status} (${formatCount(count)})`)
+      .join(', '),
+  ]);
+  const writeRows = byName(writes).map(([name, count]) => [name, formatCount(count)]);
+  return sections(
+    tableOf(['route', 'statuses (responses)'], statusRows),
+    tableOf(['written', 'commits'], writeRows),
+  );
+}
+
+/** What a `holds` leaves open, including the code behind the timers that never fired. */
+export function describeLimits(
+  execution: OpaqueExecution | undefined,
+  activity: Activity | undefined,
+): string | undefined {
+  if (activity === undefined || execution === undefined) return undefined;
+  const unfired = Object.values(activity.timers)
+    .filter(({ hasFired }) => !hasFired)
+    .sort((a, b) => b.ms - a.ms);
+  if (unfired.length === 0) return execution.caveat;
+  const seconds = (ms: number): string =>
+    `${Number((ms / 1000).toFixed(2)).toLocaleString('en')} s`;
+  const names = unfired.slice(0, maxTimers).map(({ node, ms }) => `${seconds(ms)} in ${node}`);
+  const more = unfired.length > maxTimers ? `, and ${unfired.length - maxTimers} more` : '';
+  const limit = unfired.some(({ ms }) => ms > execution.timersUpToMs)
+    ? ` Runs and faults outlast timers of up to ${seconds(execution.timersUpToMs)} (timersUpToMs).`
+    : '';
+  return `${execution.caveat} Timers that never fired: ${names.join(', ')}${more}.${limit}`;
+}

@@ -1,0 +1,74 @@
+/** What real services have done in some runs. It shows what a `holds` has tested, and decides whether it is vacuous. */
+
+/** The responses to the requests for one route. */
+export interface RouteActivity {
+  /** Their number, by status. */
+  readonly statuses: Readonly<Record<string, number>>;
+  /** The status and the start of the body of the first error that no operation expected. */
+  readonly failure?: string;
+}
+
+/** How many operations, or how many statements and commands, have succeeded, and the first unexpected error. */
+export interface Successes {
+  readonly count: number;
+  readonly failure?: string;
+}
+
+/** The timers of one node that have about the same length. */
+export interface TimerActivity {
+  readonly node: string;
+  /** The longest of them. */
+  readonly ms: number;
+  readonly hasFired: boolean;
+}
+
+export interface Activity {
+  /** By node, method and path, as in `shop POST /orders/:id`. */
+  readonly routes: Readonly<Record<string, RouteActivity>>;
+  /** The number of commits that changed a table or key, by node and name, as in `db orders`. */
+  readonly writes: Readonly<Record<string, number>>;
+  readonly timers: Readonly<Record<string, TimerActivity>>;
+  /** By type. */
+  readonly operations: Readonly<Record<string, Successes>>;
+  readonly statements: Successes;
+  /** Whether any node sent data to another. */
+  readonly hasTraffic: boolean;
+  /** The properties for which nothing that they read has changed. */
+  readonly unchanged: readonly string[];
+  /** The time by which each program had opened its ports. */
+  readonly listensAtMs: Readonly<Record<string, number>>;
+}
+
+export function mergeActivities(first: Activity, second: Activity): Activity {
+  const sum = (a: number, b: number): number => a + b;
+  const successes = (a: Successes, b: Successes) => ({ ...b, ...a, count: a.count + b.count });
+  return {
+    routes: mergeRecords(first.routes, second.routes, (a, b) => ({
+      ...b,
+      ...a,
+      statuses: mergeRecords(a.statuses, b.statuses, sum),
+    })),
+    writes: mergeRecords(first.writes, second.writes, sum),
+    timers: mergeRecords(first.timers, second.timers, (a, b) => ({
+      node: a.node,
+      ms: Math.max(a.ms, b.ms),
+      hasFired: a.hasFired || b.hasFired,
+    })),
+    operations: mergeRecords(first.operations, second.operations, successes),
+    statements: successes(first.statements, second.statements),
+    hasTraffic: first.hasTraffic || second.hasTraffic,
+    unchanged: first.unchanged.filter((name) => second.unchanged.includes(name)),
+    listensAtMs: mergeRecords(first.listensAtMs, second.listensAtMs, Math.min),
+  };
+}
+
+function mergeRecords<T>(
+  first: Readonly<Record<string, T>>,
+  second: Readonly<Record<string, T>>,
+  merge: (a: T, b: T) => T,
+): Record<string, T> {
+  const merged = new Map(Object.entries(first));
+  for (const [key, value] of Object.entries(second))
+    merged.set(key, merged.has(key) ? merge(merged.get(key) as T, value) : value);
+  return Object.fromEntries(merged);
+}

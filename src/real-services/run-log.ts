@@ -1,0 +1,159 @@
+/**
+ * What the real nodes do in one run, read from the inputs and outputs of their steps. It is kept outside the state of
+ * the model, which a replay must reach again.
+ */
+import type { Activity } from '../model/system/activity.ts';
+import { HttpExchanges } from './http-exchanges.ts';
+import type { RealNode } from './node/machine.ts';
+import type { ClientOperation, Input, Output } from './node/protocol.ts';
+import { TimerLog } from './timer-log.ts';
+
+interface Tally {
+  count: number;
+  failure?: string;
+}
+
+/** The data of the marks that end an operation, a statement or a command. */
+interface Ending extends ClientOperation {
+  readonly output?: unknown;
+  readonly error?: string;
+  readonly result?: string;
+  readonly isError?: boolean;
+  readonly isWaiting?: boolean;
+  readonly isImplicit?: boolean;
+}
+
+export class RunLog {
+  readonly timers = new TimerLog();
+  /** When each program first listened on each port, by node and port. */
+  readonly ports = new Map<string, { readonly node: string; readonly atMs: number }>();
+  /** When an operation last began or ended. */
+  operatedAt = Number.NEGATIVE_INFINITY;
+  readonly #startMs: number;
+  readonly #steps = new Set<string>();
+  readonly #servers = new Map<string, HttpExchanges>();
+  readonly #routes = new Map<string, { statuses: Record<string, number>; failure?: string }>();
+  readonly #writes = new Map<string, number>();
+  /** The tables that were written since the first operation. What a program writes at its start tests nothing. */
+  readonly #changed = new Map<string, Set<string>>();
+  readonly #reads = new Map<
+    string,
+    { readonly node: string; readonly tables: readonly string[] }
+  >();
+  readonly #open: (ClientOperation & { readonly node: string })[] = [];
+  readonly #operations = new Map<string, Tally>();
+  readonly #outcomes = new Set<string>();
+  readonly #statements: Tally = { count: 0 };
+  #refusal = '';
+  #hasTraffic = false;
+
+  /** The clocks of the nodes start at `startMs`. */
+  constructor(startMs = 0) {
+    this.#startMs = startMs;
+  }
+
+  record({ name, kind }: RealNode, history: string, input: Input, output: Output): void {
+    const step = `${name} ${history}`;
+    if (this.#steps.has(step)) return;
+    this.#steps.add(step);
+    const { now, events } = input;
+    for (const event of events)
+      if (event.type === 'operation') {
+        if (this.operatedAt < 0) this.#changed.clear();
+        this.#open.push({ ...event.operation, node: name });
+        this.operatedAt = now;
+      }
+    if (kind !== 'gateway')
+      this.timers.record(name, now, events[0]?.type === 'start', output.timers ?? []);
+    if (kind === 'program' || kind === 'gateway') this.#recordExchanges(name, input, output);
+    for (const port of kind === 'program' ? (output.ports ?? []) : [])
+      if (!this.ports.has(`${name}:${port}`))
+        this.ports.set(`${name}:${port}`, { node: name, atMs: now - this.#startMs });
+    for (const table of output.writes ?? []) {
+      this.#writes.set(`${name} ${table}`, (this.#writes.get(`${name} ${table}`) ?? 0) + 1);
+      this.#changed.set(name, (this.#changed.get(name) ?? new Set<string>()).add(table));
+    }
+    for (const [condition, tables] of Object.entries(output.reads ?? {}))
+      this.#reads.set(condition, { node: name, tables });
+    for (const action of output.actions) {
+      if (action.type === 'write') this.#hasTraffic = true;
+      if (action.type === 'mark') this.#recordMark(name, action.name, action.data as Ending, now);
+      const refused =
+        action.type === 'refuse' ? events.find(({ type }) => type === 'incoming') : undefined;
+      if (refused?.type === 'incoming')
+        this.#refusal = ` (${name} was not listening on port ${refused.port})`;
+    }
+  }
+
+  /** Whether a table that the condition reads has changed; any table, if its store has not named them. */
+  hasChangedTablesOf(condition: string): boolean {
+    const reads = this.#reads.get(condition);
+    if (reads === undefined) return this.hasChangedTables;
+    const changed = [...(this.#changed.get(reads.node) ?? [])];
+    return reads.tables.some((pattern) => changed.some((table) => matches(pattern, table)));
+  }
+
+  get hasChangedTables(): boolean {
+    return this.#changed.size > 0;
+  }
+
+  get haveResultsDiffered(): boolean {
+    return this.#outcomes.size > 1;
+  }
+
+  activity(unchanged: readonly string[]): Activity {
+    return structuredClone({
+      routes: Object.fromEntries(this.#routes),
+      writes: Object.fromEntries(this.#writes),
+      timers: this.timers.activity(),
+      operations: Object.fromEntries(this.#operations),
+      statements: this.#statements,
+      hasTraffic: this.#hasTraffic,
+      unchanged,
+      listensAtMs: Object.fromEntries(
+        [...this.ports.values()].map(({ node, atMs }) => [node, atMs]),
+      ),
+    });
+  }
+
+  /** Operations overlap, so an error counts as expected while any open operation expects one. */
+  get #expectsErrors(): boolean {
+    return this.#open.some(({ expectsRejection }) => expectsRejection === true);
+  }
+
+  #recordExchanges(node: string, input: Input, output: Output): void {
+    const server = this.#servers.get(node) ?? new HttpExchanges();
+    this.#servers.set(node, server);
+    for (const { route, status, body } of server.read(input, output)) {
+      const entry = this.#routes.get(`${node} ${route}`) ?? { statuses: {} };
+      this.#routes.set(`${node} ${route}`, entry);
+      entry.statuses[status] = (entry.statuses[status] ?? 0) + 1;
+      if (status >= 400 && !this.#expectsErrors) entry.failure ??= `${status} ${body()}`.trim();
+    }
+  }
+
+  #recordMark(node: string, name: string, ending: Ending, now: number): void {
+    if (name === 'sql' || name === 'redis') {
+      if (ending.isError && !this.#expectsErrors) this.#statements.failure ??= ending.result ?? '';
+      if (!ending.isError && !ending.isWaiting && !ending.isImplicit) this.#statements.count++;
+    }
+    if (name !== 'returned' && name !== 'failed') return;
+    const { type, call, output, error = '' } = ending;
+    const index = this.#open.findIndex(
+      (open) => open.node === node && open.type === type && open.call === call,
+    );
+    const [operation] = index < 0 ? [] : this.#open.splice(index, 1);
+    const tally = this.#operations.get(type) ?? { count: 0 };
+    this.#operations.set(type, tally);
+    if (name === 'returned' || operation?.expectsRejection === true) tally.count++;
+    else tally.failure ??= error + this.#refusal;
+    if (!this.haveResultsDiffered) this.#outcomes.add(JSON.stringify([output, error]));
+    this.operatedAt = now;
+  }
+}
+
+/** `*` in the pattern matches any text. */
+function matches(pattern: string, name: string): boolean {
+  const parts = pattern.split('*').map((part) => part.replaceAll(/[^\w]/g, '\\$&'));
+  return new RegExp(`^${parts.join('.*')}$`, 's').test(name);
+}

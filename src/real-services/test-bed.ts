@@ -1,0 +1,58 @@
+/** A deployment with what outlives its runs: the set-up, the ports that clients wait for, and the log of the present run. */
+import type { RunWatch } from '../model/system/opaque-execution.ts';
+import type { Nodes } from '../model/system/view.ts';
+import { Auditor } from './audit.ts';
+import type { Deployment } from './deployment.ts';
+import { RunLog } from './run-log.ts';
+import { latePorts, runSetUp } from './start-up.ts';
+
+export interface Limits {
+  readonly startWithinMs: number;
+  readonly timersUpToMs: number;
+}
+
+/** A timer that is armed so soon after an operation may still be its doing. */
+const aftermathMs = 1000;
+
+export class TestBed {
+  readonly deployment: Deployment;
+  readonly nodes: Nodes;
+  readonly auditor: Auditor;
+  log = new RunLog();
+  readonly #limits: Limits;
+  #startMs: number | undefined;
+  #latePorts: readonly string[] | undefined;
+
+  /** `queries` are the names of the queries that each run must evaluate. */
+  constructor(deployment: Deployment, queries: readonly string[], limits: Limits) {
+    this.deployment = deployment;
+    this.auditor = new Auditor(deployment.real, queries);
+    this.#limits = limits;
+    this.nodes = deployment.nodesWith({
+      setUp: () => this.#setUp(),
+      record: (...step) => this.log.record(...step),
+    });
+  }
+
+  /** Begins a run. */
+  watch(): RunWatch {
+    const { startWithinMs, timersUpToMs } = this.#limits;
+    const startMs = this.#setUp();
+    this.#latePorts ??= latePorts(this.deployment, startMs, startWithinMs);
+    const [ports, log] = [this.#latePorts, new RunLog(startMs)];
+    this.log = log;
+    return {
+      isReady: (nowMs) => nowMs >= startWithinMs || ports.every((port) => log.ports.has(port)),
+      awaitsTimer(nowMs, disturbedUntilMs) {
+        const [now, busyUntil] = [startMs + nowMs, log.operatedAt + aftermathMs];
+        const armedUntil = Math.max(startMs + disturbedUntilMs, busyUntil);
+        return now < busyUntil || log.timers.awaits(now, armedUntil, timersUpToMs);
+      },
+    };
+  }
+
+  #setUp(): number {
+    this.#startMs ??= runSetUp(this.deployment);
+    return this.#startMs;
+  }
+}

@@ -1,0 +1,41 @@
+/** The length of a run of real services, whose programs set timers that no declaration shows. */
+import type { RunWatch } from '../model/system/opaque-execution.ts';
+import type { Simulation, StateListener } from './events/simulation.ts';
+import type { RunSettings } from './run-settings.ts';
+
+/** The run advances in slices. It ends after so many in which it has had nothing to wait for. */
+const slices = { ms: 1000, quiet: 2 };
+
+const plannedKinds = ['fault', 'signal', 'operation', 'ask'];
+
+/** A loop without a limit runs until the horizon, so a later horizon would be another workload. */
+export const hasEndlessLoop = ({ workload = [] }: RunSettings): boolean =>
+  workload.some(({ operations, untilMs }) => operations === undefined && untilMs === undefined);
+
+/**
+ * Runs to the horizon, and then on until every operation has started, every fault has ended, and the timers that
+ * they may have armed have fired. Returns the horizon that it has reached.
+ */
+export function runPastTimers(
+  simulation: Simulation,
+  watch: RunWatch,
+  horizonMs: number,
+  onState: StateListener,
+): number {
+  let isCutShort = false;
+  const listener: StateListener = (state) => {
+    isCutShort = !onState(state);
+    return !isCutShort;
+  };
+  let [nowMs, endMs, disturbedUntilMs] = [0, horizonMs, 0];
+  while (!isCutShort && !simulation.isDrained) {
+    const isDisturbed = simulation.pendingEvents().some(({ kind }) => plannedKinds.includes(kind));
+    if (isDisturbed) disturbedUntilMs = nowMs + slices.ms;
+    if (isDisturbed || watch.awaitsTimer(nowMs, disturbedUntilMs))
+      endMs = Math.max(endMs, nowMs + (1 + slices.quiet) * slices.ms);
+    if (nowMs >= endMs) break;
+    nowMs = Math.min(nowMs + slices.ms, endMs);
+    simulation.run(nowMs, listener);
+  }
+  return endMs;
+}
