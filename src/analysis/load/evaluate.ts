@@ -1,11 +1,10 @@
 /**
  * Evaluates a user's module. Its top level runs, but in its own files actors do not start, timers do not fire, `fetch`
- * does not respond and nothing is logged. During evaluation no socket can listen or connect. This is not a sandbox: the
+ * does not respond and nothing is logged. During evaluation its sockets cannot listen or connect. This is not a sandbox: the
  * module can still write files or start processes.
  */
 import { readFile, realpath } from 'node:fs/promises';
 import { createRequire, isBuiltin } from 'node:module';
-import { Server, Socket } from 'node:net';
 import { dirname, extname, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { compileFunction } from 'node:vm';
@@ -16,6 +15,7 @@ import { isUserError } from '../../index.ts';
 import { compileError, compileOptions } from './inspect.ts';
 import { ModuleLoadError } from './module-errors.ts';
 import { isNodeModule } from './project.ts';
+import { restrainProcess } from './restrain.ts';
 
 export interface EvaluatedModule {
   /** Includes the requested top-level variable, even if it is not exported. */
@@ -86,9 +86,9 @@ export async function evaluateModule(
       return run({ ...globals, [name]: packageStub(name) });
     }
   };
-  const release = restrainProcess();
+  const restraint = restrainProcess();
   try {
-    const completion = run(scope);
+    const completion = restraint.run(() => run(scope));
     // Prevents an unhandled rejection after the timeout.
     completion.catch(() => {});
     await Promise.race([
@@ -104,32 +104,9 @@ export async function evaluateModule(
     throw new ModuleLoadError(`${specifier} cannot be loaded: ${reason}`);
   } finally {
     clearTimeout(timeout);
-    await release();
+    await restraint.release();
   }
   return { exports: readExports(), samples, missing: [...missing].sort() };
-}
-
-/**
- * Keeps sockets from opening until the returned function is called. Until its result resolves, a rejection in work that
- * the user's code started without awaiting it does not end the process.
- */
-export function restrainProcess(): () => Promise<void> {
-  const { listen } = Server.prototype;
-  const { connect } = Socket.prototype;
-  const ignoreRejection = (): void => {};
-  Server.prototype.listen = function (this: Server) {
-    return this;
-  };
-  Socket.prototype.connect = function (this: Socket) {
-    return this;
-  };
-  process.on('unhandledRejection', ignoreRejection);
-  return async () => {
-    Server.prototype.listen = listen;
-    Socket.prototype.connect = connect;
-    await new Promise((resolve) => setImmediate(resolve));
-    process.off('unhandledRejection', ignoreRejection);
-  };
 }
 
 /** Bundles the local files into one script, which loads its packages by calling `__package`. */

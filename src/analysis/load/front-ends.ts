@@ -9,8 +9,8 @@ import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 import { isMachine } from '../../model/machine/process-rules.ts';
 import { asyncFunction, temporalFrontEnd } from './durable-front-ends.ts';
-import { restrainProcess } from './evaluate.ts';
 import type { FrontEnd } from './front-end.ts';
+import { restrainProcess } from './restrain.ts';
 
 /** Whether the value is a function that calls `createMachine`, or provides the implementations of a machine. */
 const isFactory = (value: AnyNode | undefined): boolean =>
@@ -72,9 +72,9 @@ function machineFrom(
     );
   if (!Array.isArray(args)) throw invalidSamples('arguments', args, 'a list');
   let machine: unknown;
-  const release = restrainProcess();
+  const restraint = restrainProcess();
   try {
-    machine = factory(...args);
+    machine = restraint.run(() => factory(...args));
   } catch (error) {
     const fix = error instanceof ReferenceError ? 'define it on globalThis' : 'set its arguments';
     throw new UserError(
@@ -82,7 +82,7 @@ function machineFrom(
       'module-not-loaded',
     );
   } finally {
-    void release();
+    void restraint.release();
   }
   if (isMachine(machine)) return machine;
   throw new UserError(
