@@ -2,19 +2,21 @@
  * `npm run bench -- mutants`: how many mutants `fuzz` and `check` kill with default settings, and in how many CPU
  * seconds. docs/planted-bugs.md describes the method and the options.
  */
-import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
+import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import seedrandom from 'seedrandom';
-import { Tinypool } from 'tinypool';
 import type { StrategyName } from '../../../src/fuzzing/strategy.ts';
 import { shuffled } from '../../../src/model/data/random-choice.ts';
 import { builtInSystems } from '../../../src/patterns/registry.ts';
+import { filesBelow, root, sourceOf } from '../../structure/sources.ts';
 import { generateMutants } from './generate.ts';
 import { harmlessMutants, unreachedMutants } from './harmless.ts';
-import { cpuSeconds, type Outcome, type Trial } from './worker.ts';
+import { isKill, type Row, Trials } from './trials.ts';
+import type { Trial } from './worker.ts';
 import { zoo } from './zoo.ts';
-
-type Row = Trial & Outcome & { readonly seconds: number };
 
 const frozenFile = new URL('frozen.txt', import.meta.url);
 const linesOf = (file: string | URL) => readFileSync(file, 'utf8').split('\n').filter(Boolean);
@@ -51,20 +53,33 @@ export async function mutants(args: readonly string[]): Promise<void> {
   const budgetSeconds = Number(values.budget);
   const strategies = values.strategies?.split(',') as StrategyName[] | undefined;
   const seeds = values.seeds.split(',').map(Number);
-  const trials = new Trials(values.results, values.report !== true);
+  const trials = new Trials({
+    file: values.results,
+    mayRun: values.report !== true,
+    hashSources: sourceHasher(),
+    runner: new URL('runner.ts', import.meta.url),
+    onMeasured: ({ id, tool, seed, result, seconds, detail }) =>
+      console.log(`${id}: ${tool}, seed ${seed}: ${result}, ${seconds} s (${detail})`),
+  });
   const rows = new Map<string, Row[]>();
-  for (const id of ids)
-    for (const tool of values.tools.split(',') as Trial['tool'][]) {
+  const isCorrectSet = values.set === 'correct';
+  // `check` takes no seed. A correct system must pass with every seed; a mutant counts as killed if a majority of seeds
+  // kill it, so its seeds run in turn until that is decided.
+  const jobs = ids
+    .flatMap((id) =>
+      (values.tools.split(',') as Trial['tool'][]).flatMap((tool) => {
+        const all = tool === 'check' ? [1] : seeds;
+        const lists = isCorrectSet ? all.map((seed) => [seed]) : [all];
+        return lists.map((ownSeeds) => ({ id, tool, ownSeeds }));
+      }),
+    )
+    .values();
+  async function takeJobs(): Promise<void> {
+    for (const { id, tool, ownSeeds } of jobs) {
       const trialRows: Row[] = [];
-      // `check` takes no seed. A correct system must pass with every seed; a mutant counts as killed if a majority of
-      // seeds kill it.
-      for (const seed of tool === 'check' ? [1] : seeds) {
+      for (const seed of ownSeeds) {
         const kills = trialRows.filter(isKill).length;
-        if (
-          values.set !== 'correct' &&
-          2 * Math.max(kills, trialRows.length - kills) > seeds.length
-        )
-          break;
+        if (2 * Math.max(kills, trialRows.length - kills) > seeds.length) break;
         const row = await trials.run({
           id,
           tool,
@@ -75,14 +90,22 @@ export async function mutants(args: readonly string[]): Promise<void> {
         });
         if (row !== undefined) trialRows.push(row);
       }
-      if (trialRows.length > 0) rows.set(`${tool} ${id}`, trialRows);
+      const key = `${tool} ${id}`;
+      if (trialRows.length > 0) rows.set(key, [...(rows.get(key) ?? []), ...trialRows]);
     }
-  await trials.close();
+  }
+  await Promise.all(Array.from({ length: availableParallelism() }, takeJobs)).finally(() =>
+    trials.close(),
+  );
   const countIn = (list: ReadonlyMap<string, string>) => sample.filter((id) => list.has(id)).length;
   console.log(
     `\n${sample.length} selected: ${countIn(harmless)} harmless, ${countIn(unreached)} not tested because their system never reaches them; lemmas ${values.lemmas}; ${budgetSeconds} CPU s each`,
   );
-  report(ids, rows, values.set === 'correct');
+  const { measured, reused, old } = trials.counts;
+  console.log(
+    `trials: ${measured} measured, ${reused} reused from ${values.results}; ${old} stored results of other sources ignored`,
+  );
+  report(ids, rows, isCorrectSet);
 }
 
 /**
@@ -105,80 +128,18 @@ function selectMutants(set: string, match: string): readonly string[] {
   return shuffled(ids, seedrandom.alea('mutants')).filter((id) => new RegExp(match).test(id));
 }
 
-const isKill = ({ result }: Row): boolean => result === 'killed';
-
-/** Runs trials in a thread, and appends each result to a file, from which an interrupted benchmark resumes. */
-class Trials {
-  readonly #file: string;
-  readonly #recorded: Row[];
-  readonly #mayRun: boolean;
-  #pool: Tinypool | undefined;
-
-  constructor(file: string, mayRun: boolean) {
-    this.#file = file;
-    this.#mayRun = mayRun;
-    this.#recorded = existsSync(file) ? linesOf(file).map((line) => JSON.parse(line) as Row) : [];
-  }
-
-  async run(trial: Trial): Promise<Row | undefined> {
-    const keyOf = ({ id, tool, seed, strategies, withoutLemmas }: Trial) =>
-      [id, tool, seed, strategies, withoutLemmas].join();
-    const recorded = this.#recorded.findLast((row) => keyOf(row) === keyOf(trial));
-    const isFinal = recorded?.result !== 'timeout' || recorded.budgetSeconds >= trial.budgetSeconds;
-    const row = (recorded && isFinal) || !this.#mayRun ? recorded : await this.#measure(trial);
-    return row && isKill(row) && row.seconds > trial.budgetSeconds
-      ? { ...row, result: 'timeout' }
-      : row;
-  }
-
-  async #measure(trial: Trial): Promise<Row> {
-    const pool = await this.#warmPool();
-    const startSeconds = cpuSeconds();
-    let watchdog: NodeJS.Timeout | undefined;
-    // One run of a mutant can take minutes, for example in a message storm.
-    const overrun = new Promise<undefined>((resolve) => {
-      watchdog = setInterval(
-        () => cpuSeconds() - startSeconds > trial.budgetSeconds + 2 && resolve(undefined),
-        500,
-      );
-    });
-    const running = (pool.run(trial) as Promise<Outcome>).catch(
-      (error): Outcome => ({ result: 'survived', detail: `failed: ${error}` }),
-    );
-    const outcome = await Promise.race([running, overrun]);
-    const seconds = Math.round((cpuSeconds() - startSeconds) * 100) / 100;
-    clearInterval(watchdog);
-    if (outcome === undefined) await this.close();
-    const row: Row = {
-      ...trial,
-      ...(outcome ?? { result: 'timeout', detail: 'terminated' }),
-      seconds,
-    };
-    appendFileSync(this.#file, `${JSON.stringify(row)}\n`);
-    console.log(
-      `${row.id}: ${row.tool}, seed ${row.seed}: ${row.result}, ${seconds} s (${row.detail})`,
-    );
-    return row;
-  }
-
-  /** Starts the worker and loads the sources in advance, so that loading is not charged to the first mutant. */
-  async #warmPool(): Promise<Tinypool> {
-    if (this.#pool !== undefined) return this.#pool;
-    const [tsx, entry] = [
-      import.meta.resolve('tsx/esm/api'),
-      new URL('worker.ts', import.meta.url).href,
-    ];
-    const code = `import { register } from "${tsx}"; register(); export default await import("${entry}");`;
-    const filename = `data:text/javascript,${encodeURIComponent(code)}`;
-    this.#pool = new Tinypool({ filename, name: 'runTrial', minThreads: 1, maxThreads: 1 });
-    await this.#pool.run({ id: '' });
-    return this.#pool;
-  }
-
-  async close(): Promise<void> {
-    await this.#pool?.destroy();
-    this.#pool = undefined;
-  }
+/** Hashes the sources, the locked dependencies, and the test code that a trial imports. */
+function sourceHasher(): () => string {
+  const used = new Set(['test/bench/mutants/runner.ts', 'test/bench/mutants/worker.ts']);
+  for (const file of used)
+    for (const { file: imported } of sourceOf(file).imports)
+      if (imported?.startsWith('test/') && imported.endsWith('.ts')) used.add(imported);
+  return () => {
+    const hash = createHash('sha256');
+    for (const file of [...filesBelow('src'), ...used, 'package-lock.json'].sort())
+      hash.update(`${file}\0`).update(readFileSync(join(root, file)));
+    return hash.digest('hex').slice(0, 16);
+  };
 }
 
 function report(
@@ -186,7 +147,11 @@ function report(
   rows: ReadonlyMap<string, readonly Row[]>,
   isCorrectSet: boolean,
 ): void {
-  const allRows = [...rows.values()].flat();
+  const failed = [...rows.values()].flat().filter(({ result }) => result === 'failed');
+  const allRows = [...rows.values()].flat().filter(({ result }) => result !== 'failed');
+  for (const { id, tool, seed, detail } of failed)
+    console.log(`failed without a result: ${id}: ${tool}, seed ${seed} (${detail})`);
+  if (failed.length > 0) process.exitCode = 1;
   if (isCorrectSet)
     return console.log(
       `false alarms: ${allRows.filter(isKill).length} in ${allRows.length} trials, of which ${allRows.filter(({ result }) => result === 'timeout').length} ran out of time`,

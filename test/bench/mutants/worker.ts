@@ -23,8 +23,11 @@ export interface Trial {
 }
 
 export interface Outcome {
-  /** `stale`: the system no longer has the rule. `timeout`: the budget was spent before the tool ended. */
-  readonly result: 'killed' | 'survived' | 'timeout' | 'stale';
+  /**
+   * `stale`: the system no longer has the rule. `timeout`: the budget was spent before the tool ended. `failed`: the
+   * tool or its process died without a verdict.
+   */
+  readonly result: 'killed' | 'survived' | 'timeout' | 'stale' | 'failed';
   readonly detail: string;
 }
 
@@ -35,7 +38,7 @@ export function systemOf(id: string): AnySystem {
   );
 }
 
-export function cpuSeconds(): number {
+function cpuSeconds(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1e6;
 }
@@ -95,7 +98,8 @@ async function runCheck({ id }: Trial): Promise<Outcome> {
     const { code, err } = await counterpoint(['check', 'mutant.mjs'], { cwd });
     const hasThrown = code === 2 && err.includes('could not handle');
     const detail = `exit ${code} ${err.slice(0, 100)}`.trim();
-    return { result: code === 1 || hasThrown ? 'killed' : 'survived', detail };
+    if (code === 1 || hasThrown) return { result: 'killed', detail };
+    return { result: code === 0 || code === 3 ? 'survived' : 'failed', detail };
   } finally {
     rmSync(cwd, { recursive: true });
   }
