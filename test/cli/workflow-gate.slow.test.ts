@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { stringify } from 'yaml';
-import { event, flows, node, processOf } from '../workflows/bpmn/xml.ts';
+import { event, flows, node, processOf, tasks } from '../workflows/bpmn/xml.ts';
 import {
   callback,
   caught,
@@ -168,6 +168,22 @@ describe('a baseline', () => {
     expect(await code('. --max-states 2')).toBe(3);
     write('c.asl.json', '{');
     expect(await code('.')).toBe(2);
+  });
+
+  test('keeps the findings that an incomplete analysis has not reached, when it is updated', async () => {
+    const { code, read } = project({
+      'a.bpmn': processOf(
+        node('exclusiveGateway', 'choice'),
+        node('parallelGateway', 'join'),
+        tasks('first', 'second', 'a', 'b'),
+        flows('s>first>second>choice>a>join>e', 'choice>b>join'),
+      ),
+    });
+    await code('. --update-baseline');
+    const complete = read('counterpoint.baseline.json');
+    expect(complete).toContain('deadlock');
+    await code('. --update-baseline --max-states 2');
+    expect(read('counterpoint.baseline.json')).toBe(complete);
   });
 
   test('must exist if it is named, and another file is never overwritten', async () => {
