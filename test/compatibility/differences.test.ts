@@ -29,6 +29,12 @@ test.each<[string, string, AlteredRow[], RegExp]>([
   ['an unlisted correction', corrected, [], /not listed/],
   ['a listed refusal', changed('{"refused":"no"}'), [verdict({ refused: 'no' })], /opens/],
   ['a row without a result', changed('undefined'), [verdict(undefined)], /opens/],
+  [
+    'a listed regression test that passes',
+    changed('{"verdict":"holds"}').replace('a.ts, careful=true', 'bug.test.ts'),
+    [{ ...entry, row: 'bug.test.ts', now: { verdict: 'holds' } }],
+    /no longer shows its bug/,
+  ],
   ['a listed row that is unchanged', summary(5), [run], /does not differ/],
   ['a lost name', `GONE export . value run\n${summary(5, 8)}`, [], /gone/],
   ['a changed row in an unknown format', summary(4), [], /counts 1/],

@@ -35,6 +35,8 @@ export function unexplainedDifferences(output: string, listed: readonly AlteredR
     const result = now === 'undefined' ? undefined : JSON.parse(now);
     if (result === undefined || result.refused !== undefined)
       problems.push(`${row} no longer opens`);
+    else if (row.endsWith('.test.ts') && result.verdict !== 'violated')
+      problems.push(`${row} no longer shows its bug, which no entry can excuse`);
     else if (!isDeepStrictEqual(entryOf(row)?.now, result))
       problems.push(`${row} now gives ${now}, which is not listed`);
   }
