@@ -38,7 +38,7 @@ const shortcut = defineDesign({
   properties: ({ invariant }) => [invariant('never fails', ({ gate }) => !gate.hasFailed)],
 });
 
-/** The same with a crash, which takes the worker back to its start and leaves a request under way. */
+/** The same with a crash: a restarted writer finds the log open. */
 const crashShortcut = defineDesign({
   name: 'crash-shortcut',
   services: {
@@ -46,7 +46,8 @@ const crashShortcut = defineDesign({
       state: { phase: 1, isOpen: false, hasFailed: false },
       operations: {
         phase: (state) => state.phase,
-        begin(state) {
+        begin(state, phase: number) {
+          if (phase !== state.phase) return true;
           const wasOpen = state.isOpen;
           state.hasFailed ||= wasOpen && state.phase === 2;
           state.isOpen = !wasOpen;
@@ -64,7 +65,7 @@ const crashShortcut = defineDesign({
   scope: { timeouts: 0, crashes: 1 },
   processes: ({ log }) => ({
     writer: worker(function* () {
-      if (yield* log.begin()) return;
+      if (yield* log.begin(yield* log.phase())) return;
       for (let poll = 0; poll < 6; poll++) yield* log.phase();
       yield* log.end();
     }),
