@@ -6,6 +6,7 @@ export { nemesisRuns, walks } from './arbitraries.ts';
 export type { FuzzOptions, FuzzProgress, FuzzResult } from './campaign.ts';
 export type { Coverage, MachineCoverage, Reached } from './coverage.ts';
 export { fuzz, fuzzing } from './fuzz.ts';
+export { fuzzAgain } from './fuzz-again.ts';
 export type { ScopeExcess } from './limits.ts';
 export { type OperationOptions, operations } from './operations.ts';
 export { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';

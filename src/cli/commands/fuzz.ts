@@ -50,7 +50,8 @@ export async function fuzzCommand(
   try {
     const faults = await faultsArgument(flags.faults, io);
     await assertFolder(out, io);
-    const result = withReportedVerdict(await runFuzzer(system, specifier, flags, faults, io));
+    const options = await fuzzOptions(flags, faults, io);
+    const result = withReportedVerdict(await runFuzzer(system, specifier, flags, options, io));
     const saved: SavedViolation[] = [];
     for (const violation of result.violations) {
       const runFile = withOrigin(violation.runFile, subject);
@@ -61,7 +62,7 @@ export async function fuzzCommand(
     else {
       const shown: ShownViolation[] = [];
       for (const violation of saved) {
-        const test = await writeRegressionTest(violation, subject, io);
+        const test = await writeRegressionTest(violation, subject, options, io);
         shown.push({ ...violation, test, explained: explain(system, violation.runFile) });
       }
       const [command, locate] = [commandOf(subject, flags, io), propertyLocator(subject, io.cwd)];
@@ -75,15 +76,12 @@ export async function fuzzCommand(
   }
 }
 
-async function runFuzzer(
-  system: AnySystem,
-  specifier: string,
+async function fuzzOptions(
   flags: FuzzArguments,
   faults: string | Schedule | undefined,
   io: Io,
-): Promise<FuzzResult> {
-  const { runCampaign } = await importFuzzing();
-  const { runs, seed, scenario, set: parameters, workers, json = false } = flags;
+): Promise<FuzzOptions> {
+  const { runs, seed, scenario, set: parameters } = flags;
   const workload = await workloadArgument(flags.workload, io);
   if ('operations' in workload)
     throw new UserError(
@@ -94,7 +92,7 @@ async function runFuzzer(
   const strategies = flags.strategies
     ?.split(',')
     .map((name) => name.trim()) as FuzzOptions['strategies'];
-  const options: FuzzOptions = {
+  return {
     ...workload,
     ...(runs === undefined ? {} : { runs }),
     ...(seed === undefined ? {} : { seed }),
@@ -103,6 +101,16 @@ async function runFuzzer(
     ...(faults === undefined ? {} : { faults }),
     ...(strategies === undefined ? {} : { strategies }),
   };
+}
+
+async function runFuzzer(
+  system: AnySystem,
+  specifier: string,
+  { runs, workers, json = false }: FuzzArguments,
+  options: FuzzOptions,
+  io: Io,
+): Promise<FuzzResult> {
+  const { runCampaign } = await importFuzzing();
   const line = statusLine(io, json);
   const startedAt = performance.now();
   const progress = ({ runs: completed, of, violations }: FuzzProgress): void => {

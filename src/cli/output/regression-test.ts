@@ -2,7 +2,7 @@
 import { dirname, relative, resolve } from 'node:path';
 import { writeText } from '../../files/index.ts';
 import { exists } from '../../files/reading.ts';
-import type { GeneratedWalk, Violation } from '../../fuzzing/index.ts';
+import type { FuzzOptions, GeneratedWalk, Violation } from '../../fuzzing/index.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { isWorkflowFile } from '../arguments/workflow-argument.ts';
 import type { Io } from '../io.ts';
@@ -21,6 +21,7 @@ interface TestSubject {
 export async function writeRegressionTest(
   violation: Violation & { readonly file: string },
   { typed, module, isCode }: NamedSystem,
+  campaign: FuzzOptions,
   io: Io,
 ): Promise<string> {
   const path = violation.file.replace(/\.jsonl$/, '.test.ts');
@@ -34,11 +35,12 @@ export async function writeRegressionTest(
     isCode: isCode === true,
     path: fromTest.startsWith('../') ? fromTest : `./${fromTest}`,
   };
-  if (!(await exists(path, io))) await writeText(path, regressionTest(violation, subject), io);
+  if (!(await exists(path, io)))
+    await writeText(path, regressionTest(violation, subject, campaign), io);
   return path;
 }
 
-function regressionTest(violation: Violation, subject: TestSubject): string {
+function regressionTest(violation: Violation, subject: TestSubject, campaign: FuzzOptions): string {
   const { property, seed, scenario, parameters, faults, weather, operations, workload, walk } =
     violation;
   if (subject.isCode === true)
@@ -57,24 +59,35 @@ function regressionTest(violation: Violation, subject: TestSubject): string {
     ...(workload === undefined ? {} : { workload }),
   };
   const { imports, system } = subjectOf(subject, walk === undefined ? ['run'] : []);
-  const call =
-    walk === undefined
-      ? `run(system, ${JSON.stringify(options, undefined, 2)})`
-      : `runWalk(system, ${walkText(walk)})`;
+  const isRun = walk === undefined;
+  const stored = isRun ? JSON.stringify(options, undefined, 2) : walkText(walk);
   return `${[
     ...imports,
-    ...(walk === undefined ? [] : [`import { runWalk } from 'counterpoint/fuzzing';`]),
+    `import { ${isRun ? 'fuzzAgain, type GeneratedRun' : 'fuzzAgain, type GeneratedWalk, runWalk'} } from 'counterpoint/fuzzing';`,
     `import { expect, test } from 'vitest';`,
     ...(system === undefined ? [] : ['', system]),
     '',
+    `const stored: ${isRun ? 'GeneratedRun' : 'GeneratedWalk'} = ${stored};`,
+    '',
     `test(${stringLiteral(`${property}, found by fuzzing`)}, () => {`,
-    `  const { verdict, properties } = ${call.replaceAll('\n', '\n  ')};`,
+    `  const { verdict, properties } = ${isRun ? 'run' : 'runWalk'}(system, stored);`,
     `  expect({ verdict, broken: properties.filter((one) => one.verdict === 'violated') }).toEqual({`,
     `    verdict: 'holds',`,
     `    broken: [],`,
     `  });`,
-    `});`,
+    '  // A change of the code can lead the stored run past the bug, so the search is repeated.',
+    `  const again = fuzzAgain(system, ${stringLiteral(property)}, ${fieldsText(campaign, isRun)});`,
+    `  expect(again).toEqual({ verdict: 'holds' });`,
+    `}, 600_000);`,
   ].join('\n')}\n`;
+}
+
+function fieldsText(campaign: FuzzOptions, isRun: boolean): string {
+  const fields = Object.entries(campaign).map(
+    ([name, value]) => `${name}: ${JSON.stringify(value)}`,
+  );
+  if (isRun) fields.push('near: stored');
+  return fields.length === 0 ? '{}' : `{ ${fields.join(', ')} }`;
 }
 
 /** Formats a walk as source code, with one line per operation and decision. */
