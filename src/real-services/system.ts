@@ -105,7 +105,7 @@ const tablesIn = (sql: string): string[] =>
 type RunView = View<Nodes, Observed>;
 
 /**
- * Defines a system of real programs, PostgreSQL servers and modelled services, for `run`, `fuzz` and `compare`.
+ * Defines a system of real programs, PostgreSQL and Redis servers and modelled services, for `run`, `fuzz` and `compare`.
  *
  *     export const system = defineRealServices({
  *       name: 'shop',
@@ -219,8 +219,10 @@ export function defineRealServices<
           .real.filter(({ kind }) => kind === 'postgres')
           .map(({ name }) => name),
       ),
-      tablesOf: (property) =>
-        tablesIn(conditions.find(({ name }) => name === property)?.query?.sql ?? ''),
+      tablesOf(property) {
+        const { query, keyQuery } = conditions.find(({ name }) => name === property) ?? {};
+        return [...tablesIn(query?.sql ?? ''), ...(keyQuery ? [keyQuery.pattern] : [])];
+      },
       factsAbout(property, view) {
         const { observed } = view as RunView;
         if (property === exitProperty) return [observed.exit ?? ''];
@@ -228,10 +230,15 @@ export function defineRealServices<
         const json = (value: unknown): string => JSON.stringify(value);
         const rows = Object.hasOwn(observed.rows, property) ? observed.rows[property] : undefined;
         const services = Object.entries(deploymentOf(view.parameters).statesOf(view));
+        const keys = condition?.keyQuery && observed.rows[condition.keyQuery.name];
+        const prefix = condition?.readsView ? '' : 'offending ';
         return [
-          ...(rows ?? [])
+          ...((condition?.query && rows) ?? [])
             .slice(0, 5)
-            .map((row) => `${condition?.readsView ? 'row' : 'offending row'} ${json(row)}`),
+            .map((row) => `${prefix}row ${json(row)}`),
+          ...(keys ?? [])
+            .slice(0, 5)
+            .map(({ key, value }) => `${prefix}key ${json(key)} = ${json(value)}`),
           ...(condition?.readsView
             ? services.map(([name, state]) => `${name} = ${json(state)}`)
             : []),

@@ -6,6 +6,7 @@ import type { Executed } from '../../model/node/node.ts';
 import { type FaultEvent, isFaultEvent } from '../../model/situation/faults.ts';
 import { type ApplicationEntry, oneLine, type SqlMark } from '../story/application-trace.ts';
 import type { Causes } from '../story/causes.ts';
+import { commandText, type ExpiryMark, type RedisMark } from '../story/redis-marks.ts';
 
 const maxRows = 20;
 const maxLength = 86;
@@ -35,12 +36,14 @@ interface Candidate {
   readonly sinceMs?: number;
 }
 
-/** `tables` are those that the violated property reads. */
+/** `tables` are those that the violated property reads, and its patterns of Redis keys. */
 export function applicationRows(
   trace: readonly ApplicationEntry[],
   tables: readonly string[] = [],
 ): readonly Omit<Causes['rows'][number], 'changes'>[] {
-  const statements = new Statements(new RegExp(`\\b(${tables.join('|') || '$^'})\\b`, 'i'));
+  const names = tables.filter((name) => /^\w+$/.test(name));
+  const statements = new Statements(new RegExp(`\\b(${names.join('|') || '$^'})\\b`, 'i'));
+  const commands = new Commands(tables);
   const killedAt = new Set(
     trace
       .filter(({ decision }) => decision.type === 'choose' && decision.event.type === 'fault.kill')
@@ -57,6 +60,7 @@ export function applicationRows(
         (statement) => statements.rowOf(statement, entry, atMs) ?? [],
       ),
       ...entry.effects.flatMap(rowOfMark),
+      ...(entry.commands ?? []).flatMap((command) => commands.rowOf(command, entry, atMs) ?? []),
       ...(isPartOfKill ? [] : rowOfCrash(entry)),
     ];
     return rows.map((row): Candidate => ({ ...row, step, atMs }));
@@ -96,7 +100,10 @@ function textsOf(parts: Sentence): Pick<Causes['rows'][number], 'sentence' | 'fu
   return sentence === parts.join('') ? { sentence } : { sentence, fullSentence: parts.join('') };
 }
 
-function rowsOfDecision({ decision, transit }: ApplicationEntry, atMs: number): Draft[] {
+function rowsOfDecision(
+  { decision, transit, commands = [] }: ApplicationEntry,
+  atMs: number,
+): Draft[] {
   const fault = (sentence: Sentence): Draft[] => [{ sentence, rank: ranks.fault }];
   if (decision.type === 'crash') return fault(`${decision.node} crashes.`);
   if (decision.type === 'restart') return fault(`${decision.node} restarts.`);
@@ -113,7 +120,10 @@ function rowsOfDecision({ decision, transit }: ApplicationEntry, atMs: number): 
   if (transit === undefined || !('message' in decision)) return [];
   const { from, to, message, type } = decision;
   const isLate = transit.ms > delayMs;
-  if (transit.protocol === 'sql' && type === 'deliver') return [];
+  const isShownByServer =
+    transit.protocol === 'sql' ||
+    (transit.protocol === 'redis' && (!isLate || commands.length > 0));
+  if (isShownByServer && type === 'deliver') return [];
   const note =
     type === 'drop'
       ? ' (the connection is gone)'
@@ -153,6 +163,11 @@ function rowOfMark(effect: Executed): Draft[] {
     ];
   if (name === 'log')
     return [{ sentence: sentenceOf(`${process} logs: `, String(data)), rank: ranks.request }];
+  if (name === 'expired') {
+    const { key, ms } = data as ExpiryMark;
+    const sentence = sentenceOf(`${process}: the key `, key, ` expires after ${ms} ms.`);
+    return [{ sentence, rank: ranks.related }];
+  }
   const { type, input, output, error, reason, facility } = data as Readonly<
     Record<string, string | undefined>
   >;
@@ -214,6 +229,47 @@ class Statements {
         : isRelated
           ? ranks.related
           : isWrite || mark.isWaiting
+            ? ranks.write
+            : ranks.other;
+    return { sentence, rank, ...(isLate && { sinceMs: atMs - lateMs }) };
+  }
+}
+
+class Commands {
+  readonly #keys: RegExp;
+  readonly #idleCounts = new Map<string, number>();
+
+  /** Every wildcard counts as `*`, which is close enough for a ranking. */
+  constructor(patterns: readonly string[]) {
+    const sources = patterns.map((pattern) => pattern.replaceAll(/\[.*?\]|[^\w:-]/g, '.*'));
+    this.#keys = new RegExp(`^(${sources.join('|')})$`);
+  }
+
+  rowOf(mark: RedisMark, { transit }: ApplicationEntry, atMs: number): Draft | undefined {
+    const { client, session, keys, changed, result, script } = mark;
+    const lateMs = transit?.protocol === 'redis' ? transit.ms : 0;
+    const isLate = lateMs > delayMs;
+    // A poll that changes nothing is shown at most twice.
+    const poll = `${client} ${script ?? mark.command} ${keys} ${result}`;
+    const idleCount = changed.length === 0 ? (this.#idleCounts.get(poll) ?? 0) + 1 : 0;
+    if (changed.length === 0) this.#idleCounts.set(poll, idleCount);
+    if (mark.command === 'MULTI' || (idleCount > 2 && !isLate)) return undefined;
+    const isRelated = [...(script === undefined ? keys : []), ...changed].some((key) =>
+      this.#keys.test(key),
+    );
+    const sentence = sentenceOf(
+      `${client} #${session}: `,
+      commandText(mark),
+      ` → ${clip(oneLine(result), 20)}${isLate ? ` (${Math.round(lateMs)} ms late)` : ''}`,
+    );
+    // Libraries answer NOSCRIPT by sending the script.
+    const isFailure = mark.isError && !result.startsWith('NOSCRIPT');
+    const rank =
+      isFailure || (isLate && isRelated)
+        ? ranks.error
+        : isRelated
+          ? ranks.related
+          : changed.length > 0
             ? ranks.write
             : ranks.other;
     return { sentence, rank, ...(isLate && { sinceMs: atMs - lateMs }) };

@@ -1,12 +1,14 @@
 /**
- * The trace of real services in their users' terms. Each HTTP message and SQL statement is sent and delivered once,
- * with its text as the type. Handshakes, acknowledgements, retransmissions and the plumbing of nodes are left out.
+ * The trace of real services in their users' terms. Each HTTP message, SQL statement and Redis command is sent and
+ * delivered once, with its text as the type. Handshakes, acknowledgements, retransmissions and the plumbing of nodes
+ * are left out.
  */
 import { type Message, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Envelope, Executed } from '../../model/node/node.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
 import { isFaultEvent } from '../../model/situation/faults.ts';
 import type { View } from '../../model/system/view.ts';
+import { type RedisMark, wireText } from './redis-marks.ts';
 
 /** The fields of a segment that matter here; see src/real-services/node/tcp.ts. */
 interface Segment extends Message {
@@ -37,8 +39,9 @@ export interface SqlMark {
 /** An entry of the projected trace. */
 export interface ApplicationEntry extends TraceEntry {
   /** For a delivery or a drop: what kind of message it is, and how long it was under way. */
-  readonly transit?: { readonly protocol: 'http' | 'sql' | 'other'; readonly ms: number };
+  readonly transit?: { readonly protocol: 'http' | 'sql' | 'redis' | 'other'; readonly ms: number };
   readonly statements?: readonly SqlMark[];
+  readonly commands?: readonly RedisMark[];
 }
 
 interface Traced {
@@ -52,7 +55,7 @@ export const resumption = { type: 'continue' };
 
 const isSegment = (message: Message): message is Segment => 'tcp' in message;
 
-const shownMarks = ['returned', 'failed', 'log', 'exited', 'unsupported'];
+const shownMarks = ['returned', 'failed', 'log', 'exited', 'unsupported', 'expired'];
 
 /** Returns any other trace unchanged. */
 export function inApplicationTerms<T extends Traced>(source: T): T {
@@ -89,10 +92,13 @@ class Projection {
   project(entry: TraceEntry): ApplicationEntry | undefined {
     const { decision, atUs = 0 } = entry;
     const statements: SqlMark[] = [];
+    const commands: RedisMark[] = [];
     const effects = entry.effects.flatMap((effect): Executed[] => {
       if (effect.type === 'send') return this.#send(effect, atUs);
       if (effect.type === 'replace' && effect.process.includes('/')) return stateMark(effect);
       if (effect.type !== 'mark') return [];
+      if (effect.name === 'redis' && !(effect.data as RedisMark).isSetUp)
+        commands.push(effect.data as RedisMark);
       if (effect.name === 'sql') {
         const statement = effect.data as SqlMark;
         statements.push(statement);
@@ -101,7 +107,7 @@ class Projection {
       }
       return shownMarks.includes(effect.name) && !effect.process.includes('/') ? [effect] : [];
     });
-    const projected = { ...entry, effects, statements };
+    const projected = { ...entry, effects, statements, commands };
     const hasCrashed = 'crashAfter' in decision && decision.crashAfter !== undefined;
     if (decision.type === 'drop') return undefined;
     if (decision.type === 'choose' && isFaultEvent(decision.event))
@@ -115,7 +121,7 @@ class Projection {
       decision.type !== 'choose'
     )
       return projected;
-    if (effects.length + statements.length === 0 && !hasCrashed) return undefined;
+    if (effects.length + statements.length + commands.length === 0 && !hasCrashed) return undefined;
     // What a handshake, a timer or the disk sets off is simply something that the node does.
     const process = nodeOfAddress(
       'to' in decision ? decision.to : 'process' in decision ? decision.process : decision.node,
@@ -132,7 +138,11 @@ class Projection {
   #send(effect: Extract<Executed, { readonly type: 'send' }>, atUs: number): Executed[] {
     const { envelope } = effect;
     const { message: segment } = envelope;
-    if (!isSegment(segment) || segment.tcp.kind !== 'data' || segment.type === 'SQL session')
+    if (
+      !isSegment(segment) ||
+      segment.tcp.kind !== 'data' ||
+      /^(SQL|Redis) session$/.test(segment.type)
+    )
       return [];
     const key = keyOf(envelope, segment);
     if (this.#sent.has(key)) return [];
@@ -152,9 +162,11 @@ class Projection {
     this.#sent.set(keyOf(envelope, segment), null);
     const protocol = segment.type.startsWith('SQL')
       ? 'sql'
-      : segment.type === 'data'
-        ? 'other'
-        : 'http';
+      : segment.type.startsWith('Redis')
+        ? 'redis'
+        : segment.type === 'data'
+          ? 'other'
+          : 'http';
     const isRefused = effects.some(
       (effect) =>
         effect.type === 'send' &&
@@ -193,6 +205,7 @@ function textOf({ type, tcp: { data = '' } }: Segment): string {
     const statement = /^(?:Q.{4}|P.{4}[^\0]*\0)([^\0]*)/s.exec(data)?.[1];
     return statement === undefined ? type : oneLine(statement);
   }
+  if (type.startsWith('Redis')) return oneLine(wireText(text));
   if (type === 'data') return oneLine(withoutChunkSizes(text)) || 'the end of a body';
   const [head = '', ...rest] = text.split('\r\n\r\n');
   const body = rest.join('\r\n\r\n');

@@ -28,10 +28,17 @@ export interface ExpiryMark {
   readonly ms: number;
 }
 
-/** As in `redis-cli`. A script with a comment is named by it, and is followed by its values but not its keys. */
+/** As in `redis-cli`. A script is named by its comment, and followed by its keys and arguments. */
 export function commandText(mark: RedisMark): string {
   const quoted = (word: string): string => (/^[^\s']+$/.test(word) ? word : `'${word}'`);
   const { command, script } = mark;
   const words = mark.arguments.slice(script === undefined ? 0 : 1).map(quoted);
   return [script === undefined ? command : `script "${script}"`, ...words].join(' ');
 }
+
+/** The words of commands or replies as they were sent, without the lengths and types of the protocol. */
+export const wireText = (text: string): string =>
+  text
+    .replaceAll(/(?<=^|\r\n)(?:_|[$*]-1)\r\n/g, 'nil\r\n')
+    .replaceAll(/(?<=^|\r\n)[*~]0\r\n/g, '[]\r\n')
+    .replaceAll(/(?<=^|\r\n)(?:(\$\d+\r\n)([^\r]*)|[*%~>]\d+\r\n|[-+:,])/g, '$2');
