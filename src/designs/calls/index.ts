@@ -4,9 +4,8 @@
  * engine. This file has the search of a design, and `compositions.ts` that of compositions.
  * docs/call-level.md describes it for users.
  */
-import { check, validateCheckOptions } from '../../checker/check.ts';
+import { validateCheckOptions } from '../../checker/check.ts';
 import type { CheckOptions, CheckResult, ValidatedOptions } from '../../checker/check-contract.ts';
-import { resolveConfig } from '../../checker/config.ts';
 import type { Search } from '../../checker/own-search.ts';
 import { UserError } from '../../model/data/errors.ts';
 import { initialState } from '../../model/relation/relation.ts';
@@ -17,6 +16,7 @@ import { type DesignOrigin, recoverDesign } from '../origin.ts';
 import { crossChecked } from './cross-check.ts';
 import { designModel } from './design-model.ts';
 import { decideWithFewerFaultsFirst } from './fewer-faults.ts';
+import { checkMessages } from './message-level.ts';
 import type { CallModel } from './model.ts';
 import { Unsupported } from './policies.ts';
 import {
@@ -31,7 +31,7 @@ import {
   published,
   withoutCallLevel,
 } from './setup.ts';
-import { withStuckCalls, withStuckMessages } from './stuck.ts';
+import { withStuckCalls } from './stuck.ts';
 
 /** The search that `original`, the message level of the design, carries. */
 export function searchOfDesign(design: Design, original: AnySystem): Search & DesignOrigin {
@@ -50,27 +50,6 @@ function checkLevels(system: AnySystem, options: CheckOptions): CheckResult {
   // The message level has no bound on timeouts, so it covers every one.
   const { timeouts: _, ...scope } = options.scope ?? {};
   return withoutCallLevel(checkMessages(system, { ...options, scope }), calls.whyNot);
-}
-
-function checkMessages(system: AnySystem, options: CheckOptions): CheckResult {
-  return withStuckMessages(system, options, check(admittingViolations(system, options), options));
-}
-
-/**
- * The message level does not evaluate a state beyond the constraint, so one that violates an invariant is admitted.
- * That state ends the search; a search that went on from there might never end.
- */
-function admittingViolations(system: AnySystem, options: CheckOptions): AnySystem {
-  const { constraint } = system;
-  const { counterexamples = 1, stopAtViolation = counterexamples === 1 } = options;
-  if (constraint === undefined || !stopAtViolation) return system;
-  const invariants = resolveConfig(system, options).applicable.filter(
-    (property) => property.kind === 'invariant',
-  );
-  return {
-    ...system,
-    constraint: (view) => constraint(view) || invariants.some(({ holds }) => !holds(view)),
-  };
 }
 
 /** Checks a design at the call level alone. Undefined if the system has none, or the options ask for the message level. */

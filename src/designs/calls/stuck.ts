@@ -11,7 +11,7 @@ import {
 } from '../../checker/check-contract.ts';
 import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
-import { eventually, worseVerdict } from '../../model/system/property.ts';
+import { eventually, leadsTo, worseVerdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { replay } from '../../simulator/replay/replay.ts';
 import { fairnessDescription } from './fairness.ts';
@@ -57,7 +57,7 @@ export function withStuckMessages(system: AnySystem, options: CheckOptions, resu
   const { properties: _, ...others } = withoutCheckpoint(options);
   const scope = { ...options.scope, crashes: 0, partitions: 0, loss: false };
   const { properties } = check(
-    { ...system, properties: [eventually(stuck, settled)] },
+    { ...system, properties: [leadsTo(stuck, (view) => !settled(view), settled)] },
     { ...others, scope, symmetry: false, randomWalks: false },
   );
   return withWaiting(system, result, properties[0]);
@@ -74,6 +74,7 @@ function withWaiting<R extends Pick<CheckResult, 'verdict' | 'properties'>>(
   const { counterexample: file, counterexamples: _, ...verdict } = found;
   const property = {
     ...verdict,
+    kind: 'eventually',
     ...(file && { counterexample: asStuck(system, file as RunFile) }),
   };
   return {

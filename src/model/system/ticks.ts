@@ -15,6 +15,16 @@ export interface TickRange {
   readonly max: number;
 }
 
+/** A delay is not a whole number of ticks. With `shorterTickMs` it would be. */
+export class TickTooLong extends UserError {
+  readonly shorterTickMs: number;
+
+  constructor(message: string, shorterTickMs: number) {
+    super(message, 'invalid-scope');
+    this.shorterTickMs = shorterTickMs;
+  }
+}
+
 /**
  * The bounds of a distribution in ticks. Exponential, log-normal and Pareto distributions have no upper bound. Throws a
  * {@link UserError} that names `label` if a bound is not a whole number of ticks.
@@ -25,9 +35,9 @@ export function toTickRange(distribution: Distribution, tickMs: number, label: s
     const ticks = toMicroseconds(ms) / tickMicroseconds;
     if (Number.isInteger(ticks)) return ticks;
     const shorterTickMs = greatestCommonDivisor(tickMicroseconds, toMicroseconds(ms)) / 1000;
-    throw new UserError(
+    throw new TickTooLong(
       `${label} is ${describeDistribution(distribution)}, which is not a whole number of ticks of ${tickMs} ms; a tick of ${shorterTickMs} ms would work (scope tickMs=${shorterTickMs})`,
-      'invalid-scope',
+      shorterTickMs,
     );
   };
   const [minMs, maxMs] = boundsOf(distribution);

@@ -305,14 +305,26 @@ export function describeSettled(
     upNodes.some((to) => from !== to && !end.isConnected(from, to)),
   );
   const unstarted = arrived - invoked;
-  const state = unstarted > 0 ? 'all work in progress has finished' : 'nothing is left to wait for';
+  const timers = end.all.filter((process) => process.hasTag('service-timer'));
+  const state =
+    unstarted + timers.length > 0
+      ? 'all work in progress has finished'
+      : 'nothing is left to wait for';
   const subject = isCut ? 'nodes that reach each other' : 'the nodes that are up';
   const parts = [downNodes.length === 0 && !isCut ? state : `${state} between ${subject}`];
   if (downNodes.length > 0)
     parts.push(`${joinWithAnd(downNodes)} ${downNodes.length === 1 ? 'is' : 'are'} down`);
   if (unstarted === 1) parts.push('1 operation has not started yet');
   if (unstarted > 1) parts.push(`${unstarted} operations have not started yet`);
+  if (timers.length > 0) parts.push(describePendingTimers(timers));
   return parts.join('; ');
+}
+
+/** The last part of the address of a service's timer is its name, with `%` and `/` escaped. */
+function describePendingTimers([first, ...others]: View['all']): string {
+  const name = decodeURIComponent(first?.address.split('/').at(-1) ?? '');
+  const more = others.length === 0 ? 'is' : `and ${others.length} more are`;
+  return `the timer "${name}" of ${first?.node} ${more} still pending`;
 }
 
 export function outcomeSentence(

@@ -3,6 +3,7 @@ import { designModel } from '../../../src/designs/calls/design-model.ts';
 import type { CallModel, Position } from '../../../src/designs/calls/model.ts';
 import { searchCalls } from '../../../src/designs/calls/search.ts';
 import type { Design } from '../../../src/designs/design.ts';
+import { TimeoutCounter } from '../../../src/designs/messages/timeouts.ts';
 import { designView } from '../../../src/designs/messages/view.ts';
 import { designOf } from '../../../src/designs/origin.ts';
 import { check, invariant, run, swarm, transition } from '../../../src/index.ts';
@@ -169,44 +170,18 @@ export function levelsOf(system: AnySystem, parameters: Record<string, unknown> 
 
   /** Follows an execution, and counts the faults that the call level counts. */
   function follower() {
-    let [timeouts, leaders] = [0, 0];
+    const counter = new TimeoutCounter(design.build(instance.parameters));
     let last = textAt(viewOf(instance, initialState(instance).state));
-    const parts = design.build(instance.parameters);
-    const isDeduplicated = (target: string): boolean => {
-      const [name = '', operation = ''] = target.split('.');
-      return (
-        parts.services[name]?.idempotent.has(operation) === true &&
-        parts.services[name].retention === undefined
-      );
-    };
-    const costOf = (decision: Decision, { effects }: Step): number => {
-      const marks = effects.filter((effect) => effect.type === 'mark');
-      const resends = marks.filter(
-        ({ name, data }) =>
-          name === 'asked-again' && !isDeduplicated((data as { service: string }).service),
-      );
-      const isFailover = leaders > 0 && marks.some(({ name }) => name === 'took-over');
-      const isTimeout = decision.type === 'fire' && /timeout\d*-limit\//.test(decision.process);
-      const isAbandoned = effects.some(
-        (effect) =>
-          effect.type === 'local' && effect.from === 'k/main' && effect.message.type === 'cancel',
-      );
-      return (
-        Number(isAbandoned && !isTimeout) + resends.length + Number(isTimeout) + Number(isFailover)
-      );
-    };
     return {
-      timeoutsAfter: (decision: Decision, step: Step) => timeouts + costOf(decision, step),
+      timeoutsAfter: (decision: Decision, { effects }: Step) =>
+        counter.count + counter.costOf(decision, effects),
       take(decision: Decision, step: Step): Sighting {
-        timeouts += costOf(decision, step);
-        leaders += step.effects.filter(
-          (effect) => effect.type === 'mark' && effect.name === 'took-over',
-        ).length;
+        counter.take(decision, step.effects);
         const before = last;
         last = textAt(viewOf(instance, step.state));
         return {
           view: stepText(before, last),
-          timeouts,
+          timeouts: counter.count,
           crashes: step.state.faults.crashes,
         };
       },

@@ -1,0 +1,37 @@
+/** The check of a design at the message level, with what the call level does by itself. */
+import { check } from '../../checker/check.ts';
+import type { CheckOptions, CheckResult } from '../../checker/check-contract.ts';
+import { resolveConfig } from '../../checker/config.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import { TickTooLong } from '../../model/system/ticks.ts';
+import { withStuckMessages } from './stuck.ts';
+
+/** Sleeps and timers are known only once they start, so the search starts again if the default tick does not fit one. */
+export function checkMessages(system: AnySystem, given: CheckOptions): CheckResult {
+  for (let options = given; ; ) {
+    try {
+      const result = check(admittingViolations(system, options), options);
+      return withStuckMessages(system, options, result);
+    } catch (error) {
+      if (!(error instanceof TickTooLong) || given.scope?.tickMs !== undefined) throw error;
+      options = { ...given, scope: { ...given.scope, tickMs: error.shorterTickMs } };
+    }
+  }
+}
+
+/**
+ * The message level does not evaluate a state beyond the constraint, so one that violates an invariant is admitted.
+ * That state ends the search; a search that went on from there might never end.
+ */
+function admittingViolations(system: AnySystem, options: CheckOptions): AnySystem {
+  const { constraint } = system;
+  const { counterexamples = 1, stopAtViolation = counterexamples === 1 } = options;
+  if (constraint === undefined || !stopAtViolation) return system;
+  const invariants = resolveConfig(system, options).applicable.filter(
+    (property) => property.kind === 'invariant',
+  );
+  return {
+    ...system,
+    constraint: (view) => constraint(view) || invariants.some(({ holds }) => !holds(view)),
+  };
+}
