@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { defineConfig } from 'vitest/config';
 import { compiledLibrary, libraryFile } from './test/compiled-library.ts';
+import { LoaderLast } from './test/loader-last.ts';
 import { slowestFiles } from './test/slowest-files.ts';
 import { filesOfTier, isIsolated } from './test/tiers.ts';
 
@@ -26,6 +27,7 @@ function kindOf(file: string): 'shared' | 'isolated' | 'mocking' {
 export default defineConfig(({ mode }) => ({
   test: {
     maxWorkers: '100%',
+    sequence: { sequencer: LoaderLast },
     globalSetup: 'scripts/compile-for-tests.mjs',
     forceRerunTriggers: ['**/src/**/*.ts'],
     ...(process.env.CI === 'true' && { reporters: [slowestFiles, 'default'] }),

@@ -142,7 +142,7 @@ test.each<[string, CheckOptions]>([
       if (options.exactKeyOrder === true) expect(assumptions).toBeUndefined();
       verdicts.add(verdict);
     }),
-    { seed: 37, numRuns: deepSized(600, sized(100, 25)) },
+    { seed: 37, numRuns: deepSized(600, sized(100, 15)) },
   );
   expect(verdicts.size).toBe(2);
 });

@@ -32,9 +32,16 @@ export function filesBelow(folder: string): readonly string[] {
     .sort();
 }
 
+/** Several test files of one process read all sources. */
+const parsedSources = new Map<string, Source>();
+
 export function sourceOf(file: string): Source {
+  const known = parsedSources.get(file);
+  if (known !== undefined) return known;
   const text = readFileSync(join(root, file), 'utf8');
-  return { file, text, imports: importsOf(file, text) };
+  const source = { file, text, imports: importsOf(file, text) };
+  parsedSources.set(file, source);
+  return source;
 }
 
 export function importsOf(file: string, text: string): readonly Import[] {
@@ -53,14 +60,17 @@ export function importsOf(file: string, text: string): readonly Import[] {
       add(node.moduleSpecifier.text, isErased(node));
     // import('x') and require('x') load a module too.
     if (ts.isCallExpression(node) && node.arguments[0] && ts.isStringLiteral(node.arguments[0])) {
-      const { kind } = node.expression;
-      const callee = node.expression.getText(parsed);
-      if (kind === ts.SyntaxKind.ImportKeyword || callee === 'require')
+      const callee = node.expression;
+      const isRequire = ts.isIdentifier(callee) && callee.text === 'require';
+      if (callee.kind === ts.SyntaxKind.ImportKeyword || isRequire)
         add(node.arguments[0].text, false, true);
     }
     ts.forEachChild(node, visit);
   };
-  const parsed = ts.createSourceFile(file, text, ts.ScriptTarget.ES2023, true);
+  const parsed = ts.createSourceFile(file, text, {
+    languageVersion: ts.ScriptTarget.ES2023,
+    jsDocParsingMode: ts.JSDocParsingMode.ParseNone,
+  });
   visit(parsed);
   return imports;
 }

@@ -14,6 +14,7 @@ import {
   retry,
 } from '../../../src/patterns/resilience/index.ts';
 import { defineServices, type ServiceOptions } from '../../../src/patterns/services/index.ts';
+import { sized } from '../../sizes.ts';
 import { type FallbackCase, fallbackReference } from './fallback-reference.ts';
 import { simulateServices } from './guarded-calls.ts';
 
@@ -94,7 +95,7 @@ describe('a fallback', () => {
             .map(([key, outcome, at]) => [key, outcome, round(Number(at))]),
         ).toEqual(expected.map(([outcome, at], index) => [`c${index}`, outcome, round(at)]));
       }),
-      { seed: 23, numRuns: 25 },
+      { seed: 23, numRuns: sized(25, 8) },
     );
   });
 

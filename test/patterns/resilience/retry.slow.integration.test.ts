@@ -9,6 +9,7 @@ import {
   type RetryOptions,
   retry,
 } from '../../../src/patterns/resilience/index.ts';
+import { sized } from '../../sizes.ts';
 import { simulateCalls } from './guarded-calls.ts';
 import { retryReference } from './retry-reference.ts';
 
@@ -62,7 +63,7 @@ describe('the wait before a retry', () => {
         };
         expect(delayAt(boundedJitter, n, r)).toEqual(near(Math.max(0, 8 - 20 + 40 * r)));
       }),
-      { seed: 7, numRuns: 200 },
+      { seed: 7, numRuns: sized(200, 40) },
     );
   });
 
@@ -155,7 +156,7 @@ describe('a retry', () => {
         expect(observed.arrivals).toEqual(expected.begun.map((at) => `a ${at}`));
         expect(observed.ends).toEqual([`a ${expected.ends} ${expected.at}`]);
       }),
-      { seed: 3, numRuns: 120 },
+      { seed: 3, numRuns: sized(120, 40) },
     );
   });
 

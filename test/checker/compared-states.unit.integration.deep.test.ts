@@ -15,7 +15,7 @@ import {
   transition,
 } from '../../src/index.ts';
 import { HashConsTable } from '../../src/model/data/hash-consing.ts';
-import { deepSized } from '../sizes.ts';
+import { deepSized, sized } from '../sizes.ts';
 
 interface Order {
   readonly id: number;
@@ -88,7 +88,7 @@ test('a transition property that compares objects compares their contents', () =
         expect(check(system).properties[0]?.verdict).toBe(expected);
       },
     ),
-    { seed: 1, numRuns: deepSized(3000, 300) },
+    { seed: 1, numRuns: deepSized(3000, sized(300, 100)) },
   );
   expect(Math.min(outcomes.holds, outcomes.violated)).toBeGreaterThan(20);
 });
@@ -220,7 +220,7 @@ test('equal data is interned as one object, different data is not, and nothing i
       for (const [otherText, first] of firstSeen)
         if (Object.is(first, canonical)) expect(otherText).toBe(text);
     }),
-    { seed: 1, numRuns: deepSized(20_000, 2000) },
+    { seed: 1, numRuns: deepSized(20_000, sized(2000, 500)) },
   );
 });
 

@@ -16,6 +16,7 @@ import {
   summaryOf,
   Total,
 } from '../../src/statistics/index.ts';
+import { sized } from '../sizes.ts';
 
 const swarm: ManyOptions = {
   seed: 1,
@@ -55,7 +56,7 @@ describe('slices', () => {
         const sent = structuredClone(parts.map((part) => part.slice));
         expect(JSON.stringify(summaryOf(twoPhaseCommit, swarm, sent))).toBe(JSON.stringify(full));
       }),
-      { seed: 1, numRuns: 25 },
+      { seed: 1, numRuns: sized(25, 5) },
     );
   });
 

@@ -5,6 +5,7 @@ import { constant } from '../../../src/index.ts';
 import { type FailoverOptions, failover, timeout } from '../../../src/patterns/resilience/index.ts';
 import { isOutlier, type Target } from '../../../src/patterns/resilience/targets.ts';
 import type { ServiceOptions } from '../../../src/patterns/services/index.ts';
+import { sized } from '../../sizes.ts';
 import { type FailoverCase, failoverReference } from './failover-reference.ts';
 import { simulateServices } from './guarded-calls.ts';
 
@@ -78,7 +79,7 @@ describe('a failover', () => {
           expected.map(([, outcome]) => outcome),
         );
       }),
-      { seed: 31, numRuns: 25 },
+      { seed: 31, numRuns: sized(25, 8) },
     );
   });
 

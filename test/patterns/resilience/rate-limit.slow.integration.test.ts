@@ -9,6 +9,7 @@ import {
   rateLimit,
   timeout,
 } from '../../../src/patterns/resilience/index.ts';
+import { sampled, sized } from '../../sizes.ts';
 import { type CheckConfig, describeBugs, expectSound } from './broken.ts';
 import { type CallsView, contextOf, guardedSystem, simulateCalls } from './guarded-calls.ts';
 
@@ -106,7 +107,7 @@ describe('a rate limit', () => {
         );
         expect([...observed].sort()).toEqual([...expected].sort());
       }),
-      { seed: 41, numRuns: 25 },
+      { seed: 41, numRuns: sized(25, 8) },
     );
   });
 
@@ -210,7 +211,7 @@ const timed = checkConfig(
 );
 
 test('in every execution a rate limit satisfies its guarantees', () => {
-  for (const config of [plain, burst, bounded, timed]) expectSound(config);
+  for (const config of sampled([plain, burst, bounded, timed], 2)) expectSound(config);
 });
 
 describe('a rate limit with a missing rule is caught:', () => {

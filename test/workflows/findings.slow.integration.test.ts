@@ -15,6 +15,7 @@ import {
 } from '../../src/workflows/index.ts';
 import { root } from '../cli/terminal.ts';
 import { hasSharedData, sharedPath } from '../prerequisites.ts';
+import { sampled } from '../sizes.ts';
 
 const order = readFileSync(join(root, 'docs/examples/order.asl.json'), 'utf8');
 const shared = sharedPath('workflows');
@@ -178,7 +179,7 @@ describe.runIf(hasWorkflows)('public workflow files', () => {
   test('every definition in a collection is read and searched completely', () => {
     const files = readdirSync(join(shared, 'collection')).filter((file) => !file.endsWith('.md'));
     expect(files.length).toBeGreaterThan(80);
-    for (const file of files)
+    for (const file of sampled(files, 6))
       expect(workflowFindings(read(`collection/${file}`)).isComplete).toBe(true);
   });
 });

@@ -10,6 +10,7 @@ import {
 } from '../../../src/patterns/resilience/index.ts';
 import { percentileOf, recordTime } from '../../../src/patterns/resilience/response-times.ts';
 import type { ServiceOptions } from '../../../src/patterns/services/index.ts';
+import { sized } from '../../sizes.ts';
 import { simulateCalls, simulateServices } from './guarded-calls.ts';
 import { hedgeReference } from './hedge-reference.ts';
 
@@ -79,7 +80,7 @@ describe('hedging', () => {
           expected.map(({ ends, at }, index) => round(`c${index} ${ends} ${index * 1000 + at}`)),
         );
       }),
-      { seed: 17, numRuns: 25 },
+      { seed: 17, numRuns: sized(25, 8) },
     );
   });
 

@@ -9,6 +9,7 @@ import {
   bulkhead,
   timeout,
 } from '../../../src/patterns/resilience/index.ts';
+import { sized } from '../../sizes.ts';
 import { type CheckConfig, describeBugs, expectSound } from './broken.ts';
 import { type CallsView, contextOf, guardedSystem, simulateCalls } from './guarded-calls.ts';
 
@@ -72,7 +73,7 @@ describe('a bulkhead', () => {
           expected.flatMap(({ starts }, index) => (starts === undefined ? [] : [`c${index}`])),
         );
       }),
-      { seed: 9, numRuns: 50 },
+      { seed: 9, numRuns: sized(50, 12) },
     );
   });
 

@@ -11,6 +11,7 @@ import {
   describePolicies,
   retry,
 } from '../../../src/patterns/resilience/index.ts';
+import { sized } from '../../sizes.ts';
 import { breakerReference } from './breaker-reference.ts';
 import { simulateCalls } from './guarded-calls.ts';
 
@@ -71,7 +72,7 @@ describe('a circuit breaker', () => {
         const observed = callOutcomes({ window, open: constant(70.5), permits, mayFail }, timed);
         expect(observed).toEqual(breakerReference({ rule, openMs: 70.5, permits, mayFail }, timed));
       }),
-      { seed: 11, numRuns: 60 },
+      { seed: 11, numRuns: sized(60, 15) },
     );
   });
 
