@@ -8,6 +8,7 @@ import {
   defineServices,
   type ServiceOptions,
 } from '../../../src/patterns/services/index.ts';
+import { sized } from '../../sizes.ts';
 import { type CheckConfig, describeBugs, expectSound } from '../resilience/broken.ts';
 import { type CallsView, guardedServices, simulateCalls } from '../resilience/guarded-calls.ts';
 import { sheddingReference } from './shedding-reference.ts';
@@ -70,7 +71,7 @@ describe('a service with load shedding', () => {
         );
         expect([...observed].sort()).toEqual([...expected].sort());
       }),
-      { seed: 47, numRuns: 25 },
+      { seed: 47, numRuns: sized(25, 8) },
     );
   });
 
