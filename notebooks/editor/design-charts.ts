@@ -2,15 +2,16 @@
  * The workflows, jobs and workers of a design as statecharts. A generator has no states to read off, so they come from
  * the steps of the call level: a state is what a process waits for, and a transition is a result that it gets.
  */
-import { describeValue } from '../../src/designs/calls/describe.ts';
+
 import { designModel } from '../../src/designs/calls/design-model.ts';
-import type { Call, CallerModel, CallModel, Position } from '../../src/designs/calls/model.ts';
-import { CallSpace } from '../../src/designs/calls/space.ts';
-import type { CallerStep } from '../../src/designs/calls/step.ts';
-import { type CallerEdge, createTables } from '../../src/designs/calls/tables.ts';
 import type { Design, Parameters } from '../../src/designs/design.ts';
 import type { Outcome } from '../../src/designs/stepper.ts';
 import type { Request } from '../../src/designs/store.ts';
+import { describeValue } from '../../src/patterns/calls/describe.ts';
+import type { Call, CallerModel, CallModel, Position } from '../../src/patterns/calls/model.ts';
+import { CallSpace } from '../../src/patterns/calls/space.ts';
+import type { CallerStep } from '../../src/patterns/calls/step.ts';
+import { type CallerEdge, createTables } from '../../src/patterns/calls/tables.ts';
 import type { Chart, ChartState, ChartWay } from '../../src/reports/diagrams/statechart.ts';
 import type { Outline } from './protocol.ts';
 

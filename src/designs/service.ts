@@ -1,8 +1,10 @@
 /** Defines services with typed state and operations. `store.ts` executes them. */
+
 import { type Distribution, validateDistribution } from '../model/data/distribution.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
 import { validateSynchronous } from '../model/data/user-functions.ts';
+import type { Notation } from '../patterns/calls/call-data.ts';
 import type { ServiceOptions } from '../patterns/services/options.ts';
 import { snapshotOf } from './data.ts';
 import { noteDefinitions } from './guards/source-lines.ts';
@@ -75,14 +77,7 @@ export interface ServiceDefinition<S, O, C> extends Omit<Capacity, 'time'> {
   readonly priority?: (request: RequestOf<NoInfer<O>>) => number;
 }
 
-/** How a counterexample writes a request that a component's client has made. */
-export interface Notation {
-  readonly operation: string;
-  readonly inputs: readonly unknown[];
-  readonly remark?: string;
-  /** Whether the output is `{ output }` or `{ error }`, which the client unwraps. */
-  readonly isWrapped?: boolean;
-}
+export type { Notation };
 
 /** A service with the state `S` and the client `C`, as returned by {@link service}. A design gives it its name. */
 export interface Service<S = unknown, C = unknown, TOperation = string> {

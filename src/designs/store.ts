@@ -1,8 +1,10 @@
 /** The semantics of a service, which both levels share: what one request or one timer does to its durable data. */
+
 import { constant, type Distribution } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import { isEqualData } from '../model/data/plain-data.ts';
+import type { Result } from '../patterns/calls/call-data.ts';
 import { copyOf, snapshotOf } from './data.ts';
 import { CallError, unexpected } from './errors.ts';
 import { runUserCode } from './guards/user-code.ts';
@@ -20,7 +22,7 @@ export interface Store {
   readonly results: Readonly<Record<string, Result>>;
 }
 
-export type Result = { readonly output: unknown } | { readonly error: string };
+export type { Result };
 
 export interface Request {
   readonly operation: string;

@@ -23,7 +23,7 @@ const restricted: Readonly<Record<string, readonly string[]>> = {
   monitoring: ['model', 'simulator'],
   findings: ['model'],
   protocols: ['model', 'histories', 'fuzzing'],
-  patterns: ['model', 'simulator', 'histories', 'fuzzing', 'monitoring', 'protocols'],
+  patterns: ['model', 'simulator', 'checker', 'histories', 'fuzzing', 'monitoring', 'protocols'],
   reports: [
     'index',
     'model',
@@ -58,8 +58,6 @@ function layerViolations({ file, imports }: Pick<Source, 'file' | 'imports'>): s
   return imports.flatMap(({ file: target }) => {
     if (target === undefined) return [];
     if (!target.startsWith('src/')) return [`${file} imports ${target}, outside src`];
-    // The one exception of the code map: the patterns load their own call level.
-    if (from === 'patterns' && target === 'src/designs/calls/compositions.ts') return [];
     const to = folderOf(target);
     const isAbove = layers.slice(0, layers.indexOf(from)).includes(to);
     const isAllowed = to === from || (isAbove && (restricted[from]?.includes(to) ?? true));

@@ -8,12 +8,12 @@ import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { Schedule } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import { withRemark } from '../../patterns/calls/setup.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { simulate } from '../../simulator/run.ts';
 import type { Parts } from '../design.ts';
 import { TimeoutCounter } from '../messages/timeouts.ts';
-import { withRemark } from './setup.ts';
 import { stuck } from './stuck.ts';
 
 /** A run with pending work or goals is continued beyond this. */

@@ -5,6 +5,16 @@ import {
   pureBound,
   withPropertyContext,
 } from '../../model/system/predicate-errors.ts';
+import { dataKey } from '../../patterns/calls/caller-state.ts';
+import { describeCall, describeValue, describeWritten } from '../../patterns/calls/describe.ts';
+import { failuresOf } from '../../patterns/calls/failures.ts';
+import type {
+  Call,
+  CallerModel,
+  CallModel,
+  Position,
+  ServiceModel,
+} from '../../patterns/calls/model.ts';
 import type { Policy } from '../../patterns/resilience/policy.ts';
 import { resolveOptions } from '../../patterns/services/options.ts';
 import {
@@ -26,10 +36,6 @@ import {
   timersOf,
 } from '../store.ts';
 import type { AnyDesignView, Execution } from '../view.ts';
-import { dataKey } from './caller-state.ts';
-import { describeCall, describeValue, describeWritten } from './describe.ts';
-import { failuresOf } from './failures.ts';
-import type { Call, CallerModel, CallModel, Position, ServiceModel } from './model.ts';
 
 export function designModel(design: Design, parameters: Parameters): CallModel<AnyDesignView> {
   const parts = design.build(parameters);

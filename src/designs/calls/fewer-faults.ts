@@ -5,7 +5,7 @@
  */
 import type { CheckedProperty } from '../../checker/check-contract.ts';
 import { isTemporal, type Property } from '../../model/system/property.ts';
-import { type CallCheck, type CallResult, decide } from './verdicts.ts';
+import { type CallCheck, type CallResult, decide } from '../../patterns/calls/verdicts.ts';
 
 /** The state budget of each preliminary search. */
 const smallSearchStates = 50_000;

@@ -1,24 +1,12 @@
-/**
- * The call level: a check in which one step is one call, for designs and for systems of built-in compositions and
- * services. `caller-steps.ts` has the semantics, `space.ts` the state space, and `replay.ts` the way back to the real
- * engine. This file has the search of a design, and `compositions.ts` that of compositions.
- * docs/call-level.md describes it for users.
- */
+/** The search of a design, on the call level of `patterns/calls`. docs/call-level.md describes it for users. */
 import { validateCheckOptions } from '../../checker/check.ts';
 import type { CheckOptions, CheckResult, ValidatedOptions } from '../../checker/check-contract.ts';
 import type { Search } from '../../checker/own-search.ts';
 import { UserError } from '../../model/data/errors.ts';
 import { initialState } from '../../model/relation/relation.ts';
 import type { AnySystem } from '../../model/system/system.ts';
-import { Coverage } from '../coverage/coverage.ts';
-import type { Design } from '../design.ts';
-import { type DesignOrigin, recoverDesign } from '../origin.ts';
-import { crossChecked } from './cross-check.ts';
-import { designModel } from './design-model.ts';
-import { decideWithFewerFaultsFirst } from './fewer-faults.ts';
-import { checkMessages } from './message-level.ts';
-import type { CallModel } from './model.ts';
-import { Unsupported } from './policies.ts';
+import type { CallModel } from '../../patterns/calls/model.ts';
+import { Unsupported } from '../../patterns/calls/policies.ts';
 import {
   applicable,
   asksForMessages,
@@ -30,7 +18,14 @@ import {
   outcomeOf,
   published,
   withoutCallLevel,
-} from './setup.ts';
+} from '../../patterns/calls/setup.ts';
+import { Coverage } from '../coverage/coverage.ts';
+import type { Design } from '../design.ts';
+import { type DesignOrigin, recoverDesign } from '../origin.ts';
+import { crossChecked } from './cross-check.ts';
+import { designModel } from './design-model.ts';
+import { decideWithFewerFaultsFirst } from './fewer-faults.ts';
+import { checkMessages } from './message-level.ts';
 import { withStuckCalls } from './stuck.ts';
 
 /** The search that `original`, the message level of the design, carries. */

@@ -13,11 +13,11 @@ import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import { eventually, leadsTo, worseVerdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import { fairnessDescription } from '../../patterns/calls/fairness.ts';
+import type { CallModel, Visible } from '../../patterns/calls/model.ts';
+import type { CallCheck, CallResult } from '../../patterns/calls/verdicts.ts';
 import { replay } from '../../simulator/replay/replay.ts';
-import { fairnessDescription } from './fairness.ts';
 import { decideWithFewerFaultsFirst, violatedWithFewFaults } from './fewer-faults.ts';
-import type { CallModel, Visible } from './model.ts';
-import type { CallCheck, CallResult } from './verdicts.ts';
 
 export const stuck = 'stuck';
 

@@ -135,11 +135,11 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
 }
 
 /** How the library has built a node or process. A copy carries it along, so it counts only while they are equal. */
-interface PartOrigin {
+type PartOrigin = {
   readonly original: object;
   /** The `Search` of the checker for a system with this node. */
   readonly search?: object;
-}
+};
 
 export interface Liveness {
   /** The accepted work that is unfinished in this view of the system; undefined if there is none. */

@@ -1,10 +1,10 @@
 /** Compositions as services: callable nodes, and a registry that holds them together with other services. */
 
-import { searchOfCompositions } from '../../designs/calls/compositions.ts';
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { validateOptions } from '../../model/data/fields.ts';
 import type { Address, NodeId, Send } from '../../model/machine/effects.ts';
 import { defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
+import { searchOfCompositions } from '../calls/compositions.ts';
 import { type Policies, type StepPolicies, stepPolicies } from '../orchestrators/policies.ts';
 import { withOrigin } from '../services/origins.ts';
 import type { NodesById, Services } from '../services/services.ts';

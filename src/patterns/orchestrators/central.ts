@@ -1,6 +1,5 @@
 /** The central orchestrator: one node that runs any number of workflows, and finishes them after a crash. */
 
-import { searchOfCompositions } from '../../designs/calls/compositions.ts';
 import {
   constant,
   type Distribution,
@@ -12,6 +11,7 @@ import { withCurrentNames } from '../../model/data/renamed-options.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { defineFamily, defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
 import type { View } from '../../model/system/view.ts';
+import { searchOfCompositions } from '../calls/compositions.ts';
 import { registryWith } from '../composition/compositions.ts';
 import type { Directory } from '../composition/flow-messages.ts';
 import { withOrigin } from '../services/origins.ts';

@@ -1,12 +1,8 @@
 /** Each behaviour of the call level, on the smallest design that shows it. A violation here has been replayed. */
 import { describe, expect, test } from 'vitest';
 import { system as trip } from '../../../docs/examples/designs/trip.ts';
-import type { CallerState } from '../../../src/designs/calls/caller-state.ts';
-import { callerRules } from '../../../src/designs/calls/caller-steps.ts';
 import { designModel } from '../../../src/designs/calls/design-model.ts';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
-import type { CallerModel } from '../../../src/designs/calls/model.ts';
-import type { CallerStep } from '../../../src/designs/calls/step.ts';
 import type { Design } from '../../../src/designs/design.ts';
 import {
   all,
@@ -33,6 +29,10 @@ import {
   replay,
 } from '../../../src/index.ts';
 import type { AnySystem } from '../../../src/model/system/system.ts';
+import type { CallerState } from '../../../src/patterns/calls/caller-state.ts';
+import { callerRules } from '../../../src/patterns/calls/caller-steps.ts';
+import type { CallerModel } from '../../../src/patterns/calls/model.ts';
+import type { CallerStep } from '../../../src/patterns/calls/step.ts';
 import { circuitBreaker, fallback, hedge, retry, timeout } from '../../../src/patterns/index.ts';
 import { blocksOf } from '../../examples/pages.ts';
 

@@ -1,6 +1,5 @@
 /** The call level of systems that consist of built-in clients, compositions and services. */
 import { describe, expect, test } from 'vitest';
-import { checkCompositions } from '../../../src/designs/calls/compositions.ts';
 import {
   type CheckOptions,
   type CheckResult,
@@ -18,6 +17,7 @@ import {
 } from '../../../src/index.ts';
 import { canonical } from '../../../src/model/data/plain-data.ts';
 import type { AnySystem } from '../../../src/model/system/system.ts';
+import { checkCompositions } from '../../../src/patterns/calls/compositions.ts';
 import {
   attempt,
   type Composition,

@@ -1,7 +1,5 @@
 /** The combinations of service states and outcomes that each level reaches. */
 import { designModel } from '../../../src/designs/calls/design-model.ts';
-import type { CallModel, Position } from '../../../src/designs/calls/model.ts';
-import { searchCalls } from '../../../src/designs/calls/search.ts';
 import type { Design } from '../../../src/designs/design.ts';
 import { TimeoutCounter } from '../../../src/designs/messages/timeouts.ts';
 import { designView } from '../../../src/designs/messages/view.ts';
@@ -17,6 +15,8 @@ import { fullScope } from '../../../src/model/system/scope.ts';
 import type { State } from '../../../src/model/system/state.ts';
 import type { AnySystem } from '../../../src/model/system/system.ts';
 import type { View } from '../../../src/model/system/view.ts';
+import type { CallModel, Position } from '../../../src/patterns/calls/model.ts';
+import { searchCalls } from '../../../src/patterns/calls/search.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
 import { generatedDesign, textOf } from './generated-designs.ts';
 

@@ -1,10 +1,10 @@
 /** Subsumption drops a state only for an equal one with no more faults behind it, so it loses nothing reachable. */
 import { expect, test } from 'vitest';
-import { CallSpace } from '../../../src/designs/calls/space.ts';
-import { createTables } from '../../../src/designs/calls/tables.ts';
 import { defineDesign, service, worker } from '../../../src/designs/index.ts';
 import { type AnySystem, verify } from '../../../src/index.ts';
 import { canonical } from '../../../src/model/data/plain-data.ts';
+import { CallSpace } from '../../../src/patterns/calls/space.ts';
+import { createTables } from '../../../src/patterns/calls/tables.ts';
 import { sized } from '../../sizes.ts';
 import { generatedDesign } from './generated-designs.ts';
 import { levelsOf } from './levels.ts';

@@ -2,8 +2,8 @@
 import { isEqualData } from '../../model/data/plain-data.ts';
 import type { Message } from '../../model/machine/effects.ts';
 import type { Decision } from '../../model/relation/decision.ts';
-import type { Failed, Reply } from '../../patterns/services/messages.ts';
-import type { Result } from '../store.ts';
+import type { Failed, Reply } from '../services/messages.ts';
+import type { Result } from './call-data.ts';
 import type { CallerModel } from './model.ts';
 import type { Move, MoveKind } from './moves.ts';
 import type { PathStep } from './space.ts';

@@ -1,6 +1,6 @@
 /** How an orchestrator reports a failed call: as a definite failure, or as an unknown outcome. */
-import { reportedError } from '../../patterns/orchestrators/failures.ts';
-import type { Result } from '../store.ts';
+import { reportedError } from '../orchestrators/failures.ts';
+import type { Result } from './call-data.ts';
 import { type OpenCall, withCopies } from './caller-state.ts';
 
 /** A result that a program can get for a call, and the number of the call's requests that stay under way. */

@@ -5,7 +5,7 @@
 
 import { Interner } from '../../checker/rows/interner.ts';
 import { deepFreeze } from '../../model/data/plain-data.ts';
-import type { Result } from '../store.ts';
+import type { Result } from './call-data.ts';
 import { type CallerState, callerKey, dataKey, requestKey } from './caller-state.ts';
 import { type Arrival, callerRules } from './caller-steps.ts';
 import { CallFairness } from './fairness.ts';

@@ -1,8 +1,8 @@
 /** What the call level knows about a system: services with atomic operations, and the programs that call them. */
 import type { Property } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
-import type { Policy } from '../../patterns/resilience/policy.ts';
-import type { Result } from '../store.ts';
+import type { Policy } from '../resilience/policy.ts';
+import type { Result } from './call-data.ts';
 
 export interface Call {
   /** Identifies the call among the open calls and sleeps of its program. */

@@ -4,13 +4,13 @@
  * may give up after any attempt.
  */
 
-import { isPlainRetry } from '../../patterns/orchestrators/failures.ts';
-import type { ResolvedFallbackOptions } from '../../patterns/resilience/fallback-machine.ts';
-import { isCalleeFailure, isRejection, type Policy } from '../../patterns/resilience/policy.ts';
-import type { ResolvedRetryOptions } from '../../patterns/resilience/retry-machine.ts';
-import type { TimeoutOptions } from '../../patterns/resilience/timeout.ts';
-import { includesError } from '../../patterns/resilience/validation.ts';
-import type { Result } from '../store.ts';
+import { isPlainRetry } from '../orchestrators/failures.ts';
+import type { ResolvedFallbackOptions } from '../resilience/fallback-machine.ts';
+import { isCalleeFailure, isRejection, type Policy } from '../resilience/policy.ts';
+import type { ResolvedRetryOptions } from '../resilience/retry-machine.ts';
+import type { TimeoutOptions } from '../resilience/timeout.ts';
+import { includesError } from '../resilience/validation.ts';
+import type { Result } from './call-data.ts';
 import type { Call } from './model.ts';
 
 /** Thrown for a system or a call that the call level cannot represent. The message says why. */

@@ -10,13 +10,9 @@ import { nodeKey } from '../../model/relation/state-key.ts';
 import { instantiate } from '../../model/system/instance.ts';
 import { nodeAt } from '../../model/system/state.ts';
 import { defineSystem } from '../../model/system/system.ts';
-import type { FlowInput } from '../../patterns/composition/flow.ts';
-import type { Composition } from '../../patterns/composition/plan.ts';
-import {
-  type AbandonStep,
-  catalogOf,
-  type StepRequest,
-} from '../../patterns/orchestrators/catalog.ts';
+import type { FlowInput } from '../composition/flow.ts';
+import type { Composition } from '../composition/plan.ts';
+import { type AbandonStep, catalogOf, type StepRequest } from '../orchestrators/catalog.ts';
 import { dataKey } from './caller-state.ts';
 import type { Call, Position } from './model.ts';
 

@@ -1,6 +1,5 @@
 /** The steps of the call level in words. */
-import type { Notation } from '../service.ts';
-import type { Result } from '../store.ts';
+import type { Notation, Result } from './call-data.ts';
 import type { CallerModel } from './model.ts';
 import { type CallerStep, unwrapped } from './step.ts';
 import type { CallerEdge, Step } from './tables.ts';

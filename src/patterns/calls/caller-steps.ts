@@ -1,6 +1,6 @@
 /** The transition relation of the call level for one caller. docs/call-level.md states these rules. */
 
-import type { Result } from '../store.ts';
+import type { Result } from './call-data.ts';
 import {
   type CallerState,
   callerKey,

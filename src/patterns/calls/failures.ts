@@ -1,5 +1,5 @@
 /** The errors with which a dispatcher can fail a request without executing it. */
-import type { ResolvedOptions } from '../../patterns/services/options.ts';
+import type { ResolvedOptions } from '../services/options.ts';
 import type { Failure } from './model.ts';
 
 export function failuresOf(options: ResolvedOptions): readonly Failure[] {
