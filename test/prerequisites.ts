@@ -31,6 +31,7 @@ const probes = {
   chromium: () => existsSync(chromiumPath),
   etcd: () => succeeds('etcd', '--version'),
   frameworks: () => existsSync(`${frameworkPackages}/fastify`),
+  pg_dump: () => succeeds('pg_dump', '--version'),
   postgres: () => findBinaries() !== undefined,
   prometheus: () => succeeds('prometheus', '--version'),
   promtool: () => succeeds('promtool', '--version'),

@@ -1,12 +1,10 @@
 /** The PostgreSQL node gives the results of a plain server, in virtual time, and the same ones in every execution. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
 import type pg from 'pg';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { type RunOptions, run } from '../../src/index.ts';
 import {
   type Condition,
@@ -15,7 +13,6 @@ import {
   postgres,
 } from '../../src/real-services/index.ts';
 import { Connection } from '../../src/real-services/postgres/connection.ts';
-import { readSchema } from '../../src/real-services/postgres/schema-files.ts';
 import { type Server, startServer } from '../../src/real-services/postgres/server.ts';
 import { hasTool } from '../prerequisites.ts';
 import { play, type Script } from './programs/sessions.ts';
@@ -24,6 +21,8 @@ import { resultsOf } from './results.ts';
 const schema = `create extension pgcrypto; create extension "uuid-ossp";
   create table t (k int primary key, v int, twice int generated always as (2 * v) stored);
   create table log (id serial, at timestamptz default current_timestamp, ref int references t deferrable initially deferred);
+  create function append() returns void language sql as 'insert into log default values';
+  create procedure add(int) language sql as 'insert into log default values';
   insert into t values (1, 0), (2, 0)`;
 
 function simulate(
@@ -252,6 +251,25 @@ describe.runIf(hasTool('postgres'))('a PostgreSQL node', () => {
     expect([linesOf(script), linesOf(script, { faults })]).toEqual([['b: 1'], ['b: 0']]);
   });
 
+  test.each([
+    ['select append()', 'log'],
+    ['select append(), $1::int', 'log'],
+    ['call add(1)', 'log'],
+    ['call add($1)', 'log'],
+    ['do $$ begin perform append(); end $$', 'log'],
+    ['explain (analyze, timing off, summary off) select append()', 'log'],
+    ['set work_mem = 1000; select append()', 'log'],
+    ['begin; select append(); commit', 'log'],
+    ['insert into log default values returning id --cursor', 'log'],
+    ['create table made ()', "pg_class where relname = 'made'"],
+    ['grant select on t to public', "pg_class where relname = 't' and relacl is not null"],
+  ])('commits %s late', (statement, rows) => {
+    const script = [`a ${statement}`, `b select count(*) from ${rows}`];
+    const faults = [{ fault: 'slow', node: 'db', factor: 20_000, forMs: 1000 }] as const;
+    const seen = [{}, { faults }].map((options) => (linesOf(script, options) as string[]).at(-1));
+    expect(seen).toEqual(['b: 1', 'b: 0']);
+  });
+
   test.each([100, 500])(
     'waits for a commit that outlasts a slow fault, from a horizon of %i ms',
     (horizonMs) => {
@@ -282,6 +300,10 @@ describe.runIf(hasTool('postgres'))('a PostgreSQL node', () => {
       simulate(script, {}, 'select from t where v < 0').verdict;
     expect(verdictOf('a begin', set('a', 1, -1), set('b', 2), 'a rollback')).toBe('holds');
     expect(verdictOf(set('a', 1, -1), set('a', 1))).toBe('violated');
+    for (const commit of ['commit and chain', 'commit; begin'])
+      expect(verdictOf('a begin', set('a', 1, -1), `a ${commit}; update t set v = 0; commit`)).toBe(
+        'violated',
+      );
   });
 
   test.each<[string, Script, string | undefined]>([
@@ -303,7 +325,12 @@ describe.runIf(hasTool('postgres'))('a PostgreSQL node', () => {
       name: 'x',
       nodes: { db: postgres('create table a ();\ncreate tabel b ()') },
     });
-    expect(() => run(system, { seed: 1 })).toThrow(/line 2: syntax error/);
+    expect(() => run(system, { seed: 1 })).toThrow(
+      expect.objectContaining({
+        code: 'real-service-failed',
+        message: expect.stringContaining('line 2: syntax error'),
+      }),
+    );
   });
 
   test('leaves no process and no folder when its owner is killed while a backend is paused', async () => {
@@ -322,25 +349,5 @@ describe.runIf(hasTool('postgres'))('a PostgreSQL node', () => {
     owner.kill('SIGKILL');
     await expect.poll(() => existsSync(folder), { timeout: 60_000 }).toBe(false);
     expect(() => process.kill(pid, 0)).toThrow(/ESRCH/);
-  });
-});
-
-describe('a folder of migrations', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'counterpoint-migrations-'));
-  afterAll(() => rmSync(folder, { recursive: true }));
-
-  test('is applied in the order of its numbers, without the parts that undo it', () => {
-    mkdirSync(join(folder, '3_prisma'));
-    const files = {
-      '10_last.sql': '\uFEFF-- migrate:up\r\nselect 10;\r\n-- migrate:down\r\ndrop table t;',
-      '2_first.up.sql': '\\restrict abc\nselect 2;',
-      '2_first.down.sql': 'drop table t;',
-      '3_prisma/migration.sql': 'select 3;',
-    };
-    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-    const [source] = postgres(pathToFileURL(folder)).schema;
-    const statements =
-      source && readSchema(source).map(({ sql }) => sql.replace(/--.*/, '').trim());
-    expect(statements).toEqual(['select 2;', 'select 3;', 'select 10;']);
   });
 });

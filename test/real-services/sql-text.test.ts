@@ -2,7 +2,8 @@
 import { fc, test } from '@fast-check/vitest';
 import { expect } from 'vitest';
 import { Frontend } from '../../src/real-services/postgres/frontend.ts';
-import { splitStatements, timeoutMs } from '../../src/real-services/postgres/sql-text.ts';
+import { splitStatements } from '../../src/real-services/postgres/sql-text.ts';
+import { timeoutMs } from '../../src/real-services/postgres/timeouts.ts';
 
 const rewritten = (sql: string): string[] =>
   splitStatements(sql).map((statement) => statement.rewritten);
@@ -15,6 +16,10 @@ test.each([
   'select /* ; /* current_date */ ; */ 1 -- ; localtime',
   'select t.current_date, 1 as current_time from t',
   'update settings set lock_timeout = 1',
+  'do $$ begin update settings set lock_timeout = 1; raise notice $a$current_date$a$; end $$',
+  'create or replace view v as select $$current_date$$',
+  'select 1 from a join b on database is null',
+  "set lock_timeout = '5 seconds'",
   'create rule r as on insert to t do (select 1; select 2)',
   'create function f() returns int begin atomic select case when true then 1 end; select 2; end',
 ])('%s is one statement, and stays as it is', (sql) => {
@@ -28,27 +33,32 @@ test.each([
     'do $$ begin perform pg_catalog."current_date"(); end $$',
   ],
   [
-    "select 'now'::timestamptz, 'now'::text",
-    "select counterpoint.relative_time('now')::timestamptz, 'now'::text",
+    "create function f() returns text as 'select current_date || ''current_date'''",
+    `create function f() returns text as 'select pg_catalog."current_date"() || ''current_date'''`,
+  ],
+  [
+    "do $$ begin execute format('set lock_timeout = %L', 1); end $$",
+    "do $$ begin execute format('set counterpoint.lock_timeout = %L', 1); end $$",
+  ],
+  [
+    'alter database "Shop" set statement_timeout = 5000',
+    "alter database app set counterpoint.statement_timeout = '5s'",
   ],
   ["set local lock_timeout to '2s'", "set local counterpoint.lock_timeout to '2s'"],
-  [
-    "select set_config('statement_timeout', $1, true)",
-    "select set_config('counterpoint.statement_timeout', $1, true)",
-  ],
+  ["select current_setting('lock_timeout')", "select current_setting('counterpoint.lock_timeout')"],
 ])('%s uses virtual time', (sql, expected) => {
   expect(rewritten(sql)).toEqual([expected]);
 });
 
-test('a statement knows its line, the timeout that it sets, and what is not simulated', () => {
+test('a statement knows the timeout that it sets, and what is not simulated', () => {
   const sql =
     "-- a\nset lock_timeout = '1min';\n\nselect pg_sleep(1); copy t from stdin; set transaction_timeout = 0";
   const statements = splitStatements(sql);
-  expect(statements.map(({ line, unsupported }) => [line, unsupported])).toEqual([
-    [2, undefined],
-    [4, 'pg_sleep'],
-    [4, 'COPY'],
-    [4, undefined],
+  expect(statements.map(({ unsupported }) => unsupported)).toEqual([
+    undefined,
+    'pg_sleep',
+    'COPY',
+    undefined,
   ]);
   expect(timeoutMs(statements[0]?.sets.lock_timeout ?? '')).toBe(60_000);
   expect(timeoutMs('0')).toBe(Infinity);

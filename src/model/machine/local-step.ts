@@ -127,7 +127,7 @@ export function createStepper(process: Process, address: string): Stepper {
         ? error.message
         : String(error);
     if (error instanceof SourceError) return new StateError(reason);
-    if (isExternal) return new StateError(`${address}: ${reason}`);
+    if (isExternal) return new StateError(`${address}: ${reason}`, { cause: error });
     return new StateError(`${address} (machine "${machine.id}")${failure}: ${reason}`);
   };
 

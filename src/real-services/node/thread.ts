@@ -35,8 +35,8 @@ export type Response =
   | { readonly value: string }
   | { readonly error: string; readonly isUser: boolean };
 
-/** The longest real time of one step, and of the start, which can include migrations. */
-const limitsMs = { step: 60_000, start: 300_000 };
+/** The longest real time of one step, of the start, which can include migrations, and before Ctrl-C ends either. */
+const limitsMs = { step: 60_000, start: 300_000, stuck: 2000 };
 
 /** A step may not read `process.env`, and the first one starts the thread. */
 const environment = { ...process.env };
@@ -74,7 +74,10 @@ export class Thread {
   }
 
   #awaitResponse(limitMs: number): string {
-    const response: Response = awaitSignal(this.#flags, 1, limitMs)
+    const hasResponded =
+      awaitSignal(this.#flags, 1, limitsMs.stuck) ||
+      withoutStopHandlers(() => awaitSignal(this.#flags, 1, limitMs - limitsMs.stuck));
+    const response: Response = hasResponded
       ? (receiveMessageOnPort(this.#port) ?? receiveMessageOnPort(this.#lastWords.port1))?.message
       : {
           error: `it did not yield within ${limitMs / 1000} s of real time; look for a loop that never waits for a timer or a socket`,
@@ -114,6 +117,17 @@ export async function serve<TDefinition, TSettings>(
     const isUser = isUserError(error);
     respond({ error: isUser ? error.message : String((error as Error).stack ?? error), isUser });
   }
+}
+
+/** A blocked thread cannot run the handler of a signal. Without one, the signal ends the process. */
+function withoutStopHandlers<T>(wait: () => T): T {
+  const handlers = (['SIGINT', 'SIGTERM'] as const).flatMap((name) =>
+    process.rawListeners(name).map((handler) => [name, handler as () => void] as const),
+  );
+  for (const [name, handler] of handlers) process.off(name, handler);
+  const result = wait();
+  for (const [name, handler] of handlers) process.on(name, handler);
+  return result;
 }
 
 export function signal(flags: Int32Array, index: number): void {

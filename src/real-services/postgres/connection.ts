@@ -9,6 +9,7 @@ import {
   queryMessage,
   Reader,
   rowsOf,
+  toBytes,
   type WireMessage,
 } from './wire.ts';
 
@@ -58,9 +59,15 @@ export class Connection {
     );
   }
 
-  static async open({ socketPath }: Server, database: string): Promise<Connection> {
+  /** `parameters` are the user, by default the superuser, and settings. Throws a {@link SqlError} if the server refuses. */
+  static async open(
+    { socketPath }: Server,
+    database: string,
+    parameters: Readonly<Record<string, string>> = {},
+  ): Promise<Connection> {
     const connection = new Connection(socketPath);
-    const startup = `${int32(protocolVersion)}user\0postgres\0database\0${database}\0\0`;
+    const fields = Object.entries({ user: 'postgres', ...parameters, database }).flat();
+    const startup = `${int32(protocolVersion)}${toBytes(fields.join('\0'))}\0\0`;
     connection.#socket.write(int32(startup.length + 4) + startup, 'latin1');
     const greeting = await connection.#readResponse();
     connection.pid = new Reader(greeting.find(({ type }) => type === 'K')?.body ?? '').int32();
@@ -112,6 +119,12 @@ export class Connection {
   async query(sql: string): Promise<(string | null)[][]> {
     this.send([queryMessage(sql)]);
     return rowsOf(await this.#readResponse());
+  }
+
+  /** Executes `COPY ... FROM stdin`. Throws a {@link SqlError}. */
+  async copy(sql: string, data: string): Promise<void> {
+    this.send([queryMessage(sql), { type: 'd', body: toBytes(data) }, { type: 'c', body: '' }]);
+    await this.#readResponse();
   }
 
   /** The first column of a query. */

@@ -1,7 +1,7 @@
 /** Reads what a client sends: its start-up packets, and then batches of messages that the server answers as a whole. */
 import { protocolVersion } from './connection.ts';
 import { type Statement, splitStatements } from './sql-text.ts';
-import { decode, Reader, toBytes, toText, type WireMessage } from './wire.ts';
+import { decode, flushMessage, Reader, toBytes, toText, type WireMessage } from './wire.ts';
 
 /** A statement that a batch executes. */
 export interface Execution {
@@ -14,19 +14,29 @@ export interface Batch {
   /** Rewritten for virtual time. The last is a Query, a Sync or a Flush. */
   readonly messages: readonly WireMessage[];
   readonly executions: readonly Execution[];
+  /** Set if a transaction ends in its midst. The parts are sent one by one, so that each commit takes its time. */
+  readonly parts?: readonly Batch[];
+  /** Whether it comes from a Query of several statements, which share a transaction block. */
+  readonly isBlock?: boolean;
+}
+
+export interface Login {
+  readonly user: string;
+  readonly settings: Readonly<Record<string, string>>;
 }
 
 export type ClientRequest =
   | Batch
-  | { readonly type: 'startup'; readonly settings: Readonly<Record<string, string>> }
-  /** A request for TLS or GSS encryption. */
-  | { readonly type: 'encryption' }
+  | ({ readonly type: 'startup' } & Login)
+  /** A request for TLS, or else for GSS encryption. */
+  | { readonly type: 'encryption'; readonly isTls: boolean }
   | { readonly type: 'cancel'; readonly session: number }
   | { readonly type: 'terminate' }
   | { readonly type: 'unsupported'; readonly facility: string };
 
 const cancelCode = 80_877_102;
-const encryptionCodes = [80_877_103, 80_877_104];
+const tlsCode = 80_877_103;
+const encryptionCodes = [tlsCode, 80_877_104];
 
 /** Programs repeat a few texts, and lexing one takes longer than executing it. */
 const parsedTexts = new Map<string, readonly Statement[]>();
@@ -46,6 +56,8 @@ export class Frontend {
   #hasStarted = false;
   #messages: WireMessage[] = [];
   #executions: Execution[] = [];
+  /** For each execution, the index of its first message. */
+  #starts: number[] = [];
   readonly #prepared = new Map<string, readonly Statement[]>();
 
   /** The requests that these bytes complete. */
@@ -75,19 +87,19 @@ export class Frontend {
     if (this.#input.length < length) return undefined;
     const body = this.#input.slice(8, length);
     this.#input = this.#input.slice(length);
-    if (encryptionCodes.includes(code)) return { type: 'encryption' };
+    if (encryptionCodes.includes(code)) return { type: 'encryption', isTls: code === tlsCode };
     if (code === cancelCode) return { type: 'cancel', session: reader.int32() };
     this.#hasStarted = true;
     const pairs = [...toText(body).matchAll(/([^\0]+)\0([^\0]*)\0/g)];
     const {
-      user,
+      user = '',
       database,
       options = '',
       ...settings
     } = Object.fromEntries(pairs.map(([, name, value]) => [name, value]));
     for (const [, name = '', value] of options.matchAll(/(?:-c\s*|--)([\w.-]+)=((?:\\.|\S)*)/g))
       settings[name.replaceAll('-', '_')] = value.replaceAll(/\\(.)/g, '$1');
-    return { type: 'startup', settings };
+    return { type: 'startup', user, settings };
   }
 
   #readMessage({ type, body }: WireMessage): ClientRequest | undefined {
@@ -108,9 +120,22 @@ export class Frontend {
     } else this.#messages.push({ type, body });
     if (type === 'B') this.#readBind(reader);
     if (!'QSH'.includes(type)) return undefined;
-    const batch: Batch = { type: 'batch', messages: this.#messages, executions: this.#executions };
-    [this.#messages, this.#executions] = [[], []];
-    return batch;
+    const [messages, executions, starts] = [this.#messages, this.#executions, this.#starts];
+    [this.#messages, this.#executions, this.#starts] = [[], [], []];
+    const isQuery = type === 'Q' && messages.length === 1;
+    const isBlock = isQuery && executions.length > 1;
+    const batch: Batch = { type: 'batch', messages, executions, isBlock };
+    const cuts = cutsOf(executions);
+    if (cuts.length === 1 || (type === 'Q' && !isQuery)) return batch;
+    const parts = cuts.map((first, index): Batch => {
+      const next = cuts[index + 1];
+      const own = executions.slice(first, next);
+      const sent = isQuery
+        ? [{ type, body: rewritten(own.map(({ statement }) => statement)) }]
+        : messages.slice(starts[first], next && starts[next]).concat(next ? [flushMessage] : []);
+      return { ...batch, messages: sent, executions: own };
+    });
+    return { ...batch, parts };
   }
 
   #readBind(reader: Reader): void {
@@ -118,6 +143,20 @@ export class Frontend {
     const statements = this.#prepared.get(reader.string()) ?? [];
     reader.bytes(2 * reader.int16());
     const parameters = reader.values();
+    const start = this.#messages.findLastIndex(({ type }) => type === 'E') + 1;
+    this.#starts.push(...statements.map(() => start));
     this.#executions.push(...statements.map((statement) => ({ statement, parameters })));
   }
 }
+
+/** The executions that begin a part: the first, each commit, and whatever follows the end of a transaction. */
+const cutsOf = (executions: readonly Execution[]): number[] => [
+  0,
+  ...executions.flatMap(({ statement }, index) => {
+    const previous = executions[index - 1]?.statement;
+    return previous && (statement.control === 'commit' || endsTransaction(previous)) ? [index] : [];
+  }),
+];
+
+export const endsTransaction = ({ control }: Statement): boolean =>
+  control === 'commit' || control === 'rollback';

@@ -2,10 +2,12 @@
  * The sessions that wait for locks. A waiting backend is paused, because waiters that wake together would race inside
  * the server. Real time decides only when the server is asked about locks, never a result.
  */
+import type { PendingTimer } from '../node/protocol.ts';
+import { timestampAt } from './catalog.ts';
 import type { Connection } from './connection.ts';
 import type { Database } from './database.ts';
 import type { Running, Session } from './session.ts';
-import { timeoutMs } from './sql-text.ts';
+import { timeoutMs } from './timeouts.ts';
 import { errorMessage, type WireMessage } from './wire.ts';
 
 const failures = {
@@ -15,7 +17,7 @@ const failures = {
   request: errorMessage('57014', 'canceling statement due to user request'),
 };
 
-type Deadline = readonly [at: number, kind: keyof typeof failures];
+type Deadline = PendingTimer & { readonly kind: keyof typeof failures };
 
 export class LockWaits {
   readonly #database: Database;
@@ -47,15 +49,18 @@ export class LockWaits {
   }
 
   /** Continues the oldest waiter whose lock is free, and returns it. */
-  async resumeNext(): Promise<Session | undefined> {
+  async resumeNext(now: number): Promise<Session | undefined> {
     for (const session of this.#waiters)
-      if ((await this.#blockers(partsOf(session)[0].pid)).length === 0)
+      if ((await this.#blockers(partsOf(session)[0].pid)).length === 0) {
+        this.#database.share({ resumedAt: timestampAt(now) });
         return this.#resume(session);
+      }
     return undefined;
   }
 
-  get nextDeadline(): number {
-    return Math.min(...this.#waiters.map((session) => deadlineOf(session)[0]));
+  /** The timeouts that the waits have armed. */
+  get timers(): PendingTimer[] {
+    return this.#waiters.flatMap(deadlinesOf).map(({ ms, dueAt }) => ({ ms, dueAt }));
   }
 
   /**
@@ -65,7 +70,7 @@ export class LockWaits {
   async expireNext(now: number): Promise<Session | undefined> {
     for (const session of this.#waiters) {
       const [backend, running] = partsOf(session);
-      for (let [at, kind] = deadlineOf(session); at <= now; [at, kind] = deadlineOf(session)) {
+      for (const { kind } of deadlinesOf(session).filter(({ dueAt }) => dueAt <= now)) {
         if (kind !== 'deadlock' || (await this.#isInCycle(backend.pid)))
           return this.#cancel(session, failures[kind]);
         running.hasCheckedDeadlock = true;
@@ -80,11 +85,13 @@ export class LockWaits {
     return session && this.#cancel(session, failures.request);
   }
 
-  /** Ends all waiters at once. Otherwise the end of a lock holder would let a statement commit after a crash. */
-  async terminateAll(): Promise<void> {
-    const backends = this.#waiters.splice(0).map((session) => partsOf(session)[0]);
+  /** Ends the waiters among the sessions at once. Otherwise the end of a lock holder would let one of them commit. */
+  async terminate(sessions: readonly Session[]): Promise<void> {
+    const ending = this.#waiters.filter((waiter) => sessions.includes(waiter));
+    this.#waiters = this.#waiters.filter((waiter) => !ending.includes(waiter));
+    const backends = ending.map((session) => partsOf(session)[0]);
     for (const { pid } of backends)
-      await this.#database.control.query(`select pg_terminate_backend(${pid})`);
+      await this.#database.control.query(`select real_pg_terminate_backend(${pid})`);
     for (const { pid } of backends) this.#database.server.signal(pid, 'SIGCONT');
     await Promise.all(backends.map(({ closed }) => closed));
   }
@@ -92,7 +99,7 @@ export class LockWaits {
   async #cancel(session: Session, failure: WireMessage): Promise<Session> {
     const [backend, running] = partsOf(session);
     running.failure = failure;
-    await this.#database.control.query(`select pg_cancel_backend(${backend.pid})`);
+    await this.#database.control.query(`select real_pg_cancel_backend(${backend.pid})`);
     return this.#resume(session);
   }
 
@@ -105,7 +112,7 @@ export class LockWaits {
   }
 
   async #blockers(pid: number): Promise<number[]> {
-    const sql = `select unnest(pg_blocking_pids(${pid}) || pg_safe_snapshot_blocking_pids(${pid}))`;
+    const sql = `select unnest(real_pg_blocking_pids(${pid}) || pg_safe_snapshot_blocking_pids(${pid}))`;
     return (await this.#database.control.column(sql)).map(Number);
   }
 
@@ -119,13 +126,19 @@ export class LockWaits {
 const partsOf = ({ backend, running }: Session) =>
   [backend as Connection, running as Running] as const;
 
-function deadlineOf(session: Session): Deadline {
+/** The earliest comes first. */
+function deadlinesOf(session: Session): Deadline[] {
   const { startedAt, waitsSince = 0, hasCheckedDeadlock } = partsOf(session)[1];
   const { lock_timeout, statement_timeout, deadlock_timeout } = session.timeouts;
-  const deadlines: Deadline[] = [
-    [waitsSince + timeoutMs(lock_timeout), 'lock'],
-    [startedAt + timeoutMs(statement_timeout), 'statement'],
-    [hasCheckedDeadlock ? Infinity : waitsSince + timeoutMs(deadlock_timeout), 'deadlock'],
-  ];
-  return deadlines.reduce((first, next) => (next[0] < first[0] ? next : first));
+  const deadline = (kind: Deadline['kind'], since: number, setting: string): Deadline => {
+    const ms = timeoutMs(setting);
+    return { kind, ms, dueAt: since + ms };
+  };
+  return [
+    deadline('lock', waitsSince, lock_timeout),
+    deadline('statement', startedAt, statement_timeout),
+    deadline('deadlock', waitsSince, hasCheckedDeadlock ? '0' : deadlock_timeout),
+  ]
+    .filter(({ ms }) => ms < Infinity)
+    .sort((first, second) => first.dueAt - second.dueAt);
 }

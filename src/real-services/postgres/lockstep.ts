@@ -2,16 +2,19 @@
  * The engine of a PostgreSQL node. Each simulated connection is a session of the real server. At most one backend runs
  * at a time, and between two steps each is idle or paused in a lock wait. So the inputs determine the outputs.
  */
-import type { Action, Engine, Input, NodeEvent, Output } from '../node/protocol.ts';
-import { type Connection, SqlError } from './connection.ts';
+import type { Engine, Input, NodeEvent, Output, PendingTimer } from '../node/protocol.ts';
+import { BatchRunner } from './batch-runner.ts';
+import { signalCodes } from './catalog.ts';
+import { SqlError } from './connection.ts';
 import type { Database } from './database.ts';
-import type { Batch, ClientRequest } from './frontend.ts';
+import type { Batch, ClientRequest, Login } from './frontend.ts';
 import { LockWaits } from './lock-waits.ts';
 import { type ConditionQuery, Queries } from './queries.ts';
-import { normalise, summarise } from './responses.ts';
-import { type Running, Session } from './session.ts';
-import { sqlString, timeoutMs, virtualTimeouts } from './sql-text.ts';
-import { encode, errorMessage, int32, queryMessage, type WireMessage } from './wire.ts';
+import { normalise } from './responses.ts';
+import { Session } from './session.ts';
+import { StepOutput } from './step-output.ts';
+import { timeoutMs } from './timeouts.ts';
+import { countOf, encode, errorMessage, errorOf, int32, type WireMessage } from './wire.ts';
 
 export interface DatabaseSettings {
   readonly queries: readonly ConditionQuery[];
@@ -19,27 +22,31 @@ export interface DatabaseSettings {
 
 /** Functions whose results differ between executions, and that cannot be replaced. */
 const uncontrolled =
-  /\b(txid_\w+|pg_current_(xact_id|snapshot|wal_\w+)|xm(in|ax)|gen_salt|uuid_generate_v1\w*|pg_stat_\w+|pg_locks|oid)\b|'now'(?!\s*::)/i;
+  /\b(txid_\w+|pg_current_(xact_id|snapshot|wal_\w+)|xm(in|ax)|gen_salt|uuid_generate_v1\w*|pg_stat_\w+|pg_locks|oid)\b/i;
 
 const ready: WireMessage = { type: 'Z', body: 'I' };
+const fatal = (code: string, cause: string): WireMessage =>
+  errorMessage(code, `terminating connection due to ${cause}`, 'FATAL');
 
 export class Lockstep implements Engine<DatabaseSettings> {
   readonly #database: Database;
   readonly #waits: LockWaits;
+  readonly #runner: BatchRunner;
   readonly #sessions = new Map<string, Session>();
   readonly #suspects = new Set<string>();
   #queries = new Queries([]);
-  #actions: Action[] = [];
-  #now = 0;
+  #output = new StepOutput(0);
   #sessionCount = 0;
   #snapshot = '';
-  #usesTimeouts: boolean;
 
-  /** With `usesTimeouts`, the schema may have set a timeout for a role or function. */
-  constructor(database: Database, usesTimeouts: boolean) {
+  constructor(database: Database) {
     this.#database = database;
     this.#waits = new LockWaits(database);
-    this.#usesTimeouts = usesTimeouts;
+    this.#runner = new BatchRunner(database, this.#waits, {
+      output: () => this.#output,
+      afterTransaction: (respond) => this.#afterTransaction(respond),
+      respond: (session, response) => this.#respond(session, response),
+    });
   }
 
   async reset(): Promise<void> {
@@ -48,18 +55,23 @@ export class Lockstep implements Engine<DatabaseSettings> {
     this.#suspects.clear();
   }
 
+  async keep(): Promise<void> {
+    await this.#crash();
+    await this.#database.keep();
+  }
+
   suspects(): readonly string[] {
     return [...this.#suspects];
   }
 
   async step({ now, events }: Input<DatabaseSettings>): Promise<Output> {
-    this.#now = now;
-    this.#actions = [];
+    this.#output = new StepOutput(now);
     for (const event of events) await this.#handle(event);
     await this.#settle();
-    const idleDeadlines = [...this.#sessions.values()].map(idleDeadlineOf);
-    const wakeAt = Math.min(this.#waits.nextDeadline, ...idleDeadlines);
-    return { actions: this.#actions, wakeAt: wakeAt === Infinity ? null : wakeAt };
+    const timers = [...this.#waits.timers, ...[...this.#sessions.values()].flatMap(idleTimersOf)];
+    const wakeAt = timers.length === 0 ? null : Math.min(...timers.map(({ dueAt }) => dueAt));
+    const { actions, writes, reads } = this.#output;
+    return { actions, wakeAt, timers, writes: [...writes], reads };
   }
 
   async #handle(event: NodeEvent<DatabaseSettings>): Promise<void> {
@@ -68,11 +80,16 @@ export class Lockstep implements Engine<DatabaseSettings> {
     if (event.type === 'incoming') {
       const { socket, peer } = event;
       this.#sessions.set(socket, new Session(socket, peer, ++this.#sessionCount));
-      return void this.#actions.push({ type: 'accept', socket });
+      return void this.#output.actions.push({ type: 'accept', socket });
     }
     const session = 'socket' in event ? this.#sessions.get(event.socket) : undefined;
     if (session === undefined) return;
-    if (event.type === 'worked') return this.#commit(session);
+    if (event.type === 'worked') {
+      const { commit } = session;
+      await commit?.finish();
+      if (session.commit === commit) session.commit = undefined;
+      return;
+    }
     // As on a real server, a session ends only after the statements that it has already received.
     if (event.type !== 'data') return void session.queue.push({ type: 'terminate' });
     session.queue.push(...session.frontend.read(event.data));
@@ -83,26 +100,25 @@ export class Lockstep implements Engine<DatabaseSettings> {
     this.#sessionCount = 0;
     this.#queries = new Queries(queries);
     await this.#hasCommitted();
-    this.#actions.push(...(await this.#queries.evaluate(this.#database.control, this.#now)));
+    await this.#evaluate();
   }
 
   /** Open transactions are rolled back, and committed rows stay. */
   async #crash(): Promise<void> {
-    await this.#waits.terminateAll();
+    await this.#waits.terminate([...this.#sessions.values()]);
     for (const session of this.#sessions.values()) await this.#release(session);
   }
 
   /** Runs backends, freed waiters first, until all are idle or waiting. */
   async #settle(): Promise<void> {
     for (;;) {
-      const resumed = await this.#waits.resumeNext();
+      const resumed = await this.#waits.resumeNext(this.#output.now);
       if (resumed !== undefined) {
-        await this.#follow(resumed);
+        await this.#runner.follow(resumed);
         continue;
       }
       const session = [...this.#sessions.values()].find(
-        ({ queue, running, commitsSince }) =>
-          queue.length > 0 && !running && commitsSince === undefined,
+        ({ queue, running, commit }) => queue.length > 0 && !running && !commit,
       );
       if (session === undefined) return;
       await this.#serve(session, session.queue.shift() as ClientRequest);
@@ -114,118 +130,71 @@ export class Lockstep implements Engine<DatabaseSettings> {
       case 'batch':
         return this.#execute(session, request);
       case 'startup':
-        return this.#greet(session, request.settings);
+        return this.#greet(session, request);
+      // Simulated TLS encrypts nothing, so the session goes on in plain text.
       case 'encryption':
-        return this.#write(session, 'N', 'SQL session');
+        return this.#output.write(session, request.isTls ? 'S' : 'N', 'SQL session');
       case 'unsupported':
         return this.#reject(session, request.facility);
-      case 'cancel': {
-        const cancelled = await this.#waits.cancel(request.session);
-        if (cancelled !== undefined) await this.#follow(cancelled);
+      case 'cancel':
+        await this.#cancel(request.session);
         return this.#close(session);
-      }
       case 'terminate':
         return this.#close(session);
     }
   }
 
-  async #greet(session: Session, settings: Readonly<Record<string, string>>): Promise<void> {
-    const backend = await this.#database.acquire();
-    session.backend = backend;
+  async #greet(session: Session, login: Login): Promise<void> {
     try {
-      for (const [name, value] of Object.entries(settings)) {
-        const isTimeout = Object.hasOwn(virtualTimeouts, name);
-        this.#usesTimeouts ||= isTimeout;
-        const setting = sqlString(isTimeout ? `counterpoint.${name}` : name);
-        await backend.query(`select set_config(${setting}, ${sqlString(value)}, false)`);
-      }
+      session.backend = await this.#database.acquire(login);
     } catch (error) {
       if (!(error instanceof SqlError)) throw error;
       return this.#close(session, errorMessage(error.code, error.message, 'FATAL'));
     }
+    this.#shareSessions();
     const accepted = { type: 'R', body: int32(0) };
     const key = { type: 'K', body: int32(session.number) + int32(0) };
-    const greeting = [accepted, ...backend.parameters, key, ready];
-    this.#write(session, greeting.map(encode).join(''), 'SQL session');
+    const greeting = [accepted, ...session.backend.parameters, key, ready];
+    this.#output.write(session, greeting.map(encode).join(''), 'SQL session');
   }
 
   async #execute(session: Session, received: Batch): Promise<void> {
     const batch = session.afterSkipping(received);
     if (batch === undefined) return;
-    for (const { statement } of batch.executions) {
+    for (const { statement, parameters } of batch.executions) {
       if (statement.unsupported !== undefined) return this.#reject(session, statement.unsupported);
-      this.#usesTimeouts ||= statement.mentionsTimeout;
+      this.#database.notice(statement.text);
+      this.#database.usesTimeouts ||= parameters.some((value) => value?.endsWith('_timeout'));
       const suspect = uncontrolled.exec(statement.text)?.[0];
       if (suspect !== undefined) this.#suspects.add(`${suspect} in SQL`);
     }
-    const backend = session.backend as Connection;
-    const isCommit =
-      backend.status === 'T' && /^(commit|end)$/.test(batch.executions[0]?.statement.verb ?? '');
-    if (isCommit && session.commit === undefined) {
-      session.commit = batch;
-      return this.#beginCommit(session);
-    }
-    session.send(backend, batch, this.#now, this.#usesTimeouts);
-    await this.#follow(session);
+    await this.#runner.execute(session, batch);
   }
 
-  /** A commit takes time, in which its rows are invisible and its locks are held. So commits overtake each other. */
-  #beginCommit(session: Session): void {
-    session.commitsSince = this.#now;
-    this.#actions.push({ type: 'work', socket: session.socket });
-  }
-
-  async #commit(session: Session): Promise<void> {
-    await (session.commit === undefined
-      ? this.#commitImplicitly(session)
-      : this.#execute(session, session.commit));
-    [session.commit, session.commitsSince] = [undefined, undefined];
-  }
-
-  async #follow(session: Session): Promise<void> {
-    const backend = session.backend as Connection;
-    const { batch, commitsLater } = session.running as Running;
-    if (!(await this.#waits.follow(session, this.#now))) {
-      session.noteTimeouts(backend.peek());
-      return this.#markStatement(session, batch, { result: 'waits for a lock', isWaiting: true });
-    }
-    const response = await session.finish(backend);
-    this.#markStatement(session, batch, summarise(response));
-    session.listens ||= response.some(({ type, body }) => type === 'C' && body === 'LISTEN\0');
-    if (!commitsLater || backend.isClosed) return this.#respond(session, response);
-    session.uncommitted = response.slice(0, -1);
-    if (backend.status === 'E') return this.#commitImplicitly(session);
-    this.#beginCommit(session);
-  }
-
-  /** Ends the transaction of a statement that was sent outside one. After an error, COMMIT rolls back. */
-  async #commitImplicitly(session: Session): Promise<void> {
-    const backend = session.backend as Connection;
-    const { uncommitted = [] } = session;
-    session.uncommitted = undefined;
-    const received = await backend.exchange(queryMessage('commit'));
-    const ending = received.filter(({ type }) => type !== 'C');
-    const { isError, result } = summarise(received);
-    this.#markSql(session, { statement: 'commit', result, isError, isImplicit: true });
-    await this.#respond(session, [...uncommitted, ...ending]);
-  }
-
-  async #respond(session: Session, response: readonly WireMessage[]): Promise<void> {
-    const backend = session.backend as Connection;
-    const hasCommitted =
-      backend.status === 'I' && !session.isInPipeline && (await this.#hasCommitted());
-    if (hasCommitted) {
-      this.#actions.push({ type: 'sync' });
-      this.#actions.push(...(await this.#queries.evaluate(this.#database.control, this.#now)));
-    }
-    const isError = response.some(({ type }) => type === 'E');
-    this.#send(session, response, isError ? 'SQL error' : 'SQL result');
-    session.idleSince = this.#now;
-    if (backend.isClosed) await this.#close(session);
-    if (!hasCommitted) return;
+  async #afterTransaction(respond: () => Promise<void>): Promise<void> {
+    if (!(await this.#hasCommitted())) return respond();
+    this.#output.actions.push({ type: 'sync' });
+    await this.#evaluate();
+    await respond();
     for (const other of this.#sessions.values())
       if (other.listens && other.backend?.status === 'I' && !other.running && !other.isInPipeline)
         this.#send(other, await other.notifications(other.backend), 'SQL notification');
+  }
+
+  async #respond(session: Session, received: readonly WireMessage[]): Promise<void> {
+    const signals = received.filter(
+      (message) =>
+        message.type === 'N' && Object.values<string>(signalCodes).includes(errorOf(message).code),
+    );
+    const response = received.filter((message) => !signals.includes(message));
+    for (const { code, text } of signals.map(errorOf))
+      await (code === signalCodes.cancel
+        ? this.#cancel(Number(text))
+        : this.#terminate(Number(text)));
+    if (!this.#sessions.has(session.socket)) return;
+    this.#send(session, response, countOf(response, 'E') > 0 ? 'SQL error' : 'SQL result');
+    session.idleSince = this.#output.now;
+    if (session.backend?.isClosed) await this.#close(session);
   }
 
   /** The snapshot changes exactly when a transaction that has written ends. */
@@ -235,37 +204,60 @@ export class Lockstep implements Engine<DatabaseSettings> {
     return this.#snapshot !== before;
   }
 
+  async #evaluate(): Promise<void> {
+    const [output, { control }] = [this.#output, this.#database];
+    output.actions.push(...(await this.#queries.evaluate(control, output.now)));
+    output.reads = { ...output.reads, ...(await this.#queries.newReads(control, output.now)) };
+  }
+
   async #expire(): Promise<void> {
+    const { now } = this.#output;
     for (const session of this.#sessions.values())
-      if (idleDeadlineOf(session) <= this.#now) {
-        const text = 'terminating connection due to idle-in-transaction timeout';
-        await this.#close(session, errorMessage('25P03', text, 'FATAL'));
-      }
+      if (idleTimersOf(session).some(({ dueAt }) => dueAt <= now))
+        await this.#close(session, fatal('25P03', 'idle-in-transaction timeout'));
     await this.#settle();
     for (;;) {
-      const expired = await this.#waits.expireNext(this.#now);
+      const expired = await this.#waits.expireNext(now);
       if (expired === undefined) return;
-      await this.#follow(expired);
+      await this.#runner.follow(expired);
       await this.#settle();
     }
   }
 
+  async #cancel(number: number): Promise<void> {
+    const cancelled = await this.#waits.cancel(number);
+    if (cancelled !== undefined) await this.#runner.follow(cancelled);
+  }
+
+  async #terminate(number: number): Promise<void> {
+    const sessions = [...this.#sessions.values()].filter((session) => session.number === number);
+    await this.#waits.terminate(sessions);
+    for (const session of sessions)
+      await this.#close(session, fatal('57P01', 'administrator command'));
+  }
+
   #reject(session: Session, facility: string): Promise<void> {
-    this.#actions.push({ type: 'mark', name: 'unsupported', data: { facility } });
+    this.#output.actions.push({ type: 'mark', name: 'unsupported', data: { facility } });
     return this.#close(session, errorMessage('0A000', `${facility} is not simulated`, 'FATAL'));
   }
 
   async #close(session: Session, error?: WireMessage): Promise<void> {
     if (error !== undefined) this.#send(session, [error], 'SQL error');
-    this.#actions.push({ type: 'close', socket: session.socket });
+    this.#output.actions.push({ type: 'close', socket: session.socket });
     await this.#release(session);
   }
 
   async #release({ socket, backend, isInPipeline }: Session): Promise<void> {
     this.#sessions.delete(socket);
+    this.#shareSessions();
     // Any query would commit an open pipeline.
     if (isInPipeline || backend?.isClosed) await backend?.close();
     else if (backend !== undefined) await this.#database.release(backend);
+  }
+
+  #shareSessions(): void {
+    const pids = [...this.#sessions.values()].map(({ backend, number }) => [backend?.pid, number]);
+    this.#database.share({ sessions: Object.fromEntries(pids.filter(([pid]) => pid)) });
   }
 
   #send(session: Session, messages: readonly WireMessage[], label: string): void {
@@ -273,35 +265,13 @@ export class Lockstep implements Engine<DatabaseSettings> {
     const sessionOf = (pid: number): number =>
       [...this.#sessions.values()].find(({ backend }) => backend?.pid === pid)?.number ?? 0;
     const normalised = messages.map((message) => normalise(message, { sessionOf, highestTypeOid }));
-    if (messages.length > 0) this.#write(session, normalised.map(encode).join(''), label);
-  }
-
-  #write({ socket }: Session, data: string, label: string): void {
-    this.#actions.push({ type: 'write', socket, data, label });
-  }
-
-  #markStatement(session: Session, { executions }: Batch, outcome: object): void {
-    if (executions.length === 0) return;
-    const statement = executions.map((execution) => execution.statement.text).join('; ');
-    const parameters = executions.flatMap((execution) => execution.parameters);
-    this.#markSql(session, { statement, parameters, ...outcome });
-  }
-
-  #markSql({ client, number, commitsSince = this.#now }: Session, fields: object): void {
-    const data = {
-      client,
-      session: number,
-      ...fields,
-      commitMs: Math.round(this.#now - commitsSince),
-    };
-    this.#actions.push({ type: 'mark', name: 'sql', data });
+    if (messages.length > 0) this.#output.write(session, normalised.map(encode).join(''), label);
   }
 }
 
-function idleDeadlineOf({ backend, running, commitsSince, idleSince, timeouts }: Session): number {
+function idleTimersOf({ backend, running, commit, idleSince, timeouts }: Session): PendingTimer[] {
+  const ms = timeoutMs(timeouts.idle_in_transaction_session_timeout);
   const isIdleInTransaction =
-    backend !== undefined && backend.status !== 'I' && !running && commitsSince === undefined;
-  return isIdleInTransaction
-    ? idleSince + timeoutMs(timeouts.idle_in_transaction_session_timeout)
-    : Infinity;
+    backend !== undefined && backend.status !== 'I' && !running && !commit;
+  return isIdleInTransaction && ms < Infinity ? [{ ms, dueAt: idleSince + ms }] : [];
 }

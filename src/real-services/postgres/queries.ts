@@ -1,7 +1,7 @@
 /** Evaluates the SQL of the user's conditions on the committed rows, and reports each result that has changed. */
 import type { Action } from '../node/protocol.ts';
+import { timestampAt } from './catalog.ts';
 import { type Connection, SqlError } from './connection.ts';
-import { timestampAt } from './database.ts';
 import { splitStatements } from './sql-text.ts';
 
 export interface ConditionQuery {
@@ -16,6 +16,7 @@ const rowLimits = { shown: 5, all: 1000 };
 export class Queries {
   readonly #queries: readonly (ConditionQuery & { readonly wrapped: string })[];
   readonly #results = new Map<string, string>();
+  readonly #known = new Set<string>();
 
   constructor(queries: readonly ConditionQuery[]) {
     this.#queries = queries.map((query) => {
@@ -29,13 +30,8 @@ export class Queries {
   /** The marks `rows` and `unevaluated`. */
   async evaluate(control: Connection, now: number): Promise<Action[]> {
     if (this.#queries.length === 0) return [];
-    const time = `'${timestampAt(now)}'`;
-    // Nothing else runs, so a lock that is held now would be held forever.
     const select = (queries: readonly { readonly wrapped: string }[]) =>
-      control.column(
-        `set transaction read only; set local lock_timeout = 1; set local counterpoint.transaction_time = ${time};
-        set local counterpoint.statement_time = ${time}; ${queries.map(({ wrapped }) => wrapped).join(';')}`,
-      );
+      selectAt(control, now, ...queries.map(({ wrapped }) => wrapped));
     const together = await select(this.#queries).catch(() => undefined);
     const marks: Action[] = [];
     for (const [index, query] of this.#queries.entries()) {
@@ -46,6 +42,32 @@ export class Queries {
     }
     return marks;
   }
+
+  /** The tables of each query that has been evaluated for the first time. Its locks name them, also behind views. */
+  async newReads(control: Connection, now: number): Promise<Record<string, readonly string[]>> {
+    const reads: [string, readonly string[]][] = [];
+    for (const { name, wrapped } of this.#queries) {
+      if (this.#known.has(name) || !this.#results.get(name)?.startsWith('[')) continue;
+      this.#known.add(name);
+      const [, tables] = await selectAt(
+        control,
+        now,
+        wrapped,
+        'select counterpoint.locked_tables()',
+      );
+      reads.push([name, JSON.parse(tables as string) as string[]]);
+    }
+    return Object.fromEntries(reads);
+  }
+}
+
+/** Nothing else runs, so a lock that is held now would be held forever. */
+function selectAt(control: Connection, now: number, ...queries: string[]): Promise<string[]> {
+  const time = `'${timestampAt(now)}'`;
+  return control.column(
+    `set transaction read only; set local lock_timeout = 1; set local counterpoint.transaction_time = ${time};
+    set local counterpoint.statement_time = ${time}; set local counterpoint.last_reading = '-infinity'; ${queries.join(';')}`,
+  );
 }
 
 function describeError(error: unknown): string {

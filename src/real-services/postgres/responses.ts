@@ -2,6 +2,8 @@
 import { errorOf, int32, Reader, rowsOf, type WireMessage } from './wire.ts';
 
 const textOid = 25;
+const sourceLocation = /(?<=\0)[FL][^\0]*\0/g;
+const ownContext = /(?<=\0)WSQL function "(\w+_in|set_config)" statement 1\0/;
 
 export interface Identities {
   /** The session that a backend serves. */
@@ -9,17 +11,17 @@ export interface Identities {
   readonly highestTypeOid: number;
 }
 
-/** Replaces process ids and OIDs, and drops the source locations of errors. */
+/** Replaces process ids and OIDs, and drops the source locations of errors and the traces of our own functions. */
 export function normalise(message: WireMessage, identities: Identities): WireMessage {
   const { type, body } = message;
   const reader = new Reader(body);
   if (type === 'A')
     return { type, body: int32(identities.sessionOf(reader.int32())) + body.slice(4) };
   if (type === 'E' || type === 'N')
-    return { type, body: body.replaceAll(/(?<=\0)[FL][^\0]*\0/g, '') };
+    return { type, body: body.replaceAll(sourceLocation, '').replace(ownContext, '') };
   if (type !== 'T') return message;
   const columns = Array.from({ length: reader.int16() }, () => {
-    const name = reader.string();
+    const name = reader.string().replace(/^counterpoint\.(?=\w+_timeout$)/, '');
     const [, position, oid, rest] = [
       reader.int32(),
       reader.bytes(2),

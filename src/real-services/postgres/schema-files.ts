@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileReason } from '../../files/reading.ts';
 import { decodeText } from '../../files/text.ts';
 import { UserError } from '../../model/data/errors.ts';
+import { flywayOrder, isFlywayMigration, withPlaceholders } from './flyway.ts';
 
 /** SQL text, or the path of a file or folder. */
 export type SchemaSource = { readonly sql: string } | { readonly path: string };
@@ -13,30 +14,37 @@ export interface SchemaFile {
   readonly sql: string;
 }
 
-/** The files of golang-migrate, sqlx and Diesel that undo a migration, and Flyway's. */
-const downFile = /(^|[./])down\.sql$|(^|\/)U\d[^/]*__[^/]*$/;
+/** The files of golang-migrate, sqlx, Diesel, Postgrator and Flyway that undo a migration. */
+const downFile = /(^|[./])down\.sql$|(^|\/)(\d+\.undo\.[^/]*|U\d[^/]*__[^/]*)$/;
 
-/** Where dbmate, goose, sql-migrate and node-pg-migrate begin the part that undoes a migration. */
-const downSection = /^--\s*(migrate:down|\+goose down|\+migrate down|down migration)\b.*/ims;
+/** The parts with which dbmate, goose, sql-migrate and node-pg-migrate undo a migration. dbmate allows several. */
+const downSection =
+  /^--\s*(migrate:down|\+goose down|\+migrate down|down migration)\b.*?(?=^--\s*migrate:up\b|(?!.))/gims;
 
-/** The lines with which pg_dump guards psql. */
-const psqlGuard = /^\\(un)?restrict\b.*$/gm;
-
-/** The files in the order of their names, with numbers compared by value. */
+/** The files in Flyway's order if they have its names, and otherwise by name, with numbers compared by value. */
 export function readSchema(source: SchemaSource): readonly SchemaFile[] {
   if ('sql' in source) return [{ name: 'the schema', sql: source.sql }];
   const { path } = source;
   try {
     if (!statSync(path).isDirectory()) return [readFile(path)];
-    const names = readdirSync(path, { recursive: true, encoding: 'utf8' })
-      .filter((name) => name.endsWith('.sql') && !downFile.test(name))
+    const all = readdirSync(path, { recursive: true, encoding: 'utf8' });
+    const present = new Set(all);
+    // db-migrate pairs NAME-up.sql with NAME-down.sql.
+    const isPairedDown = (name: string): boolean =>
+      /[-_]down\.sql$/.test(name) && present.has(name.replace(/down\.sql$/, 'up.sql'));
+    const names = all
+      .filter((name) => name.endsWith('.sql') && !downFile.test(name) && !isPairedDown(name))
       .sort(new Intl.Collator('en', { numeric: true }).compare);
     if (names.length === 0)
       throw new UserError(
         `${path} has no .sql file; export migrations in code with pg_dump --schema-only, or let the program apply them when it starts`,
         'real-service-failed',
       );
-    return names.map((name) => readFile(join(path, name)));
+    const paths = names.map((name) => join(path, name));
+    if (!paths.some(isFlywayMigration)) return paths.map(readFile);
+    return flywayOrder(paths)
+      .map(readFile)
+      .map(({ name, sql }) => ({ name, sql: withPlaceholders(sql) }));
   } catch (error) {
     if (error instanceof UserError) throw error;
     throw new UserError(
@@ -47,6 +55,13 @@ export function readSchema(source: SchemaSource): readonly SchemaFile[] {
 }
 
 function readFile(path: string): SchemaFile {
-  const text = decodeText(readFileSync(path), path);
-  return { name: path, sql: text.replace(downSection, '').replace(psqlGuard, '') };
+  const bytes = readFileSync(path);
+  if (bytes.toString('latin1', 0, 5) === 'PGDMP')
+    throw new UserError(
+      `${path} is an archive of pg_dump; convert it to SQL with pg_restore --file schema.sql`,
+      'real-service-failed',
+    );
+  // The line breaks stay, so that errors name the right line.
+  const sql = decodeText(bytes, path).replace(downSection, (text) => text.replace(/[^\n]+/g, ''));
+  return { name: path, sql };
 }

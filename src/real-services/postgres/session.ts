@@ -1,31 +1,46 @@
 /** One client's session: sends its batches to a backend, with the virtual time before each, and collects the responses. */
 import { Alea } from '../../simulator/kernel/alea.ts';
+import { timestampAt } from './catalog.ts';
 import type { Connection } from './connection.ts';
-import { timestampAt } from './database.ts';
-import { type Batch, type ClientRequest, Frontend } from './frontend.ts';
-import { type Timeouts, virtualTimeouts } from './sql-text.ts';
-import { queryMessage, rowsOf, type WireMessage } from './wire.ts';
+import { type Batch, type ClientRequest, endsTransaction, Frontend } from './frontend.ts';
+import { sqlString } from './sql-tokens.ts';
+import { type Timeouts, virtualTimeouts } from './timeouts.ts';
+import {
+  countOf,
+  executionMessages,
+  flushMessage,
+  queryMessage,
+  rowsOf,
+  syncMessage,
+  type WireMessage,
+} from './wire.ts';
 
-const sync: WireMessage = { type: 'S', body: '' };
+const ownName = 'counterpoint';
+const closePortal: WireMessage = { type: 'C', body: `P${ownName}\0` };
 
-/** A Flush gets no response. Closing a portal that does not exist gets one, and changes nothing. */
-const flushMarker: readonly WireMessage[] = [
-  { type: 'C', body: 'Pcounterpoint\0' },
-  { type: 'H', body: '' },
+/** A statement of ours. Unlike a Query, it keeps the client's unnamed statement and its open pipeline. */
+const own = (sql: string): WireMessage[] => [
+  ...executionMessages(sql, ownName),
+  closePortal,
+  { type: 'C', body: `S${ownName}\0` },
 ];
 
 const dataVerbs = /^(select|insert|update|delete|merge|with)$/;
+/** These change no table and take no snapshot. */
+const passiveVerbs =
+  /^(set|reset|show|lock|listen|unlisten|notify|discard|deallocate|close|checkpoint)$/;
 const timeoutNames = Object.keys(virtualTimeouts);
 
 /** A batch that its backend has received and not yet completed. */
 export interface Running {
   readonly batch: Batch;
   readonly startedAt: number;
-  /** Whether we began a transaction for it, so that its commit is a later step. */
-  readonly commitsLater: boolean;
+  /** What commits the batch's implicit transaction, if we hold that back. */
+  readonly ending: WireMessage | undefined;
   /** Whether the backend's messages since the start complete the batch. */
   readonly isComplete: (received: readonly WireMessage[]) => boolean;
-  readonly hasPrelude: boolean;
+  /** The number of our own statements before the batch. */
+  readonly prelude: number;
   /** When it began to wait for a lock. Its backend is paused while this is set. */
   waitsSince?: number | undefined;
   hasCheckedDeadlock?: boolean;
@@ -42,20 +57,18 @@ export class Session {
   readonly queue: ClientRequest[] = [];
   backend: Connection | undefined;
   running: Running | undefined;
-  /** The response to a statement that has been executed, and waits for its commit. */
-  uncommitted: WireMessage[] | undefined;
-  /** A batch that begins with COMMIT, and waits for the time that a commit takes. */
-  commit: Batch | undefined;
-  /** When the commit in progress began. */
-  commitsSince: number | undefined;
+  /** The commit that waits for the time that a commit takes. */
+  commit: { readonly since: number; readonly finish: () => Promise<void> } | undefined;
   timeouts: Timeouts = virtualTimeouts;
   idleSince = 0;
   listens = false;
-  /** Whether the last batch ended with a Flush, so that its implicit transaction is still open. */
+  /** Whether the backend has had no Sync since its last messages, so that their implicit transaction is still open. */
   isInPipeline = false;
   /** After an error in a pipeline, the server ignores messages until a Sync. */
   isSkipping = false;
   #batches = 0;
+  /** What has happened since the backend was last idle. */
+  #transaction = newTransaction();
 
   constructor(socket: string, client: string, number: number) {
     this.socket = socket;
@@ -63,68 +76,100 @@ export class Session {
     this.number = number;
   }
 
-  /** With `readsTimeouts`, the prelude also asks for the session's timeouts. */
-  send(backend: Connection, batch: Batch, now: number, readsTimeouts: boolean): Running {
-    const { messages, executions } = batch;
-    const endsWithFlush = messages.at(-1)?.type === 'H';
-    // A Query destroys the unnamed statement, and a failed transaction accepts none.
-    const bindsUnnamed = messages[0]?.type === 'B' && messages[0].body.split('\0')[1] === '';
-    const hasPrelude = !this.isInPipeline && backend.status !== 'E' && !bindsUnnamed;
-    const commitsLater =
-      hasPrelude &&
-      backend.status === 'I' &&
-      !endsWithFlush &&
-      executions.every(({ statement }) => dataVerbs.test(statement.verb)) &&
-      executions.some(({ statement }) => statement.writes);
-    const prelude = [
-      ...this.#clockSettings(backend, now),
-      ...(readsTimeouts ? timeoutNames.map((name) => `show counterpoint.${name}`) : []),
-      ...(commitsLater ? ['begin'] : []),
-    ];
-    backend.send([
-      ...(hasPrelude ? [queryMessage(prelude.join(';'))] : []),
-      ...messages,
-      ...(endsWithFlush ? flushMarker : []),
-    ]);
-    const closes = countOf(messages, 'C') + 1;
-    const isComplete = (received: readonly WireMessage[]): boolean =>
-      endsWithFlush
-        ? countOf(received, '3') === closes || countOf(received, 'E') > 0
-        : countOf(received, 'Z') === (hasPrelude ? 2 : 1);
-    this.running = { batch, startedAt: now, commitsLater, isComplete, hasPrelude };
-    this.isInPipeline = endsWithFlush;
-    return this.running;
+  /**
+   * Outside a transaction block, the commit is held back. The Sync that would commit is sent later, which also suits
+   * statements that refuse a block. A Query has no Sync: it goes into a block, or else into the extended protocol.
+   */
+  send(backend: Connection, batch: Batch, now: number, readsTimeouts: boolean): void {
+    const statements = batch.executions.map(({ statement }) => statement);
+    const isIdle = backend.status === 'I' && !this.isInPipeline;
+    if (isIdle) this.#transaction = newTransaction();
+    const transaction = this.#transaction;
+    transaction.hasControl ||= statements.some(({ control }) => control !== undefined);
+    transaction.mayWrite ||= statements.some(
+      ({ control, verb }) => !control && !passiveVerbs.test(verb),
+    );
+    transaction.mayCommit ||= statements.some(({ verb }) => verb === 'call' || verb === 'do');
+    const prelude = this.#prelude(backend, now, readsTimeouts);
+    if (statements.some(endsTransaction)) transaction.chainedAt = now;
+
+    const isImplicit = backend.status === 'I' && transaction.mayWrite && !transaction.hasControl;
+    const last = batch.messages.at(-1)?.type;
+    let messages = batch.messages;
+    let ending: WireMessage | undefined;
+    if (isImplicit && last === 'S') [messages, ending] = [messages.slice(0, -1), syncMessage];
+    else if (isImplicit && last === 'Q' && isIdle && messages.length === 1) {
+      const [{ verb = '', rewritten = '' } = {}] = statements;
+      if (batch.isBlock || dataVerbs.test(verb)) {
+        prelude.push('begin');
+        ending = queryMessage('commit');
+      } else [messages, ending] = [executionMessages(rewritten, ''), syncMessage];
+    }
+    this.#begin(backend, { batch, startedAt: now, ending }, prelude, messages);
+  }
+
+  /** Sends what {@link send} has held back. A deferred constraint can make it wait for a lock. */
+  sendEnding(backend: Connection, ending: WireMessage, now: number): void {
+    const batch: Batch = { type: 'batch', messages: [ending], executions: [] };
+    this.#begin(backend, { batch, startedAt: now, ending: undefined }, [], batch.messages);
   }
 
   /** Updates `timeouts` from the prelude's response and from the statements of the batch. */
-  noteTimeouts(received: readonly WireMessage[]): void {
-    const { batch, hasPrelude } = this.running as Running;
-    const prelude = hasPrelude ? received.slice(0, preludeLength(received)) : [];
-    const shown = rowsOf(prelude).map(([value], index) => [timeoutNames[index], value]);
+  async readPrelude(backend: Connection): Promise<void> {
+    const { batch, prelude } = this.running as Running;
+    await backend.waitUntil((received) => countOf(received, '3') >= 2 * prelude);
+    const received = backend.peek();
+    const rows = rowsOf(received.slice(0, this.#preludeLength(received))).flat();
+    if (rows.length % timeoutNames.length === 1) this.#transaction.versions = rows.pop() as string;
+    const shown = rows.map((value, index) => [timeoutNames[index], value]);
     const assigned = batch.executions.map(({ statement }) => statement.sets);
     this.timeouts = Object.assign({}, this.timeouts, Object.fromEntries(shown), ...assigned);
   }
 
   /** Ends the completed batch, and returns the response to it. */
   async finish(backend: Connection): Promise<WireMessage[]> {
-    const { hasPrelude, failure } = this.running as Running;
+    const { batch, ending, failure } = this.running as Running;
+    await this.readPrelude(backend);
     const received = backend.take();
-    this.noteTimeouts(received);
+    let response = received.slice(this.#preludeLength(received));
     this.running = undefined;
-    const response = received.slice(hasPrelude ? preludeLength(received) : 0);
     const error = response.findIndex(({ type }) => type === 'E');
     if (error >= 0 && failure !== undefined) response[error] = failure;
-    if (!this.isInPipeline || backend.isClosed) return response;
-    if (error < 0) return response.slice(0, -1);
+    if (backend.isClosed) return response;
+    // The response to our marker, or the ReadyForQuery within our block.
+    if (this.isInPipeline ? error < 0 : ending !== undefined) response.pop();
+    if (ending !== undefined && batch.messages.at(-1)?.type === 'Q')
+      response = response.filter(({ type }) => !'12n'.includes(type));
+    if (error < 0 || !this.isInPipeline || ending !== undefined) return response;
     // The error is sent before the locks are released. The response to a Sync proves that they are.
-    await backend.exchange(sync);
+    await backend.exchange(syncMessage);
     [this.isInPipeline, this.isSkipping] = [false, true];
     return response;
   }
 
+  /** Whether the open transaction has anything to commit, and the tables that it has changed. */
+  async changes(backend: Connection): Promise<{ hasWritten: boolean; tables: readonly string[] }> {
+    const { mayWrite, mayCommit, versions } = this.#transaction;
+    if (!mayWrite || backend.status === 'E') return { hasWritten: false, tables: [] };
+    const hasId = 'pg_catalog.pg_current_xact_id_if_assigned() is not null';
+    backend.send([
+      ...own(
+        `select ${hasId}, case when ${hasId} or ${mayCommit} then counterpoint.changed_tables(${sqlString(versions)}) end`,
+      ),
+      flushMessage,
+    ]);
+    await backend.waitUntil(
+      (received) => countOf(received, '3') === 2 || countOf(received, 'E') > 0,
+    );
+    const [[hasWritten, tables] = []] = rowsOf(backend.take());
+    if (hasWritten === undefined)
+      throw new Error('invariant broken: a transaction tells its changes');
+    return { hasWritten: hasWritten === 't', tables: JSON.parse(tables ?? '[]') as string[] };
+  }
+
   /** An empty Sync makes an idle backend deliver its notifications. */
   async notifications(backend: Connection): Promise<WireMessage[]> {
-    return (await backend.exchange(sync)).filter(({ type }) => type === 'A');
+    return (await backend.exchange(syncMessage)).filter(({ type }) => type === 'A');
   }
 
   /** What remains of a batch after an error in the pipeline before it. */
@@ -132,22 +177,75 @@ export class Session {
     if (!this.isSkipping) return batch;
     if (batch.messages.at(-1)?.type !== 'S') return undefined;
     this.isSkipping = false;
-    return { type: 'batch', messages: [sync], executions: [] };
+    return { type: 'batch', messages: [syncMessage], executions: [] };
   }
 
-  /** SET takes no snapshot, so it may precede SET TRANSACTION. */
-  #clockSettings(backend: Connection, now: number): string[] {
+  #begin(
+    backend: Connection,
+    running: Pick<Running, 'batch' | 'startedAt' | 'ending'>,
+    prelude: readonly string[],
+    messages: readonly WireMessage[],
+  ): void {
+    const isOpen = !/[QS]/.test(messages.at(-1)?.type ?? '');
+    // A Flush gets no response. Closing a portal that does not exist gets one, and changes nothing.
+    const sent = [
+      ...prelude.flatMap(own),
+      ...(prelude.length > 0 ? [flushMessage] : []),
+      ...messages,
+      ...(isOpen ? [closePortal, flushMessage] : []),
+    ];
+    const closes = countOf(sent, 'C');
+    const isComplete = (received: readonly WireMessage[]): boolean =>
+      isOpen
+        ? countOf(received, '3') === closes || countOf(received, 'E') > 0
+        : countOf(received, 'Z') > 0;
+    backend.send(sent);
+    this.running = { ...running, isComplete, prelude: prelude.length };
+    this.isInPipeline = isOpen;
+  }
+
+  /** Within a block it takes no snapshot, so it may precede SET TRANSACTION. A failed block accepts no statement. */
+  #prelude(backend: Connection, now: number, readsTimeouts: boolean): string[] {
     const time = `'${timestampAt(now)}'`;
-    const statement = `set counterpoint.statement_time = ${time}`;
-    if (backend.status !== 'I') return [statement];
-    const seed = new Alea(`${this.number} ${++this.#batches} ${now}`).next().toFixed(12);
-    const pid = `set counterpoint.pid = ${this.number}`;
-    return [statement, `set counterpoint.transaction_time = ${time}`, pid, `set seed = ${seed}`];
+    const isOutside = backend.status === 'I';
+    const seed =
+      isOutside && new Alea(`${this.number} ${++this.#batches} ${now}`).next().toFixed(12);
+    if (this.isInPipeline || backend.status === 'E') return [];
+    if (isOutside) {
+      const timeouts = timeoutNames.map((name) => `current_setting('counterpoint.${name}')`);
+      const enter = `select ${timeouts}, counterpoint.enter(${time}, '${this.number}', ${seed})`;
+      return ['begin isolation level read committed', enter, 'commit'];
+    }
+    const { chainedAt } = this.#transaction;
+    return [
+      `set counterpoint.statement_time = ${time}`,
+      ...(chainedAt === undefined
+        ? []
+        : [`set counterpoint.transaction_time = '${timestampAt(chainedAt)}'`]),
+      ...(readsTimeouts ? timeoutNames.map((name) => `show counterpoint.${name}`) : []),
+    ];
+  }
+
+  /** Each statement of the prelude ends with two CloseComplete messages. */
+  #preludeLength(received: readonly WireMessage[]): number {
+    let closes = 2 * (this.running as Running).prelude;
+    return closes === 0 ? 0 : received.findIndex(({ type }) => type === '3' && --closes === 0) + 1;
   }
 }
 
-const countOf = (messages: readonly WireMessage[], type: string): number =>
-  messages.filter((message) => message.type === type).length;
+/** Whether the statements are of the kinds whose commit takes time even if they change no row. */
+export const isDataChange = ({ executions }: Batch): boolean =>
+  executions.every(({ statement }) => dataVerbs.test(statement.verb)) &&
+  executions.some(({ statement }) => statement.writes);
 
-const preludeLength = (received: readonly WireMessage[]): number =>
-  received.findIndex(({ type }) => type === 'Z') + 1;
+const newTransaction = () => ({
+  /** Whether the client has begun or ended a block itself. */
+  hasControl: false,
+  mayWrite: false,
+  /** Whether a procedure may have committed by itself. */
+  mayCommit: false,
+  /** The counts of changed rows at the start. */
+  versions: '{}',
+  /** When a transaction ended and the next began at once, as with COMMIT AND CHAIN. */
+  chainedAt: undefined as number | undefined,
+});

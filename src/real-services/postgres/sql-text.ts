@@ -1,102 +1,41 @@
-/** Splits SQL into statements, and rewrites what would read the real clock or arm a real timer. */
+/** Splits SQL into statements, and rewrites what would read the real clock, arm a real timer or name another database. */
+import {
+  nextStatement,
+  significantWords,
+  sqlString,
+  type Token,
+  tokenize,
+  unquote,
+} from './sql-tokens.ts';
+import { isTimeout, shownTimeout, type Timeouts, virtualTimeouts } from './timeouts.ts';
 
-interface Token {
-  readonly kind: 'space' | 'word' | 'quoted' | 'string' | 'body' | 'symbol';
-  readonly text: string;
-}
-
-/** The timeouts that run in virtual time. The server keeps them under the prefix `counterpoint.`, where they do nothing. */
-export const virtualTimeouts = {
-  lock_timeout: '0',
-  statement_timeout: '0',
-  deadlock_timeout: '1s',
-  idle_in_transaction_session_timeout: '0',
-} as const;
-
-export type Timeouts = Readonly<Record<keyof typeof virtualTimeouts, string>>;
+/** The one database of a node, for which every name stands. */
+export const databaseName = 'app';
 
 export interface Statement {
   /** The text as written, without leading comments and the semicolon. */
   readonly text: string;
   readonly rewritten: string;
-  readonly line: number;
   /** The first keyword, in lower case. */
   readonly verb: string;
+  /** What it does to a transaction block. `other` begins one, or concerns a savepoint. */
+  readonly control: 'commit' | 'rollback' | 'other' | undefined;
   /** Whether it has a keyword that changes rows. A function that it calls can write too. */
   readonly writes: boolean;
-  readonly mentionsTimeout: boolean;
   /** The timeout that a `SET` assigns. */
   readonly sets: Partial<Timeouts>;
   /** A facility that cannot be simulated, if it uses one. */
   readonly unsupported: string | undefined;
 }
 
-const tokenPatterns: readonly (readonly [Token['kind'], RegExp])[] = [
-  ['space', /\s+|--[^\n]*/y],
-  ['string', /[eE]'(?:[^'\\]+|\\.|'')*'?|'[^']*(?:''[^']*)*'?/sy],
-  ['word', /[A-Za-z_\u0080-\uffff][\w$\u0080-\uffff]*/y],
-  ['quoted', /"[^"]*(?:""[^"]*)*"?/y],
-  ['body', /(\$(?:[A-Za-z_]\w*)?\$).*?(?:\1|$)/sy],
-  ['symbol', /::|\d[\d.]*|./sy],
-];
-
-/** The tokens of PostgreSQL's lexical structure. Their texts add up to the input, even if it is invalid. */
-function tokenize(sql: string): Token[] {
-  const tokens: Token[] = [];
-  for (let start = 0; start < sql.length; ) {
-    const token = tokenAt(sql, start);
-    tokens.push(token);
-    start += token.text.length;
-  }
-  return tokens;
-}
-
-function tokenAt(sql: string, start: number): Token {
-  if (sql.startsWith('/*', start)) {
-    const delimiters = /\/\*|\*\/|$/g;
-    delimiters.lastIndex = start + 2;
-    for (let depth = 1; depth > 0; ) {
-      const found = delimiters.exec(sql)?.[0];
-      depth = found === '/*' ? depth + 1 : found === '*/' ? depth - 1 : 0;
-    }
-    return { kind: 'space', text: sql.slice(start, delimiters.lastIndex) };
-  }
-  for (const [kind, pattern] of tokenPatterns) {
-    pattern.lastIndex = start;
-    const text = pattern.exec(sql)?.[0];
-    if (text !== undefined) return { kind, text };
-  }
-  throw new Error('invariant broken: every character is a symbol');
-}
-
 export function splitStatements(sql: string): Statement[] {
   const statements: Statement[] = [];
-  let tokens: Token[] = [];
-  let line = 1;
-  let firstLine = 1;
-  let previous = '';
-  // A semicolon does not end a statement within parentheses or within BEGIN ATOMIC ... END.
-  let parentheses = 0;
-  let blocks = 0;
-  for (const token of [...tokenize(sql), undefined]) {
-    const word = token?.text.toLowerCase();
-    if (token === undefined || (word === ';' && parentheses <= 0 && blocks === 0)) {
-      if (tokens.length > 0) statements.push(statementOf(tokens, firstLine));
-      tokens = [];
-      continue;
-    }
-    if (tokens.length === 0) firstLine = line;
-    if (tokens.length > 0 || token.kind !== 'space') tokens.push(token);
-    line += token.text.split('\n').length - 1;
-    if (word === '(' || word === ')') parentheses += word === '(' ? 1 : -1;
-    if ((word === 'atomic' && previous === 'begin') || (word === 'case' && blocks > 0)) blocks++;
-    if (word === 'end' && blocks > 0) blocks--;
-    if (token.kind !== 'space') previous = word ?? '';
-  }
+  for (let next = nextStatement(sql, 0); next !== undefined; next = nextStatement(sql, next.end))
+    statements.push(statementOf(next.tokens));
   return statements;
 }
 
-/** Keywords, which no function can replace. `database.ts` defines a function of the same name for each. */
+/** Keywords, which no function can replace. `catalog.ts` defines a function of the same name for each. */
 export const clockKeywords = {
   current_timestamp: 'timestamptz',
   localtimestamp: 'timestamp',
@@ -105,93 +44,110 @@ export const clockKeywords = {
   current_date: 'date',
 } as const;
 
-const isTimeout = (name: string): name is keyof Timeouts => Object.hasOwn(virtualTimeouts, name);
-const unquote = (text: string): string => text.replace(/^['"]|['"]$/g, '');
-const relativeDates = ["'now'", "'today'", "'tomorrow'", "'yesterday'"];
 const unsupportedNames = /^(pg_sleep(_for|_until)?|idle_session_timeout|transaction_timeout)$/;
 
-function statementOf(tokens: readonly Token[], line: number): Statement {
+/** Whether a text may define a setting of the application's own, such as `app.tenant`. */
+export const mayDefineSetting = (sql: string): boolean =>
+  /\bset_config\s*\((?!\s*'\w+'\s*,)|\b(re)?set\s+(local\s+|session\s+)?"?[\w$]+"?\.["\w%]/i.test(
+    sql,
+  );
+
+export function statementOf(tokens: readonly Token[]): Statement {
   const words = significantWords(tokens);
   const [verb = ''] = words;
-  const isCode =
-    verb === 'do' || (verb === 'create' && /^(or|function|procedure)$/.test(words[1] ?? ''));
+  const isCode = /^(do|create (or replace )?(function|procedure))\b/.test(
+    words.slice(0, 4).join(' '),
+  );
   const text = tokens.map((token) => token.text).join('');
-  const rewritten = rewrite(tokens, isCode);
   const [name = '', , value = ''] = words.slice(/^(local|session)$/.test(words[1] ?? '') ? 2 : 1);
-  const used = significantWords(tokens.flatMap((token) => (isCode ? bodyOf(token) : [token])));
+  const used = significantWords(
+    tokens.flatMap((token) =>
+      isCode && token.kind === 'body' ? tokenize(contentOf(token)?.code ?? '') : [token],
+    ),
+  );
+  const timeout =
+    verb === 'set' &&
+    isTimeout(name) &&
+    (value === 'default' ? virtualTimeouts[name] : shownTimeout(unquote(value)));
   return {
     text: text.trimEnd(),
-    rewritten,
-    line,
+    rewritten: rewrite(tokens, isCode),
     verb,
+    control: controlOf(words),
     writes: words.some((word) => /^(insert|update|delete|merge)$/.test(word)),
-    mentionsTimeout: used.some((word) => isTimeout(unquote(word))),
-    sets:
-      verb === 'set' && isTimeout(name)
-        ? { [name]: value === 'default' ? virtualTimeouts[name] : unquote(value) }
-        : {},
+    sets: timeout ? { [name]: timeout } : {},
     unsupported:
       verb === 'copy' || (verb === 'prepare' && words[1] === 'transaction')
         ? verb === 'copy'
           ? 'COPY'
           : 'PREPARE TRANSACTION'
-        : used.find((word, index) => unsupportedNames.test(word) && used[index + 2] !== '0'),
+        : used.find(
+            (word, index) => unsupportedNames.test(word) && unquote(used[index + 2] ?? '') !== '0',
+          ),
   };
 }
 
-const significantWords = (tokens: readonly Token[]): string[] =>
-  tokens.filter(({ kind }) => kind !== 'space').map(({ text }) => text.toLowerCase());
-
-/** The tokens within a dollar-quoted body, between its two tags. */
-function bodyOf(token: Token): Token[] {
-  if (token.kind !== 'body') return [token];
-  const tag = token.text.slice(0, token.text.indexOf('$', 1) + 1);
-  const [inner = '', after] = token.text.slice(tag.length).split(tag);
-  const delimiter = { kind: 'symbol', text: tag } as const;
-  return [delimiter, ...tokenize(inner), ...(after === undefined ? [] : [delimiter])];
+function controlOf([verb = '', ...rest]: readonly string[]): Statement['control'] {
+  if (!/^(begin|start|commit|end|rollback|abort|savepoint|release)$/.test(verb)) return undefined;
+  if (rest.includes('to') || rest[0] === 'prepared') return 'other';
+  if (verb === 'commit' || verb === 'end') return 'commit';
+  return verb === 'rollback' || verb === 'abort' ? 'rollback' : 'other';
 }
 
-/** With `isCode`, dollar-quoted strings are the bodies of functions. */
-function rewrite(outer: readonly Token[], isCode: boolean): string {
-  const tokens = isCode ? outer.flatMap(bodyOf) : outer;
+/** The text within a complete string, and how to quote another in its place. */
+function contentOf({ kind, text }: Token) {
+  if (kind === 'string' && /^'.*'$/s.test(text))
+    return { code: text.slice(1, -1).replaceAll("''", "'"), quote: sqlString };
+  const tag = text.slice(0, text.indexOf('$', 1) + 1);
+  if (kind !== 'body' || !text.slice(tag.length).endsWith(tag)) return undefined;
+  return { code: text.slice(tag.length, -tag.length), quote: (code: string) => tag + code + tag };
+}
+
+/** With `isCode`, the strings that are bodies of functions or arguments of EXECUTE are rewritten too. */
+function rewrite(tokens: readonly Token[], isCode: boolean): string {
   const words = significantWords(tokens);
+  const parts: string[] = [];
   let index = -1;
-  const rewriteToken = ({ kind, text }: Token): string => {
-    if (kind === 'space') return text;
+  let isInUpdate = false;
+  let nextValue: { readonly index: number; readonly text: string } | undefined;
+  const follows = (...expected: string[]): boolean =>
+    expected.every((word, position) => words[index - expected.length + position] === word);
+
+  const rewriteToken = (token: Token): string | undefined => {
     const word = words[++index] ?? '';
     const [before = '', after = ''] = [words[index - 1], words[index + 1]];
+    if (word === 'update' || word === ';') isInUpdate = word === 'update';
+    if (index === nextValue?.index) return nextValue.text;
+    const isBody = /^(as|do|execute)$/.test(before) || follows('do', 'language', before);
+    const content = isCode && (isBody || follows('execute', 'format', '(')) && contentOf(token);
+    if (content) return content.quote(rewrite(tokenize(content.code), true));
     if (Object.hasOwn(clockKeywords, word) && before !== '.' && before !== 'as')
       return `pg_catalog."${word}"${after === '(' ? '' : '()'}`;
-    if (isTimeout(word) && /^(set|local|session|show|reset)$/.test(before) && words[0] !== 'update')
-      return `counterpoint.${word}`;
-    const isSettingName =
-      before === '(' && /^(set_config|current_setting)$/.test(words[index - 2] ?? '');
-    if (isSettingName && isTimeout(unquote(word))) return `'counterpoint.${unquote(word)}'`;
-    if (
-      relativeDates.includes(word) &&
-      after === '::' &&
-      /^(time|date)/.test(words[index + 2] ?? '')
-    )
-      return `counterpoint.relative_time(${word})`;
-    return text;
+    const name = unquote(word);
+    if (before === 'database' && /^(word|quoted)$/.test(token.kind) && namesDatabase(words, index))
+      return databaseName;
+    if (!isTimeout(name)) return undefined;
+    if (follows('current_setting', '(')) return `'counterpoint.${name}'`;
+    if (token.kind === 'string' || isInUpdate || !/^(set|local|session|show|reset)$/.test(before))
+      return undefined;
+    const value = /^(=|to)$/.test(after) ? (words[index + 2] ?? '') : '';
+    if (/^([-\d]|'[^%]*'$)/.test(value)) {
+      const shown = shownTimeout(unquote(value));
+      // The server rejects an invalid value itself.
+      if (shown === undefined) return undefined;
+      nextValue = { index: index + 2, text: `'${shown}'` };
+    }
+    return `counterpoint.${name}`;
   };
-  return tokens.map(rewriteToken).join('');
+  for (const token of tokens)
+    parts.push(token.kind === 'space' ? token.text : (rewriteToken(token) ?? token.text));
+  return parts.join('');
 }
 
-const msPerUnit: Readonly<Record<string, number>> = {
-  us: 0.001,
-  '': 1,
-  ms: 1,
-  s: 1000,
-  min: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-};
-
-/** The value of a timeout setting in ms, or infinity if it is off. */
-export function timeoutMs(setting: string): number {
-  const [, amount, unit = ''] = /^\s*([\d.]+)\s*([a-z]*)\s*$/.exec(setting) ?? [];
-  return Number(amount) * (msPerUnit[unit] ?? Number.NaN) || Infinity;
+/** Whether the word after DATABASE is its name. DATABASE is not reserved, so it can also name a column or a table. */
+function namesDatabase(words: readonly string[], index: number): boolean {
+  const [before, after = ''] = [words[index - 2], words[index + 1]];
+  if (before === 'alter') return /^(set|reset|owner|with|connection)$/.test(after);
+  if (before === 'in') return /^(set|reset)$/.test(after);
+  return before === 'on' && /^(to|from|is)$/.test(after) && words[index] !== 'is';
 }
-
-export const sqlString = (text: string): string => `'${text.replaceAll("'", "''")}'`;

@@ -19,6 +19,20 @@ export const queryMessage = (sql: string): WireMessage => ({
   body: `${toBytes(sql)}\0`,
 });
 
+export const syncMessage: WireMessage = { type: 'S', body: '' };
+export const flushMessage: WireMessage = { type: 'H', body: '' };
+
+/** Parse, Bind, Describe and Execute for a statement without parameters. The statement and its portal get the name. */
+export const executionMessages = (sql: string, name: string): WireMessage[] => [
+  { type: 'P', body: `${name}\0${toBytes(sql)}\0\0\0` },
+  { type: 'B', body: `${name}\0${name}\0${'\0'.repeat(6)}` },
+  { type: 'D', body: `P${name}\0` },
+  { type: 'E', body: `${name}\0${int32(0)}` },
+];
+
+export const countOf = (messages: readonly WireMessage[], type: string): number =>
+  messages.filter((message) => message.type === type).length;
+
 export const errorMessage = (code: string, text: string, severity = 'ERROR'): WireMessage => ({
   type: 'E',
   body: `S${severity}\0V${severity}\0C${code}\0M${toBytes(text)}\0\0`,

@@ -10,8 +10,7 @@ export interface DatabaseDefinition {
   readonly schema: readonly SchemaSource[];
 }
 
-void serve(async ({ schema }: DatabaseDefinition) => {
-  const files = schema.flatMap(readSchema);
-  const usesTimeouts = files.some(({ sql }) => /_timeout\b/i.test(sql));
-  return new Lockstep(await Database.create(files), usesTimeouts);
-});
+void serve(
+  async ({ schema }: DatabaseDefinition) =>
+    new Lockstep(await Database.create(schema.map(readSchema))),
+);

@@ -1,0 +1,143 @@
+/**
+ * Takes a batch through its lock waits and commits to its response. A commit takes time, in which its rows are
+ * invisible and its locks are held. So commits overtake each other.
+ */
+import type { Connection } from './connection.ts';
+import type { Database } from './database.ts';
+import { type Batch, endsTransaction } from './frontend.ts';
+import type { LockWaits } from './lock-waits.ts';
+import { summarise } from './responses.ts';
+import { isDataChange, type Running, type Session } from './session.ts';
+import type { StepOutput } from './step-output.ts';
+import { countOf, syncMessage, type WireMessage } from './wire.ts';
+
+export interface BatchHost {
+  output(): StepOutput;
+  /** A transaction of the session has ended, and `respond` sends what its client must hear first. */
+  afterTransaction(respond: () => Promise<void>): Promise<void>;
+  respond(session: Session, response: readonly WireMessage[]): Promise<void>;
+}
+
+type Continuation = (response: WireMessage[], ending?: WireMessage) => Promise<void>;
+
+/** The parts of a batch that remain, and the responses to the earlier ones. */
+interface Progress {
+  readonly parts: readonly Batch[];
+  readonly earlier: readonly WireMessage[];
+}
+
+export class BatchRunner {
+  readonly #database: Database;
+  readonly #waits: LockWaits;
+  readonly #host: BatchHost;
+  /** What happens when a session's backend completes what it was sent. */
+  readonly #continuations = new WeakMap<Session, Continuation>();
+
+  constructor(database: Database, waits: LockWaits, host: BatchHost) {
+    this.#database = database;
+    this.#waits = waits;
+    this.#host = host;
+  }
+
+  async execute(session: Session, batch: Batch): Promise<void> {
+    const { parts } = batch;
+    const isSplit = parts !== undefined && !(batch.isBlock && (await this.#hasSyntaxError(batch)));
+    await this.#executeNext(session, { parts: isSplit ? parts : [batch], earlier: [] });
+  }
+
+  /** Lets the backend run, after something was sent to it or its wait has ended. */
+  async follow(session: Session): Promise<void> {
+    const backend = session.backend as Connection;
+    const { batch, ending } = session.running as Running;
+    const output = this.#host.output();
+    if (!(await this.#waits.follow(session, output.now))) {
+      await session.readPrelude(backend);
+      return output.markStatement(session, batch, { result: 'waits for a lock', isWaiting: true });
+    }
+    const response = await session.finish(backend);
+    output.markStatement(session, batch, summarise(response));
+    session.listens ||= response.some(({ type, body }) => type === 'C' && body === 'LISTEN\0');
+    await this.#continuations.get(session)?.(response, ending);
+  }
+
+  async #executeNext(session: Session, { parts, earlier }: Progress): Promise<void> {
+    const [batch, ...rest] = parts as [Batch, ...Batch[]];
+    const backend = session.backend as Connection;
+    const proceed: Continuation = (response) =>
+      this.#proceed(session, batch, response, { parts: rest, earlier });
+    const send = (next: Continuation): Promise<void> => {
+      session.send(backend, batch, this.#host.output().now, this.#database.usesTimeouts);
+      this.#continuations.set(session, next);
+      return this.follow(session);
+    };
+    const isOpen = backend.status === 'T' || session.isInPipeline;
+    if (isOpen && batch.executions[0]?.statement.control === 'commit') {
+      const { hasWritten, tables } = await session.changes(backend);
+      const isLate = hasWritten || (backend.status === 'T' && earlier.length === 0);
+      return this.#commit(session, isLate, () =>
+        send((response) => proceed(this.#noteWrites(response, tables))),
+      );
+    }
+    const isAlwaysLate = !session.isInPipeline && isDataChange(batch);
+    return send(async (response, ending) => {
+      if (ending === undefined || backend.isClosed) return proceed(response);
+      const hasFailed = countOf(response, 'E') > 0;
+      const changes = hasFailed ? undefined : await session.changes(backend);
+      const isLate = changes !== undefined && (changes.hasWritten || isAlwaysLate);
+      return this.#commit(session, isLate, () => {
+        session.sendEnding(backend, ending, this.#host.output().now);
+        this.#continuations.set(session, (received) => {
+          const { isError, result } = summarise(this.#noteWrites(received, changes?.tables ?? []));
+          const fields = { statement: 'commit', result: isError ? result : 'COMMIT', isError };
+          if (isLate || isError)
+            this.#host.output().markSql(session, { ...fields, isImplicit: true });
+          // A Query commits before it confirms its last statement.
+          if (isError && batch.messages.at(-1)?.type === 'Q') response.pop();
+          return proceed([...response, ...received.filter(({ type }) => type !== 'C')]);
+        });
+        return this.follow(session);
+      });
+    });
+  }
+
+  async #commit(session: Session, isLate: boolean, finish: () => Promise<void>): Promise<void> {
+    if (!isLate) return finish();
+    const output = this.#host.output();
+    session.commit = { since: output.now, finish };
+    output.actions.push({ type: 'work', socket: session.socket });
+  }
+
+  #noteWrites(response: WireMessage[], tables: readonly string[]): WireMessage[] {
+    if (countOf(response, 'E') === 0)
+      for (const table of tables) this.#host.output().writes.add(table);
+    return response;
+  }
+
+  /** Responds, or goes on to the next part. An error skips the others, up to a Sync. */
+  async #proceed(
+    session: Session,
+    done: Batch,
+    received: WireMessage[],
+    rest: Progress,
+  ): Promise<void> {
+    const backend = session.backend as Connection;
+    const response = [...rest.earlier, ...received];
+    const isLast = rest.parts.length === 0 || countOf(received, 'E') > 0 || backend.isClosed;
+    if (isLast && session.isSkipping) session.queue.unshift(...rest.parts.slice(-1));
+    const respond = async () => (isLast ? this.#host.respond(session, response) : undefined);
+    const hasEnded =
+      (backend.status === 'I' && !session.isInPipeline) ||
+      done.executions.some(({ statement }) => endsTransaction(statement));
+    await (hasEnded ? this.#host.afterTransaction(respond) : respond());
+    const earlier = response.filter(({ type }) => type !== 'Z');
+    if (!isLast) await this.#executeNext(session, { parts: rest.parts, earlier });
+  }
+
+  /** A syntax error anywhere in a Query prevents all of it. Parse finds one before it objects to several statements. */
+  async #hasSyntaxError({ messages }: Batch): Promise<boolean> {
+    const { control } = this.#database;
+    control.send([{ type: 'P', body: `\0${messages[0]?.body}\0\0` }]);
+    const response = await control.exchange(syncMessage);
+    return !response.some(({ body }) => body.includes('\0Rexec_parse_message\0'));
+  }
+}

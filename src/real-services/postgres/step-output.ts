@@ -1,0 +1,32 @@
+/** Collects what a step of a PostgreSQL node sends and reports. */
+import type { Action } from '../node/protocol.ts';
+import type { Batch } from './frontend.ts';
+import type { Session } from './session.ts';
+
+export class StepOutput {
+  readonly now: number;
+  readonly actions: Action[] = [];
+  readonly writes = new Set<string>();
+  reads: Readonly<Record<string, readonly string[]>> = {};
+
+  constructor(now: number) {
+    this.now = now;
+  }
+
+  write({ socket }: Session, data: string, label: string): void {
+    this.actions.push({ type: 'write', socket, data, label });
+  }
+
+  markStatement(session: Session, { executions }: Batch, outcome: object): void {
+    if (executions.length === 0) return;
+    const statement = executions.map((execution) => execution.statement.text).join('; ');
+    const parameters = executions.flatMap((execution) => execution.parameters);
+    this.markSql(session, { statement, parameters, ...outcome });
+  }
+
+  markSql({ client, number, commit }: Session, fields: object): void {
+    const commitMs = Math.round(this.now - (commit?.since ?? this.now));
+    const data = { client, session: number, ...fields, commitMs };
+    this.actions.push({ type: 'mark', name: 'sql', data });
+  }
+}
