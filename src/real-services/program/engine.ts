@@ -8,7 +8,10 @@ import type {
   NodeEvent,
   Output,
 } from '../node/protocol.ts';
+import { installAddons } from './addons.ts';
 import { installClocks, installRandomNumbers } from './clocks.ts';
+import { eraseDisk } from './disk/disk.ts';
+import { installDns } from './dns.ts';
 import { rejectFacilities, watchSuspects } from './facilities.ts';
 import { installFiles } from './files.ts';
 import { startGateway } from './gateway.ts';
@@ -16,10 +19,12 @@ import { installHttp, renewAgent } from './http.ts';
 import { current, Incarnation, type ProgramSettings, setCurrent } from './incarnation.ts';
 import type { Exports } from './modules/es-modules.ts';
 import type { Loader } from './modules/loader.ts';
-import { Exit, framesOf, log, ProcessState } from './process-state.ts';
+import { Exit, framesOf, ProcessState } from './process-state.ts';
 import { permanentProperties } from './snapshots.ts';
 import { discardSockets, installSockets } from './sockets.ts';
+import { installThreadPool } from './thread-pool.ts';
 import { installTimers } from './timers.ts';
+import { installTls } from './tls.ts';
 
 const isRejection = (action: Action): boolean =>
   action.type === 'mark' && action.name === 'unsupported';
@@ -47,7 +52,11 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     installClocks();
     installRandomNumbers();
     installSockets();
-    installFiles(log);
+    installTls();
+    installDns();
+    installFiles();
+    installThreadPool();
+    installAddons();
     rejectFacilities();
     watchSuspects();
     process.setUncaughtExceptionCaptureCallback((error) => this.#onUncaught(error));
@@ -56,7 +65,9 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     );
   }
 
-  reset(): void {}
+  reset(): void {
+    eraseDisk();
+  }
 
   suspects(): readonly string[] {
     return [...current().suspects, ...permanentProperties()];

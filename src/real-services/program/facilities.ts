@@ -9,11 +9,7 @@ import http2 from 'node:http2';
 import os from 'node:os';
 import v8 from 'node:v8';
 import workerThreads from 'node:worker_threads';
-import { installAddons } from './addons.ts';
-import { installDns } from './dns.ts';
 import { current, replace, unsupported } from './incarnation.ts';
-import { installThreadPool } from './thread-pool.ts';
-import { installTls } from './tls.ts';
 
 type AnyFunction = (...args: unknown[]) => unknown;
 
@@ -51,10 +47,6 @@ function watch(owner: object, names: RegExp, prefix: string): void {
 }
 
 export function rejectFacilities(): void {
-  installTls();
-  installDns();
-  installThreadPool();
-  installAddons();
   reject(http2, /^(connect|create.*Server)$/, () => 'HTTP/2');
   reject(dgram.Socket.prototype, /^(bind|connect|send)$/, () => 'UDP');
   reject(childProcess, /^(spawn|exec|fork)/, () => 'a child process');

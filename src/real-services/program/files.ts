@@ -29,7 +29,7 @@ function asynchronous(name: string): AnyFunction {
   };
 }
 
-export function installFiles(_log?: unknown): void {
+export function installFiles(): void {
   const simulated = { ...descriptorFunctions, ...pathFunctions };
   const rejection = (facility: string) => (): never => {
     throw unsupported(facility);

@@ -1,6 +1,5 @@
 /** The worker thread of a program, a client or the gateway of a modelled service. */
 import { serve } from '../node/thread.ts';
-import { eraseDisk } from './disk/disk.ts';
 import { ProgramEngine } from './engine.ts';
 import { Loader } from './modules/loader.ts';
 
@@ -9,8 +8,6 @@ export interface ProgramDefinition {
   readonly node: string;
   readonly entry?: string;
 }
-
-ProgramEngine.prototype.reset = eraseDisk;
 
 void serve(
   async ({ entry }: ProgramDefinition) =>
