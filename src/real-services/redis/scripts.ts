@@ -11,6 +11,9 @@ export interface Script {
   readonly shimmedDigest: string;
 }
 
+export const digestOf = (text: string): string =>
+  createHash('sha1').update(text, 'latin1').digest('hex');
+
 export class Scripts {
   readonly #control: Connection;
   readonly #compiled = new Map<string, Script>();
@@ -22,7 +25,7 @@ export class Scripts {
 
   /** Returns the server's error if the text does not compile. */
   async compile(text: string): Promise<Script | Reply> {
-    const digest = createHash('sha1').update(text, 'latin1').digest('hex');
+    const digest = digestOf(text);
     const known = this.#compiled.get(digest);
     if (known !== undefined) return known;
     const replies = await this.#control.exchange(
