@@ -164,7 +164,15 @@ export function simulate(
     end: traceLevel === 'off' ? mappedView(new MutableCopies())(end) : end,
   };
   if (system.execution === undefined) return result;
-  return audited(result, system.execution, viewOf(instance, simulation.state), pastHorizon);
+  // A `heal` ends the faults of the scenario too.
+  const { listener: _, ...plain } = options;
+  const withoutFaults = () =>
+    simulate(system, { ...plain, faults: [{ fault: 'heal' }], trace: false }, false);
+  return audited(result, system.execution, {
+    end: viewOf(instance, simulation.state),
+    pastHorizon,
+    ...(continues && { withoutFaults }),
+  });
 }
 
 const isViolated = ({ verdict }: PropertyVerdict): boolean => verdict === 'violated';

@@ -4,15 +4,26 @@ import type { View } from '../../model/system/view.ts';
 import type { PendingAtHorizon } from '../horizon.ts';
 import type { Run } from '../options.ts';
 
-/** `end` is the last state of the run's continuation, if it had one. */
+interface Circumstances {
+  /** The last state of the run, or of its continuation. */
+  readonly end: View;
+  readonly pastHorizon: PendingAtHorizon | undefined;
+  /** Executes the same run without its faults. */
+  readonly withoutFaults?: () => Run;
+}
+
 export function audited(
   run: Run,
-  { audit, settleWithinMs }: OpaqueExecution,
-  end: View,
-  pastHorizon: PendingAtHorizon | undefined,
+  { audit, settleWithinMs, vacuityOf }: OpaqueExecution,
+  { end, pastHorizon, withoutFaults }: Circumstances,
 ): Run {
-  const hasFailed = run.verdict === 'violated';
-  const found = audit({ end, hasFailed, hasFaults: run.faults.length > 0 });
+  const [hasFailed, hasFaults] = [run.verdict === 'violated', run.faults.length > 0];
+  let found = audit({ end, hasFailed, hasFaults });
+  // If faults made everything fail, the run has tested how the programs fail.
+  if (found.vacuity !== undefined && hasFaults && run.metrics.operations.invoked > 0) {
+    const activity = withoutFaults?.().audit?.activity;
+    if (activity !== undefined) found = { ...found, vacuity: vacuityOf(activity) };
+  }
   const undecided =
     pastHorizon !== undefined && !hasFailed
       ? `the run ended at ${run.virtualMs} ms, before ${pastHorizon.what}; raise the horizon`
