@@ -21,7 +21,7 @@ export const isTimed = (strategy: StrategyName): boolean =>
 /** A failing run as plain data, before it is shrunk. */
 export type Failure = {
   readonly broken: readonly string[];
-} /** `isByStart`: its faults hit the first start of real services. */ & (
+} /** `isByStart`: its faults hit the start of a real program. */ & (
   | { readonly generated: GeneratedRun; readonly isByStart?: true }
   | { readonly walk: GeneratedWalk }
 );

@@ -100,7 +100,7 @@ export function passesInStart({ start }: Survey, fault: Fault): number {
   ).length;
 }
 
-/** Whether the run has failed before its programs listened, or all of its faults began before that. */
+/** Whether the run has failed before a program listened, also after a restart, or all of its faults began in the first start. */
 export function failsByStart(
   survey: Survey,
   faults: readonly Fault[],
@@ -110,8 +110,10 @@ export function failsByStart(
     'point' in fault && fault.point !== undefined
       ? fault.point.nth <= passesInStart(survey, fault)
       : (fault.atMs ?? 0) < survey.startEndsMs;
-  const listening = run?.audit?.activity.listensAtMs ?? survey.activity.listensAtMs;
-  const hasStarted = Object.keys(survey.activity.listensAtMs).every((node) => node in listening);
+  const { listensAtMs, failedStarts } = run?.audit?.activity ?? survey.activity;
+  const hasStarted = Object.keys(survey.activity.listensAtMs).every(
+    (node) => Object.hasOwn(listensAtMs, node) && !failedStarts.includes(node),
+  );
   return (
     faults.length > 0 && survey.startEndsMs > 0 && (!hasStarted || faults.every(beginsInStart))
   );

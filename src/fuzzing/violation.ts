@@ -47,7 +47,7 @@ export interface Violation {
   readonly waits?: readonly Wait[];
   /** The bounds of the system's `scope` that the counterexample exceeds. If there are any, `check` does not cover it. */
   readonly beyondScope: readonly ScopeExcess[];
-  /** For real services: set if its faults hit the first start of the programs. It did not end the search for others. */
+  /** For real services: set if its faults hit the start of a program. It did not end the search for others. */
   readonly duringStart?: true;
   /** The strategy that found the violation. */
   readonly strategy: StrategyName;

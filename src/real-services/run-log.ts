@@ -13,11 +13,12 @@ interface Tally {
   failure?: string;
 }
 
-/** The data of the marks that end an operation, a statement or a command. */
+/** The data of the marks that end an operation, a statement, a command or a program. */
 interface Ending extends ClientOperation {
   readonly output?: unknown;
   readonly error?: string;
   readonly result?: string;
+  readonly isExpected?: boolean;
   readonly isError?: boolean;
   readonly isWaiting?: boolean;
   readonly isImplicit?: boolean;
@@ -44,6 +45,9 @@ export class RunLog {
   readonly #operations = new Map<string, Tally>();
   readonly #outcomes = new Set<string>();
   readonly #statements: Tally = { count: 0 };
+  /** The programs that have listened since they last started. */
+  readonly #started = new Set<string>();
+  readonly #failedStarts = new Set<string>();
   #refusal = '';
   #hasTraffic = false;
 
@@ -66,6 +70,8 @@ export class RunLog {
     if (kind !== 'gateway')
       this.timers.record(name, now, events[0]?.type === 'start', output.timers ?? []);
     if (kind === 'program' || kind === 'gateway') this.#recordExchanges(name, input, output);
+    if (events[0]?.type === 'start') this.#started.delete(name);
+    if (output.ports?.length) this.#started.add(name);
     for (const port of kind === 'program' ? (output.ports ?? []) : [])
       if (!this.ports.has(`${name}:${port}`))
         this.ports.set(`${name}:${port}`, { node: name, atMs: now - this.#startMs });
@@ -110,6 +116,7 @@ export class RunLog {
       statements: this.#statements,
       hasTraffic: this.#hasTraffic,
       unchanged,
+      failedStarts: [...this.#failedStarts],
       listensAtMs: Object.fromEntries(
         [...this.ports.values()].map(({ node, atMs }) => [node, atMs]),
       ),
@@ -137,6 +144,8 @@ export class RunLog {
       if (ending.isError && !this.#expectsErrors) this.#statements.failure ??= ending.result ?? '';
       if (!ending.isError && !ending.isWaiting && !ending.isImplicit) this.#statements.count++;
     }
+    if (name === 'exited' && !this.#started.delete(node) && !ending.isExpected)
+      this.#failedStarts.add(node);
     if (name !== 'returned' && name !== 'failed') return;
     const { type, call, output, error = '' } = ending;
     const index = this.#open.findIndex(

@@ -107,11 +107,14 @@ test.runIf(isFull).each([
 test('a failure is executed again even if its run is not one of the sampled', () => {
   const system = defineRealServices({
     name: 'leak',
-    nodes: { user: client(programFile('buyer'), { operations: [{ type: 'one' }] }) },
+    nodes: {
+      user: client(programFile('buyer'), { operations: [{ type: 'one' }, { type: 'leak' }] }),
+    },
     invariants: { 'always 1': ({ results }) => results.every(({ output }) => output === 1) },
   });
-  for (const seed of [1, 2, 3]) expect(once(system, { seed }).verdict).toBe('holds');
-  const operations = [{ process: 'user', operation: { type: 'leak' } }];
-  const { verdict, reason } = once(system, { operations });
+  const call = (type: string) =>
+    once(system, { operations: [{ process: 'user', operation: { type, call: '1' } }] });
+  for (let count = 0; count < 3; count++) expect(call('one').verdict).toBe('holds');
+  const { verdict, reason } = call('leak');
   expect([verdict, reason]).toEqual(['unknown', expect.stringContaining('nondeterministic')]);
 });

@@ -120,7 +120,7 @@ export function fuzzText(
       [
         ['Bounds', `${pluralize(runs, 'run')} from seed ${seed}`],
         others.length === 0 && early.length > 0
-          ? ['Start', result.reason ?? 'Only faults during the first start violated a property.']
+          ? ['Start', result.reason ?? 'Only faults during start-up violated a property.']
           : [
               'Scope',
               violations.some(({ beyondScope }) => beyondScope.length > 0) &&
@@ -193,7 +193,7 @@ function describeExcess({ beyondScope }: Violation): string {
 }
 
 const nameOf = ({ property, duringStart }: Violation): string =>
-  `${property === 'stuck' ? 'the run is stuck' : property}${duringStart ? ' (by a fault during the first start)' : ''}`;
+  `${property === 'stuck' ? 'the run is stuck' : property}${duringStart ? ' (by a fault during start-up)' : ''}`;
 
 function violationText(
   violation: ShownViolation,

@@ -37,6 +37,8 @@ export interface Activity {
   readonly unchanged: readonly string[];
   /** The time by which each program had opened its ports. */
   readonly listensAtMs: Readonly<Record<string, number>>;
+  /** The programs that exited unexpectedly, and had not listened since they last started. */
+  readonly failedStarts: readonly string[];
 }
 
 export function mergeActivities(first: Activity, second: Activity): Activity {
@@ -59,6 +61,7 @@ export function mergeActivities(first: Activity, second: Activity): Activity {
     hasTraffic: first.hasTraffic || second.hasTraffic,
     unchanged: first.unchanged.filter((name) => second.unchanged.includes(name)),
     listensAtMs: mergeRecords(first.listensAtMs, second.listensAtMs, Math.min),
+    failedStarts: [...new Set([...first.failedStarts, ...second.failedStarts])],
   };
 }
 
