@@ -40,10 +40,15 @@ export function anyFault(
   }
   if (slowNodes !== undefined) {
     const total = faults.reduce((sum, fault) => sum + fault.weight, 0) || 20;
-    // Each kind of stall is half as frequent as the faults above together.
     const stalls = stallArbitraries(slowNodes(instance.parameters), sample(), bounds);
-    for (const arbitrary of kinds.flatMap((kind) => stalls[kind] ?? []))
-      faults.push({ arbitrary, weight: Math.ceil(total / 2) });
+    // Only a slow database shows the races of commits, while a `stall` does much of what a held link does.
+    for (const [kind, share] of [
+      ['hold', 0.4],
+      ['slow', 0.9],
+    ] as const) {
+      const arbitrary = kinds.includes(kind) && stalls[kind];
+      if (arbitrary) faults.push({ arbitrary, weight: Math.ceil(total * share) });
+    }
     for (const kind of Object.keys(processFaultShares) as ProcessFault['fault'][]) {
       const arbitrary =
         kinds.includes(kind) && processFaultArbitrary(kind, instance, sample(), bounds, usesPoints);

@@ -4,6 +4,7 @@ import { UserError } from '../model/data/errors.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { PlannedOperation, Scenario, Workload } from '../model/situation/scenario.ts';
 import { declaredOperations } from '../model/situation/workload.ts';
+import { fuzzProfileOf } from '../model/system/fuzz-profile.ts';
 import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { situationOf } from '../simulator/run-settings.ts';
@@ -61,7 +62,14 @@ export function operations(
   if (loops !== undefined)
     return operationsArbitrary(instance, loops, { gapsUpToMs, operationsAtMost });
   const lists = operationsByProcess(instance, named?.scenario);
-  const gap = fc.integer({ min: 0, max: gapsUpToMs });
+  const anyGap = fc.integer({ min: 0, max: gapsUpToMs });
+  // Few runs would rarely have two operations within a round trip of each other.
+  const gap = fuzzProfileOf(system).hasSlowRuns
+    ? fc.oneof(
+        { arbitrary: anyGap, weight: 2 },
+        fc.integer({ min: 0, max: Math.min(5, gapsUpToMs) }),
+      )
+    : anyGap;
   const perProcess = lists.map((list) =>
     fc
       .tuple(

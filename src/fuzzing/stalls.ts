@@ -35,9 +35,11 @@ export function stallArbitraries(
     fault: fc.constant('slow' as const),
     node: fc.constantFrom(...slowNodes),
     factor: fc.constantFrom(30, 100, 300, 500),
+    // Half of them begin in time for the first commit.
+    atMs: fc.oneof(fc.constant(0), times.atMs),
   });
   return {
     ...(links.size > 0 && { hold: fc.record({ ...hold(), ...times }, recordOptions) }),
-    ...(slowNodes.length > 0 && { slow: fc.record({ ...slow(), ...times }, recordOptions) }),
+    ...(slowNodes.length > 0 && { slow: fc.record({ ...times, ...slow() }, recordOptions) }),
   };
 }

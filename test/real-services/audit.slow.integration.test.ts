@@ -1,7 +1,7 @@
 /** A `holds` of real services is neither vacuous nor blind to the timers and the start of their programs. */
 import { describe, expect, test } from 'vitest';
 import { describeLimits } from '../../src/cli/output/activity-text.ts';
-import { fuzz } from '../../src/fuzzing/index.ts';
+import { fuzz, fuzzing } from '../../src/fuzzing/index.ts';
 import { type AnySystem, type Run, type RunOptions, run } from '../../src/index.ts';
 import { client, defineRealServices } from '../../src/real-services/index.ts';
 import { isFull } from '../sizes.ts';
@@ -90,10 +90,13 @@ describe('the first start', () => {
   });
 
   test.runIf(isFull)('its failures are reported apart, and the search goes on', () => {
-    const options = { kinds: ['kill', 'reset'], seed: 1 } as const;
-    const { violations, runs } = fuzz(checkout(['charge'], { NEEDS_BANK: 1 }), options);
-    expect(violations).toMatchObject([{ property: 'no program exits', duringStart: true }]);
-    expect(runs).toBe(300);
+    const campaign = fuzzing(checkout(['charge'], { NEEDS_BANK: 1 }), { kinds: ['kill', 'reset'] });
+    let step = campaign.next();
+    while (!step.done && step.value.violations === 0) step = campaign.next();
+    expect(step.value).toMatchObject({ violations: 1, of: 300 });
+    expect(campaign.next(true).value.violations).toMatchObject([
+      { property: 'no program exits', duringStart: true },
+    ]);
   });
 });
 
