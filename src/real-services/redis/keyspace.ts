@@ -95,6 +95,14 @@ export class Keyspace {
     await this.changes(now);
   }
 
+  /** The keys among the arguments of a command. The server is asked only where they are not evident. */
+  async keysOf(command: Command): Promise<readonly string[]> {
+    if (command.length === 1) return [];
+    if (/^eval/i.test(command[0] ?? '')) return command.slice(3, 3 + Number(command[2]));
+    const [keys] = await this.control.exchange([['COMMAND', 'GETKEYS', ...command]]);
+    return itemsOf(keys).map(textOf);
+  }
+
   /** What has changed since the last call. */
   async changes(now: number): Promise<Changes> {
     const replies = await this.#tracker.exchange([['INFO', 'persistence']]);

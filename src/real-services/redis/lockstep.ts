@@ -8,7 +8,7 @@ import { nameOf, sessionCommands } from './commands.ts';
 import type { Keyspace } from './keyspace.ts';
 import { describeCommand, describeReply, readable } from './marks.ts';
 import { KeyQueries, type KeyQuery } from './queries.ts';
-import { encode, error, fromUtf8, isError, itemsOf, type Reply, textOf } from './resp.ts';
+import { encode, error, fromUtf8, isError, type Reply, textOf } from './resp.ts';
 import type { Session } from './session.ts';
 import { type Outcome, Sessions } from './sessions.ts';
 
@@ -173,7 +173,7 @@ export class Lockstep implements Engine<RedisSettings> {
     changed: readonly string[],
   ): Promise<void> {
     const isSetUp = sessionCommands.includes(nameOf(command));
-    const [keys] = await this.#keyspace.control.exchange([['COMMAND', 'GETKEYS', ...command]]);
+    const keys = isSetUp ? [] : await this.#keyspace.keysOf(command);
     const description = describeCommand(command, script);
     // A library tries what older servers lack, and a password does not belong in a trace.
     const ending = isSetUp
@@ -185,7 +185,7 @@ export class Lockstep implements Engine<RedisSettings> {
       client: session.client,
       session: session.number,
       ...description,
-      keys: itemsOf(keys).map(textOf).map(readable),
+      keys: keys.map(readable),
       changed: changed.map(readable),
       ...ending,
     } satisfies RedisMark);
