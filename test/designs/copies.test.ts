@@ -22,7 +22,8 @@ const withProperties = (changes: object): AnySystem => ({
   ...design,
   properties: design.properties.map((property) => ({ ...property, ...changes })),
 });
-const resultOf = (system: AnySystem) => verify(system, { maxStates: 300, stages: false }).result;
+const resultOf = (system: AnySystem) =>
+  verify(system, { maxStates: 300, randomWalks: false, stages: false }).result;
 
 test.each<[string, AnySystem]>([
   ['name', { ...design, name: 'other' }],
