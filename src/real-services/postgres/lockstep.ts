@@ -4,12 +4,12 @@
  */
 import type { Engine, Input, NodeEvent, Output, PendingTimer } from '../node/protocol.ts';
 import { BatchRunner } from './batch-runner.ts';
-import { signalCodes } from './catalog.ts';
 import { SqlError } from './connection.ts';
 import type { Database } from './database.ts';
 import type { Batch, ClientRequest, Login } from './frontend.ts';
 import { LockWaits } from './lock-waits.ts';
 import { type ConditionQuery, Queries } from './queries.ts';
+import { signalCodes } from './replacements.ts';
 import { normalise } from './responses.ts';
 import { Session } from './session.ts';
 import { StepOutput } from './step-output.ts';

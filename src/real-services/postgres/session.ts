@@ -20,7 +20,7 @@ const closePortal: WireMessage = { type: 'C', body: `P${ownName}\0` };
 
 /** A statement of ours. Unlike a Query, it keeps the client's unnamed statement and its open pipeline. */
 const own = (sql: string): WireMessage[] => [
-  ...executionMessages(sql, ownName),
+  ...executionMessages(sql, ownName).filter(({ type }) => type !== 'D'),
   closePortal,
   { type: 'C', body: `S${ownName}\0` },
 ];
@@ -120,7 +120,7 @@ export class Session {
     await backend.waitUntil((received) => countOf(received, '3') >= 2 * prelude);
     const received = backend.peek();
     const rows = rowsOf(received.slice(0, this.#preludeLength(received))).flat();
-    if (rows.length % timeoutNames.length === 1) this.#transaction.versions = rows.pop() as string;
+    if (rows.length % timeoutNames.length === 1) this.#transaction.counts = rows.pop() as string;
     const shown = rows.map((value, index) => [timeoutNames[index], value]);
     const assigned = batch.executions.map(({ statement }) => statement.sets);
     this.timeouts = Object.assign({}, this.timeouts, Object.fromEntries(shown), ...assigned);
@@ -149,12 +149,12 @@ export class Session {
 
   /** Whether the open transaction has anything to commit, and the tables that it has changed. */
   async changes(backend: Connection): Promise<{ hasWritten: boolean; tables: readonly string[] }> {
-    const { mayWrite, mayCommit, versions } = this.#transaction;
+    const { mayWrite, mayCommit, counts } = this.#transaction;
     if (!mayWrite || backend.status === 'E') return { hasWritten: false, tables: [] };
     const hasId = 'pg_catalog.pg_current_xact_id_if_assigned() is not null';
     backend.send([
       ...own(
-        `select ${hasId}, case when ${hasId} or ${mayCommit} then counterpoint.changed_tables(${sqlString(versions)}) end`,
+        `select ${hasId}, case when ${hasId} or ${mayCommit} then counterpoint.changed_tables(${sqlString(counts)}) end`,
       ),
       flushMessage,
     ]);
@@ -245,7 +245,7 @@ const newTransaction = () => ({
   /** Whether a procedure may have committed by itself. */
   mayCommit: false,
   /** The counts of changed rows at the start. */
-  versions: '{}',
+  counts: '{}',
   /** When a transaction ended and the next began at once, as with COMMIT AND CHAIN. */
   chainedAt: undefined as number | undefined,
 });

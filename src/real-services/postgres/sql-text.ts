@@ -35,7 +35,7 @@ export function splitStatements(sql: string): Statement[] {
   return statements;
 }
 
-/** Keywords, which no function can replace. `catalog.ts` defines a function of the same name for each. */
+/** Keywords, which no function can replace. `replacements.ts` defines a function of the same name for each. */
 export const clockKeywords = {
   current_timestamp: 'timestamptz',
   localtimestamp: 'timestamp',
