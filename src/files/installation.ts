@@ -16,6 +16,7 @@ const threadEntries = {
   grade: 'cli/threads/grade-worker.js',
   run: 'cli/threads/run-worker.js',
   study: 'cli/threads/study-worker.js',
+  supervisor: 'real-services/node/supervisor-worker.js',
   program: 'real-services/program/worker.js',
   postgres: 'real-services/postgres/worker.js',
   redis: 'real-services/redis/worker.js',

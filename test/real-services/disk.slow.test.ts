@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { run } from '../../src/index.ts';
 import { client, defineRealServices, program } from '../../src/real-services/index.ts';
+import { visitCounter } from './programs/facility-users.ts';
 import { inNode, projects, runMain, simulate } from './projects.ts';
 import { resultsOf } from './results.ts';
 
@@ -107,14 +108,7 @@ test('a module that the program has written is rejected', () => {
 });
 
 test('each node has its own files, which survive a crash but not the run', () => {
-  const folder = project({
-    'app.cjs': `const fs = require('fs'), file = __dirname + '/visits';
-      require('http').createServer((_, response) => {
-        fs.appendFileSync(file, 'x');
-        response.setHeader('connection', 'close').end(fs.readFileSync(file));
-      }).listen(80);`,
-    'user.mjs': "export const get = async (host) => (await fetch('http://' + host)).text()",
-  });
+  const folder = project(visitCounter);
   const system = defineRealServices({
     name: 'visits',
     nodes: {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { root } from '../cli/terminal.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
+import { stripeCheckout, undiciClient } from './programs/http-clients.ts';
 import { nestShop } from './programs/nest-shop.ts';
 import { type Files, inNode, projects, runMain, simulate } from './projects.ts';
 
@@ -22,6 +23,7 @@ function project(files: Files) {
     const { status, stdout, stderr } = spawnSync(process.execPath, line, {
       cwd: folder.path,
       encoding: 'utf8',
+      timeout: 280_000,
     });
     return { status, out: stdout + stderr };
   };
@@ -34,46 +36,11 @@ function expectBugAndFix(files: Files, bug: string, property: string, runs: numb
   const fuzz = (...args: string[]) =>
     counterpoint('fuzz', 'system.mjs', '--workers', '1', '--out', 'found', ...args);
   const violated = { status: 1, out: expect.stringContaining(property) };
-  expect(fuzz('--set', bug)).toMatchObject(violated);
+  expect(fuzz('--set', bug, '--runs', String(runs))).toMatchObject(violated);
   const runFile = readdirSync(file('found')).find((name) => name.endsWith('.jsonl'));
   expect(counterpoint('replay', `found/${runFile}`)).toMatchObject(violated);
   expect(fuzz('--runs', String(runs))).toEqual({ status: 0, out: expect.any(String) });
 }
-
-const stripeCheckout = {
-  'user.mjs': `import Stripe from 'stripe';
-    const stripe = new Stripe('sk_test_key', { timeout: 300, maxNetworkRetries: 0 });
-    export async function pay(order) {
-      const options = process.env.SENDS_KEY === 'true' ? { idempotencyKey: order } : {};
-      for (let attempt = 1; ; attempt++)
-        try {
-          return (await stripe.paymentIntents.create({ amount: 500, currency: 'eur', description: order }, options)).id;
-        } catch (error) {
-          if (attempt === 5 || error.type !== 'StripeConnectionError') throw error;
-        }
-    }`,
-  'system.mjs': `import { service } from 'counterpoint/designs';
-    import { client, defineRealServices, httpService } from 'counterpoint/real-services';
-
-    const payments = service({
-      state: { orders: [] },
-      idempotent: true,
-      operations: { create: (state, { description }) => ({ id: 'pi_' + state.orders.push(description) }) },
-    });
-    export const system = defineRealServices({
-      name: 'stripe-checkout',
-      parameters: { sendsKey: true },
-      nodes: ({ sendsKey }) => ({
-        user: client(new URL('./user.mjs', import.meta.url), {
-          operations: [{ type: 'pay', input: 'a' }],
-          env: { SENDS_KEY: sendsKey },
-          hosts: { 'api.stripe.com': 'stripe' },
-        }),
-        stripe: httpService(payments, { 'POST /v1/payment_intents': 'create' }),
-      }),
-      invariants: { 'charged at most once': ({ services }) => services.stripe.orders.length <= 1 },
-    });`,
-};
 
 describe.runIf(hasTool('frameworks'))('libraries', () => {
   test.runIf(hasTool('postgres'))(
@@ -111,21 +78,7 @@ describe.runIf(hasTool('frameworks'))('libraries', () => {
   });
 
   test('undici makes requests, with the same digest in two processes', () => {
-    const { counterpoint } = project({
-      'app.mjs': `import http from 'node:http'; import { gzipSync } from 'node:zlib';
-        http.createServer(({ url }, response) => url === '/' ? response.end('a') : response.setHeader('content-encoding', 'gzip').end(gzipSync('b'))).listen(443);`,
-      'user.mjs': `import { fetch, request } from 'undici';
-        export const get = async () => await (await request('http://app:443')).body.text() + await (await fetch('https://app/gzip')).text();`,
-      'system.mjs': `import { client, defineRealServices, program } from 'counterpoint/real-services';
-        export const system = defineRealServices({
-          name: 'undici',
-          nodes: {
-            user: client(new URL('./user.mjs', import.meta.url), { operations: [{ type: 'get' }] }),
-            app: program(new URL('./app.mjs', import.meta.url)),
-          },
-          invariants: { answered: ({ results }) => results.every(({ output }) => output === 'ab') },
-        });`,
-    });
+    const { counterpoint } = project(undiciClient);
     const [first, second] = [1, 2].map(() =>
       JSON.parse(counterpoint('run', 'system.mjs', '--seed', '1', '--json').out),
     );

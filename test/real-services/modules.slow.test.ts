@@ -48,7 +48,7 @@ const cases: Record<string, Files> = {
   },
   'top-level await': {
     'log.mjs': 'export default []',
-    'slow.mjs': `import log from './log.mjs'; log.push('slow'); await new Promise((r) => setTimeout(r, 5)); log.push('done')`,
+    'slow.mjs': `import log from './log.mjs'; log.push('slow'); await new Promise((r) => setImmediate(r)); log.push('done')`,
     'after.mjs': "import log from './log.mjs'; import './slow.mjs'; log.push('after')",
     'sibling.mjs': "import log from './log.mjs'; log.push('sibling')",
     'main.mjs':

@@ -55,7 +55,7 @@ export class Thread {
     const { port1, port2 } = new MessageChannel();
     const data: ThreadData = { flags: this.#flags, port: port2, definition };
     this.#port = port1;
-    supervisor ??= new Worker(new URL('../node/supervisor-worker.js', threadEntry('program')), {
+    supervisor ??= new Worker(threadEntry('supervisor'), {
       env: environment,
       execArgv: [],
     });

@@ -62,6 +62,12 @@ export class Loader implements Host {
       // The simulator's own imports must keep the originals.
       syncBuiltinESMExports() {},
     });
+    try {
+      // A compiler needs seconds to read a project, and a thread may take longer to start than to make a step.
+      this.compiled(this.entry);
+    } catch {
+      // The program fails in the same way when it starts.
+    }
     remember('node:module', Module);
     remember('Module.prototype', Module.prototype);
     remember('require.extensions', internals._extensions);
