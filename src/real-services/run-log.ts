@@ -22,6 +22,7 @@ interface Ending extends ClientOperation {
   readonly isError?: boolean;
   readonly isWaiting?: boolean;
   readonly isImplicit?: boolean;
+  readonly isSetUp?: boolean;
 }
 
 export class RunLog {
@@ -142,7 +143,8 @@ export class RunLog {
   #recordMark(node: string, name: string, ending: Ending, now: number): void {
     if (name === 'sql' || name === 'redis') {
       if (ending.isError && !this.#expectsErrors) this.#statements.failure ??= ending.result ?? '';
-      if (!ending.isError && !ending.isWaiting && !ending.isImplicit) this.#statements.count++;
+      if (!ending.isError && !ending.isWaiting && !ending.isImplicit && !ending.isSetUp)
+        this.#statements.count++;
     }
     if (name === 'exited' && !this.#started.delete(node) && !ending.isExpected)
       this.#failedStarts.add(node);

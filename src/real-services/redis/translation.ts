@@ -75,7 +75,7 @@ export async function translate(command: Command, around: Surroundings): Promise
 const constant = (reply: Reply): Translation => ({ command: ['PING'], adapt: () => reply });
 
 function shimArguments({ now, count }: Surroundings): string[] {
-  const nowUs = Math.round(now * 1000);
+  const nowUs = Math.floor(now * 1000);
   const seed = createHash('sha1').update(`${nowUs} ${count}`).digest().readUInt32BE() >>> 1;
   return [String(nowUs), String(seed)];
 }

@@ -4,36 +4,18 @@
  */
 import type { Executed } from '../../model/node/node.ts';
 import { type FaultEvent, isFaultEvent } from '../../model/situation/faults.ts';
-import { type ApplicationEntry, oneLine, type SqlMark } from '../story/application-trace.ts';
+import type { ApplicationEntry } from '../story/application-trace.ts';
 import type { Causes } from '../story/causes.ts';
-import { commandText, type ExpiryMark, type RedisMark } from '../story/redis-marks.ts';
+import type { ExpiryMark } from '../story/redis-marks.ts';
+import { clip, type Draft, delayMs, ranks, type Sentence, sentenceOf } from './row-drafts.ts';
+import { Commands, Statements } from './store-rows.ts';
 
 const maxRows = 20;
 const maxLength = 86;
 
-/** A message or commit that takes longer than this was delayed by a fault. */
-const delayMs = 50;
-
-const ranks = {
-  fault: 0,
-  error: 1,
-  duringDelay: 2,
-  related: 3,
-  request: 4,
-  write: 5,
-  other: 6,
-} as const;
-
-/** A sentence, or its start, middle and end if the middle may be cut to fit a line of the terminal. */
-type Sentence = string | readonly [string, string, string];
-
-interface Candidate {
+interface Candidate extends Draft {
   readonly step: number;
   readonly atMs: number;
-  readonly sentence: Sentence;
-  readonly rank: number;
-  /** For something that was delayed: since when. */
-  readonly sinceMs?: number;
 }
 
 /** `tables` are those that the violated property reads, and its patterns of Redis keys. */
@@ -81,17 +63,6 @@ export function applicationRows(
     .map(({ index }) => candidates[index] as Candidate)
     .map(({ step, sentence }) => ({ steps: [step], ...textsOf(sentence) }));
 }
-
-type Draft = Pick<Candidate, 'sentence' | 'rank' | 'sinceMs'>;
-
-const clip = (text: string, length: number): string =>
-  text.length <= length ? text : `${text.slice(0, Math.max(20, length - 1))}…`;
-
-const sentenceOf = (start: string, middle: string, end = ''): Sentence => [
-  start,
-  oneLine(middle),
-  end,
-];
 
 function textsOf(parts: Sentence): Pick<Causes['rows'][number], 'sentence' | 'fullSentence'> {
   if (typeof parts === 'string') return { sentence: parts };
@@ -180,98 +151,4 @@ function rowOfMark(effect: Executed): Draft[] {
   const ending = name === 'failed' ? `throws ${error}` : `returns ${JSON.stringify(output)}`;
   const sentence = sentenceOf(`${process}: `, `${type}(${JSON.stringify(input) ?? ''}) ${ending}`);
   return [{ sentence, rank: name === 'failed' ? ranks.error : ranks.write }];
-}
-
-class Statements {
-  readonly #tables: RegExp;
-  /** The sessions whose transaction has touched one of the tables. */
-  readonly #relatedSessions = new Set<string>();
-  readonly #emptyCounts = new Map<string, number>();
-
-  constructor(tables: RegExp) {
-    this.#tables = tables;
-  }
-
-  rowOf(mark: SqlMark, { transit }: ApplicationEntry, atMs: number): Draft | undefined {
-    const { client, statement, parameters = [], result } = mark;
-    const key = `${client} ${mark.session}`;
-    const endsTransaction = /^(commit|rollback)\b/i.test(statement);
-    const isRelated = endsTransaction
-      ? this.#relatedSessions.delete(key)
-      : this.#tables.test(statement);
-    if (isRelated && !endsTransaction && !mark.isEmpty) this.#relatedSessions.add(key);
-    const lateMs = transit?.protocol === 'sql' ? transit.ms : mark.commitMs;
-    const isLate = lateMs > delayMs;
-    const isRoutine =
-      mark.isImplicit || /^begin\b/i.test(statement) || (endsTransaction && !isRelated);
-    if (isRoutine && !isLate && !mark.isError) return undefined;
-    const text = statement.replaceAll(/\$(\d+)/g, (name, number) => {
-      const value = parameters[number - 1];
-      return value === undefined ? name : value === null ? 'null' : `'${clip(value, 12)}'`;
-    });
-    // A poll that finds nothing is shown at most twice.
-    const emptyCount = mark.isEmpty ? (this.#emptyCounts.get(text) ?? 0) + 1 : 0;
-    if (mark.isEmpty) this.#emptyCounts.set(text, emptyCount);
-    if (emptyCount > 2 && !isLate) return undefined;
-    const outcome =
-      /^[A-Z]+$/.test(result) && text.toUpperCase().startsWith(result)
-        ? ''
-        : ` → ${clip(oneLine(result), 40)}`;
-    const sentence = sentenceOf(
-      `${client} #${mark.session}: `,
-      text,
-      outcome + (isLate ? ` (${Math.round(lateMs)} ms late)` : ''),
-    );
-    const isWrite = /^\s*(insert|update|delete|with)/i.test(text);
-    const rank =
-      mark.isError || (isLate && isRelated)
-        ? ranks.error
-        : isRelated
-          ? ranks.related
-          : isWrite || mark.isWaiting
-            ? ranks.write
-            : ranks.other;
-    return { sentence, rank, ...(isLate && { sinceMs: atMs - lateMs }) };
-  }
-}
-
-class Commands {
-  readonly #keys: RegExp;
-  readonly #idleCounts = new Map<string, number>();
-
-  /** Every wildcard counts as `*`, which is close enough for a ranking. */
-  constructor(patterns: readonly string[]) {
-    const sources = patterns.map((pattern) => pattern.replaceAll(/\[.*?\]|[^\w:-]/g, '.*'));
-    this.#keys = new RegExp(`^(${sources.join('|')})$`);
-  }
-
-  rowOf(mark: RedisMark, { transit }: ApplicationEntry, atMs: number): Draft | undefined {
-    const { client, session, keys, changed, result, script } = mark;
-    const lateMs = transit?.protocol === 'redis' ? transit.ms : 0;
-    const isLate = lateMs > delayMs;
-    // A poll that changes nothing is shown at most twice.
-    const poll = `${client} ${script ?? mark.command} ${keys} ${result}`;
-    const idleCount = changed.length === 0 ? (this.#idleCounts.get(poll) ?? 0) + 1 : 0;
-    if (changed.length === 0) this.#idleCounts.set(poll, idleCount);
-    if (mark.command === 'MULTI' || (idleCount > 2 && !isLate)) return undefined;
-    const isRelated = [...(script === undefined ? keys : []), ...changed].some((key) =>
-      this.#keys.test(key),
-    );
-    const sentence = sentenceOf(
-      `${client} #${session}: `,
-      commandText(mark),
-      ` → ${clip(oneLine(result), 20)}${isLate ? ` (${Math.round(lateMs)} ms late)` : ''}`,
-    );
-    // Libraries answer NOSCRIPT by sending the script.
-    const isFailure = mark.isError && !result.startsWith('NOSCRIPT');
-    const rank =
-      isFailure || (isLate && isRelated)
-        ? ranks.error
-        : isRelated
-          ? ranks.related
-          : changed.length > 0
-            ? ranks.write
-            : ranks.other;
-    return { sentence, rank, ...(isLate && { sinceMs: atMs - lateMs }) };
-  }
 }

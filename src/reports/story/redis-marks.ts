@@ -33,7 +33,7 @@ export function commandText(mark: RedisMark): string {
   const quoted = (word: string): string => (/^[^\s']+$/.test(word) ? word : `'${word}'`);
   const { command, script } = mark;
   const words = mark.arguments.slice(script === undefined ? 0 : 1).map(quoted);
-  return [script === undefined ? command : `script "${script}"`, ...words].join(' ');
+  return [script === undefined ? command : `${command} "${script}"`, ...words].join(' ');
 }
 
 /** The words of commands or replies as they were sent, without the lengths and types of the protocol. */
