@@ -48,7 +48,7 @@ export interface Progress {
   readonly outcome?: Outcome;
 }
 
-/** Each step replays the whole history, so the time of an execution is quadratic in its length. */
+/** A step can replay the whole history, so the time of an execution is quadratic in its length. */
 const maxHistory = 2000;
 
 /** Replays a history. Throws a {@link UserError} for a mistake in the code. */
@@ -78,8 +78,10 @@ function interpret(owner: string, program: Program, history: readonly HistoryEve
     for (const event of history) forgotten ??= activate(() => interpreter.receive(event));
     return forgotten;
   };
-  const interpreter = new Interpreter(owner);
-  const forgotten = feed(interpreter);
+  const last = history.at(-1);
+  const kept = takeInterpreter(program, history);
+  const interpreter = kept ?? new Interpreter(owner);
+  const forgotten = kept && last ? activate(() => kept.receive(last)) : feed(interpreter);
   if (forgotten !== undefined)
     throw mistake(
       `${owner} never runs ${forgotten.name}(...); write yield* before it, or put it into all([...])`,
@@ -87,8 +89,31 @@ function interpret(owner: string, program: Program, history: readonly HistoryEve
     );
   const { waiting, outcome } = interpreter;
   if (outcome !== undefined) return { pending: [], outcome };
+  if (last !== undefined && history.length >= minKeptHistory)
+    keptInterpreters.set(last, { program, history, interpreter });
   const pending = Array.from(waiting.values(), ({ step }) => step);
   return { pending: pending.sort((a, b) => (a.id < b.id ? -1 : 1)) };
+}
+
+/** After a long history the interpreter is kept under the last event, so that the next event needs no replay. */
+const keptInterpreters = new WeakMap<
+  HistoryEvent,
+  { program: Program; history: readonly HistoryEvent[]; interpreter: Interpreter }
+>();
+const minKeptHistory = 32;
+
+/** The interpreter that has received all events but the last. A generator cannot be copied, so it serves only once. */
+function takeInterpreter({ process, input }: Program, history: readonly HistoryEvent[]) {
+  const previous = history.at(-2);
+  const kept = previous && keptInterpreters.get(previous);
+  if (previous === undefined || kept === undefined) return undefined;
+  const isPrefix =
+    kept.history.length === history.length - 1 &&
+    kept.history.every((event, at) => event === history[at]);
+  if (!isPrefix || kept.program.process !== process || kept.program.input !== input)
+    return undefined;
+  keptInterpreters.delete(previous);
+  return kept.interpreter;
 }
 
 type Completion = { readonly value: unknown } | { readonly thrown: CallError };

@@ -193,3 +193,17 @@ test('a history that the body does not reproduce is a mistake', () => {
     'when it is replayed',
   );
 });
+
+test('a long history gives the same steps whether it is continued, continued again or replayed afresh', () => {
+  const process = job(function* () {
+    for (let total = 0; ; ) total += yield* clients.echo.say(total);
+  });
+  const program = { name: 'sum', process, input: 'sum' };
+  let history: readonly HistoryEvent[] = [];
+  for (let step = 1; step <= 50; step++) {
+    const continuations = [1, 2].map((output) => [...history, { id: `${step}`, output }]);
+    const inputs = continuations.map((events) => replay(program, events).pending[0]);
+    expect(inputs).toMatchObject([{ input: step }, { input: step + 1 }]);
+    history = continuations[0] as readonly HistoryEvent[];
+  }
+});
