@@ -196,7 +196,7 @@ test('a history that the body does not reproduce is a mistake', () => {
 
 test('a long history gives the same steps whether it is continued, continued again or replayed afresh', () => {
   const process = job(function* () {
-    for (let total = 0; ; ) total += yield* clients.echo.say(total);
+    for (let total = 0; ; ) total += (yield* echo.say(total)) as number;
   });
   const program = { name: 'sum', process, input: 'sum' };
   let history: readonly HistoryEvent[] = [];

@@ -71,7 +71,10 @@ export function inApplicationTerms<T extends Traced>(source: T): T {
       : [],
   );
   const nodes = new Map(
-    source.end.all.map(({ node, up }) => [node, { address: node, node, up, value: 'running' }]),
+    source.end.all.map(({ node, up }) => [
+      node,
+      { address: node, node, up, value: 'running', hasTag: () => false },
+    ]),
   );
   const overrides: Readonly<Record<PropertyKey, unknown>> = {
     all: [...nodes.values()],
