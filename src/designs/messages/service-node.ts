@@ -29,7 +29,7 @@ import {
   responseOf,
   type StoreContext,
 } from './execution.ts';
-import { expiredTimer, serviceTimerFamily, startTimer } from './timer.ts';
+import { expiredTimer, startTimer, timerFamily } from './timer.ts';
 
 type Context = DispatcherContext & StoreContext;
 type Choose = { readonly type: 'CHOOSE'; readonly index: number };
@@ -58,7 +58,7 @@ export function serviceNode(service: NamedService): Node {
   });
   return defineNode({
     processes: { ...node.processes, desk },
-    families: { ...node.families, ...serviceTimerFamily },
+    families: { ...node.families, ...timerFamily },
   });
 }
 

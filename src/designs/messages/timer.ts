@@ -9,25 +9,19 @@ interface TimerInput {
   readonly after: Distribution;
 }
 
-const familyWith = (tags: string[]) => ({
-  timer: defineFamily({
-    machine: setup({
-      types: { context: {} as TimerInput, input: {} as TimerInput },
-      delays: { expiry: 0 },
-    }).createMachine({
-      id: 'design-timer',
-      context: ({ input }) => input,
-      initial: 'armed',
-      states: { armed: { tags, after: { expiry: 'expired' } }, expired: { type: 'final' } },
-    }),
-    delays: { expiry: ({ context }) => context.after },
-  }),
+const machine = setup({
+  types: { context: {} as TimerInput, input: {} as TimerInput },
+  delays: { expiry: 0 },
+}).createMachine({
+  id: 'design-timer',
+  context: ({ input }) => input,
+  initial: 'armed',
+  states: { armed: { after: { expiry: 'expired' } }, expired: { type: 'final' } },
 });
 
-export const timerFamily = familyWith([]);
-
-/** A design can be settled while such a timer runs, so a report names it by this tag. */
-export const serviceTimerFamily = familyWith(['service-timer']);
+export const timerFamily = {
+  timer: defineFamily({ machine, delays: { expiry: ({ context }) => context.after } }),
+};
 
 export const startTimer = (name: string, after: Distribution) =>
   start('timer', instanceName(name), { after } satisfies TimerInput);

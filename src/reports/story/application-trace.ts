@@ -71,10 +71,7 @@ export function inApplicationTerms<T extends Traced>(source: T): T {
       : [],
   );
   const nodes = new Map(
-    source.end.all.map(({ node, up }) => [
-      node,
-      { address: node, node, up, value: 'running', hasTag: () => false },
-    ]),
+    source.end.all.map(({ node, up }) => [node, { address: node, node, up, value: 'running' }]),
   );
   const overrides: Readonly<Record<PropertyKey, unknown>> = {
     all: [...nodes.values()],

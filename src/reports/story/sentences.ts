@@ -305,7 +305,7 @@ export function describeSettled(
     upNodes.some((to) => from !== to && !end.isConnected(from, to)),
   );
   const unstarted = arrived - invoked;
-  const timers = end.all.filter((process) => process.hasTag('service-timer'));
+  const timers = pendingServiceTimers(end.all);
   const state =
     unstarted + timers.length > 0
       ? 'all work in progress has finished'
@@ -320,9 +320,14 @@ export function describeSettled(
   return parts.join('; ');
 }
 
-/** The last part of the address of a service's timer is its name, with `%` and `/` escaped. */
+/** A design can be settled while a timer of a service runs. Each is a process `SERVICE/timer/NAME` beside a dispatcher. */
+function pendingServiceTimers(all: View['all']): View['all'] {
+  const timers = all.filter(({ address, node }) => address.startsWith(`${node}/timer/`));
+  return timers.filter(({ node }) => all.some(({ address }) => address === `${node}/desk`));
+}
+
 function describePendingTimers([first, ...others]: View['all']): string {
-  const name = decodeURIComponent(first?.address.split('/').at(-1) ?? '');
+  const name = first?.address.split('/').at(-1)?.replaceAll('%2F', '/').replaceAll('%25', '%');
   const more = others.length === 0 ? 'is' : `and ${others.length} more are`;
   return `the timer "${name}" of ${first?.node} ${more} still pending`;
 }
