@@ -39,7 +39,8 @@ const clocks = [
   // The argument is the precision.
   ...Object.entries(clockKeywords).map(
     ([name, type]) => `create function pg_catalog."${name}"(int default 6) returns ${type} stable
-      language sql as $$select to_timestamp(round(extract(epoch from ${transactionTime})::numeric, $1))::${type}$$`,
+      language sql as $$select (date_trunc('minute', now())
+        + round(extract(seconds from now())::numeric, $1) * interval '1 second')::${type}$$`,
   ),
   procedural(
     'absolute_time(input text)',
