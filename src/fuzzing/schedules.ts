@@ -14,6 +14,7 @@ import { allFaultKinds, faultKinds } from '../simulator/faults/catalogue.ts';
 import { faultModelOf } from '../simulator/faults/fault-model.ts';
 import { type Situation, situationOf } from '../simulator/run-settings.ts';
 import { anyFault, crashAtPoint, crashPointsIn } from './any-fault.ts';
+import { withExpiryStalls } from './expiry-stalls.ts';
 import type { Bounds } from './generated-faults.ts';
 import { validateFuzzOptions } from './known-options.ts';
 import { isExcluded, withinLimits } from './limits.ts';
@@ -135,8 +136,12 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
             withinLimits(instance, schedule).toSorted((a, b) => (a.atMs ?? -1) - (b.atMs ?? -1)),
           );
   let fault = anyFault(instance, { kinds, bounds, points, sample, usesPoints });
-  if (fault && survey && system.execution && options.lastsAtMostMs === undefined)
-    fault = outlastingTimers(fault, survey, bounds, system.execution.timersUpToMs);
+  if (fault && survey && system.execution && options.lastsAtMostMs === undefined) {
+    const { timersUpToMs } = system.execution;
+    fault = outlastingTimers(fault, survey, bounds, timersUpToMs);
+    if (usesPoints && kinds.includes('stall'))
+      fault = withExpiryStalls(fault, sample(), survey, timersUpToMs);
+  }
   if (survey !== undefined && startMs > 0) {
     // A long start would attract most faults, and its failures would hide all others. So it gets a tenth of the runs.
     const duringStart = anyFault(instance, {
