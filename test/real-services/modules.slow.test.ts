@@ -135,6 +135,16 @@ describe('TypeScript', () => {
     expect(simulate(folder.file('main.ts'))).toEqual([[1, 2, 3, 4, true, true, 'string']]);
   });
 
+  test('runs although the base of its tsconfig.json is not installed', () => {
+    const folder = project({
+      'tsconfig.json':
+        '{ "extends": "absent/tsconfig.json", "compilerOptions": { "baseUrl": "src" } }',
+      'src/a.ts': 'export const a = 1',
+      'main.ts': "import { a } from 'a'; export const main = () => a",
+    });
+    expect(simulate(folder.file('main.ts'))).toEqual([1]);
+  });
+
   const decorated = {
     'tsconfig.json': JSON.stringify({
       compilerOptions: { experimentalDecorators: true, emitDecoratorMetadata: true, lib: ['es5'] },
@@ -146,7 +156,7 @@ describe('TypeScript', () => {
       (Reflect as any).metadata = (_: string, type: any) => () => void seen.push(type.name);
       const column = (_target: object, _key: string) => {};
       class Order { @column id!: Id; @column status!: Status; @column user!: User }
-      export const main = () => seen;`,
+      export const main = () => [...seen, require('node:os').hostname()];`,
   };
 
   test('gets the decorator metadata that tsc emits, also for types from other files', () => {
@@ -157,7 +167,7 @@ describe('TypeScript', () => {
       folder.file('node_modules/typescript'),
       'junction',
     );
-    expect(simulate(folder.file('main.ts'))).toEqual([['Number', 'String', 'User']]);
+    expect(simulate(folder.file('main.ts'))).toEqual([['Number', 'String', 'User', 'user']]);
   });
 
   test('needs the project’s compiler for that, even if the program catches the error', () => {

@@ -1,6 +1,6 @@
 /** Small projects in temporary folders, whose function `main` runs in the simulator or in Node itself. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, expect } from 'vitest';
@@ -43,6 +43,8 @@ export function simulate(entry: string, input = '', seed = 1): unknown[] {
 export function inNode(entry: string, input = ''): unknown {
   const code = `const { main } = await import(${JSON.stringify(pathToFileURL(entry))});
     console.log(JSON.stringify(await main(${JSON.stringify(input)})));`;
-  const options = ['--no-warnings', '--input-type=module', '--eval', code];
-  return JSON.parse(String(execFileSync(process.execPath, options)));
+  writeFileSync(`${entry}.runner.mjs`, code);
+  return JSON.parse(
+    String(execFileSync(process.execPath, ['--no-warnings', `${entry}.runner.mjs`])),
+  );
 }

@@ -6,6 +6,7 @@ import childProcess from 'node:child_process';
 import crypto from 'node:crypto';
 import dgram from 'node:dgram';
 import http2 from 'node:http2';
+import inspector from 'node:inspector';
 import os from 'node:os';
 import v8 from 'node:v8';
 import workerThreads from 'node:worker_threads';
@@ -56,6 +57,9 @@ export function rejectFacilities(): void {
       ? 'a worker thread, for a transport of pino (log to the standard output instead)'
       : 'a worker thread',
   );
+  reject(inspector, /^open$/, () => 'the inspector');
+  reject(v8, /^writeHeapSnapshot$/, () => 'writing a heap snapshot');
+  reject(process.report, /^writeReport$/, () => 'writing a diagnostic report');
   reject(globalThis, /^(WebSocket|EventSource)$/, (name) => `Node’s ${name}`);
   const format = Object.getOwnPropertyDescriptor(Intl.DateTimeFormat.prototype, 'format')?.get;
   Object.defineProperty(Intl.DateTimeFormat.prototype, 'format', {
@@ -66,6 +70,22 @@ export function rejectFacilities(): void {
         return format?.call(this)(date);
       };
     },
+  });
+}
+
+/** These modules open real files by themselves. Not every Node has them, so each is treated when a program asks for it. */
+export function restrictBuiltin(name: string, exports: object): void {
+  if (name === 'node:wasi') reject(exports, /^WASI$/, () => 'WASI');
+  if (name !== 'node:sqlite') return;
+  const { DatabaseSync } = exports as { DatabaseSync: new (...args: unknown[]) => object };
+  reject(exports, /^backup$/, () => 'a file of SQLite');
+  replace(exports, {
+    DatabaseSync: new Proxy(DatabaseSync, {
+      construct(target, args, subclass) {
+        if (args[0] !== ':memory:') throw unsupported('a file of SQLite');
+        return Reflect.construct(target, args, subclass);
+      },
+    }),
   });
 }
 

@@ -18,6 +18,8 @@ const reads = ['statfsSync', 'opendirSync', 'globSync'];
 function asynchronous(name: string): AnyFunction {
   return (...args) => {
     const callback = typeof args.at(-1) === 'function' ? (args.pop() as AnyFunction) : () => {};
+    // `fs.promises` also takes a file handle.
+    args[0] = (args[0] as { fd?: number } | undefined)?.fd ?? args[0];
     if (name === 'read' && !ArrayBuffer.isView(args[1]))
       args.splice(1, 0, (args[1] as { buffer?: Buffer })?.buffer ?? Buffer.alloc(16_384));
     try {

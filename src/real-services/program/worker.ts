@@ -9,10 +9,9 @@ export interface ProgramDefinition {
   readonly entry?: string;
 }
 
-void serve(
-  async ({ entry }: ProgramDefinition) =>
-    new ProgramEngine(
-      entry ?? process.execPath,
-      entry === undefined ? undefined : new Loader(entry),
-    ),
-);
+void serve(async ({ entry }: ProgramDefinition) => {
+  const loader = entry === undefined ? undefined : new Loader(entry);
+  const engine = new ProgramEngine(entry ?? process.execPath, loader);
+  loader?.compileEntry();
+  return engine;
+});

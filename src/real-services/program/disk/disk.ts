@@ -60,7 +60,13 @@ export function persist(): void {
 }
 
 export const pathOf = (path: unknown): string =>
-  resolve(path instanceof URL ? fileURLToPath(path) : String(path));
+  resolve(
+    path instanceof URL
+      ? fileURLToPath(path)
+      : Buffer.isBuffer(path)
+        ? String(path)
+        : (path as string),
+  );
 
 /** Whether the program has changed what is at a path. If not, the real disk answers for it. */
 export function isChanged(path: string): boolean {

@@ -122,7 +122,13 @@ const realpath = (original: Original) => query(original, (path) => existing(path
 export const pathFunctions = {
   statSync: query(real.statSync, stat('stat')),
   lstatSync: query(real.lstatSync, stat('lstat')),
-  existsSync: query(real.existsSync, (path) => kindOf(path) !== undefined),
+  existsSync(name: fs.PathLike): boolean {
+    try {
+      return name !== '' && kindOf(pathOf(name)) !== undefined;
+    } catch {
+      return false;
+    }
+  },
   accessSync: query(real.accessSync, (path) => void existing(path, 'access')),
   readlinkSync: query(
     real.readlinkSync,

@@ -5,6 +5,7 @@ import { dirname, isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isUserError, UserError } from '../../../model/data/errors.ts';
 import { isWritten } from '../disk/disk.ts';
+import { restrictBuiltin } from '../facilities.ts';
 import { replace, unobserved, unsupported } from '../incarnation.ts';
 import { remember } from '../snapshots.ts';
 import { type CompiledFile, compile, originOf } from './compile.ts';
@@ -28,6 +29,7 @@ export class Loader implements Host {
   mistake: UserError | undefined;
   readonly #files = new Map<string, CompiledFile & { readonly source: string }>();
   readonly #resolved = new Map<string, string>();
+  readonly #builtins = new Set<string>();
   #esModules = new EsModules(this);
 
   /** Takes over `require` in this thread. */
@@ -54,7 +56,8 @@ export class Loader implements Host {
           : resolveInNode.call(Module, request, parent, isMain, options),
       _load(request: string, parent: Module | null, isMain?: boolean) {
         const exports = loadInNode.call(Module, request, parent, isMain);
-        if (isBuiltin(request)) remember(`node:${request.replace('node:', '')}`, exports as object);
+        if (isBuiltin(request))
+          loader.#onBuiltin(`node:${request.replace('node:', '')}`, exports as object);
         return exports;
       },
       register: rejectHooks,
@@ -62,15 +65,24 @@ export class Loader implements Host {
       // The simulator's own imports must keep the originals.
       syncBuiltinESMExports() {},
     });
+    replace(process, {
+      getBuiltinModule: (name: string) => (isBuiltin(name) ? this.require(name) : undefined),
+    });
+    remember('node:module', Module);
+    remember('Module.prototype', Module.prototype);
+    remember('require.extensions', internals._extensions);
+  }
+
+  /**
+   * A compiler needs seconds to read a project, and a thread may take longer to start than to make a step. Call it only
+   * once the modules of Node are replaced, since each start returns them to the state in which they were first required.
+   */
+  compileEntry(): void {
     try {
-      // A compiler needs seconds to read a project, and a thread may take longer to start than to make a step.
       this.compiled(this.entry);
     } catch {
       // The program fails in the same way when it starts.
     }
-    remember('node:module', Module);
-    remember('Module.prototype', Module.prototype);
-    remember('require.extensions', internals._extensions);
   }
 
   /** Evaluates the entry file with an empty registry. */
@@ -124,6 +136,13 @@ export class Loader implements Host {
     const module = moduleAt(file);
     if (file === this.entry && !isDeclaredModule(file)) replace(process, { mainModule: module });
     return [module, requireOf(module)] as const;
+  }
+
+  #onBuiltin(name: string, exports: object): void {
+    if (this.#builtins.has(name)) return;
+    this.#builtins.add(name);
+    restrictBuiltin(name, exports);
+    remember(name, exports);
   }
 
   #evaluate(module: Module, file: string, source: string): void {

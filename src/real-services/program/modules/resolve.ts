@@ -1,7 +1,8 @@
 /** Finds the file that a specifier names: by Node's rules, and by those of TypeScript for aliases and extensions. */
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
-import { createPathsMatcher, getTsconfig, type TsConfigResult } from 'get-tsconfig';
+import { createPathsMatcher, parseTsconfig, type TsConfigResult } from 'get-tsconfig';
+import { parse } from 'jsonc-parser';
 import { type PathConditionsMap, resolveExports, resolveImports } from 'resolve-pkg-maps';
 
 export type ImportKind = 'import' | 'require';
@@ -22,8 +23,9 @@ export function findModule(specifier: string, importer: string, kind: ImportKind
   const folder = dirname(importer);
   if (/^\.\.?(\/|$)/.test(specifier) || isAbsolute(specifier))
     return asFile(resolve(folder, specifier) + (/(^|\/)\.{0,2}$/.test(specifier) ? '/' : ''));
-  const config = tsconfigOf(importer);
-  const aliased = first((config && createPathsMatcher(config)?.(specifier)) ?? [], asFile);
+  const config = tsconfigOf(folder);
+  const aliases = targets(() => (config && createPathsMatcher(config)?.(specifier)) ?? []);
+  const aliased = first(aliases, asFile);
   if (aliased !== undefined) return aliased;
   const conditions = ['node', 'module-sync', kind];
   const own = packageOf(folder);
@@ -51,13 +53,27 @@ export const isDeclaredModule = (file: string): boolean =>
   /\.m[jt]s$/.test(file) ||
   (!/\.c[jt]s$/.test(file) && packageOf(dirname(file))?.type === 'module');
 
-const tsconfigs = new Map<string, never>();
+const tsconfigs = new Map<string, TsConfigResult | undefined>();
 
-export const tsconfigOf = (file: string): TsConfigResult | null =>
-  /[\\/]node_modules[\\/]/.test(file)
-    ? null
-    : (getTsconfig(dirname(file), 'tsconfig.json', tsconfigs) ??
-      getTsconfig(dirname(file), 'jsconfig.json', tsconfigs));
+/** The configuration that applies to the files of a folder. Installed packages have none. */
+export function tsconfigOf(folder: string): TsConfigResult | undefined {
+  if (/[\\/]node_modules([\\/]|$)/.test(folder)) return undefined;
+  if (!tsconfigs.has(folder)) {
+    const path = ['tsconfig.json', 'jsconfig.json'].map((name) => join(folder, name)).find(isFile);
+    const above = () => (dirname(folder) === folder ? undefined : tsconfigOf(dirname(folder)));
+    tsconfigs.set(folder, path === undefined ? above() : { path, config: readTsconfig(path) });
+  }
+  return tsconfigs.get(folder);
+}
+
+function readTsconfig(path: string): TsConfigResult['config'] {
+  try {
+    return parseTsconfig(path);
+  } catch {
+    // What it extends is often a development dependency, without which the program still runs.
+    return parse(readFileSync(path, 'utf8').replace(/^\uFEFF/, '')) ?? {};
+  }
+}
 
 function fileAt(path: string, prefersTypeScript: boolean): string | undefined {
   const extensions = prefersTypeScript
@@ -111,7 +127,7 @@ function packageOf(folder: string): Package | undefined {
   return packageAt(folder) ?? (isLast ? undefined : packageOf(dirname(folder)));
 }
 
-/** A path that a package does not export has no targets. Node's own resolver then words the error. */
+/** An invalid alias, or a path that a package does not export, has no targets. Node's own resolver then words the error. */
 function targets(find: () => string[]): string[] {
   try {
     return find();

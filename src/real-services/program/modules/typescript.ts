@@ -19,7 +19,7 @@ export function transpile(
   source: string,
   isCommonJs: (code: string) => boolean,
 ): Transpiled {
-  const tsconfig = tsconfigOf(file);
+  const tsconfig = tsconfigOf(dirname(file));
   const options = tsconfig?.config.compilerOptions ?? {};
   const needsCompiler = options.emitDecoratorMetadata || options.esModuleInterop === false;
   const project = tsconfig && needsCompiler && isTypeScript(file) && projectOf(tsconfig.path);
@@ -102,13 +102,19 @@ class Project {
     program.emit(source, (name, text) => {
       output[name.endsWith('.map') ? 'map' : 'code'] = text;
     });
+    if (output.map === '')
+      throw new UserError(
+        `TypeScript emits nothing for ${file}; run tsc to see why`,
+        'real-service-failed',
+      );
     return output;
   }
 
   /** Starts with what the first file imports, and takes in the whole project once another file is loaded. */
   #programWith(file: string, format: 'CommonJS' | 'ESNext'): TypeScript.Program {
     const known = this.#programs.get(format);
-    if (known?.getSourceFile(file) !== undefined) return known;
+    const source = known?.getSourceFile(file);
+    if (source && known?.isSourceFileFromExternalLibrary(source) === false) return known;
     const { ModuleKind, ModuleResolutionKind, createProgram } = this.#compiler;
     const { options, fileNames } = this.#config;
     const isOfNode = /^Node\d\d|^NodeNext/.test(ModuleKind[options.module ?? 0] ?? '');
