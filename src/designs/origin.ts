@@ -66,7 +66,10 @@ export function recoverDesign(system: AnySystem): Design | { readonly whyNot: st
   const foreign = system.properties[properties.indexOf(undefined)];
   if (foreign !== undefined)
     return { whyNot: `"${foreign.name}" has a predicate that the design "${design.name}" has not` };
-  return { ...design, properties: properties as Property<AnyDesignView>[] };
+  // The scope of a system has no bound on timeouts, but that of a copy of a design may have been given one.
+  const { timeouts } = { ...design.scope, ...system.scope };
+  const scope = { ...design.scope, ...(timeouts !== undefined && { timeouts }) };
+  return { ...design, scope, properties: properties as Property<AnyDesignView>[] };
 }
 
 /** The design of a system whose call level is valid. */

@@ -66,3 +66,7 @@ test('a property that is replaced in place does not pass for that of the design'
   (system.properties as unknown[])[0] = invariant('bounded', () => false);
   expect(resultOf(system).verdict).toBe('violated');
 });
+
+test('a copy with a bound on timeouts is checked within it', () => {
+  expect(resultOf({ ...design, scope: { timeouts: 7 } } as AnySystem).calls?.timeouts).toBe(7);
+});
