@@ -1,4 +1,4 @@
-/** The machine-independent part of a generated regression test. It uses only the public API of XState. */
+/** The machine-independent part of a generated regression test. It needs only the public API of XState. */
 
 export const hostSource = `
 /** Runs the machine in a plain actor. The test settles its calls and fires its timers; plain actions are skipped. */
@@ -6,6 +6,7 @@ function host(input) {
   let actor;
   let timers = [];
   let calls = [];
+  let hasDiverged = false;
   const started = [];
   const effects = {};
   const settled = async () => {
@@ -57,6 +58,7 @@ function host(input) {
   };
   const running = () => calls.filter(({ ref }) => ref.getSnapshot().status === 'active');
   const find = (name, nth = 0) => running().filter((call) => call.name === name)[nth];
+  const required = (found) => ((hasDiverged ||= !found), found);
   const takeEffect = (call) => {
     if (call && !call.hasEffect) effects[call.name] = (effects[call.name] ?? 0) + 1;
     if (call) call.hasEffect = true;
@@ -65,8 +67,9 @@ function host(input) {
   const fire = (timer) => timer && (clock.clearTimeout(timer), timer.fire(), true);
   const values = () => JSON.stringify(running().map(({ ref }) => ref.getSnapshot().value ?? []).flat());
   start({ input });
-  // A step that is no longer possible does nothing.
+  // A step that is no longer possible does nothing, and the run has then diverged.
   return {
+    hasDiverged: () => hasDiverged,
     started,
     effects,
     find,
@@ -74,13 +77,19 @@ function host(input) {
     persisted: () => actor.getPersistedSnapshot(),
     timers: () => timers.length,
     abandoned: (name) => calls.some((call) => call.name === name && call.ref.getSnapshot().status === 'stopped'),
-    send: (event, name, nth) => (name ? find(name, nth)?.ref : actor)?.send(event),
-    effect: (name, nth) => takeEffect(find(name, nth)),
-    resolve: (name, output, nth) => (takeEffect(find(name, nth))?.resolve(output), settled()),
-    reject: (name, error, nth) => (find(name, nth)?.error(error), settled()),
-    emit: (name, value, nth) => find(name, nth)?.next(value),
-    complete: (name, nth) => find(name, nth)?.complete(),
-    fire: (delay) => fire(timers.find((timer) => timer.delay === delay)),
+    send(event, name, nth) {
+      const target = name ? find(name, nth)?.ref : actor;
+      const before = target?.getSnapshot();
+      target?.send(event);
+      required(target?.getSnapshot() !== before);
+    },
+    hang: (name) => required(find(name)),
+    effect: (name, nth) => takeEffect(required(find(name, nth))),
+    resolve: (name, output, nth) => (takeEffect(required(find(name, nth)))?.resolve(output), settled()),
+    reject: (name, error, nth) => (required(find(name, nth))?.error(error), settled()),
+    emit: (name, value, nth) => required(find(name, nth))?.next(value),
+    complete: (name, nth) => required(find(name, nth))?.complete(),
+    fire: (delay) => fire(required(timers.find((timer) => timer.delay === delay))),
     crash: () => start({ snapshot: JSON.parse(JSON.stringify(actor.getPersistedSnapshot())) }),
     wait() {
       for (let count = 0; count < 100; count++) fire(timers[0]);
@@ -98,5 +107,22 @@ function host(input) {
       return false;
     },
   };
+}
+
+let search;
+
+/** A change of the machine can lead a stored run past its defect, so Counterpoint searches again, if it is installed. */
+async function confirmFixed(context, run, rule, subject) {
+  const library = 'counterpoint/analysis';
+  search ??= import(/* @vite-ignore */ library).then(
+    async ({ analyse }) => (await analyse([await source()], { baseline: false })).reports[0],
+    () => undefined,
+  );
+  const report = await search;
+  const alike = (report?.findings ?? []).filter((finding) => finding.rule === rule && finding.severity !== 'note');
+  expect(alike.find(({ states }) => states[0] === subject)?.trace, 'the defect remains on another path').toBeUndefined();
+  // A finding of the same rule may be this defect under a new name.
+  if (run.hasDiverged() && !(report?.isComplete && alike.length === 0))
+    context.skip('a stored step is no longer possible; check the machine with counterpoint workflow');
 }
 `;

@@ -45,6 +45,8 @@ export function regressionTest(
     `const machine = original${hasProvided ? '.provide(samples.provide)' : ''};`,
     `const kinds = ${literal(Object.fromEntries(sources))};`,
     `const actionsToRun = ${literal(toRun)};`,
+    // A samples file may import this package, so it is loaded only for the repeated search.
+    `const source = async () => ({ machine: original${samples === undefined ? '' : `, samples: await import(${literal(samples)}).then((all) => all[${literal(name)}] ?? all.default)`} });`,
     '',
     ...(pinned.length > 0 ? ['beforeEach(() => {', ...pinned, '});', ''] : []),
     ...counterexamples.map((counterexample) => testSource(env, program, counterexample)),
@@ -75,11 +77,12 @@ function testSource(
     `const run = host(${input});`,
     ...lines.slice(0, -1),
     ...assertion,
+    `await confirmFixed(context, run, ${literal(defect.rule)}, ${literal(defect.subject)});`,
   ];
   return [
-    `test(${literal(title)}, async () => {`,
+    `test(${literal(title)}, async (context) => {`,
     ...body.filter((line) => line !== '').map((line) => `  ${line}`),
-    '});\n',
+    '}, 600_000);\n',
   ].join('\n');
 }
 
@@ -109,7 +112,7 @@ function statementOf({ options }: Environment, { event, data }: Step): readonly 
       return [`run.fire(${timer.delay})${restored};`];
     }
     case 'hang':
-      return [`const call = run.find(${argumentList(call)});`];
+      return [`const call = run.hang(${argumentList(call)});`];
     default:
       return [`run.${type}(${argumentList(call, nth)});`];
   }

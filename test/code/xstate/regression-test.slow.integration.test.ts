@@ -3,6 +3,7 @@ import { transformSync } from 'esbuild';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import * as xstate from 'xstate';
+import * as analysis from '../../../src/analysis/index.ts';
 import { sized } from '../../sizes.ts';
 import { analyseSamples, end, machineWith } from './machines.ts';
 import { machineOf, machineSpec, samples } from './random-machines.ts';
@@ -15,6 +16,7 @@ async function results(
   faultyMachine: xstate.AnyStateMachine,
   testedMachine: xstate.AnyStateMachine,
   config: object,
+  isInstalled = true,
 ) {
   const { program, counterexamples } = await analyseSamples(faultyMachine, config);
   const source = program.regressionTest?.(counterexamples, {
@@ -22,19 +24,25 @@ async function results(
     name: 'it',
     samples: 'samples',
   });
-  const tests: [string, () => Promise<void>][] = [];
+  const tests: [string, (context: object) => Promise<void>][] = [];
   const modules = {
     xstate,
     vitest: { expect, test: (...args: (typeof tests)[number]) => tests.push(args) },
     machine: { it: testedMachine },
     samples: { it: config },
+    ...(isInstalled && { 'counterpoint/analysis': analysis }),
   };
-  new Function('require', transformSync(source ?? '', { format: 'cjs' }).code)(
+  const { code } = transformSync(source ?? '', { format: 'cjs' });
+  new Function('require', 'load', code.replaceAll('import(', 'load('))(
     (name: 'xstate') => modules[name],
+    async (name: 'xstate') => modules[name] ?? Promise.reject(new Error('not installed')),
   );
+  const skip = (): never => {
+    throw Object.assign(new Error(), { name: 'skipped' });
+  };
   const outcomesByName: Record<string, string> = {};
   for (const [name, run] of tests)
-    outcomesByName[name] = await run().then(
+    outcomesByName[name] = await run({ skip }).then(
       () => 'passes',
       ({ name }: Error) => name,
     );
@@ -93,4 +101,26 @@ test('and passes after the fix', async () => {
   const everyTest = (outcome: string) => Object.fromEntries(names.map((name) => [name, outcome]));
   expect(await results(faulty, faulty, config)).toEqual(everyTest('AssertionError'));
   expect(await results(faulty, fixed, config)).toEqual(everyTest('passes'));
+});
+
+const invoking = (src: string, onError?: string) => ({ invoke: { src, onDone: 'done', onError } });
+const afterStart = (state: object) =>
+  machineWith({ idle: { on: { START: 'a' } }, a: state, done: end });
+
+test.each([
+  ['has another event first', afterStart(invoking('reserve')), 'AssertionError', 'skipped'],
+  ['has renamed the call', machineWith({ a: invoking('charge'), done: end }), 'skipped', 'skipped'],
+  ['is fixed on another path', afterStart(invoking('reserve', 'done')), 'passes', 'skipped'],
+  [
+    'is fixed on the stored path',
+    machineWith({ a: invoking('reserve', 'done'), done: end }),
+    'passes',
+    'passes',
+  ],
+])('a test does not pass by diverging: the machine %s', async (_, changed, ...expected) => {
+  const faulty = machineWith({ a: invoking('reserve'), done: end });
+  const config = { bounds: { crashes: 0 }, ignore: ['unbounded-wait'] };
+  const outcomeOf = async (isInstalled: boolean) =>
+    (await results(faulty, changed, config, isInstalled))['unhandled-rejection: reserve'];
+  expect([await outcomeOf(true), await outcomeOf(false)]).toEqual(expected);
 });
