@@ -5,7 +5,6 @@
  * serializable transactions take part.
  */
 import { distinct, isSame, matches, merged, type Row } from './database-rows.ts';
-import type { Transaction } from './database-transactions.ts';
 
 type Version = { readonly table: string; readonly row: Row };
 type Read = { readonly table: string; readonly where: Row };
@@ -17,6 +16,18 @@ export type Overlap = Version & {
   /** The conditions of that transaction, and of those that have committed since. */
   laterReads: Read[];
 };
+
+/** What this module needs of a transaction. Only a serializable one has `overlaps`. */
+interface Transaction {
+  readonly statements: readonly { readonly table: string; readonly where?: Row }[];
+  readonly claims: readonly {
+    readonly table: string;
+    readonly before?: Row;
+    readonly after?: Row | undefined;
+    readonly isWritten?: true;
+  }[];
+  overlaps?: Overlap[] | undefined;
+}
 
 const readsOf = ({ statements }: Transaction): Read[] =>
   statements.flatMap(({ table, where }) => (where === undefined ? [] : [{ table, where }]));
