@@ -36,9 +36,14 @@ export function commandText(mark: RedisMark): string {
   return [script === undefined ? command : `${command} "${script}"`, ...words].join(' ');
 }
 
+/** A script of a library would fill pages. */
+const maxWireLength = 200;
+
 /** The words of commands or replies as they were sent, without the lengths and types of the protocol. */
-export const wireText = (text: string): string =>
-  text
+export function wireText(text: string): string {
+  const words = text
     .replaceAll(/(?<=^|\r\n)(?:_|[$*]-1)\r\n/g, 'nil\r\n')
     .replaceAll(/(?<=^|\r\n)[*~]0\r\n/g, '[]\r\n')
     .replaceAll(/(?<=^|\r\n)(?:(\$\d+\r\n)([^\r]*)|[*%~>]\d+\r\n|[-+:,])/g, '$2');
+  return words.length > maxWireLength ? `${words.slice(0, maxWireLength)}…` : words;
+}

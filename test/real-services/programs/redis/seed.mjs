@@ -1,0 +1,6 @@
+/** A set-up program that leaves a key. */
+import { Redis } from 'ioredis';
+
+const redis = new Redis({ host: 'cache' });
+await redis.set('seeded', 7, 'EX', 3600);
+await redis.quit();
