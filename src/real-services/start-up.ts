@@ -1,4 +1,5 @@
 /** What precedes the runs of real services: the set-up programs, and a trial start that shows who will listen. */
+
 import { constant } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { defineSystem } from '../model/system/system.ts';
@@ -9,6 +10,7 @@ import { settingsOf } from '../simulator/run-settings.ts';
 import type { Deployment } from './deployment.ts';
 import { type Environment, isStore, realProcess } from './node/machine.ts';
 import type { Action } from './node/protocol.ts';
+import type { RedisSettings } from './redis/lockstep.ts';
 
 /** In virtual time. A set-up program that has said nothing for `silentMs` only has timers or connections left. */
 const setUpLimits = { ms: 600_000, silentMs: 60_000 };
@@ -56,7 +58,13 @@ export function runSetUp(deployment: Deployment): number {
 }
 
 function runPrograms({ setUp: { programs }, real }: Deployment): number {
-  const stores = real.filter(isStore);
+  const stores = real
+    .filter(isStore)
+    .map((node) =>
+      node.kind === 'redis'
+        ? { ...node, settings: { ...(node.settings as RedisSettings), isSetUp: true } }
+        : node,
+    );
   let startMs = 0;
   for (const program of programs) {
     const marks: Extract<Action, { readonly type: 'mark' }>[] = [];

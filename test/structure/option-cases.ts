@@ -78,6 +78,7 @@ export const optionCases: Readonly<Record<string, OptionCase>> = {
   client: caseOf((options) => real.client(new URL(import.meta.url), options), {
     operations: [{ type: 'order' }],
   }),
+  redis: caseOf(real.redis),
   defineDesign: caseOf(designs.defineDesign, {
     name: 'idle',
     services: data({ lock: designs.lease() }),

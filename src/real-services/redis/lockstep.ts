@@ -15,6 +15,8 @@ import { type Outcome, Sessions } from './sessions.ts';
 export interface RedisSettings {
   readonly persistence: 'none' | 'everysec' | 'always';
   readonly queries: readonly KeyQuery[];
+  /** Keys then expire only when something arrives, so that none does while the end of a set-up program is awaited. */
+  readonly isSetUp?: true;
 }
 
 /** The labels of what is sent, each of which hides the earlier ones when they share a segment. */
@@ -219,8 +221,9 @@ export class Lockstep implements Engine<RedisSettings> {
   /** The earliest expiry or timeout of each length. */
   #timers(): PendingTimer[] {
     const blocked = [...this.#sessions.open.values()].flatMap(({ blocked }) => blocked ?? []);
+    const expiries = this.#settings?.isSetUp ? [] : this.#keyspace.expiries;
     const earliest = new Map<number, number>();
-    for (const { ms, dueAt } of [...this.#keyspace.expiries, ...blocked])
+    for (const { ms, dueAt } of [...expiries, ...blocked])
       if (dueAt < (earliest.get(ms) ?? Infinity)) earliest.set(ms, dueAt);
     return [...earliest].map(([ms, dueAt]) => ({ ms, dueAt })).sort((a, b) => a.ms - b.ms);
   }

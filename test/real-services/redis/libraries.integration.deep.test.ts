@@ -158,7 +158,7 @@ describe.runIf(hasTool('redis') && hasTool('frameworks'))('with a Redis node', (
     });
     for (const seed of [1, 2]) {
       const result = run(system, { seed, trace: true });
-      expect([result.verdict, resultsOf(result)]).toEqual(['holds', [3600]]);
+      expect([result.verdict, resultsOf(result)]).toEqual(['holds', [59]]);
     }
   });
 

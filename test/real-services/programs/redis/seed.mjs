@@ -2,5 +2,5 @@
 import { Redis } from 'ioredis';
 
 const redis = new Redis({ host: 'cache' });
-await redis.set('seeded', 7, 'EX', 3600);
+await redis.set('seeded', 7, 'EX', 60);
 await redis.quit();
