@@ -22,8 +22,8 @@ export type SocketAction =
       readonly peer: NodeId;
       readonly port: number;
     }
-  /** `end` closes the sending half, and `close` both. */
-  | { readonly type: 'accept' | 'refuse' | 'end' | 'close'; readonly socket: string }
+  /** `end` closes the sending half, `close` both, and `abort` resets the connection. */
+  | { readonly type: 'accept' | 'refuse' | 'end' | 'close' | 'abort'; readonly socket: string }
   /** `label` becomes the type of the message, by which metrics and crash points name it. */
   | { readonly type: 'write'; readonly socket: string; data: string; label: string };
 

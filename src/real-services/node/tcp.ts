@@ -85,6 +85,9 @@ export class TcpStep {
         const ends = { source: this.#endpoint(socket), target: remote ?? '' };
         return this.#sendControl(peer, { kind: 'rst', ...ends, code: 'ECONNREFUSED' });
       }
+      case 'abort':
+        if (remote !== undefined) this.#notify(`abort-${socket}`, peer, 'aborted', remote);
+        return void delete this.#connections[socket];
       case 'write':
         return this.#enqueue(socket, action.label, { kind: 'data', data: action.data });
       case 'end':

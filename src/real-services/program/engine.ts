@@ -20,6 +20,7 @@ import { current, Incarnation, type ProgramSettings, setCurrent } from './incarn
 import type { Exports } from './modules/es-modules.ts';
 import type { Loader } from './modules/loader.ts';
 import { Exit, framesOf, ProcessState } from './process-state.ts';
+import { installServers } from './servers.ts';
 import { permanentProperties } from './snapshots.ts';
 import { discardSockets, installSockets } from './sockets.ts';
 import { installThreadPool } from './thread-pool.ts';
@@ -52,6 +53,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     installClocks();
     installRandomNumbers();
     installSockets();
+    installServers();
     installTls();
     installDns();
     installFiles();
@@ -203,11 +205,14 @@ export class ProgramEngine implements Engine<ProgramSettings> {
           'it loops in setImmediate, so that time cannot advance; wait for a timer',
           'real-service-failed',
         );
-      try {
-        callback();
-      } catch (error) {
-        this.#onUncaught(error);
-      }
+      // Called from a promise job, it would see promise jobs run before `process.nextTick`.
+      realSetImmediate((run: () => void) => {
+        try {
+          run();
+        } catch (error) {
+          this.#onUncaught(error);
+        }
+      }, callback);
       await new Promise((resolve) => realSetImmediate(resolve));
       callback = owner.hasExited ? undefined : owner.immediates.shift();
     }

@@ -32,7 +32,15 @@ export function startGateway(routes: Readonly<Record<string, string>>) {
       owner.mark('unsupported', { facility });
       return respond(response, 404, { error: 'not found' });
     }
-    const isJson = /json/.test(request.headers['content-type'] ?? '') || /^[{["]/.test(body);
+    const type = request.headers['content-type'] ?? 'text/plain';
+    const isJson =
+      /json/.test(type) || /^(\s*[{["]|\s*(-?\d[\d.e+-]*|true|false|null)\s*$)/i.test(body);
+    const isForm = /urlencoded/.test(type) || (/^text\/plain/.test(type) && /^[^\s=]+=/.test(body));
+    if (!isJson && !isForm && body !== '') {
+      const facility = `a body of the type ${type} that is neither JSON nor a form`;
+      owner.mark('unsupported', { facility });
+      return respond(response, 415, { error: 'unsupported media type' });
+    }
     let input: unknown;
     try {
       input = isJson

@@ -1,4 +1,4 @@
-/** `net.Socket` and `net.Server` on the simulator's TCP. Node's HTTP code and database drivers run unchanged above them. */
+/** `net.Socket` on the simulator's TCP. Node's HTTP code and database drivers run unchanged above them. */
 import net from 'node:net';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { SocketEvent } from '../node/protocol.ts';
@@ -7,24 +7,51 @@ import { current, type Incarnation, replace, unsupported } from './incarnation.t
 import { labelOf } from './labels.ts';
 import { immediately, Timeout } from './timers.ts';
 
-type Socket = net.Socket & { connecting: boolean; timeout?: number };
+export type Socket = net.Socket & {
+  connecting: boolean;
+  timeout?: number;
+  _undestroy?(): void;
+  server?: net.Server;
+  parser?: { close(): void } | null;
+};
 type Done = (error?: Error | null) => void;
 
 interface Endpoint {
   readonly id: string;
   readonly peer: NodeId;
   readonly owner: Incarnation;
+  /** The port that was connected to. */
+  readonly port: number;
+  /** What the socket has learnt: that the peer has closed, and then that it has refused data. */
+  peerState?: 'ended' | 'gone';
 }
 
 const endpoints = new WeakMap<net.Socket, Endpoint>();
 const idleTimers = new WeakMap<net.Socket, Timeout>();
-const ports = new WeakMap<net.Server, number>();
-const openSockets = new Set<net.Socket & { parser?: { close(): void } | null }>();
+const openSockets = new Set<Socket>();
 const localHost = /^(localhost|127\.\d+\.\d+\.\d+|0\.0\.0\.0|::1?)$/;
 
-function attach(socket: Socket, id: string, peer: NodeId): void {
+/** Node reads at most this much at a time. */
+const chunkBytes = 65_536;
+
+/** Without a handle, `bytesRead` and `bytesWritten` come from two private fields. */
+const counters = Object.getOwnPropertySymbols(new net.Socket());
+
+function count(socket: Socket, name: 'kBytesRead' | 'kBytesWritten', bytes: number): void {
+  const key = counters.find(({ description }) => description === name) as symbol;
+  Reflect.set(socket, key, Reflect.get(socket, key) + bytes);
+}
+
+const systemError = (syscall: string, code: string): Error =>
+  Object.assign(new Error(`${syscall} ${code}`), { code, syscall });
+
+/** The open sockets that a server has accepted, oldest first. */
+export const socketsOf = (server: net.Server): Socket[] =>
+  [...openSockets].filter((socket) => socket.server === server && !socket.destroyed);
+
+export function attach(socket: Socket, id: string, peer: NodeId, port: number): void {
   const owner = current();
-  endpoints.set(socket, { id, peer, owner });
+  endpoints.set(socket, { id, peer, owner, port });
   openSockets.add(socket);
   owner.sockets.set(id, (event) => handle(socket, event));
 }
@@ -36,7 +63,7 @@ export function handOver(plain: Socket, secure: Socket): void {
   const idleTimer = idleTimers.get(plain);
   endpoints.delete(plain);
   openSockets.delete(plain);
-  attach(secure, endpoint.id, endpoint.peer);
+  attach(secure, endpoint.id, endpoint.peer, endpoint.port);
   if (idleTimer !== undefined) idleTimers.set(secure, idleTimer);
   if (plain.readableLength > 0) secure.push(plain.read());
   secure.connecting = plain.connecting;
@@ -47,12 +74,17 @@ export function handOver(plain: Socket, secure: Socket): void {
 
 function handle(socket: Socket, event: SocketEvent): void {
   idleTimers.get(socket)?.refresh();
-  if (event.type === 'data') socket.push(Buffer.from(event.data, 'latin1'));
-  else if (event.type === 'reset') {
-    const syscall = socket.connecting ? 'connect' : 'read';
-    const { code } = event;
-    socket.destroy(Object.assign(new Error(`${syscall} ${code}`), { code, syscall }));
+  const endpoint = endpoints.get(socket);
+  if (event.type === 'data') {
+    count(socket, 'kBytesRead', event.data.length);
+    for (let start = 0; start < event.data.length && !socket.destroyed; start += chunkBytes)
+      socket.push(Buffer.from(event.data.slice(start, start + chunkBytes), 'latin1'));
+  } else if (event.type === 'reset') {
+    // After the end of its input a socket no longer reads, so only a write can fail.
+    if (endpoint?.peerState !== undefined) endpoint.peerState = 'gone';
+    else socket.destroy(systemError(socket.connecting ? 'connect' : 'read', event.code));
   } else if (event.type === 'end') {
+    if (endpoint !== undefined) endpoint.peerState = 'ended';
     socket.push(null);
     socket.read(0);
   } else {
@@ -69,6 +101,7 @@ function write(socket: Socket, chunk: string | Uint8Array, encoding: BufferEncod
   const data = bytes.toString('latin1');
   const last = owner.actions.at(-1);
   idleTimers.get(socket)?.refresh();
+  count(socket, 'kBytesWritten', data.length);
   if (data === '' || owner.hasExited) return;
   if (last?.type === 'write' && last.socket === id) last.data += data;
   else {
@@ -80,6 +113,7 @@ function write(socket: Socket, chunk: string | Uint8Array, encoding: BufferEncod
 function whenConnected(socket: Socket, done: Done, action: () => void): void {
   if (socket.connecting) socket.once('connect', () => whenConnected(socket, done, action));
   else if (!endpoints.has(socket)) done(new Error('Socket is closed'));
+  else if (endpoints.get(socket)?.peerState === 'gone') done(systemError('write', 'EPIPE'));
   else {
     action();
     done();
@@ -87,7 +121,7 @@ function whenConnected(socket: Socket, done: Done, action: () => void): void {
 }
 
 /** The options and the listener among the many forms of the arguments of `connect` and `listen`. */
-function normalise(args: unknown[]) {
+export function normalise(args: unknown[]) {
   const internals = net as unknown as { _normalizeArgs(args: unknown[]): unknown };
   return (Array.isArray(args[0]) ? args[0] : internals._normalizeArgs(args)) as [
     { readonly host?: string; readonly port?: number | string; readonly path?: string | null },
@@ -110,11 +144,20 @@ function connect(this: Socket, ...args: unknown[]): Socket {
         : `a connection to ${name}:${port}, which is no node (map it to one with "hosts")`,
     );
   if (listener) this.once('connect', listener);
+  // A closed socket can connect again. Node replaces `write` on one whose peer has ended.
+  if (this.destroyed)
+    Object.assign(this, { write: net.Socket.prototype.write, _peername: null })._undestroy?.();
   this.connecting = true;
   const id = `out${++owner.socketCount}`;
-  attach(this, id, peer);
+  attach(this, id, peer, Number(port));
   owner.act({ type: 'connect', socket: id, peer, port: Number(port) });
   return this;
+}
+
+/** The port that was connected to if the socket has that direction, and otherwise one that only this socket has. */
+function portOf(socket: Socket, direction: 'in' | 'out'): number | undefined {
+  const { id = '', port } = endpoints.get(socket) ?? {};
+  return id.startsWith(direction) ? port : 49_152 + (Number(id.replace(/\D/g, '')) % 16_384);
 }
 
 const socketMethods: ThisType<Socket> & Record<string, unknown> = {
@@ -130,7 +173,7 @@ const socketMethods: ThisType<Socket> & Record<string, unknown> = {
   },
   _final(done: Done) {
     const endpoint = endpoints.get(this);
-    if (endpoint === undefined) done();
+    if (endpoint === undefined || endpoint.peerState === 'gone') done();
     else whenConnected(this, done, () => endpoint.owner.act({ type: 'end', socket: endpoint.id }));
   },
   _destroy(error: Error | null, done: Done) {
@@ -142,11 +185,15 @@ const socketMethods: ThisType<Socket> & Record<string, unknown> = {
     done(error);
     immediately(() => {
       this.emit('close', Boolean(error));
-      openSockets.delete(this);
+      if (this.destroyed) openSockets.delete(this);
     });
   },
-  _getpeername: () => ({ address: '10.0.0.2', family: 'IPv4', port: 49_152 }),
-  _getsockname: () => ({ address: '10.0.0.1', family: 'IPv4', port: 49_152 }),
+  _getpeername() {
+    return { address: '10.0.0.2', family: 'IPv4', port: portOf(this, 'out') };
+  },
+  _getsockname() {
+    return { address: '10.0.0.1', family: 'IPv4', port: portOf(this, 'in') };
+  },
   setTimeout(ms: number, listener?: () => void) {
     idleTimers.get(this)?.close();
     this.timeout = ms;
@@ -156,6 +203,9 @@ const socketMethods: ThisType<Socket> & Record<string, unknown> = {
     return this;
   },
   resetAndDestroy() {
+    const endpoint = endpoints.get(this);
+    if (endpoint?.owner.sockets.delete(endpoint.id))
+      endpoint.owner.act({ type: 'abort', socket: endpoint.id });
     return this.destroy();
   },
   ref() {
@@ -165,40 +215,6 @@ const socketMethods: ThisType<Socket> & Record<string, unknown> = {
     return this;
   },
 };
-
-const serverMethods: ThisType<net.Server & { allowHalfOpen?: boolean }> & Record<string, unknown> =
-  {
-    listen(...args: unknown[]) {
-      const [{ port: requested, path }, listener] = normalise(args);
-      if (path) throw unsupported(`the Unix socket ${path}`);
-      const { listeners } = current();
-      const port = Number(requested) || 49_152 + listeners.size;
-      if (listener) this.once('listening', listener);
-      // An HTTP server would check its connections with a real timer.
-      for (const internal of this.listeners('listening'))
-        if (internal.name === 'setupConnectionsTracking')
-          this.off('listening', internal as () => void);
-      ports.set(this, port);
-      listeners.set(port, (id, peer) => {
-        const socket = new net.Socket({ allowHalfOpen: this.allowHalfOpen ?? false });
-        attach(Object.assign(socket, { server: this }) as Socket, id, peer);
-        this.emit('connection', socket);
-      });
-      process.nextTick(() => this.emit('listening'));
-      return this;
-    },
-    address() {
-      const port = ports.get(this);
-      return port === undefined ? null : { address: '0.0.0.0', family: 'IPv4', port };
-    },
-    close(listener?: () => void) {
-      current().listeners.delete(ports.get(this) ?? 0);
-      ports.delete(this);
-      if (listener !== undefined) this.once('close', listener);
-      immediately(() => this.emit('close'));
-      return this;
-    },
-  };
 
 /**
  * Frees what the sockets of a crashed program still hold, without running its code. An HTTP parser is a native object
@@ -211,15 +227,9 @@ export function discardSockets(): void {
 
 export function installSockets(): void {
   replace(net.Socket.prototype, socketMethods);
-  replace(net.Server.prototype, serverMethods);
   Object.defineProperty(net.Socket.prototype, 'pending', {
     get(this: Socket) {
       return this.connecting || !endpoints.has(this);
-    },
-  });
-  Object.defineProperty(net.Server.prototype, 'listening', {
-    get(this: net.Server) {
-      return ports.has(this);
     },
   });
 }

@@ -144,7 +144,25 @@ export function installTimers(): void {
     setTimeout: sleep,
     setImmediate: yieldOnce,
     async *setInterval(ms: unknown, value: unknown, options?: Abortable) {
-      for (;;) yield await sleep(ms, value, options);
+      let due = 0;
+      let wake = (): void => {};
+      const tick = (): void => {
+        due++;
+        wake();
+      };
+      const interval = new Timeout(tick, ms, [], true);
+      const awaitTick = (resolve: () => void): Pending => {
+        wake = resolve;
+        return interval;
+      };
+      try {
+        for (; ; due--) {
+          if (due === 0 || options?.signal?.aborted) await promised(awaitTick, value, options);
+          yield value;
+        }
+      } finally {
+        interval.close();
+      }
     },
     scheduler: {
       wait: (ms: unknown, options?: Abortable) => sleep(ms, undefined, options),
