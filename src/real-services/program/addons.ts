@@ -23,6 +23,31 @@ const hashes: Readonly<Record<string, (original: AnyFunction) => AnyFunction>> =
       (typeof args.at(-1) === 'function' ? callingBack : promising)(original, argon2Ms)(...args),
 };
 
+const maxResults = 10_000;
+
+/** A hash is slow by design, and repeated and shrunk runs ask for the same ones. Errors are not kept. */
+function memoised(original: AnyFunction): AnyFunction {
+  const results = new Map<string, unknown>();
+  const copy = (value: unknown): unknown => (Buffer.isBuffer(value) ? Buffer.from(value) : value);
+  return (...args) => {
+    const callback = typeof args.at(-1) === 'function' ? (args.pop() as AnyFunction) : undefined;
+    const key = JSON.stringify(args);
+    const keep = (value: unknown): unknown => {
+      if (results.size === maxResults) results.clear();
+      results.set(key, copy(value));
+      return value;
+    };
+    if (results.has(key))
+      return callback ? callback(undefined, copy(results.get(key))) : copy(results.get(key));
+    if (callback !== undefined)
+      return original(...args, (error: unknown, value: unknown) =>
+        callback(error, error ? value : keep(value)),
+      );
+    const result = original(...args);
+    return result instanceof Promise ? result.then(keep) : keep(result);
+  };
+}
+
 /** Packages that only speed up JavaScript which does the same, and to which their users fall back. */
 const accelerators =
   /^(@?(msgpackr|cbor)-extract(\/.*)?|bufferutil|utf-8-validate|cpu-features|ssh2|fsevents)$/;
@@ -44,10 +69,13 @@ export function installAddons(): void {
       // A thread can load an addon only once.
       if (!loaded.has(path)) {
         dlopen(module, path);
-        loaded.set(path, module.exports as Addon);
+        const functions = Object.entries(module.exports as Addon);
+        loaded.set(
+          path,
+          Object.fromEntries(functions.map(([key, value]) => [key, wrap(memoised(value))])),
+        );
       }
-      const functions = Object.entries(loaded.get(path) ?? {});
-      module.exports = Object.fromEntries(functions.map(([key, value]) => [key, wrap(value)]));
+      module.exports = { ...loaded.get(path) };
     },
   });
 }

@@ -36,10 +36,13 @@ export function installFiles(): void {
   const rejection = (facility: string) => (): never => {
     throw unsupported(facility);
   };
-  const names = Object.keys(fs).filter((name) => name.endsWith('Sync'));
+  const names = Object.keys(fs).filter((name) => name.endsWith('Sync') && functions[name]);
   for (const name of names)
     if (!reads.includes(name)) replace(fs, { [name]: rejection(`fs.${name.slice(0, -4)}`) });
   replace(fs, simulated);
+  for (const [name, value] of Object.entries(fs.promises))
+    if (typeof value === 'function')
+      replace(fs.promises, { [name]: async () => rejection(`fs.promises.${name}`)() });
   for (const name of names.map((synchronous) => synchronous.slice(0, -4))) {
     const original = functions[name];
     if (original === undefined || name === 'exists') continue;
@@ -49,7 +52,9 @@ export function installFiles(): void {
       Reflect.set(replacement, key, Reflect.get(original, key));
     if ('native' in original) Object.assign(replacement, { native: replacement });
     replace(fs, { [name]: replacement });
-    if (name in fs.promises) replace(fs.promises, { [name]: promisify(replacement) });
+    // An open directory would go on to read in the real thread pool.
+    if (name in fs.promises && name !== 'opendir')
+      replace(fs.promises, { [name]: promisify(replacement) });
   }
   const { open, writeFile } = fs.promises;
   const watch = rejection('watching files');
@@ -63,7 +68,6 @@ export function installFiles(): void {
       for await (const chunk of data) chunks.push(Buffer.from(chunk));
       return writeFile(path, Buffer.concat(chunks), options);
     },
-    opendir: async () => rejection('fs.promises.opendir')(),
     ...('glob' in fs.promises && { glob: rejection('fs.promises.glob') }),
     watch,
   });
