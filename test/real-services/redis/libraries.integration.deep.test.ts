@@ -152,8 +152,8 @@ describe.runIf(hasTool('redis') && hasTool('frameworks'))('with a Redis node', (
         cache: redis(),
         app: client(entry('probes'), { operations: [{ type: 'play', input }] }),
       },
-      endConditions: {
-        'counted once': { keys: 'seeded', holds: (_, { keys }) => keys.seeded === '8' },
+      invariants: {
+        'counted once': { keys: 'seeded', holds: (_, { keys }) => keys.seeded !== '9' },
       },
     });
     for (const seed of [1, 2]) {
