@@ -83,6 +83,11 @@ const cases: Record<string, Files> = {
     'main.mjs': `import a from 'dual'; import b from './user.cjs'; import c from 'own'; import d from '#own';
       export default [a, b, c, d, import.meta.resolve('dual').slice(-10)];`,
   },
+  'JSON and data URLs': {
+    'a.json': '[1]',
+    'main.mjs': `import a from './a.json' with { type: 'json' }; import b from 'data:text/javascript,export default 4/2';
+      export default [a, b, (await import('./a.json', { with: { type: 'json' } })).default];`,
+  },
   errors: {
     'throws.mjs': 'throw new RangeError(globalThis.count = (globalThis.count ?? 0) + 1)',
     'missing.mjs': "import { a } from './awaits.mjs'",
@@ -128,8 +133,10 @@ describe('TypeScript', () => {
       'src/a.ts': 'export enum A { a = 1 } export interface Only {}',
       'src/b/index.ts': "import { A } from '../a.js'; export = A.a + 1",
       'src/c.cjs': 'exports.__esModule = true; exports.default = 3',
+      'src/e.mjs': "import './d.json' assert { type: 'json' }",
       'src/d.json': '{ "d": 4 }',
       'main.ts': `import { A, Only } from '@/a'; import b from './src/b'; import c from './src/c.cjs'; import { d } from '@/d.json';
+        import './src/e.mjs';
         export const main = (_: Only) => [A.a, b, c, d, require('@/a').A === A, require.main === module, typeof __dirname]`,
     });
     expect(simulate(folder.file('main.ts'))).toEqual([[1, 2, 3, 4, true, true, 'string']]);

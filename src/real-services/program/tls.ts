@@ -62,10 +62,17 @@ export function installTls(): void {
       return net.Server.prototype.listen.apply(this, args);
     },
   });
+  const { _init: initialise } = tls.TLSSocket.prototype as unknown as Record<string, () => void>;
+  const rejectHandshake = (): never => {
+    throw unsupported('new TLSSocket (tls.connect works)');
+  };
   replace(tls.TLSSocket.prototype, {
-    _wrapHandle() {
-      throw unsupported('new TLSSocket (tls.connect works)');
+    _init(stream: unknown, ...rest: unknown[]) {
+      // The package got wraps a plain stream when it loads, only to find a class of Node.
+      if (!stream || stream instanceof net.Socket) rejectHandshake();
+      Reflect.apply(initialise as () => void, this, [stream, ...rest]);
     },
+    _start: rejectHandshake,
     getPeerCertificate: () => ({}),
     getProtocol: () => 'TLSv1.3',
     isSessionReused: () => false,

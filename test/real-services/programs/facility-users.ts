@@ -7,6 +7,8 @@ export const facilityUsers = {
     net.createServer((socket) => socket.once('data', () => socket.write('go', () => socket.pipe(socket)))).listen(25);`,
   'user.mjs': `import dns from 'node:dns/promises'; import { once } from 'node:events'; import https from 'node:https';
     import net from 'node:net'; import tls from 'node:tls';
+    import { PassThrough } from 'node:stream';
+    new tls.TLSSocket(new PassThrough())._handle._parentWrap.constructor;
     const echo = async (socket) => {
       await once(socket, 'secureConnect');
       return [socket.authorized, socket instanceof tls.TLSSocket, (await socket.end('echo').toArray()).join('')];

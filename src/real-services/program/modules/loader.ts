@@ -46,9 +46,6 @@ export class Loader implements Host {
         loader.#evaluate(this, file, source);
       },
     });
-    const rejectHooks = (): never => {
-      throw unsupported('a hook of the module loader (TypeScript needs none)');
-    };
     replace(Module, {
       _resolveFilename: (request: string, parent?: Module, isMain?: boolean, options?: object) =>
         options === undefined && parent?.filename && !isBuiltin(request)
@@ -60,8 +57,9 @@ export class Loader implements Host {
           loader.#onBuiltin(`node:${request.replace('node:', '')}`, exports as object);
         return exports;
       },
-      register: rejectHooks,
-      ...('registerHooks' in Module && { registerHooks: rejectHooks }),
+      // Hooks would start a thread, or outlive the start. Monitoring agents register them, and run without them.
+      register() {},
+      ...('registerHooks' in Module && { registerHooks: () => ({ deregister() {} }) }),
       // The simulator's own imports must keep the originals.
       syncBuiltinESMExports() {},
     });
@@ -108,7 +106,7 @@ export class Loader implements Host {
 
   resolve(specifier: string, importer: string): string {
     if (isBuiltin(specifier)) return `node:${specifier.replace('node:', '')}`;
-    if (/^(data|https?):/.test(specifier)) throw unsupported('importing a URL that is no file');
+    if (specifier.startsWith('data:')) return specifier;
     const [, path = '', query = ''] = /^(#?[^?#]*)(.*)$/s.exec(specifier) ?? [];
     try {
       return this.#find(path, importer, 'import') + query.replace(/^#/, '?#');
@@ -120,12 +118,12 @@ export class Loader implements Host {
   }
 
   fileOf(id: string): string {
-    return id.replace(/\?[^/]*$/, '');
+    return id.startsWith('data:') ? id : id.replace(/\?[^/]*$/, '');
   }
 
   compiled(file: string): CompiledFile | undefined {
     if (/^node:|\.(json|node)$/.test(file)) return undefined;
-    return this.#files.get(file) ?? this.#compile(file, readFileSync(file, 'utf8'));
+    return this.#files.get(file) ?? this.#compile(file, sourceOf(file));
   }
 
   require(file: string): unknown {
@@ -190,6 +188,12 @@ export class Loader implements Host {
     this.#resolved.set(key, found);
     return found;
   }
+}
+
+function sourceOf(file: string): string {
+  const [, base64, data] = /^data:[^,]*?(;base64)?,(.*)/s.exec(file) ?? [];
+  if (data === undefined) return readFileSync(file, 'utf8');
+  return base64 ? Buffer.from(data, 'base64').toString() : decodeURIComponent(data);
 }
 
 const moduleAt = (filename: string): Module =>

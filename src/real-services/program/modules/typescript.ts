@@ -51,6 +51,7 @@ function withEsbuild(file: string, source: string, compilerOptions: object): Tra
       tsconfigRaw: { compilerOptions },
       sourcemap: 'external',
       sourcesContent: false,
+      supported: { 'import-assertions': false },
       keepNames: true,
       ignoreAnnotations: true,
     });
