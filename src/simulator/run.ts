@@ -98,7 +98,7 @@ export function simulate(
   });
 
   // Everything that describes the run is taken now, because a continuation moves the simulation on.
-  const { state, isDrained, now } = simulation;
+  const { state, isDrained, now, clockRateOf } = simulation;
   const end = viewOf(instance, state);
   const metrics = simulation.metrics();
   const digest = simulation.digest.hex();
@@ -110,7 +110,14 @@ export function simulate(
   const pastHorizon = isDrained
     ? undefined
     : beyondHorizon({ ...settings, horizonMs }, instance, state, simulation.pausedNodes);
-  const runEnd = { isDrained, isSuspended, isCutShort, now, beyondHorizon: pastHorizon };
+  const runEnd = {
+    isDrained,
+    isSuspended,
+    isCutShort,
+    now,
+    clockRateOf,
+    beyondHorizon: pastHorizon,
+  };
   const atHorizon = classifyRunEnd(instance, end, runEnd, metrics);
   const { ending, liveness, continuation, waits }: Progress = isCutShort
     ? { ending: atHorizon, liveness: [] }

@@ -13,7 +13,7 @@ import {
   run,
   variant,
 } from '../../src/index.ts';
-import { kvMultiPaxos, kvRaft, multiPaxos, raft } from '../../src/protocols/index.ts';
+import { kvMultiPaxos, kvRaft, multiPaxos, raft, raftMembers } from '../../src/protocols/index.ts';
 import { deepSized } from '../sizes.ts';
 
 type Links = readonly (readonly [string, string])[];
@@ -273,5 +273,52 @@ describe('a candidate with a fast clock that reaches no majority', () => {
       reason: 's1 is partly disconnected, and takes votes in elections that it cannot win',
     });
     expect(outcomeWith(links, true).reason).toMatch(/no leader of a majority$/);
+  });
+});
+
+describe('a partition is no excuse for an election that needs too many votes', () => {
+  const withLargeQuorum = (system: unknown) =>
+    variant(system as AnySystem, 'large-quorum', {
+      provide: {
+        server: {
+          guards: {
+            hasMajority: ({ context }: { context: { votes: unknown[] } }) =>
+              context.votes.length >= 4,
+          },
+        },
+      } as never,
+    }) as AnySystem;
+  const fromStart = (...faults: readonly Fault[]) => faults.map((fault) => ({ ...fault, atMs: 0 }));
+  const star = [...down('s4', 's5'), cut(bidirectional(['s2', 's3']))];
+  const others = ['s1', 's2', 's3', 's4'];
+
+  test.each([
+    ['a star', fromStart(...star)],
+    [
+      'a star with some drift',
+      fromStart(...star, { fault: 'clock-drift', node: 's2', rate: 1.1, atMs: 0 }),
+    ],
+    [
+      'a server that receives nothing',
+      fromStart(...down('s4'), cut(others.map((id) => [id, 's5']))),
+    ],
+  ])('%s', (_, faults) => {
+    expect(outcomeOf(raft as AnySystem, { servers: 5 }, faults)[0]).not.toBe('stuck');
+    expect(outcomeOf(withLargeQuorum(raft), { servers: 5 }, faults)[0]).toBe('stuck');
+  });
+
+  test('an isolated server, with membership changes', () => {
+    const faults = fromStart(...down('s4'), { fault: 'partition', groups: [['s5']], atMs: 0 });
+    const parameters = { servers: 5, members: 5 };
+    expect(outcomeOf(raftMembers as AnySystem, parameters, faults)[0]).not.toBe('stuck');
+    expect(outcomeOf(withLargeQuorum(raftMembers), parameters, faults)[0]).toBe('stuck');
+  });
+
+  test('but a clock that outruns the default timeouts is one', () => {
+    const faults = fromStart(...star, { fault: 'clock-drift', node: 's2', rate: 2.5, atMs: 0 });
+    expect(outcomeOf(raft as AnySystem, { servers: 5 }, faults)).toEqual([
+      'blocked',
+      's2 is partly disconnected, and takes votes in elections that it cannot win',
+    ]);
   });
 });

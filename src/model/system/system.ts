@@ -108,9 +108,13 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   readonly settled?: (view: View<N, O, ParameterValues<P>>) => boolean;
   /**
    * Why a run that has not settled is legitimately blocked, or undefined if it should make progress. Without it, the
-   * outcome of a run that waits while a node is down or a link is cut is unknown.
+   * outcome of a run that waits while a node is down or a link is cut is unknown. `clockRateOf` gives the rate of
+   * a node's clock, which is 1 without drift; it is absent where there are no clocks.
    */
-  readonly blocked?: (view: View<N, O, ParameterValues<P>>) => string | undefined;
+  readonly blocked?: (
+    view: View<N, O, ParameterValues<P>>,
+    clockRateOf?: (node: NodeId) => number,
+  ) => string | undefined;
   /**
    * A measure of the work done, as plain data. A run that continues past its horizon makes progress while this takes new
    * values or a process enters new states. Default: all data of the nodes, so a retry counter or a rising term counts

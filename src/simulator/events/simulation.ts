@@ -282,6 +282,8 @@ export class Simulation {
       .some(({ fault }) => fault.fault === 'pause' || fault.fault === 'hold');
   }
 
+  readonly clockRateOf = (node: NodeId): number => this.#faults.node(node).rate;
+
   get pausedNodes(): readonly NodeId[] {
     return this.#faults.all().flatMap(({ fault }) => (fault.fault === 'pause' ? [fault.node] : []));
   }

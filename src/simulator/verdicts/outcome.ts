@@ -22,17 +22,22 @@ export interface Ending {
 }
 
 /**
- * Classifies the final state. `isSuspended`: a paused node, a slow node that is needed, or held messages prevented
- * progress, which the state does not show.
+ * Classifies the final state. It shows neither the rates of clocks, nor `isSuspended`: that a paused node, a slow node
+ * that is needed, or held messages prevented progress.
  */
-export function classifyFinalState(instance: Instance, end: View, isSuspended = false): Ending {
+export function classifyFinalState(
+  instance: Instance,
+  end: View,
+  isSuspended = false,
+  clockRateOf?: RunEnd['clockRateOf'],
+): Ending {
   const { system } = instance;
   const undecided: string | undefined = system.undecided?.(end);
   if (undecided !== undefined) return { outcome: 'unknown', reason: undecided };
   const settled = isSettled(system, end);
   const work = settled === true ? undefined : findUnfinishedWork(instance, end);
   if (settled !== false && work === undefined) return { outcome: 'recovered', reason: undefined };
-  const reason: string | undefined = system.blocked?.(end);
+  const reason: string | undefined = system.blocked?.(end, clockRateOf);
   if (reason !== undefined) return { outcome: 'blocked', reason };
   if (isSuspended) return { outcome: 'blocked', reason: suspendedReason };
   if (work !== undefined && work.waitsFor === undefined)
@@ -82,6 +87,7 @@ export interface RunEnd {
   /** Whether the event queue ran empty. */
   readonly isDrained: boolean;
   readonly isSuspended: boolean;
+  readonly clockRateOf: (node: NodeId) => number;
   /** The virtual time at which the run ended, in microseconds. */
   readonly now: number;
   /** Whether the run was stopped early by a violation. */
@@ -101,7 +107,7 @@ export function classifyRunEnd(
   metrics: Metrics,
 ): Ending {
   const { system } = instance;
-  const ending = classifyFinalState(instance, end, run.isSuspended);
+  const ending = classifyFinalState(instance, end, run.isSuspended, run.clockRateOf);
   // Waiting processes might have made progress if the run had not stopped.
   if (run.isCutShort)
     return system.settled === undefined || ending.outcome === 'stuck'

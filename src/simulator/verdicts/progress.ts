@@ -78,7 +78,12 @@ export function judgeProgress(
   if (!isUnfinished) return { ending: goals.ending, liveness, ...evidence };
   const { instance, state } = simulation;
   const waits = waitsOf(instance, state, goals.predicates(), result.sent);
-  const final = classifyFinalState(instance, viewOf(instance, state));
+  const final = classifyFinalState(
+    instance,
+    viewOf(instance, state),
+    false,
+    simulation.clockRateOf,
+  );
   const ending =
     goals.hasWork && final.outcome !== 'stuck'
       ? final
@@ -181,7 +186,7 @@ class PendingGoals implements Goals {
     if (!isWaiting(instance, view)) this.#finishWork(view);
     if (!this.hasWork || !isPowerOfTwo(rounds)) return;
     // A reason to wait can be momentary, such as a message in flight, so it must be given twice in a row.
-    const ending = classifyFinalState(instance, view);
+    const ending = classifyFinalState(instance, view, false, this.#simulation.clockRateOf);
     const isExcused = ending.outcome === 'blocked' || ending.outcome === 'unknown';
     if (isExcused && this.#wasExcused) [this.hasWork, this.ending] = [false, ending];
     this.#wasExcused = isExcused;
@@ -192,7 +197,7 @@ class PendingGoals implements Goals {
     const simulation = this.#simulation;
     if (hasOperations(simulation)) return;
     this.hasWork = false;
-    const ending = classifyFinalState(simulation.instance, view);
+    const ending = classifyFinalState(simulation.instance, view, false, simulation.clockRateOf);
     const reason = `the pending work is finished at ${simulation.now / 1000} ms, after the run has ended`;
     this.ending = ending.outcome === 'recovered' ? { ...ending, reason } : ending;
   }

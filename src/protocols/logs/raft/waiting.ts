@@ -7,6 +7,7 @@ import type { Address } from '../../../model/machine/effects.ts';
 import { exhaustedBound } from './bounds.ts';
 import { electionGuards } from './core/election.ts';
 import { isAtLeastAsUpToDate, lastPosition } from './core/log.ts';
+import { type ClockRates, isOutpaced } from './election-race.ts';
 import { type LiveServer, liveServers, type RaftView, serversOf } from './observer.ts';
 import { isClient, quorumOf, reaches } from './quorum.ts';
 
@@ -52,14 +53,14 @@ export function catchUp(view: RaftView): readonly number[] {
 }
 
 /** The reason why no client can get a response, or undefined if progress is possible. */
-export function blocked(view: RaftView): string | undefined {
+export function blocked(view: RaftView, clockRateOf?: ClockRates): string | undefined {
   const bound = exhaustedBound(liveServers(view));
   return bound !== undefined && quorumOf(view) !== undefined
     ? bound
-    : (blockingFault(view) ?? bound);
+    : (blockingFault(view, clockRateOf) ?? bound);
 }
 
-function blockingFault(view: RaftView): string | undefined {
+function blockingFault(view: RaftView, clockRateOf?: ClockRates): string | undefined {
   const progressing = serversThatCanProgress(view);
   if (progressing.length === 0) {
     if (quorumOf(view) !== undefined) return 'no server that could be elected reaches a majority';
@@ -79,15 +80,17 @@ function blockingFault(view: RaftView): string | undefined {
   const reachable = progressing.filter((server) =>
     waiting.some((waiter) => reaches(view, waiter, server)),
   );
-  const disruptions = reachable.map((leader) => disruptionOf(view, leader));
+  const disruptions = reachable.map((leader) => disruptionOf(view, leader, clockRateOf));
   if (reachable.length > 0) return disruptions.includes(undefined) ? undefined : disruptions[0];
   const verb = waiting.length === 1 ? 'reaches' : 'reach';
   return `${waiting.join(', ')} ${verb} no leader of a majority`;
 }
 
 /** The servers that lead a majority or can be elected to, and that no partly disconnected server disrupts. */
-export const stableLeaders = (view: RaftView): readonly Address[] =>
-  serversThatCanProgress(view).filter((leader) => disruptionOf(view, leader) === undefined);
+export const stableLeaders = (view: RaftView, clockRateOf?: ClockRates): readonly Address[] =>
+  serversThatCanProgress(view).filter(
+    (leader) => disruptionOf(view, leader, clockRateOf) === undefined,
+  );
 
 /** Leaders that reach a majority, and electable servers whose elections are not suppressed by a leader's heartbeats. */
 function serversThatCanProgress(view: RaftView): readonly Address[] {
@@ -139,33 +142,56 @@ function serversThatCanProgress(view: RaftView): readonly Address[] {
     .map(({ address }) => address);
 }
 
-/** How a partly disconnected server keeps this one from leading, if one does. */
-function disruptionOf(view: RaftView, leader: Address): string | undefined {
+/**
+ * How a partly disconnected server keeps this one from leading, if one does. The links alone are no reason: if this
+ * server has a fair chance in every term and still nobody is elected, the election itself is broken.
+ */
+function disruptionOf(
+  view: RaftView,
+  leader: Address,
+  clockRateOf: ClockRates = () => 1,
+): string | undefined {
+  const voters = liveServers(view).filter(({ address }) => reaches(view, leader, address));
+  const rivals = rivalsOf(view, voters);
+  const addresses = rivals.map(({ address }) => address);
+  const isHopeless = isOutpaced(view, leader, addresses, clockRateOf);
   const disruptor = disruptiveServer(view, leader);
-  if (disruptor !== undefined)
+  if (disruptor !== undefined && (isHopeless || hadRecentLeader(view, voters)))
     return `${disruptor} is partly disconnected, and deposes leaders with ever higher terms`;
-  const spoiler = spoilerOf(view, leader);
+  if (!isHopeless || voters.some((voter) => voter.address === leader && voter.in('leader')))
+    return undefined;
+  const spoiler = rivals.find(
+    (rival) =>
+      rival.in('candidate') &&
+      voters.some((voter) => voter !== rival && voter.context.votedFor === rival.address),
+  );
   return (
-    spoiler && `${spoiler} is partly disconnected, and takes votes in elections that it cannot win`
+    spoiler &&
+    `${spoiler.address} is partly disconnected, and takes votes in elections that it cannot win`
   );
 }
 
-/**
- * Finds a partly disconnected candidate that cannot win, but has the vote of this server or of one that it reaches. If
- * clock drift outweighs the randomization of timeouts, that happens in every term. Only PreVote prevents it.
- */
-function spoilerOf(view: RaftView, electable: Address): Address | undefined {
+/** The partly disconnected servers that cannot win an election, but ask these voters. Only PreVote prevents that. */
+function rivalsOf(view: RaftView, voters: readonly LiveServer[]): readonly LiveServer[] {
   const live = liveServers(view);
-  if (live.some((server) => server.address === electable && server.in('leader'))) return undefined;
-  const voters = live.filter(({ address }) => reaches(view, electable, address));
-  return live.find(
-    (server) =>
-      server.in('candidate') &&
-      !server.context.preVote &&
-      voters.some((voter) => voter !== server && voter.context.votedFor === server.address) &&
-      live.some(({ address }) => !reaches(view, server.address, address)) &&
-      !serversThatCanProgress(view).includes(server.address),
-  )?.address;
+  const progressing = serversThatCanProgress(view);
+  return live.filter(
+    ({ address, context }) =>
+      !context.preVote &&
+      !progressing.includes(address) &&
+      voters.some(
+        (voter) => voter.address !== address && view.isConnected(address, voter.address),
+      ) &&
+      live.some((other) => !reaches(view, address, other.address)),
+  );
+}
+
+/** A correct cluster that has a fair chance in each term seldom goes without a leader for this many. */
+const recentTerms = 30;
+
+function hadRecentLeader({ observed }: RaftView, voters: readonly LiveServer[]): boolean {
+  const term = Math.max(...voters.map(({ context }) => context.term));
+  return Object.keys(observed.leaders).some((led) => Number(led) > term - recentTerms);
 }
 
 /**

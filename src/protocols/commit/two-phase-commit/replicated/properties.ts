@@ -6,6 +6,7 @@ import type { ProcessView } from '../../../../model/system/view.ts';
 import { exhaustedBound } from '../../../logs/raft/bounds.ts';
 import { serverNames } from '../../../logs/raft/cluster.ts';
 import { recoverState } from '../../../logs/raft/core/persistence.ts';
+import type { ClockRates } from '../../../logs/raft/election-race.ts';
 import type { ServerRecord } from '../../../logs/raft/messages.ts';
 import { liveServers, type RaftView } from '../../../logs/raft/observer.ts';
 import { stableLeaders } from '../../../logs/raft/waiting.ts';
@@ -156,7 +157,7 @@ export const nonBlocking = alwaysPossible<ReplicatedView>('non-blocking', settle
 });
 
 /** Why participants are blocked: they reach no replica that knows the decision or can get one committed. */
-export function blocked(view: CommitView): string | undefined {
+export function blocked(view: ReplicatedView, clockRateOf?: ClockRates): string | undefined {
   const waiting = participants(view).filter((process) => process.up && !hasDecided(process));
   if (waiting.length === 0 || !waiting.every((process) => process.in('prepared'))) return undefined;
   const isReached = (node: Address): boolean =>
@@ -165,9 +166,12 @@ export function blocked(view: CommitView): string | undefined {
     (process) => process.up && !process.in('idle') && !hasClientWaiting(process),
   );
   if (informed.some(({ node }) => isReached(node))) return undefined;
-  const cluster = clusterView(view);
+  // The observer records candidates and not leaders, so the last term is assumed to have had one.
+  const { term } = view.observed;
+  const observed = { leaders: { [term]: '' } } as RaftView['observed'];
+  const cluster = { ...clusterView(view), parameters: view.parameters, observed };
   const bound = exhaustedBound(liveServers(cluster));
-  if (bound !== undefined || stableLeaders(cluster).some(isReached)) return bound;
+  if (bound !== undefined || stableLeaders(cluster, clockRateOf).some(isReached)) return bound;
   const names = waiting.map(({ address }) => address).join(', ');
   const [beVerb, reachVerb] = waiting.length === 1 ? ['is', 'reaches'] : ['are', 'reach'];
   return `${names} ${beVerb} in doubt and ${reachVerb} no leader of a majority of the replicas`;

@@ -25,13 +25,30 @@ export function settled(view: RaftView): boolean {
 export function blocked(view: RaftView): string | undefined {
   const down = serversOf(view).filter(({ up }) => !up);
   const live = liveServers(view).map(({ address }) => address);
-  if (quorumOfAll(view) === undefined) {
+  const quorum = quorumOfAll(view);
+  if (quorum === undefined) {
     const names = down.map(({ address }) => address).join(', ');
     const reason = down.length === 0 ? '' : `; ${names} ${down.length === 1 ? 'is' : 'are'} down`;
     return `no quorum of the configurations in force is up and connected${reason}`;
   }
   const up = view.all.filter((process) => process.up);
-  const cutOff = up.find(({ address }) => !live.every((server) => reaches(view, address, server)));
+  // To a waiting client, a server without any link is the same as one that is down.
+  const isRequesterWaiting = up.some((one) => isRequester(one.address) && !one.in('idle'));
+  const isIsolated = (server: Address): boolean =>
+    up.every(
+      ({ address }) =>
+        address === server ||
+        !(view.isConnected(address, server) || view.isConnected(server, address)),
+    );
+  const isolated = live.filter(isIsolated);
+  // A lone server can be a quorum, and then the client is the one that is cut off.
+  const hasQuorum = !quorum.some((server) => isolated.includes(server));
+  const absent = isRequesterWaiting && hasQuorum ? isolated : [];
+  const present = live.filter((server) => !absent.includes(server));
+  const cutOff = up.find(
+    ({ address }) =>
+      !absent.includes(address) && !present.every((server) => reaches(view, address, server)),
+  );
   if (cutOff !== undefined) return `${cutOff.address} does not reach every server`;
   const bound = exhaustedBound(liveServers(view));
   if (bound !== undefined) return bound;
