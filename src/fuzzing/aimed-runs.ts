@@ -1,34 +1,15 @@
-/**
- * Timed runs whose faults are aimed at a moment that random times seldom hit. Runs are deterministic, so a rehearsal with
- * the same seed shows when that moment comes. Nothing here knows a protocol.
- */
-import { integerBetween, pick, type Random } from '../model/data/random-choice.ts';
+/** Timed runs whose faults are aimed at a moment that random times seldom hit. Nothing here knows a protocol. */
+import { pick, type Random } from '../model/data/random-choice.ts';
 import { type NodeId, nodeOfAddress } from '../model/machine/effects.ts';
-import type { Executed } from '../model/node/node.ts';
 import type { Fault } from '../model/situation/faults.ts';
-import type { PlannedOperation, Workload } from '../model/situation/scenario.ts';
+import type { PlannedOperation } from '../model/situation/scenario.ts';
 import { declaredOperations } from '../model/situation/workload.ts';
 import type { Instance } from '../model/system/instance.ts';
-import { simulate } from '../simulator/run.ts';
-import { scenarioOf } from '../simulator/run-settings.ts';
-import { recoveryMs } from '../simulator/verdicts/quiet-time.ts';
 import type { Configuration } from './configurations.ts';
 import { allowsFault, isExcluded, withinLimits } from './limits.ts';
+import { allOperations, type Context, contextOf, rehearse } from './rehearsal.ts';
 import type { GeneratedRun } from './scenarios.ts';
 import { drawPartialPartition, linksBetween, serversOf } from './topology.ts';
-
-interface Context {
-  readonly instance: Instance;
-  readonly crashing: readonly NodeId[];
-  readonly servers: readonly NodeId[];
-  /** Approximately the system's longest timeout. */
-  readonly timeoutMs: number;
-  readonly random: Random;
-}
-
-/** A rehearsal gives up after so many timeouts, or so many effects. */
-const rehearsalTimeouts = 20;
-const maxRehearsedEffects = 10_000;
 
 /** Whether the system has several servers, operations, and a network that may be partitioned. */
 export function canAim(instance: Instance): boolean {
@@ -45,13 +26,12 @@ export function drawAimedRun(
   configuration: Configuration,
   random: Random,
 ): GeneratedRun | undefined {
-  const { instance, crashing } = configuration;
+  const { instance } = configuration;
   const drawn = configuration.drawRun(random);
   if (!canAim(instance) || drawn.operations === undefined) return undefined;
   const base = { ...drawn, operations: allOperations(instance, drawn, random) };
   if (base.operations.length === 0) return undefined;
-  const timeoutMs = recoveryMs(instance) / 20;
-  const context = { instance, crashing, servers: serversOf(instance), timeoutMs, random };
+  const context = contextOf(configuration, random);
   const administrative = base.operations.filter(
     (planned) => serversNamedBy(planned, context).length > 0,
   );
@@ -60,16 +40,6 @@ export function drawAimedRun(
       ? duringAdministration(context, base, pick(administrative, random))
       : withIsolatedServer(context, base);
   return run && { ...run, faults: withinLimits(instance, run.faults) };
-}
-
-/** All declared operations, since few leave nothing to aim at. A scenario with a workload of its own keeps the drawn ones. */
-function allOperations(instance: Instance, drawn: GeneratedRun, random: Random): Workload {
-  const { scenario } = scenarioOf(instance.system, drawn.scenario) ?? {};
-  if (scenario?.operations !== undefined || scenario?.workload !== undefined)
-    return drawn.operations ?? [];
-  return [...declaredOperations(instance)].flatMap(([process, operations]) =>
-    operations.map((operation) => ({ process, operation, afterMs: integerBetween(0, 50, random) })),
-  );
 }
 
 /** An operation that names a server is administrative: it adds, removes or promotes it. */
@@ -164,25 +134,4 @@ function withIsolatedServer(context: Context, base: GeneratedRun): GeneratedRun 
   const atMs = Math.ceil(answer.atMs);
   const faults = [{ fault: 'partition', links, atMs, forMs }] as const;
   return { ...base, operations, faults, horizonMs: Math.ceil(atMs + forMs + 2 * timeoutMs) };
-}
-
-/** The time of the first effect that `isAwaited` accepts. Undefined if the run ends or throws first. */
-function rehearse(
-  { instance, timeoutMs }: Context,
-  run: GeneratedRun,
-  isAwaited: (effect: Executed) => boolean,
-): { readonly atMs: number } | undefined {
-  let moment: { readonly atMs: number } | undefined;
-  let effects = 0;
-  const effect = (executed: Executed, _: NodeId, atUs: number): void => {
-    if (isAwaited(executed)) moment = { atMs: atUs / 1000 };
-    if (moment !== undefined || ++effects > maxRehearsedEffects) throw new Error('rehearsed');
-  };
-  try {
-    const horizonMs = rehearsalTimeouts * timeoutMs;
-    simulate(instance.system, { ...run, horizonMs, listener: { effect } }, false);
-  } catch {
-    return moment;
-  }
-  return undefined;
 }

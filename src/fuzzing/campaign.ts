@@ -15,6 +15,7 @@ import { canAim } from './aimed-runs.ts';
 import { variedParameters } from './configurations.ts';
 import { type Coverage, mergeCoverage, recordCoverage } from './coverage.ts';
 import { validateFuzzOptions } from './known-options.ts';
+import { canHoldReplies } from './late-replies.ts';
 import {
   affordableTimedRuns,
   type Batch,
@@ -141,6 +142,7 @@ export class Campaign {
       timedRuns: () => affordableTimedRuns(system, instance, options),
       smallConfigurations: () => smallConfigurations(system, options),
       canAim: canAim(instance),
+      canHoldReplies: canHoldReplies(instance),
     });
     this.#usesDefaultBudget =
       runs === undefined && strategies.some((strategy) => strategy !== 'faults');

@@ -46,6 +46,8 @@ export interface Batch {
   readonly parameters?: Parameters;
   /** For `nemesis`: the faults are aimed at administrative operations and at the servers that clients use. */
   readonly isAimed?: boolean;
+  /** For `nemesis`: replies to a server are held, and arrive in a later round while it is cut off. */
+  readonly holdsReplies?: boolean;
   /** Once a run has failed, the batch ends when it has taken this many steps. Default: never. */
   readonly stepsIfFailed?: number;
   /**
@@ -128,9 +130,10 @@ interface SystemFacts {
   readonly timedRuns: () => number;
   readonly smallConfigurations: () => readonly Parameters[];
   readonly canAim: boolean;
+  readonly canHoldReplies: boolean;
 }
 
-/** The number of runs in a batch with aimed faults. Two of them begin each later round. */
+/** The number of runs in a batch with aimed faults. Two of each kind begin each later round. */
 const aimedBatchSize = 24;
 
 /**
@@ -160,10 +163,10 @@ export function* batchesOf(
       const seed = Math.floor(streams.draw('fuzzing', 'smallest') * 2 ** 31);
       return { strategy, seed, runs, parameters };
     });
-  const aimedBatches = (): readonly Batch[] =>
-    Array.from({ length: facts.canAim && strategies.includes('nemesis') ? 2 : 0 }, () => {
-      const seed = Math.floor(streams.draw('fuzzing', 'aimed') * 2 ** 31);
-      return { strategy: 'nemesis', seed, runs: aimedBatchSize, isAimed: true };
+  const aimedBatches = (stream: string, aim: Partial<Batch>): readonly Batch[] =>
+    Array.from({ length: strategies.includes('nemesis') ? 2 : 0 }, () => {
+      const seed = Math.floor(streams.draw('fuzzing', stream) * 2 ** 31);
+      return { strategy: 'nemesis', seed, runs: aimedBatchSize, ...aim };
     });
   const [first, ...rest] = round as [StrategyName, ...StrategyName[]];
   yield batch(first);
@@ -172,7 +175,8 @@ export function* batchesOf(
   for (const strategy of rest) yield batch(strategy);
   const minTimedRuns = otherStrategies.length > 0 ? facts.timedRuns() : 0;
   for (let count = 0; ; count++) {
-    yield* aimedBatches();
+    if (facts.canAim) yield* aimedBatches('aimed', { isAimed: true });
+    if (facts.canHoldReplies) yield* aimedBatches('late replies', { holdsReplies: true });
     for (const strategy of round) yield batch(strategy, minTimedRuns);
     yield* smallBatches(small[count % small.length]);
   }
@@ -246,13 +250,18 @@ export function batchRunner(system: AnySystem, options: ScenarioOptions): BatchR
     Record<StrategyName, (options: ScenarioOptions, batch: Batch) => Strategy>
   > = {
     faults: (given) => faultsStrategy(system, instance, given),
-    nemesis: (given, { isAimed }) => nemesisStrategy(system, given, isAimed),
+    nemesis: (given, batch) => nemesisStrategy(system, given, batch),
     walks: (given) => walksStrategy(system, given),
     guided: (given) => guidedStrategy(system, given),
   };
   const strategies = new Map<string, Strategy>();
   return (batch, shouldStop) => {
-    const key = JSON.stringify([batch.strategy, batch.parameters, batch.isAimed]);
+    const key = JSON.stringify([
+      batch.strategy,
+      batch.parameters,
+      batch.isAimed,
+      batch.holdsReplies,
+    ]);
     const parameters = batch.parameters && { ...options.parameters, ...batch.parameters };
     const strategy =
       strategies.get(key) ??

@@ -10,6 +10,7 @@ import { drawAimedRun } from './aimed-runs.ts';
 import { type Attempt, attempt } from './attempt.ts';
 import { configurationGenerator } from './configurations.ts';
 import type { CoverageRecorder } from './coverage.ts';
+import { drawLateReplies } from './late-replies.ts';
 import { drawNemesisRun } from './nemesis.ts';
 import { type GeneratedRun, type ScenarioOptions, scenarios } from './scenarios.ts';
 import type { RunResult, Strategy } from './strategy.ts';
@@ -62,12 +63,13 @@ export function faultsStrategy(
 /** The number of runs that share a configuration, since the first steps of a new instance are slow. */
 const runsPerConfiguration = 3;
 
-/** With `isAimed`, the faults of a run are aimed at one moment, if it has a suitable one. */
+/** With `isAimed` or `holdsReplies`, the faults of a run are aimed at one moment, if it has a suitable one. */
 export function nemesisStrategy(
   system: AnySystem,
   options: ScenarioOptions,
-  isAimed = false,
+  { isAimed = false, holdsReplies = false } = {},
 ): Strategy {
+  const drawAimed = holdsReplies ? drawLateReplies : isAimed ? drawAimedRun : undefined;
   const drawConfiguration = configurationGenerator(system, options);
   return function* (seed, runs, coverage) {
     const random = seedrandom.alea(`nemesis ${seed}`);
@@ -75,9 +77,7 @@ export function nemesisStrategy(
     for (let count = 0; count < runs; count++) {
       if (count > 0 && count % runsPerConfiguration === 0)
         configuration = drawConfiguration(random);
-      const generated =
-        (isAimed ? drawAimedRun(configuration, random) : undefined) ??
-        drawNemesisRun(configuration, random);
+      const generated = drawAimed?.(configuration, random) ?? drawNemesisRun(configuration, random);
       yield runWithCoverage(coverage, () =>
         attempt(system, configuration.instance, generated, true),
       );

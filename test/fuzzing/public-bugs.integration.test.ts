@@ -39,3 +39,20 @@ test('a leader without a quorum keeps a bridge from voting (databendlabs/openraf
   const walks = { strategy: 'walks', seed: 1, runs: 400 } as const;
   expect(firstFailure(system, walks, { servers: 4, checkQuorum: true })).toEqual(['stuck']);
 });
+
+const lateReplies = { strategy: 'nemesis', seed: 1, runs: 100, holdsReplies: true } as const;
+
+test('a late reply to one round of heartbeats confirms the reads of the next', () => {
+  type Server = { context: { commit: number; reads: unknown[] } };
+  const beginRound = assign((({ context: { commit, reads } }: Server) => ({
+    reads: [],
+    round: { number: 1, index: commit, reads, answered: [] },
+  })) as never);
+  const system = withServer(kvRaft, { actions: { beginRound } });
+  expect(firstFailure(system, lateReplies)).toEqual(['linearizable']);
+});
+
+test('a late vote counts for a later term', () => {
+  const system = withServer(raft, { guards: { isVoteOfThisTerm: () => true } });
+  expect(firstFailure(system, lateReplies)).toBeDefined();
+});

@@ -1,0 +1,62 @@
+/** Runs are deterministic, so a rehearsal with the same seed shows when the moment comes at which a fault is aimed. */
+import { integerBetween, type Random } from '../model/data/random-choice.ts';
+import type { NodeId } from '../model/machine/effects.ts';
+import type { Executed } from '../model/node/node.ts';
+import type { Workload } from '../model/situation/scenario.ts';
+import { declaredOperations } from '../model/situation/workload.ts';
+import type { Instance } from '../model/system/instance.ts';
+import { simulate } from '../simulator/run.ts';
+import { scenarioOf } from '../simulator/run-settings.ts';
+import { recoveryMs } from '../simulator/verdicts/quiet-time.ts';
+import type { Configuration } from './configurations.ts';
+import type { GeneratedRun } from './scenarios.ts';
+import { serversOf } from './topology.ts';
+
+export interface Context {
+  readonly instance: Instance;
+  readonly crashing: readonly NodeId[];
+  readonly servers: readonly NodeId[];
+  /** Approximately the system's longest timeout. */
+  readonly timeoutMs: number;
+  readonly random: Random;
+}
+
+/** A rehearsal gives up after so many timeouts, or so many effects. */
+const rehearsalTimeouts = 20;
+const maxRehearsedEffects = 10_000;
+
+/** The time of the first effect that `isAwaited` accepts. Undefined if the run ends or throws first. */
+export function rehearse(
+  { instance, timeoutMs }: Context,
+  run: GeneratedRun,
+  isAwaited: (effect: Executed, atMs: number) => boolean,
+): { readonly atMs: number } | undefined {
+  let moment: { readonly atMs: number } | undefined;
+  let effects = 0;
+  const effect = (executed: Executed, _: NodeId, atUs: number): void => {
+    if (isAwaited(executed, atUs / 1000)) moment = { atMs: atUs / 1000 };
+    if (moment !== undefined || ++effects > maxRehearsedEffects) throw new Error('rehearsed');
+  };
+  try {
+    const horizonMs = rehearsalTimeouts * timeoutMs;
+    simulate(instance.system, { ...run, horizonMs, listener: { effect } }, false);
+  } catch {
+    return moment;
+  }
+  return undefined;
+}
+
+export function contextOf({ instance, crashing }: Configuration, random: Random): Context {
+  const timeoutMs = recoveryMs(instance) / 20;
+  return { instance, crashing, servers: serversOf(instance), timeoutMs, random };
+}
+
+/** All declared operations, since few leave nothing to aim at. A scenario with a workload of its own keeps the drawn ones. */
+export function allOperations(instance: Instance, drawn: GeneratedRun, random: Random): Workload {
+  const { scenario } = scenarioOf(instance.system, drawn.scenario) ?? {};
+  if (scenario?.operations !== undefined || scenario?.workload !== undefined)
+    return drawn.operations ?? [];
+  return [...declaredOperations(instance)].flatMap(([process, operations]) =>
+    operations.map((operation) => ({ process, operation, afterMs: integerBetween(0, 50, random) })),
+  );
+}
