@@ -199,6 +199,8 @@ export interface CheckResult {
    * and only a sample was shown to behave alike. Absent if all merged states were shown to behave alike.
    */
   readonly keyOrder?: 'exact' | 'sampled';
+  /** If key order was sampled: how many other orders of states, nodes and messages the audit tested. */
+  readonly keyOrdersTested?: number;
   /** The assumptions of the verdict beyond its scope, timing and fairness. Absent if there are none. */
   readonly assumptions?: readonly string[];
   /**
@@ -295,7 +297,8 @@ export function summarizeSearch<L>(result: SearchResult<L>) {
   // An unfinished search makes no assumption about key order, because it reports only counterexamples, and those are
   // verified by replay.
   if (keyOrder === undefined || !complete) return counts;
-  return { ...counts, keyOrder, assumptions: [keyOrderAssumption] };
+  const { keyOrdersTested } = result;
+  return { ...counts, keyOrder, keyOrdersTested, assumptions: [keyOrderAssumption] };
 }
 
 const keyOrderAssumption =

@@ -44,12 +44,14 @@ test('a verdict that rests on a sample of key orders says so, and the exact chec
   const { code, out } = await counterpoint([...line, '--verbose']);
   expect(code).toBe(0);
   expect(out).toMatch(/--exact-key-order.*Verdict +holds .*\n +Assumes .* key order/s);
+  expect(out).toMatch(/Cross-checked with [\d,]+ other key orders and [\d,]+ random walks/);
   const sampled = JSON.parse((await counterpoint([...line, '--json'])).out);
   expect(sampled).toMatchObject({
     distinct: 2 ** 7,
     keyOrder: 'sampled',
     assumptions: { length: 1 },
   });
+  expect(sampled.keyOrdersTested).toBeGreaterThan(50);
   expect(sampled.randomWalks.steps).toBeGreaterThan(50);
   const exact = JSON.parse((await counterpoint([...line, '--json', '--exact-key-order'])).out);
   // One state for each ordered selection of zero to seven of the seven keys: OEIS A000522.
@@ -238,7 +240,7 @@ describe('check', () => {
     const line = splitArguments('check two-phase-commit --set participants=4 --max-seconds 1.5');
     const plain = await counterpoint(line, { keepsProgress: true });
     expect(plain.err).toMatch(
-      /^([\d,]+ states, [\d,]+ to expand, depth \d+, \d+ s, \d+ s left, [\d,]+\/s\n)+$/,
+      /^([\d,]+ states, ([\d,]+ to expand, depth \d+, \d+ s, \d+ s left, [\d,]+\/s|cross-check: .*)\n)+$/,
     );
     const quiet = await counterpoint([...line, '--json'], { keepsProgress: true });
     expect(quiet.err).toBe('');

@@ -13,7 +13,8 @@ export interface CommandResult {
 }
 
 /** Matches progress lines, which a command prints or not depending on the speed of the computer. */
-const progressLines = /^[\d,]+ (states, .* to expand, .*|of .* runs?, .* s left)\n/gm;
+const progressLines =
+  /^[\d,]+ (states, (.* to expand,|cross-check:) .*|of .* runs?, .* s left)\n/gm;
 
 /** Runs the command in this process, on the simulated terminal that `ioOverrides` describes. */
 export async function counterpoint(

@@ -5,6 +5,7 @@ import {
   check,
   defineProcess,
   defineSystem,
+  defineTransitionSystem,
   eventually,
   invariant,
   type RunFile,
@@ -102,4 +103,28 @@ test('a model that does not depend on the order holds after all the walks, unles
   let [searchPolls, polls] = [0, 0];
   check(system, { onProgress: () => searchPolls++ });
   expect(verify(system, { onProgress: () => polls++ < searchPolls + 10 }).verdict).toBe('unknown');
+});
+
+test('the cross-checks of large states cost a few times the search, in phases of their own', () => {
+  const voters = [...'abcdefghi'];
+  let expansions = 0;
+  const system = defineTransitionSystem({
+    name: 'large-states',
+    initial: () => [{ text: 'x'.repeat(2000), votes: {} as Record<string, true> }],
+    *next({ text, votes }) {
+      expansions++;
+      for (const voter of voters)
+        yield { label: voter, state: { text, votes: { ...votes, [voter]: true as const } } };
+    },
+    properties: ({ invariant }) => [invariant('has text', ({ text }) => text !== '')],
+  });
+  check(system);
+  const withoutWalks = expansions;
+  expansions = 0;
+  const phases = new Set<string | undefined>();
+  const result = check(system, { randomWalks: true, onProgress: ({ phase }) => phases.add(phase) });
+  expect(result).toMatchObject({ verdict: 'holds', distinct: 2 ** 9, keyOrder: 'sampled' });
+  expect(result.randomWalks?.count).toBeGreaterThan(1);
+  expect(expansions).toBeLessThan(2 * withoutWalks);
+  expect([...phases]).toEqual([undefined, 'key order', 'random walks']);
 });

@@ -44,6 +44,8 @@ const maxPendingAlternatives = 2000;
 export class Audit {
   /** False once a representation, or a combination of several, has been left untested. */
   isExhaustive = true;
+  /** The number of representations tested so far. */
+  testCount = 0;
   readonly random: () => number = seedrandom.alea('audit');
   /**
    * The values that have alternative representations, in order of discovery: those near the initial state come first.
@@ -51,7 +53,6 @@ export class Audit {
   readonly #values = new Set<Alternatives>();
   #surplusCount = 0;
   #budget = 0;
-  #testCount = 0;
   /** The values that gained an alternative representation during the current step of a walk. */
   #touched: Alternatives[] | undefined;
 
@@ -90,7 +91,7 @@ export class Audit {
     const total = minSteps + searchSteps * auditBudgetRatio;
     this.#budget = total;
     this.#walkUntil(total - minSteps / 2);
-    const stepsPerTest = Math.max(1, (total - this.#budget) / this.#testCount);
+    const stepsPerTest = Math.max(1, (total - this.#budget) / this.testCount);
     this.#sweep(this.#budget / stepsPerTest);
     this.#walkUntil(0);
     this.isExhaustive &&= [...this.#values].every((value) => !this.#takeNewest(value));
@@ -144,7 +145,7 @@ export class Audit {
   /** Tests the newest pending representation of a value. False if there was none. */
   #testNewest(value: Alternatives, hasSteps: boolean): boolean {
     if (!this.#takeNewest(value)) return false;
-    this.#testCount++;
+    this.testCount++;
     runOnAlternative(() => value.test(value.tested.at(-1), hasSteps));
     return true;
   }

@@ -27,6 +27,8 @@ export interface Progress {
   readonly depth: number;
   /** States found and not yet expanded. */
   readonly queued: number;
+  /** Present after the search: the cross-check of its result that is running. */
+  readonly phase?: 'key order' | 'random walks' | 'simulated runs';
 }
 
 export interface SearchOptions<L, V> {
@@ -76,6 +78,8 @@ export interface SearchResult<L> {
   readonly trail: readonly number[];
   /** How states that differ only in their representation were treated; undefined if merging them was proved sound. */
   readonly keyOrder: 'exact' | 'sampled' | undefined;
+  /** The number of other representations that the audit tested. */
+  readonly keyOrdersTested: number;
   /** The verdicts, each with the path to its violation or reached goal. */
   readonly verdicts: readonly VerdictWithWitness<L>[];
 }
@@ -159,12 +163,11 @@ export function search<L, V>(
     outside: (from, target) => findings.outOfBounds(from, target),
     take: (log) => findings.addLog(log),
   };
-  const mayContinue =
-    pulse &&
-    ((): boolean => {
-      const { depth, queued } = frontier;
-      return pulse({ distinct: space.size, generated: findings.generated, depth, queued });
-    });
+  const progress = (): Progress => {
+    const { depth, queued } = frontier;
+    return { distinct: space.size, generated: findings.generated, depth, queued };
+  };
+  const mayContinue = pulse && (() => pulse(progress()));
   let isOutOfBudget = false;
   /**
    * The budget callback for a search that can be checkpointed. It records that the budget ran out but always returns
@@ -264,7 +267,8 @@ export function search<L, V>(
     representations.hasAlternatives &&
     options.needsRestart?.() !== true &&
     (explored === true || (explored === false && !isOutOfBudget && !shouldStop()));
-  const isAudited = needsAudit && withBudget(mayContinue, audit) === true;
+  const mayAudit = pulse && (() => pulse({ ...progress(), phase: 'key order' }));
+  const isAudited = needsAudit && withBudget(mayAudit, audit) === true;
   if (needsAudit && !isAudited) isOutOfBudget = true;
   const complete = explored === true && isAudited === needsAudit && space.isPartial !== true;
   const isProved = !representations.hasAlternatives || (isAudited && representations.isExhaustive);
@@ -280,7 +284,8 @@ export function search<L, V>(
   const { generated, outside, bounds } = findings;
   const counts = { distinct: space.size, generated, depth, levels, outside };
   const trail = complete ? [] : samplePath(parents);
-  return { complete, ...counts, bounds: [...bounds], trail, keyOrder, verdicts };
+  const keyOrdersTested = representations.testCount ?? 0;
+  return { complete, ...counts, bounds: [...bounds], trail, keyOrder, keyOrdersTested, verdicts };
 }
 
 /**

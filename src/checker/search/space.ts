@@ -51,7 +51,8 @@ export interface Space<L, V> {
    */
   readonly again?: ((index: number, visit: SuccessorVisitor<L>) => void) | undefined;
   /** Whether the search merged equal values that differ in key order or identity, and whether all were audited. */
-  readonly representations: Pick<Audit, 'hasAlternatives' | 'isExhaustive'>;
+  readonly representations: Pick<Audit, 'hasAlternatives' | 'isExhaustive'> &
+    Partial<Pick<Audit, 'testCount'>>;
   /**
    * Checks that the merged representations of equal values behave alike, with a budget proportional to `generated`
    * steps. Throws `RepresentationMismatch` if one behaves differently.

@@ -21,6 +21,12 @@ const confirmationBudget = { min: 100, max: 1000, perState: 1 / 4 };
 const keyOrderBudget = { count: 5000, steps: 150_000 };
 
 /**
+ * Walks end earlier once they have computed a share of the search's transitions, and a minimum that allows 5,000 walks of
+ * eleven steps. In a transition system, each step computes all successors of its state.
+ */
+const workBudget = { perTransition: 1 / 4, minWeighted: 60_000 };
+
+/**
  * Runs random walks after a search, and adds their statistics and any violation to the result. `checkExactly` repeats
  * the search with exact key order.
  */
@@ -78,12 +84,9 @@ function walkAfterSearch<S, L, V>(
     );
   };
   const { distinct, generated, depth } = result;
-  // Only the long walks can be interrupted: the short ones take less time than the search needs to stop.
-  const mayContinue = isSampled ? onProgress : undefined;
-  const walked = withBudget(
-    mayContinue && (() => mayContinue({ distinct, generated, depth, queued: 0 }) !== false),
-    () =>
-      walk({ ...model, properties }, budgetOf(result), seedrandom.alea('random walks'), onDeadEnd),
+  const progress = { distinct, generated, depth, queued: 0, phase: 'random walks' } as const;
+  const walked = withBudget(onProgress && (() => onProgress(progress) !== false), () =>
+    walk({ ...model, properties }, budgetOf(result), seedrandom.alea('random walks'), onDeadEnd),
   );
   if (walked === undefined) return { ...result, verdict: 'unknown', complete: false };
   const { found, ...statistics } = walked;
@@ -98,12 +101,16 @@ function walkAfterSearch<S, L, V>(
 
 const safetyKinds: readonly string[] = ['invariant', 'transition', 'linearizable'];
 
-function budgetOf({ keyOrder, distinct, depth }: CheckResult): WalkBudget {
+function budgetOf({ keyOrder, distinct, generated, depth }: CheckResult): WalkBudget {
+  const work = {
+    transitions: generated * workBudget.perTransition,
+    weighted: workBudget.minWeighted,
+  };
   const length = 2 * depth + 10;
-  if (keyOrder === 'sampled') return { ...keyOrderBudget, length };
+  if (keyOrder === 'sampled') return { ...keyOrderBudget, length, work };
   const { min, max, perState } = confirmationBudget;
   const steps = Math.min(max, Math.max(min, distinct * perState));
-  return { steps, length: Math.min(steps, length) };
+  return { steps, length: Math.min(steps, length), work };
 }
 
 /** Whether an execution that ends after these views leaves the property's goal unreached. */

@@ -1,4 +1,5 @@
 /** A common interface to both kinds of systems, for random walks. */
+import { canonical } from '../../model/data/plain-data.ts';
 import type { Random } from '../../model/data/random-choice.ts';
 import { enabledDecisions } from '../../model/relation/enabled.ts';
 import { RandomWalk } from '../../model/relation/random-walk.ts';
@@ -29,6 +30,8 @@ export interface Walkable<S, L, V> {
     length: number,
     random: Random,
   ): () => { readonly label: L; readonly state: S } | undefined;
+  /** What all walks have computed so far, which can be much more than the steps that they took. */
+  readonly work: Work;
   view(state: S): V;
   isWithinBounds(view: V): boolean;
   /** Whether no step is enabled, not even a fault. */
@@ -40,19 +43,33 @@ export interface Walkable<S, L, V> {
   ): NonNullable<CheckedProperty['counterexample']>;
 }
 
+export interface Work {
+  transitions: number;
+  /** The same, but a transition of a large state counts as several. */
+  weighted: number;
+}
+
+/** A transition counts once for each so many characters of its state, and at least once. */
+const charactersPerTransition = 64;
+
 export function abstractWalkable(
   declared: AnyTransitionSystem,
   { parameters }: CheckResult,
 ): Walkable<unknown, Successor<unknown>, unknown> {
   const system = withPurityChecks(declared);
   const starts: readonly unknown[] = system.initial(parameters);
+  const work = { transitions: 0, weighted: 0 };
   return {
     starts,
+    work,
     properties: system.properties,
     walker(start, _length, random) {
       let state = start;
       return () => {
         const successors = [...system.next(state, parameters)];
+        const weight = Math.max(1, canonical(state).length / charactersPerTransition);
+        work.transitions += successors.length;
+        work.weighted += successors.length * weight;
         const label = successors[Math.floor(random() * successors.length)];
         if (label === undefined) return undefined;
         ({ state } = label);
@@ -74,7 +91,9 @@ export function systemWalkable(
   const { instance, scope, startingPoint } = config;
   const timing = config.timing === 'synchronous' ? 'synchronous' : 'asynchronous';
   const { copies } = scope;
+  const work = { transitions: 0, weighted: 0 };
   return {
+    work,
     starts: startingPoint
       ? [startingPoint.state]
       : instance.starts.map((_, start) => initialState(instance, { copies, start }).state),
@@ -84,6 +103,8 @@ export function systemWalkable(
       const walk = new RandomWalk(instance, start, { scope, timing, copies, minCrash }, random);
       return () => {
         const step = walk.step();
+        work.transitions++;
+        work.weighted++;
         return step && { label: step.decisions, state: step.state };
       };
     },

@@ -5,7 +5,7 @@ import type { View } from '../../model/system/view.ts';
 import type { CheckResult } from '../check-contract.ts';
 import { pollBudget } from '../search/budget.ts';
 import { firstViolatedProperty } from './violated-property.ts';
-import type { Walkable } from './walkable.ts';
+import type { Walkable, Work } from './walkable.ts';
 
 /** The step budgets: in total, and for each walk. */
 export interface WalkBudget {
@@ -13,6 +13,8 @@ export interface WalkBudget {
   readonly length: number;
   /** The number of walks after which no further one starts. Default: no limit. */
   readonly count?: number;
+  /** No further walk starts once both amounts of work are reached. Default: no limit. */
+  readonly work?: Readonly<Work>;
 }
 
 /** A violation that a walk found: the property, the index of the initial state, and the path. */
@@ -68,6 +70,10 @@ export function walk<S, L, V>(
       path.push(next.label);
       ({ state } = next);
     }
-    if (steps + count >= budget.steps || count === budget.count) return { count, steps };
+    const isSpent =
+      budget.work !== undefined &&
+      model.work.transitions >= budget.work.transitions &&
+      model.work.weighted >= budget.work.weighted;
+    if (isSpent || steps + count >= budget.steps || count === budget.count) return { count, steps };
   }
 }

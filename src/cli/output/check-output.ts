@@ -48,7 +48,7 @@ export function checkJson(
   const { system, parameters, timing, scope, verdict, complete, distinct, generated } = result;
   const { depth, properties, reduced, order, skipped, fairness, outside, merged } = result;
   const { symmetry, growth, lostContexts, keyOrder, assumptions, randomWalks } = result;
-  const { collisionProbability, unhandledMessages = [] } = result;
+  const { keyOrdersTested, collisionProbability, unhandledMessages = [] } = result;
   return {
     system,
     parameters,
@@ -76,6 +76,7 @@ export function checkJson(
     ...unhandledField(unhandledMessages),
     ...(fairness === undefined ? {} : { fairness }),
     ...(keyOrder === undefined ? {} : { keyOrder }),
+    ...(keyOrdersTested === undefined ? {} : { keyOrdersTested }),
     ...(assumptions === undefined ? {} : { assumptions }),
     ...(randomWalks === undefined ? {} : { randomWalks }),
     ...(confirmation === undefined ? {} : { confirmation }),
@@ -160,6 +161,7 @@ function searchText(response: CheckResponse, { system, isVerbose, io }: CheckDet
   return [
     describeSystem(result, system),
     `${describeStateCounts(result)}, ${seconds} s${describeSymmetry(result)}${describeOutOfBounds(result)}${describeCollisionRisk(result)}${internals}`,
+    ...(isVerbose || result.keyOrder === 'sampled' ? crossCheckNote(result) : []),
     ...chosenParametersNote(response),
     ...alsoChecked.map(describeOtherConfigurations),
     ...smallest.map((each) =>
@@ -170,6 +172,16 @@ function searchText(response: CheckResponse, { system, isVerbose, io }: CheckDet
   ]
     .map((line) => wrapText(line, io.width, 0, 2))
     .join('');
+}
+
+/** The size of the samples that were taken after the search. */
+function crossCheckNote({ keyOrdersTested, randomWalks, calls }: CheckResult): readonly string[] {
+  const samples = [
+    keyOrdersTested && pluralize(keyOrdersTested, 'other key order'),
+    randomWalks &&
+      `${pluralize(randomWalks.count, calls === undefined ? 'random walk' : 'simulated run')} (${pluralize(randomWalks.steps, 'step')})`,
+  ].filter(Boolean);
+  return samples.length === 0 ? [] : [`Cross-checked with ${samples.join(' and ')}`];
 }
 
 /** With more parameters than this, only those that differ from their defaults are printed. */

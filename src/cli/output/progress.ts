@@ -88,7 +88,7 @@ function formatDuration(seconds: number): string {
 
 /** The progress of a check. The most important number comes first, since a narrow terminal cuts the end off. */
 export function checkProgress(
-  { distinct, queued, depth }: Progress,
+  { distinct, queued, depth, phase }: Progress,
   seconds: number,
   { maxStates, maxSeconds }: Pick<VerifyOptions, 'maxStates' | 'maxSeconds'>,
 ): string {
@@ -96,6 +96,8 @@ export function checkProgress(
     maxStates === undefined ? '' : `${progressBar(distinct / maxStates)} of the budget, `;
   const timeLeftNote =
     maxSeconds === undefined ? '' : `, ${Math.max(0, Math.round(maxSeconds - seconds))} s left`;
+  if (phase !== undefined)
+    return `${formatCount(distinct)} states, cross-check: ${phase}, ${Math.round(seconds)} s${timeLeftNote}`;
   return `${formatCount(distinct)} states, ${budget}${formatCount(queued)} to expand, depth ${depth}, ${Math.round(seconds)} s${timeLeftNote}, ${formatCount(Math.round(distinct / seconds))}/s`;
 }
 

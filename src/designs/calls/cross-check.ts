@@ -2,7 +2,7 @@
  * Tests a `holds` of the call level with a few simulated runs. They share no table with the search, and they know the
  * declared durations, which can exclude a success that fairness assumes.
  */
-import type { CheckedProperty, CheckResult } from '../../checker/check-contract.ts';
+import type { CheckedProperty, CheckOptions, CheckResult } from '../../checker/check-contract.ts';
 import { isSafety } from '../../checker/config.ts';
 import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
@@ -27,14 +27,22 @@ const crashTimesMs = [5, 15, 40];
 /** No further run starts once the runs have taken this many steps, or one for each transition of a larger search. */
 const minSteps = 5000;
 
-export function crossChecked(instance: Instance, parts: Parts, result: CheckResult): CheckResult {
+export function crossChecked(
+  instance: Instance,
+  parts: Parts,
+  result: CheckResult,
+  onProgress: CheckOptions['onProgress'],
+): CheckResult {
   const { parameters } = instance;
+  const { distinct, generated, depth } = result;
+  const progress = { distinct, generated, depth, queued: 0, phase: 'simulated runs' } as const;
   const isProved = ({ name }: { name: string }) => result.properties.some((p) => p.name === name);
   const system = { ...instance.system, properties: instance.system.properties.filter(isProved) };
   const sample = { count: 0, steps: 0 };
   let beyond: string | undefined;
   for (const faults of schedules(instance, parts, result)) {
-    if (sample.steps >= Math.max(minSteps, result.generated)) break;
+    if (sample.steps >= Math.max(minSteps, generated)) break;
+    if (onProgress?.(progress) === false) return { ...result, verdict: 'unknown', complete: false };
     const run = simulate(system, {
       seed: ++sample.count,
       parameters,

@@ -94,7 +94,7 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
     published({ ...decided, assumptions }, config, true, assumption),
   );
   return result.verdict === 'holds' && options.randomWalks === true
-    ? crossChecked(config.instance, design.build(parameters), result)
+    ? crossChecked(config.instance, design.build(parameters), result, options.onProgress)
     : result;
 }
 
