@@ -70,3 +70,23 @@ test('a property that is replaced in place does not pass for that of the design'
 test('a copy with a bound on timeouts is checked within it', () => {
   expect(resultOf({ ...design, scope: { timeouts: 7 } } as AnySystem).calls?.timeouts).toBe(7);
 });
+
+test('nor does a predicate that is replaced in place', () => {
+  const system = counting(['a'], 1);
+  Object.assign(system.properties[0] as object, { holds: () => false });
+  expect(resultOf(system).verdict).toBe('violated');
+});
+
+test('a variant keeps its changes when it is defined again', () => {
+  const sized = defineDesign({
+    name: 'sized',
+    parameters: { orders: 1 },
+    services: { counter },
+    processes: ({ counter }, { orders }) => ({
+      add: workflow(['a', 'b'].slice(0, orders), () => counter.add()),
+    }),
+    properties: ({ invariant }) => [invariant('bounded', ({ counter }) => counter.count <= 1)],
+  });
+  const larger: AnySystem = variant(sized, 'larger', { parameters: { orders: 2 } });
+  expect(resultOf(defineSystem({ ...larger, name: 'again' })).verdict).toBe('violated');
+});

@@ -30,10 +30,10 @@ import { withStuckCalls } from './stuck.ts';
 
 /** The search that `original`, the message level of the design, carries. */
 export function searchOfDesign(design: Design, original: AnySystem): Search & DesignOrigin {
-  // The list is copied, so that a later change of the system's own list does not pass for the design's.
+  // The properties are copied, so that a later change of the system's own does not pass for the design's.
   return {
     design,
-    original: { ...original, properties: [...original.properties] },
+    original: { ...original, properties: original.properties.map((one) => ({ ...one })) },
     run: checkLevels,
   };
 }

@@ -240,8 +240,10 @@ export function defineSystem<
   const properties = resolveProperties(options.properties, options.name);
   if (options.lemmas !== undefined)
     resolveProperties([...properties, ...options.lemmas], options.name);
+  // A variant that is spread into the options keeps its changes.
+  const { variations = [] } = options as Partial<Pick<System, 'variations'>>;
   return withOwnStages(
-    { ...options, kind: 'system', properties, variations: [] },
+    { ...options, kind: 'system', properties, variations },
     inheritsStages(options),
   );
 }
