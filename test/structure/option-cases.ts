@@ -136,6 +136,7 @@ export const optionCases: Readonly<Record<string, OptionCase>> = {
   writeHistory: caseOf((options) => histories.writeHistory([], options)),
 
   fuzz: caseOf((options) => fuzzing.fuzz(system, options), { runs: 1 }),
+  fuzzAgain: caseOf((options) => fuzzing.fuzzAgain(system, 'stuck', options), { runs: 1 }),
   fuzzing: caseOf((options) => fuzzing.fuzzing(system, options).next(), { runs: 1 }),
   nemesisRuns: caseOf((options) => fuzzing.nemesisRuns(system, options)),
   walks: caseOf((options) => fuzzing.walks(system, options)),
