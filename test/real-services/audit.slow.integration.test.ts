@@ -107,6 +107,19 @@ test.runIf(isFull).each([
   expect(fuzz(checkout([path])).violations).toMatchObject([{ property }]);
 });
 
+test('a violation stands although messages are held when it ends the run', () => {
+  const faults = [{ fault: 'hold', links: [['shop', 'buyer']], atMs: 500, forMs: 5000 }] as const;
+  const operations = [100, 200].map((atMs) => ({
+    process: 'buyer',
+    operation: { type: 'visit', input: 'timeout', call: `${atMs}` },
+    atMs,
+  }));
+  const point = { moment: 'before', nth: 2, message: 'POST /charge' } as const;
+  const stall = { fault: 'stall', node: 'bank', point, forMs: 1000 } as const;
+  const { verdict } = once(checkout(['timeout']), { operations, faults: [...faults, stall] });
+  expect(verdict).toBe('violated');
+});
+
 test('a failure is executed again even if its run is not one of the sampled', () => {
   const system = defineRealServices({
     name: 'leak',

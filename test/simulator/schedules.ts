@@ -1,6 +1,8 @@
 /** Random schedules of every kind of fault for two-phase commit with three participants. */
+
 import fc from 'fast-check';
 import type { CrashPoint, Fault, LinkChoice, Schedule } from '../../src/model/index.ts';
+import { isProcessFault } from '../../src/simulator/faults/catalogue.ts';
 
 const ids = ['coordinator', 'p1', 'p2', 'p3'] as const;
 const node = fc.constantFrom(...ids);
@@ -119,7 +121,7 @@ const nonRepeatingFault: fc.Arbitrary<Fault> = fc.oneof(
 const fault: fc.Arbitrary<Fault> = fc
   .tuple(nonRepeatingFault, fc.integer({ min: 0, max: 6 }), fc.integer({ min: 1, max: 100 }))
   .map(([base, times, gapMs]): Fault => {
-    const repeats = times > 1 && 'forMs' in base && base.fault !== 'crash';
+    const repeats = times > 1 && 'forMs' in base && base.fault !== 'crash' && !isProcessFault(base);
     if (!repeats || base.forMs === undefined) return base;
     return { ...base, repeat: { everyMs: base.forMs + gapMs, times } };
   });

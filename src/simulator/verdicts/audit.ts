@@ -24,12 +24,14 @@ export function audited(
     const activity = withoutFaults?.().audit?.activity;
     if (activity !== undefined) found = { ...found, vacuity: vacuityOf(activity) };
   }
-  const undecided =
-    pastHorizon !== undefined && !hasFailed
+  const gap =
+    pastHorizon !== undefined
       ? `the run ended at ${run.virtualMs} ms, before ${pastHorizon.what}; raise the horizon`
       : run.verdict === 'unknown' || run.outcome === 'blocked'
         ? `the end conditions were not evaluated: ${run.reason}`
         : undefined;
+  // A violation ends the run early, possibly while messages are held, and stands all the same.
+  const undecided = hasFailed ? undefined : gap;
   const result = { ...found, doubt: found.doubt ?? undecided };
   const reason = result.doubt ?? result.vacuity;
   if (reason === undefined) {
