@@ -123,7 +123,7 @@ const fault: fc.Arbitrary<Fault> = fc
   .map(([base, times, gapMs]): Fault => {
     const repeats = times > 1 && 'forMs' in base && base.fault !== 'crash' && !isProcessFault(base);
     if (!repeats || base.forMs === undefined) return base;
-    return { ...base, repeat: { everyMs: base.forMs + gapMs, times } };
+    return { ...base, repeat: { everyMs: base.forMs + gapMs, times } } as Fault;
   });
 
 /** At most five faults. */
