@@ -147,6 +147,9 @@ export function withoutCheckpoint({ checkpoint: _, ...options }: CheckOptions): 
 
 export type Bound = 'constraint' | 'boundary' | 'ticks';
 
+/** The numbers of faults in one execution at the call level. */
+export type FaultBounds = NonNullable<Progress['bounds']>;
+
 export interface CheckedProperty extends PropertyVerdict {
   /** Why the verdict is unknown. */
   readonly reason?: UnknownReason;
@@ -156,6 +159,12 @@ export interface CheckedProperty extends PropertyVerdict {
   readonly counterexamples?: readonly (RunFile | StatePath)[];
   /** For a search at the call level: the counterexample as calls and, for a lasso, the steps before its cycle. */
   readonly calls?: { readonly steps: readonly string[]; readonly loopsFrom?: number };
+  /** For a design whose search did not finish: the largest bounds within which the property holds. */
+  readonly provedWithin?: readonly FaultBounds[];
+  /** Present if smaller bounds gave the counterexample, so that a shorter one with more faults may exist. */
+  readonly foundWithin?: FaultBounds;
+  /** Present if an invariant of a design holds with any number of timeouts, and the given number of crashes. */
+  readonly anyTimeouts?: true;
 }
 
 export interface CheckResult {
@@ -240,6 +249,8 @@ export interface CheckResult {
     readonly isDesign: boolean;
     /** The bound on timeouts; absent if there is none. */
     readonly timeouts?: number;
+    /** If the search of a design did not finish: the service or process with the most states of its own. */
+    readonly largest?: { readonly kind: string; readonly name: string; readonly states: number };
   };
   /** The fairness assumptions; present only with liveness properties. */
   readonly fairness?: string;

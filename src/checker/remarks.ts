@@ -21,6 +21,8 @@ export interface Remark {
   readonly processes: readonly Address[];
   /** The operations, processes, properties or fields of a design that are meant. */
   readonly subjects?: readonly string[];
+  /** The bounds with which a check shows what the remark describes. */
+  readonly scope?: Readonly<Record<string, number>>;
   /** The remark in whole sentences. */
   readonly message: string;
 }

@@ -88,7 +88,11 @@ function verifyWithOwnBounds(system: AnySystem, searcher: Searcher): Evidence {
   if (stages.length > 0) return verifyInStages(system, stages, searcher);
   const result = searcher.search(system, searcher.options);
   if (result.verdict !== 'unknown' || searcher.stop !== undefined) return { result };
-  if (!result.complete) return verifySmaller(system, result, searcher);
+  // The search of a design has tried smaller bounds by itself.
+  if (!result.complete)
+    return result.calls?.isDesign === true
+      ? withSampling(system, { result }, searcher)
+      : verifySmaller(system, result, searcher);
   // The call level suspects a violation that it could not reproduce, so real executions may still find one.
   const isSuspect = result.properties.some(({ reason }) => reason === 'not replayed');
   return isSuspect ? withSampling(system, { result }, searcher) : { result };

@@ -29,6 +29,8 @@ export interface Progress {
   readonly queued: number;
   /** Present after the search: the cross-check of its result that is running. */
   readonly phase?: 'key order' | 'random walks' | 'simulated runs';
+  /** Present while a design is searched with fewer faults than its bounds allow. */
+  readonly bounds?: { readonly timeouts: number; readonly crashes: number };
 }
 
 export interface SearchOptions<L, V> {

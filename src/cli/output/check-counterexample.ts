@@ -32,7 +32,8 @@ export function counterexampleText(
   const { io, explained, system, showsAllSteps, locate } = details;
   const { name, kind, counterexample: path } = property;
   const isSampled = result.randomWalks?.violated !== undefined || sampling?.foundBy !== undefined;
-  const isShortest = result.order === 'breadth-first' && !isSampled && result.saturated !== true;
+  const isPartial = isSampled || result.saturated === true || property.foundWithin !== undefined;
+  const isShortest = result.order === 'breadth-first' && !isPartial;
   const title =
     isShortest && (result.complete || isSafety(kind))
       ? 'Shortest counterexample'

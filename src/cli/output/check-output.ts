@@ -130,7 +130,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
       ...confirmationNote(details),
       ...savedNote(details),
     ].join(''),
-    remarksText(result, io),
+    remarksText(result, io, details.command),
     details.notes.map((note) => wrapText(note, width)).join(''),
     counterexampleCommands(result, details),
     checkSummary(response, details.system, io),

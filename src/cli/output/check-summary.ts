@@ -13,6 +13,7 @@ import {
   stopReasonText,
 } from './formatting.ts';
 import { wrapText } from './layout.ts';
+import { describeLargest, describeProved } from './proved-bounds.ts';
 import { summaryText, type Terminal } from './summary.ts';
 
 type Evidence = Pick<
@@ -37,7 +38,9 @@ export function checkSummary(
   ];
   // A counterexample is real whatever was assumed.
   const isClaim =
-    verdict === 'holds' || (complete && result.properties.some((each) => each.verdict === 'holds'));
+    verdict === 'holds' ||
+    (complete && result.properties.some((each) => each.verdict === 'holds')) ||
+    (verdict === 'unknown' && result.properties.some((each) => each.provedWithin?.length));
   const assumptions = [
     ...(fairness === undefined ? [] : ['fair scheduling']),
     ...describeAssumptions(result),
@@ -48,15 +51,29 @@ export function checkSummary(
     [
       ['Bounds', bounds.filter(Boolean).join(', ')],
       ['Assumes', isClaim && assumptions.join('; ')],
-      ['Limits', verdict === 'holds' && limitsOf(evidence, system).join('; ')],
+      verdict === 'holds'
+        ? ['Limits', limitsOf(evidence, system).join('; ')]
+        : ['Proved', describeProved(result)],
+      ['Cause', describeLargest(result)],
     ],
     io,
   );
 }
 
 /** What the search never exercised, such as a timeout that never fired. */
-export function remarksText({ remarks = [] }: CheckResult, { width }: Terminal): string {
-  return remarks.map(({ message }) => wrapText(`Note: ${message}`, width, 0, 6)).join('');
+export function remarksText(
+  { remarks = [] }: CheckResult,
+  { width }: Terminal,
+  command?: string,
+): string {
+  return remarks
+    .map(({ message, scope }) => {
+      const note = wrapText(`Note: ${message}`, width, 0, 6);
+      if (scope === undefined || command === undefined) return note;
+      const bounds = Object.entries(scope).map(([name, value]) => `${name}=${value}`);
+      return `${note}      ${command} --scope ${bounds.join(' ')}\n`;
+    })
+    .join('');
 }
 
 function describeVerdict({ result, stop, stage, stages = [] }: Evidence): string {

@@ -151,7 +151,8 @@ export function propertyNote({
   exercised,
   kind,
   reason,
-}: PropertyVerdict & { readonly reason?: string }): string {
+  anyTimeouts,
+}: PropertyVerdict & { readonly reason?: string; readonly anyTimeouts?: true }): string {
   if (reason === 'not replayed') return 'a counterexample of calls did not replay with messages';
   if (reason === 'bounds') return 'depends on states beyond the bounds';
   if (reason === 'late timers') return 'depends on a timer that may never fire';
@@ -165,7 +166,7 @@ export function propertyNote({
     if (verdict === 'holds') return 'it was reached';
     return verdict === 'unknown' ? 'not reached' : 'it cannot happen';
   }
-  return '';
+  return anyTimeouts ? 'with any number of timeouts' : '';
 }
 
 export function describeMessages({ sent, delivered, duplicated, dropped }: MessageCounts): string {

@@ -3,6 +3,7 @@ import type { Progress } from '../../index.ts';
 import type { VerifyOptions } from '../../verify/index.ts';
 import type { Io } from '../io.ts';
 import { formatCount } from './formatting.ts';
+import { describeFaults } from './proved-bounds.ts';
 
 export interface StatusLine {
   /** Shows the text, at most once a second unless `isForced` is true. */
@@ -88,7 +89,7 @@ function formatDuration(seconds: number): string {
 
 /** The progress of a check. The most important number comes first, since a narrow terminal cuts the end off. */
 export function checkProgress(
-  { distinct, queued, depth, phase }: Progress,
+  { distinct, queued, depth, phase, bounds }: Progress,
   seconds: number,
   { maxStates, maxSeconds }: Pick<VerifyOptions, 'maxStates' | 'maxSeconds'>,
 ): string {
@@ -98,7 +99,8 @@ export function checkProgress(
     maxSeconds === undefined ? '' : `, ${Math.max(0, Math.round(maxSeconds - seconds))} s left`;
   if (phase !== undefined)
     return `${formatCount(distinct)} states, cross-check: ${phase}, ${Math.round(seconds)} s${timeLeftNote}`;
-  return `${formatCount(distinct)} states, ${budget}${formatCount(queued)} to expand, depth ${depth}, ${Math.round(seconds)} s${timeLeftNote}, ${formatCount(Math.round(distinct / seconds))}/s`;
+  const stage = bounds === undefined ? '' : ` with ${describeFaults(bounds)}`;
+  return `${formatCount(distinct)} states${stage}, ${budget}${formatCount(queued)} to expand, depth ${depth}, ${Math.round(seconds)} s${timeLeftNote}, ${formatCount(Math.round(distinct / seconds))}/s`;
 }
 
 /** A progress bar: `[#####-----] 50 %`. */

@@ -21,6 +21,8 @@ export function smallerScopeHint(
       `\nWithout options, the check uses a series of smaller bounds that it can complete:\n  ${commandName} ` +
       `${shellCommand(['check', typed])}\n`
     );
+  if (result.calls?.isDesign === true)
+    return `\n${wrapText('A smaller design may finish: fewer processes or inputs, or fewer faults (--scope timeouts=N crashes=N). For more faults than were proved, use fuzz.', width)}`;
   const faults = Object.entries(scope ?? {}).flatMap(([name, value]) => {
     if (value === true) return `${name}=false`;
     return faultBounds.has(name) && value !== 0 ? `${name}=0` : [];

@@ -24,8 +24,9 @@ import type { Design } from '../design.ts';
 import { type DesignOrigin, recoverDesign } from '../origin.ts';
 import { crossChecked } from './cross-check.ts';
 import { designModel } from './design-model.ts';
-import { decideWithFewerFaultsFirst } from './fewer-faults.ts';
 import { checkMessages } from './message-level.ts';
+import { withMoreTimeouts } from './more-timeouts.ts';
+import { decideWithRisingBounds } from './rising-bounds.ts';
 import { withStuckCalls } from './stuck.ts';
 
 /** The search that `original`, the message level of the design, carries. */
@@ -84,7 +85,7 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
       `"${restricted.name}" selects decisions of the message level with its option without`,
     );
   const request = { model, faults, options, config, copies: copiesOf(system, options) };
-  const decided = withStuckCalls(request, decideWithFewerFaultsFirst(request, properties));
+  const decided = withStuckCalls(request, decideWithRisingBounds(request, properties));
   const assumption = hasWorkflows ? orchestratorAssumption : callAssumption;
   const ofComponents = model.services.flatMap(({ id, assumptions = [] }) =>
     Array.from(assumptions, (text) => `${id}: ${text}`).sort(),
@@ -93,9 +94,16 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   const result = coverage.annotate(
     published({ ...decided, assumptions }, config, true, assumption),
   );
-  return result.verdict === 'holds' && options.randomWalks === true
-    ? crossChecked(config.instance, design.build(parameters), result, options.onProgress)
-    : result;
+  if (result.verdict !== 'holds' || options.randomWalks !== true) return result;
+  const tested = crossChecked(
+    config.instance,
+    design.build(parameters),
+    result,
+    options.onProgress,
+  );
+  return tested.verdict === 'holds' && faults.timeouts === undefined
+    ? withMoreTimeouts(request, properties, tested)
+    : tested;
 }
 
 function timeoutsOf(value: unknown): number | undefined {

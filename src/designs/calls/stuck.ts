@@ -17,7 +17,7 @@ import { fairnessDescription } from '../../patterns/calls/fairness.ts';
 import type { CallModel, Visible } from '../../patterns/calls/model.ts';
 import type { CallCheck, CallResult } from '../../patterns/calls/verdicts.ts';
 import { replay } from '../../simulator/replay/replay.ts';
-import { decideWithFewerFaultsFirst, violatedWithFewFaults } from './fewer-faults.ts';
+import { decideWithRisingBounds, violatedWithFewFaults } from './rising-bounds.ts';
 
 export const stuck = 'stuck';
 
@@ -40,7 +40,7 @@ export function withStuckCalls(given: CallCheck, result: CallResult): CallResult
   const check = { ...given, model: ofOutcomes, faults: { ...faults, timeouts: result.timeouts } };
   const { system } = config.instance;
   if (!result.complete) return withWaiting(system, result, violatedWithFewFaults(check, [ends])[0]);
-  const { properties, assumptions = [] } = decideWithFewerFaultsFirst(check, [ends]);
+  const { properties, assumptions = [] } = decideWithRisingBounds(check, [ends]);
   return {
     ...withWaiting(system, result, properties[0]),
     fairness: fairnessDescription,

@@ -9,19 +9,23 @@ import type { Property } from '../../model/system/property.ts';
 import { describeStep } from './describe.ts';
 import type { CallFaults, CallModel } from './model.ts';
 import { CallSpace, type PathStep } from './space.ts';
-import { byIndex, createTables, type Step } from './tables.ts';
+import { byIndex, createTables, largestPart, type Step } from './tables.ts';
 
 export interface CallSearch {
   readonly model: CallModel;
   /** Without `timeouts`, the bound is that of needs.ts. */
   readonly faults: Omit<CallFaults, 'timeouts'> & { readonly timeouts: number | undefined };
   readonly options: ValidatedOptions;
+  /** Limits the work on sets of states. With 0, every state is stored by itself. */
+  readonly maxWork?: number;
 }
 
 export interface SearchedCalls {
   readonly result: SearchResult<PathStep>;
   readonly timeouts: number;
   readonly growth: Growth | undefined;
+  /** Present if the search did not finish. */
+  readonly largest?: ReturnType<typeof largestPart>;
   readonly mayWaitForever: boolean;
   /** What the liveness properties that hold assume beyond fair scheduling. */
   readonly assumptions: readonly string[];
@@ -34,7 +38,8 @@ export function searchCalls(
   isExact = false,
 ): SearchedCalls {
   // Subsumption adds executions with too many faults. So it can prove liveness, but a lasso needs the exact counts.
-  const subsumes = !properties.some(({ kind }) => kind === 'alwaysPossible');
+  const hasFaults = request.faults.timeouts !== 0 || request.faults.crashes > 0;
+  const subsumes = hasFaults && !properties.some(({ kind }) => kind === 'alwaysPossible');
   const searched = searchOnce(request, properties, { isExact, subsumes });
   const hasLasso = searched.result.verdicts.some(
     ({ kind, verdict }) => !isSafety(kind) && verdict === 'violated',
@@ -101,6 +106,7 @@ function searchOnce(
       result,
       timeouts,
       growth: growthOf(result.trail),
+      ...(!result.complete && { largest: largestPart(tables) }),
       mayWaitForever: tables.needs.mayWaitForever,
       assumptions: tables.fairness.assumptionsAbout(
         result.verdicts.flatMap(({ livelocks }) => livelocks ?? []),

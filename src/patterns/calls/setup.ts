@@ -71,7 +71,7 @@ export const copiesOf = (system: AnySystem, { scope }: ValidatedOptions): number
   Number(scope?.copies ?? system.scope?.copies ?? 64);
 
 export function published(
-  { timeouts, mayWaitForever: _, assumptions = [], ...result }: CallResult,
+  { timeouts, largest, mayWaitForever: _, assumptions = [], ...result }: CallResult,
   config: CheckConfig,
   isDesign: boolean,
   assumption: string,
@@ -79,7 +79,15 @@ export function published(
   const skipped = [...config.inapplicable, ...config.applicable]
     .map(({ name }) => name)
     .filter((name) => !result.properties.some((property) => property.name === name));
-  const calls = { isDesign, ...(timeouts !== Infinity && { timeouts }) };
+  const isTooLarge =
+    isDesign &&
+    result.verdict === 'unknown' &&
+    result.properties.some(({ reason }) => reason === 'unfinished');
+  const calls = {
+    isDesign,
+    ...(timeouts !== Infinity && { timeouts }),
+    ...(isTooLarge && largest && { largest }),
+  };
   return {
     ...result,
     skipped,

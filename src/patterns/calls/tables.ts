@@ -74,6 +74,22 @@ function dataTable<T>() {
 
 export type Tables = ReturnType<typeof createTables>;
 
+/** The service or caller with the most states. */
+export function largestPart({ services, callers }: Tables) {
+  return [
+    ...services.map(({ service, states }) => ({
+      kind: 'service',
+      name: service.id,
+      states: states.all.length,
+    })),
+    ...callers.map(({ caller: { kind, id }, states }) => ({
+      kind,
+      name: id,
+      states: states.length,
+    })),
+  ].reduce((largest, part) => (part.states > largest.states ? part : largest));
+}
+
 /** With `isExact`, the steps that over-approximate the real system are left out. */
 export function createTables(
   model: CallModel,

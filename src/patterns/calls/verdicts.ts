@@ -29,6 +29,7 @@ export interface CallCheck extends CallSearch {
 export type CallResult = Omit<CheckResult, 'calls' | 'skipped' | 'notAsked'> & {
   readonly timeouts: number;
   readonly mayWaitForever: boolean;
+  readonly largest?: SearchedCalls['largest'];
 };
 
 export function decide(check: CallCheck, properties: readonly Property<unknown>[]): CallResult {
@@ -124,7 +125,7 @@ function callsOf(
 
 function resultOf(
   { config, options }: CallCheck,
-  { result, timeouts, growth, mayWaitForever, assumptions }: SearchedCalls,
+  { result, timeouts, growth, largest, mayWaitForever, assumptions }: SearchedCalls,
   properties: readonly CheckedProperty[],
 ): CallResult {
   const { instance, timing, scope, applicable } = config;
@@ -144,6 +145,7 @@ function resultOf(
     properties,
     timeouts,
     mayWaitForever,
+    largest,
     assumptions,
     ...(options.safetyOnly === true && { safetyOnly: true }),
     ...(growth !== undefined && describeGrowth(growth)),

@@ -1,0 +1,155 @@
+/**
+ * Searches a large design with few faults first, so that a bug that needs few is found early, and a check that does not
+ * finish still proves something. Faults have no fairness, so a counterexample stays one within larger bounds.
+ */
+import type { CheckedProperty, FaultBounds } from '../../checker/check-contract.ts';
+import type { Progress } from '../../checker/search/search.ts';
+import type { Property } from '../../model/system/property.ts';
+import { type CallCheck, type CallResult, decide } from '../../patterns/calls/verdicts.ts';
+
+type Properties = readonly Property<unknown>[];
+
+/** A design that is decided within this many states is searched only once, with its full bounds. */
+const smallSearchStates = 50_000;
+
+/** The check with at most this many states, which are all stored one by one. */
+export const limited = (check: CallCheck, maxStates = smallSearchStates): CallCheck => ({
+  ...check,
+  maxWork: 0,
+  options: { ...check.options, maxStates: Math.min(check.options.maxStates, maxStates) },
+});
+
+export function decideWithRisingBounds(check: CallCheck, properties: Properties): CallResult {
+  const searches = new Searches(check);
+  const small = limited(check);
+  const first = searches.decide(small, properties);
+  if (!first.properties.some(isUnfinished) || searches.endsAt(first.properties)) return first;
+  // The default bound on timeouts can still grow, but never shrinks.
+  const full = { timeouts: first.timeouts, crashes: check.faults.crashes };
+  const stages = searches.climb(check, properties, boundsBelow(full));
+  const { found, last, failed } = stages;
+  if (last !== undefined && searches.endsAt(found)) {
+    // These two explain why a search has not finished, which no longer matters.
+    const { growth: _, remarks: __, ...counts } = last;
+    const unfinished = { complete: false, timeouts: full.timeouts, properties: first.properties };
+    return withStages({ ...counts, ...unfinished }, stages);
+  }
+  // A search that has stopped at a growing value would stop there again.
+  const isFinal = searches.isStopped || first.distinct <= small.options.maxStates;
+  // Where smaller bounds were too large, only a short counterexample can still be found.
+  const rest = failed.length > 0 ? { ...check, maxWork: 0 } : check;
+  return withStages(isFinal ? first : searches.decide(rest, properties), stages);
+}
+
+/** The violations that small searches find with at most one fault. */
+export function violatedWithFewFaults(
+  check: CallCheck,
+  properties: Properties,
+): readonly CheckedProperty[] {
+  const { timeouts = 1, crashes } = check.faults;
+  const few = boundsBelow({ timeouts, crashes }).filter((one) => one.timeouts + one.crashes <= 1);
+  return new Searches(check).climb(limited(check), properties, few).found;
+}
+
+/** No fault, one crash, one timeout, and then both, doubled each time. */
+function boundsBelow(full: FaultBounds): readonly FaultBounds[] {
+  const all = [
+    { timeouts: 0, crashes: 0 },
+    { timeouts: 0, crashes: 1 },
+    { timeouts: 1, crashes: 0 },
+  ];
+  for (let count = 1; count < Math.max(full.timeouts, full.crashes); count *= 2)
+    if (count > 1 || Math.min(full.timeouts, full.crashes) > 0)
+      all.push({
+        timeouts: Math.min(count, full.timeouts),
+        crashes: Math.min(count, full.crashes),
+      });
+  return all.filter((bounds) => includes(full, bounds) && !includes(bounds, full));
+}
+
+const includes = (larger: FaultBounds, smaller: FaultBounds): boolean =>
+  larger.timeouts >= smaller.timeouts && larger.crashes >= smaller.crashes;
+
+const isUnfinished = ({ reason }: CheckedProperty): boolean => reason === 'unfinished';
+
+/** Whether the verdict stays the same with more faults. Those can make a goal reachable, or possible again. */
+const isLasting = ({ kind, verdict }: CheckedProperty): boolean =>
+  kind === 'reachable' ? verdict === 'holds' : kind !== 'alwaysPossible' && verdict === 'violated';
+
+interface Stages {
+  /** The properties that are decided for all larger bounds. */
+  readonly found: CheckedProperty[];
+  readonly proved: Map<string, readonly FaultBounds[]>;
+  readonly assumptions: Set<string>;
+  /** The bounds whose search did not finish. */
+  readonly failed: FaultBounds[];
+  last?: CallResult;
+}
+
+class Searches {
+  /** Whether `onProgress` has returned false. */
+  isStopped = false;
+  readonly #mayStop: boolean;
+
+  constructor({ options }: CallCheck) {
+    this.#mayStop = options.stopAtViolation ?? options.counterexamples === 1;
+  }
+
+  endsAt(properties: readonly CheckedProperty[]): boolean {
+    return this.#mayStop && properties.some(({ verdict }) => verdict === 'violated');
+  }
+
+  decide(check: CallCheck, properties: Properties, bounds?: FaultBounds): CallResult {
+    const { options, faults } = check;
+    const onProgress = (progress: Progress): boolean => {
+      this.isStopped ||= options.onProgress?.({ ...progress, ...(bounds && { bounds }) }) === false;
+      return !this.isStopped;
+    };
+    return decide(
+      { ...check, faults: { ...faults, ...bounds }, options: { ...options, onProgress } },
+      properties,
+    );
+  }
+
+  climb(check: CallCheck, properties: Properties, steps: readonly FaultBounds[]): Stages {
+    const stages: Stages = { found: [], proved: new Map(), assumptions: new Set(), failed: [] };
+    const { found, proved, failed } = stages;
+    for (const bounds of steps) {
+      const open = properties.filter(({ name }) => !found.some((other) => other.name === name));
+      if (this.isStopped || this.endsAt(found) || open.length === 0) break;
+      if (failed.some((smaller) => includes(bounds, smaller))) continue;
+      const result = this.decide(check, open, bounds);
+      stages.last = result;
+      if (result.properties.some(isUnfinished)) failed.push(bounds);
+      for (const text of result.assumptions ?? []) stages.assumptions.add(text);
+      for (const property of result.properties) {
+        const others = (proved.get(property.name) ?? []).filter((one) => !includes(bounds, one));
+        if (isLasting(property)) found.push(withFewerFaults(property, bounds));
+        else if (property.verdict === 'holds') proved.set(property.name, [...others, bounds]);
+      }
+    }
+    return stages;
+  }
+}
+
+const withFewerFaults = (property: CheckedProperty, foundWithin: FaultBounds): CheckedProperty => ({
+  ...property,
+  foundWithin,
+});
+
+/** Fills in what smaller bounds have shown about the properties that the result leaves open. */
+function withStages(result: CallResult, { found, proved, assumptions }: Stages): CallResult {
+  const properties = result.properties.map((property): CheckedProperty => {
+    if (property.verdict !== 'unknown') return property;
+    const provedWithin = proved.get(property.name) ?? [];
+    return found.find(({ name }) => name === property.name) ?? { ...property, provedWithin };
+  });
+  const isViolated = properties.some(({ verdict }) => verdict === 'violated');
+  const isOpen = properties.some(({ provedWithin }) => provedWithin !== undefined);
+  return {
+    ...result,
+    verdict: isViolated ? 'violated' : result.verdict,
+    properties,
+    ...(isOpen && { assumptions: [...new Set([...(result.assumptions ?? []), ...assumptions])] }),
+  };
+}
