@@ -59,6 +59,14 @@ export function designModel(design: Design, parameters: Parameters): CallModel<A
         (name) => states[names.indexOf(name)],
         (_, index) => outcomes[index] as Outcome | undefined,
       ),
+    sources: new Map([
+      ['parameters', []],
+      ...names.map((name, at): [string, number[]] => [name, [at]]),
+      ...Object.keys(parts.processes).map((name): [string, number[]] => [
+        name,
+        parts.programs.flatMap((program, at) => (program.name === name ? names.length + at : [])),
+      ]),
+    ]),
     project(messageView) {
       const view = designView(design, messageView);
       const outcomes = Object.entries(parts.processes).flatMap(([name, { kind }]) =>

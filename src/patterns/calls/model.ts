@@ -82,6 +82,11 @@ export interface CallModel<V = unknown> {
   readonly properties: readonly Property<V>[];
   readonly constraint?: ((view: V) => boolean) | undefined;
   view(visible: Visible): V;
+  /**
+   * For fields of a view: the indices of the services, and after them of the callers, on which alone they depend. Only a
+   * model with this is searched symbolically. Its view must have the visible state of each service under the service's id.
+   */
+  readonly sources?: ReadonlyMap<string, readonly number[]> | undefined;
   /** What is visible in a state of the message level. */
   project(view: View): Visible;
 }

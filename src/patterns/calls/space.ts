@@ -33,6 +33,8 @@ export interface SpaceOptions {
   readonly stutters: boolean;
   /** Whether the states with this view are within the constraint. The others are evaluated, but not expanded. */
   admits(view: number): boolean;
+  /** Confines the search to some rows. A step to another one counts as a step out of bounds. */
+  readonly within?: ((values: Int32Array) => boolean) | undefined;
 }
 
 type Emit = (step: Step, timeouts: number, crashes: number) => void;
@@ -93,7 +95,7 @@ export class CallSpace implements Space<Step, number> {
       }
       this.#successors(source, (step, timeouts, crashes) => {
         const { size } = this;
-        const target = this.#add(timeouts, crashes);
+        const target = this.#isWithin() ? this.#add(timeouts, crashes) : outsideConstraint;
         visit(target, target === size, step);
       });
     } catch (error) {
@@ -103,6 +105,16 @@ export class CallSpace implements Space<Step, number> {
   }
 
   readonly again = (source: number, visit: SuccessorVisitor<Step>) => this.expand(source, visit);
+
+  /** Adds a state with these values of the columns, and no fault behind it. */
+  addState(values: readonly number[]): void {
+    for (const [column, value] of values.entries()) this.#rows.set(column, value);
+    this.#add(0, 0);
+  }
+
+  values(state: number): Int32Array {
+    return this.#rows.values(this.#rowOf.at(state));
+  }
 
   view(state: number): number {
     return this.#viewOfRow.at(this.#rowOf.at(state));
@@ -154,6 +166,10 @@ export class CallSpace implements Space<Step, number> {
         isIdle: target === states[at],
       };
     });
+  }
+
+  #isWithin(): boolean {
+    return this.#options.within?.(this.#source.map((_, column) => this.#rows.get(column))) ?? true;
   }
 
   /** Adds the row under construction with these faults, and returns the state. */
