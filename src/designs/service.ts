@@ -8,6 +8,7 @@ import type { Notation } from '../patterns/calls/call-data.ts';
 import type { ServiceOptions } from '../patterns/services/options.ts';
 import { snapshotOf } from './data.ts';
 import { noteDefinitions } from './guards/source-lines.ts';
+import { runUserCode } from './guards/user-code.ts';
 import type { Steps } from './steps.ts';
 
 /** Something that a service does by itself, such as letting a lease expire. */
@@ -105,6 +106,8 @@ export interface Service<S = unknown, C = unknown, TOperation = string> {
     stateBefore: never,
     output: unknown,
   ) => Iterable<string>;
+  /** @internal The same for any request, since a search of the message level does not report its requests. */
+  readonly allAssumptions?: readonly string[];
 }
 
 export interface FromCaller<I> {
@@ -167,7 +170,14 @@ export function service<S extends object, O extends Operations<S>, C = Calls<O>>
     );
   if (timers !== undefined) validateSynchronous(timers, 'service: timers');
   validateSynchronous(client, 'service: client');
-  noteDefinitions([...Object.values(operations), ...keys.map(([, key]) => key), timers]);
+  noteDefinitions([
+    ...Object.values(operations),
+    ...keys.map(([, key]) => key),
+    timers,
+    client,
+    options.time,
+    options.priority,
+  ]);
   return {
     kind: 'service',
     state: snapshotOf(state as S, 'service: state'),
@@ -178,8 +188,26 @@ export function service<S extends object, O extends Operations<S>, C = Calls<O>>
     readOnly,
     timers: timers as Service['timers'],
     client: client as (operations: never) => C,
-    options: options as ServiceOptions,
+    options: {
+      ...options,
+      ...guardedOption(options, 'time'),
+      ...guardedOption(options, 'priority'),
+    } as ServiceOptions,
   };
+}
+
+function guardedOption(options: { time?: unknown; priority?: unknown }, name: 'time' | 'priority') {
+  const code = options[name];
+  if (typeof code !== 'function') return {};
+  const owner = `the option ${name} of a service`;
+  const guarded = (...inputs: unknown[]): unknown =>
+    runUserCode(
+      owner,
+      code,
+      () => code(...inputs),
+      (result) => ({ result }),
+    );
+  return { [name]: guarded };
 }
 
 const generatorFunction = function* () {}.constructor;

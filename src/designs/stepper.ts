@@ -49,7 +49,7 @@ export interface Progress {
 }
 
 /** A step can replay the whole history, so the time of an execution is quadratic in its length. */
-const maxHistory = 2000;
+export const maxHistory = 2000;
 
 /** Replays a history. Throws a {@link UserError} for a mistake in the code. */
 export function replay(program: Program, history: readonly HistoryEvent[]): Progress {
@@ -84,7 +84,7 @@ function interpret(owner: string, program: Program, history: readonly HistoryEve
   const forgotten = kept && last ? activate(() => kept.receive(last)) : feed(interpreter);
   if (forgotten !== undefined)
     throw mistake(
-      `${owner} never runs ${forgotten.name}(...); write yield* before it, or put it into all([...])`,
+      `${owner} never runs ${forgotten.name}(...); write yield* before it, put it into all([...]), or keep it for later as () => ${forgotten.name}(...)`,
       locating(() => feed(new Interpreter(owner)))?.line ?? '',
     );
   const { waiting, outcome } = interpreter;

@@ -12,7 +12,7 @@ import {
   service,
   workflow,
 } from '../../src/designs/index.ts';
-import { type AnySystem, oneOf, run, verify } from '../../src/index.ts';
+import { type AnySystem, constant, oneOf, run, verify } from '../../src/index.ts';
 
 type Operation = (state: { total: number }, ...inputs: never[]) => unknown;
 
@@ -64,6 +64,9 @@ const hiddenCounter = (() => {
   return () => ++count;
 })();
 const shared = { isPaid: false, seen: new Set<unknown>() };
+
+const memo: Record<string, number> = {};
+let charged: Record<number, number> = {};
 
 /** The code, a part of the message, and a part of the line that it names. */
 const mistakes: Readonly<Record<string, readonly [Code, RegExp, string]>> = {
@@ -133,6 +136,21 @@ const mistakes: Readonly<Record<string, readonly [Code, RegExp, string]>> = {
     /bank\.charge changes the outer variable shared\.seen, which it also reads/,
     'service({',
   ],
+  'a table that remembers the first state for each key': [
+    { charge: (state, id: string) => (memo[id] ??= state.total) },
+    /bank\.charge changes the outer variable memo/,
+    'service({',
+  ],
+  'a table that looks like a memo, but deduplicates': [
+    {
+      charge(state, id: number) {
+        if (!(id in charged)) state.total++;
+        charged[id] = id;
+      },
+    },
+    /bank\.charge gives two results/,
+    'service({',
+  ],
   'a second argument': [
     {
       charge: (state, _: string, amount: number = 1) => state.total + amount,
@@ -188,6 +206,7 @@ const levels: Readonly<Record<string, (system: AnySystem) => { readonly verdict:
 describe.each(Object.entries(levels))('a %s', (_, analyse) => {
   test.each(Object.entries(mistakes))('rejects %s', (_, [code, advice, line]) => {
     let message = 'nothing was thrown';
+    charged = {};
     try {
       analyse(designWith(code));
     } catch (error) {
@@ -196,6 +215,32 @@ describe.each(Object.entries(levels))('a %s', (_, analyse) => {
     expect(message).toMatch(advice);
     expect(message).not.toMatch(/machine|context/);
     expect(lineIn(message)).toContain(line);
+  });
+
+  test('accepts memo tables, and a counter that is only printed', () => {
+    const [fees, taxes] = [{} as Record<number, number>, new Map<number, number>()];
+    let calls = 0;
+    const system = designWith({
+      charge(state, amount: number) {
+        calls++;
+        if (amount < 0) console.log(calls);
+        fees[amount] ??= Math.ceil(amount / 10);
+        if (!taxes.has(amount)) taxes.set(amount, amount * 2);
+        state.total += fees[amount] + (taxes.get(amount) ?? 0);
+      },
+    });
+    expect(analyse(system).verdict).toBe('holds');
+  });
+
+  test('rejects a random service time with advice for a design', () => {
+    const bank = service({ operations: { quote: () => 5 }, time: () => constant(Math.random()) });
+    const system = defineDesign({
+      name: 'time',
+      services: { bank },
+      processes: ({ bank }) => ({ order: job(() => bank.quote()) }),
+      properties: ({ invariant }) => [invariant('true', () => true)],
+    });
+    expect(() => analyse(system)).toThrow(/test\.ts:\d+: the option time of a service called Math/);
   });
 
   test('accepts a log that nothing reads, a date with a given time, and calls made by map', () => {
@@ -268,4 +313,98 @@ test('a mistake in a branch that a parameter turns off is only a remark', () => 
     'holds',
     expect.stringContaining('never runs pay('),
   ]);
+});
+
+describe('the helpers that processes or a client declares', () => {
+  const define = (processes: (clients: Bank) => Record<string, ReturnType<typeof job>>) => () =>
+    defineDesign({ name: 'helpers', services: servicesWith(() => {}), processes });
+
+  test('may not forget yield* before one another', () => {
+    const design = define(({ bank }) => {
+      function* refund() {
+        yield* bank.charge(-1);
+      }
+      function* order() {
+        if ((yield* bank.quote()) > 9) refund();
+      }
+      return { billing: job(() => order()) };
+    });
+    expect(design).toThrow(/test\.ts:\d+: order in processes never runs refund/);
+  });
+
+  test('may not set a flag that a body reads', () => {
+    const design = define(({ bank }) => {
+      let isPaid = false;
+      const markPaid = () => {
+        isPaid = true;
+      };
+      return {
+        first: job(function* () {
+          yield* bank.charge(1);
+          markPaid();
+        }),
+        second: job(function* () {
+          if ((yield* bank.quote()) > 0 && isPaid) yield* bank.charge(2);
+        }),
+      };
+    });
+    expect(design).toThrow('markPaid in processes changes the outer variable isPaid');
+  });
+
+  test('may not keep data in the client', () => {
+    const bank = service({
+      operations: { charge: (_, id: string) => id },
+      client(operations) {
+        const sent = new Set<string>();
+        return {
+          *charge(id: string) {
+            yield* operations.charge(id);
+            sent.add(id);
+          },
+          wasSent: (id: string) => sent.has(id),
+        };
+      },
+    });
+    const processes = ({ bank: client }: Clients<{ bank: typeof bank }>) => ({
+      billing: job(() => client.charge('a')),
+    });
+    expect(() => defineDesign({ name: 'client', services: { bank }, processes })).toThrow(
+      'charge in the client of bank changes the outer variable sent',
+    );
+  });
+
+  test.each([false, true])('are not judged if a parameter leaves them out (%s)', (isBody) => {
+    const hasBug = false as boolean;
+    const design = define(({ bank }) => {
+      function* refund() {
+        yield* bank.charge(-1);
+      }
+      function* forgetful() {
+        yield* bank.quote();
+        refund();
+      }
+      function* switching() {
+        yield* hasBug ? forgetful() : refund();
+      }
+      return { billing: job(isBody ? refund : switching) };
+    });
+    expect(design).not.toThrow();
+  });
+
+  test('may change variables while the design is built', () => {
+    const design = define(({ bank }) => {
+      const jobs: Record<string, ReturnType<typeof job>> = {};
+      const amounts: number[] = [];
+      const add = (amount: number) => {
+        amounts.push(amount);
+        jobs[`job${amounts.length}`] = job(function* () {
+          yield* bank.charge(amount / amounts.length);
+        });
+      };
+      add(1);
+      add(2);
+      return jobs;
+    });
+    expect(design).not.toThrow();
+  });
 });

@@ -7,6 +7,8 @@ export interface Use {
   readonly path: string;
   /** Whether it is in a branch whose condition reads another outer name, which can be a parameter. */
   readonly isSwitched: boolean;
+  /** Whether it stores, under a key, a value that is computed from that key alone. */
+  readonly isMemo?: boolean;
 }
 
 export interface OuterNames {
@@ -25,18 +27,19 @@ const mutators = /\.(?:push|pop|shift|unshift|splice|sort|reverse|fill|add|set|d
 const bySource = new Map<string, OuterNames>();
 
 /** A name that is declared anywhere in the function counts as its own everywhere, so a use can only be overlooked. */
-export function outerNamesOf(code: object): OuterNames {
+export function outerNamesOf(code: object | string): OuterNames {
   const source = String(code);
-  const names = bySource.get(source) ?? analyse(parseFunction(source));
+  const names = bySource.get(source) ?? analyse(parseFunction(source)?.tree);
   bySource.set(source, names);
   return names;
 }
 
 /** The text is an expression or a method. That of a bound or native function is neither. */
-function parseFunction(source: string): AnyNode | undefined {
+export function parseFunction(source: string): { tree: AnyNode; text: string } | undefined {
   for (const text of [`(${source})`, `({${source}})`])
     try {
-      return parse(text, { ecmaVersion: 'latest', allowImportExportEverywhere: true });
+      const tree = parse(text, { ecmaVersion: 'latest', allowImportExportEverywhere: true });
+      return { tree, text };
     } catch {
       // The other form is tried.
     }
@@ -55,12 +58,13 @@ function analyse(tree: AnyNode | undefined): OuterNames {
   const declared = declarationsIn(tree);
   const visit = (node: AnyNode, _: unknown, ancestors: readonly AnyNode[]): void => {
     if (node.type !== 'Identifier') return;
-    const { path, isWrite, isDiscarded, isCall } = useOf(node.name, ancestors);
+    const { path, isWrite, isDiscarded, isCall, use } = useOf(node.name, ancestors);
     const isSwitch = (name: string): boolean => !declared.has(name) && name !== node.name;
     const add = (list: Use[], used = path) =>
       list.push({
         path: used,
         isSwitched: conditionsOf(ancestors).flatMap(valuesIn).some(isSwitch),
+        isMemo: list === writes && isMemoEntry(use, declared),
       });
     if (isCall && isDiscarded) add(discardedCalls);
     if (declared.has(node.name)) return;
@@ -68,7 +72,8 @@ function analyse(tree: AnyNode | undefined): OuterNames {
     if (isCall && isDiscarded && mutators.test(path)) add(writes, path.replace(mutators, ''));
     else {
       if (isWrite) add(writes);
-      if (!(isWrite && isDiscarded)) add(reads, isCall ? path.replace(/\.[^.]*$/, '') : path);
+      const isRead = !(isWrite && isDiscarded) && !ancestors.some(isLogging);
+      if (isRead) add(reads, isCall ? path.replace(/\.[^.]*$/, '') : path);
     }
   };
   ancestor(tree, { Identifier: visit, VariablePattern: visit } as never);
@@ -93,7 +98,34 @@ function useOf(name: string, ancestors: readonly AnyNode[]) {
     (use?.type === 'AssignmentExpression' && use.left === target) ||
     (use?.type === 'UnaryExpression' && use.operator === 'delete');
   const isCall = use?.type === 'CallExpression' && use.callee === target;
-  return { path, isWrite, isCall, isDiscarded: isDiscardedAt(ancestors, at - 1) };
+  return { path, use, isWrite, isCall, isDiscarded: isDiscardedAt(ancestors, at - 1) };
+}
+
+const isLogging = (node: AnyNode): boolean =>
+  node.type === 'CallExpression' &&
+  node.callee.type === 'MemberExpression' &&
+  node.callee.object.type === 'Identifier' &&
+  node.callee.object.name === 'console';
+
+/** `memo[n] ??= cost(n)` or `memo.set(n, cost(n))`, but neither `seen[id] = true` nor `first[id] ??= state.price`. */
+function isMemoEntry(write: AnyNode | undefined, declared: ReadonlyMap<string, boolean>): boolean {
+  let [key, value]: (AnyNode | undefined)[] = [];
+  if (write?.type === 'CallExpression' && write.arguments.length === 2)
+    [key, value] = write.arguments;
+  if (write?.type === 'AssignmentExpression' && /^(\?\?|\|\|)?=$/.test(write.operator))
+    if (write.left.type === 'MemberExpression' && write.left.computed)
+      [key, value] = [write.left.property, write.right];
+  if (key === undefined || value === undefined) return false;
+  const [ofKey, ofValue] = [valuesIn(key), valuesIn(value)];
+  let isPaused = false;
+  full(value, ({ type }) => {
+    isPaused ||= type === 'YieldExpression';
+  });
+  return (
+    !isPaused &&
+    ofValue.some((name) => declared.has(name)) &&
+    ofValue.every((name) => ofKey.includes(name))
+  );
 }
 
 /** The conditions on which it depends whether the last of `ancestors` is evaluated. */

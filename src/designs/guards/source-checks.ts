@@ -5,6 +5,7 @@
 import type { Impurity } from '../../model/machine/purity.ts';
 import type { DesignProcess } from '../process.ts';
 import type { NamedService } from '../store.ts';
+import { type Helper, helpersIn } from './helpers.ts';
 import { outerNamesOf, type Use } from './outer-names.ts';
 import { definitionLine } from './source-lines.ts';
 import { alternatives, mistake, outerVariableAdvice } from './user-code.ts';
@@ -15,7 +16,8 @@ interface Definition {
   readonly constraint?: object;
 }
 
-type Owned = readonly [owner: string, code: object];
+/** A helper is no function object, and has the line of `code`. */
+type Owned = readonly [owner: string, code: object, helper?: Helper];
 
 interface Finding {
   readonly code: object;
@@ -38,9 +40,20 @@ export function checkSource(
   ]);
   const operations = Object.values(services).flatMap(functionsOf);
   const { generators } = outerNamesOf(definition.processes);
+  const helpers = bodies.flatMap(([, body]) =>
+    helpersIn(definition.processes, [body]).map(
+      (helper): Owned => [`${helper.name} in processes`, body, helper],
+    ),
+  );
+  const ofClients = Object.values(services).flatMap(({ name, client }) =>
+    helpersIn(client).map(
+      (helper): Owned => [`${helper.name} in the client of ${name}`, client, helper],
+    ),
+  );
+  const functions = [...bodies, ...operations, ...predicates, ...helpers, ...ofClients];
   const findings = [
-    ...bodies.flatMap((body) => unstartedGenerators(body, generators)),
-    ...sharedVariables([...bodies, ...operations, ...predicates], Object.keys(services)),
+    ...[...bodies, ...helpers].flatMap((body) => unstartedGenerators(body, generators)),
+    ...sharedVariables(functions, Object.keys(services)),
     ...predicates.flatMap(impureGlobals),
   ];
   const certain = findings.find(({ isSwitched }) => !isSwitched);
@@ -51,7 +64,7 @@ export function checkSource(
 }
 
 const owned = (entries: readonly (readonly [string, unknown])[]): Owned[] =>
-  entries.filter((entry): entry is Owned => typeof entry[1] === 'function');
+  entries.filter((entry): entry is [string, object] => typeof entry[1] === 'function');
 
 const functionsOf = ({ name, handlers, idempotent, timers }: NamedService): Owned[] =>
   owned([
@@ -61,34 +74,43 @@ const functionsOf = ({ name, handlers, idempotent, timers }: NamedService): Owne
     [`a timer of ${name}`, timers],
   ]);
 
-function unstartedGenerators([owner, code]: Owned, outer: readonly string[]): Finding[] {
-  const { discardedCalls, generators, calls } = outerNamesOf(code);
+function unstartedGenerators([owner, code, helper]: Owned, outer: readonly string[]): Finding[] {
+  const { discardedCalls, generators, calls } = outerNamesOf(helper?.source ?? code);
   const isGenerator = ({ path }: Use): boolean =>
     generators.includes(path) || (outer.includes(path) && calls.some((use) => use.path === path));
   return discardedCalls.filter(isGenerator).map(({ path, isSwitched }) => ({
     code,
-    isSwitched,
+    isSwitched: isSwitched || helper?.isSwitched === true,
     message: `${owner} never runs ${path}(...); write yield* before it, or put it into all([...])`,
   }));
 }
 
-/** A variable that is only written, such as a log for debugging, changes no behaviour. Clients are not variables. */
+/**
+ * A variable that is only written, such as a log for debugging, changes no behaviour. Clients are not variables. A
+ * function may read its own memo table: if that changes its result, evaluating it twice shows so.
+ */
 function sharedVariables(functions: readonly Owned[], clients: readonly string[]): Finding[] {
   const readsOf = (written: string) =>
-    functions.flatMap(([reader, code]) =>
-      outerNamesOf(code)
+    functions.flatMap(([reader, code, helper]) =>
+      outerNamesOf(helper?.source ?? code)
         .reads.filter(({ path }) => overlap(path, written))
-        .map(({ isSwitched }) => ({ reader, isSwitched })),
+        .map(({ isSwitched }) => ({
+          reader,
+          isSwitched: isSwitched || helper?.isSwitched === true,
+          text: helper?.source ?? String(code),
+        })),
     );
-  return functions.flatMap(([writer, code]) =>
-    outerNamesOf(code)
+  return functions.flatMap(([writer, code, helper]) =>
+    outerNamesOf(helper?.source ?? code)
       .writes.filter(({ path }) => !clients.includes(path.split('.').at(-1) ?? ''))
       .flatMap((write) =>
-        readsOf(write.path).map(({ reader, isSwitched }) => ({
-          code,
-          isSwitched: isSwitched || write.isSwitched,
-          message: `${writer} changes the outer variable ${write.path}, which ${reader === writer ? 'it also' : reader} reads; ${outerVariableAdvice}`,
-        })),
+        readsOf(write.path)
+          .filter(({ text }) => !(write.isMemo && text === (helper?.source ?? String(code))))
+          .map(({ reader, isSwitched }) => ({
+            code,
+            isSwitched: isSwitched || write.isSwitched || helper?.isSwitched === true,
+            message: `${writer} changes the outer variable ${write.path}, which ${reader === writer ? 'it also' : reader} reads; ${outerVariableAdvice}`,
+          })),
       ),
   );
 }
