@@ -4,10 +4,10 @@ import { expect, test } from 'vitest';
 import { parseRunFile } from '../../src/files/run-file.ts';
 import { type AnySystem, invariant, run, runFileOf, variant } from '../../src/index.ts';
 import { sealRunFile } from '../../src/model/relation/run-checksum.ts';
-import { release } from '../../src/model/release.ts';
 import { builtInSystem } from '../../src/patterns/registry.ts';
 import { behaviourChanges, declaredChange } from '../../src/simulator/replay/behaviour-changes.ts';
 import { openRun } from '../../src/simulator/replay/open-run.ts';
+import { lateAck, lockWait } from '../cli/stored/components.ts';
 
 function open(name: string, plant = (system: AnySystem): AnySystem => system) {
   const text = readFileSync(new URL(`../cli/stored/${name}.jsonl`, import.meta.url), 'utf8');
@@ -74,7 +74,25 @@ test.each([
   expect(change !== undefined).toBe(isCorrected);
 });
 
-test('no change names a future release', () => {
+test.each([
+  ['lock-wait', lockWait, 'a database treats waits'],
+  ['late-ack', lateAck, 'a FIFO queue'],
+])('the divergence of the design %s names its component', (name, system, cause) => {
+  const text = readFileSync(
+    new URL(`../cli/stored/run-${name}-0.3.0.jsonl`, import.meta.url),
+    'utf8',
+  );
+  const opened = openRun(system, parseRunFile(text, name), { named: 'shop.ts', module: 'a' });
+  expect(opened.mismatch).toMatchObject({
+    isCorrected: true,
+    reason: expect.stringContaining(cause),
+  });
+  expect(declaredChange('shop.ts', '0.3.0', { field: 'data' }, [])).toBeUndefined();
+});
+
+test('no change names a release beyond the changelog', () => {
+  const changelog = readFileSync(new URL('../../CHANGELOG.md', import.meta.url), 'utf8');
+  const release = /^## ([\d.]+)/m.exec(changelog)?.[1] ?? '';
   for (const change of behaviourChanges)
     expect(change.release.localeCompare(release, 'en', { numeric: true })).toBeLessThanOrEqual(0);
 });

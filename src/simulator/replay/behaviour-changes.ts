@@ -4,6 +4,7 @@
  *
  * Keep an entry as narrow as the change, and add a file of the earlier release to test/cli/stored.
  */
+import type { RunFile } from '../../model/relation/trace.ts';
 import type { Difference } from './first-difference.ts';
 
 export interface BehaviourChange {
@@ -15,11 +16,34 @@ export interface BehaviourChange {
   readonly field: Difference['field'];
   /** Matches the `kind` of the difference, for the fields that have one. */
   readonly kind?: RegExp;
+  /** Matches the JSON of some recorded decision, for a change that concerns only the runs that use a feature. */
+  readonly decision?: RegExp;
   /** Completes the sentence "Since 0.2.0, ...". */
   readonly change: string;
 }
 
 const groupOfOrchestrators = /^(distributed-orchestrator|orchestrated-order)(\/|$)/;
+
+/** The components of designs, by a request that only they get. */
+const changedComponents = [
+  {
+    decision:
+      /"service":"[^"]+\.(statement|execute|query)".*"table":|"table":.*"service":"[^"]+\.(statement|execute|query)"/,
+    change:
+      'a database treats waits, nulls and isolation as PostgreSQL does, and keeps its transactions in another form',
+  },
+  {
+    decision: /"service":"[^"]+\.receive"/,
+    change: 'a FIFO queue keeps track of its receipts, and rejects an expired one',
+  },
+].flatMap((change) =>
+  (['step', 'states', 'data', 'verdict'] as const).map((field) => ({
+    ...change,
+    release: '0.4.0',
+    system: /\.[cm]?[jt]s(#|$)/,
+    field,
+  })),
+);
 
 export const behaviourChanges: readonly BehaviourChange[] = [
   {
@@ -90,6 +114,7 @@ export const behaviourChanges: readonly BehaviourChange[] = [
     kind: /^blocked, now stuck: .* is locked by the finished workflow/,
     change: 'a wait for a lock that nobody will release is stuck',
   },
+  ...changedComponents,
 ];
 
 /** The declared change that explains why a run of this system, recorded by this release, has this difference. */
@@ -97,12 +122,15 @@ export function declaredChange(
   system: string,
   recordedBy: string,
   { field, kind = '' }: Difference,
+  decisions: RunFile['decisions'] = [],
 ): BehaviourChange | undefined {
   return behaviourChanges.find(
     (entry) =>
       entry.release.localeCompare(recordedBy, 'en', { numeric: true }) > 0 &&
       entry.system.test(system) &&
       entry.field === field &&
-      (entry.kind?.test(kind) ?? true),
+      (entry.kind?.test(kind) ?? true) &&
+      (entry.decision === undefined ||
+        decisions.some(({ decision }) => entry.decision?.test(JSON.stringify(decision)))),
   );
 }

@@ -126,7 +126,12 @@ function explain(
   recordedVerdict: Verdict,
   divergesAt: number | null = null,
 ): Pick<OpenedRun, 'note' | 'mismatch'> {
-  const declared = declaredChange(source.named, file.header.release ?? '0.1.0', difference);
+  const declared = declaredChange(
+    source.named,
+    file.header.release ?? '0.1.0',
+    difference,
+    file.decisions,
+  );
   const cause = upgradeCause(file, source);
   const reason =
     declared === undefined
