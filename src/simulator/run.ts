@@ -22,6 +22,7 @@ import { rejectPartialRerun } from './reruns.ts';
 import { hasEndlessLoop, runPastTimers } from './run-length.ts';
 import { scenarioOf, settingsOf } from './run-settings.ts';
 import { audited } from './verdicts/audit.ts';
+import type { ContinuationBudget } from './verdicts/continuation.ts';
 import { startsAllOperations } from './verdicts/dead-ends.ts';
 import { classifyRunEnd, isWaiting, needsSlowNodes } from './verdicts/outcome.ts';
 import { judgeProgress, type Progress } from './verdicts/progress.ts';
@@ -48,7 +49,7 @@ export function run(system: AnySystem, options: RunOptions): Run {
 export function simulate(
   system: AnySystem,
   options: RunOptions,
-  continues = true,
+  continues: boolean | ContinuationBudget = true,
   timeline?: Timeline,
 ): Run {
   validateSystem(system);
@@ -125,7 +126,11 @@ export function simulate(
         judgeProgress(simulation, evaluator, {
           ending: atHorizon,
           mayContinue:
-            continues && !isSuspended && pastHorizon === undefined && !judged.some(isViolated),
+            continues !== false &&
+            !isSuspended &&
+            pastHorizon === undefined &&
+            !judged.some(isViolated),
+          ...(typeof continues === 'function' && { budget: continues }),
           hasAllOperations: () => startsAllOperations(declared.instance, instance),
         }),
       );

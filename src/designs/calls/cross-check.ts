@@ -4,6 +4,7 @@
  */
 import type { CheckedProperty, CheckOptions, CheckResult } from '../../checker/check-contract.ts';
 import { isSafety } from '../../checker/config.ts';
+import { withRealGlobals } from '../../model/machine/purity.ts';
 import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { Schedule } from '../../model/situation/faults.ts';
@@ -12,6 +13,7 @@ import { withRemark } from '../../patterns/calls/setup.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { simulate } from '../../simulator/run.ts';
+import type { ContinuationBudget } from '../../simulator/verdicts/continuation.ts';
 import type { Parts } from '../design.ts';
 import { TimeoutCounter } from '../messages/timeouts.ts';
 import { stuck } from './stuck.ts';
@@ -27,6 +29,11 @@ const crashTimesMs = [5, 15, 40];
 /** No further run starts once the runs have taken this many steps, or one for each transition of a larger search. */
 const minSteps = 5000;
 
+/** A livelock shows only after several rounds of a continuation, so one with longer rounds than this can show none. */
+const maxStepsPerRound = 5000;
+
+const stepsPerPoll = 256;
+
 export function crossChecked(
   instance: Instance,
   parts: Parts,
@@ -40,16 +47,21 @@ export function crossChecked(
   const system = { ...instance.system, properties: instance.system.properties.filter(isProved) };
   const sample = { count: 0, steps: 0 };
   let beyond: string | undefined;
+  const maxSteps = Math.max(minSteps, generated);
+  const unfinished = { ...result, verdict: 'unknown', complete: false } as const;
+  let isStopped = false;
+  // Beyond its share, a run is continued only while it makes no progress.
+  const budget: ContinuationBudget = ({ steps, rounds, stepsWithProgress }) => {
+    if (steps % stepsPerPoll === 0)
+      isStopped ||= withRealGlobals(() => onProgress?.(progress)) === false;
+    return !isStopped && stepsWithProgress < maxSteps && steps < maxStepsPerRound * (rounds + 1);
+  };
   for (const faults of schedules(instance, parts, result)) {
-    if (sample.steps >= Math.max(minSteps, generated)) break;
-    if (onProgress?.(progress) === false) return { ...result, verdict: 'unknown', complete: false };
-    const run = simulate(system, {
-      seed: ++sample.count,
-      parameters,
-      faults,
-      horizonMs,
-      trace: 'decisions',
-    });
+    if (sample.steps >= maxSteps) break;
+    if (onProgress?.(progress) === false) return unfinished;
+    const options = { seed: ++sample.count, parameters, faults, horizonMs };
+    const run = simulate(system, { ...options, trace: 'decisions' }, budget);
+    if (isStopped) return unfinished;
     sample.steps += run.trace.length + (run.continuation?.steps ?? 0);
     const found = violationOf(run, result.safetyOnly === true);
     if (found === undefined) continue;

@@ -4,6 +4,8 @@ import type { CheckOptions, CheckResult } from '../../checker/check-contract.ts'
 import { resolveConfig } from '../../checker/config.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { TickTooLong } from '../../model/system/ticks.ts';
+import { withRemark } from '../../patterns/calls/setup.ts';
+import type { DesignOrigin } from '../origin.ts';
 import { withStuckMessages } from './stuck.ts';
 
 /** Sleeps and timers are known only once they start, so the search starts again if the default tick does not fit one. */
@@ -11,12 +13,27 @@ export function checkMessages(system: AnySystem, given: CheckOptions): CheckResu
   for (let options = given; ; ) {
     try {
       const result = check(admittingViolations(system, options), options);
-      return withStuckMessages(system, options, result);
+      return withCaveats(system, withStuckMessages(system, options, result));
     } catch (error) {
       if (!(error instanceof TickTooLong) || given.scope?.tickMs !== undefined) throw error;
       options = { ...given, scope: { ...given.scope, tickMs: error.shorterTickMs } };
     }
   }
+}
+
+/** A `holds` rests on the components here too, and on the parameters that turn a mistake off. */
+function withCaveats(system: AnySystem, result: CheckResult): CheckResult {
+  const design = (system.search as Partial<DesignOrigin> | undefined)?.design;
+  if (result.verdict !== 'holds' || design === undefined) return result;
+  const { services, suspicions } = design.build(result.parameters);
+  const ofComponents = Object.values(services).flatMap(({ name, allAssumptions = [] }) =>
+    allAssumptions.map((text) => `${name}: ${text}`),
+  );
+  const assumptions = [...(result.assumptions ?? []), ...ofComponents];
+  return suspicions.reduce(
+    withRemark,
+    ofComponents.length > 0 ? { ...result, assumptions } : result,
+  );
 }
 
 /**

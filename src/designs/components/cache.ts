@@ -85,5 +85,10 @@ export function cache<V>(options: CacheOptions<V> = {}) {
     losesEntries
       ? []
       : ['no entry is evicted, or lost in a restart (declare that with evictAfterMs)'];
-  return { ...server, isComponent: true, assumptions } as typeof server;
+  return {
+    ...server,
+    isComponent: true,
+    assumptions,
+    allAssumptions: assumptions(),
+  } as typeof server;
 }

@@ -63,6 +63,9 @@ export function database<T extends object>(
     notation: databaseNotation,
     readsCaller: ['execute', 'begin', 'commit'],
     assumptions: databaseAssumptions(defaultIsolation),
+    allAssumptions: [
+      'its differences from PostgreSQL, which docs/components.md lists, do not matter',
+    ],
   } as never;
 }
 

@@ -137,5 +137,6 @@ export function queue<M>(options: QueueOptions<M> = {}) {
     isComponent: true,
     readsCaller: ['receive', 'ack'],
     assumptions,
+    allAssumptions: ['send', 'ack'].flatMap(assumptions),
   } as typeof server;
 }

@@ -1,8 +1,10 @@
 /** Advances sequential code by one event, for the machines of workflows and jobs. */
+import { isUserError } from '../../model/data/errors.ts';
 import type { View } from '../../model/system/view.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import {
   type HistoryEvent,
+  maxHistory,
   type Outcome,
   type PendingStep,
   type Program,
@@ -12,6 +14,8 @@ import {
 export interface Position {
   readonly history: readonly HistoryEvent[];
   readonly pending: readonly PendingStep[];
+  /** Set after `maxStepsOfProgress` steps: whether the body's loop has an end. */
+  readonly isBounded?: boolean;
 }
 
 export const startPosition: Position = { history: [], pending: [] };
@@ -32,23 +36,53 @@ export function advance(program: Program, before: Position, event?: HistoryEvent
     const ids = new Set([answered, ...others.map(({ id }) => id)]);
     return steps.filter(({ id }) => !ids.has(id));
   };
+  const verdict = history.length === maxStepsOfProgress && {
+    isBounded: leavesLoop(program, history),
+  };
   return {
-    position: outcome === undefined ? { history, pending } : startPosition,
+    position: outcome === undefined ? { history, pending, ...verdict } : startPosition,
     started: without(pending, before.pending),
     abandoned: without(before.pending, pending),
     outcome,
   };
 }
 
-/** Beyond this many steps a body is taken to loop forever, so that it is stuck before it reaches the stepper's limit. */
+/** Beyond this many steps an endless loop makes no progress, so that it is stuck before it reaches the stepper's limit. */
 const maxStepsOfProgress = 1500;
+
+/** The number of recent steps whose results are taken to repeat. */
+const recentSteps = 100;
+
+/** Whether the body gets to another call, or ends, within the stepper's limit if its recent results repeat. */
+function leavesLoop(program: Program, past: readonly HistoryEvent[]): boolean {
+  const results = new Map<string, HistoryEvent>();
+  try {
+    for (let history = past.slice(0, -recentSteps); history.length <= maxHistory; ) {
+      const { pending } = replay(program, history);
+      let event = past[history.length];
+      for (const step of pending) {
+        const last = results.get(targetOf(step));
+        if (event === undefined) event = last && { ...last, id: step.id };
+        else if ('id' in event && event.id === step.id) results.set(targetOf(step), event);
+      }
+      if (event === undefined) return true;
+      history = [...history, event];
+    }
+  } catch (error) {
+    // The body does not accept a repeated result, so it does more than wait.
+    if (isUserError(error)) return true;
+    throw error;
+  }
+  return false;
+}
 
 /** The number of steps that each body has taken. A long loop makes progress although it changes no service. */
 export function stepsTaken({ all }: View): number {
   let steps = 0;
   for (const process of all) {
-    const { history } = Object(process.up && process.context) as Partial<Position>;
-    if (Array.isArray(history)) steps += Math.min(history.length, maxStepsOfProgress);
+    const { history, isBounded } = Object(process.up && process.context) as Partial<Position>;
+    if (Array.isArray(history))
+      steps += Math.min(history.length, isBounded ? maxHistory : maxStepsOfProgress);
   }
   return steps;
 }

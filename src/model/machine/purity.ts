@@ -125,6 +125,7 @@ const ForbiddenDate = new Proxy(realDate, {
 });
 
 interface GlobalPatch extends ForbiddenGlobal {
+  readonly original: unknown;
   readonly reject: (...args: readonly unknown[]) => unknown;
 }
 
@@ -151,6 +152,7 @@ function createPatch(forbidden: ForbiddenGlobal): GlobalPatch {
   // Block `process.hrtime.bigint` too.
   return {
     ...forbidden,
+    original,
     reject: 'bigint' in original ? Object.assign(reject, { bigint: reject }) : reject,
   };
 }
@@ -205,6 +207,25 @@ export function withoutSideEffects<T>(callback: () => T): T {
   if (patchLevel === 2) return callback();
   const [cheap, expensive] = patchedGlobals();
   return withPatches(patchLevel === 1 ? expensive : [...cheap, ...expensive], 2, callback);
+}
+
+/** Runs a caller's callback, such as one that watches a deadline, between two steps within `withoutClockOrRandom`. */
+export function withRealGlobals<T>(callback: () => T): T {
+  if (patchLevel !== 1) return callback();
+  const env = realEnv;
+  const install = (isReal: boolean): void => {
+    patchLevel = isReal ? 0 : 1;
+    globalThis.Date = isReal ? realDate : ForbiddenDate;
+    if (nodeProcess !== undefined) nodeProcess.env = isReal ? (env as GlobalOwner) : forbiddenEnv;
+    for (const { owner, name, original, reject } of patchedGlobals()[0])
+      (owner as GlobalOwner)[name] = isReal ? original : reject;
+  };
+  install(true);
+  try {
+    return callback();
+  } finally {
+    install(false);
+  }
 }
 
 function withPatches<T>(activePatches: readonly GlobalPatch[], level: 1 | 2, callback: () => T): T {

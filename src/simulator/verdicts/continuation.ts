@@ -55,11 +55,17 @@ export interface ContinuationResult extends Continuation {
   readonly error?: unknown;
 }
 
+/** Asked after each event whether a continuation may go on. It can only end the continuation sooner, undecided. */
+export type ContinuationBudget = (
+  spent: Pick<ContinuationResult, 'steps' | 'stepsWithProgress'> & { readonly rounds: number },
+) => boolean;
+
 /** `onDecision` receives the decisions, which the simulation no longer records. */
 export function continueFairly(
   simulation: Simulation,
   goals: Goals,
   onDecision?: (decision: Decision, before: State) => void,
+  budget?: ContinuationBudget,
 ): ContinuationResult {
   const novelty = new Novelty(simulation.instance);
   const sent = new Map<string, Map<string, Sends>>();
@@ -77,6 +83,7 @@ export function continueFairly(
   const isOverdue = settleDeadline(simulation);
   /** The budget is doubled if long rounds have shown no progress, but too few of them have ended to decide. */
   const hasBudget = (): boolean => {
+    if (budget?.({ steps, rounds, stepsWithProgress: progressAt.steps }) === false) return false;
     const idleRounds = rounds - progressAt.rounds;
     const isSuspect =
       idleRounds >= limits.roundsPerComparison &&

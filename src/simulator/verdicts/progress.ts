@@ -9,6 +9,7 @@ import type { View } from '../../model/system/view.ts';
 import type { Simulation } from '../events/simulation.ts';
 import type { Continuation, Wait } from '../options.ts';
 import {
+  type ContinuationBudget,
   type ContinuationResult,
   continueFairly,
   type Goals,
@@ -30,6 +31,7 @@ export interface ProgressOptions {
   /** Whether operations that clients have yet to start count as pending work. Default: false. */
   readonly startsOperations?: boolean;
   readonly onDecision?: (decision: Decision, before: State) => void;
+  readonly budget?: ContinuationBudget;
 }
 
 export interface Progress {
@@ -61,7 +63,7 @@ export function judgeProgress(
         : options.ending,
       liveness: goals.verdicts(undefined),
     };
-  const result = continueFairly(simulation, goals, options.onDecision);
+  const result = continueFairly(simulation, goals, options.onDecision, options.budget);
   const violated = lateViolation(evaluator, result);
   const end = violated === undefined ? result.end : 'failure';
   const continuation = { end, steps: result.steps, untilMs: result.untilMs };

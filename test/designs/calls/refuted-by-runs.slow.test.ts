@@ -13,6 +13,7 @@ import {
   worker,
   workflow,
 } from '../../../src/designs/index.ts';
+import { advance, startPosition, stepsTaken } from '../../../src/designs/messages/progress.ts';
 import { type AnySystem, constant, type RunFile, replay, run, verify } from '../../../src/index.ts';
 import { retry, timeout } from '../../../src/patterns/index.ts';
 import { describeSettled } from '../../../src/reports/story/sentences.ts';
@@ -213,6 +214,49 @@ describe('long work', () => {
     expect(run(batch(kind), { seed: 1, horizonMs: 10 }).verdict).toBe('holds');
   });
 
+  test.each([
+    [1900, true],
+    [Infinity, false],
+  ])('of %d steps is still progress after 1,600: %s', (pages, isProgress) => {
+    const process = job(function* () {
+      for (let page = 0; page < pages; page++) yield* sleep(1);
+    });
+    const program = { name: 'main', process, input: 'main' };
+    let { position } = advance(program, startPosition);
+    for (let id = 1; id <= 1600; id++) {
+      const next = advance(program, position, { id: String(id), output: null });
+      position = { ...position, ...next.position };
+    }
+    const view = { all: [{ up: true, context: position }] } as never;
+    expect(stepsTaken(view) === 1600).toBe(isProgress);
+  });
+
+  describe('beside a worker that polls', () => {
+    const reminder = defineDesign({
+      name: 'reminder',
+      services: { store },
+      processes: () => ({
+        main: job(() => sleep(86_400_000)),
+        poller: worker(() => sleep(100)),
+      }),
+      properties: ({ eventually }) => [eventually('ends', ({ main }) => main.status !== 'running')],
+    });
+
+    test('takes a bounded cross-check', () => {
+      const { verdict, randomWalks } = verify(reminder).result;
+      expect(verdict).toBe('holds');
+      expect(randomWalks?.steps).toBeLessThan(12_000);
+    });
+
+    test('can be interrupted within a simulated run', () => {
+      let polls = 0;
+      const { verdict, stop } = verify(reminder, {
+        onProgress: ({ phase }) => Date.now() > 0 && (phase !== 'simulated runs' || ++polls < 2),
+      });
+      expect([verdict, stop]).toEqual(['unknown', 'interrupt']);
+    });
+  });
+
   const consumer = (visibilityMs: number) =>
     defineDesign({
       name: 'forgetful',
@@ -238,5 +282,19 @@ describe('long work', () => {
       scope: { crashes: 0, loss: false },
     });
     expect(result).toMatchObject({ verdict: 'holds', scope: { tickMs: 10 } });
+  });
+});
+
+test('a holds of the message level names what it assumes of the components', () => {
+  const system = defineDesign({
+    name: 'consumer',
+    services: { inbox: queue<string>({ messages: ['a'] }) },
+    processes: ({ inbox }) => ({ main: job(() => inbox.ack(1)) }),
+    scope: { crashes: 0 },
+    properties: ({ invariant }) => [invariant('few', ({ inbox }) => inbox.messages.length <= 1)],
+  });
+  expect(verify(system, { timing: 'asynchronous' }).result).toMatchObject({
+    verdict: 'holds',
+    assumptions: [expect.stringMatching(/^inbox: an acknowledged message/)],
   });
 });
