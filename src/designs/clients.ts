@@ -2,6 +2,7 @@
 import { suggestion } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import type { Policy } from '../patterns/resilience/policy.ts';
+import { calleeIds } from '../patterns/resilience/validation.ts';
 import { mapValues, snapshotOf } from './data.ts';
 import { mistake } from './guards/user-code.ts';
 import type { Service } from './service.ts';
@@ -86,6 +87,7 @@ export function withClients<T>(
         throw mistake((error as Error).message);
       }
     };
+    if (stack === undefined) calleeIds.set(call, `${service}.${operation}`);
     wrappers.set(call, (policies) => {
       const declared = { service, operations: [operation], policies };
       return operationOf(service, operation, declare(`${service}-${operation}`, declared, stack));

@@ -15,6 +15,7 @@ import type {
   Position,
   ServiceModel,
 } from '../../patterns/calls/model.ts';
+import { hasUnlimitedFallback, Unsupported } from '../../patterns/calls/policies.ts';
 import type { Policy } from '../../patterns/resilience/policy.ts';
 import { resolveOptions } from '../../patterns/services/options.ts';
 import {
@@ -36,14 +37,17 @@ import {
   timersOf,
 } from '../store.ts';
 import type { AnyDesignView, Execution } from '../view.ts';
+import { Targets } from './targets.ts';
 
 export function designModel(design: Design, parameters: Parameters): CallModel<AnyDesignView> {
   const parts = design.build(parameters);
   const names = Object.keys(parts.services);
   const services = Object.values(parts.services).map(serviceModel);
+  const targets = new Targets(parts);
   return {
     services,
-    callers: parts.programs.map((program) => callerModel(program, parts, services)),
+    cachedResponses: targets.cachedResponses,
+    callers: parts.programs.map((program) => callerModel(program, parts, services, targets)),
     properties: design.properties.map((property) =>
       withPropertyContext(
         withStructuralEquality(property, internedDataView<AnyDesignView>),
@@ -119,10 +123,24 @@ function callerModel(
   program: DeclaredProgram,
   parts: Parts,
   services: readonly ServiceModel[],
+  targets: Targets,
 ): CallerModel {
   const { id, process } = program;
 
-  function callOf(key: string, { service: name, operation, input, stack }: CallInstruction): Call {
+  function callOf(key: string, step: CallInstruction): Call {
+    const policies = parts.stacks[step.stack ?? '']?.policies;
+    if (policies === undefined) return plainCall(key, step);
+    const isDurable = process.kind === 'workflow';
+    // Nothing sends the request again, and its loss is no step of the call level.
+    if (!isDurable && hasUnlimitedFallback(policies))
+      throw new Unsupported(`${id} has a fallback to a service without a time limit`);
+    return targets.callOf(isDurable ? '' : id, step, (sent) => plainCall(key, sent));
+  }
+
+  function plainCall(
+    key: string,
+    { service: name, operation, input, stack }: CallInstruction,
+  ): Call {
     const { idempotent, retention, readOnly, notation, readsCaller } = parts.services[
       name
     ] as NamedService;

@@ -5,6 +5,7 @@
 import type { CheckResult } from '../../checker/check-contract.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import type { Property } from '../../model/system/property.ts';
+import { withFullCaches } from '../../patterns/calls/caches.ts';
 import { Unsupported } from '../../patterns/calls/policies.ts';
 import { searchCalls } from '../../patterns/calls/search.ts';
 import type { PathStep } from '../../patterns/calls/space.ts';
@@ -55,7 +56,9 @@ const withTimeouts = (check: CallCheck, timeouts: number): CallCheck => ({
 /** Without a bound, timeouts are not counted but crashes are. So the states of a complete search are closed under timeouts. */
 function holdAlways(check: CallCheck, invariants: Properties): boolean {
   try {
-    const { verdict, outside } = decide(withTimeouts(check, Infinity), invariants);
+    const { verdict, outside } = withFullCaches(check.model, (model) =>
+      decide({ ...withTimeouts(check, Infinity), model }, invariants),
+    );
     return verdict === 'holds' && outside === 0;
   } catch (error) {
     if (isUserError(error) || error instanceof Unsupported) return false;

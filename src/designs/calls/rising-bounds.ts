@@ -5,6 +5,7 @@
 import type { CheckedProperty, FaultBounds } from '../../checker/check-contract.ts';
 import type { Progress } from '../../checker/search/search.ts';
 import type { Property } from '../../model/system/property.ts';
+import { withFullCaches } from '../../patterns/calls/caches.ts';
 import { type CallCheck, type CallResult, decide } from '../../patterns/calls/verdicts.ts';
 
 type Properties = readonly Property<unknown>[];
@@ -105,10 +106,12 @@ class Searches {
       this.isStopped ||= options.onProgress?.({ ...progress, ...(bounds && { bounds }) }) === false;
       return !this.isStopped;
     };
-    return decide(
-      { ...check, faults: { ...faults, ...bounds }, options: { ...options, onProgress } },
-      properties,
-    );
+    const bounded = {
+      ...check,
+      faults: { ...faults, ...bounds },
+      options: { ...options, onProgress },
+    };
+    return withFullCaches(check.model, (model) => decide({ ...bounded, model }, properties));
   }
 
   climb(check: CallCheck, properties: Properties, steps: readonly FaultBounds[]): Stages {

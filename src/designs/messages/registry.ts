@@ -2,6 +2,7 @@
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { send } from '../../model/machine/effects.ts';
 import type { View } from '../../model/system/view.ts';
+import type { ServiceEffects } from '../../patterns/services/options.ts';
 import type { NodesById, Services } from '../../patterns/services/services.ts';
 import type { ServicesByName } from '../clients.ts';
 import { mapValues } from '../data.ts';
@@ -38,6 +39,12 @@ export function registry<S extends ServicesByName>(definitions: S): Registry<S> 
   const ids = [...targets.keys()];
   const targetOf = (id: string) => {
     const target = targets.get(id);
+    const ofService = target ? undefined : ids.find((known) => known.startsWith(`${id}.`));
+    if (ofService !== undefined)
+      throw new UserError(
+        `${JSON.stringify(id)} is a service; name one of its operations, such as ${ofService}`,
+        'invalid-system',
+      );
     if (target === undefined)
       throw new UserError(
         `there is no operation ${JSON.stringify(id)}${suggestion(id, ids)}`,
@@ -59,12 +66,16 @@ export function registry<S extends ServicesByName>(definitions: S): Registry<S> 
     cancel: (id, key) => send(addressOf(id), { type: 'cancel', service: id, key }),
     effects(id) {
       const { service, operation } = targetOf(id);
-      if (service.readOnly.includes(operation)) return 'none';
-      return service.idempotent.has(operation) ? 'once' : 'every';
+      return effectsOf(service, operation);
     },
     states: (view) => mapValues(services, (service) => stateOf(service, view)),
   };
   return untyped as unknown as Registry<S>;
+}
+
+export function effectsOf(service: NamedService, operation: string): ServiceEffects {
+  if (service.readOnly.includes(operation)) return 'none';
+  return service.idempotent.has(operation) ? 'once' : 'every';
 }
 
 /** The state on the service's disk, which can be read while its node is down. */

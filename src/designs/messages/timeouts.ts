@@ -3,6 +3,9 @@ import type { Executed } from '../../model/node/node.ts';
 import type { Decision } from '../../model/relation/decision.ts';
 import type { Parts } from '../design.ts';
 
+/** The timers of policies that count as timeouts. */
+const limitTimer = /(timeout\d*-limit|fallback\d*-limit|hedge\d*-delay)\//;
+
 /** The count is never too low. It includes the timeout of a waiting request, which is free at the call level. */
 export class TimeoutCounter {
   count = 0;
@@ -21,7 +24,7 @@ export class TimeoutCounter {
         effect.name === 'asked-again' &&
         !this.#isDeduplicated((effect.data as { readonly service: string }).service),
     );
-    const isTimeout = decision.type === 'fire' && /timeout\d*-limit\//.test(decision.process);
+    const isTimeout = decision.type === 'fire' && limitTimer.test(decision.process);
     const abandoned = effects.filter(
       (effect) =>
         effect.type === 'local' && effect.message.type === 'cancel' && this.#isWorker(effect.from),

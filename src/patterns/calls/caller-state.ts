@@ -3,16 +3,24 @@
 import { canonical, withExactKeys } from '../../model/data/plain-data.ts';
 import type { Result } from './call-data.ts';
 import type { Call, Position } from './model.ts';
-import { type Retries, validatePolicies } from './policies.ts';
+import { validatePolicies } from './policies.ts';
+import type { Route } from './routes.ts';
 
 /** A call that the program waits for. Its current attempt is on its way to the service, unless it has a response. */
 export interface OpenCall {
+  /** The call as the program has made it, and as its current attempt is sent. */
+  readonly written: Call;
   readonly call: Call;
-  readonly retries: Retries;
+  readonly route: Route;
+  /** The number of further copies that a hedge has sent, and the other attempts that it still waits for. */
+  readonly hedges: number;
+  readonly siblings: readonly Sibling[];
+  /** `copies` and `stored` for the other targets of the call. */
+  readonly elsewhere: readonly Pick<OpenCall, 'call' | 'copies' | 'stored'>[];
   /** The response to the current attempt, on its way to the caller. */
   readonly response?: Result | undefined;
-  /** A response that was under way when the orchestrator restarted. The call may still accept it. */
-  readonly earlier?: Result | undefined;
+  /** The responses that were under way when the orchestrator restarted. The call may still accept them. */
+  readonly earlier: readonly Result[];
   /** The response that the service has stored under the call's key. */
   readonly stored?: Result | undefined;
   /** The number of earlier requests of this call that can still arrive. */
@@ -24,6 +32,8 @@ export interface OpenCall {
   readonly isRepeated: boolean;
   readonly isResumed: boolean;
 }
+
+export type Sibling = Pick<OpenCall, 'route' | 'response'>;
 
 /** The requests of a call that nobody waits for any longer. Each can take effect at any later time, or never. */
 export interface LateRequest {
@@ -55,7 +65,11 @@ export function callerKey({ position, hasEnded, open, late }: CallerState): stri
   return dataKey([
     hasEnded,
     position.outcome === undefined ? position.key : [position.outcome.data],
-    open.map(({ call: _, copies, ...progress }) => [String(copies), progress]),
+    open.map(({ call: _, written: __, copies, elsewhere, ...progress }) => [
+      String(copies),
+      progress,
+      ...elsewhere.map((other) => [String(other.copies), requestKey(other.call), other.stored]),
+    ]),
     late.map(({ call, copies }) => [String(copies), requestKey(call)]),
   ]);
 }
@@ -68,19 +82,17 @@ export function withCopies(open: OpenCall, copies: number): OpenCall {
   return { ...open, copies: Math.min(copies, limit) };
 }
 
-/** The call after the caller has stopped waiting for its current attempt. */
-export function withoutAttempt(open: OpenCall): OpenCall {
-  const copies = open.copies + (open.response === undefined ? 1 : 0);
-  return withCopies({ ...open, response: undefined }, copies);
-}
-
 export function openCall(call: Call): OpenCall {
   validatePolicies(call);
   return {
+    written: call,
     call,
-    retries: call.policies.map(() => 0),
+    route: call.policies.map(() => 0),
+    hedges: 0,
+    siblings: [],
+    elsewhere: [],
     response: undefined,
-    earlier: undefined,
+    earlier: [],
     stored: undefined,
     copies: 0,
     hasSucceeded: false,

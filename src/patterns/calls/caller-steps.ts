@@ -1,5 +1,20 @@
 /** The transition relation of the call level for one caller. docs/call-level.md states these rules. */
 
+import type { ResolvedHedgeOptions } from '../resilience/hedge-machine.ts';
+import type { Policy } from '../resilience/policy.ts';
+import {
+  atTarget,
+  currentAttempt,
+  eachAttempt,
+  eachLateTarget,
+  isUnderWay,
+  ordered,
+  withAttempt,
+  withEarlierRequests,
+  withNextAttempt,
+  withoutAttempt,
+  withoutSiblings,
+} from './attempts.ts';
 import type { Result } from './call-data.ts';
 import {
   type CallerState,
@@ -7,13 +22,23 @@ import {
   type LateRequest,
   type OpenCall,
   openCall,
+  type Sibling,
   withCopies,
   withLate,
-  withoutAttempt,
 } from './caller-state.ts';
-import { endings } from './endings.ts';
+import { type Ending, endings } from './endings.ts';
 import type { Call, CallerModel, CallFaults, Position } from './model.ts';
 import { passUp, rejectionsOf } from './policies.ts';
+import {
+  callAt,
+  choicesAt,
+  choosingLayer,
+  depthOf,
+  hedgeLayer,
+  nextCopy,
+  replacementOf,
+  reroutes,
+} from './routes.ts';
 import type { CallerStep } from './step.ts';
 
 /** A request that its service can execute now, and the steps for each result. */
@@ -40,7 +65,7 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
     mayResume &&
     (keys !== 'kept' || policies.some(({ kind }) => kind !== 'retry' && kind !== 'timeout'));
   const abandon = (late: readonly LateRequest[], open: OpenCall) =>
-    withLate(late, withoutAttempt(open));
+    withEarlierRequests(late, withoutAttempt(withoutSiblings(open)));
 
   /** The state at a new position. The calls of `open` that are not open there are abandoned. */
   function enter(
@@ -70,7 +95,7 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
   ): readonly CallerStep[] {
     const next = enter(...target);
     if (caller.kind !== 'worker' || step.cost !== undefined) return [{ ...step, next }];
-    const withoutRequests = enter(...target, withLate);
+    const withoutRequests = enter(...target, withEarlierRequests);
     if (callerKey(withoutRequests) === callerKey(next)) return [{ ...step, next }];
     return [
       { ...step, next: withoutRequests },
@@ -80,7 +105,7 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
 
   const withOpen = (state: CallerState, call: OpenCall): CallerState => ({
     ...state,
-    open: state.open.map((one) => (one.call.key === call.call.key ? call : one)),
+    open: state.open.map((one) => (one.call.key === call.call.key ? ordered(call) : one)),
   });
 
   /** The steps in which the policies above `layer` get the result of the current attempt. */
@@ -92,22 +117,31 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
   ): readonly CallerStep[] {
     const { call } = open;
     const others = state.open.filter((one) => one.call.key !== call.key);
-    return passUp(call, open.retries, layer, step.result).flatMap((continuation) => {
+    return passUp(open, layer, step.result).flatMap((continuation): readonly CallerStep[] => {
       const isApproximate = step.isApproximate === true || continuation.isApproximate === true;
       const common = { ...step, call, key: call.key, isApproximate };
-      if ('retries' in continuation) {
-        const retried = { ...open, response: undefined, retries: continuation.retries };
-        return [{ ...common, sequel: 'retry', next: withOpen(state, retried) }];
+      if ('isDropped' in continuation) {
+        const [first, ...siblings] = open.siblings;
+        const next = withOpen(state, withAttempt({ ...open, siblings }, first as Sibling));
+        return [{ ...common, sequel: 'wait', next }];
+      }
+      if ('route' in continuation) {
+        const next = withOpen(state, withNextAttempt(open, continuation));
+        const isRetry = call.policies[continuation.layer]?.kind === 'retry';
+        return [{ ...common, sequel: isRetry ? 'retry' : 'reroute', next }];
       }
       const { result } = continuation;
+      const ended = withoutSiblings(open);
       const doubts = {
         hasDuplication: faults.duplication,
         mayBeResumed: mayResume && !feelsRestart(call),
       };
-      const results = isDurable ? endings(open, result, doubts) : [{ result, copies: open.copies }];
-      return results.flatMap(({ result: sequel, copies, ...approximation }) => {
+      const results: readonly Ending[] = isDurable
+        ? endings(ended, result, doubts)
+        : [{ result, copies: ended.copies }];
+      return results.flatMap(({ result: sequel, copies, isFinal, ...approximation }) => {
         const position = state.position.resume(call.key, sequel);
-        const late = withLate(state.late, { call, copies });
+        const late = isFinal ? state.late : withEarlierRequests(state.late, { ...ended, copies });
         return advance({ ...common, sequel, ...approximation }, position, others, late);
       });
     });
@@ -123,8 +157,8 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
     step: Partial<CallerStep> & { readonly result: Result },
   ): readonly CallerStep[] {
     const { call } = open;
-    const atOnce = conclude(state, open, call.policies.length, { ...step, type: 'call' });
-    const isAlone = state.open.length + state.position.sleeps.length === 1;
+    const atOnce = conclude(state, open, depthOf(open.route), { ...step, type: 'call' });
+    const isAlone = state.open.length + state.position.sleeps.length + open.siblings.length === 1;
     if (isAlone && !feelsRestart(call)) return atOnce;
     const next = withOpen(state, { ...open, response: step.result });
     return [...atOnce, { ...step, type: 'execute', call, key: call.key, next }];
@@ -142,18 +176,22 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
   function arrivals(state: CallerState): readonly Arrival[] {
     const found: Arrival[] = [];
     for (const open of state.open) {
-      if (isSettled(open)) continue;
-      const { call } = open;
-      const isExpired = open.stored !== undefined;
-      const current = (result: Result) =>
-        respond(state, executed(open, result), { result, isExpired });
-      if (open.response === undefined) found.push({ call, steps: current });
-      if (open.copies === 0) continue;
-      const earlier = (result: Result): readonly CallerStep[] => {
-        const next = withOpen(state, executed({ ...open, copies: open.copies - 1 }, result));
-        return [{ type: 'late', call, result, isExpired, next }];
-      };
-      found.push({ call, steps: earlier });
+      for (const attempt of eachAttempt(open)) {
+        if (isSettled(attempt) || !isUnderWay(attempt)) continue;
+        const isExpired = attempt.stored !== undefined;
+        const steps = (result: Result) =>
+          respond(state, executed(attempt, result), { result, isExpired });
+        found.push({ call: attempt.call, steps });
+      }
+      for (const target of eachLateTarget(open)) {
+        const { call, copies, stored } = target;
+        const steps = (result: Result): readonly CallerStep[] => {
+          const after = atTarget(executed({ ...target, copies: copies - 1 }, result), open.call);
+          const isExpired = stored !== undefined;
+          return [{ type: 'late', call, result, isExpired, next: withOpen(state, after) }];
+        };
+        found.push({ call, steps });
+      }
     }
     for (const { call } of state.late) {
       const next = { ...state, late: withLate(state.late, { call, copies: -1 }) };
@@ -166,44 +204,78 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
     return found;
   }
 
-  function* stepsOfCall(state: CallerState, open: OpenCall): Generator<CallerStep> {
-    const { call, response, earlier, stored } = open;
-    const { policies, service } = call;
+  function* stepsOfAttempt(state: CallerState, open: OpenCall): Generator<CallerStep> {
+    const { call, written, route, response, earlier, stored } = open;
+    const [depth, choosing] = [depthOf(route), choosingLayer(written, route)];
+    if (choosing >= 0) {
+      for (const [index, chosen] of choicesAt(written, route, choosing).entries()) {
+        const next = withOpen(state, withAttempt(open, { route: chosen }));
+        const step = { call: callAt(written, chosen), key: call.key, isApproximate: index > 0 };
+        yield { type: 'route', ...step, next };
+      }
+      for (let layer = 0; layer <= choosing; layer++) yield* rejections(state, open, layer);
+      return;
+    }
     if (response !== undefined)
-      yield* conclude(state, open, policies.length, { type: 'respond', result: response });
+      yield* conclude(state, open, depth, { type: 'respond', result: response });
     else if (stored !== undefined) yield* respond(state, open, { result: stored, isStored: true });
-    if (earlier !== undefined) {
-      const step = { type: 'respond', result: earlier, isStale: true } as const;
-      yield* conclude(
-        state,
-        { ...withoutAttempt(open), earlier: undefined },
-        policies.length,
-        step,
-      );
+    for (const [at, result] of earlier.entries()) {
+      const accepted = { ...withoutAttempt(open), earlier: earlier.toSpliced(at, 1) };
+      yield* conclude(state, accepted, depth, { type: 'respond', result, isStale: true });
     }
     const isPending = response === undefined && !isSettled(open);
-    for (const { error, isApproximate } of isPending ? service.failures : [])
+    for (const { error, isApproximate } of isPending ? call.service.failures : [])
       yield* respond(state, open, { result: { error }, isFailure: true, isApproximate });
-    for (const [layer, policy] of policies.entries()) {
-      const isUnsent = response === undefined && open.retries.slice(layer).every((n) => n === 0);
-      for (const error of isUnsent ? rejectionsOf(policy) : [])
-        yield* conclude(state, open, layer, {
-          type: 'reject',
-          result: { error },
-          isApproximate: true,
-        });
-      if (policy.kind !== 'timeout') continue;
-      const timeout = { type: 'timeout', result: { error: 'timeout' } } as const;
-      const timedOut = { ...open, hasTimedOut: isDurable };
-      // A request that waits at its service times out without any fault, and is cancelled there.
-      if (isPending) yield* conclude(state, timedOut, layer, { ...timeout, whileBlocked: true });
-      yield* conclude(state, withoutAttempt(timedOut), layer, { ...timeout, cost: 'timeouts' });
+    for (let layer = 0; layer < depth; layer++) {
+      yield* rejections(state, open, layer);
+      yield* timeouts(state, open, layer, isPending);
     }
+    yield* hedges(state, open, isPending);
     if (response !== undefined || !mayRepeat(call)) return;
-    const isRepeated = isDurable && call.executesDuplicates;
+    const isRepeated = open.isRepeated || (isDurable && call.executesDuplicates);
     const repeated = withCopies({ ...open, isRepeated }, open.copies + oneMore);
     if (repeated.copies !== open.copies || isRepeated !== open.isRepeated)
       yield { type: 'resend', call, cost: 'timeouts', next: withOpen(state, repeated) };
+  }
+
+  function* rejections(state: CallerState, open: OpenCall, layer: number): Generator<CallerStep> {
+    const { call, route, response } = open;
+    const isUnsent = response === undefined && route.slice(layer).every((n) => n === 0);
+    if (!isUnsent || (open.hedges > 0 && layer <= hedgeLayer(call))) return;
+    for (const error of rejectionsOf(call.policies[layer] as Policy))
+      yield* conclude(state, open, layer, {
+        type: 'reject',
+        result: { error },
+        isApproximate: true,
+      });
+  }
+
+  function* timeouts(state: CallerState, open: OpenCall, layer: number, isPending: boolean) {
+    const policy = open.call.policies[layer] as Policy;
+    const fallback = open.route[layer] === 0 ? undefined : replacementOf(policy);
+    if (policy.kind !== 'timeout' && !(fallback?.kind === 'service' && fallback.within !== null))
+      return;
+    const timeout = { type: 'timeout', result: { error: 'timeout' } } as const;
+    const timedOut = { ...open, hasTimedOut: isDurable };
+    // A request that waits at its service times out without any fault, and is cancelled there.
+    const cancelled = layer < hedgeLayer(open.call) ? { ...timedOut, siblings: [] } : timedOut;
+    if (isPending) yield* conclude(state, cancelled, layer + 1, { ...timeout, whileBlocked: true });
+    yield* conclude(state, withoutAttempt(timedOut), layer + 1, { ...timeout, cost: 'timeouts' });
+  }
+
+  /** The timer of a hedge is like a timeout, but its attempt goes on. */
+  function* hedges(state: CallerState, open: OpenCall, isPending: boolean): Generator<CallerStep> {
+    const { call, written, siblings } = open;
+    const route = nextCopy(written, open.route, open.hedges);
+    if (route === undefined) return;
+    const layer = hedgeLayer(call);
+    const { after, budget } = (call.policies[layer] as Policy).options as ResolvedHedgeOptions;
+    const hedged = { ...open, siblings: [...siblings, currentAttempt(open)] };
+    const next = withOpen(state, withNextAttempt(hedged, { route, layer }));
+    const isApproximate = budget !== undefined || 'percentile' in after;
+    const step = { type: 'hedge', call, key: call.key, isApproximate, next } as const;
+    if (isPending) yield { ...step, whileBlocked: true };
+    yield { ...step, cost: 'timeouts' };
   }
 
   /** The steps that leave the services unchanged. */
@@ -214,7 +286,7 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
       yield { type: 'end', next: { ...state, hasEnded: true } };
     for (const { key } of position.sleeps)
       yield* advance({ type: 'wake', key }, position.resume(key, { output: null }), open, late);
-    for (const one of open) yield* stepsOfCall(state, one);
+    for (const one of open.flatMap(eachAttempt)) yield* stepsOfAttempt(state, one);
     if (position.cancel !== undefined)
       yield { type: 'cancel', next: enter(position.cancel(), open, late) };
     if (isDurable || caller.kind === 'flow' || faults.crashes === 0) return;
@@ -230,12 +302,10 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
   /** The losses of late requests. Only a property that asks what is still possible needs them. */
   function* losses(state: CallerState): Generator<CallerStep> {
     for (const open of state.open)
-      if (open.copies > 0)
-        yield {
-          type: 'lose',
-          call: open.call,
-          next: withOpen(state, { ...open, copies: open.copies - 1 }),
-        };
+      for (const target of eachLateTarget(open)) {
+        const after = atTarget({ ...target, copies: target.copies - 1 }, open.call);
+        yield { type: 'lose', call: target.call, next: withOpen(state, after) };
+      }
     for (const { call } of state.late)
       yield {
         type: 'lose',
@@ -246,14 +316,19 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
 
   /** The state after a restart of the orchestrator, which forgets attempts and responses, and sends each call again. */
   function afterRestart(state: CallerState): CallerState {
-    const resume = (open: OpenCall): OpenCall => ({
-      ...withoutAttempt(open),
-      earlier: isSettled(open) ? undefined : (open.response ?? open.earlier),
-      retries: open.retries.map(() => 0),
-      hasTimedOut: false,
-      isRepeated: false,
-      isResumed: true,
-    });
+    const resume = (open: OpenCall): OpenCall => {
+      const responses = [open, ...open.siblings].flatMap(({ response }) => response ?? []);
+      const isStored = isSettled(open) && !open.call.policies.some(reroutes);
+      const left = withoutAttempt(withoutSiblings(open));
+      return {
+        ...withAttempt(left, { route: open.route.map(() => 0) }),
+        earlier: isStored ? [] : responses.length > 0 ? responses : open.earlier,
+        hedges: 0,
+        hasTimedOut: false,
+        isRepeated: false,
+        isResumed: true,
+      };
+    };
     return {
       ...state,
       open: state.open.map((one) => (feelsRestart(one.call) ? resume(one) : one)),

@@ -82,6 +82,10 @@ function describeCallerStep({ from: { position }, step }: CallerEdge): string {
       return `a policy rejects ${call} with ${(step.result as { readonly error: string }).error}${describeSequel(step)}`;
     case 'resend':
       return `${call} has no response yet, and is sent again`;
+    case 'route':
+      return `the failover chooses ${call}`;
+    case 'hedge':
+      return `${call} has no response yet, and is hedged`;
     case 'wake':
       return `${position.sleeps.find(({ key }) => key === step.key)?.text} ends`;
     case 'cancel':
@@ -96,6 +100,8 @@ function describeCallerStep({ from: { position }, step }: CallerEdge): string {
 /** What the policies and the orchestrator make of the result, if they do not simply pass it on. */
 function describeSequel({ result, sequel }: CallerStep): string {
   if (sequel === 'retry') return ', and is retried';
+  if (sequel === 'reroute') return ', and the next target is tried';
+  if (sequel === 'wait') return ', and the hedge waits for another copy';
   if (sequel === undefined || result === undefined || 'output' in result) return '';
   if ('output' in sequel) return `; its fallback ${describeResult(sequel)}`;
   return sequel.error === result.error ? '' : `, which is reported as ${sequel.error}`;

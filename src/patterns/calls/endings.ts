@@ -2,11 +2,14 @@
 import { reportedError } from '../orchestrators/failures.ts';
 import type { Result } from './call-data.ts';
 import { type OpenCall, withCopies } from './caller-state.ts';
+import { reroutes } from './routes.ts';
 
 /** A result that a program can get for a call, and the number of the call's requests that stay under way. */
 export interface Ending {
   readonly result: Result;
   readonly copies: number;
+  /** Whether no request to another target stays under way either. */
+  readonly isFinal?: boolean;
   readonly isApproximate?: true;
 }
 
@@ -29,15 +32,16 @@ export function endings(
     policies: call.policies,
     isAnyOpen: hasTimedOut,
     isResumed,
-    isAnyDuplicated: call.executesDuplicates && (isRepeated || isResumed),
+    isAnyDuplicated: isRepeated || (isResumed && open.written.executesDuplicates),
   };
   const reported = reportedError(error, history);
-  const isKept = call.keys === 'kept';
+  // Different targets share no keys.
+  const isKept = call.keys === 'kept' && !call.policies.some(reroutes);
   if (reported !== error) {
     const unknown = { result: { error: reported }, copies };
     // The caller may have learnt in the meantime that the earlier attempts have failed too.
     const isDuplicable = !isKept && hasDuplication;
-    const definite = { result, copies: isDuplicable ? copies : 0 };
+    const definite = { result, copies: isDuplicable ? copies : 0, isFinal: !isDuplicable };
     return open.hasSucceeded && !isDuplicable ? [unknown] : [unknown, definite];
   }
   // If the failure is definite because every attempt has failed, an idempotent service executes none of them.

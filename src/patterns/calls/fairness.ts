@@ -119,7 +119,7 @@ export class CallFairness implements FairnessClasses<Labelled> {
       .map(({ key }) => this.#class('expiry', caller.id, key));
     const name = actionOf(step, hasEffect);
     if (name === undefined) return this.#kind({ action: 0, discharged: ended });
-    const text = step.call?.text ?? '';
+    const text = name === 'route' ? '' : (step.call?.text ?? '');
     const classOf = (action: string) =>
       this.#class(action, caller.id, action === 'expiry' ? `${step.key}` : `${step.key} ${text}`);
     const rank = (ranks as readonly string[]).indexOf(name);
@@ -169,6 +169,8 @@ const operationOf = (text: string): string => text.split('(')[0] as string;
 function actionOf(step: CallerStep, hasEffect: boolean): string | undefined {
   const { type, result, isFailure, isStale, isApproximate, whileBlocked } = step;
   if (isFailure === true || type === 'reject') return 'failure';
+  // A failover may make the same choice every time, so its choices share a class.
+  if (type === 'route') return type;
   if (isStale === true || isApproximate === true) return undefined;
   if (type === 'wake' || whileBlocked === true) return 'expiry';
   if (type === 'respond' || type === 'end') return type;

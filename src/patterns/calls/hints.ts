@@ -52,6 +52,7 @@ function hintAtCaller({ caller, step: { type, call, result } }: CallerEdge): Hin
     case 'respond':
       return { kind: 'response', caller, service: call?.service.id, result };
     case 'timeout':
+    case 'hedge':
     case 'wake':
     case 'resend':
       return { kind: 'timer', caller, isResend: type === 'resend' };

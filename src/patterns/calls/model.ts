@@ -2,6 +2,7 @@
 import type { Property } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
 import type { Policy } from '../resilience/policy.ts';
+import type { ServiceEffects } from '../services/options.ts';
 import type { Result } from './call-data.ts';
 
 export interface Call {
@@ -22,6 +23,23 @@ export interface Call {
   readonly executesDuplicates: boolean;
   /** Whether the request never changes the state of the service, so that a late copy of it needs no exploration. */
   readonly isReadOnly: boolean;
+  /** Absent if no policy can send the call elsewhere, or compute its response. */
+  readonly target?: Target;
+}
+
+/** A call as its policies see it. */
+export interface Target {
+  /** The name by which policies know the operation, such as `bank.charge`. */
+  readonly id: string;
+  readonly input: unknown;
+  /** The same call, sent to this operation. Equal arguments give the same object. */
+  to(id: string, input: unknown): Call;
+  effectsOf(id: string): ServiceEffects;
+  /** The responses that the fallback at a layer may hold under a key; see caches.ts. */
+  cache(
+    layer: number,
+    key: unknown,
+  ): { readonly all: readonly unknown[]; add(output: unknown): void };
 }
 
 export interface ServiceModel {
@@ -81,6 +99,8 @@ export interface CallModel<V = unknown> {
   readonly callers: readonly CallerModel[];
   readonly properties: readonly Property<V>[];
   readonly constraint?: ((view: V) => boolean) | undefined;
+  /** The number of responses that the caches of fallbacks are known to hold. */
+  cachedResponses?(): number;
   view(visible: Visible): V;
   /**
    * For fields of a view: the indices of the services, and after them of the callers, on which alone they depend. Only a

@@ -5,7 +5,13 @@
 import { isUserError } from '../../model/data/errors.ts';
 import { type CallerState, requestKey } from './caller-state.ts';
 import type { Call, CallerModel, Position } from './model.ts';
-import { hasUnlimitedAttempts, timeoutsToExhaust } from './policies.ts';
+import {
+  hasUnlimitedAttempts,
+  hasUnlimitedFallback,
+  timeoutsToExhaust,
+  timeoutsToReroute,
+} from './policies.ts';
+import { reroutes } from './routes.ts';
 
 /** One outage exhausts at most so many different calls of a process. */
 const maxCallsInOutage = 4;
@@ -40,13 +46,15 @@ export class Needs {
     this.#callers.set(caller, needed);
     for (const call of position.calls) {
       const toExhaust = timeoutsToExhaust(call.policies);
-      needed.oneCall = Math.max(needed.oneCall, toExhaust, mayRepeat(call) ? 1 : 0);
+      const toReroute = timeoutsToReroute(call.policies);
+      needed.oneCall = Math.max(needed.oneCall, toExhaust, toReroute, mayRepeat(call) ? 1 : 0);
       if (toExhaust > 0) needed.outage = Math.max(needed.outage, this.#outage(position, call));
       if (caller.kind === 'worker') continue;
       if (toExhaust === 0) this.#awaited.add(requestKey(call));
       this.mayWaitForever ||=
         hasUnlimitedAttempts(call.policies) ||
-        (toExhaust === 0 && this.#blocked.has(requestKey(call)));
+        hasUnlimitedFallback(call.policies) ||
+        (toExhaust === 0 && (this.#blocked.has(requestKey(call)) || call.policies.some(reroutes)));
     }
     let [sum, ofWorkers, extra] = [0, 0, 0];
     for (const [{ kind }, { oneCall, outage }] of this.#callers)

@@ -13,6 +13,8 @@ type StepType =
   | 'timeout'
   | 'reject'
   | 'resend'
+  | 'route'
+  | 'hedge'
   | 'wake'
   | 'cancel'
   | 'end'
@@ -26,8 +28,8 @@ export interface CallerStep {
   readonly key?: string;
   /** The result from the service, or from the policy that failed the attempt. */
   readonly result?: Result;
-  /** What the program gets, or that the call makes another attempt. */
-  readonly sequel?: Result | 'retry';
+  /** What the program gets, or that the call is retried, goes to another target, or waits for its other copies. */
+  readonly sequel?: Result | 'retry' | 'reroute' | 'wait';
   /** The bound that the step counts against. */
   readonly cost?: 'timeouts' | 'crashes';
   /** Whether the service fails the attempt without executing it. */

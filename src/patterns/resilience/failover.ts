@@ -41,7 +41,7 @@ function resolveProbes(options: Probes): Required<Probes> {
 function resolveOptions(options: FailoverOptions): ResolvedFailoverOptions {
   const check = optionValidators('failover');
   check.names(options, optionNames);
-  check.services('targets', options.targets);
+  const targets = check.services('targets', options.targets);
   if (options.targets.length === 0)
     check.bad('targets', options.targets, 'a list of at least one service');
   const resolved = {
@@ -54,6 +54,7 @@ function resolveOptions(options: FailoverOptions): ResolvedFailoverOptions {
     forgive: constant(10_000),
     eject: (times: number) => constant(Math.min(30_000 * times, 300_000)),
     ...options,
+    targets,
     window: resolveWindow(options.window ?? { kind: 'consecutive', failures: 5 }, 'failover'),
     outlier: options.outlier === undefined ? undefined : resolveOutlier(options.outlier),
     probes:

@@ -38,7 +38,7 @@ import {
   toCancelMessage,
   toFailedMessage,
 } from './policy.ts';
-import type { Errors } from './validation.ts';
+import type { Callee, Errors } from './validation.ts';
 import { includesError } from './validation.ts';
 
 /** A call that has failed. */
@@ -69,7 +69,7 @@ export type Given =
   /** The response of another service, called directly, bypassing the policies below. */
   | {
       readonly kind: 'service';
-      readonly service: string;
+      readonly service: Callee;
       /**
        * The timeout of the fallback call, after which the call fails with its original error. Null: no limit. Default 1
        * s.
@@ -90,7 +90,11 @@ export interface FallbackOptions {
   readonly onRejection?: boolean;
 }
 
-export type Resolved<T> = T extends { readonly kind: 'cached' | 'service' } ? Required<T> : T;
+export type Resolved<T> = T extends { readonly kind: 'service' }
+  ? Required<Omit<T, 'service'>> & { readonly service: string }
+  : T extends { readonly kind: 'cached' }
+    ? Required<T>
+    : T;
 
 /** The options with all defaults filled in. */
 export type ResolvedFallbackOptions = Required<Omit<FallbackOptions, 'value' | 'give'>> & {

@@ -40,9 +40,13 @@ function resolveReplacement(options: Given): Resolved<Given> {
     }
     case 'service': {
       check.names(options, ['kind', 'service', 'within', 'input'], 'value.');
-      const resolved = { within: constant(1000), input: (input: unknown) => input, ...options };
-      if (typeof resolved.service !== 'string')
-        check.bad('value.service', resolved.service, 'a service');
+      const service = check.service('value.service', options.service);
+      const resolved = {
+        within: constant(1000),
+        input: (input: unknown) => input,
+        ...options,
+        service,
+      };
       if (resolved.within !== null) check.law('value.within', resolved.within);
       check.function('value.input', resolved.input);
       return resolved;

@@ -38,7 +38,7 @@ import {
 } from './policy.ts';
 import type { Percentile } from './response-times.ts';
 import { percentileOf, recordTime } from './response-times.ts';
-import type { Errors } from './validation.ts';
+import type { Callee, Errors } from './validation.ts';
 import { includesError } from './validation.ts';
 
 /** Selects the calls that may be hedged (sent more than once). */
@@ -50,7 +50,7 @@ export interface HedgeOptions {
   /** The largest number of copies of a call, the first included. Default 2. */
   readonly copies?: number;
   /** Equivalent services, to which copies are sent round-robin. Default: all copies go to the same service. */
-  readonly replicas?: readonly string[];
+  readonly replicas?: readonly Callee[];
   /** Which calls may be hedged. Default `idempotent`: only those that are safe to execute twice. */
   readonly calls?: Copied;
   /** Failures after which the next copy is sent at once. Default: all. */
@@ -64,8 +64,13 @@ export interface HedgeOptions {
 }
 
 /** The options with all defaults filled in. */
-export type ResolvedHedgeOptions = Required<Omit<HedgeOptions, 'budget' | 'after' | 'tells'>> &
-  Pick<HedgeOptions, 'budget'> & { readonly after: Distribution | Required<Percentile> };
+export type ResolvedHedgeOptions = Required<
+  Omit<HedgeOptions, 'budget' | 'after' | 'tells' | 'replicas'>
+> &
+  Pick<HedgeOptions, 'budget'> & {
+    readonly replicas: readonly string[];
+    readonly after: Distribution | Required<Percentile>;
+  };
 
 /** A call in progress through the hedge policy. */
 export interface Hedged extends Placed {
@@ -106,29 +111,41 @@ function findCall({ context: { calls }, event }: Args): Hedged | undefined {
     : findHeldCall(calls, event);
 }
 
+/** The first copy goes to the service that was called, further copies to its replicas in turn. */
+export function replicaOf(
+  { replicas }: ResolvedHedgeOptions,
+  service: string,
+  copy: number,
+): string {
+  const index = replicas.indexOf(service);
+  return index < 0 ? service : (replicas[(index + copy - 1) % replicas.length] as string);
+}
+
+/**
+ * Whether the call may be hedged. Replicas do not share idempotency keys, so by default a call is hedged across
+ * replicas only if it has no side effect.
+ */
+export function mayHedge(
+  { calls, replicas }: ResolvedHedgeOptions,
+  { service, input }: Pick<PendingCall, 'service' | 'input'>,
+  effects: Place['effects'],
+): boolean {
+  if (calls === 'all') return true;
+  if (calls !== 'idempotent') return calls(service, input);
+  return replicas.includes(service)
+    ? replicas.every((replica) => effects(replica) === 'none')
+    : effects(service) !== 'every';
+}
+
 /** The machine of the hedge policy. `layer` gives its process name and the layer below. */
 export function hedgeMachine(options: ResolvedHedgeOptions, layer: Place) {
-  const { copies, after, replicas, on, calls: hedgedCalls, cancelLosers, budget } = options;
+  const { copies, after, on, cancelLosers, budget } = options;
   const family = layer.family('delay');
   const percentile = 'percentile' in after ? after : undefined;
-  /** The first copy goes to the service that was called, further copies to its replicas in turn. */
-  const copy = (call: Hedged, number: number): PendingCall => {
-    const serviceIndex = replicas.indexOf(call.service);
-    const replica =
-      serviceIndex < 0 ? undefined : replicas[(serviceIndex + number - 1) % replicas.length];
-    return { ...copyOf(call, number), service: replica ?? call.service };
-  };
-  /**
-   * Whether the call may be hedged. Replicas do not share idempotency keys, so by default a call is hedged across
-   * replicas only if it has no side effect.
-   */
-  const isSafe = (call: PendingCall): boolean => {
-    if (hedgedCalls === 'all') return true;
-    if (hedgedCalls !== 'idempotent') return hedgedCalls(call.service, call.input);
-    return replicas.includes(call.service)
-      ? replicas.every((replica) => layer.effects(replica) === 'none')
-      : layer.effects(call.service) !== 'every';
-  };
+  const copy = (call: Hedged, number: number): PendingCall => ({
+    ...copyOf(call, number),
+    service: replicaOf(options, call.service, number),
+  });
   /** The other in-flight copies of the call that this response belongs to. */
   const otherCopies = (args: Args): readonly PendingCall[] => {
     const call = findCall(args) as Hedged;
@@ -160,7 +177,7 @@ export function hedgeMachine(options: ResolvedHedgeOptions, layer: Place) {
       /** Whether no call is waiting for this copy's response. Such a response is ignored. */
       isUnknown: (args) => findCall(args) === undefined,
       /** Whether the call may be sent twice. */
-      isSafe: ({ event }) => isSafe(event as PendingCall),
+      isSafe: ({ event }) => mayHedge(options, event as PendingCall, layer.effects),
       /** Whether the error is not in `on`, so that the call fails without waiting for another copy. */
       isFatal: (args) =>
         findCall(args)?.isOver !== true && !includesError(on, (args.event as Failed).error),

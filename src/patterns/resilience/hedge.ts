@@ -18,14 +18,13 @@ function resolveOptions(given: HedgeOptions): ResolvedHedgeOptions {
   check.names(options, ['after', 'copies', 'replicas', 'calls', 'on', 'cancelLosers', 'budget']);
   const resolved = {
     copies: 2,
-    replicas: [],
     calls: 'idempotent' as const,
     on: () => true,
     cancelLosers: true,
     ...options,
+    replicas: check.services('replicas', options.replicas ?? []),
   };
   check.whole('copies', resolved.copies, 1);
-  check.services('replicas', resolved.replicas);
   if (
     typeof resolved.calls !== 'function' &&
     resolved.calls !== 'idempotent' &&

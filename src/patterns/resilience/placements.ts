@@ -17,13 +17,13 @@ import { copyOf, isSameCall, type PendingCall } from './policy.ts';
 import type { ProbeResult, Probes } from './prober.ts';
 import type { Choice, Outlier } from './targets.ts';
 import { chooseTarget, isHealthy, isOutlier, isPanic, type Target } from './targets.ts';
-import type { Errors } from './validation.ts';
+import type { Callee, Errors } from './validation.ts';
 import type { Window } from './window.ts';
 import { exceedsThreshold, type Result, recordResult } from './window.ts';
 
 export interface FailoverOptions {
   /** The interchangeable services (replicas), in priority order. The policy chooses one for each call. */
-  readonly targets: readonly string[];
+  readonly targets: readonly Callee[];
   /**
    * How a target is chosen. `priority` (default): the first healthy one in the list, with failback when it recovers.
    * `round-robin`: the next healthy one. `sticky`: the target of the last call, as long as it is healthy.
@@ -68,7 +68,10 @@ export interface FailoverOptions {
 }
 
 /** The options with all defaults filled in. */
-export type ResolvedFailoverOptions = Required<Omit<FailoverOptions, 'outlier' | 'probes'>> & {
+export type ResolvedFailoverOptions = Required<
+  Omit<FailoverOptions, 'targets' | 'outlier' | 'probes'>
+> & {
+  readonly targets: readonly string[];
   readonly outlier: Required<Outlier> | undefined;
   readonly probes: Required<Probes> | null;
 };

@@ -4,12 +4,28 @@ import { type Distribution, validateDistribution } from '../../model/data/distri
 import { UserError } from '../../model/data/errors.ts';
 import { validateOptions } from '../../model/data/fields.ts';
 
+/** A service by its id or, in a design, an operation of a client, such as `bank.charge`. */
+export type Callee = string | ((input: never) => unknown);
+
+/** The id of each function that is a {@link Callee}. */
+export const calleeIds = new WeakMap<object, string>();
+
 /** The validators for the options of one policy, whose name appears in the messages. */
 export function optionValidators(policy: string) {
   const reject = (name: string, value: unknown, requirement: string): never => {
     const formatted = typeof value === 'number' ? String(value) : JSON.stringify(value);
     throw new UserError(
       `${policy}: ${name} is ${formatted}; it must be ${requirement}`,
+      'invalid-system',
+    );
+  };
+  const idOf = (name: string, value: unknown): string => {
+    if (typeof value === 'string') return value;
+    if (typeof value !== 'function') return reject(name, value, 'a service');
+    const id = calleeIds.get(value);
+    if (id !== undefined) return id;
+    throw new UserError(
+      `${policy}: ${name} is a function, but not an operation of a service; give one without policies of its own, such as bank.charge`,
       'invalid-system',
     );
   };
@@ -66,10 +82,14 @@ export function optionValidators(policy: string) {
       if (typeof value !== 'function') reject(name, value, 'a function');
     },
     /** Requires a list of service names without duplicates. */
-    services(name: string, value: unknown): void {
-      const isList = Array.isArray(value) && value.every((element) => typeof element === 'string');
-      if (!isList || new Set(value).size < value.length)
-        reject(name, value, 'a list of services without duplicates');
+    service: idOf,
+    services(name: string, value: unknown): readonly string[] {
+      const isList =
+        Array.isArray(value) && value.every((one) => ['string', 'function'].includes(typeof one));
+      const ids = isList ? value.map((one, index) => idOf(`${name}[${index}]`, one)) : undefined;
+      return ids !== undefined && new Set(ids).size === ids.length
+        ? ids
+        : reject(name, ids ?? value, 'a list of services without duplicates');
     },
     law(name: string, value: Distribution): void {
       validateDistribution(value, `${policy}: ${name}`);

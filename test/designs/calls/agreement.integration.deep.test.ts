@@ -6,8 +6,14 @@ import { describe, expect, test } from 'vitest';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
 import type { CheckResult } from '../../../src/index.ts';
 import { deepSized } from '../../sizes.ts';
-import { generatedDesign } from './generated-designs.ts';
-import { levelsOf, missedByCalls, missedWhenAlone, withoutLateRequests } from './levels.ts';
+import { firstReroutingSeed, generatedDesign } from './generated-designs.ts';
+import {
+  levelsOf,
+  missedByCalls,
+  missedWhenAlone,
+  withoutLateRequests,
+  withoutLateRequestsElsewhere,
+} from './levels.ts';
 
 const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
 const maxStates = deepSized(500_000, 40_000);
@@ -32,6 +38,21 @@ describe('the call level includes the message level', {
   test('on three Raft orchestrators', () => {
     for (const seed of seeds(deepSized(100, 2)))
       expect(missedByCalls(seed + 1000, 'raft'), `design ${seed + 1000}`).toEqual([]);
+  });
+
+  const rerouting = (count: number) => seeds(count).map((seed) => firstReroutingSeed + seed);
+
+  test('with failovers, hedges and fallbacks', () => {
+    for (const seed of rerouting(deepSized(300, 10)))
+      expect(missedWhenAlone(seed, deepSized(40_000, 4000)).missed, `design ${seed}`).toEqual([]);
+    for (const seed of rerouting(deepSized(200, 4)))
+      expect(missedByCalls(seed, 'central'), `design ${seed}`).toEqual([]);
+  });
+
+  test('but not if late requests to other targets are left out', () => {
+    const isMissed = (seed: number) =>
+      missedWhenAlone(seed, 4000, withoutLateRequestsElsewhere).missed.length > 0;
+    expect(rerouting(12).some(isMissed)).toBe(true);
   });
 
   test('but not if late requests are left out', () => {

@@ -18,7 +18,15 @@ import {
 import { constant } from '../../../src/index.ts';
 import { canonical } from '../../../src/model/data/plain-data.ts';
 import type { AnySystem } from '../../../src/model/system/system.ts';
-import { bulkhead, circuitBreaker, fallback, retry, timeout } from '../../../src/patterns/index.ts';
+import {
+  bulkhead,
+  circuitBreaker,
+  failover,
+  fallback,
+  hedge,
+  retry,
+  timeout,
+} from '../../../src/patterns/index.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
 
 type Draw = (bound: number) => number;
@@ -97,6 +105,47 @@ export function generatedPolicies(draw: Draw) {
     () => [fallback({ value: { kind: 'value', value: 9 } }), limit()],
     () => [twice(), breaker(), limit()],
     () => [bulkhead({ limit: 1 }), limit()],
+  )();
+}
+
+/** The designs from this seed on have policies that send a call to other operations, or compute its response. */
+export const firstReroutingSeed = 100_000;
+
+function reroutingPolicies(draw: Draw, own: Operation, other: Operation) {
+  const pick = pickWith(draw);
+  const limit = () => timeout({ after: constant(60) });
+  const twice = () => retry({ attempts: 2, backoff: { kind: 'constant', ms: 10 } });
+  const over = () =>
+    failover({
+      targets: [own, other],
+      choose: pick('priority', 'round-robin', 'sticky'),
+      window: { kind: 'consecutive', failures: 1 },
+      eject: constant(50),
+      forgive: null,
+    });
+  const hedged = () =>
+    hedge({
+      after: constant(15),
+      calls: pick('all', 'all', 'idempotent'),
+      ...pick({}, { replicas: [own, other] }, { replicas: [own, other], on: ['error'] }),
+    });
+  const elsewhere = () =>
+    fallback({ value: { kind: 'service', service: other, within: constant(60), input: () => 2 } });
+  const computed = () => fallback({ value: { kind: 'computed', of: ({ error }) => error } });
+  const cached = () => fallback({ value: { kind: 'cached', maxAge: null, by: () => 'any' } });
+  return pick(
+    () => [over(), limit()],
+    () => [hedged()],
+    () => [elsewhere(), limit()],
+    () => [cached(), limit()],
+    () => [over()],
+    () => [hedged(), limit()],
+    () => [limit(), hedged()],
+    () => [twice(), over(), limit()],
+    () => [computed(), over(), limit()],
+    () => [limit(), elsewhere()],
+    () => [hedged(), twice()],
+    () => [over(), hedged()],
   )();
 }
 
@@ -182,6 +231,10 @@ export function generatedDesign(
           'gamble',
           'get',
         );
+        if (seed >= firstReroutingSeed) {
+          const [own, other] = [clients.a[name] as Operation, clients.b[name] as Operation];
+          return withPolicies(own, reroutingPolicies(draw, own, other));
+        }
         return withPolicies(
           pick(clients.a, clients.a, clients.b)[name] as Operation,
           generatedPolicies(draw),

@@ -15,7 +15,8 @@ import { fullScope } from '../../../src/model/system/scope.ts';
 import type { State } from '../../../src/model/system/state.ts';
 import type { AnySystem } from '../../../src/model/system/system.ts';
 import type { View } from '../../../src/model/system/view.ts';
-import type { CallModel, Position } from '../../../src/patterns/calls/model.ts';
+import { withFullCaches } from '../../../src/patterns/calls/caches.ts';
+import type { Call, CallModel, Position } from '../../../src/patterns/calls/model.ts';
 import { searchCalls } from '../../../src/patterns/calls/search.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
 import { generatedDesign, textOf } from './generated-designs.ts';
@@ -147,10 +148,8 @@ export function levelsOf(system: AnySystem, parameters: Record<string, unknown> 
       missing?.delete(text);
       return missing?.size !== 0;
     }, textOf);
-    const { result } = searchCalls(
-      { model: given.model ?? model, faults, options },
-      [...properties, ...collect],
-      given.isExact,
+    const { result } = withFullCaches(given.model ?? model, (model) =>
+      searchCalls({ model, faults, options }, [...properties, ...collect], given.isExact),
     );
     return { views, verdicts: result.verdicts };
   }
@@ -260,14 +259,33 @@ function baseWeight({ parameters }: Instance, decision: Decision): number {
 }
 
 /** The model with every request that nobody waits for any longer treated as lost. */
-export function withoutLateRequests(model: CallModel): CallModel {
+export const withoutLateRequests = (model: CallModel): CallModel =>
+  withCalls(model, (call) => ({ ...call, isReadOnly: true }));
+
+/** The same mistake, made only with the requests that a policy has sent to another target. */
+export const withoutLateRequestsElsewhere = (model: CallModel): CallModel =>
+  withCalls(model, (call) => {
+    const { target } = call;
+    if (target === undefined) return call;
+    const changed = new Map<Call, Call>();
+    const change = (sent: Call): Call => {
+      const isReadOnly = sent.isReadOnly || sent !== call;
+      const to = (id: string, input: unknown) => change(target.to(id, input));
+      if (!changed.has(sent))
+        changed.set(sent, { ...sent, isReadOnly, target: { ...target, ...sent.target, to } });
+      return changed.get(sent) as Call;
+    };
+    return change(call);
+  });
+
+function withCalls(model: CallModel, changeCall: (call: Call) => Call): CallModel {
   const changed = new Map<Position, Position>();
   const change = (position: Position): Position => {
     const { calls, resume, cancel } = position;
     if (!changed.has(position))
       changed.set(position, {
         ...position,
-        calls: calls.map((call) => ({ ...call, isReadOnly: true })),
+        calls: calls.map(changeCall),
         resume: (key, result) => change(resume(key, result)),
         ...(cancel && { cancel: () => change(cancel()) }),
       });
