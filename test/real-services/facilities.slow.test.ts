@@ -28,6 +28,23 @@ test.each([
   expect([result.verdict, ...resultsOf(result)]).toEqual(['holds', expected]);
 });
 
+test('fetch reads a body that arrives after the headers', () => {
+  const { url } = project({
+    'server.mjs': `import http from 'node:http';
+      http.createServer((_, response) => {
+        response.write('first ');
+        setTimeout(() => response.end('last'), 100);
+      }).listen(80);`,
+    'user.mjs': "export const read = async () => (await fetch('http://server')).text();",
+  });
+  const nodes = {
+    user: client(url('user.mjs'), { operations: [{ type: 'read' }] }),
+    server: program(url('server.mjs')),
+  };
+  const result = run(defineRealServices({ name: 'late-body', nodes }), { seed: 1, trace: true });
+  expect([result.verdict, ...resultsOf(result)]).toEqual(['holds', 'first last']);
+});
+
 describe('the thread pool', () => {
   const entry = folder.file('pool.mjs');
 

@@ -80,7 +80,11 @@ function send({ url, method, headers, body }: Outgoing, signal: AbortSignal | un
         },
         cancel: () => void request.destroy(),
       });
-      const respond = (): void => resolve(responseOf(incoming, method === 'HEAD' ? null : stream));
+      let response: Response | undefined;
+      const respond = (): void => {
+        response ??= responseOf(incoming, method === 'HEAD' ? null : stream);
+        resolve(response);
+      };
       // A complete response frees its connection first, so that the next request can use it.
       incoming.on('end', respond).on('error', (error) => fail(causeOf(error)));
       immediately(() => incoming.readableEnded || respond());
