@@ -20,3 +20,15 @@ test('a row keeps the whole of a statement that is too long for the terminal', (
   expect(cut?.fullSentence).toBe(`shop #1: ${long} → 1 row`);
   expect(whole).toEqual({ steps: [0], sentence: 'shop #1: delete from orders → 1 row' });
 });
+
+test('a step that logs many lines leaves room for earlier steps', () => {
+  const logging = (lines: readonly string[]) => ({
+    decision: { type: 'durable', node: 'shop' } as const,
+    effects: lines.map((data) => ({ type: 'mark', process: 'shop', name: 'log', data }) as const),
+  });
+  const dump = Array.from({ length: 100 }, (_, index) => `line ${index}`);
+  expect(applicationRows([logging(['earlier']), logging(dump)]).slice(0, 2)).toMatchObject([
+    { sentence: 'shop logs: earlier' },
+    { sentence: 'shop logs: line 0' },
+  ]);
+});

@@ -12,6 +12,8 @@ import { Commands, Statements } from './store-rows.ts';
 
 const maxRows = 20;
 const maxLength = 86;
+/** A program that logs a whole object must not push the requests out of the trace. */
+const maxLogLinesPerStep = 2;
 
 interface Candidate extends Draft {
   readonly step: number;
@@ -41,7 +43,7 @@ export function applicationRows(
       ...(entry.statements ?? []).flatMap(
         (statement) => statements.rowOf(statement, entry, atMs) ?? [],
       ),
-      ...entry.effects.flatMap(rowOfMark),
+      ...rowsOfMarks(entry.effects),
       ...(entry.commands ?? []).flatMap((command) => commands.rowOf(command, entry, atMs) ?? []),
       ...(isPartOfKill ? [] : rowOfCrash(entry)),
     ];
@@ -123,6 +125,15 @@ function rowOfCrash(entry: ApplicationEntry): Draft[] {
   if (!('crashAfter' in entry.decision) || entry.decision.crashAfter === undefined) return [];
   const sentence = `${actorOf(entry)} crashes before it sends its next message.`;
   return [{ sentence, rank: ranks.fault }];
+}
+
+function rowsOfMarks(effects: readonly Executed[]): Draft[] {
+  let logLines = 0;
+  return effects.flatMap((effect) =>
+    effect.type === 'mark' && effect.name === 'log' && ++logLines > maxLogLinesPerStep
+      ? rowOfMark(effect).map((row) => ({ ...row, rank: ranks.other }))
+      : rowOfMark(effect),
+  );
 }
 
 function rowOfMark(effect: Executed): Draft[] {
