@@ -163,13 +163,18 @@ local api = setmetatable({
   setresp = function(version) if version ~= 2 then reject('redis.setresp in a Redis script') end end,
 }, { __index = real })
 local function escape() reject('load, loadstring, getfenv or os.clock in a Redis script') end
-local globals = setmetatable({ redis = api, server = api }, { __index = _G })
-local result = script(api, api, globals, escape, escape, escape, { clock = escape })
+-- A script cannot catch a rejection.
+local function unlessRejected(...) if rejected then error(rejected) end return ... end
+local function guarded(call) return function(...) return unlessRejected(call(...)) end end
+local globals = setmetatable(
+  { redis = api, server = api, pcall = guarded(pcall), xpcall = guarded(xpcall) }, { __index = _G })
+local result = script(api, api, globals, globals.pcall, globals.xpcall, escape, escape, escape, { clock = escape })
 return rejected or result`;
 
 /** The script with the shim. It keeps its line numbers, and the line of its flags stays first. */
 export function shimmed(script: string): string {
   const flags = /^#!.*\n/.exec(script)?.[0] ?? '';
-  const head = 'local function script(redis, server, _G, load, loadstring, getfenv, os, ...)';
+  const head =
+    'local function script(redis, server, _G, pcall, xpcall, load, loadstring, getfenv, os, ...)';
   return `${flags}${head} ${script.slice(flags.length)}\nend${shim}`;
 }

@@ -212,6 +212,14 @@ describe.runIf(hasTool('redis'))('the Redis node', () => {
       `multi; eval "redis.pcall('hrandfield', 'k')" 0; exec`,
       'the Redis command HRANDFIELD in a script',
     ],
+    [
+      `eval "if not pcall(redis.call, 'dump', 'k') then error('mine') end" 0`,
+      'the Redis command DUMP in a script',
+    ],
+    [
+      `eval "xpcall(function() redis.call('dump', 'k') end, tostring) error('mine')" 0`,
+      'the Redis command DUMP in a script',
+    ],
     ['xinfo stream s full', 'the Redis command XINFO STREAM FULL'],
   ])('rejects %s by name', async (commands, facility) => {
     expect((await play(stepsOf(`a: ${commands}`))).marks('unsupported')).toEqual([{ facility }]);
