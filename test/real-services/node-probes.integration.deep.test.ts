@@ -34,6 +34,7 @@ test.each([
   ['text/plain', '500', '500'],
   ['application/x-www-form-urlencoded', 'null', 'null'],
   ['text/plain', 'a=1', '{"a":"1"}'],
+  ['text/plain', 'good day', 'good day'],
   ['application/xml', '<a b="1"/>', 'the type application/xml'],
 ])('a modelled service reads the %s body %s as %s', (type, body, expected) => {
   const nodes = {

@@ -27,6 +27,7 @@ test.each([
   ['Flyway versions across folders', 'z/V1__a V1.2__b V1_10__c a/V2__d V10__e', 'U2__d'],
   ['Flyway repeatable migrations', 'V1__a z/R__B R__a_b R__aa afterMigrate', ''],
   ['a Flyway baseline', 'B3__all V3.1__d', 'B2__old V1__a V3.0__c'],
+  ['misspelt versions', 'V1__a V2_key v3-b V10__c R__d', ''],
   ['other files beside Flyway’s', '0_roles V1__a R__b zones', ''],
   [
     'Flyway callbacks',
@@ -46,9 +47,6 @@ test('the parts that undo a migration are left out, and the lines keep their num
   );
 });
 
-test.each([
-  [{ 'V1__a.sql': '', 'V2_key.sql': '' }, /Flyway would skip .*V2_key.sql/],
-  [{ 'dump.sql': 'PGDMP\x01\0' }, /pg_restore/],
-])('%j is rejected with the fix', (files, message) => {
-  expect(() => read(files)).toThrow(message);
+test('an archive of pg_dump is rejected with the fix', () => {
+  expect(() => read({ 'dump.sql': 'PGDMP\x01\0' })).toThrow(/pg_restore/);
 });

@@ -1,14 +1,13 @@
 /** The order in which `flyway migrate` applies the files of a folder to an empty database. */
 import { basename } from 'node:path';
-import { UserError } from '../../model/data/errors.ts';
 import { databaseName } from './sql-text.ts';
 
 const migration = /^(?:([VB])(\d+(?:[._]\d+)*)(?:__.*)?|R__(.*))\.sql$/;
 const callback =
   /^((?:before|after)(?:Each)?(?:Migrate|Repeatables|Versioned|Undo|Deploy|Clean|Info|Validate|Baseline|Repair|Connect|CreateSchema)[A-Za-z]*|createSchema)(?:__.*)?\.sql$/;
 
-/** Flyway skips such a file without a word, so the user's database probably lacks it. */
-const misspeltMigration = /^([Vv]\d|[Rr]_)/;
+/** Flyway skips such a file without a word. Here no file is lost, so it takes the place of its version. */
+const misspeltMigration = /^[Vv](\d+(?:[._]\d+)*)/;
 
 export const isFlywayMigration = (path: string): boolean =>
   migration.test(basename(path)) && basename(path).includes('__');
@@ -20,12 +19,8 @@ export const isFlywayMigration = (path: string): boolean =>
 export function flywayOrder(paths: readonly string[]): string[] {
   const files = paths.map((path) => {
     const name = basename(path);
-    const [isMigration, prefix = 'R', version = '', description = ''] = migration.exec(name) ?? [];
-    if (!isMigration && misspeltMigration.test(name))
-      throw new UserError(
-        `Flyway would skip ${path}, since its name is not like V1__name.sql or R__name.sql; rename it, or move it out of the folder`,
-        'real-service-failed',
-      );
+    const spelt = migration.test(name) ? name : name.replace(misspeltMigration, 'V$1__');
+    const [isMigration, prefix = 'R', version = '', description = ''] = migration.exec(spelt) ?? [];
     const kind = isMigration ? prefix : callback.exec(name)?.[1];
     return { path, kind, version, description: (description || name).replaceAll('_', ' ') };
   });

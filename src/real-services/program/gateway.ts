@@ -35,17 +35,17 @@ export function startGateway(routes: Readonly<Record<string, string>>) {
     const type = request.headers['content-type'] ?? 'text/plain';
     const isJson =
       /json/.test(type) || /^(\s*[{["]|\s*(-?\d[\d.e+-]*|true|false|null)\s*$)/i.test(body);
-    const isForm = /urlencoded/.test(type) || (/^text\/plain/.test(type) && /^[^\s=]+=/.test(body));
-    if (!isJson && !isForm && body !== '') {
-      const facility = `a body of the type ${type} that is neither JSON nor a form`;
+    const isText = /^text\/plain/.test(type);
+    const isForm = body === '' || /urlencoded/.test(type) || (isText && /^[^\s=]+=/.test(body));
+    if (!isJson && !isForm && !isText) {
+      const facility = `a body of the type ${type} (send JSON, a form or plain text)`;
       owner.mark('unsupported', { facility });
       return respond(response, 415, { error: 'unsupported media type' });
     }
-    let input: unknown;
+    let input: unknown = body;
     try {
-      input = isJson
-        ? JSON.parse(body)
-        : Object.fromEntries(new URLSearchParams(body || url.search));
+      if (isJson) input = JSON.parse(body);
+      else if (isForm) input = Object.fromEntries(new URLSearchParams(body || url.search));
     } catch {
       return respond(response, 400, { error: 'invalid JSON' });
     }
