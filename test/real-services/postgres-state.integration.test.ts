@@ -100,6 +100,17 @@ describe.runIf(hasTool('postgres'))('a node', () => {
     expect(outputs[0]?.reads).toEqual({ c: ['orders', 'parts'] });
   });
 
+  test('does not evaluate a condition through a view whose row security hides rows', async () => {
+    const { ask, outputs } = await startRun(engine, 'anyone', 'select from own_orders');
+    await ask(`create view own_orders as table orders; alter view own_orders owner to app;
+      grant select on orders to app; alter table orders enable row level security`);
+    expect(outputs.flatMap(({ actions }) => actions)).toContainEqual({
+      type: 'mark',
+      name: 'unevaluated',
+      data: { condition: 'c', reason: expect.stringContaining('row-level security') },
+    });
+  });
+
   const execute = (sql: string) => executionMessages(sql, '');
   const [parse, ...rest] = execute('delete from audit') as [WireMessage];
   test.each<[string, WireMessage[][], string]>([

@@ -61,11 +61,15 @@ export class Queries {
   }
 }
 
-/** Nothing else runs, so a lock that is held now would be held forever. */
+/**
+ * Nothing else runs, so a lock that is held now would be held forever. A view has the row security of its owner, which
+ * must fail rather than hide an offending row.
+ */
 function selectAt(control: Connection, now: number, ...queries: string[]): Promise<string[]> {
   const time = `'${timestampAt(now)}'`;
   return control.column(
-    `set transaction read only; set local lock_timeout = 1; set local counterpoint.transaction_time = ${time};
+    `set transaction read only; set local lock_timeout = 1; set local row_security = off;
+    set local counterpoint.transaction_time = ${time};
     set local counterpoint.statement_time = ${time}; set local counterpoint.last_reading = '-infinity'; ${queries.join(';')}`,
   );
 }
