@@ -75,14 +75,25 @@ export function rejectFacilities(): void {
 
 /** These modules open real files by themselves. Not every Node has them, so each is treated when a program asks for it. */
 export function restrictBuiltin(name: string, exports: object): void {
-  if (name === 'node:wasi') reject(exports, /^WASI$/, () => 'WASI');
+  if (name === 'node:wasi')
+    rejectInstances(exports, 'WASI', 'WASI with preopens', (options) =>
+      Boolean(Object.keys((options as { preopens?: object })?.preopens ?? {}).length),
+    );
   if (name !== 'node:sqlite') return;
-  const { DatabaseSync } = exports as { DatabaseSync: new (...args: unknown[]) => object };
   reject(exports, /^backup$/, () => 'a file of SQLite');
-  replace(exports, {
-    DatabaseSync: new Proxy(DatabaseSync, {
+  rejectInstances(exports, 'DatabaseSync', 'a file of SQLite', (path) => path !== ':memory:');
+}
+
+function rejectInstances(
+  owner: object,
+  name: string,
+  facility: string,
+  opensFiles: (first: unknown) => boolean,
+): void {
+  replace(owner, {
+    [name]: new Proxy(Reflect.get(owner, name) as new (...args: unknown[]) => object, {
       construct(target, args, subclass) {
-        if (args[0] !== ':memory:') throw unsupported('a file of SQLite');
+        if (opensFiles(args[0])) throw unsupported(facility);
         return Reflect.construct(target, args, subclass);
       },
     }),

@@ -11,6 +11,14 @@ export function remember(name: string, target: object): void {
     snapshots.set(target, [name, Object.getOwnPropertyDescriptors(target)]);
 }
 
+/** Also records the prototypes of its classes, which monitoring agents wrap. */
+export function rememberModule(name: string, exports: object): void {
+  remember(name, exports);
+  for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(exports)))
+    if (/^[A-Z]/.test(key) && typeof value === 'function' && value.prototype)
+      remember(`${key}.prototype`, value.prototype);
+}
+
 export function rememberGlobals(): void {
   // The package undici would adopt the dispatcher of Node's own copy, and with it connections of an earlier start.
   for (const key of Object.getOwnPropertySymbols(globalThis))
@@ -26,8 +34,7 @@ export function rememberGlobals(): void {
     ...classes,
   }))
     remember(name, target);
-  for (const [name, { prototype }] of Object.entries(classes))
-    remember(`${name}.prototype`, prototype);
+  rememberModule('the classes', { ...classes, Buffer, Map, RegExp, Set });
 }
 
 /** The listeners of `process` are removed one by one, since Node watches them. */

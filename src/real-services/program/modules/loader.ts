@@ -7,7 +7,7 @@ import { isUserError, UserError } from '../../../model/data/errors.ts';
 import { isWritten } from '../disk/disk.ts';
 import { restrictBuiltin } from '../facilities.ts';
 import { replace, unobserved, unsupported } from '../incarnation.ts';
-import { remember } from '../snapshots.ts';
+import { remember, rememberModule } from '../snapshots.ts';
 import { type CompiledFile, compile, originOf } from './compile.ts';
 import { EsModules, type Exports, type Host } from './es-modules.ts';
 import { findModule, type ImportKind, isDeclaredModule, isTypeScript } from './resolve.ts';
@@ -140,7 +140,7 @@ export class Loader implements Host {
     if (this.#builtins.has(name)) return;
     this.#builtins.add(name);
     restrictBuiltin(name, exports);
-    remember(name, exports);
+    rememberModule(name, exports);
   }
 
   #evaluate(module: Module, file: string, source: string): void {
