@@ -21,9 +21,8 @@ export class HttpExchanges {
       if (event.type === 'start') this.#open.clear();
       if (event.type === 'incoming') this.#open.set(event.socket, []);
       if (event.type !== 'data' || !this.#open.has(event.socket)) continue;
-      const [, method, path] =
-        /^([A-Z]+) ([^\s?]+)(?:\?\S*)? HTTP\/1\.[01]\r\n/.exec(event.data) ?? [];
-      if (path !== undefined) this.#open.get(event.socket)?.push(`${method} ${withoutIds(path)}`);
+      const route = routeOf(event.data);
+      if (route !== undefined) this.#open.get(event.socket)?.push(route);
     }
     return actions.flatMap((action) => {
       const routes = action.type === 'write' ? this.#open.get(action.socket) : undefined;
@@ -39,6 +38,12 @@ export class HttpExchanges {
       };
     });
   }
+}
+
+/** The route of the request with which the bytes begin, if they do. */
+export function routeOf(data: string): string | undefined {
+  const [, method, path] = /^([A-Z]+) ([^\s?]+)(?:\?\S*)? HTTP\/1\.[01]\r\n/.exec(data) ?? [];
+  return path && `${method} ${withoutIds(path)}`;
 }
 
 const withoutIds = (path: string): string =>

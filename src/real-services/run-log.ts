@@ -3,7 +3,7 @@
  * the model, which a replay must reach again.
  */
 import type { Activity } from '../model/system/activity.ts';
-import { HttpExchanges } from './http-exchanges.ts';
+import { HttpExchanges, routeOf } from './http-exchanges.ts';
 import type { RealNode } from './node/machine.ts';
 import type { ClientOperation, Input, Output } from './node/protocol.ts';
 import { TimerLog } from './timer-log.ts';
@@ -35,6 +35,8 @@ export class RunLog {
   readonly #steps = new Set<string>();
   readonly #servers = new Map<string, HttpExchanges>();
   readonly #routes = new Map<string, { statuses: Record<string, number>; failure?: string }>();
+  /** The routes that a client has requested for an operation that expects no rejection. */
+  readonly #needed = new Set<string | undefined>();
   readonly #writes = new Map<string, number>();
   /** The tables that were written since the first operation. What a program writes at its start tests nothing. */
   readonly #changed = new Map<string, Set<string>>();
@@ -84,6 +86,7 @@ export class RunLog {
       this.#reads.set(condition, { node: name, tables });
     for (const action of output.actions) {
       if (action.type === 'write') this.#hasTraffic = true;
+      if (action.type === 'write' && action.expectsSuccess) this.#needed.add(routeOf(action.data));
       if (action.type === 'mark') this.#recordMark(name, action.name, action.data as Ending, now);
       const refused =
         action.type === 'refuse' ? events.find(({ type }) => type === 'incoming') : undefined;
@@ -124,7 +127,7 @@ export class RunLog {
     });
   }
 
-  /** Operations overlap, so an error counts as expected while any open operation expects one. */
+  /** Behind a client, it is unknown which of the open operations has caused an error. */
   get #expectsErrors(): boolean {
     return this.#open.some(({ expectsRejection }) => expectsRejection === true);
   }
@@ -136,7 +139,8 @@ export class RunLog {
       const entry = this.#routes.get(`${node} ${route}`) ?? { statuses: {} };
       this.#routes.set(`${node} ${route}`, entry);
       entry.statuses[status] = (entry.statuses[status] ?? 0) + 1;
-      if (status >= 400 && !this.#expectsErrors) entry.failure ??= `${status} ${body()}`.trim();
+      const isExpected = this.#expectsErrors && !this.#needed.has(route);
+      if (status >= 400 && !isExpected) entry.failure ??= `${status} ${body()}`.trim();
     }
   }
 

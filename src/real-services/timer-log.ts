@@ -17,13 +17,13 @@ export class TimerLog {
 
   /** `timers` are pending after a step of the node. Those before a start died with their process. */
   record(node: string, now: number, isStart: boolean, timers: readonly PendingTimer[]): void {
-    for (const { ms, dueAt, isSupervisor } of isStart ? [] : (this.#pending.get(node) ?? [])) {
-      const seen = dueAt <= now && !isSupervisor ? this.#seen.get(keyOf(node, ms)) : undefined;
+    for (const { ms, dueAt, isFault } of isStart ? [] : (this.#pending.get(node) ?? [])) {
+      const seen = dueAt <= now && !isFault ? this.#seen.get(keyOf(node, ms)) : undefined;
       if (seen !== undefined) seen.hasFired = true;
     }
     this.#pending.set(node, timers);
-    for (const { ms, dueAt, isSupervisor } of timers) {
-      if (isSupervisor) continue;
+    for (const { ms, dueAt, isFault } of timers) {
+      if (isFault) continue;
       const key = keyOf(node, ms);
       const seen = this.#seen.get(key);
       if (seen === undefined)
@@ -34,15 +34,15 @@ export class TimerLog {
 
   /**
    * A run waits for the timers that were armed up to `armedUntil`, and for the first of each later length. Otherwise a
-   * poller would keep it going forever.
+   * poller, or a program that its supervisor keeps restarting, would keep it going forever.
    */
   awaits(now: number, armedUntil: number, limitMs: number): boolean {
     return [...this.#pending].some(([node, timers]) =>
-      timers.some(({ ms, dueAt, isSupervisor }) => {
+      timers.some(({ ms, dueAt, isFault }) => {
         // The timers of a node that is down never fire.
-        if (ms > limitMs || ms < shortestAwaitedMs || dueAt < now - shortestAwaitedMs) return false;
+        if (ms < shortestAwaitedMs || dueAt < now - shortestAwaitedMs) return false;
         const firstArmedAt = this.#seen.get(keyOf(node, ms))?.firstArmedAt ?? 0;
-        return isSupervisor || dueAt - ms <= Math.max(armedUntil, firstArmedAt);
+        return isFault || (ms <= limitMs && dueAt - ms <= Math.max(armedUntil, firstArmedAt));
       }),
     );
   }

@@ -36,6 +36,13 @@ describe('vacuity', () => {
     );
   });
 
+  test('nor one whose request overlaps it', () => {
+    const expected = { type: 'visit', input: 'slow', expectsRejection: true };
+    const think = { kind: 'constant', ms: 50 } as const;
+    const result = once(checkout([expected, 'missing']), { think });
+    expect([...resultsOf(result), result.verdict]).toEqual([404, 200, 'unknown']);
+  });
+
   test('a run in which faults made everything fail is judged without them', () => {
     const faults = [{ fault: 'kill', node: 'shop', atMs: 0, forMs: 1000 }] as const;
     const verdicts = ['charge', 'unauthorised'].map(

@@ -24,8 +24,15 @@ export type SocketAction =
     }
   /** `end` closes the sending half, `close` both, and `abort` resets the connection. */
   | { readonly type: 'accept' | 'refuse' | 'end' | 'close' | 'abort'; readonly socket: string }
-  /** `label` becomes the type of the message, by which metrics and crash points name it. */
-  | { readonly type: 'write'; readonly socket: string; data: string; label: string };
+  | {
+      readonly type: 'write';
+      readonly socket: string;
+      data: string;
+      /** Becomes the type of the message, by which metrics and crash points name it. */
+      label: string;
+      /** Whether it is known to belong to an operation of a client that expects no rejection. */
+      readonly expectsSuccess?: true;
+    };
 
 /** An operation of a client: the name of an exported function, and its argument. */
 export interface ClientOperation {
@@ -96,8 +103,8 @@ export interface Output {
 export interface PendingTimer {
   readonly ms: number;
   readonly dueAt: number;
-  /** Whether it is not the node's own, but ends a grace period or a downtime. */
-  readonly isSupervisor?: true;
+  /** Whether it is not the node's own, but ends the grace period or the downtime of a fault. */
+  readonly isFault?: boolean;
 }
 
 /** What a worker thread hosts. Its outputs must depend only on the inputs since `reset`. */

@@ -7,6 +7,7 @@ import type {
   Input,
   NodeEvent,
   Output,
+  PendingTimer,
 } from '../node/protocol.ts';
 import { installAddons } from './addons.ts';
 import { installClocks, installRandomNumbers } from './clocks.ts';
@@ -16,7 +17,13 @@ import { rejectFacilities, watchSuspects } from './facilities.ts';
 import { installFiles } from './files.ts';
 import { startGateway } from './gateway.ts';
 import { installHttp, renewAgent } from './http.ts';
-import { current, Incarnation, type ProgramSettings, setCurrent } from './incarnation.ts';
+import {
+  current,
+  Incarnation,
+  openOperation,
+  type ProgramSettings,
+  setCurrent,
+} from './incarnation.ts';
 import type { Exports } from './modules/es-modules.ts';
 import type { Loader } from './modules/loader.ts';
 import { Exit, framesOf, ProcessState } from './process-state.ts';
@@ -30,8 +37,6 @@ import { installTls } from './tls.ts';
 const isRejection = (action: Action): boolean =>
   action.type === 'mark' && action.name === 'unsupported';
 
-const supervisorTimer = (ms: number, dueAt: number) => ({ ms, dueAt, isSupervisor: true }) as const;
-
 const realSetImmediate = setImmediate;
 
 /** More callbacks of `setImmediate` in one step mean a loop in which virtual time would never advance. */
@@ -42,7 +47,10 @@ export class ProgramEngine implements Engine<ProgramSettings> {
   readonly #process: ProcessState;
   #exports: Promise<Exports | undefined> = Promise.resolve(undefined);
   #gateway: ReturnType<typeof startGateway> | undefined;
-  #restartAt: number | null = null;
+  #restart: PendingTimer | undefined;
+  /** The number of starts in this run. */
+  #starts = 0;
+  #isClient = false;
   #mistake: UserError | undefined;
 
   /** Replaces the globals of this thread. Without a loader, the node is the gateway of a modelled service. */
@@ -69,6 +77,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
 
   reset(): void {
     eraseDisk();
+    [this.#starts, this.#isClient] = [0, false];
   }
 
   suspects(): readonly string[] {
@@ -84,19 +93,21 @@ export class ProgramEngine implements Engine<ProgramSettings> {
       if (event.type === 'wake') await this.#wake();
       else await this.#run(() => this.#handle(event));
     }
+    await this.#exitIfIdle();
     const mistake = this.#loader?.mistake ?? this.#mistake;
     if (mistake !== undefined) throw mistake;
     const owner = current();
     const { termination, actions } = owner;
-    if (termination !== undefined && owner.isIdle) this.#exit(undefined);
     if (termination !== undefined && termination.killAt <= owner.now) this.#exit('SIGKILL');
-    if (owner.hasExited) {
-      const dueAt = this.#restartAt;
-      const timers = dueAt === null ? [] : [supervisorTimer(dueAt - owner.now, dueAt)];
-      return { actions, wakeAt: dueAt, timers };
-    }
+    const restart = this.#restart;
+    if (owner.hasExited)
+      return { actions, wakeAt: restart?.dueAt ?? null, timers: restart ? [restart] : [] };
     const wakeAt = Math.min(owner.nextWakeup()?.at ?? Infinity, termination?.killAt ?? Infinity);
-    const grace = termination && supervisorTimer(termination.graceMs, termination.killAt);
+    const grace = termination && {
+      ms: termination.graceMs,
+      dueAt: termination.killAt,
+      isFault: true,
+    };
     return {
       actions,
       wakeAt: wakeAt === Infinity ? null : wakeAt,
@@ -125,7 +136,8 @@ export class ProgramEngine implements Engine<ProgramSettings> {
 
   #start(): void {
     const { env, args, routes = {} } = current().settings;
-    this.#restartAt = null;
+    this.#restart = undefined;
+    this.#starts++;
     this.#process.renew(env, args);
     discardSockets();
     renewAgent();
@@ -147,7 +159,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
   async #wake(): Promise<void> {
     const owner = current();
     if (owner.hasExited) {
-      if (this.#restartAt === null) return;
+      if (this.#restart === undefined) return;
       const { socketCount, actions } = owner;
       setCurrent(
         Object.assign(new Incarnation(owner.settings, owner.now), { socketCount, actions }),
@@ -168,8 +180,10 @@ export class ProgramEngine implements Engine<ProgramSettings> {
   }
 
   /** Calls the function that the operation names. Its result or error ends the operation. */
-  async #perform({ type, input, call }: ClientOperation): Promise<void> {
+  async #perform(started: ClientOperation): Promise<void> {
+    const { type, input, call } = started;
     const owner = current();
+    this.#isClient = true;
     const exports = await this.#exports;
     if (exports === undefined) return;
     const perform = exports[type];
@@ -183,9 +197,10 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     }
     const operation = { type, input, call };
     try {
+      const output = await openOperation.run(started, () => perform(input));
       owner.mark('returned', {
         ...operation,
-        output: JSON.parse(JSON.stringify(await perform(input)) ?? 'null'),
+        output: JSON.parse(JSON.stringify(output) ?? 'null'),
       });
     } catch (error) {
       owner.mark('failed', {
@@ -227,30 +242,43 @@ export class ProgramEngine implements Engine<ProgramSettings> {
       if (thrown instanceof Exit) return;
     }
     const place = this.#loader?.locate(framesOf(error));
+    this.#process.announceExit(1);
     this.#exit(
       `uncaught ${String(error).slice(0, 300)}${place === undefined ? '' : `, at ${place}`}`,
     );
   }
 
+  /** Node exits once its event loop is empty. That shows only after SIGTERM, by an exit code, or to a supervisor. */
+  async #exitIfIdle(): Promise<void> {
+    const owner = current();
+    const { termination, settings } = owner;
+    const shows = termination ?? settings.restartAfterMs ?? (Number(process.exitCode) || undefined);
+    const isIdle = (): boolean => !owner.hasExited && owner.isIdle;
+    if (shows === undefined || this.#isClient || !isIdle()) return;
+    await this.#run(() => process.emit('beforeExit', Number(process.exitCode ?? 0)));
+    if (!isIdle()) return;
+    const code = this.#process.announceExit(Number(process.exitCode ?? 0));
+    this.#exit(code === 0 ? undefined : `exit code ${code}`, true);
+  }
+
   /** The operating system closes the sockets. Without a reason, the program has ended normally. */
-  #exit(reason: string | undefined): void {
+  #exit(reason: string | undefined, hasLoaded = false): void {
     const owner = current();
     if (owner.hasExited) return;
-    // Nothing has reached the program yet, so no fault is to blame.
+    // Nothing has reached the program yet, so no fault is to blame. A later start may find the files of an earlier one.
     const isLoading = owner.now === owner.startedAt && owner.termination === undefined;
-    if (reason !== undefined && isLoading && !owner.actions.some(isRejection))
+    const isMistake = isLoading && !hasLoaded && this.#starts === 1;
+    if (reason !== undefined && isMistake && !owner.actions.some(isRejection))
       this.#mistake = new UserError(
         `it exits while it loads (${reason}); check its env and its installed packages`,
         'real-service-failed',
       );
     // However it ends after SIGTERM, it was asked to.
-    const restartAfterMs = owner.termination?.forMs ?? owner.settings.restartAfterMs;
-    owner.mark('exited', {
-      reason,
-      isExpected: reason === undefined || restartAfterMs !== undefined,
-    });
+    const ms = owner.termination?.forMs ?? owner.settings.restartAfterMs;
+    owner.mark('exited', { reason, isExpected: reason === undefined || ms !== undefined });
     for (const socket of owner.sockets.keys()) owner.act({ type: 'close', socket });
     owner.hasExited = true;
-    this.#restartAt = restartAfterMs === undefined ? null : owner.now + restartAfterMs;
+    const isFault = owner.termination !== undefined;
+    this.#restart = ms === undefined ? undefined : { ms, dueAt: owner.now + ms, isFault };
   }
 }

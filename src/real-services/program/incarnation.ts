@@ -1,8 +1,9 @@
 /** One life of a program, from its start to a crash: its clock, timers and sockets, and what the current step does. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { NodeId } from '../../model/machine/effects.ts';
 import { Alea } from '../../simulator/kernel/alea.ts';
 import { EventQueue } from '../../simulator/kernel/event-queue.ts';
-import type { Action, SocketEvent } from '../node/protocol.ts';
+import type { Action, ClientOperation, SocketEvent } from '../node/protocol.ts';
 import { PendingTimers } from './pending-timers.ts';
 
 export interface ProgramSettings {
@@ -91,6 +92,9 @@ let running = new Incarnation({ node: '', env: {}, hosts: {}, databases: [] }, 0
 
 /** A thread hosts one node, so the replaced globals need to know only its present life. */
 export const current = (): Incarnation => running;
+
+/** The operation of a client on whose behalf the present code runs. */
+export const openOperation = new AsyncLocalStorage<ClientOperation>();
 
 export function setCurrent(incarnation: Incarnation): void {
   running = incarnation;

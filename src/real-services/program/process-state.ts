@@ -1,5 +1,7 @@
 /** The state of the Node process that a program sees, which is the same at each start. */
+import fs from 'node:fs';
 import os from 'node:os';
+import { parseEnv } from 'node:util';
 import { current, replace, unsupported } from './incarnation.ts';
 import { rememberGlobals, restoreAll } from './snapshots.ts';
 
@@ -22,6 +24,7 @@ export function framesOf(error: unknown): readonly NodeJS.CallSite[] {
 
 export class ProcessState {
   readonly #entry: string;
+  #isExiting = false;
 
   /** Call it last, since each start returns to the globals of this moment. */
   constructor(entry: string, exit: (code: number) => void) {
@@ -31,15 +34,21 @@ export class ProcessState {
       if (typeof rest.at(-1) === 'function') process.nextTick(rest.at(-1) as () => void);
       return true;
     };
+    const end = (code: number): never => {
+      exit(code);
+      throw new Exit();
+    };
     replace(process.stdout, { write });
     replace(process.stderr, { write });
     replace(process, {
       pid: 1,
       ppid: 0,
       emitWarning() {},
-      exit(code: number | string = process.exitCode ?? 0) {
-        exit(Number(code));
-        throw new Exit();
+      exit: (code: number | string = process.exitCode ?? 0) => end(this.announceExit(Number(code))),
+      // Node's own would fill the real environment.
+      loadEnvFile(path: fs.PathLike = '.env') {
+        for (const [name, value] of Object.entries(parseEnv(fs.readFileSync(path, 'utf8'))))
+          process.env[name] ??= value;
       },
       // A handler of SIGTERM often ends by removing itself and raising the signal again.
       kill(pid: number, signal: NodeJS.Signals = 'SIGTERM') {
@@ -47,7 +56,7 @@ export class ProcessState {
           throw unsupported('process.kill');
         const signalNumber = os.constants.signals[signal];
         if (signalNumber === undefined) return true;
-        if (process.listenerCount(signal) === 0) process.exit(128 + signalNumber);
+        if (process.listenerCount(signal) === 0) end(128 + signalNumber);
         current().immediates.push(() => process.emit(signal, signal));
         return true;
       },
@@ -56,9 +65,23 @@ export class ProcessState {
     rememberGlobals();
   }
 
+  /** Calls the listeners of `exit`, which only a signal bypasses. Returns the exit code, which they may change. */
+  announceExit(code: number): number {
+    if (this.#isExiting || current().hasExited) return code;
+    this.#isExiting = true;
+    process.exitCode = code;
+    try {
+      process.emit('exit', code);
+    } catch {
+      // The process ends all the same.
+    }
+    return Number(process.exitCode ?? 0);
+  }
+
   /** Removes what an earlier start has left behind. */
   renew(env: Readonly<Record<string, string>>, args: readonly string[] = []): void {
     restoreAll();
+    this.#isExiting = false;
     replace(process, { env: { ...env }, argv: ['node', this.#entry, ...args] });
     process.exitCode = undefined;
     for (const event of process.eventNames())

@@ -1,9 +1,9 @@
 /** `net.Socket` on the simulator's TCP. Node's HTTP code and database drivers run unchanged above them. */
 import net from 'node:net';
 import type { NodeId } from '../../model/machine/effects.ts';
-import type { SocketEvent } from '../node/protocol.ts';
+import type { ClientOperation, SocketEvent } from '../node/protocol.ts';
 import { hostAt } from './dns.ts';
-import { current, type Incarnation, replace, unsupported } from './incarnation.ts';
+import { current, type Incarnation, openOperation, replace, unsupported } from './incarnation.ts';
 import { labelOf } from './labels.ts';
 import { immediately, Timeout } from './timers.ts';
 
@@ -14,6 +14,7 @@ export type Socket = net.Socket & {
   server?: net.Server;
   parser?: { close(): void } | null;
 };
+type Chunk = { readonly chunk: string | Uint8Array; readonly encoding: BufferEncoding };
 type Done = (error?: Error | null) => void;
 
 interface Endpoint {
@@ -95,7 +96,7 @@ function handle(socket: Socket, event: SocketEvent): void {
 }
 
 /** Writes within one step share a segment, so that a crash cannot split a request from its body. */
-function write(socket: Socket, chunk: string | Uint8Array, encoding: BufferEncoding): void {
+function write(socket: Socket, { chunk, encoding }: Chunk, operation?: ClientOperation): void {
   const { id, peer, owner } = endpoints.get(socket) as Endpoint;
   const bytes = typeof chunk === 'string' ? Buffer.from(chunk, encoding) : Buffer.from(chunk);
   const data = bytes.toString('latin1');
@@ -106,7 +107,14 @@ function write(socket: Socket, chunk: string | Uint8Array, encoding: BufferEncod
   if (last?.type === 'write' && last.socket === id) last.data += data;
   else {
     const label = labelOf(data, owner.settings.databases.includes(peer));
-    owner.act({ type: 'write', socket: id, data, label });
+    const expectsSuccess = operation !== undefined && operation.expectsRejection !== true;
+    owner.act({
+      type: 'write',
+      socket: id,
+      data,
+      label,
+      ...(expectsSuccess && { expectsSuccess }),
+    });
   }
 }
 
@@ -164,11 +172,13 @@ const socketMethods: ThisType<Socket> & Record<string, unknown> = {
   connect,
   _read() {},
   _write(chunk: string | Uint8Array, encoding: BufferEncoding, done: Done) {
-    whenConnected(this, done, () => write(this, chunk, encoding));
+    const operation = openOperation.getStore();
+    whenConnected(this, done, () => write(this, { chunk, encoding }, operation));
   },
-  _writev(chunks: readonly { chunk: string | Uint8Array; encoding: BufferEncoding }[], done: Done) {
+  _writev(chunks: readonly Chunk[], done: Done) {
+    const operation = openOperation.getStore();
     whenConnected(this, done, () => {
-      for (const { chunk, encoding } of chunks) write(this, chunk, encoding);
+      for (const chunk of chunks) write(this, chunk, operation);
     });
   },
   _final(done: Done) {
