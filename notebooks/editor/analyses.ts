@@ -138,7 +138,7 @@ function checkSystem(
     onProgress: ({ distinct }) => progress(() => `Checking: ${pluralize(distinct, 'state')}`),
   });
   const parameters = describeSettings(result.parameters);
-  const { growth, skipped, lostContexts = [], remarks = [], calls } = result;
+  const { growth, skipped, lostContexts = [], remarks = [], assumptions = [], calls } = result;
   const verdict = describeCheckVerdict(
     result,
     undefined,
@@ -163,6 +163,9 @@ function checkSystem(
       ...stages.map((searched, index) => `Stage ${index + 1} ${stageSummary(searched)}.`),
       result.verdict === 'unknown' && growth !== undefined
         ? `${growth.value} rose from ${growth.from} to ${growth.to} and may be unbounded; bound it in the machine.`
+        : '',
+      result.verdict === 'holds' && assumptions.length > 0
+        ? `Assumes: ${assumptions.join('; ')}.`
         : '',
       ...remarks.map(({ message }) => `Note: ${message}`),
       unhandledWarning(result.unhandledMessages, noWrapWidth),

@@ -14,3 +14,21 @@ test.each([
     report: { verdict },
   });
 });
+
+test('a holds names a field that exists in no state, and what it assumes of a component', async () => {
+  const source = `
+    import { cache, defineDesign, job } from 'counterpoint/designs';
+    export const system = defineDesign({
+      name: 'prices',
+      services: { prices: cache() },
+      processes: ({ prices }) => ({ fill: job(() => prices.set({ key: 'pen', value: 1 })) }),
+      properties: ({ invariant }) => [invariant('positive', ({ prices }) => !(prices.entries.pn < 0))],
+    });`;
+  const settings = { set: '', scope: '', scenario: '', seed: '1' };
+  const outcome = await runJob({ action: 'check', source, file: 'prices.ts', settings }, () => {});
+  const notes = expect.arrayContaining([
+    expect.stringContaining('prices.entries.pn, which exists in no state'),
+    expect.stringMatching(/^Assumes: .*no entry is evicted/),
+  ]);
+  expect(outcome).toMatchObject({ report: { verdict: 'holds', notes } });
+});
