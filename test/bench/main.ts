@@ -247,6 +247,7 @@ const onDemand: Readonly<Record<string, () => void | Promise<void>>> = {
   logs: logGrowth,
   'real-services': async () => (await import('./real-services.ts')).realServices(),
   calls: async () => (await import('./call-level.ts')).callLevel(),
+  outbox: async () => (await import('./outbox.ts')).outboxBesideSpin(process.argv.slice(3)),
   search: () => search(...process.argv.slice(3)),
   ten: () => console.log(tenParticipants()),
   ...Object.fromEntries(

@@ -515,7 +515,10 @@ test('an exception in an operation is reported with the calls that lead to it', 
 
 test('what the call level cannot represent is left to the message level, with the reason', () => {
   const hedged = (append: Append) => {
-    const call = withPolicies(append, [hedge({ after: constant(10) })]);
+    const call = withPolicies(append, [
+      hedge({ after: constant(10) }),
+      hedge({ after: constant(5) }),
+    ]);
     return workflow([0], () => call('a'));
   };
   const plain = design(((append: Append) => job(() => append('a'))) as never, () => true);

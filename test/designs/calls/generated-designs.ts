@@ -240,7 +240,9 @@ export function generatedDesign(
           generatedPolicies(draw),
         );
       };
-      const body = (calls: number) => generatedPart(draw, calls, operation);
+      // One call with several targets has as many states as several plain calls.
+      const body = (calls: number) =>
+        generatedPart(draw, seed >= firstReroutingSeed ? 1 : calls, operation);
       const options = { cancellable: draw(6) === 0 };
       if (shape === 'alone') return { w: workflow([0], body(pick(1, 1, 2, 2)), options) };
       return pick<() => object>(

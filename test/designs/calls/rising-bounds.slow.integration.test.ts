@@ -1,0 +1,139 @@
+/** Searches with fewer faults find violations early and prove bounds, and those with more add only remarks. */
+import { expect, test } from 'vitest';
+import { checkSummary, remarksText } from '../../../src/cli/output/check-summary.ts';
+import { checkCalls } from '../../../src/designs/calls/index.ts';
+import { defineDesign, job, queue, service, worker, workflow } from '../../../src/designs/index.ts';
+import { type AnySystem, type CheckOptions, type CheckResult, verify } from '../../../src/index.ts';
+import { sized } from '../../sizes.ts';
+import { generatedDesign } from './generated-designs.ts';
+
+const checked = (system: AnySystem, options: CheckOptions): CheckResult =>
+  (checkCalls(system, options) as { result: CheckResult }).result;
+
+/** A payment's webhook can overtake its order. With `acksFirst` the orders exist, and only a fault loses a payment. */
+function webhooks(acksFirst: boolean): AnySystem {
+  const ids = ['a', 'b'];
+  const orders = service({
+    state: { isPaid: (acksFirst ? { a: false, b: false } : {}) as Record<string, boolean> },
+    operations: {
+      create({ isPaid }, id: string) {
+        isPaid[id] ??= false;
+      },
+      pay({ isPaid }, id: string) {
+        if (id in isPaid) isPaid[id] = true;
+      },
+    },
+  });
+  return defineDesign({
+    name: 'webhooks',
+    services: { orders, payments: queue<string>({ messages: ids }) },
+    processes: ({ orders, payments }) => ({
+      checkout: workflow(ids, function* (id) {
+        yield* orders.create(id);
+      }),
+      handler: worker(function* () {
+        const { id, body } = yield* payments.receive();
+        if (acksFirst) yield* payments.ack(id);
+        yield* orders.pay(body);
+        if (!acksFirst) yield* payments.ack(id);
+      }),
+    }),
+    properties: ({ eventually, invariant }) => [
+      eventually('paid', ({ orders }) => ids.every((id) => orders.isPaid[id] === true)),
+      invariant('known orders', ({ orders }) => Object.keys(orders.isPaid).length <= 2),
+    ],
+  });
+}
+
+test.each([
+  ['no fault', false, {}, { crashes: 0, timeouts: 0 }],
+  ['a crash', true, {}, { crashes: 1, timeouts: 0 }],
+  ['a timeout', true, { crashes: 0 }, { crashes: 0, timeouts: 1 }],
+])(
+  'a violation that needs %s is found without the full search',
+  (_, acksFirst, scope, foundWithin) => {
+    const [system, options] = [webhooks(acksFirst), { scope, maxStates: 10_000 }];
+    expect(checked(system, options)).toMatchObject({
+      verdict: 'violated',
+      complete: false,
+      properties: [{ verdict: 'violated', foundWithin }, { verdict: 'unknown' }],
+    });
+  },
+);
+
+test('a violation with few faults is one with more, in generated designs', () => {
+  const verdictOf = (seed: number, faults: number) =>
+    checked(generatedDesign(seed, 'alone'), {
+      scope: { timeouts: 2 * faults, crashes: faults },
+      stopAtViolation: false,
+    }).verdict;
+  const seeds = Array.from({ length: sized(200, 30) }, (_, index) => index + 1);
+  const violated = seeds.filter((seed) => verdictOf(seed, 0) === 'violated');
+  expect(violated).not.toEqual([]);
+  expect(violated.filter((seed) => verdictOf(seed, 1) === 'holds')).toEqual([]);
+});
+
+const io = { width: 200, hasColour: false };
+
+/** A job that adds once, or tries until it succeeds. Each late request can add once more. */
+const counter = (limit: number, attempts: number, scope = {}) =>
+  defineDesign({
+    name: 'counter',
+    services: { sum: service({ state: { n: 0 }, operations: { add: (state) => void state.n++ } }) },
+    processes: ({ sum }) => ({
+      adder: job(function* () {
+        for (let attempt = 0; attempt < attempts; attempt++)
+          try {
+            return yield* sum.add();
+          } catch {}
+      }),
+    }),
+    properties: ({ invariant, eventually }) => [
+      invariant('small', ({ sum }) => sum.n <= limit),
+      eventually('ends', ({ adder }) => adder.status !== 'running'),
+    ],
+    scope,
+  });
+
+test('an unfinished check states the largest bounds that hold, and the part that grows most', () => {
+  const system = counter(100, 100, { timeouts: 40 });
+  const verification = verify(system, { maxStates: 300, stages: false });
+  const { verdict, properties, calls } = verification.result;
+  expect([verdict, calls?.largest?.name]).toEqual(['unknown', 'adder']);
+  for (const { provedWithin = [] } of properties) {
+    const [scope, ...others] = provedWithin;
+    expect([scope?.crashes, others]).toEqual([1, []]);
+    expect(checked(system, { scope: { ...scope }, maxStates: 300 }).verdict).toBe('holds');
+    const larger = { timeouts: 2 * (scope?.timeouts ?? 0) };
+    expect(checked(system, { scope: larger, maxStates: 300 }).verdict).toBe('unknown');
+  }
+  expect(checkSummary(verification, system, io)).toMatch(
+    /Proved {2}every property with 1 crash and \d+ timeouts\n +Cause {2}the job adder/,
+  );
+});
+
+test('an interrupted check keeps what it has proved', () => {
+  const { result, stop } = verify(counter(1000, 1000, { timeouts: 1000 }), {
+    maxStates: 2000,
+    onProgress: ({ bounds }) => (bounds?.timeouts ?? 0) < 4,
+  });
+  expect([result.verdict, stop]).toEqual(['unknown', 'interrupt']);
+  expect(result.properties[0]?.provedWithin).toMatchObject([{ crashes: 1 }]);
+});
+
+test('a violation with more timeouts than the default is a remark, unless a bound is declared', () => {
+  const { result } = verify(counter(3, 100, { crashes: 0 }));
+  expect(result).toMatchObject({ verdict: 'holds', calls: { timeouts: 2 } });
+  expect(result.properties.map(({ anyTimeouts }) => anyTimeouts)).toEqual([undefined, undefined]);
+  expect(remarksText(result, io, 'check')).toContain('check --scope timeouts=3');
+  expect(verify(counter(3, 100, { crashes: 0, timeouts: 3 })).verdict).toBe('violated');
+  expect(verify(counter(3, 100, { crashes: 0, timeouts: 2 })).result.remarks).toBeUndefined();
+});
+
+test('only an invariant holds with any number of timeouts', () => {
+  const { properties } = verify(counter(4, 2)).result;
+  expect(properties.map(({ anyTimeouts }) => anyTimeouts)).toEqual([true, undefined]);
+  // The fourth addition needs a crash.
+  const { result } = verify(counter(3, 2));
+  expect(result.properties[0]?.anyTimeouts).toBeUndefined();
+});
