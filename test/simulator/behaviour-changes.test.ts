@@ -90,6 +90,16 @@ test.each([
   expect(declaredChange('shop.ts', '0.3.0', { field: 'data' }, [])).toBeUndefined();
 });
 
+test.each([
+  ['SQL select', true],
+  ['POST /orders', false],
+])('whether a missing forced write of 0.3.0 after %s is corrected: %s', (type, isCorrected) => {
+  const kind = 'durable: db has no forced write in progress';
+  const decision = { type: 'deliver', from: 'shop', to: 'db', message: { type } } as const;
+  const change = declaredChange('shop.ts', '0.3.0', { field: 'step', kind }, [{ decision }]);
+  expect(change !== undefined).toBe(isCorrected);
+});
+
 test('no change names a release beyond the changelog', () => {
   const changelog = readFileSync(new URL('../../CHANGELOG.md', import.meta.url), 'utf8');
   const release = /^## ([\d.]+)/m.exec(changelog)?.[1] ?? '';

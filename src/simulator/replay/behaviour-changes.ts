@@ -115,6 +115,14 @@ export const behaviourChanges: readonly BehaviourChange[] = [
     change: 'a wait for a lock that nobody will release is stuck',
   },
   ...changedComponents,
+  {
+    release: '0.4.0',
+    system: /\.[cm]?[jt]s(#|$)/,
+    field: 'step',
+    kind: /^durable: \S+ has no forced write in progress$/,
+    decision: /"type":"SQL (?!session|result|error|notification)/,
+    change: 'the commit of a function or of DDL takes time, as that of any other write',
+  },
 ];
 
 /** The declared change that explains why a run of this system, recorded by this release, has this difference. */
