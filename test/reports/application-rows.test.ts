@@ -32,3 +32,14 @@ test('a step that logs many lines leaves room for earlier steps', () => {
     { sentence: 'shop logs: line 0' },
   ]);
 });
+
+test.each([
+  ['begin', false],
+  ['rollback', false],
+  ['begin; delete from orders', true],
+  ['rollback to a; delete from orders', true],
+])('whether "%s" gets a row: %s', (statement, isShown) => {
+  const statements = [{ client: 'shop', session: 1, statement, result: '1 row', commitMs: 0 }];
+  const entry = { decision: { type: 'durable', node: 'db' }, effects: [], statements } as const;
+  expect(applicationRows([entry], ['orders'])).toHaveLength(Number(isShown));
+});

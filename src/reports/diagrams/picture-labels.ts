@@ -3,9 +3,10 @@
 import type { Message } from '../../model/machine/effects.ts';
 import type { WriteResult } from '../../model/relation/decision.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
+import { isFaultEvent } from '../../model/situation/faults.ts';
 import { recordName } from '../../simulator/faults/crash-points.ts';
 import { textWidth } from '../page/markup.ts';
-import { resumption } from '../story/application-trace.ts';
+import { describeFaultEvent, resumption } from '../story/application-trace.ts';
 import type { TimersAndDisks } from '../story/timers-and-disks.ts';
 import { formatPayloadValue, truncateText } from '../story/words.ts';
 import { timerLabel } from './display-labels.ts';
@@ -143,6 +144,11 @@ export function triggerOf(
     }
     case 'choose':
       if (decision.event === resumption) return undefined;
+      if (isFaultEvent(decision.event))
+        return [
+          decision.process,
+          { kind: 'note', lines: wrapLabel(describeFaultEvent(decision.event)) },
+        ];
       return [decision.process, event('chooses', decision.event)];
     case 'invoke': {
       const { type, service } = decision.operation as Message & { readonly service?: unknown };

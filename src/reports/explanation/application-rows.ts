@@ -3,8 +3,8 @@
  * slice. Instead the faults come first, then the statements on the tables that the violated query names, then requests.
  */
 import type { Executed } from '../../model/node/node.ts';
-import { type FaultEvent, isFaultEvent } from '../../model/situation/faults.ts';
-import type { ApplicationEntry } from '../story/application-trace.ts';
+import { isFaultEvent } from '../../model/situation/faults.ts';
+import { type ApplicationEntry, describeFaultEvent } from '../story/application-trace.ts';
 import type { Causes } from '../story/causes.ts';
 import type { ExpiryMark } from '../story/redis-marks.ts';
 import { clip, type Draft, delayMs, ranks, type Sentence, sentenceOf } from './row-drafts.ts';
@@ -107,13 +107,6 @@ function rowsOfDecision(
     note !== '' ? ranks.error : transit.protocol === 'http' ? ranks.request : ranks.other;
   const sentence = sentenceOf(`${from} → ${to}: `, message.type, note);
   return [{ sentence, rank, ...(isLate && { sinceMs: atMs - transit.ms }) }];
-}
-
-function describeFaultEvent(event: FaultEvent): string {
-  if (event.type === 'fault.terminate') return 'gets SIGTERM';
-  if (event.type === 'fault.reset')
-    return `has its ${event.peer === undefined ? 'connections' : `connection with ${event.peer}`} reset`;
-  return event.type === 'fault.kill' ? 'is killed, and refuses connections' : 'starts again';
 }
 
 function actorOf({ decision }: ApplicationEntry): string {

@@ -16,7 +16,8 @@ export class Statements {
   rowOf(mark: SqlMark, { transit }: ApplicationEntry, atMs: number): Draft | undefined {
     const { client, statement, parameters = [], result } = mark;
     const key = `${client} ${mark.session}`;
-    const endsTransaction = /^(commit|rollback)\b/i.test(statement);
+    // A query may go on to other statements, and ROLLBACK TO ends no transaction.
+    const endsTransaction = /^(commit|rollback)\b(?!.*(;|\bto\b))/is.test(statement);
     const isRelated = endsTransaction
       ? this.#relatedSessions.delete(key)
       : this.#tables.test(statement);
@@ -24,7 +25,7 @@ export class Statements {
     const lateMs = transit?.protocol === 'sql' ? transit.ms : mark.commitMs;
     const isLate = lateMs > delayMs;
     const isRoutine =
-      mark.isImplicit || /^begin\b/i.test(statement) || (endsTransaction && !isRelated);
+      mark.isImplicit || /^begin\b[^;]*$/i.test(statement) || (endsTransaction && !isRelated);
     if (isRoutine && !isLate && !mark.isError) return undefined;
     const text = statement.replaceAll(/\$(\d+)/g, (name, number) => {
       const value = parameters[number - 1];

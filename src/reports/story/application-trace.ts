@@ -6,7 +6,7 @@
 import { type Message, nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Envelope, Executed } from '../../model/node/node.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
-import { isFaultEvent } from '../../model/situation/faults.ts';
+import { type FaultEvent, isFaultEvent } from '../../model/situation/faults.ts';
 import type { View } from '../../model/system/view.ts';
 import { type RedisMark, wireText } from './redis-marks.ts';
 
@@ -52,6 +52,13 @@ interface Traced {
 
 /** The choice that stands for a hidden cause of a step: a timer, a handshake or the disk. */
 export const resumption = { type: 'continue' };
+
+export function describeFaultEvent(event: FaultEvent): string {
+  if (event.type === 'fault.terminate') return 'gets SIGTERM';
+  if (event.type === 'fault.reset')
+    return `has its ${event.peer === undefined ? 'connections' : `connection with ${event.peer}`} reset`;
+  return event.type === 'fault.kill' ? 'is killed, and refuses connections' : 'starts again';
+}
 
 const isSegment = (message: Message): message is Segment => 'tcp' in message;
 
