@@ -9,20 +9,11 @@ import {
   type ProgramOptions,
   program,
 } from '../../src/real-services/index.ts';
+import { exitingPrograms } from './programs/exiting-programs.ts';
 import { projects } from './projects.ts';
 import { marksOf, resultsOf } from './results.ts';
 
-const folder = projects()({
-  'app.cjs': `const fs = require('node:fs');
-    const lock = __dirname + '/app.pid';
-    const serve = () => require('node:http').createServer((_, response) => response.end()).listen(80);
-    eval(process.env.CODE);`,
-  'user.mjs': `export const one = () => 1;
-    export const insist = () => fetch('http://app').then(
-      ({ status }) => status,
-      () => new Promise((resolve) => setTimeout(resolve, 900)).then(insist),
-    );`,
-});
+const folder = projects()(exitingPrograms);
 
 function start(CODE: string, faults: readonly Fault[] = [], options: ProgramOptions = {}) {
   const type = CODE.includes('serve()') ? 'insist' : 'one';
@@ -42,9 +33,9 @@ test.each([
   'process.exitCode = 4',
   'throw new Error()',
   "process.on('exit', () => { process.exitCode = 0; }); process.exit(5)",
-  "process.once('beforeExit', () => setTimeout(() => console.log('more'), 1)); process.exitCode = 6",
+  "process.once('beforeExit', () => later(() => console.log('more'))); process.exitCode = 6",
 ])('%s ends a program as in Node', (ending) => {
-  const CODE = `${announces} setTimeout(() => { ${ending} }, 5);`;
+  const CODE = `${announces} later(() => { ${ending} });`;
   const real = spawnSync(process.execPath, [folder.file('app.cjs')], { env: { CODE } });
   const result = start(CODE);
   expect(marksOf(result, 'log')).toEqual(String(real.stdout).trim().split('\n'));
@@ -62,7 +53,7 @@ test.each([
 });
 
 test.each(['process.exit()', ''])('a run ends although a job that ends by "%s" recurs', (end) => {
-  const result = start(`setTimeout(() => { ${end} }, 50)`, [], { restartAfterMs: 20_000 });
+  const result = start(`later(() => { ${end} })`, [], { restartAfterMs: 20_000 });
   expect([result.verdict, marksOf(result, 'exited').length]).toEqual(['holds', 2]);
 });
 
