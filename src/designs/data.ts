@@ -14,12 +14,23 @@ export function snapshotOf<T>(value: T, label: string): T {
 /** A mutable deep copy of plain data, with sorted keys. As in JSON, `undefined` is no field, and `null` in a list. */
 export function copyOf<T>(value: T): T {
   if (typeof value !== 'object' || value === null) return (value === 0 ? 0 : value) as T;
-  if (Array.isArray(value)) return Array.from(value, (element) => copyOf(element ?? null)) as T;
+  // Plain loops, since a search copies the state of a service for each execution of a request.
+  if (Array.isArray(value)) {
+    const list: unknown[] = [];
+    for (const element of value) list.push(copyOf(element ?? null));
+    return list as T;
+  }
   const fields = value as Readonly<Record<string, unknown>>;
-  const keys = Object.keys(fields)
-    .filter((key) => fields[key] !== undefined)
-    .sort();
-  return Object.fromEntries(keys.map((key) => [key, copyOf(fields[key])])) as T;
+  const keys = Object.keys(fields);
+  if (keys.some((key, at) => at > 0 && key < (keys[at - 1] as string))) keys.sort();
+  let copy: Record<string, unknown> = {};
+  for (const key of keys) {
+    if (fields[key] === undefined) continue;
+    // An assignment would go to the inherited property, such as the setter of `__proto__`.
+    if (key in Object.prototype) copy = { ...copy, [key]: copyOf(fields[key]) };
+    else copy[key] = copyOf(fields[key]);
+  }
+  return copy as T;
 }
 
 export function mapValues<T, U>(
