@@ -44,7 +44,10 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
    * asynchronous, this permits a much stronger reduction; see {@link CheckResult.saturated}. Default false.
    */
   readonly safetyOnly?: boolean;
-  /** Budget: the maximum number of distinct states, beyond which the verdict is `unknown`. Default 5,000,000. */
+  /**
+   * Budget: the maximum number of states that are stored one by one, beyond which the verdict is `unknown`. A large design
+   * is stored as sets, which only `onProgress` and their memory limit. Default 5,000,000.
+   */
   readonly maxStates?: number;
   /**
    * Budget: stop with `unknown` once a list or log has grown by 500 entries, or a number has kept rising on a path of
@@ -163,6 +166,8 @@ export interface CheckedProperty extends PropertyVerdict {
   readonly provedWithin?: readonly FaultBounds[];
   /** Present if smaller bounds gave the counterexample, so that a shorter one with more faults may exist. */
   readonly foundWithin?: FaultBounds;
+  /** Present if a search of sets gave the counterexample, so that a shorter one may exist. */
+  readonly symbolic?: true;
   /** Present if an invariant of a design holds with any number of timeouts, and the given number of crashes. */
   readonly anyTimeouts?: true;
 }
@@ -200,6 +205,11 @@ export interface CheckResult {
    * then refer to that reduced graph, and a counterexample need not be a shortest one.
    */
   readonly saturated?: true;
+  /**
+   * Present if the states were stored as sets. Then `distinct` counts states that differ only in their faults once, while
+   * `generated` and `depth` describe only the explicit search that came first.
+   */
+  readonly symbolic?: true;
   /** The sets of symmetric nodes, if symmetry reduction was requested. */
   readonly symmetry?: readonly (readonly string[])[];
   readonly properties: readonly CheckedProperty[];

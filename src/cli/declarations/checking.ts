@@ -42,7 +42,7 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     )
     .option(
       '--max-states <n>',
-      'the maximum number of distinct states; default 5000000',
+      'the maximum number of states stored one by one; default 5000000',
       positiveIntegerParser('--max-states', 'states'),
     )
     .option(

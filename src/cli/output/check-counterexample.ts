@@ -33,7 +33,7 @@ export function counterexampleText(
   const { name, kind, counterexample: path } = property;
   const isSampled = result.randomWalks?.violated !== undefined || sampling?.foundBy !== undefined;
   const isPartial = isSampled || result.saturated === true || property.foundWithin !== undefined;
-  const isShortest = result.order === 'breadth-first' && !isPartial;
+  const isShortest = result.order === 'breadth-first' && !isPartial && property.symbolic !== true;
   const title =
     isShortest && (result.complete || isSafety(kind))
       ? 'Shortest counterexample'

@@ -89,6 +89,7 @@ export function checkJson(
     ...(result.calls && { calls: result.calls }),
     ...(result.safetyOnly && { safetyOnly: true }),
     ...(result.saturated && { saturated: true }),
+    ...(result.symbolic && { symbolic: true }),
     ...(stages && { stages, stage: stage ?? null }),
     ...(sampling && { sampling }),
   };

@@ -177,8 +177,9 @@ export function describeMessages({ sent, delivered, duplicated, dropped }: Messa
 }
 
 export function describeStateCounts(
-  result: Pick<CheckResult, 'distinct' | 'generated' | 'depth'>,
+  result: Pick<CheckResult, 'distinct' | 'generated' | 'depth' | 'symbolic'>,
 ): string {
+  if (result.symbolic) return `${pluralize(result.distinct, 'distinct state')}, stored as sets`;
   return `${pluralize(result.distinct, 'distinct state')}, ${formatCount(result.generated)} generated, depth ${result.depth}`;
 }
 

@@ -14,9 +14,9 @@ import type { RunFile } from '../../model/relation/trace.ts';
 import { eventually, leadsTo, worseVerdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { fairnessDescription } from '../../patterns/calls/fairness.ts';
-import type { CallModel, Visible } from '../../patterns/calls/model.ts';
 import type { CallCheck, CallResult } from '../../patterns/calls/verdicts.ts';
 import { replay } from '../../simulator/replay/replay.ts';
+import type { AnyDesignView, Execution } from '../view.ts';
 import { decideWithRisingBounds, violatedWithFewFaults } from './rising-bounds.ts';
 
 export const stuck = 'stuck';
@@ -25,18 +25,16 @@ export const stuck = 'stuck';
 export function withStuckCalls(given: CallCheck, result: CallResult): CallResult {
   const { model, faults, options, config } = given;
   if (!result.mayWaitForever || result.verdict === 'violated' || options.safetyOnly) return result;
-  const ends = eventually<unknown>(stuck, (visible) =>
-    (visible as Visible).outcomes.every(
-      (outcome, at) => outcome !== undefined || model.callers[at]?.kind === 'worker',
-    ),
+  const finite = [...(model.sources ?? [])].flatMap(([name, [column = -1]]) => {
+    const kind = model.callers[column - model.services.length]?.kind;
+    return kind === 'workflow' || kind === 'job' ? name : [];
+  });
+  const ends = eventually<unknown>(stuck, (view) =>
+    finite
+      .flatMap((name) => (view as AnyDesignView)[name] as Execution | Execution[])
+      .every(({ status }) => status !== 'running'),
   );
-  const { constraint } = model;
-  const ofOutcomes: CallModel = {
-    ...model,
-    properties: [ends],
-    view: (visible) => visible,
-    constraint: constraint && ((visible) => constraint(model.view(visible as Visible))),
-  };
+  const ofOutcomes = { ...model, properties: [ends] };
   const check = { ...given, model: ofOutcomes, faults: { ...faults, timeouts: result.timeouts } };
   const { system } = config.instance;
   if (!result.complete) return withWaiting(system, result, violatedWithFewFaults(check, [ends])[0]);

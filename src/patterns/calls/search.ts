@@ -9,7 +9,7 @@ import type { Property } from '../../model/system/property.ts';
 import { describeStep } from './describe.ts';
 import type { CallFaults, CallModel } from './model.ts';
 import { CallSpace, type PathStep } from './space.ts';
-import { byIndex, createTables, largestPart, type Step } from './tables.ts';
+import { byIndex, createTables, largestPart, type Step, type Tables } from './tables.ts';
 
 export interface CallSearch {
   readonly model: CallModel;
@@ -18,6 +18,8 @@ export interface CallSearch {
   readonly options: ValidatedOptions;
   /** Limits the work on sets of states. With 0, every state is stored by itself. */
   readonly maxWork?: number;
+  /** Confines the search to some rows, which these tables number. */
+  readonly corridor?: { readonly tables: Tables; has(values: Int32Array): boolean };
 }
 
 export interface SearchedCalls {
@@ -29,6 +31,7 @@ export interface SearchedCalls {
   readonly mayWaitForever: boolean;
   /** What the liveness properties that hold assume beyond fair scheduling. */
   readonly assumptions: readonly string[];
+  readonly symbolic?: true;
 }
 
 /** With `isExact`, the search leaves out the steps that over-approximate, so it can refute but not prove. */
@@ -50,13 +53,15 @@ export function searchCalls(
 }
 
 function searchOnce(
-  { model, faults, options }: CallSearch,
+  { model, faults, options, corridor }: CallSearch,
   properties: readonly Property<unknown>[],
   { isExact, subsumes }: { readonly isExact: boolean; readonly subsumes: boolean },
 ): SearchedCalls {
   const has = (wanted: Property['kind']) => properties.some(({ kind }) => kind === wanted);
   const tableOptions = { hasLosses: has('alwaysPossible'), isExact };
-  const tables = createTables(model, { ...faults, timeouts: faults.timeouts ?? 0 }, tableOptions);
+  const tables =
+    corridor?.tables ??
+    createTables(model, { ...faults, timeouts: faults.timeouts ?? 0 }, tableOptions);
   const bound = () => faults.timeouts ?? tables.needs.timeouts;
   // The calls of a program are known only once it has made them, so the search starts again when the default grows.
   for (;;) {
@@ -67,6 +72,7 @@ function searchOnce(
       { ...faults, timeouts },
       {
         subsumes,
+        within: corridor?.has,
         stutters: has('transition'),
         admits: byIndex((view) => {
           // Coverage needs every view, also once no property is left to evaluate.

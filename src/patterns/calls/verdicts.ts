@@ -17,8 +17,9 @@ import { describeStep, describeWaits } from './describe.ts';
 import { fairnessDescription } from './fairness.ts';
 import type { CallModel } from './model.ts';
 import { replayPath } from './replay.ts';
-import { type CallSearch, type SearchedCalls, searchCalls } from './search.ts';
+import type { CallSearch, SearchedCalls } from './search.ts';
 import { historyPrefix, isApproximate, type PathStep } from './space.ts';
+import { searchAtAnySize } from './symbolic/search.ts';
 
 export interface CallCheck extends CallSearch {
   readonly config: CheckConfig;
@@ -35,7 +36,7 @@ export type CallResult = Omit<CheckResult, 'calls' | 'skipped' | 'notAsked'> & {
 export function decide(check: CallCheck, properties: readonly Property<unknown>[]): CallResult {
   const verdicts = new Map<string, CheckedProperty>();
   for (let undecided = properties; ; ) {
-    const searched = searchCalls(check, undecided);
+    const searched = searchAtAnySize(check, undecided);
     const confirmed = searched.result.verdicts.map((verdict) => confirm(check, searched, verdict));
     for (const verdict of confirmed) verdicts.set(verdict.name, verdict);
     const spurious = confirmed.filter(
@@ -85,9 +86,14 @@ function exactWitness(check: CallCheck, { timeouts }: SearchedCalls, name: strin
   const property = check.model.properties.filter((candidate) => candidate.name === name);
   // Fewer steps make more goals impossible, so only the other kinds of properties gain from this search.
   if (property[0]?.kind === 'alwaysPossible') return undefined;
-  const exact = searchCalls({ ...check, faults: { ...check.faults, timeouts } }, property, true);
+  const exact = searchAtAnySize(
+    { ...check, faults: { ...check.faults, timeouts } },
+    property,
+    true,
+  );
   const witness = exact.result.verdicts[0]?.witness;
-  return witness && replayed(check, name, withoutIdling(witness));
+  const shown = witness && replayed(check, name, withoutIdling(witness));
+  return shown && { ...shown, ...(exact.symbolic && { symbolic: exact.symbolic }) };
 }
 
 /** Leaves out the steps of a cycle that are there only for fairness, such as those of a worker that finds no work. */
@@ -125,7 +131,7 @@ function callsOf(
 
 function resultOf(
   { config, options }: CallCheck,
-  { result, timeouts, growth, largest, mayWaitForever, assumptions }: SearchedCalls,
+  { result, timeouts, growth, largest, mayWaitForever, assumptions, symbolic }: SearchedCalls,
   properties: readonly CheckedProperty[],
 ): CallResult {
   const { instance, timing, scope, applicable } = config;
@@ -147,6 +153,7 @@ function resultOf(
     mayWaitForever,
     largest,
     assumptions,
+    ...(symbolic && { symbolic }),
     ...(options.safetyOnly === true && { safetyOnly: true }),
     ...(growth !== undefined && describeGrowth(growth)),
     ...(hasLiveness && { fairness: fairnessDescription }),

@@ -1,0 +1,216 @@
+/**
+ * The symbolic and the explicit search give equal sets of states, equal verdicts and equal assumptions on generated designs,
+ * with random faults, constraints, orders of columns and properties. Planted mistakes show that the comparison has teeth.
+ */
+import { expect, test } from 'vitest';
+import { validateCheckOptions } from '../../../src/checker/check.ts';
+import { Diagrams } from '../../../src/checker/diagrams/diagrams.ts';
+import type { VerdictWithWitness } from '../../../src/checker/search/verdicts.ts';
+import {
+  eventually,
+  eventuallyAlways,
+  infinitelyOften,
+  invariant,
+  leadsTo,
+  type Property,
+  reachable,
+} from '../../../src/model/system/property.ts';
+import type { CallModel } from '../../../src/patterns/calls/model.ts';
+import { searchCalls } from '../../../src/patterns/calls/search.ts';
+import { CallSpace } from '../../../src/patterns/calls/space.ts';
+import { Layout } from '../../../src/patterns/calls/symbolic/layout.ts';
+import { Moves } from '../../../src/patterns/calls/symbolic/moves.ts';
+import { reachableStates } from '../../../src/patterns/calls/symbolic/reachable.ts';
+import { SetVerdicts } from '../../../src/patterns/calls/symbolic/verdicts.ts';
+import { byIndex, createTables, type Tables } from '../../../src/patterns/calls/tables.ts';
+import { seededRandom } from '../../histories/simulated-histories.ts';
+import { deepSized } from '../../sizes.ts';
+import { cyclicDesign } from './cyclic-designs.ts';
+import { generatedBackend } from './generated-backends.ts';
+import { generatedDesign, pickWith } from './generated-designs.ts';
+import { levelsOf } from './levels.ts';
+
+type Draw = (bound: number) => number;
+type View = Record<string, Record<string, unknown>>;
+
+const maxStates = 2000;
+const options = validateCheckOptions({ stopAtViolation: false });
+
+/** Plants a mistake in the symbolic side only. */
+type Mistake = (layout: Layout) => void;
+
+function caseOf(seed: number, draw: Draw) {
+  const family = seed % 5;
+  const system =
+    family < 3
+      ? cyclicDesign(seed)
+      : family === 3 || seed % 2 === 0
+        ? generatedDesign(seed, draw(3) === 0 ? 'alone' : 'competing')
+        : generatedBackend(Math.floor(seed / 10)).system;
+  const { model } = levelsOf(system);
+  const hasConstraint = !system.name.startsWith('backend') && draw(5) === 0;
+  const constraint = hasConstraint
+    ? (view: unknown) => (view as View).a?.n !== 2
+    : model.constraint;
+  const faults = {
+    timeouts: draw(family < 3 ? 2 : 3),
+    crashes: draw(2),
+    duplication: draw(6) === 0,
+    failover: family > 2 && draw(4) === 0,
+  };
+  return { model: { ...model, constraint } as CallModel, faults };
+}
+
+/** What differs between the two searches; undefined if the design is too large. */
+function compare(seed: number, mistake?: Mistake) {
+  const draw = seededRandom(Math.imul(seed, 2_654_435_761) + 5);
+  draw(2);
+  const { model, faults } = caseOf(seed, draw);
+  const tables = createTables(model, faults, { hasLosses: false, isExact: false });
+  const admits = byIndex((view) => model.constraint?.(model.view(space.visible(view))) !== false);
+  const space: CallSpace = new CallSpace(tables, faults, {
+    subsumes: false,
+    stutters: false,
+    admits,
+  });
+  space.begin(() => {});
+  for (let state = 0; state < space.size; state++) {
+    if (space.size > maxStates) return undefined;
+    space.expand(state, () => {});
+  }
+  const states = Array.from({ length: space.size }, (_, state) => space.values(state));
+  const sample = () => model.view(space.visible(space.view(draw(space.size)))) as View;
+  const properties = [...model.properties, ...randomProperties(draw, sample)];
+  const request = { model, faults, options };
+  const expected = explicitVerdicts(request, properties, tables);
+
+  const moves = new Moves(tables);
+  const order: number[] = [];
+  for (let column = 0; column < moves.columnCount; column++)
+    order.splice(draw(column + 1), 0, column);
+  const layout = new Layout(new Diagrams(), moves, faults, order);
+  mistake?.(layout);
+  const found = reachableStates(model, layout);
+  const isEqual =
+    layout.count(found.all) === new Set(states.map(String)).size &&
+    states.every((values) => layout.includes(found.all, values));
+  if (!isEqual) return { differences: [`${seed}: the states`], verdicts: [] };
+  const decider = new SetVerdicts(request, found, 0);
+  const actual = properties.map((property) => summary(decider.of(property), tables));
+  return {
+    differences: actual.flatMap((text, at) =>
+      text === expected[at] ? [] : `${seed}: ${text}, but ${expected[at]}`,
+    ),
+    verdicts: expected,
+  };
+}
+
+/** An `alwaysPossible` property turns subsumption off, which can only name more assumptions and more bounds. */
+function explicitVerdicts(
+  request: Parameters<typeof searchCalls>[0],
+  properties: readonly Property<unknown>[],
+  tables: Tables,
+) {
+  const exact = { kind: 'alwaysPossible', name: 'exact', goal: () => true } as const;
+  const corridor = { tables, has: () => true };
+  const { verdicts } = searchCalls({ ...request, corridor }, [...properties, exact]).result;
+  return verdicts.slice(0, -1).map((verdict) => summary(verdict, tables));
+}
+
+function summary(found: VerdictWithWitness<unknown> | undefined, { fairness }: Tables): string {
+  if (found === undefined) return 'no verdict';
+  const { kind, verdict, reason, exercised, witness, livelocks } = found;
+  const assumptions = fairness.assumptionsAbout(livelocks ? [livelocks] : []);
+  return [
+    kind,
+    verdict,
+    reason,
+    exercised && 'exercised',
+    witness && 'with a witness',
+    ...assumptions,
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function randomProperties(draw: Draw, sample: () => View): Property<unknown>[] {
+  const pick = pickWith(draw);
+  /** Compares a field with its value in some state. A comparison that looks constant is drawn again. */
+  function atom(tries = 8): (view: unknown) => boolean {
+    const view = sample();
+    const name = pick(...Object.keys(view).slice(1));
+    const field = pick(...Object.keys(view[name] as object));
+    const textOf = (other: unknown) => JSON.stringify((other as View)[name]?.[field]);
+    const [text, sign] = [textOf(view), draw(2) === 0];
+    const isConstant = [1, 2, 3].every(() => textOf(sample()) === text);
+    return isConstant && tries > 0 ? atom(tries - 1) : (other) => (textOf(other) === text) === sign;
+  }
+  const goal = (x = atom(), y = atom()) =>
+    pick(
+      x,
+      x,
+      (view: unknown) => x(view) || y(view),
+      (view: unknown) => x(view) && y(view),
+    );
+  return [
+    invariant('invariant', goal(), { premise: goal() }),
+    reachable('reachable', goal()),
+    ...[1, 2].flatMap((n) => [
+      eventually(`eventually ${n}`, goal()),
+      leadsTo(`leads to ${n}`, goal(), goal()),
+      infinitelyOften(`infinitely often ${n}`, goal()),
+      eventuallyAlways(`eventually always ${n}`, goal()),
+    ]),
+  ];
+}
+
+test('both searches agree on generated designs', { timeout: 3_600_000 }, () => {
+  const verdicts: string[] = [];
+  for (let seed = 1, compared = 0; compared < deepSized(300, 40); seed++) {
+    const result = compare(seed);
+    if (result === undefined) continue;
+    expect(result.differences).toEqual([]);
+    verdicts.push(...result.verdicts);
+    compared++;
+  }
+  // Otherwise the comparison would say little about these cases.
+  for (const part of [
+    'invariant violated',
+    'leadsTo holds',
+    'leadsTo violated',
+    'bounds',
+    'eventually succeed',
+    'too early',
+  ])
+    expect(
+      verdicts.some((text) => text.includes(part)),
+      part,
+    ).toBe(true);
+});
+
+/** Changes the fairness classes that the sets narrow with. The explicit verdicts are known by then. */
+const withScheduling =
+  (change: (classes: Tables['fairness']['scheduling']) => object): Mistake =>
+  ({ moves }) => {
+    const { fairness } = moves.tables;
+    Object.assign(fairness, {
+      scheduling: { ...fairness.scheduling, ...change(fairness.scheduling) },
+    });
+  };
+
+const mistakes: Record<string, Mistake> = {
+  'saturation takes every node of level 2 as closed'({ sets }) {
+    const closureOf = sets.closureOf.bind(sets);
+    sets.closureOf = (node) => (sets.level(node) === 2 ? node : closureOf(node));
+  },
+  'saturation leaves out restarts': (layout) => void Object.assign(layout, { restarts: [] }),
+  'weak fairness is taken as strong': withScheduling(() => ({ isStrong: () => true })),
+  'a step discharges only its own class': withScheduling(({ actionOf }) => ({
+    dischargedBy: (kind: number) => [actionOf(kind)],
+  })),
+};
+
+test.each(Object.keys(mistakes))('the comparison notices that %s', { timeout: 600_000 }, (name) => {
+  const isNoticed = (seed: number) => (compare(seed, mistakes[name])?.differences.length ?? 0) > 0;
+  expect(Array.from({ length: 300 }, (_, index) => index + 1).some(isNoticed)).toBe(true);
+});

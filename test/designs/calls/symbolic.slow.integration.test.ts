@@ -1,0 +1,110 @@
+/** What a user gets for a design that is too large to store state by state. */
+import { expect, test } from 'vitest';
+import { checkCalls } from '../../../src/designs/calls/index.ts';
+import { block, defineDesign, service, workflow } from '../../../src/designs/index.ts';
+import type { AnySystem, CheckOptions, CheckResult } from '../../../src/index.ts';
+import { isFull } from '../../sizes.ts';
+
+type Flaw = 'none' | 'invariant' | 'operation throws' | 'predicate throws' | 'waits' | 'endless';
+
+/** Independent executions that each read three times and then count once. Every flaw needs all of them to count. */
+function counters(executions: number, flaw: Flaw = 'none', readsBoth = false): AnySystem {
+  const clock = service({
+    state: { n: 0 },
+    operations: { read: (state) => state.n },
+    readOnly: ['read'],
+    idempotent: true,
+  });
+  const tally = service({
+    state: { n: 0, ticks: 0 },
+    operations: {
+      count(state) {
+        if (++state.n < executions) return;
+        if (flaw === 'waits') block();
+        if (flaw === 'operation throws') throw new Error('overflow');
+      },
+    },
+    idempotent: true,
+    timers: ({ n }) =>
+      flaw === 'endless' && n === 0
+        ? [{ name: 'tick', afterMs: 50, fire: (state) => void state.ticks++ }]
+        : [],
+  });
+  const system = defineDesign({
+    name: 'counters',
+    services: { clock, tally },
+    processes: ({ clock, tally }) => ({
+      run: workflow([...Array(executions).keys()], function* () {
+        for (let reads = 0; reads < 3; reads++) yield* clock.read();
+        yield* tally.count();
+      }),
+    }),
+    scope: { timeouts: 0, crashes: 0 },
+    constraint: (view) => !readsBoth || view.clock.n + view.tally.n < 100,
+    properties: ({ invariant }) => [
+      invariant('below the limit', ({ tally }) => {
+        if (flaw === 'predicate throws' && tally.n === executions) throw new Error('overflow');
+        return tally.n < executions + (flaw === 'invariant' || flaw === 'endless' ? 0 : 1);
+      }),
+    ],
+  });
+  return system;
+}
+
+const checked = (system: AnySystem, options: CheckOptions = {}) =>
+  (checkCalls(system, { maxStates: 21_000, ...options }) as { result: CheckResult }).result;
+
+test('sets prove a design with far more states than maxStates, and coverage sees its deepest values', () => {
+  const result = checked(counters(12));
+  // An execution waits for one of four calls, or for its end, or has ended.
+  expect(result).toMatchObject({
+    verdict: 'holds',
+    complete: true,
+    symbolic: true,
+    distinct: 6 ** 12,
+  });
+  expect(result.remarks).toBeUndefined();
+});
+
+test('a counterexample from sets is replayed, and marked as not the shortest', () => {
+  const [property] = checked(counters(9, 'invariant')).properties;
+  expect(property).toMatchObject({ verdict: 'violated', symbolic: true });
+  expect(property?.counterexample).toBeDefined();
+  expect(property?.calls?.steps).toHaveLength(9 * 4);
+});
+
+test.runIf(isFull)('sets find a workflow that waits forever', () => {
+  expect(checked(counters(8, 'waits')).properties.at(-1)).toMatchObject({
+    name: 'stuck',
+    verdict: 'violated',
+    symbolic: true,
+  });
+});
+
+test.runIf(isFull).each(['operation throws', 'predicate throws'] as const)(
+  '%s: the error has a path',
+  (flaw) => {
+    expect(() => checked(counters(9, flaw))).toThrow(/overflow.*; a path to it has 3[56] steps/s);
+  },
+);
+
+test.runIf(isFull)('the explicit search goes on where sets do not converge', () => {
+  const result = checked(counters(6, 'endless'), { maxStates: 500_000 });
+  expect(result.verdict).toBe('violated');
+  expect(result.distinct).toBeGreaterThan(50_000);
+  expect(result.symbolic).toBeUndefined();
+});
+
+test.runIf(isFull)('a constraint on two services is left to the explicit search', () => {
+  expect(checked(counters(7, 'none', true))).toMatchObject({ verdict: 'unknown', complete: false });
+});
+
+test.runIf(isFull)('a budget that ends during the search of sets gives unknown', () => {
+  let polls = 0;
+  const system = counters(12);
+  const isInSets = ({ queued, distinct }: { queued: number; distinct: number }) =>
+    queued === 0 && distinct > 20_000;
+  const result = checked(system, { onProgress: (progress) => !isInSets(progress) || polls++ < 0 });
+  expect(polls).toBeGreaterThan(0);
+  expect(result).toMatchObject({ verdict: 'unknown', complete: false });
+});
