@@ -13,6 +13,8 @@ type Properties = readonly Property<unknown>[];
 /** A design that is decided within this many states is searched only once, with its full bounds. */
 const smallSearchStates = 50_000;
 
+const noFault: FaultBounds = { timeouts: 0, crashes: 0 };
+
 /** The check with at most this many states, which are all stored one by one. */
 export const limited = (check: CallCheck, maxStates = smallSearchStates): CallCheck => ({
   ...check,
@@ -54,11 +56,7 @@ export function violatedWithFewFaults(
 
 /** No fault, one crash, one timeout, and then both, doubled each time. */
 function boundsBelow(full: FaultBounds): readonly FaultBounds[] {
-  const all = [
-    { timeouts: 0, crashes: 0 },
-    { timeouts: 0, crashes: 1 },
-    { timeouts: 1, crashes: 0 },
-  ];
+  const all = [noFault, { timeouts: 0, crashes: 1 }, { timeouts: 1, crashes: 0 }];
   for (let count = 1; count < Math.max(full.timeouts, full.crashes); count *= 2)
     if (count > 1 || Math.min(full.timeouts, full.crashes) > 0)
       all.push({
@@ -74,7 +72,7 @@ const includes = (larger: FaultBounds, smaller: FaultBounds): boolean =>
 const isUnfinished = ({ reason }: CheckedProperty): boolean => reason === 'unfinished';
 
 /** Whether the verdict stays the same with more faults. Those can make a goal reachable, or possible again. */
-const isLasting = ({ kind, verdict }: CheckedProperty): boolean =>
+const isLasting = ({ kind, verdict }: Pick<CheckedProperty, 'kind' | 'verdict'>): boolean =>
   kind === 'reachable' ? verdict === 'holds' : kind !== 'alwaysPossible' && verdict === 'violated';
 
 interface Stages {
@@ -117,6 +115,14 @@ class Searches {
   climb(check: CallCheck, properties: Properties, steps: readonly FaultBounds[]): Stages {
     const stages: Stages = { found: [], proved: new Map(), assumptions: new Set(), failed: [] };
     const { found, proved, failed } = stages;
+    // Expiries are no faults, but with transactions or leases they account for nearly all states.
+    const refutable = properties.filter(({ kind }) => isLasting({ kind, verdict: 'violated' }));
+    if (!this.isStopped && refutable.length > 0) {
+      const faults = { ...check.faults, nothingExpires: true };
+      stages.last = this.decide({ ...limited(check), faults }, refutable, noFault);
+      for (const property of stages.last.properties.filter(isLasting))
+        found.push(withFewerFaults(property, noFault));
+    }
     for (const bounds of steps) {
       const open = properties.filter(({ name }) => !found.some((other) => other.name === name));
       if (this.isStopped || this.endsAt(found) || open.length === 0) break;

@@ -49,6 +49,9 @@ export const historyPrefix = 'the history of ';
 export const isApproximate = (step: Step) =>
   step.of === 'caller' && step.step.isApproximate === true;
 
+const isExpiry = (step: Step) =>
+  step.of === 'service' || (step.of === 'caller' && step.blocked !== undefined);
+
 export class CallSpace implements Space<Step, number> {
   readonly representations = { hasAlternatives: false, isExhaustive: true };
   readonly #tables: Tables;
@@ -95,7 +98,9 @@ export class CallSpace implements Space<Step, number> {
       }
       this.#successors(source, (step, timeouts, crashes) => {
         const { size } = this;
-        const target = this.#isWithin() ? this.#add(timeouts, crashes) : outsideConstraint;
+        const isLeftOut = this.#faults.nothingExpires === true && isExpiry(step);
+        const target =
+          !isLeftOut && this.#isWithin() ? this.#add(timeouts, crashes) : outsideConstraint;
         visit(target, target === size, step);
       });
     } catch (error) {
