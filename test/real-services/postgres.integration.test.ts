@@ -208,6 +208,14 @@ describe.runIf(hasTool('postgres'))('a PostgreSQL node', () => {
     ]);
   });
 
+  test('notices a wait for a lock that is held outside any transaction', () => {
+    const lock = (session: string, value: number) =>
+      `${session} select ${value} from pg_advisory_lock(1)`;
+    const unlock = 'a select from pg_advisory_unlock(1)';
+    const script = [lock('a', 1), 'b select 2', lock('b', 3), unlock];
+    expect(linesOf(script)).toEqual(['a: 1', 'b: 2', 'b: 3']);
+  });
+
   test.each([
     [`b set lock_timeout = '2s'`, 2500, ['b: 55P03']],
     [`b set lock_timeout = '2s'`, 1500, ['b: 1']],

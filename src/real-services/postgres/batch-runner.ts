@@ -13,6 +13,8 @@ import { countOf, syncMessage, type WireMessage } from './wire.ts';
 
 export interface BatchHost {
   output(): StepOutput;
+  /** Whether another session has an open transaction, and so is likely to hold locks. */
+  isContended(session: Session): boolean;
   /** A transaction of the session has ended, and `respond` sends what its client must hear first. */
   afterTransaction(respond: () => Promise<void>): Promise<void>;
   respond(session: Session, response: readonly WireMessage[]): Promise<void>;
@@ -48,10 +50,10 @@ export class BatchRunner {
   /** Lets the backend run, after something was sent to it or its wait has ended. */
   async follow(session: Session): Promise<void> {
     const backend = session.backend as Connection;
-    const { batch, ending } = session.running as Running;
+    const { batch, ending, showsTimeouts } = session.running as Running;
     const output = this.#host.output();
-    if (!(await this.#waits.follow(session, output.now))) {
-      await session.readPrelude(backend);
+    if (!(await this.#waits.follow(session, output.now, this.#host.isContended(session)))) {
+      if (showsTimeouts) await session.readPrelude(backend);
       return output.markStatement(session, batch, { result: 'waits for a lock', isWaiting: true });
     }
     const response = await session.finish(backend);

@@ -36,6 +36,7 @@ export class Database {
   readonly #admin: Connection;
   readonly #statePath: string;
   #state = firstState;
+  #stateLength = 0;
   #idle: Connection[] = [];
   /** What each backend was started with. */
   readonly #logins = new WeakMap<Connection, string>();
@@ -100,7 +101,10 @@ export class Database {
 
   share(changes: Partial<SharedState>): void {
     this.#state = { ...this.#state, ...changes };
-    writeFileSync(this.#statePath, JSON.stringify(this.#state));
+    // Spaces cover what was there, because a file system may flush a file that is truncated and written again.
+    const text = JSON.stringify(this.#state).padEnd(this.#stateLength);
+    writeFileSync(this.#statePath, text, { flag: this.#stateLength === 0 ? 'w' : 'r+' });
+    this.#stateLength = text.length;
   }
 
   /**

@@ -17,6 +17,9 @@ const failures = {
   request: errorMessage('57014', 'canceling statement due to user request'),
 };
 
+/** On a busy computer most statements outlast the shortest interval, and asking costs as much as a statement. */
+const pollMs = { shortest: 2, longest: 30 };
+
 type Deadline = PendingTimer & { readonly kind: keyof typeof failures };
 
 export class LockWaits {
@@ -29,12 +32,12 @@ export class LockWaits {
   }
 
   /** Lets the session's backend run until its batch is complete (true), or provably waits for a lock (false). */
-  async follow(session: Session, now: number): Promise<boolean> {
+  async follow(session: Session, now: number, isContended: boolean): Promise<boolean> {
     const [backend, running] = partsOf(session);
     for (
-      let ms = 2;
+      let ms = isContended ? pollMs.shortest : pollMs.longest;
       !(await backend.waitUntil(running.isComplete, ms));
-      ms = Math.min(2 * ms, 50)
+      ms = Math.min(2 * ms, pollMs.longest)
     ) {
       // A cancelled backend stays in the lock's queue until it has handled the signal.
       if (running.failure !== undefined || (await this.#blockers(backend.pid)).length === 0)

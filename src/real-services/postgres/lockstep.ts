@@ -44,6 +44,8 @@ export class Lockstep implements Engine<DatabaseSettings> {
     this.#waits = new LockWaits(database);
     this.#runner = new BatchRunner(database, this.#waits, {
       output: () => this.#output,
+      isContended: (session) =>
+        [...this.#sessions.values()].some((other) => other !== session && other.isInTransaction),
       afterTransaction: (respond) => this.#afterTransaction(respond),
       respond: (session, response) => this.#respond(session, response),
     });

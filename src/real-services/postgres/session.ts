@@ -41,6 +41,8 @@ export interface Running {
   readonly isComplete: (received: readonly WireMessage[]) => boolean;
   /** The number of our own statements before the batch. */
   readonly prelude: number;
+  /** Whether they may show new timeouts. Only then is their response sent before that of the batch. */
+  readonly showsTimeouts: boolean;
   /** When it began to wait for a lock. Its backend is paused while this is set. */
   waitsSince?: number | undefined;
   hasCheckedDeadlock?: boolean;
@@ -76,6 +78,10 @@ export class Session {
     this.number = number;
   }
 
+  get isInTransaction(): boolean {
+    return this.isInPipeline || this.running !== undefined || (this.backend?.status ?? 'I') !== 'I';
+  }
+
   /**
    * Outside a transaction block, the commit is held back. The Sync that would commit is sent later, which also suits
    * statements that refuse a block. A Query has no Sync: it goes into a block, or else into the extended protocol.
@@ -105,13 +111,15 @@ export class Session {
         ending = queryMessage('commit');
       } else [messages, ending] = [executionMessages(rewritten, ''), syncMessage];
     }
-    this.#begin(backend, { batch, startedAt: now, ending }, prelude, messages);
+    const showsTimeouts = readsTimeouts || this.#batches === 1;
+    this.#begin(backend, { batch, startedAt: now, ending, showsTimeouts }, prelude, messages);
   }
 
   /** Sends what {@link send} has held back. A deferred constraint can make it wait for a lock. */
   sendEnding(backend: Connection, ending: WireMessage, now: number): void {
     const batch: Batch = { type: 'batch', messages: [ending], executions: [] };
-    this.#begin(backend, { batch, startedAt: now, ending: undefined }, [], batch.messages);
+    const running = { batch, startedAt: now, ending: undefined, showsTimeouts: false };
+    this.#begin(backend, running, [], batch.messages);
   }
 
   /** Updates `timeouts` from the prelude's response and from the statements of the batch. */
@@ -182,7 +190,7 @@ export class Session {
 
   #begin(
     backend: Connection,
-    running: Pick<Running, 'batch' | 'startedAt' | 'ending'>,
+    running: Pick<Running, 'batch' | 'startedAt' | 'ending' | 'showsTimeouts'>,
     prelude: readonly string[],
     messages: readonly WireMessage[],
   ): void {
@@ -190,7 +198,7 @@ export class Session {
     // A Flush gets no response. Closing a portal that does not exist gets one, and changes nothing.
     const sent = [
       ...prelude.flatMap(own),
-      ...(prelude.length > 0 ? [flushMessage] : []),
+      ...(prelude.length > 0 && running.showsTimeouts ? [flushMessage] : []),
       ...messages,
       ...(isOpen ? [closePortal, flushMessage] : []),
     ];
