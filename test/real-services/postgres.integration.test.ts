@@ -320,7 +320,7 @@ describe.runIf(hasTool('postgres'))('a PostgreSQL node', () => {
     ['COPY', ['a copy t to stdout'], undefined],
     ['"orders" does not exist', [read('a')], 'select from orders'],
     ['exclusive lock', ['a begin', 'a lock table log', set('b', 1), 'a commit'], 'select from log'],
-    ['every SQL statement failed', ['a select from orders'], undefined],
+    ['every statement failed', ['a select from orders'], undefined],
   ])('is unknown because of %s', (reason, script, invariant) => {
     expect(simulate(script, {}, invariant)).toMatchObject({
       verdict: 'unknown',
