@@ -11,7 +11,7 @@ import { type CallCheck, type CallResult, decide } from '../../patterns/calls/ve
 type Properties = readonly Property<unknown>[];
 
 /** A design that is decided within this many states is searched only once, with its full bounds. */
-const smallSearchStates = 50_000;
+const smallSearchStates = 20_000;
 
 const noFault: FaultBounds = { timeouts: 0, crashes: 0 };
 

@@ -49,8 +49,10 @@ export const historyPrefix = 'the history of ';
 export const isApproximate = (step: Step) =>
   step.of === 'caller' && step.step.isApproximate === true;
 
+/** The wait of an idle worker does not count, since it ends again and again in every fair cycle. */
 const isExpiry = (step: Step) =>
-  step.of === 'service' || (step.of === 'caller' && step.blocked !== undefined);
+  step.of === 'service' ||
+  (step.of === 'caller' && step.blocked !== undefined && step.from.position !== step.caller.start);
 
 export class CallSpace implements Space<Step, number> {
   readonly representations = { hasAlternatives: false, isExhaustive: true };
