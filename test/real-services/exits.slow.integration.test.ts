@@ -25,14 +25,14 @@ function start(CODE: string, faults: readonly Fault[] = [], options: ProgramOpti
 }
 
 const announces = `for (const event of ['beforeExit', 'exit'])
-  process.on(event, (code) => console.log(event + ' ' + code));`;
+  process.addListener(event, (code) => console.log(event + ' ' + code));`;
 
 test.each([
   'process.exit(0)',
   'process.exit(3)',
   'process.exitCode = 4',
   'throw new Error()',
-  "process.on('exit', () => { process.exitCode = 0; }); process.exit(5)",
+  "process.addListener('exit', () => { process.exitCode = 0; }); process.exit(5)",
   "process.once('beforeExit', () => later(() => console.log('more'))); process.exitCode = 6",
 ])('%s ends a program as in Node', (ending) => {
   const CODE = `${announces} later(() => { ${ending} });`;
@@ -47,7 +47,7 @@ test.each([
   ['kill', 'violated'],
 ] as const)('with a lock file that a listener of exit removes, %s gives %s', (fault, verdict) => {
   const code = `fs.writeFileSync(lock, '', { flag: 'wx' }); serve();
-    process.on('exit', () => fs.unlinkSync(lock)).on('SIGTERM', () => process.exit());`;
+    process.addListener('exit', () => fs.unlinkSync(lock)).on('SIGTERM', () => process.exit());`;
   expect(start(code, [{ fault, node: 'app', atMs: 500, forMs: 100 }]).verdict).toBe(verdict);
   expect(existsSync(folder.file('app.pid'))).toBe(false);
 });
