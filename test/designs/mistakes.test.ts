@@ -1,5 +1,5 @@
 /** A check and a run reject the same mistakes in the code of a design, and name their line. */
-import { randomInt, randomUUID } from 'node:crypto';
+import nodeCrypto, { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import {
@@ -58,7 +58,7 @@ const lines = readFileSync(new URL(import.meta.url), 'utf8').split('\n');
 const lineIn = (message: string): string =>
   lines[Number(/mistakes\.test\.ts:(\d+): /.exec(message)?.[1]) - 1] ?? 'no line';
 
-const capturedUUID = randomUUID;
+const capturedUUID = nodeCrypto.randomUUID;
 const hiddenCounter = (() => {
   let count = 0;
   return () => ++count;
