@@ -107,6 +107,24 @@ test('a module that the program has written is rejected', () => {
   expect(runMain(folder.file('main.cjs')).reason).toContain('./new, which the program has written');
 });
 
+test('a program may watch files that it does not change', () => {
+  const entry = project({
+    'texts/en.json': '{}',
+    'main.mjs': `import fs from 'node:fs'; import { once } from 'node:events';
+      export async function main(input) {
+        const seen = [];
+        const watcher = fs.watch(import.meta.dirname + '/texts', (event) => seen.push(event));
+        try { fs.watch(import.meta.dirname + '/none'); } catch (error) { seen.push(error.code); }
+        fs.writeFileSync(import.meta.dirname + '/' + input, 'text');
+        await once((watcher.close(), watcher), 'close');
+        fs.writeFileSync(import.meta.dirname + '/texts/en.json', '[]');
+        return seen;
+      }`,
+  }).file('main.mjs');
+  expect(runMain(entry, 'texts/de.json').reason).toContain('files that the program changes');
+  expect(simulate(entry, 'log')).toEqual([inNode(entry, 'log')]);
+});
+
 test('each node has its own files, which survive a crash but not the run', () => {
   const folder = project(visitCounter);
   const system = defineRealServices({

@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 import { descriptorFunctions } from './disk/descriptors.ts';
 import { fileHandleOf } from './disk/file-handle.ts';
 import { pathFunctions } from './disk/paths.ts';
+import { watchFunctions } from './disk/watchers.ts';
 import { replace, unsupported } from './incarnation.ts';
 import { immediately } from './timers.ts';
 
@@ -57,8 +58,7 @@ export function installFiles(): void {
       replace(fs.promises, { [name]: promisify(replacement) });
   }
   const { open, writeFile } = fs.promises;
-  const watch = rejection('watching files');
-  replace(fs, { watch, watchFile: watch });
+  replace(fs, watchFunctions);
   replace(fs.promises, {
     open: async (...args: [string]) => fileHandleOf(Number(await open(...args))),
     async writeFile(path: string, data: string | AsyncIterable<string>, options?: BufferEncoding) {
@@ -69,6 +69,6 @@ export function installFiles(): void {
       return writeFile(path, Buffer.concat(chunks), options);
     },
     ...('glob' in fs.promises && { glob: rejection('fs.promises.glob') }),
-    watch,
+    watch: rejection('fs.promises.watch'),
   });
 }

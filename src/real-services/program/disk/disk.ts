@@ -4,7 +4,7 @@ import type { constants } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { getSystemErrorMap } from 'node:util';
-import { current } from '../incarnation.ts';
+import { current, type Incarnation, unsupported } from '../incarnation.ts';
 
 /** The functions of `fs` before they are replaced. */
 export const real = { ...fs };
@@ -54,8 +54,20 @@ export function eraseDisk(): void {
   inodeCount = 0;
 }
 
+const watchers = new WeakMap<Incarnation, Map<object, string>>();
+
+/** The path of each open watcher of the program. */
+export function watchedPaths(): Map<object, string> {
+  const paths = watchers.get(current()) ?? new Map<object, string>();
+  watchers.set(current(), paths);
+  return paths;
+}
+
 /** Makes this step survive a crash. A restart replays the node up to it, which writes the files again. */
 export function persist(): void {
+  for (const path of watchedPaths().values())
+    if (isChanged(path) || hasChangesBelow(path))
+      throw unsupported('watching files that the program changes');
   if (!current().actions.some(({ type }) => type === 'sync')) current().act({ type: 'sync' });
 }
 
