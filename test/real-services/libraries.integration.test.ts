@@ -85,11 +85,11 @@ describe.runIf(hasTool('frameworks'))('libraries', () => {
     expect(first).toMatchObject({ verdict: 'holds', digest: second.digest });
   });
 
-  test('pino writes to a file, and its transports are rejected by name', () => {
+  test('pino writes to a file, and only its transports that print are accepted', () => {
     const entry = project({
       'main.mjs': `import { readFileSync } from 'node:fs'; import { once } from 'node:events'; import pino from 'pino';
         export async function main(input) {
-          if (input === 'transport') pino({ transport: { target: 'pino/file' } });
+          if (input) pino({ transport: { targets: input.split(' ').map((target) => ({ target })) } }).info('via a transport');
           const dest = import.meta.dirname + '/logs/app.log';
           const stream = pino.destination({ dest, mkdir: true, sync: false });
           pino(stream).info('a line');
@@ -98,7 +98,10 @@ describe.runIf(hasTool('frameworks'))('libraries', () => {
         }`,
     }).file('main.mjs');
     expect(simulate(entry)).toEqual(['a line']);
-    expect(runMain(entry, 'transport').reason).toContain('a transport of pino');
+    const printed = runMain(entry, 'pino/file');
+    expect(printed.verdict).toBe('holds');
+    expect(JSON.stringify(printed.trace)).toContain('via a transport');
+    expect(runMain(entry, 'pino/file pg').reason).toMatch(/pg\/.* as a transport of pino/);
   });
 });
 

@@ -52,11 +52,7 @@ export function rejectFacilities(): void {
   reject(dgram.Socket.prototype, /^(bind|connect|send)$/, () => 'UDP');
   reject(childProcess, /^(spawn|exec|fork)/, () => 'a child process');
   reject(childProcess.ChildProcess.prototype, /^spawn$/, () => 'a child process');
-  reject(workerThreads, /^Worker$/, (_, file) =>
-    /thread-stream/.test(String(file))
-      ? 'a worker thread, for a transport of pino (log to the standard output instead)'
-      : 'a worker thread',
-  );
+  reject(workerThreads, /^Worker$/, () => 'a worker thread');
   reject(inspector, /^open$/, () => 'the inspector');
   reject(v8, /^writeHeapSnapshot$/, () => 'writing a heap snapshot');
   reject(process.report, /^writeReport$/, () => 'writing a diagnostic report');

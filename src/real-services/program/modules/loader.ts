@@ -7,6 +7,7 @@ import { isUserError, UserError } from '../../../model/data/errors.ts';
 import { isWritten } from '../disk/disk.ts';
 import { restrictBuiltin } from '../facilities.ts';
 import { replace, unobserved, unsupported } from '../incarnation.ts';
+import { LogTransport } from '../log-transport.ts';
 import { remember, rememberModule } from '../snapshots.ts';
 import { type CompiledFile, compile, originOf } from './compile.ts';
 import { EsModules, type Exports, type Host } from './es-modules.ts';
@@ -52,6 +53,7 @@ export class Loader implements Host {
           ? this.#find(request, parent.filename, 'require', parent)
           : resolveInNode.call(Module, request, parent, isMain, options),
       _load(request: string, parent: Module | null, isMain?: boolean) {
+        if (request === 'thread-stream') return LogTransport;
         const exports = loadInNode.call(Module, request, parent, isMain);
         if (isBuiltin(request))
           loader.#onBuiltin(`node:${request.replace('node:', '')}`, exports as object);
