@@ -194,6 +194,18 @@ test.each<[string, () => unknown, RegExp]>([
     /exits while it loads/,
   ],
   [
+    'an exit after an error in the log',
+    () =>
+      run(
+        defineRealServices({
+          name: 'x',
+          nodes: { a: program(file('server'), { env: { GIVES_UP: 1 } }) },
+        }),
+        { seed: 1 },
+      ),
+    /process.exit\(1\).*its output: ERROR a setting is missing$/,
+  ],
+  [
     'a missing file',
     () => run(defineRealServices({ name: 'x', nodes: { a: program(file('none')) } }), { seed: 1 }),
     /none\.ts does not exist/,

@@ -26,7 +26,7 @@ import {
 } from './incarnation.ts';
 import type { Exports } from './modules/es-modules.ts';
 import type { Loader } from './modules/loader.ts';
-import { Exit, framesOf, ProcessState } from './process-state.ts';
+import { Exit, framesOf, ProcessState, quoteOutput } from './process-state.ts';
 import { installServers } from './servers.ts';
 import { permanentProperties } from './snapshots.ts';
 import { discardSockets, installSockets } from './sockets.ts';
@@ -270,7 +270,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     const isMistake = isLoading && !hasLoaded && this.#starts === 1;
     if (reason !== undefined && isMistake && !owner.actions.some(isRejection))
       this.#mistake = new UserError(
-        `it exits while it loads (${reason}); check its env and its installed packages`,
+        `it exits while it loads (${reason}); check its env and its installed packages${quoteOutput(owner.actions)}`,
         'real-service-failed',
       );
     // However it ends after SIGTERM, it was asked to.

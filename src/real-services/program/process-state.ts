@@ -1,7 +1,8 @@
 /** The state of the Node process that a program sees, which is the same at each start. */
 import fs from 'node:fs';
 import os from 'node:os';
-import { parseEnv } from 'node:util';
+import { parseEnv, stripVTControlCharacters } from 'node:util';
+import type { Action } from '../node/protocol.ts';
 import { current, replace, unsupported } from './incarnation.ts';
 import { rememberGlobals, restoreAll } from './snapshots.ts';
 
@@ -13,6 +14,20 @@ const maxLogLength = 500;
 export function log(text: string): void {
   for (const line of text.split('\n'))
     if (line.trim() !== '') current().mark('log', line.slice(0, maxLogLength));
+}
+
+const quotedLines = 5;
+
+/** For a message about a program that has failed: its output from the first error on, or else the end of it. */
+export function quoteOutput(actions: readonly Action[]): string {
+  const lines = actions.flatMap((action) =>
+    action.type === 'mark' && action.name === 'log'
+      ? stripVTControlCharacters(String(action.data)).trim()
+      : [],
+  );
+  const first = lines.findIndex((line) => /error\b/i.test(line));
+  const quoted = first < 0 ? lines.slice(-quotedLines) : lines.slice(first, first + quotedLines);
+  return quoted.length === 0 ? '' : `; its output: ${quoted.join(' | ')}`;
 }
 
 const stackFrames = new WeakMap<object, readonly NodeJS.CallSite[]>();

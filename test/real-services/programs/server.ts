@@ -30,3 +30,7 @@ const routes: Record<string, (response: ServerResponse) => unknown> = {
 createServer((request, response) => routes[request.url ?? '']?.(response)).listen(80);
 
 if (process.env.FAILS !== undefined) throw new Error('a setting is missing');
+if (process.env.GIVES_UP !== undefined) {
+  console.log('starting\n\u001b[31mERROR\u001b[39m a setting is missing');
+  process.exit(1);
+}
