@@ -121,16 +121,28 @@ class Project {
     const isOfNode = /^Node\d\d|^NodeNext/.test(ModuleKind[options.module ?? 0] ?? '');
     const keepsModule = isOfNode && isDeclaredModule(file) === (format === 'ESNext');
     const { outDir: _, outFile: __, rootDir: ___, ...placeless } = options;
+    const settings = {
+      ...placeless,
+      ...(!keepsModule && { module: ModuleKind[format] }),
+      ...(isOfNode && !keepsModule && { esModuleInterop: options.esModuleInterop ?? true }),
+      ...(!keepsModule &&
+        format === 'ESNext' && { moduleResolution: ModuleResolutionKind.Bundler }),
+      ...emitOnly,
+    };
+    // Most of the time goes into the declarations of packages, so they are parsed once, and without their comments.
+    const host = this.#compiler.createCompilerHost(settings);
+    const { getSourceFile } = host;
+    host.jsDocParsingMode = this.#compiler.JSDocParsingMode?.ParseForTypeInfo;
+    host.getSourceFile = (name, ...rest) => {
+      const parsed = known?.getSourceFile(name);
+      // A second copy of a package stands in the program as a redirect to the first, which cannot be reused.
+      const isReusable = parsed?.isDeclarationFile && !Reflect.get(parsed, 'redirectInfo');
+      return isReusable ? parsed : getSourceFile(name, ...rest);
+    };
     const program = createProgram(
       [file, ...fileNames.filter((name) => known !== undefined || name.endsWith('.d.ts'))],
-      {
-        ...placeless,
-        ...(!keepsModule && { module: ModuleKind[format] }),
-        ...(isOfNode && !keepsModule && { esModuleInterop: options.esModuleInterop ?? true }),
-        ...(!keepsModule &&
-          format === 'ESNext' && { moduleResolution: ModuleResolutionKind.Bundler }),
-        ...emitOnly,
-      },
+      settings,
+      host,
     );
     this.#programs.set(format, program);
     return program;
