@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { run } from '../../src/index.ts';
 import { client, defineRealServices, program } from '../../src/real-services/index.ts';
 import { facilityUsers } from './programs/facility-users.ts';
+import { lateBody } from './programs/late-body.ts';
 import { inNode, projects, runMain, simulate } from './projects.ts';
 import { resultsOf } from './results.ts';
 
@@ -29,14 +30,7 @@ test.each([
 });
 
 test('fetch reads a body that arrives after the headers', () => {
-  const { url } = project({
-    'server.mjs': `import http from 'node:http';
-      http.createServer((_, response) => {
-        response.write('first ');
-        setTimeout(() => response.end('last'), 100);
-      }).listen(80);`,
-    'user.mjs': "export const read = async () => (await fetch('http://server')).text();",
-  });
+  const { url } = project(lateBody);
   const nodes = {
     user: client(url('user.mjs'), { operations: [{ type: 'read' }] }),
     server: program(url('server.mjs')),
