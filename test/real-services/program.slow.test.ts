@@ -203,7 +203,7 @@ test.each<[string, () => unknown, RegExp]>([
         }),
         { seed: 1 },
       ),
-    /process.exit\(1\).*its output: ERROR a setting is missing$/,
+    /process.exit\(1\).*its output: ERROR a setting is missing;/,
   ],
   [
     'a missing file',
