@@ -119,14 +119,28 @@ export class Diagrams extends Nodes {
   /** Maps a set to the labels of its values at a level. They are the values of a node at level 0. */
   collector(level: number, labelsOf: (value: number) => readonly number[]): SetFunction {
     const operation = this.operation();
+    const known: (readonly number[] | undefined)[] = [];
+    /** For each label, the last node that had it. Most values of a node repeat the same few labels. */
+    const lastSeen = new Map<number, number>();
+    let visits = 0;
+    const pushLabels = (value: number): void => {
+      while (known.length <= value) known.push(undefined);
+      known[value] ??= labelsOf(value);
+      for (const label of known[value]) {
+        if (lastSeen.get(label) === visits) continue;
+        lastSeen.set(label, visits);
+        this.push(label, terminal);
+      }
+    };
     const collect = (node: number): number => {
       let found = this.cached(operation, node, 0);
       if (found >= 0) return found;
       found = empty;
       const { top } = this;
       const isAtLevel = this.level(node) === level;
+      visits++;
       for (let edge = this.first(node), end = this.end(node); edge < end; edge += 2)
-        if (isAtLevel) for (const label of labelsOf(this.value(edge))) this.push(label, terminal);
+        if (isAtLevel) pushLabels(this.value(edge));
         else found = this.union(found, collect(this.child(edge)));
       return this.remember(operation, node, 0, isAtLevel ? this.closeUnsorted(0, top) : found);
     };

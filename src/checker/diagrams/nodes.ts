@@ -20,7 +20,7 @@ const maxCacheWords = 2 ** 25;
 export const workPerPoll = 2048;
 
 export class Nodes {
-  /** The operations so far: a measure of time that is the same on every machine. */
+  /** The operations so far, weighted by their edges: a measure of time that is the same on every machine. */
   work = 0;
   /** The memory of the nodes, in words of four bytes. */
   usedWords = firstNode;
@@ -32,6 +32,7 @@ export class Nodes {
   /** Four words for each result. A collision overwrites. */
   #cache = new Int32Array(1 << 13);
   #count = 0;
+  #nextPoll = workPerPoll;
   #operations = 0;
   readonly #poll: () => void;
   readonly #maxWords: number;
@@ -107,7 +108,8 @@ export class Nodes {
 
   /** Counts one unit of work. */
   tick(): void {
-    if (++this.work % workPerPoll !== 0) return;
+    if (++this.work < this.#nextPoll) return;
+    this.#nextPoll += workPerPoll;
     this.#poll();
     const old = this.#cache;
     if (4 * this.work < old.length || old.length >= maxCacheWords) return;
@@ -137,6 +139,7 @@ export class Nodes {
     const length = this.top - from;
     if (length === 0) return empty;
     this.top = from;
+    this.work += length >> 3;
     const stack = this.#stack;
     const table = this.#table;
     const words = this.#words;

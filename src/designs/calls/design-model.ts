@@ -106,7 +106,7 @@ function serviceModel(service: NamedService): ServiceModel {
           assumptions.add(text);
       }
       return ways.map(({ store, result }) => ({
-        state: hasKeyOfCall ? { state: store.state, results: before.results } : store,
+        state: hasKeyOfCall ? withState(before, store.state) : store,
         result,
       }));
     },
@@ -115,6 +115,10 @@ function serviceModel(service: NamedService): ServiceModel {
     visible: (state) => (state as Store).state,
   };
 }
+
+/** An unchanged store stays the same object, which the search recognises without encoding it. */
+const withState = (store: Store, state: Store['state']): Store =>
+  state === store.state ? store : { state, results: store.results };
 
 /** A job or worker gives up on any call in the end. Only the kind of the policy matters here. */
 const defaultTimeout = { kind: 'timeout', options: {} } as Policy;

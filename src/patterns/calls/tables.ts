@@ -122,7 +122,7 @@ export function createTables(
       const executions = call.service.execute(states.all[before], call.request);
       if (executions.length === 0) needs.noteBlocked(call);
       return executions.map(({ state, result }) => {
-        const after = states.idOf(state);
+        const after = state === states.all[before] ? before : states.idOf(state);
         return { state: after, outcome: 2 * results.idOf(result) + (after === before ? 0 : 1) };
       });
     });

@@ -19,7 +19,7 @@ class TrialTooCostly extends Error {}
  */
 const trials = [
   { timeouts: 0, crashes: 0, factor: 40, maxWork: 1.5e7 },
-  { timeouts: 0, crashes: 1, factor: 8, maxWork: 2e6 },
+  { timeouts: 0, crashes: 1, factor: 6, maxWork: 3e7 },
 ];
 
 /** The order of a search that costs less does not matter. */

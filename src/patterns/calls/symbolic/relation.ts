@@ -178,6 +178,7 @@ export class Relation {
         const requests = below.requests(child);
         for (let at = sets.first(requests); at < sets.end(requests); at += 2) {
           const after = below.after(sets.value(at));
+          sets.tick();
           for (const { outcome, state } of this.#executions(sets.value(at))(from))
             emit(state, after(outcome)(child));
         }

@@ -30,7 +30,7 @@ const [maxValues, maxDepth] = [300_000, 300];
  * Sets may never converge, so the explicit search gets turns in between, each with four times as many states. It earns a
  * state for each `workPerState` operations on sets, and `statesPerValue` for each state of a service or caller.
  */
-const turns = { first: 100_000, last: 1_600_000, workPerState: 200, statesPerValue: 4 };
+const turns = { first: 100_000, last: 1_600_000, workPerState: 1000, statesPerValue: 4 };
 
 class GaveUp extends Error {}
 
