@@ -52,7 +52,7 @@ function counters(executions: number, flaw: Flaw = 'none', readsBoth = false): A
 }
 
 const checked = (system: AnySystem, options: CheckOptions = {}) =>
-  (checkCalls(system, { maxStates: 21_000, ...options }) as { result: CheckResult }).result;
+  (checkCalls(system, { maxStates: 51_000, ...options }) as { result: CheckResult }).result;
 
 test('sets prove a design with far more states than maxStates, and coverage sees its deepest values', () => {
   const result = checked(counters(12));

@@ -21,7 +21,7 @@ type Properties = readonly Property<unknown>[];
 type Verdict = VerdictWithWitness<PathStep> & { readonly symbolic?: true };
 
 /** Sets take over after so many states, or after fewer if the model was large with smaller bounds already. */
-const [smallStates, statesIfLarge] = [20_000, 2000];
+const [smallStates, statesIfLarge] = [50_000, 2000];
 
 /** The sets give up at so many states of single services and callers, about a gigabyte, or at a chain of so many. */
 const [maxValues, maxDepth] = [300_000, 300];
