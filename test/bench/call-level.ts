@@ -10,7 +10,7 @@ const checks: readonly (readonly [
   system: AnySystem,
   parameters?: { orders: number },
 ])[] = [
-  ...[2, 3, 4, 5].map((orders) => [`trip, ${orders} orders`, trip, { orders }] as const),
+  ...[2, 3, 4, 5, 8].map((orders) => [`trip, ${orders} orders`, trip, { orders }] as const),
   ['outbox', outbox],
   ['write skew', writeSkew],
 ];
