@@ -21,13 +21,13 @@ test('a row keeps the whole of a statement that is too long for the terminal', (
   expect(whole).toEqual({ steps: [0], sentence: 'shop #1: delete from orders → 1 row' });
 });
 
-test('a step that logs many lines leaves room for earlier steps', () => {
+test('a step that logs many lines leaves room for earlier steps, and colours are removed', () => {
   const logging = (lines: readonly string[]) => ({
     decision: { type: 'durable', node: 'shop' } as const,
     effects: lines.map((data) => ({ type: 'mark', process: 'shop', name: 'log', data }) as const),
   });
   const dump = Array.from({ length: 100 }, (_, index) => `line ${index}`);
-  expect(applicationRows([logging(['earlier']), logging(dump)]).slice(0, 2)).toMatchObject([
+  expect(applicationRows([logging(['\u001b[32mearlier\u001b[39m']), logging(dump)]).slice(0, 2)).toMatchObject([
     { sentence: 'shop logs: earlier' },
     { sentence: 'shop logs: line 0' },
   ]);

@@ -136,8 +136,10 @@ function rowOfMark(effect: Executed): Draft[] {
     return [
       { sentence: sentenceOf(`${process} stores `, JSON.stringify(data)), rank: ranks.request },
     ];
-  if (name === 'log')
-    return [{ sentence: sentenceOf(`${process} logs: `, String(data)), rank: ranks.request }];
+  if (name === 'log') {
+    const withoutColours = String(data).replaceAll(/\p{Cc}\[[\d;]*m/gu, '');
+    return [{ sentence: sentenceOf(`${process} logs: `, withoutColours), rank: ranks.request }];
+  }
   if (name === 'expired') {
     const { key, ms } = data as ExpiryMark;
     const sentence = sentenceOf(`${process}: the key `, key, ` expires after ${ms} ms.`);
