@@ -30,7 +30,12 @@ export interface Progress {
   /** Present after the search: the cross-check of its result that is running. */
   readonly phase?: 'key order' | 'random walks' | 'simulated runs';
   /** Present while a design is searched with fewer faults than its bounds allow. */
-  readonly bounds?: { readonly timeouts: number; readonly crashes: number };
+  readonly bounds?: {
+    readonly timeouts: number;
+    readonly crashes: number;
+    /** Present if no timer of a service fires either, and no call times out while it waits for a lock. */
+    readonly nothingExpires?: true;
+  };
 }
 
 export interface SearchOptions<L, V> {

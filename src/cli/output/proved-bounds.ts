@@ -5,7 +5,8 @@ import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import { formatCount, pluralize } from './formatting.ts';
 
 /** `no fault`, `1 crash and no timeout`. */
-export function describeFaults({ timeouts, crashes }: FaultBounds): string {
+export function describeFaults({ timeouts, crashes, nothingExpires }: FaultBounds): string {
+  if (nothingExpires) return 'no fault and no expiry';
   if (timeouts + crashes === 0) return 'no fault';
   const ofCrashes = crashes === 1 ? '1 crash' : `${crashes} crashes`;
   return `${crashes === 0 ? 'no crash' : ofCrashes} and ${timeouts === 0 ? 'no timeout' : pluralize(timeouts, 'timeout')}`;

@@ -82,6 +82,8 @@ interface Stages {
   readonly assumptions: Set<string>;
   /** The bounds whose search did not finish. */
   readonly failed: FaultBounds[];
+  /** What has grown most within the first of those. A search with more faults stays too shallow to show that. */
+  largest?: CallResult['largest'];
   last?: CallResult;
 }
 
@@ -115,39 +117,38 @@ class Searches {
   climb(check: CallCheck, properties: Properties, steps: readonly FaultBounds[]): Stages {
     const stages: Stages = { found: [], proved: new Map(), assumptions: new Set(), failed: [] };
     const { found, proved, failed } = stages;
+    const record = (result: CallResult, bounds: FaultBounds): void => {
+      stages.last = result;
+      for (const text of result.assumptions ?? []) stages.assumptions.add(text);
+      for (const property of result.properties) {
+        const others = (proved.get(property.name) ?? []).filter((one) => !includes(bounds, one));
+        if (isLasting(property)) found.push({ ...property, foundWithin: bounds });
+        else if (property.verdict === 'holds') proved.set(property.name, [...others, bounds]);
+      }
+    };
     // Expiries are no faults, but with transactions or leases they account for nearly all states.
     const refutable = properties.filter(({ kind }) => isLasting({ kind, verdict: 'violated' }));
     if (!this.isStopped && refutable.length > 0) {
-      const faults = { ...check.faults, nothingExpires: true };
-      stages.last = this.decide({ ...limited(check), faults }, refutable, noFault);
-      for (const property of stages.last.properties.filter(isLasting))
-        found.push(withFewerFaults(property, noFault));
+      const bounds = { ...noFault, nothingExpires: true } as const;
+      record(this.decide(limited(check), refutable, bounds), bounds);
     }
     for (const bounds of steps) {
       const open = properties.filter(({ name }) => !found.some((other) => other.name === name));
       if (this.isStopped || this.endsAt(found) || open.length === 0) break;
       if (failed.some((smaller) => includes(bounds, smaller))) continue;
       const result = this.decide(check, open, bounds);
-      stages.last = result;
-      if (result.properties.some(isUnfinished)) failed.push(bounds);
-      for (const text of result.assumptions ?? []) stages.assumptions.add(text);
-      for (const property of result.properties) {
-        const others = (proved.get(property.name) ?? []).filter((one) => !includes(bounds, one));
-        if (isLasting(property)) found.push(withFewerFaults(property, bounds));
-        else if (property.verdict === 'holds') proved.set(property.name, [...others, bounds]);
-      }
+      record(result, bounds);
+      if (!result.properties.some(isUnfinished)) continue;
+      failed.push(bounds);
+      stages.largest ??= result.largest;
     }
     return stages;
   }
 }
 
-const withFewerFaults = (property: CheckedProperty, foundWithin: FaultBounds): CheckedProperty => ({
-  ...property,
-  foundWithin,
-});
-
 /** Fills in what smaller bounds have shown about the properties that the result leaves open. */
-function withStages(result: CallResult, { found, proved, assumptions }: Stages): CallResult {
+function withStages(result: CallResult, stages: Stages): CallResult {
+  const { found, proved, assumptions, largest = result.largest } = stages;
   const properties = result.properties.map((property): CheckedProperty => {
     if (property.verdict !== 'unknown') return property;
     const provedWithin = proved.get(property.name) ?? [];
@@ -159,6 +160,7 @@ function withStages(result: CallResult, { found, proved, assumptions }: Stages):
     ...result,
     verdict: isViolated ? 'violated' : result.verdict,
     properties,
+    largest,
     ...(isOpen && { assumptions: [...new Set([...(result.assumptions ?? []), ...assumptions])] }),
   };
 }

@@ -126,6 +126,6 @@ export interface CallFaults {
   readonly duplication: boolean;
   /** Whether a timeout can replace the orchestrator, with the same consequences as its crash. */
   readonly failover: boolean;
-  /** Whether the timers of services and of waiting calls count as steps out of bounds. The search can then only refute. */
+  /** Whether the timers of services and of waiting calls count as steps out of bounds. */
   readonly nothingExpires?: boolean;
 }
