@@ -85,7 +85,7 @@ function labelOf({
   result,
 }: CallerStep): Required<Pick<ChartWay, 'label' | 'isError'>> {
   if (type === 'cancel') return { label: 'cancelled', isError: true };
-  const received = sequel === undefined || sequel === 'retry' ? result : sequel;
+  const received = typeof sequel === 'object' ? sequel : result;
   const output = received !== undefined && 'output' in received ? received.output : undefined;
   // Within a transaction, a database wraps its result in an ordinary response.
   const inner = Object(output);

@@ -27,10 +27,9 @@ test('a step that logs many lines leaves room for earlier steps, and colours are
     effects: lines.map((data) => ({ type: 'mark', process: 'shop', name: 'log', data }) as const),
   });
   const dump = Array.from({ length: 100 }, (_, index) => `line ${index}`);
-  expect(applicationRows([logging(['\u001b[32mearlier\u001b[39m']), logging(dump)]).slice(0, 2)).toMatchObject([
-    { sentence: 'shop logs: earlier' },
-    { sentence: 'shop logs: line 0' },
-  ]);
+  expect(
+    applicationRows([logging(['\u001b[32mearlier\u001b[39m']), logging(dump)]).slice(0, 2),
+  ).toMatchObject([{ sentence: 'shop logs: earlier' }, { sentence: 'shop logs: line 0' }]);
 });
 
 test.each([
