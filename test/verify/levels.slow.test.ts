@@ -81,7 +81,7 @@ describe('a system of compositions', () => {
     (view: View) => countOf(view, 'release') <= countOf(view, 'reserve'),
   );
   /** Too few states for the message level of two orders, and enough for their call level. */
-  const budget = { maxStates: 1000 };
+  const budget = { maxStates: 1000, stages: false };
 
   test('keeps the result of a message level that finishes', () => {
     const system = ordering([reserved], 'quote', ['a']);
@@ -94,7 +94,7 @@ describe('a system of compositions', () => {
       reserved,
       reachable('a release', (view: View) => countOf(view, 'release') > 0),
     ]);
-    expect(check(system, budget).verdict).toBe('unknown');
+    expect(check(system, { maxStates: budget.maxStates }).verdict).toBe('unknown');
     expect(verify(system, budget)).toMatchObject({
       verdict: 'holds',
       result: { calls: { isDesign: false } },
@@ -105,7 +105,7 @@ describe('a system of compositions', () => {
     const system = ordering([
       invariant('one release', (view: View) => countOf(view, 'release') < 2),
     ]);
-    expect(check(system, budget).verdict).toBe('unknown');
+    expect(check(system, { maxStates: budget.maxStates }).verdict).toBe('unknown');
     const { counterexample } = verify(system, budget).result.properties[0] ?? {};
     expect(replay(system, counterexample as RunFile).violated).toEqual(['one release']);
   });

@@ -99,7 +99,7 @@ function reachable(system: AnySystem, timeouts: number, crashes: number, subsume
 }
 
 test('generated designs reach the same views with and without subsumption', () => {
-  const count = sized(40, 6);
+  const count = sized(40, 2);
   const generated = Array.from({ length: count }, (_, seed) => generatedDesign(seed, 'competing'));
   let reduced = 0;
   for (const system of [shortcut, crashShortcut, ...generated] as AnySystem[])

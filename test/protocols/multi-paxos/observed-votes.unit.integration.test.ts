@@ -14,6 +14,7 @@ import {
 } from '../../../src/protocols/logs/multi-paxos/properties.ts';
 import { withVotes } from '../../../src/protocols/logs/multi-paxos/slots.ts';
 import { logAgreement, logValidity } from '../../../src/protocols/logs/properties.ts';
+import { sized } from '../../sizes.ts';
 
 const step = fc.record({
   /** The snapshot to continue from: usually the newest, and sometimes an older one, as the model checker does. */
@@ -70,7 +71,7 @@ test('incrementally counted votes give the same result as a full recount', () =>
           if (!holds) violationCounts[index] = (violationCounts[index] ?? 0) + 1;
       }
     }),
-    { seed: 1, numRuns: 300 },
+    { seed: 1, numRuns: sized(300, 40) },
   );
   expect(Math.min(...violationCounts), `${violationCounts}`).toBeGreaterThan(20);
 });

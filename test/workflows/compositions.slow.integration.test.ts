@@ -23,6 +23,7 @@ import {
 import { compositionFindings } from '../../src/workflows/index.ts';
 import { behaviour, behaviours, compositions } from '../patterns/composition/random.ts';
 import { simulate } from '../patterns/composition/simulated.ts';
+import { sized } from '../sizes.ts';
 
 const findingsOf = (composition: Composition) =>
   compositionFindings(composition).findings.map(
@@ -150,7 +151,7 @@ test('a run never does what the findings exclude', () => {
       const error = result !== 'none' && 'error' in result ? result.error : undefined;
       if (error === 'no-choice' || error === 'too-many-rounds') expect(has('uncaught')).toBe(true);
     }),
-    { numRuns: 25, seed: 1 },
+    { numRuns: sized(25, 5), seed: 1 },
   );
-  expect(comparedCount).toBeGreaterThan(15);
+  expect(comparedCount).toBeGreaterThan(sized(15, 3));
 });

@@ -15,6 +15,7 @@ import {
   workflow,
 } from '../../../src/designs/index.ts';
 import { run, verify } from '../../../src/index.ts';
+import { isFull } from '../../sizes.ts';
 
 const noFaults = { crashes: 0, timeouts: 0 };
 
@@ -92,7 +93,7 @@ describe('the database', () => {
     expect(verify(system).verdict).toBe(verdict);
   });
 
-  test.each<[string, (db: Database, team: number) => Steps<unknown>]>([
+  test.runIf(isFull).each<[string, (db: Database, team: number) => Steps<unknown>]>([
     ['a row', (db, team) => db.transaction((tx) => tx.update('members', {}, { team }))],
     [
       'a key',
@@ -123,29 +124,32 @@ describe('the database', () => {
     expect(verify(system, { maxStates: 5000 }).verdict).toBe('holds');
   });
 
-  test('parallel statements of a transaction run one after the other when one of them waits', () => {
-    const system = defineDesign({
-      name: 'parallel',
-      services: services(),
-      processes: ({ db }) => ({
-        holder: job(() => db.transaction((tx) => tx.selectForUpdate('members'))),
-        writer: job(() =>
-          db.transaction((tx) =>
-            all([1, 10].map((increment) => tx.update('members', {}, { team: { increment } }))),
+  test.runIf(isFull)(
+    'parallel statements of a transaction run one after the other when one of them waits',
+    () => {
+      const system = defineDesign({
+        name: 'parallel',
+        services: services(),
+        processes: ({ db }) => ({
+          holder: job(() => db.transaction((tx) => tx.selectForUpdate('members'))),
+          writer: job(() =>
+            db.transaction((tx) =>
+              all([1, 10].map((increment) => tx.update('members', {}, { team: { increment } }))),
+            ),
           ),
-        ),
-      }),
-      scope: noFaults,
-      properties: ({ invariant }) => [
-        invariant('each once', ({ db, writer }) =>
-          writer.status === 'completed'
-            ? db.members[0]?.team === 12 && writer.output.join() === '1,1'
-            : [1, 12].includes(db.members[0]?.team ?? 0),
-        ),
-      ],
-    });
-    expect(verify(system).verdict).toBe('holds');
-  });
+        }),
+        scope: noFaults,
+        properties: ({ invariant }) => [
+          invariant('each once', ({ db, writer }) =>
+            writer.status === 'completed'
+              ? db.members[0]?.team === 12 && writer.output.join() === '1,1'
+              : [1, 12].includes(db.members[0]?.team ?? 0),
+          ),
+        ],
+      });
+      expect(verify(system).verdict).toBe('holds');
+    },
+  );
 
   test('a resent commit does not commit the transaction of another program', () => {
     const system = defineDesign({

@@ -10,6 +10,7 @@ import { evaluate, readRules, watchRun, withExporter } from '../../src/monitorin
 import { monitoredShop } from '../../src/patterns/incidents/monitored.ts';
 import { scenarios } from '../../src/patterns/incidents/scenarios.ts';
 import { incidentSystem } from '../../src/patterns/incidents/system.ts';
+import { sized } from '../sizes.ts';
 
 const rules = readRules(
   `groups:
@@ -55,7 +56,7 @@ test('exporters that are never scraped change no other decision of a run', () =>
         expect(actual).toEqual(decisions(incidentSystem, ...input));
       },
     ),
-    { seed: 3, numRuns: 4 },
+    { seed: 3, numRuns: sized(4, 1) },
   );
 });
 

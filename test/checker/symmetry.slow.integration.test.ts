@@ -33,6 +33,7 @@ import {
 } from '../../src/index.ts';
 import { tcommit } from '../../src/protocols/calibration/index.ts';
 import { abstractTwoPhaseCommit, twoPhaseCommit } from '../../src/protocols/index.ts';
+import { sized } from '../sizes.ts';
 import {
   greetings,
   type Input,
@@ -78,7 +79,7 @@ describe('a canonical form', () => {
         // Each stored row is already canonical, and is a member of its orbit.
         for (const [version] of versions) expect(canonical.of(version as Int32Array)).toEqual(row);
       }),
-      { seed: 1, numRuns: 500 },
+      { seed: 1, numRuns: sized(500, 80) },
     );
   });
 

@@ -18,6 +18,7 @@ import { check, defineSystem, run } from '../../src/index.ts';
 import { mark } from '../../src/model/machine/effects.ts';
 import { createStepper } from '../../src/model/machine/local-step.ts';
 import { defineProcess } from '../../src/model/machine/process.ts';
+import { sized } from '../sizes.ts';
 
 interface Context {
   readonly log: string;
@@ -177,9 +178,9 @@ test('marks, their times and the final state match those of an XState actor', ()
       expect(runInSimulator(machine)).toEqual(reference);
       if (reference.marks.length > 6) busyRuns++;
     }),
-    { seed: 3, numRuns: 150 },
+    { seed: 3, numRuns: sized(150, 30) },
   );
-  expect(busyRuns).toBeGreaterThan(50);
+  expect(busyRuns).toBeGreaterThan(sized(50, 10));
 });
 
 test("the checker's executions include what an XState actor does", () => {
@@ -190,6 +191,6 @@ test("the checker's executions include what an XState actor does", () => {
       const { verdict } = check(systemOf(machine, log), { scope: { crashes: 0 }, maxStates: 5000 });
       expect(verdict).toBe('violated');
     }),
-    { seed: 4, numRuns: 60 },
+    { seed: 4, numRuns: sized(60, 15) },
   );
 });

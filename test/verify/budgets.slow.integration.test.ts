@@ -4,6 +4,7 @@ import { createMachine, emit } from 'xstate';
 import { checkSummary } from '../../src/cli/output/check-summary.ts';
 import { defineDesign, job, service } from '../../src/designs/index.ts';
 import { defineProcess, defineSystem, integer, send, variant, verify } from '../../src/index.ts';
+import { isFull } from '../sizes.ts';
 import { cases } from './systems.ts';
 
 /** A batch of one takes many more states than the default, and loses the last item. */
@@ -45,7 +46,7 @@ const burst = defineSystem({
   ],
 });
 
-const sized = variant(upload, 'sizes', {
+const twoSizes = variant(upload, 'sizes', {
   configurations: (given) => [
     { ...given, batchSize: 12 },
     { ...given, batchSize: 1 },
@@ -55,12 +56,12 @@ const sized = variant(upload, 'sizes', {
 describe.each([
   ['with its smallest value', upload, {}],
   ['with more copies of a message', burst, {}],
-  ['in a configuration that is only probed', sized, { parameters: { unused: 1 } }],
+  ['in a configuration that is only probed', twoSizes, { parameters: { unused: 1 } }],
 ] as const)('a system that is violated only %s', (_, declared, options) => {
   const system = { ...declared, parameters: { ...declared.parameters, unused: 0 } };
 
   test('never holds with any state budget', () => {
-    const verdicts = [1, 2, 3, 4, 6, 10, 1e8].map(
+    const verdicts = (isFull ? [1, 2, 3, 4, 6, 10, 1e8] : [4, 1e8]).map(
       (maxStates) => verify(system, { ...options, maxStates }).verdict,
     );
     expect(verdicts).not.toContain('holds');
