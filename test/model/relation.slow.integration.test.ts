@@ -104,7 +104,7 @@ describe('the transition relation and the list of enabled decisions', () => {
         { seed: 31, numRuns: sized(15, 4) },
       );
       expect(applied).toBeGreaterThan(sized(500, 120));
-      expect(rejections).toBeGreaterThan(500);
+      expect(rejections).toBeGreaterThan(sized(500, 120));
     });
 });
 
