@@ -7,6 +7,7 @@ import { initialState } from '../../model/relation/relation.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { CallModel } from '../../patterns/calls/model.ts';
 import { Unsupported } from '../../patterns/calls/policies.ts';
+import { replacementOf } from '../../patterns/calls/routes.ts';
 import {
   applicable,
   asksForMessages,
@@ -20,7 +21,7 @@ import {
   withoutCallLevel,
 } from '../../patterns/calls/setup.ts';
 import { Coverage } from '../coverage/coverage.ts';
-import type { Design } from '../design.ts';
+import type { Design, Parts } from '../design.ts';
 import { type DesignOrigin, recoverDesign } from '../origin.ts';
 import { crossChecked } from './cross-check.ts';
 import { designModel } from './design-model.ts';
@@ -84,6 +85,11 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
     throw new Unsupported(
       `"${restricted.name}" selects decisions of the message level with its option without`,
     );
+  const possible = properties.find(({ kind }) => kind === 'alwaysPossible');
+  if (possible !== undefined && hasFreeChoices(design.build(parameters)))
+    throw new Unsupported(
+      `"${possible.name}" depends on what a failover or a cached fallback really does`,
+    );
   const request = { model, faults, options, config, copies: copiesOf(system, options) };
   const decided = withStuckCalls(request, decideWithRisingBounds(request, properties));
   const assumption = hasWorkflows ? orchestratorAssumption : callAssumption;
@@ -105,6 +111,12 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
     ? withMoreTimeouts(request, properties, tested)
     : tested;
 }
+
+/** The call level lets these policies choose freely, which can make a goal seem possible that is not. */
+const hasFreeChoices = ({ stacks }: Parts): boolean =>
+  Object.values(stacks)
+    .flatMap(({ policies }) => policies)
+    .some((policy) => policy.kind === 'failover' || replacementOf(policy)?.kind === 'cached');
 
 function timeoutsOf(value: unknown): number | undefined {
   const timeouts = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;

@@ -45,7 +45,7 @@ export type Continuation = (
   | { readonly route: Route; readonly layer: number }
   | { readonly isDropped: true }
   | { readonly result: Result }
-) & { readonly isApproximate?: boolean };
+) & { readonly isApproximate?: boolean; readonly isCachedForGood?: boolean };
 
 const limiterErrors: Readonly<Record<string, readonly [full: string, waited: string]>> = {
   bulkhead: ['bulkhead-full', 'bulkhead-waited'],
@@ -164,8 +164,14 @@ const onFailure: Readonly<Record<string, FailureRule>> = {
         return [reply(value.value)];
       case 'computed':
         return [reply(byOption(() => value.of(failureAt(attempt, layer, error))))];
-      case 'cached':
-        return [...above(), ...approximate(cacheAt(attempt, layer)?.all.map(reply) ?? [])];
+      case 'cached': {
+        const cached = cacheAt(attempt, layer)?.all ?? [];
+        const isCachedForGood = value.maxAge === null;
+        return [
+          ...above(),
+          ...approximate(cached.map((one) => ({ ...reply(one), isCachedForGood }))),
+        ];
+      }
       case 'service':
         return [{ route: routeWith(attempt.route, layer, error), layer }];
     }

@@ -64,10 +64,13 @@ function confirm(
   const { witness: path, others = [], livelocks: _, ...verdict } = found;
   if (path === undefined) return verdict;
   const witness = withoutIdling(path);
-  const exact = witness.path.some(isApproximate)
-    ? exactWitness(check, searched, verdict.name)
-    : undefined;
-  const shown = exact ?? replayed(check, verdict.name, witness);
+  // A cycle may be fair only through an idle step with a cached response, which the replay would not test.
+  const mayNeedCache = !isSafety(verdict.kind) && (check.model.cachedResponses?.() ?? 0) > 0;
+  const exact =
+    mayNeedCache || witness.path.some(isApproximate)
+      ? exactWitness(check, searched, verdict.name)
+      : undefined;
+  const shown = exact ?? (mayNeedCache ? undefined : replayed(check, verdict.name, witness));
   if (shown === undefined)
     return {
       ...verdict,

@@ -1,6 +1,15 @@
 /** Failovers, hedges and fallbacks at the call level: each counterexample here has been replayed with messages. */
 import { expect, test } from 'vitest';
-import { defineDesign, job, service, withPolicies, workflow } from '../../../src/designs/index.ts';
+import { checkCalls } from '../../../src/designs/calls/index.ts';
+import {
+  defineDesign,
+  job,
+  reject,
+  service,
+  withPolicies,
+  worker,
+  workflow,
+} from '../../../src/designs/index.ts';
 import type { Steps } from '../../../src/designs/steps.ts';
 import { constant, run, verify } from '../../../src/index.ts';
 import { failover, fallback, hedge, timeout } from '../../../src/patterns/index.ts';
@@ -90,6 +99,49 @@ test('a cached fallback returns an old response, and no other', () => {
     verify(quotes(cached, (quote) => allowed.includes(quote))).result;
   expect(verdictOf([2])).toMatchObject({ verdict: 'violated', calls: { isDesign: true } });
   expect(verdictOf([1, 2])).toMatchObject({ verdict: 'holds', calls: { isDesign: true } });
+});
+
+test('a cached response that never expires can hide a failure forever', () => {
+  const prices = service({
+    state: { isDown: false, isReported: false },
+    operations: {
+      quote(state) {
+        if (state.isDown) reject('down');
+        state.isDown = true;
+        return 1;
+      },
+      report(state) {
+        state.isReported = true;
+      },
+    },
+  });
+  const outcomeWith = (maxAge: ReturnType<typeof constant> | null, isAboutPossible = false) => {
+    const design = defineDesign({
+      name: 'monitor',
+      services: { prices },
+      processes({ prices }) {
+        const quote = withPolicies(prices.quote, [fallback({ value: { kind: 'cached', maxAge } })]);
+        const monitor = worker(function* () {
+          try {
+            yield* quote();
+          } catch (error) {
+            if (String(error).includes('down')) yield* prices.report();
+          }
+        });
+        return { monitor };
+      },
+      properties: ({ eventually, alwaysPossible }) => [
+        isAboutPossible
+          ? alwaysPossible('reported', ({ prices }) => prices.isReported)
+          : eventually('reported', ({ prices }) => prices.isReported),
+      ],
+      scope: { timeouts: 0, crashes: 0 },
+    });
+    return checkCalls(design, {});
+  };
+  expect(outcomeWith(constant(500))).toMatchObject({ result: { verdict: 'holds' } });
+  expect(outcomeWith(null)).toMatchObject({ result: { properties: [{ reason: 'not replayed' }] } });
+  expect(outcomeWith(null, true)).toEqual({ whyNot: expect.stringContaining('cached fallback') });
 });
 
 test('a computed fallback gets the failure', () => {

@@ -29,6 +29,7 @@ export class Explorer {
   readonly #moves = new Map<string, Moves>();
   #groups: Groups | undefined;
   #trialsDone = 0;
+  #cachedResponses = 0;
 
   /** As in the explicit search, the default bound on timeouts can grow with the calls that are seen. */
   explore({ model, faults: given }: CallSearch, isExact: boolean, poll: Poll): Reachable {
@@ -62,6 +63,10 @@ export class Explorer {
   }
 
   #movesFor(model: CallModel, faults: CallFaults, isExact: boolean): Moves {
+    // The steps of a cached fallback are valid only until its cache grows; see caches.ts.
+    const cachedResponses = model.cachedResponses?.() ?? 0;
+    if (cachedResponses !== this.#cachedResponses) this.forget();
+    this.#cachedResponses = cachedResponses;
     // The rules of a caller depend on which kinds of faults there are, but not on their finite numbers.
     const key = [faults.crashes > 0, faults.duplication, faults.failover, isExact].join();
     const moves =
