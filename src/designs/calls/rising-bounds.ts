@@ -26,7 +26,15 @@ export function decideWithRisingBounds(check: CallCheck, properties: Properties)
   const searches = new Searches(check);
   const small = limited(check);
   const first = searches.decide(small, properties);
-  if (!first.properties.some(isUnfinished) || searches.endsAt(first.properties)) return first;
+  if (searches.endsAt(first.properties)) return first;
+  if (!first.properties.some(isUnfinished)) {
+    // A counterexample that does not replay has ended the search. One that does may lie beyond the small budget.
+    const mayFindMore = !first.complete && check.options.maxStates > small.options.maxStates;
+    const isSpurious = first.properties.some(({ reason }) => reason === 'not replayed');
+    return mayFindMore && isSpurious && !searches.isStopped
+      ? searches.decide(check, properties)
+      : first;
+  }
   // The default bound on timeouts can still grow, but never shrinks.
   const full = { timeouts: first.timeouts, crashes: check.faults.crashes };
   const stages = searches.climb(check, properties, boundsBelow(full));
@@ -130,7 +138,8 @@ class Searches {
     const refutable = properties.filter(({ kind }) => isLasting({ kind, verdict: 'violated' }));
     if (!this.isStopped && refutable.length > 0) {
       const bounds = { ...noFault, nothingExpires: true } as const;
-      record(this.decide(limited(check), refutable, bounds), bounds);
+      // The search counts the expiries that it leaves out as steps beyond a constraint.
+      record({ ...this.decide(limited(check), refutable, bounds), outside: 0, bounds: [] }, bounds);
     }
     for (const bounds of steps) {
       const open = properties.filter(({ name }) => !found.some((other) => other.name === name));

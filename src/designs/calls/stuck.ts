@@ -38,9 +38,13 @@ export function withStuckCalls(given: CallCheck, result: CallResult): CallResult
   const check = { ...given, model: ofOutcomes, faults: { ...faults, timeouts: result.timeouts } };
   const { system } = config.instance;
   if (!result.complete) return withWaiting(system, result, violatedWithFewFaults(check, [ends])[0]);
-  const { properties, assumptions = [] } = decideWithRisingBounds(check, [ends]);
+  const { properties, complete, assumptions = [] } = decideWithRisingBounds(check, [ends]);
+  const [found] = properties;
+  // The result is complete, but a lasso from a search that is not need not be the shortest.
+  const foundWithin = { timeouts: result.timeouts, crashes: faults.crashes };
+  const isPartial = !complete && found?.verdict === 'violated';
   return {
-    ...withWaiting(system, result, properties[0]),
+    ...withWaiting(system, result, found && isPartial ? { foundWithin, ...found } : found),
     fairness: fairnessDescription,
     assumptions: [...new Set([...(result.assumptions ?? []), ...assumptions])],
   };

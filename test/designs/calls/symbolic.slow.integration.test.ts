@@ -1,8 +1,17 @@
 /** What a user gets for a design that is too large to store state by state. */
 import { expect, test } from 'vitest';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
-import { block, defineDesign, service, workflow } from '../../../src/designs/index.ts';
+import {
+  block,
+  defineDesign,
+  reject,
+  service,
+  withPolicies,
+  workflow,
+} from '../../../src/designs/index.ts';
 import type { AnySystem, CheckOptions, CheckResult } from '../../../src/index.ts';
+import { circuitBreaker, fallback } from '../../../src/patterns/index.ts';
+import type { Policy } from '../../../src/patterns/resilience/policy.ts';
 import { isFull } from '../../sizes.ts';
 
 type Flaw = 'none' | 'invariant' | 'operation throws' | 'predicate throws' | 'waits' | 'endless';
@@ -108,3 +117,65 @@ test.runIf(isFull)('a budget that ends during the search of sets gives unknown',
   expect(polls).toBeGreaterThan(0);
   expect(result).toMatchObject({ verdict: 'unknown', complete: false });
 });
+
+/** Two claims, through a policy, for one prize that is there only after six executions have counted three times each. */
+function prize(
+  policy: Policy,
+  isAllowed: (claims: readonly string[], isTaken: boolean) => boolean,
+): AnySystem {
+  const desk = service({
+    state: { n: 0, isTaken: false },
+    operations: {
+      count: (state) => void state.n++,
+      claim(state) {
+        if (state.n < 18 || state.isTaken) reject('no prize');
+        state.isTaken = true;
+        return 'prize';
+      },
+    },
+    idempotent: true,
+  });
+  return defineDesign({
+    name: 'prize',
+    services: { desk },
+    processes({ desk }) {
+      const claim = withPolicies(desk.claim, [policy]);
+      return {
+        run: workflow([...Array(6).keys()], function* () {
+          for (let counts = 0; counts < 3; counts++) yield* desk.count();
+        }),
+        claim: workflow([1, 2], () => claim()),
+      };
+    },
+    scope: { timeouts: 0, crashes: 0 },
+    properties: ({ invariant }) => [
+      invariant('allowed', ({ claim, desk }) =>
+        isAllowed(
+          claim.map((one) => (one.status === 'failed' ? one.error : one.status)),
+          desk.isTaken,
+        ),
+      ),
+    ],
+  });
+}
+
+test.runIf(isFull)('sets see a response that a cache gets only after many steps', () => {
+  const cached = fallback({ value: { kind: 'cached', maxAge: null } });
+  const system = prize(
+    cached,
+    (claims, isTaken) => !isTaken || claims.some((one) => one !== 'completed'),
+  );
+  // Both claims can get the prize. The path from the sets need not replay, since it may read the cache too early.
+  const { verdict, reason } = checked(system).properties[0] ?? {};
+  expect(['violated', 'not replayed']).toContain(reason ?? verdict);
+});
+
+test.runIf(isFull)(
+  'a short counterexample that does not replay hides no long one that does',
+  () => {
+    const system = prize(circuitBreaker(), (claims) =>
+      claims.every((one) => one !== 'breaker-open' && one !== 'completed'),
+    );
+    expect(checked(system).verdict).toBe('violated');
+  },
+);
