@@ -126,7 +126,7 @@ describe('compare', () => {
     expect(out).toMatch(/^no faults +holds +violated in 5 of 5$/m);
     expect(out).toMatch(/^the checker .*violated/m);
     const page = readFileSync(folder.file('own/index.html'), 'utf8');
-    expect(page).toContain('The shortest run that violates nobody commits');
+    expect(page).toContain('A run that violates nobody commits');
     const links = [...page.matchAll(/href="(explorer[^#"]+)#run=/g)].map(([, file]) => file);
     expect(new Set(links)).toEqual(new Set(['explorer/good.mts.html', 'explorer/broken.mts.html']));
     for (const file of links) expect(existsSync(folder.file(`own/${file}`))).toBe(true);

@@ -35,7 +35,7 @@ export function counterexampleText(
   const isPartial = isSampled || result.saturated === true || property.foundWithin !== undefined;
   const isShortest = result.order === 'breadth-first' && !isPartial && property.symbolic !== true;
   const title =
-    isShortest && (result.complete || isSafety(kind))
+    isShortest && ((result.complete && result.symbolic !== true) || isSafety(kind))
       ? 'Shortest counterexample'
       : 'Counterexample';
   if (explained !== undefined)

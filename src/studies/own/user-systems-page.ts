@@ -115,7 +115,7 @@ function checkBlocks(
     ...(counterexample === undefined
       ? []
       : diagram(counterexample.replayed, [
-          `The shortest run that violates ${counterexample.of}. Made by `,
+          `A run that violates ${counterexample.of}. Made by `,
           commandLine(shellCommand(['check', system])),
           '.',
           openInExplorer(withSystemName(counterexample.file, system), explored),
