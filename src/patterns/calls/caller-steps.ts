@@ -119,8 +119,8 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
     const others = state.open.filter((one) => one.call.key !== call.key);
     return passUp(open, layer, step.result).flatMap((continuation): readonly CallerStep[] => {
       const isApproximate = step.isApproximate === true || continuation.isApproximate === true;
-      const isCachedForGood = continuation.isCachedForGood === true;
-      const common = { ...step, call, key: call.key, isApproximate, isCachedForGood };
+      const isCached = continuation.isCached === true;
+      const common = { ...step, call, key: call.key, isApproximate, isCached };
       if ('isDropped' in continuation) {
         const [first, ...siblings] = open.siblings;
         const next = withOpen(state, withAttempt({ ...open, siblings }, first as Sibling));

@@ -171,8 +171,7 @@ function actionOf(step: CallerStep, hasEffect: boolean): string | undefined {
   if (isFailure === true || type === 'reject') return 'failure';
   // A failover may make the same choice every time, so its choices share a class.
   if (type === 'route') return type;
-  if (isStale === true || (isApproximate === true && step.isCachedForGood !== true))
-    return undefined;
+  if (isStale === true || (isApproximate === true && step.isCached !== true)) return undefined;
   if (type === 'wake' || whileBlocked === true) return 'expiry';
   if (type === 'respond' || type === 'end') return type;
   if (result === undefined || (type !== 'call' && type !== 'execute')) return undefined;

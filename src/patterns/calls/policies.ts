@@ -45,7 +45,7 @@ export type Continuation = (
   | { readonly route: Route; readonly layer: number }
   | { readonly isDropped: true }
   | { readonly result: Result }
-) & { readonly isApproximate?: boolean; readonly isCachedForGood?: boolean };
+) & { readonly isApproximate?: boolean; readonly isCached?: boolean };
 
 const limiterErrors: Readonly<Record<string, readonly [full: string, waited: string]>> = {
   bulkhead: ['bulkhead-full', 'bulkhead-waited'],
@@ -166,10 +166,9 @@ const onFailure: Readonly<Record<string, FailureRule>> = {
         return [reply(byOption(() => value.of(failureAt(attempt, layer, error))))];
       case 'cached': {
         const cached = cacheAt(attempt, layer)?.all ?? [];
-        const isCachedForGood = value.maxAge === null;
         return [
           ...above(),
-          ...approximate(cached.map((one) => ({ ...reply(one), isCachedForGood }))),
+          ...approximate(cached.map((one) => ({ ...reply(one), isCached: true }))),
         ];
       }
       case 'service':

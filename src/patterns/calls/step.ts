@@ -44,8 +44,8 @@ export interface CallerStep {
   readonly whileBlocked?: boolean;
   /** Whether the real system may be unable to take the step. */
   readonly isApproximate?: boolean;
-  /** Whether a cached response without a maximum age replaces the failure. It can do so every time. */
-  readonly isCachedForGood?: boolean;
+  /** Whether a cached response replaces the failure. It can do so every time. */
+  readonly isCached?: boolean;
 }
 
 /** The result as the client of a component passes it on. */

@@ -101,7 +101,7 @@ test('a cached fallback returns an old response, and no other', () => {
   expect(verdictOf([1, 2])).toMatchObject({ verdict: 'holds', calls: { isDesign: true } });
 });
 
-test('a cached response that never expires can hide a failure forever', () => {
+test('a cached response can hide a failure forever', () => {
   const prices = service({
     state: { isDown: false, isReported: false },
     operations: {
@@ -139,8 +139,10 @@ test('a cached response that never expires can hide a failure forever', () => {
     });
     return checkCalls(design, {});
   };
-  expect(outcomeWith(constant(500))).toMatchObject({ result: { verdict: 'holds' } });
-  expect(outcomeWith(null)).toMatchObject({ result: { properties: [{ reason: 'not replayed' }] } });
+  for (const maxAge of [constant(500), null])
+    expect(outcomeWith(maxAge)).toMatchObject({
+      result: { properties: [{ reason: 'not replayed' }] },
+    });
   expect(outcomeWith(null, true)).toEqual({ whyNot: expect.stringContaining('cached fallback') });
 });
 
