@@ -94,8 +94,8 @@ async function runCheck({ id }: Trial): Promise<Outcome> {
   const cwd = mkdtempSync(join(tmpdir(), 'mutant-'));
   try {
     const module = `import { systemOf } from ${JSON.stringify(import.meta.url)};\nexport const system = systemOf(${JSON.stringify(id)});\n`;
-    writeFileSync(join(cwd, 'mutant.mjs'), module);
-    const { code, err } = await counterpoint(['check', 'mutant.mjs'], { cwd });
+    writeFileSync(join(cwd, 'mutant.mts'), module);
+    const { code, err } = await counterpoint(['check', 'mutant.mts'], { cwd });
     const hasThrown = code === 2 && err.includes('could not handle');
     const detail = `exit ${code} ${err.slice(0, 100)}`.trim();
     if (code === 1 || hasThrown) return { result: 'killed', detail };
