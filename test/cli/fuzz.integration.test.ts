@@ -164,8 +164,10 @@ describe('fuzz', () => {
     });
     expect(code).toBe(1);
     const written = readFileSync(folder.file(/vitest run (.*)/.exec(out)?.[1] ?? ''), 'utf8');
-    expect(written).toContain("import { runWalk } from 'counterpoint/fuzzing';");
-    expect(written).toMatch(/runWalk\(system, \{\n +parameters: .*decisions: \[/s);
+    expect(written).toContain("runWalk } from 'counterpoint/fuzzing';");
+    expect(written).toMatch(
+      /stored: GeneratedWalk = \{\n +parameters: .*decisions: \[.*runWalk\(system, stored\)/s,
+    );
   });
 
   test('Ctrl-C prints the results so far', async () => {

@@ -2,7 +2,7 @@
  * An unsupported machine is rejected with a message that names the machine, the state and the fix: when the system is
  * instantiated, or in the first step that shows the problem.
  */
-import { randomUUID } from 'node:crypto';
+import nodeCrypto from 'node:crypto';
 import { expect, test } from 'vitest';
 import {
   type AnyStateMachine,
@@ -32,6 +32,8 @@ import {
   send,
   write,
 } from '../../src/model/index.ts';
+
+const { randomUUID } = nodeCrypto;
 
 /** Instantiates a system of this one process, starts it, and sends it GO. */
 function startAndSend(process: Process): void {
@@ -308,7 +310,7 @@ const stepErrors: Readonly<Record<string, readonly [Process, RegExp]>> = {
     defineProcess({ machine: withAssigned(() => setInterval(() => {}, 1)) }),
     /setInterval\(\); use a delayed transition/,
   ],
-  'randomUUID imported from node:crypto': [
+  'a reference to randomUUID that was taken before the step': [
     defineProcess({ machine: withAssigned(() => randomUUID()) }),
     /the same step gives two results \(context\.n is .*, then .*outside the machine/,
   ],

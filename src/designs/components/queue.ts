@@ -30,19 +30,19 @@ interface Message<M> {
   receiver?: string;
 }
 
-interface QueueState<M> {
+type QueueState<M> = {
   sent: number;
   messages: Message<M>[];
   deadLetters: M[];
   /** In a FIFO queue: the receipts that have expired, sorted. */
   expiredReceipts?: string[];
-}
+};
 
-interface QueueClient<M> {
+type QueueClient<M> = {
   readonly send: (body: M) => Steps;
   readonly receive: () => Steps<{ id: number; body: M }>;
   readonly ack: (id: number) => Steps;
-}
+};
 
 /** A program uses the receipt of its latest delivery of a message, so a receipt needs no number of its own. */
 const receiptOf = (id: number, receiver: string): string => `${id} to ${receiver}`;

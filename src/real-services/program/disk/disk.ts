@@ -7,7 +7,7 @@ import { getSystemErrorMap } from 'node:util';
 import { current, type Incarnation, unsupported } from '../incarnation.ts';
 
 /** The functions of `fs` before they are replaced. */
-export const real = { ...fs };
+export const real: typeof fs = { ...fs };
 
 export class Entry {
   /** Longer than the file, so that appending takes constant time. */
