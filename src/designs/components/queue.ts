@@ -21,14 +21,15 @@ export interface QueueOptions<M> extends Capacity {
   readonly messages?: readonly M[];
 }
 
-interface Message<M> {
+// These are aliases, because the declaration of a module that exports a queue cannot inline an interface.
+type Message<M> = {
   id: number;
   body: M;
   failures: number;
   isHidden: boolean;
   /** In a FIFO queue: the program that has received the hidden message. */
   receiver?: string;
-}
+};
 
 type QueueState<M> = {
   sent: number;
