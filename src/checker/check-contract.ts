@@ -179,7 +179,7 @@ export interface CheckedProperty extends PropertyVerdict {
   };
   /** For a design whose search did not finish: the largest bounds within which the property holds. */
   readonly provedWithin?: readonly FaultBounds[];
-  /** Present if smaller bounds gave the counterexample, so that a shorter one with more faults may exist. */
+  /** Present if the counterexample comes from a part of the executions, so that a shorter one may exist: their bounds. */
   readonly foundWithin?: FaultBounds;
   /** Present if a search of sets gave the counterexample, so that a shorter one may exist. */
   readonly symbolic?: true;
@@ -260,6 +260,8 @@ export interface CheckResult {
   readonly notAsked: readonly string[];
   /** If the search did not finish: a value that may grow without bound. */
   readonly growth?: Growth;
+  /** Present if such a value has ended the search before its budget did; see {@link CheckOptions.stopAtGrowth}. */
+  readonly stoppedAtGrowth?: true;
   /** Invariants that read a context which a crash erases, and so miss what happened before the crash. */
   readonly lostContexts?: readonly LostContext[];
   /** Messages that no state of their receiver handles. */
@@ -334,7 +336,12 @@ export function summarizeSearch<L>(result: SearchResult<L>) {
   for (const property of result.verdicts) verdict = worseVerdict(verdict, property.verdict);
   if (!result.complete) verdict = worseVerdict(verdict, 'unknown');
   const { complete, distinct, generated, depth, levels, outside, bounds, keyOrder } = result;
-  const counts = { verdict, complete, distinct, generated, depth, levels, outside, bounds };
+  const end = {
+    verdict,
+    complete,
+    ...(!complete && result.stoppedAtGrowth && { stoppedAtGrowth: true as const }),
+  };
+  const counts = { ...end, distinct, generated, depth, levels, outside, bounds };
   if (keyOrder === 'exact') return { ...counts, keyOrder };
   // An unfinished search makes no assumption about key order, because it reports only counterexamples, and those are
   // verified by replay.

@@ -155,7 +155,10 @@ export function withSampling(
   milestones: Stage['reaches'] = {},
 ): Evidence {
   if (staged.result.verdict === 'violated' || searcher.stop !== undefined) return staged;
-  const options = { ...searcher.options, onProgress: searcher.mayContinue };
+  // Sampling stores no states, so its progress has the counts of the search before it.
+  const { distinct, generated, depth } = staged.result;
+  const progress = { distinct, generated, depth, queued: 0, phase: 'random walks' } as const;
+  const options = { ...searcher.options, onProgress: () => searcher.mayContinue(progress) };
   const sampled = sampleExecutions(system, options, milestones);
   if (sampled === undefined) return staged;
   const { sampling, violation } = sampled;

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assign, createMachine, emit } from 'xstate';
+import { describeUnknown } from '../../src/cli/output/formatting.ts';
 import {
   check,
   defineProcess,
@@ -69,8 +70,12 @@ test.each([200, undefined])(
 );
 
 test('without the crash the search stops at the growing log, and names it', () => {
-  const { verdict, growth } = check(dualWrite, { scope: { crashes: 0 }, stopAtGrowth: true });
+  const result = check(dualWrite, { scope: { crashes: 0 }, stopAtGrowth: true });
+  const { verdict, growth } = result;
   expect([verdict, growth?.value]).toEqual(['unknown', 'the length of the log of broker']);
+  expect(describeUnknown(result, undefined)).toContain('keeps growing');
+  const exhausted = check(dualWrite, { scope: { crashes: 0 }, maxStates: 100 });
+  expect(describeUnknown(exhausted, undefined)).toContain('state budget');
 });
 
 test('a long but bounded counter is not reported as unbounded', () => {

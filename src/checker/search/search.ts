@@ -69,6 +69,8 @@ export interface SearchOptions<L, V> {
 
 export interface SearchResult<L> {
   readonly complete: boolean;
+  /** Present if a value that keeps growing has ended the search. */
+  readonly stoppedAtGrowth?: true;
   readonly distinct: number;
   readonly generated: number;
   /**
@@ -228,6 +230,7 @@ export function search<L, V>(
     return computeVerdicts(finishedSearch, properties, options);
   };
   let nextGrowthCheck = firstGrowthCheck;
+  let stoppedAtGrowth = false;
   /** Whether to stop because a value keeps growing: it has grown too far, or a liveness violation is already known. */
   const isUnbounded = (): boolean => {
     if (space.size < nextGrowthCheck) return false;
@@ -237,7 +240,8 @@ export function search<L, V>(
     const growth =
       mayBeViolated || mayRunAway ? options.growthAlong?.(samplePath(parents)) : undefined;
     if (growth === undefined) return false;
-    if (mayRunAway && isRunaway(growth, frontier.depth)) return true;
+    stoppedAtGrowth = mayRunAway && isRunaway(growth, frontier.depth);
+    if (stoppedAtGrowth) return true;
     return mayBeViolated && verdictsSoFar(false).some(({ verdict }) => verdict === 'violated');
   };
   const explore = (): boolean => {
@@ -299,7 +303,8 @@ export function search<L, V>(
   const counts = { distinct: space.size, generated, depth, levels, outside };
   const trail = complete ? [] : samplePath(parents);
   const keyOrdersTested = representations.testCount ?? 0;
-  return { complete, ...counts, bounds: [...bounds], trail, keyOrder, keyOrdersTested, verdicts };
+  const end = { complete, ...(stoppedAtGrowth && { stoppedAtGrowth }) };
+  return { ...end, ...counts, bounds: [...bounds], trail, keyOrder, keyOrdersTested, verdicts };
 }
 
 /**

@@ -104,14 +104,19 @@ export function describeUnknown(
 }
 
 /** Explains why a check that was not interrupted has the verdict `unknown`. */
-function describeUnknownReason({ complete, properties, bounds }: CheckResult): string {
-  if (!complete) return 'the state budget was exhausted';
+function describeUnknownReason(result: CheckResult): string {
+  const { complete, stoppedAtGrowth, properties, bounds } = result;
+  const hasReason = (wanted: string) => properties.some(({ reason }) => reason === wanted);
+  if (stoppedAtGrowth) return 'the search was stopped because a value keeps growing';
+  // A counterexample ends a search, even if it then does not replay.
+  if (!complete && (hasReason('unfinished') || !hasReason('not replayed')))
+    return 'the state budget was exhausted';
   const boundedNames = properties
     .filter(({ reason }) => reason === 'bounds')
     .map(({ name }) => name);
-  if (properties.some(({ reason }) => reason === 'not replayed'))
+  if (hasReason('not replayed'))
     return 'a counterexample at the call level could not be reproduced with messages';
-  if (properties.some(({ reason }) => reason === 'late timers'))
+  if (hasReason('late timers'))
     return 'a timer fires only when no message or choice is pending, and here one can always be pending; use --timing asynchronous or timed';
   return boundedNames.length === 0
     ? 'the budget for checking a history was exhausted'

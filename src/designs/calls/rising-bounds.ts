@@ -3,6 +3,7 @@
  * finish still proves something. Faults have no fairness, so a counterexample stays one within larger bounds.
  */
 import type { CheckedProperty, FaultBounds } from '../../checker/check-contract.ts';
+import { withBudget } from '../../checker/search/budget.ts';
 import { type Progress, withAnyPath } from '../../checker/search/search.ts';
 import type { Property } from '../../model/system/property.ts';
 import { withFullCaches } from '../../patterns/calls/caches.ts';
@@ -12,6 +13,12 @@ type Properties = readonly Property<unknown>[];
 
 /** A design that is decided within this many states is searched only once, with its full bounds. */
 const smallSearchStates = 20_000;
+
+/**
+ * A search with few faults may never end. So when it has stored this many states, and again at four times as many, the
+ * larger bounds get a turn with half as many. Sets count by the turns that they give to the explicit search.
+ */
+const statesBeforeTurn = 80_000;
 
 const noFault: FaultBounds = { timeouts: 0, crashes: 0 };
 
@@ -35,7 +42,7 @@ export function decideWithRisingBounds(check: CallCheck, properties: Properties)
   if (!isOpen && (!mayFindMore || searches.isStopped)) return first;
   // The later searches can be stopped before they get as far as the first.
   const stages = stagesAfter(first.properties.filter(isLasting), full);
-  if (isOpen) searches.climb(check, properties, boundsBelow(full), stages);
+  if (isOpen) searches.climb(check, properties, full, boundsBelow(full), stages);
   const { found, last, failed } = stages;
   if (last !== undefined && searches.endsAt(found)) {
     // These two explain why a search has not finished, which no longer matters.
@@ -56,9 +63,9 @@ export function violatedWithFewFaults(
   properties: Properties,
 ): readonly CheckedProperty[] {
   const { timeouts = 1, crashes } = check.faults;
-  const few = boundsBelow({ timeouts, crashes }).filter((one) => one.timeouts + one.crashes <= 1);
+  const few = boundsBelow({ timeouts, crashes }).filter(hasFewFaults);
   const stages = stagesAfter([], noFault);
-  new Searches(check).climb(limited(check), properties, few, stages);
+  new Searches(check).climb(limited(check), properties, { timeouts, crashes }, few, stages);
   return stages.found;
 }
 
@@ -73,6 +80,8 @@ function boundsBelow(full: FaultBounds): readonly FaultBounds[] {
       });
   return all.filter((bounds) => includes(full, bounds) && !includes(bounds, full));
 }
+
+const hasFewFaults = ({ timeouts, crashes }: FaultBounds): boolean => timeouts + crashes <= 1;
 
 const includes = (larger: FaultBounds, smaller: FaultBounds): boolean =>
   larger.timeouts >= smaller.timeouts && larger.crashes >= smaller.crashes;
@@ -117,11 +126,17 @@ class Searches {
     return this.#mayStop && properties.some(({ verdict }) => verdict === 'violated');
   }
 
-  decide(check: CallCheck, properties: Properties, bounds?: FaultBounds): CallResult {
+  /** `mayGoOn` can end this search without ending the check. */
+  decide(
+    check: CallCheck,
+    properties: Properties,
+    bounds?: FaultBounds,
+    mayGoOn?: (progress: Progress) => boolean,
+  ): CallResult {
     const { options, faults } = check;
     const onProgress = (progress: Progress): boolean => {
       this.isStopped ||= options.onProgress?.({ ...progress, ...(bounds && { bounds }) }) === false;
-      return !this.isStopped;
+      return !this.isStopped && mayGoOn?.(progress) !== false;
     };
     const bounded = {
       ...check,
@@ -133,7 +148,13 @@ class Searches {
     return bounds === undefined ? search() : withAnyPath(search);
   }
 
-  climb(check: CallCheck, properties: Properties, steps: readonly FaultBounds[], stages: Stages) {
+  climb(
+    check: CallCheck,
+    properties: Properties,
+    full: FaultBounds,
+    steps: readonly FaultBounds[],
+    stages: Stages,
+  ) {
     const { found, proved, failed } = stages;
     const undecided = () =>
       properties.filter(({ name }) => !found.some((other) => other.name === name));
@@ -156,11 +177,25 @@ class Searches {
       const bounds = { ...noFault, nothingExpires: true } as const;
       record(this.decide(limited(check), refutable, bounds), bounds);
     }
-    for (const bounds of steps) {
+    let nextTurn = statesBeforeTurn;
+    const giveTurns = (later: readonly FaultBounds[]): void => {
+      const short = limited(check, nextTurn / 2);
+      nextTurn *= 4;
+      for (const bounds of [...later.filter(hasFewFaults), full]) {
+        const open = undecided();
+        if (!this.isStopped && !this.endsAt(found) && open.length > 0)
+          record(this.decide(short, open, bounds), bounds);
+      }
+    };
+    for (const [at, bounds] of steps.entries()) {
       const open = undecided();
       if (this.isStopped || this.endsAt(found) || open.length === 0) break;
       if (failed.some((smaller) => includes(bounds, smaller))) continue;
-      const result = this.decide(check, open, bounds);
+      const result = this.decide(check, open, bounds, ({ distinct, queued }) => {
+        if (queued > 0 && distinct >= nextTurn)
+          withBudget(undefined, () => giveTurns(steps.slice(at + 1)));
+        return !this.endsAt(found);
+      });
       record(result, bounds);
       if (!result.properties.some(isUnfinished)) continue;
       failed.push(bounds);

@@ -13,7 +13,7 @@ export interface Reads {
 /** In a path, the list of an object's keys. */
 const keysField = '\0keys';
 
-/** Evaluates a predicate on a stand-in for `data`. If it throws, the reads up to then count. */
+/** Evaluates a predicate on a stand-in for `data`. If it throws, all of `data` counts as read. */
 export function readsOf<T extends object>(data: T, evaluate: (data: T) => unknown): Reads {
   const values = new Map<string, Path>();
   const missing: Path[] = [];
@@ -56,7 +56,9 @@ export function readsOf<T extends object>(data: T, evaluate: (data: T) => unknow
   try {
     evaluate(standIn(data, []) as T);
   } catch {
-    // The search has evaluated the predicate on the real data, and has reported any error.
+    // The search has evaluated the predicate on the real data, and has reported any error. So the stand-in is the
+    // cause, as in `structuredClone`.
+    return { values: [[]], missing };
   }
   return { values: [...values].flatMap(([id, path]) => (opened.has(id) ? [] : [path])), missing };
 }

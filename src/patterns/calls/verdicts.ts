@@ -82,7 +82,16 @@ function confirm(
   const isList = check.options.counterexamples > 1 && verdict.verdict === 'violated';
   const more = others.flatMap((other) => replayed(check, verdict.name, other) ?? []);
   const counterexamples = [shown, ...more].map(({ counterexample }) => counterexample);
-  return { ...verdict, ...shown, ...(isList && { counterexamples }) };
+  // A step that over-approximates can be real too, so a longer path without one is not known to be the shortest.
+  const { length, ...replay } = shown;
+  const isDetour = length > witness.path.length;
+  const foundWithin = { timeouts: searched.timeouts, crashes: check.faults.crashes };
+  return {
+    ...verdict,
+    ...replay,
+    ...(isDetour && verdict.verdict === 'violated' && { foundWithin }),
+    ...(isList && { counterexamples }),
+  };
 }
 
 /** Sets give any path, so the shortest one may replay where theirs does not. */
@@ -132,7 +141,10 @@ function replayed(check: CallCheck, name: string, witness: Witness<PathStep>) {
   const standsStill = witness.loopsFrom === witness.path.length;
   const path = { path: [replay.decisions], from: 0, ...(standsStill && { loopsFrom: 1 }) };
   const counterexample = toRunFile(instance, name, settings, path);
-  return { counterexample, ...(replay.isFaithful && { calls: callsOf(check, witness) }) };
+  // A replay that has left the path has no length in calls.
+  return replay.isFaithful
+    ? { counterexample, length: witness.path.length, calls: callsOf(check, witness) }
+    : { counterexample, length: Infinity };
 }
 
 function callsOf(

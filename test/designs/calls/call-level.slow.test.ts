@@ -1,6 +1,7 @@
 /** Each behaviour of the call level, on the smallest design that shows it. A violation here has been replayed. */
 import { describe, expect, test } from 'vitest';
 import { system as trip } from '../../../docs/examples/designs/trip.ts';
+import { describeUnknown } from '../../../src/cli/output/formatting.ts';
 import { designModel } from '../../../src/designs/calls/design-model.ts';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
 import type { Design } from '../../../src/designs/design.ts';
@@ -311,8 +312,10 @@ describe('a breaker may reject any call', () => {
   const neverFails = (_: string, status: string) => status !== 'failed';
 
   test('so a counterexample that the real breaker prevents is unknown', () => {
-    const { verdict, properties } = checked(design(guarded([]) as never, neverFails));
+    const result = checked(design(guarded([]) as never, neverFails));
+    const { verdict, properties } = result;
     expect(verdict).toBe('unknown');
+    expect(describeUnknown(result, undefined)).toContain('could not be reproduced');
     expect(properties[0]).toMatchObject({ reason: 'not replayed' });
     expect(properties[0]?.counterexample).toBeUndefined();
   });
@@ -342,6 +345,18 @@ describe('a breaker may reject any call', () => {
 
   test('but that does not hide a real counterexample', () => {
     expect(stepsOf(checked(design(guarded([limit]) as never, neverFails)))).toMatch(/times out/);
+  });
+
+  test('and one that is longer than a rejection is not taken for the shortest', () => {
+    const retried = [retry({ attempts: 3 }), limit];
+    const foundWithin = (process: (append: Append) => unknown) =>
+      checked(design(process as never, neverFails)).properties[0]?.foundWithin;
+    expect(foundWithin(guarded(retried))).toEqual({ timeouts: 3, crashes: 1 });
+    const unguarded = (append: Append) => {
+      const call = withPolicies(append, retried);
+      return workflow([0], () => call('a'));
+    };
+    expect(foundWithin(unguarded)).toBeUndefined();
   });
 });
 

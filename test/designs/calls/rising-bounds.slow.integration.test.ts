@@ -11,7 +11,13 @@ import {
   worker,
   workflow,
 } from '../../../src/designs/index.ts';
-import { type AnySystem, type CheckOptions, type CheckResult, verify } from '../../../src/index.ts';
+import {
+  type AnySystem,
+  type CheckOptions,
+  type CheckResult,
+  type Progress,
+  verify,
+} from '../../../src/index.ts';
 import { isFull, sized } from '../../sizes.ts';
 import { generatedDesign } from './generated-designs.ts';
 
@@ -121,6 +127,26 @@ test('an unfinished check states the largest bounds that hold, and the part that
   );
 });
 
+test('the sampling after an unfinished check reports the states of the search', () => {
+  let last: Progress | undefined;
+  const onProgress = (progress: Progress): boolean => {
+    last = progress;
+    return progress.phase === undefined;
+  };
+  const { result } = verify(counter(100, 100, { timeouts: 40 }), { maxStates: 300, onProgress });
+  expect(last).toMatchObject({ distinct: result.distinct, phase: 'random walks' });
+});
+
+test('a property that reads a copy of the view is exercised', () => {
+  const system = defineDesign({
+    name: 'copy',
+    services: { sum: service({ state: { n: 0 }, operations: { add: (state) => void state.n++ } }) },
+    processes: ({ sum }) => ({ adder: job(() => sum.add()) }),
+    properties: ({ invariant }) => [invariant('small', (view) => structuredClone(view).sum.n < 9)],
+  });
+  expect(checked(system, {}).properties).toMatchObject([{ verdict: 'holds', exercised: true }]);
+});
+
 test('an interrupted check keeps what it has proved', () => {
   const { result, stop } = verify(counter(1000, 1000, { timeouts: 1000 }), {
     maxStates: 2000,
@@ -210,6 +236,38 @@ test.runIf(isFull)('a stopped check has the counts of one search, and keeps what
   expect(result).toMatchObject({ verdict: 'unknown', distinct, generated, depth });
   expect(result.properties[0]).toMatchObject({ verdict: 'holds' });
 });
+
+test.runIf(isFull)(
+  'a search with few faults that takes too long gives the larger bounds a turn',
+  () => {
+    const system = defineDesign({
+      name: 'crowded',
+      services: {
+        sum: service({ state: { n: 0 }, operations: { add: (state) => void state.n++ } }),
+        clock: service({
+          state: {},
+          operations: { read: () => 0 },
+          readOnly: ['read'],
+          idempotent: true,
+        }),
+      },
+      processes: ({ sum, clock }) => ({
+        crowd: workflow([...Array(7).keys()], function* () {
+          for (let reads = 0; reads < 3; reads++) yield* clock.read();
+        }),
+        adder: job(function* () {
+          yield* clock.read();
+          yield* sum.add();
+        }),
+      }),
+      scope: { timeouts: 0, crashes: 1 },
+      // Only a crash repeats the addition. A transition property rules out sets.
+      properties: ({ transition }) => [transition('once', (_, { sum }) => sum.n <= 1)],
+    });
+    const { properties } = checked(system, { onProgress: ({ distinct }) => distinct < 100_000 });
+    expect(properties[0]).toMatchObject({ verdict: 'violated', foundWithin: { crashes: 1 } });
+  },
+);
 
 test('a proved bound names the constraint that has cut it', () => {
   const assumptionsWith = (most: number) =>

@@ -108,6 +108,30 @@ test.runIf(isFull)('a constraint on two services is left to the explicit search'
   expect(checked(counters(7, 'none', true))).toMatchObject({ verdict: 'unknown', complete: false });
 });
 
+/** Eleven executions that count once. The property and the constraint read copies, which no proxy can give. */
+const copying = (copy: <V extends { tally: object }>(view: V) => V['tally'], limit: number) =>
+  defineDesign({
+    name: 'copying',
+    services: {
+      tally: service({
+        state: { n: 0 },
+        operations: { count: (state) => void state.n++ },
+        idempotent: true,
+      }),
+    },
+    processes: ({ tally }) => ({ run: workflow([...Array(11).keys()], () => tally.count()) }),
+    scope: { timeouts: 0, crashes: 0 },
+    constraint: ({ tally }) => structuredClone(tally).n < 100,
+    properties: ({ invariant }) => [invariant('small', (view) => copy(view).n <= limit)],
+  });
+
+test.runIf(isFull)('predicates can copy a service or the whole view', () => {
+  const proved = checked(copying(({ tally }) => structuredClone(tally), 11));
+  expect(proved).toMatchObject({ verdict: 'holds', symbolic: true, distinct: 3 ** 11 });
+  const refuted = checked(copying((view) => structuredClone(view).tally, 10));
+  expect(refuted.properties[0]).toMatchObject({ verdict: 'violated', symbolic: true });
+});
+
 test.runIf(isFull)('a budget that ends during the search of sets gives unknown', () => {
   let polls = 0;
   const system = counters(12);

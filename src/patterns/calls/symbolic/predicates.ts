@@ -34,16 +34,49 @@ export function visibleOf(moves: Moves, values: readonly number[]): Visible {
   return { states: parts.slice(0, moves.serviceCount), outcomes: parts.slice(moves.serviceCount) };
 }
 
-/** The view of a state, which reports the columns and their fields that are read. */
-export function watchedView(
+type Note = (column: number, field: Field) => void;
+
+/**
+ * Evaluates a predicate in a state, and reports the columns and their fields that it reads. A proxy can fail where the data
+ * does not, as in `structuredClone`. So after an error only whole columns are watched, and then none.
+ */
+export function evaluateWatched(
+  predicate: Predicate,
   model: CallModel,
   moves: Moves,
   values: readonly number[],
-  note: (column: number, field: Field) => void,
+  note: Note,
+): boolean {
+  const view = model.view(visibleOf(moves, values));
+  for (const watchesFields of [true, false]) {
+    // The message of an error describes the whole state, so the reads count only without one.
+    const reads: Parameters<Note>[] = [];
+    const keep: Note = (...read) => void reads.push(read);
+    try {
+      const holds = predicate(watchedView(view, model, moves, values, keep, watchesFields));
+      for (const read of reads) note(...read);
+      return holds;
+    } catch (error) {
+      if (!isUserError(error)) throw error;
+    }
+  }
+  for (const column of values.keys()) note(column, whole);
+  return predicate(view);
+}
+
+function watchedView(
+  original: unknown,
+  model: CallModel,
+  moves: Moves,
+  values: readonly number[],
+  note: Note,
+  watchesFields: boolean,
 ): unknown {
-  const view = { ...(model.view(visibleOf(moves, values)) as Record<string, unknown>) };
+  const view = { ...(original as Record<string, unknown>) };
   const isWatched = (column: number) =>
-    column < moves.serviceCount && isObject(moves.visible(column, values[column] as number));
+    watchesFields &&
+    column < moves.serviceCount &&
+    isObject(moves.visible(column, values[column] as number));
   for (const [column, { id }] of model.services.entries())
     if (isWatched(column)) view[id] = watched(view[id] as object, (field) => note(column, field));
   const { sources } = model;
@@ -119,7 +152,7 @@ export function select(
     // The user's code costs far more than an operation on nodes.
     for (let work = 0; work < 16; work++) sets.tick();
     try {
-      return predicate(watchedView(model, moves, layout.columnsOf(row), note));
+      return evaluateWatched(predicate, model, moves, layout.columnsOf(row), note);
     } catch (error) {
       throw isUserError(error) ? new PredicateFailed(row) : error;
     }

@@ -4,7 +4,7 @@ import { isUserError } from '../../../model/data/errors.ts';
 import type { CallModel } from '../model.ts';
 import type { Layout } from './layout.ts';
 import { dense, type Failure, type Moves } from './moves.ts';
-import { visibleOf, watchedView } from './predicates.ts';
+import { evaluateWatched, visibleOf } from './predicates.ts';
 import { Relation, type Selection } from './relation.ts';
 import { anywhere, Saturation } from './saturation.ts';
 
@@ -92,7 +92,7 @@ function constraintOf(
     );
     let isWithin = false;
     try {
-      isWithin = constraint(watchedView(model, moves, values, note));
+      isWithin = evaluateWatched(constraint, model, moves, values, note);
     } catch (error) {
       if (!isUserError(error)) throw error;
       if (isLocal) moves.failure ??= { column: service ?? 0, from, error };
