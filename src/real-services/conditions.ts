@@ -3,6 +3,7 @@ import { suggestion, UserError } from '../model/data/errors.ts';
 import { formatValue, validateOptions } from '../model/data/fields.ts';
 import { markReadOnly, toBoolean, validateSynchronous } from '../model/data/user-functions.ts';
 import type { Observer } from '../model/system/system.ts';
+import { addDisturbances, type Disturbances } from './node/disturbances.ts';
 import type { ConditionQuery } from './postgres/queries.ts';
 import { splitStatements } from './postgres/sql-text.ts';
 import type { KeyQuery } from './redis/queries.ts';
@@ -50,6 +51,8 @@ export interface Observed {
   readonly unsupported?: string;
   /** The first unexpected exit. */
   readonly exit?: string;
+  /** Counted only for conformance with a design. */
+  readonly disturbances?: Disturbances;
 }
 
 /** Without `keepsResults`, the state does not grow with the workload. */
@@ -92,6 +95,10 @@ export function observerOf(keepsResults: boolean): Observer<Observed> {
           };
           return isExpected ? observed : { exit: `${node} exits: ${reason}`, ...observed };
         }
+        case 'disturbances': {
+          const disturbances = addDisturbances(observed.disturbances, data as Disturbances);
+          return disturbances === observed.disturbances ? observed : { ...observed, disturbances };
+        }
         default:
           return observed;
       }
@@ -116,6 +123,11 @@ export function resolveCondition<V>(name: string, condition: Condition<V>): Reso
     return { name, readsView: true, holds: (_, view) => toBoolean(condition(view()), label) };
   }
   const options = typeof condition === 'string' ? { sql: condition } : condition;
+  if (Object.hasOwn(options ?? {}, 'conformsTo'))
+    throw new UserError(
+      `${label} compares end states; move it to endConditions`,
+      'real-service-failed',
+    );
   validateOptions(label, options, {
     sql: true,
     database: true,

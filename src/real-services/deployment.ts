@@ -51,6 +51,7 @@ export function deploy<V>(
   declarations: Readonly<Record<string, NodeDeclaration>>,
   conditions: readonly ResolvedCondition<V>[],
   setUp: readonly ProgramNode[],
+  countsDisturbances = false,
 ): Deployment {
   const entries = Object.entries(declarations ?? {});
   const names = entries.map(([name]) => name);
@@ -109,7 +110,7 @@ export function deploy<V>(
       ...(restartAfterMs !== undefined && { restartAfterMs }),
     };
     const executor = executorOf(workers.program, { node: name, entry } satisfies ProgramDefinition);
-    return { ...common, executor, settings, ...(operations && { operations }) };
+    return { ...common, executor, settings, countsDisturbances, ...(operations && { operations }) };
   };
   const key = setUp.length === 0 ? '' : JSON.stringify([stores, setUp]);
   const real = entries

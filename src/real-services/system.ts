@@ -17,6 +17,13 @@ import {
   type ResolvedCondition,
   resolveCondition,
 } from './conditions.ts';
+import { auditConformance, nothingConforms } from './conformance/audit.ts';
+import {
+  type Conformance,
+  ConformanceCondition,
+  isConformance,
+  operationKey,
+} from './conformance/condition.ts';
 import { deploy } from './deployment.ts';
 import { fuzzProfile } from './fuzzing.ts';
 import type { RealContext } from './node/machine.ts';
@@ -44,6 +51,8 @@ type Conditions<N extends Declarations, P extends ParameterSpecs> = Readonly<
   Record<string, Condition<RealServicesView<N, ParameterValues<P>>>>
 >;
 
+type EndCondition<V extends { readonly parameters: unknown }> = Condition<V> | Conformance<V>;
+
 /** The options of {@link defineRealServices}. */
 export interface RealServicesOptions<P extends ParameterSpecs, N extends Declarations> {
   readonly name: string;
@@ -58,7 +67,9 @@ export interface RealServicesOptions<P extends ParameterSpecs, N extends Declara
   /** Conditions, by name, that must hold after every commit and response. */
   readonly invariants?: Conditions<NoInfer<N>, P>;
   /** Conditions, by name, that must hold once the faults have ended. */
-  readonly endConditions?: Conditions<NoInfer<N>, P>;
+  readonly endConditions?: Readonly<
+    Record<string, EndCondition<RealServicesView<NoInfer<N>, ParameterValues<P>>>>
+  >;
   /** How much longer a run continues for its end conditions and open operations. Default 30,000. */
   readonly settleWithinMs?: number;
   /** How long clients wait for the programs to listen. Default 30,000. */
@@ -103,6 +114,7 @@ const tablesIn = (sql: string): string[] =>
   );
 
 type RunView = View<Nodes, Observed>;
+type UserView = RealServicesView<Declarations, never>;
 
 /**
  * Defines a system of real programs, PostgreSQL and Redis servers and modelled services, for `run`, `fuzz` and `compare`.
@@ -137,10 +149,23 @@ export function defineRealServices<
         `defineRealServices: ${name} is ${formatValue(ms)}; it must be a number above 0`,
         'real-service-failed',
       );
-  const resolve = (conditions: typeof invariants) =>
-    Object.entries(conditions).map(([name, condition]) => resolveCondition(name, condition));
-  const [always, atEnd] = [resolve(invariants), resolve(endConditions)];
-  const conditions = [...always, ...atEnd];
+  const operationsOf = (parameters: View['parameters']) =>
+    deploymentOf(parameters).real.flatMap(({ name, operations = [] }) =>
+      operations.map((operation) => operationKey(name, operation)),
+    );
+  const always = Object.entries(invariants).map(([name, one]) => resolveCondition(name, one));
+  const atEnd = Object.entries(endConditions).map(
+    ([name, one]): ResolvedCondition<UserView> =>
+      isConformance(one)
+        ? new ConformanceCondition<UserView>(name, one, operationsOf)
+        : resolveCondition(name, one),
+  );
+  const conformances = atEnd.filter(
+    (one): one is ConformanceCondition<UserView> => one instanceof ConformanceCondition,
+  );
+  const conditions = [...always, ...atEnd].flatMap((one): ResolvedCondition<UserView>[] =>
+    one instanceof ConformanceCondition ? Object.values(one.reads) : [one],
+  );
   const queries = conditions.flatMap(({ query, keyQuery }) =>
     [query, keyQuery].flatMap((read) => read?.name ?? []),
   );
@@ -153,6 +178,7 @@ export function defineRealServices<
         typeof nodes === 'function' ? nodes(parameters as never) : nodes,
         conditions,
         typeof setUp === 'function' ? setUp(parameters as never) : setUp,
+        conformances.length > 0,
       );
       testBeds.set(key, new TestBed(deployment, queries, limits));
     }
@@ -181,7 +207,7 @@ export function defineRealServices<
     ...rest,
     nodes: (parameters) => testBedOf(parameters).nodes,
     network: { loss: true },
-    observe: observerOf(conditions.some(({ readsView }) => readsView)),
+    observe: observerOf([...always, ...atEnd].some(({ readsView }) => readsView)),
     properties: ({ invariant, leadsTo }) => [
       ...always.map((condition) =>
         invariant(condition.name, predicateOf(condition), optionsOf(condition)),
@@ -212,20 +238,32 @@ export function defineRealServices<
       timersUpToMs,
       rolesOf: (parameters) => deploymentOf(parameters).roles,
       segmentOf,
-      watch: (parameters) => testBedOf(parameters).watch(),
-      vacuityOf,
+      watch(parameters) {
+        for (const conformance of conformances) conformance.prepare(parameters);
+        return testBedOf(parameters).watch();
+      },
+      vacuityOf: (activity) => vacuityOf(activity) ?? nothingConforms(activity),
       fuzzing: fuzzProfile((parameters) =>
         deploymentOf(parameters)
           .real.filter(({ kind }) => kind === 'postgres')
           .map(({ name }) => name),
       ),
       tablesOf(property) {
-        const { query, keyQuery } = conditions.find(({ name }) => name === property) ?? {};
-        return [...tablesIn(query?.sql ?? ''), ...(keyQuery ? [keyQuery.pattern] : [])];
+        const { reads } = conformances.find(({ name }) => name === property) ?? {};
+        return (
+          reads ? Object.values(reads) : conditions.filter(({ name }) => name === property)
+        ).flatMap(({ query, keyQuery }) => [
+          ...tablesIn(query?.sql ?? ''),
+          ...(keyQuery ? [keyQuery.pattern] : []),
+        ]);
       },
       factsAbout(property, view) {
         const { observed } = view as RunView;
         if (property === exitProperty) return [observed.exit ?? ''];
+        // A run that is stuck names no property.
+        const compared = conformances.filter(({ name }) => name === property || property === '');
+        if (compared.length > 0)
+          return compared.flatMap((one) => one.facts(observed, userViewOf(view as RunView)));
         const condition = conditions.find(({ name }) => name === property);
         const json = (value: unknown): string => JSON.stringify(value);
         const rows = Object.hasOwn(observed.rows, property) ? observed.rows[property] : undefined;
@@ -253,7 +291,10 @@ export function defineRealServices<
         const activity = log.activity(
           isJudged ? unchangedConditions(conditions, run, deployment.changedServices(end)) : [],
         );
-        return { doubt, activity, vacuity: hasFailed ? undefined : vacuityOf(activity, hasFaults) };
+        const vacuity = hasFailed ? undefined : vacuityOf(activity, hasFaults);
+        const result = { doubt, activity, vacuity };
+        if (!isJudged || conformances.length === 0) return result;
+        return auditConformance(conformances, run, deployment.changedServices(end), result);
       },
     },
   }) as unknown as System<P>;

@@ -96,10 +96,10 @@ describe.runIf(hasTool('postgres'))('the tutorial’s shop', () => {
     );
     expect(code).toBe(1);
     expect(out.split('\n')).toEqual(expect.arrayContaining(quoted));
-    const runFile = folder.file('postgres-shop-never-oversold-1.jsonl');
+    const runFile = folder.file('postgres-shop-ends-as-the-saga-can-1.jsonl');
     expect(await counterpoint('replay', runFile)).toMatchObject({
       code: 1,
-      out: expect.stringContaining('{"free":-1}'),
+      out: expect.stringContaining('stock.free is -1'),
     });
     expect((await counterpoint('explore', runFile, '--out', folder.file('run.html'))).code).toBe(0);
     expect(

@@ -1,5 +1,8 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
+/** Like the client of the design, it repeats an order until the shop has accepted it. */
 export async function placeOrder(order: string): Promise<void> {
-  const body = JSON.stringify(order);
-  const response = await fetch('http://shop:8080/orders', { method: 'POST', body });
-  if (!response.ok) throw new Error(`status ${response.status}`);
+  const request = { method: 'POST', body: JSON.stringify(order) };
+  while (!(await fetch('http://shop:8080/orders', request).catch(() => null))?.ok)
+    await sleep(1000);
 }

@@ -1,4 +1,4 @@
-// The shop on a real PostgreSQL, with the bank of the design. `--set locksStock=true` fixes its race.
+// The shop on a real PostgreSQL, which must end as its design can. `--set locksStock=true` fixes its race.
 import { choose, reject, service } from 'counterpoint/designs';
 import {
   client,
@@ -6,7 +6,9 @@ import {
   httpService,
   postgres,
   program,
+  type Row,
 } from 'counterpoint/real-services';
+import { system as saga } from '../saga.ts';
 
 const bank = service({
   state: { payments: {} as Record<string, 'paid' | 'refunded'> },
@@ -30,7 +32,7 @@ export const system = defineRealServices({
   parameters: { locksStock: false },
   nodes: ({ locksStock }) => ({
     customer: client(file('./customer.ts'), {
-      operations: ['a', 'b'].map((input) => ({ type: 'placeOrder', input })),
+      operations: ['order-1', 'order-2'].map((input) => ({ type: 'placeOrder', input })),
     }),
     shop: program(file('./shop.ts'), {
       env: { DATABASE_URL: 'postgres://db/shop', BANK_URL: 'http://bank', LOCKS_STOCK: locksStock },
@@ -38,13 +40,17 @@ export const system = defineRealServices({
     db: postgres(file('./schema.sql'), 'insert into stock values (1)'),
     bank: httpService(bank),
   }),
-  invariants: { 'never oversold': 'select free from stock where free < 0' },
   endConditions: {
-    'every order ends': `select * from orders where status in ('running', 'reserved', 'failed')`,
-    'paid or compensated': {
-      sql: 'select id, id in (table reservations) as reserved from orders',
-      holds: (orders, { services: { bank } }) =>
-        orders.every(({ id, reserved }) => reserved === (bank.payments[id] === 'paid')),
+    'ends as the saga can': {
+      conformsTo: saga,
+      queries: { stock: 'select free from stock', reserved: 'select order_id from reservations' },
+      abstraction: ({ stock, reserved }, { services: { bank } }) => ({
+        stock: {
+          free: stock[0].free,
+          reserved: Object.fromEntries(reserved.map((row: Row) => [row.order_id, true])),
+        },
+        bank,
+      }),
     },
   },
 });

@@ -1,15 +1,16 @@
 /** What runs of real services have tested: statuses by route, writes by table, and the timers that never fired. */
-import type { Activity, TimerActivity } from '../../model/system/activity.ts';
+import type { Activity, ConformanceActivity, TimerActivity } from '../../model/system/activity.ts';
 import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import type { Io } from '../io.ts';
-import { formatCount } from './formatting.ts';
-import { table } from './layout.ts';
+import { formatCount, pluralize } from './formatting.ts';
+import { table, wrapText } from './layout.ts';
 import { sections } from './summary.ts';
 
 const maxRows = 20;
 const maxTimers = 5;
+const maxOutcomes = 5;
 
-export function activityText({ routes, writes }: Activity, io: Io): string {
+export function activityText({ routes, writes, conformance = {} }: Activity, io: Io): string {
   const tableOf = (heading: string[], rows: string[][]): string | false => {
     const omitted =
       rows.length > maxRows ? [[`and ${rows.length - maxRows} more`, 'see --json']] : [];
@@ -27,6 +28,44 @@ export function activityText({ routes, writes }: Activity, io: Io): string {
   return sections(
     tableOf(['route', 'statuses (responses)'], statusRows),
     tableOf(['written', 'commits'], writeRows),
+    ...Object.entries(conformance).map(([name, compared]) => conformanceText(name, compared, io)),
+  );
+}
+
+/** What the runs leave open: the outcomes of the design that none reached, and those of runs beyond its bounds. */
+function conformanceText(name: string, compared: ConformanceActivity, { width }: Io): string {
+  const { design, bounds, reached, unreached = [], beyond, skipped } = compared;
+  const counts = Object.values(reached);
+  const runs = pluralize(
+    counts.reduce((sum, count) => sum + count, 0),
+    'run',
+  );
+  const outcomes = pluralize(counts.length + unreached.length, 'outcome');
+  const list = (heading: string, items: readonly string[]): string => {
+    const omitted = items.length - maxOutcomes;
+    const more = omitted > 0 ? [`and ${formatCount(omitted)} more; see --json`] : [];
+    const lines = [...items.slice(0, maxOutcomes), ...more];
+    if (items.length === 0) return '';
+    return (
+      wrapText(heading, width) + lines.map((line) => wrapText(`- ${line}`, width, 2, 2)).join('')
+    );
+  };
+  const sentences = [
+    compared.unreached &&
+      `${runs} ended in ${formatCount(counts.length)} of the ${outcomes} that "${design}" has with ${bounds}.`,
+    skipped > 0 &&
+      `Not compared: ${pluralize(skipped, 'run')} with other operations than declared.`,
+  ];
+  return (
+    wrapText(`${name}: ${sentences.filter(Boolean).join(' ')}`, width) +
+    list('No run reached:', unreached) +
+    list(
+      'The design cannot reach these end states, but their runs are beyond its bounds and decide nothing:',
+      Object.entries(beyond).map(
+        ([outcome, { runs, timeouts, crashes }]) =>
+          `${outcome} in ${pluralize(runs, 'run')}, the mildest with timeouts=${timeouts} crashes=${crashes}`,
+      ),
+    )
   );
 }
 

@@ -95,7 +95,8 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
     setup,
     story,
     violated === undefined && propertyTable(result.properties, io),
-    violated === undefined && notEvaluatedNote(system, result.properties, width),
+    (violated ?? result.audit?.undecided) === undefined &&
+      notEvaluatedNote(system, result.properties, width),
     violated === undefined && result.audit && activityText(result.audit.activity, io),
     table(undefined, metricRows(result, output.alerts), io),
     output.notes,

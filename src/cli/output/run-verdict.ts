@@ -27,7 +27,7 @@ export function describeRunVerdict({ verdict, properties, metrics, audit }: Run)
   const noResponseNote = (conjunction: string) => noResponseClause(metrics.operations, conjunction);
   if (verdict === 'holds')
     return `holds: no property was violated in this run${noResponseNote('but')}${unexercisedClause(properties)}`;
-  if (audit?.doubt !== undefined) return 'unknown: this run is inconclusive';
+  if ((audit?.doubt ?? audit?.undecided) !== undefined) return 'unknown: this run is inconclusive';
   if (audit?.vacuity !== undefined) return 'unknown: this run is vacuous';
   if (verdict === 'unknown')
     return evaluatesNothing(properties)

@@ -24,6 +24,22 @@ export interface TimerActivity {
   readonly isRepeating?: boolean;
 }
 
+/** How the end states of some runs compare with those of a design. Each outcome is written as JSON. */
+export interface ConformanceActivity {
+  readonly design: string;
+  readonly bounds: string;
+  /** The design's outcomes in which runs have ended, with the number of those runs. */
+  readonly reached: Readonly<Record<string, number>>;
+  /** Its other outcomes. Absent if no run was compared. */
+  readonly unreached?: readonly string[];
+  /** The outcomes that the design cannot reach, of runs beyond its bounds, with the faults of the mildest such run. */
+  readonly beyond: Readonly<
+    Record<string, { readonly runs: number; readonly timeouts: number; readonly crashes: number }>
+  >;
+  /** The runs that were not compared, since their operations were not the declared ones. */
+  readonly skipped: number;
+}
+
 export interface Activity {
   /** By node, method and path, as in `shop POST /orders/:id`. */
   readonly routes: Readonly<Record<string, RouteActivity>>;
@@ -46,10 +62,13 @@ export interface Activity {
   readonly listensAtMs: Readonly<Record<string, number>>;
   /** The programs that exited unexpectedly, and had not listened since they last started. */
   readonly failedStarts: readonly string[];
+  /** By the name of the end condition. */
+  readonly conformance?: Readonly<Record<string, ConformanceActivity>>;
 }
 
+const sum = (a: number, b: number): number => a + b;
+
 export function mergeActivities(first: Activity, second: Activity): Activity {
-  const sum = (a: number, b: number): number => a + b;
   const successes = (a: Successes, b: Successes) => ({ ...b, ...a, count: a.count + b.count });
   return {
     routes: mergeRecords(first.routes, second.routes, (a, b) => ({
@@ -71,6 +90,28 @@ export function mergeActivities(first: Activity, second: Activity): Activity {
     unchanged: first.unchanged.filter((name) => second.unchanged.includes(name)),
     listensAtMs: mergeRecords(first.listensAtMs, second.listensAtMs, Math.min),
     failedStarts: [...new Set([...first.failedStarts, ...second.failedStarts])],
+    ...((first.conformance ?? second.conformance) && {
+      conformance: mergeRecords(
+        first.conformance ?? {},
+        second.conformance ?? {},
+        mergeConformance,
+      ),
+    }),
+  };
+}
+
+function mergeConformance(a: ConformanceActivity, b: ConformanceActivity): ConformanceActivity {
+  const reached = mergeRecords(a.reached, b.reached, sum);
+  const unreached = (a.unreached ?? b.unreached)?.filter((one) => !Object.hasOwn(reached, one));
+  return {
+    ...a,
+    reached,
+    ...(unreached && { unreached }),
+    beyond: mergeRecords(a.beyond, b.beyond, (one, other) => ({
+      ...((one.crashes - other.crashes || one.timeouts - other.timeouts) <= 0 ? one : other),
+      runs: one.runs + other.runs,
+    })),
+    skipped: a.skipped + b.skipped,
   };
 }
 

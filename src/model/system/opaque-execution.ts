@@ -18,6 +18,8 @@ export interface AuditResult {
   readonly doubt: string | undefined;
   /** Why the run has tested nothing. A sample is unknown only if all of its runs are vacuous. */
   readonly vacuity: string | undefined;
+  /** The properties about which this run decides nothing, as `vacuity` explains. Other runs can decide them. */
+  readonly undecided?: readonly string[];
   readonly activity: Activity;
 }
 

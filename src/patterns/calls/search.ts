@@ -7,7 +7,7 @@ import { labelShape } from '../../checker/search/shapes.ts';
 import { withPredicates } from '../../model/system/predicates.ts';
 import type { Property } from '../../model/system/property.ts';
 import { describeStep } from './describe.ts';
-import type { CallFaults, CallModel } from './model.ts';
+import type { CallFaults, CallModel, Visible } from './model.ts';
 import { CallSpace, type PathStep } from './space.ts';
 import { byIndex, createTables, largestPart, type Step, type Tables } from './tables.ts';
 import type { Precision } from './timed/automaton.ts';
@@ -37,6 +37,21 @@ export interface SearchedCalls {
   readonly symbolic?: true;
   /** With declared durations: whether times fit the witnesses. */
   readonly paths?: TimedSpace['paths'];
+}
+
+/** The states that a search has found. */
+export interface CallGraph {
+  readonly space: CallSpace | TimedSpace;
+  readonly fairness: Tables['fairness'];
+  readonly visibleOf: (view: number) => Visible;
+}
+
+/** Visits the states one by one, and keeps them. With durations, it adds no execution that those exclude. */
+export function exploreCalls(request: CallSearch): SearchedCalls & { readonly graph: CallGraph } {
+  const graphs: CallGraph[] = [];
+  const onGraph = (graph: CallGraph) => void graphs.push(graph);
+  const searched = searchOnce(request, [], { isExact: false, subsumes: true, onGraph });
+  return { ...searched, graph: graphs[0] as CallGraph };
 }
 
 /** With `isExact`, the search leaves out the steps that over-approximate, so it can refute but not prove. */
@@ -92,7 +107,13 @@ function searchOnce(
     isExact,
     subsumes,
     precision = 'exact',
-  }: { readonly isExact: boolean; readonly subsumes: boolean; readonly precision?: Precision },
+    onGraph,
+  }: {
+    readonly isExact: boolean;
+    readonly subsumes: boolean;
+    readonly precision?: Precision;
+    readonly onGraph?: (graph: CallGraph) => void;
+  },
 ): SearchedCalls {
   const has = (wanted: Property['kind']) => properties.some(({ kind }) => kind === wanted);
   const isTimed = faults.durations !== undefined;
@@ -148,6 +169,8 @@ function searchOnce(
       fairness: tables.fairness,
     }) as SearchResult<PathStep>;
     if (bound() > timeouts) continue;
+    const visibleOf = (view: number) => space.visible(timed?.space.partsOf(view)[0] ?? view);
+    onGraph?.({ space, fairness: tables.fairness, visibleOf });
     const verdicts = result.verdicts.map((verdict, at) => ({
       ...verdict,
       kind: (properties[at] as Property<unknown>).kind,

@@ -12,6 +12,7 @@ import {
 import { defineProcess, type Process } from '../../model/machine/process.ts';
 import { type FaultEvent, isFaultEvent } from '../../model/situation/faults.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
+import { countDisturbances, type Requests } from './disturbances.ts';
 import { type Executor, emptyHistory } from './executor.ts';
 import type { Action, ClientOperation, Input, NodeEvent, Output } from './protocol.ts';
 import { TcpStep } from './tcp.ts';
@@ -26,6 +27,8 @@ export interface RealNode {
   /** The process that handles TCP on each node. */
   readonly addresses: Readonly<Record<NodeId, Address>>;
   readonly operations?: readonly ClientOperation[];
+  /** Whether it reports its timeouts and crashes, for conformance with a design. */
+  readonly countsDisturbances?: boolean;
 }
 
 export const isStore = ({ kind }: RealNode): boolean => kind === 'postgres' || kind === 'redis';
@@ -47,6 +50,8 @@ export interface RealContext {
   readonly retransmitAt: number | null;
   /** The number of operations that have started and not ended. */
   readonly open: number;
+  /** Present if the node counts disturbances. */
+  readonly requests?: Requests;
 }
 
 /** A commit of a database. Its history holds everything that a restart must keep. */
@@ -180,7 +185,7 @@ function takeStep(
   const events = isStart
     ? [{ type: 'start', settings: node.settings } as const]
     : eventsOf(event, tcp);
-  let { history, wakeAt, open } = context;
+  let { history, wakeAt, open, requests } = context;
   if (!isAlive) {
     for (const incoming of events)
       if (incoming.type === 'incoming') tcp.perform({ type: 'refuse', socket: incoming.socket });
@@ -189,6 +194,17 @@ function takeStep(
     const input = { now: startMs + now, events };
     const step = node.executor.step(history, input);
     environment.record(node, step.history, input, step.output);
+    if (node.countsDisturbances) {
+      const counted = countDisturbances(requests, {
+        isClient: node.kind === 'client',
+        isRestart: context.isRestart,
+        hasLostPeer: 'tcp' in event && event.tcp.kind === 'killed',
+        input,
+        output: step.output,
+      });
+      requests = counted.requests;
+      if (counted.added) effects.push(mark('disturbances', counted.added));
+    }
     history = step.history;
     wakeAt = step.output.wakeAt === null ? null : step.output.wakeAt - startMs;
     open += events.filter(({ type }) => type === 'operation').length;
@@ -206,7 +222,15 @@ function takeStep(
   const earliest = Math.min(armedAt ?? Infinity, nextRetransmission(state) ?? Infinity);
   const retransmitAt = earliest === Infinity ? null : earliest;
   return {
-    context: { ...context, history, tcp: state, wakeAt, retransmitAt, open },
+    context: {
+      ...context,
+      history,
+      tcp: state,
+      wakeAt,
+      retransmitAt,
+      open,
+      ...(requests && { requests }),
+    },
     effects,
     work,
   };

@@ -24,7 +24,7 @@ export function audited(
     found.vacuity === undefined
       ? !hasFailed && vacuityOf(found.activity) !== undefined
       : run.metrics.operations.invoked > 0;
-  if (hasFaults && isSuspect) {
+  if (hasFaults && isSuspect && found.undecided === undefined) {
     const activity = withoutFaults?.().audit?.activity;
     if (activity !== undefined) found = { ...found, vacuity: vacuityOf(activity) };
   }
@@ -47,9 +47,10 @@ export function audited(
     );
   }
   // A vacuous run violates nothing, so in a sample its properties leave the verdict to the other runs.
-  const properties = run.properties.map((property) =>
-    result.doubt === undefined ? property : { ...property, verdict: 'unknown' as const },
-  );
+  const properties =
+    result.doubt === undefined
+      ? run.properties.filter(({ name }) => !result.undecided?.includes(name))
+      : run.properties.map((property) => ({ ...property, verdict: 'unknown' as const }));
   return Object.assign(run, {
     audit: result,
     verdict: 'unknown',

@@ -1,0 +1,45 @@
+/** Adds conformance to the audit of a run: its outcome, or why it decides nothing. */
+import type { Activity } from '../../model/system/activity.ts';
+import type { AuditResult } from '../../model/system/opaque-execution.ts';
+import type { Observed } from '../conditions.ts';
+import type { ConformanceCondition, Readable } from './condition.ts';
+
+/** For a run that has violated nothing, and can be trusted so far. */
+export function auditConformance<V extends Readable>(
+  conditions: readonly ConformanceCondition<V>[],
+  { observed, view }: { readonly observed: Observed; readonly view: V },
+  changedServices: readonly string[],
+  { activity, vacuity }: AuditResult,
+): AuditResult {
+  const audits = conditions.map((one) => ({ name: one.name, ...one.audit(observed, view) }));
+  const undecided = audits.filter((one) => one.undecided !== undefined);
+  const conformance = audits.flatMap(({ name, activity }) => (activity ? [[name, activity]] : []));
+  // The log names each query, while the user knows only the condition.
+  const unchanged = new Set(activity.unchanged);
+  for (const { name, reads } of conditions) {
+    const areUnchanged = Object.values(reads).map((query) => unchanged.delete(query.name));
+    if (areUnchanged.includes(true) && !areUnchanged.includes(false) && !changedServices.length)
+      unchanged.add(name);
+  }
+  return {
+    doubt: audits.find(({ doubt }) => doubt !== undefined)?.doubt,
+    vacuity: vacuity ?? undecided[0]?.undecided,
+    ...(undecided.length > 0 && { undecided: undecided.map(({ name }) => name) }),
+    activity: {
+      ...activity,
+      unchanged: [...unchanged],
+      conformance: Object.fromEntries(conformance),
+    },
+  };
+}
+
+/** Why runs without faults have not tested conformance, if none of them has ended as the design can. */
+export function nothingConforms({ conformance = {} }: Activity): string | undefined {
+  const [name, { beyond = {}, bounds = '' } = {}] =
+    Object.entries(conformance).find(([, { reached }]) => Object.keys(reached).length === 0) ?? [];
+  if (name === undefined) return undefined;
+  const [outcome, { timeouts = 0, crashes = 0 } = {}] = Object.entries(beyond)[0] ?? [];
+  return outcome === undefined
+    ? `"${name}" is decided by no run, since the operations are not those that the clients declare`
+    : `"${name}" is decided by no run without faults: one ends in ${outcome} with timeouts=${timeouts} crashes=${crashes}, which is beyond the design's ${bounds}; raise its scope`;
+}

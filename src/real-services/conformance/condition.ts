@@ -1,0 +1,255 @@
+/** The end condition that real services end in a state in which a proved design can end. */
+import type { EndStates, HasEndStates } from '../../designs/calls/end-states.ts';
+import { copyOf, mapValues } from '../../designs/data.ts';
+import { UserError } from '../../model/data/errors.ts';
+import { type FieldsOf, formatValue, validateOptions } from '../../model/data/fields.ts';
+import { validateReturnsValue } from '../../model/data/user-functions.ts';
+import type { ConformanceActivity } from '../../model/system/activity.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import {
+  type Condition,
+  type Observed,
+  type ResolvedCondition,
+  type Row,
+  resolveCondition,
+} from '../conditions.ts';
+import { type Disturbances, undisturbed } from '../node/disturbances.ts';
+import { type Comparison, NotComparable, Outcomes } from './outcomes.ts';
+import { besideNearest, describeBounds, describeDisturbances } from './report.ts';
+
+/**
+ * An end condition: the services must end in a state in which the design can end.
+ *
+ *     'ends as designed': {
+ *       conformsTo: booking,
+ *       queries: { seats: 'select free from seats' },
+ *       abstraction: ({ seats }) => ({ seats: seats[0] }),
+ *     }
+ */
+export interface Conformance<V extends { readonly parameters: unknown }> {
+  /** The result of `defineDesign`. */
+  readonly conformsTo: AnySystem;
+  /** By name: an SQL query, or a pattern of Redis keys. */
+  readonly queries?: Readonly<
+    Record<
+      string,
+      | string
+      | { readonly sql: string; readonly database?: string }
+      | { readonly keys: string; readonly redis?: string }
+    >
+  >;
+  /** From the rows of each query, the results and the modelled services, to the states of some services of the design. */
+  readonly abstraction: (rows: Row, view: V) => unknown;
+  /** From the view of the design to what the abstraction returns, if that is not whole services and processes. */
+  readonly projection?: (view: Row) => unknown;
+  /** The parameters of the design, which may depend on those of the system. */
+  readonly parameters?: Row | ((parameters: V['parameters']) => Row);
+  /** Bounds in place of the design's own. */
+  readonly scope?: Readonly<Record<string, number | 'any'>>;
+  /** The budget of the design's search, beyond which the verdict is unknown. Default 1,000,000. */
+  readonly maxStates?: number;
+}
+
+export interface Readable {
+  readonly results: Observed['results'];
+  readonly services: Readonly<Record<string, unknown>>;
+  readonly parameters: unknown;
+}
+
+const knownOptions: FieldsOf<Conformance<Readable>> = {
+  conformsTo: true,
+  queries: true,
+  abstraction: true,
+  projection: true,
+  parameters: true,
+  scope: true,
+  maxStates: true,
+};
+
+export const isConformance = <V extends Readable>(
+  condition: Condition<V> | Conformance<V>,
+): condition is Conformance<V> =>
+  typeof condition === 'object' && condition !== null && 'conformsTo' in condition;
+
+/** `unknown`: no run can be trusted. `skipped`: the design does not describe the operations of this run. */
+type Judgement =
+  | { readonly kind: 'unknown'; readonly reason: string }
+  | { readonly kind: 'skipped' }
+  | (Comparison & {
+      readonly kind: 'conforms' | 'violated' | 'beyond';
+      readonly bounds: EndStates['bounds'];
+      readonly disturbances: Disturbances;
+    });
+
+export interface ConformanceAudit {
+  readonly doubt?: string;
+  /** Why the run decides nothing about the condition. */
+  readonly undecided?: string;
+  readonly activity?: ConformanceActivity;
+}
+
+/** The declared operations, each as JSON of its client, type and input. */
+type OperationsOf = (parameters: Row) => readonly string[];
+
+export const operationKey = (client: string, { type, input }: Row): string =>
+  JSON.stringify([client, type, copyOf(input ?? null)]);
+
+export class ConformanceCondition<V extends Readable> implements ResolvedCondition<V> {
+  readonly name: string;
+  readonly readsView = true;
+  /** One condition for each query, which always holds. */
+  readonly reads: Readonly<Record<string, ResolvedCondition<V>>>;
+  readonly #options: Conformance<V>;
+  readonly #operationsOf: OperationsOf;
+  /** By the parameters of the system. A reason stands for a design that is not proved. */
+  readonly #outcomes = new Map<string, Outcomes | string>();
+  #last: { readonly inputs: readonly unknown[]; readonly judgement: Judgement } | undefined;
+
+  constructor(name: string, options: Conformance<V>, operationsOf: OperationsOf) {
+    validate(`the condition "${name}"`, options);
+    this.name = name;
+    this.#options = options;
+    this.#operationsOf = operationsOf;
+    this.reads = mapValues(options.queries ?? {}, (query, key) => {
+      const source = typeof query === 'string' ? { sql: query } : query;
+      return resolveCondition(`${name} (${key})`, { ...source, holds: () => true } as Condition<V>);
+    });
+  }
+
+  /** Searches the design, unless that has been done. Throws a UserError if the design is wrong. */
+  prepare(parameters: unknown): Outcomes | string {
+    const key = JSON.stringify(parameters);
+    if (!this.#outcomes.has(key)) {
+      const { conformsTo: design, projection, scope = {}, maxStates = 1_000_000 } = this.#options;
+      const { parameters: given = {} } = this.#options;
+      const found = (design.search as HasEndStates).endStates(design, {
+        parameters: typeof given === 'function' ? given(parameters) : given,
+        scope,
+        maxStates,
+      });
+      this.#outcomes.set(
+        key,
+        'views' in found
+          ? new Outcomes(found, projection)
+          : `the design "${design.name}" ${found.whyUnknown}`,
+      );
+    }
+    return this.#outcomes.get(key) as Outcomes | string;
+  }
+
+  readonly holds = (observed: Observed, view: () => V): boolean =>
+    this.#judge(observed, view()).kind !== 'violated';
+
+  /** Empty unless the state violates the condition. */
+  facts(observed: Observed, view: V): readonly string[] {
+    const judgement = this.#judge(observed, view);
+    if (judgement.kind !== 'violated') return [];
+    const { allowed, bounds, disturbances } = judgement;
+    return [
+      ...besideNearest(judgement),
+      `the run ${describeDisturbances(disturbances, bounds)}; with ${describeBounds(bounds)}, "${this.#options.conformsTo.name}" has ${allowed.size} ${allowed.size === 1 ? 'outcome' : 'outcomes'}`,
+    ];
+  }
+
+  /** For the last state of a run that has violated nothing. */
+  audit(observed: Observed, view: V): ConformanceAudit {
+    const judgement = this.#judge(observed, view);
+    if (judgement.kind === 'unknown')
+      return { doubt: `"${this.name}" could not be evaluated: ${judgement.reason}` };
+    const { bounds } = (this.prepare(view.parameters) as Outcomes).endStates;
+    const design = this.#options.conformsTo.name;
+    const none = { design, bounds: describeBounds(bounds), reached: {}, beyond: {}, skipped: 0 };
+    if (judgement.kind === 'skipped')
+      return {
+        undecided: `"${this.name}" is not decided, since the operations are not those that the clients declare`,
+        activity: { ...none, skipped: 1 },
+      };
+    const { outcome, allowed, disturbances } = judgement;
+    const unreached = [...allowed].filter((other) => other !== outcome);
+    if (judgement.kind === 'conforms')
+      return { activity: { ...none, reached: { [outcome]: 1 }, unreached } };
+    const { timeouts, crashes } = disturbances;
+    return {
+      undecided: `"${this.name}" is not decided: the design cannot end in ${outcome} with ${none.bounds}, but the run ${describeDisturbances(disturbances, bounds)}`,
+      activity: { ...none, unreached, beyond: { [outcome]: { runs: 1, timeouts, crashes } } },
+    };
+  }
+
+  /** A run asks after each of its steps, most of which change nothing that matters here. */
+  #judge(observed: Observed, view: V): Judgement {
+    const { rows, results, disturbances } = observed;
+    const inputs = [rows, results, disturbances, view.parameters, ...Object.values(view.services)];
+    if (this.#last?.inputs.every((input, at) => input === inputs[at]) !== true)
+      this.#last = { inputs, judgement: this.#evaluate(observed, view) };
+    return (this.#last as { readonly judgement: Judgement }).judgement;
+  }
+
+  #evaluate(observed: Observed, view: V): Judgement {
+    const outcomes = this.prepare(view.parameters);
+    if (typeof outcomes === 'string') return { kind: 'unknown', reason: outcomes };
+    const { disturbances = undisturbed, results } = observed;
+    if (!areDeclared(results, disturbances, this.#operationsOf(view.parameters as Row)))
+      return { kind: 'skipped' };
+    const rows = mapValues(this.reads, ({ name }) => observed.rows[name]);
+    if (Object.values(rows).includes(undefined))
+      return { kind: 'unknown', reason: 'a query has no result' };
+    try {
+      // The function may sort what it gets, and it may throw in a state that is not the last.
+      const comparison = outcomes.compare(() =>
+        this.#options.abstraction(structuredClone(rows), structuredClone(view)),
+      );
+      const { bounds } = outcomes.endStates;
+      const conforms = comparison.allowed.has(comparison.outcome);
+      const kind = conforms ? 'conforms' : isWithin(disturbances, bounds) ? 'violated' : 'beyond';
+      return { kind, ...comparison, bounds, disturbances };
+    } catch (error) {
+      if (error instanceof NotComparable) return { kind: 'unknown', reason: error.message };
+      throw error;
+    }
+  }
+}
+
+/** The design has a fixed set of workflows, while a workload or the fuzzer can start others, or only some. */
+function areDeclared(
+  results: Observed['results'],
+  { operations }: Disturbances,
+  declared: readonly string[],
+): boolean {
+  const open = [...declared];
+  return (
+    operations === declared.length &&
+    results.every((result) => {
+      const at = open.indexOf(operationKey(result.client, result));
+      return at >= 0 && open.splice(at, 1).length > 0;
+    })
+  );
+}
+
+/** Nothing measures how long a process is down or a request under way, so with durations either may have broken them. */
+function isWithin({ timeouts, crashes, slowestMs }: Disturbances, bounds: EndStates['bounds']) {
+  if (bounds.callsWithinMs === undefined)
+    return timeouts <= bounds.timeouts && crashes <= bounds.crashes;
+  return timeouts + crashes === 0 && slowestMs <= bounds.callsWithinMs;
+}
+
+function validate<V extends Readable>(label: string, options: Conformance<V>): void {
+  validateOptions(label, options, knownOptions);
+  const { conformsTo, abstraction, projection, queries = {} } = options;
+  const reject = (problem: string) => new UserError(`${label} ${problem}`, 'real-service-failed');
+  if ((conformsTo?.search as Partial<HasEndStates> | undefined)?.endStates === undefined)
+    throw reject(
+      `has ${formatValue(conformsTo?.name ?? conformsTo)} as conformsTo; it must be the result of defineDesign`,
+    );
+  validateReturnsValue(abstraction, `${label}: abstraction`);
+  if (projection !== undefined) validateReturnsValue(projection, `${label}: projection`);
+  if (typeof queries !== 'object' || queries === null || Array.isArray(queries))
+    throw reject(
+      `has ${formatValue(queries)} as queries; each needs a name, as in { orders: 'select * from orders' }`,
+    );
+  for (const [name, query] of Object.entries(queries)) {
+    if (typeof query === 'string') continue;
+    const fields =
+      query && 'keys' in query ? { keys: true, redis: true } : { sql: true, database: true };
+    validateOptions(`${label}: the query ${name}`, query, fields as never);
+  }
+}
