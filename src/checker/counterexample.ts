@@ -34,6 +34,8 @@ export interface CounterexampleConfig {
   readonly workload?: Loops | undefined;
   /** The prefix of decisions that was replayed before the search began. */
   readonly before: readonly Decision[];
+  /** With declared durations: the time of each decision, and for a missed deadline that of the end. */
+  readonly times?: { readonly atUs: readonly number[]; readonly untilUs?: number } | undefined;
 }
 
 type Replay = (from: State, decisions: readonly Decision[]) => State;
@@ -45,7 +47,7 @@ type Replay = (from: State, decisions: readonly Decision[]) => State;
 export function toRunFile(
   instance: Instance,
   property: string,
-  { scope: { copies }, reduced, tickMs, operations, workload, before }: CounterexampleConfig,
+  { scope: { copies }, reduced, tickMs, operations, workload, before, times }: CounterexampleConfig,
   { path, from: start, loopsFrom }: Witness<Decisions>,
 ): RunFile {
   const replay: Replay = (from, decisions) =>
@@ -74,8 +76,16 @@ export function toRunFile(
         : { loopsFrom: before.length + path.slice(0, loopsFrom).flat().length }),
     },
     decisions:
-      tickMs === undefined ? decisions.map((decision) => ({ decision })) : withTimes(path, tickMs),
-    footer: { state: withSortedKeys(() => stateDigest(instance, finalState)) },
+      tickMs === undefined
+        ? decisions.map((decision, at) => ({
+            ...(times && { atUs: times.atUs[at] ?? 0 }),
+            decision,
+          }))
+        : withTimes(path, tickMs),
+    footer: {
+      state: withSortedKeys(() => stateDigest(instance, finalState)),
+      ...(times?.untilUs !== undefined && { untilUs: times.untilUs }),
+    },
   };
   // For a `reachable` property the path is a witness, so the verdict is `holds`.
   const isWitness = instance.properties.some(

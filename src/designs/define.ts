@@ -5,8 +5,8 @@ import { type FieldsOf, formatValue, validateOptions } from '../model/data/field
 import { integer, oneOf, type ParameterSpecs, parameterValues } from '../model/data/parameters.ts';
 import { validateReturnsValue } from '../model/data/user-functions.ts';
 import { resolveProperties } from '../model/system/property.ts';
-import type { FuzzSpace, System } from '../model/system/system.ts';
-import { durationsOf } from './calls/durations.ts';
+import type { System } from '../model/system/system.ts';
+import { durationsOf, fuzzWithin } from './calls/durations.ts';
 import { searchOfDesign } from './calls/index.ts';
 import type { ServicesByName } from './clients.ts';
 import { builderOf, type Design, type DesignOptions } from './design.ts';
@@ -93,27 +93,6 @@ export function defineDesign<
     ...(durations && { fuzz: fuzzWithin(durations, options.fuzz) }),
   });
   return { ...system, search: searchOfDesign(design, system) };
-}
-
-/** The faults that make a call take longer, or a clock run at another rate. */
-const faultsOfTime = [
-  'hold',
-  'delay',
-  'packet-loss',
-  'slow',
-  'slow-disk',
-  'clock-drift',
-  'clock-jump',
-  'clock-strobe',
-] as const;
-
-function fuzzWithin({ pauses }: { readonly pauses: number }, fuzz: FuzzSpace = {}): FuzzSpace {
-  const excluded = [
-    fuzz.excludedFaults ?? [],
-    faultsOfTime,
-    pauses === 0 ? ['pause' as const] : [],
-  ];
-  return { ...fuzz, excludedFaults: excluded.flat(), needsTime: true };
 }
 
 function validateDesign(options: AnyOptions): void {

@@ -19,6 +19,8 @@ export interface Timer<S> {
    */
   readonly name: string;
   readonly afterMs: number;
+  /** @internal For chance, such as an eviction: a check lets it fire at any time, even with declared durations. */
+  readonly isAnyTime?: true;
   /** Changes the state, atomically. */
   fire(state: S): void;
 }

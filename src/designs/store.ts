@@ -197,6 +197,7 @@ export interface ArmedTimer {
   readonly after: Distribution;
   /** Set for the expiry of this idempotency key. */
   readonly key?: string;
+  readonly isAnyTime?: true | undefined;
   /** The store after the timer has fired. */
   fire(): Store;
 }
@@ -204,8 +205,9 @@ export interface ArmedTimer {
 /** The timers that run in this store: those of the service's definition, and the expiry of each idempotency key. */
 export function timersOf(service: NamedService, store: Store): readonly ArmedTimer[] {
   const own = declaredTimers(service, store.state).map(
-    ({ name, afterMs }, index): ArmedTimer => ({
+    ({ name, afterMs, isAnyTime }, index): ArmedTimer => ({
       name,
+      isAnyTime,
       after: constant(afterMs),
       fire() {
         const owner = `the timer "${name}" of ${service.name}`;

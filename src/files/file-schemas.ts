@@ -137,6 +137,7 @@ function isStateNameRecord(value: unknown): boolean {
 export const footerSchema = v.strictObject({
   state: digestSchema,
   suspended: v.exactOptional(v.literal(true)),
+  untilUs: v.exactOptional(countSchema),
   undecided: v.exactOptional(stringSchema),
   digest: v.exactOptional(digestSchema),
   result: v.exactOptional(

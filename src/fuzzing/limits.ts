@@ -3,11 +3,13 @@ import { suggestion, UserError } from '../model/data/errors.ts';
 import { formatValue, rejectUnknownFields } from '../model/data/fields.ts';
 import type { Decision } from '../model/relation/decision.ts';
 import { apply, initialState, isCut } from '../model/relation/relation.ts';
-import type { Fault, Schedule } from '../model/situation/faults.ts';
+import type { Fault, Schedule, Span } from '../model/situation/faults.ts';
+import type { Scenario } from '../model/situation/scenario.ts';
+import { hasDeadline } from '../model/system/deadlines.ts';
 import type { Instance } from '../model/system/instance.ts';
 import { fullScope } from '../model/system/scope.ts';
 import { nodeAt, type State } from '../model/system/state.ts';
-import { allFaultKinds } from '../simulator/faults/catalogue.ts';
+import { allFaultKinds, catalogue } from '../simulator/faults/catalogue.ts';
 import { faultModelOf } from '../simulator/faults/fault-model.ts';
 
 /** Whether the system declares that this kind of fault does not happen. Throws a UserError for an unknown kind. */
@@ -40,6 +42,7 @@ export function limitOf({ system }: Instance, kind: Fault['fault']): number {
         `${name} in ${label} is ${formatValue(limit)}; it must be a whole number, 0 or more`,
         'invalid-option',
       );
+  if (kind === 'pause') return system.fuzz?.durations?.pauses ?? Number.POSITIVE_INFINITY;
   const limit =
     kind === 'crash' ? limits.crashes : kind === 'partition' ? limits.partitions : undefined;
   return limit ?? Number.POSITIVE_INFINITY;
@@ -54,17 +57,42 @@ export function allowsFault(instance: Instance, kind: Fault['fault'], count = 0)
   );
 }
 
-/** The schedule without the faults that exceed the system's limits. */
+/** The schedule without the faults that exceed the system's limits, and within its durations. */
 export function withinLimits(instance: Instance, faults: Schedule): Schedule {
-  if (instance.system.fuzz?.limits === undefined) return faults;
+  const { limits, durations } = instance.system.fuzz ?? {};
+  if ((limits ?? durations) === undefined) return faults;
   const counts = new Map<Fault['fault'], number>();
-  return faults.filter((fault) => {
+  const kept = faults.filter((fault) => {
     const times = ('repeat' in fault ? fault.repeat?.times : undefined) ?? 1;
     const count = (counts.get(fault.fault) ?? 0) + times;
     if (count > limitOf(instance, fault.fault)) return false;
     counts.set(fault.fault, count);
     return true;
   });
+  return kept.map((fault) => withinDurations(instance, fault));
+}
+
+/** How long a fault lasts that may not be permanent. The run has to simulate all of it. */
+const longOutageMs = 5000;
+
+/** With declared durations, a crashed node restarts in time. No deadline survives a permanent fault, so with one, all end. */
+export function withinDurations({ system, properties }: Instance, fault: Fault): Fault {
+  const { restartsWithinMs } = system.fuzz?.durations ?? {};
+  if (restartsWithinMs === undefined) return fault;
+  const { forMs } = fault as Span;
+  const mustEnd = forMs === undefined && 'forMs' in catalogue[fault.fault].fields;
+  return fault.fault === 'crash' || (mustEnd && properties.some(hasDeadline))
+    ? ({ ...fault, forMs: Math.min(forMs ?? longOutageMs, restartsWithinMs) } as Fault)
+    : fault;
+}
+
+/** The latencies that keep to the declared durations, unless the scenario has its own. */
+export function latenciesWithinDurations({ system }: Instance, scenario: Scenario | undefined) {
+  const { latency, forceLatency } = system.fuzz?.durations ?? {};
+  return {
+    ...(latency && scenario?.latency === undefined && { latency }),
+    ...(forceLatency && scenario?.forceLatency === undefined && { forceLatency }),
+  };
 }
 
 const countedFaults = [

@@ -16,7 +16,7 @@ import { scenarioOf } from '../simulator/run-settings.ts';
 import { recoveryMs } from '../simulator/verdicts/quiet-time.ts';
 import { livenessOf } from '../simulator/verdicts/unfinished.ts';
 import type { Configuration } from './configurations.ts';
-import { isExcluded, withinLimits } from './limits.ts';
+import { isExcluded, withinDurations, withinLimits } from './limits.ts';
 import type { GeneratedRun } from './scenarios.ts';
 import { serversOf } from './topology.ts';
 
@@ -43,12 +43,16 @@ export function drawNemesisRun(configuration: Configuration, random: Random): Ge
   const rounds = drawRounds(context);
   const endMs = Math.max(...rounds.map(({ atMs, forMs }) => atMs + forMs));
   const scenario = scenarioOf(instance.system, base.scenario)?.scenario;
+  const isAnySpeed =
+    instance.timing === 'asynchronous' && instance.system.fuzz?.durations === undefined;
   return {
     ...spreadOperations(base, endMs, random),
-    ...(instance.timing === 'asynchronous' && drawLatencies(scenario, random)),
+    ...(isAnySpeed && drawLatencies(scenario, random)),
     faults: [
       ...drawDrift(context),
-      ...withPermanent(withinLimits(instance, drawFaults(context, rounds)), random),
+      ...withPermanent(withinLimits(instance, drawFaults(context, rounds)), random).map((fault) =>
+        withinDurations(instance, fault),
+      ),
     ],
     horizonMs: Math.ceil(endMs + 3 * timeoutMs),
   };

@@ -13,6 +13,7 @@ import {
 import { situationOf } from '../simulator/run-settings.ts';
 import { generatedLoops, hasRetries } from './generated-loops.ts';
 import { validateFuzzOptions } from './known-options.ts';
+import { latenciesWithinDurations } from './limits.ts';
 import { type OperationOptions, operationBounds, operations } from './operations.ts';
 import { mixedSchedules, type ScheduleOptions } from './schedules.ts';
 
@@ -57,6 +58,7 @@ export function scenarios(
   const fixedOptions = {
     ...(named === undefined ? {} : { scenario: named.name }),
     ...(options.parameters === undefined ? {} : { parameters: options.parameters }),
+    ...latenciesWithinDurations(instance, named?.scenario),
   };
   const loops = options.workload ?? named?.scenario.workload;
   const hasOperations = loops !== undefined || declaredOperations(instance).size > 0;

@@ -17,7 +17,7 @@ import { anyFault, crashAtPoint, crashPointsIn } from './any-fault.ts';
 import { withExpiryStalls } from './expiry-stalls.ts';
 import type { Bounds } from './generated-faults.ts';
 import { validateFuzzOptions } from './known-options.ts';
-import { isExcluded, withinLimits } from './limits.ts';
+import { isExcluded, withinDurations, withinLimits } from './limits.ts';
 import { afterStart, outlastingTimers } from './program-faults.ts';
 import { runUntilStorm } from './storms.ts';
 import { surveyOf } from './survey.ts';
@@ -167,7 +167,9 @@ function partsOf(system: AnySystem, options: ScheduleOptions): Parts {
     crashAtWrite:
       writePoints.length === 0 || atMost === 0
         ? undefined
-        : crashAtPoint(writePoints, { ...bounds, everyFaultEnds: true }, 0),
+        : crashAtPoint(writePoints, { ...bounds, everyFaultEnds: true }, 0).map((crash) =>
+            withinDurations(instance, crash),
+          ),
   };
 }
 

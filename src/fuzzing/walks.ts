@@ -194,7 +194,7 @@ export function isWithinBoundary(instance: Instance, state: State): boolean {
 /** Why the system does not support untimed walks; undefined if it does. */
 export function walksUnsupportedReason(instance: Instance): string | undefined {
   if (instance.timing === 'timed') return 'its timing is timed';
-  if (instance.system.fuzz?.needsTime === true) return 'it declares durations';
+  if (instance.system.fuzz?.durations !== undefined) return 'it declares durations';
   const processes = instance.nodes.flatMap((node) => [
     ...node.processes,
     ...node.families.values(),

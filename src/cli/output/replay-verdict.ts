@@ -27,7 +27,7 @@ export const cannotReplay = verdictWith('unknown', 'the current code cannot repr
  */
 export function replayVerdict(
   system: AnySystem,
-  { header, decisions }: RunFile,
+  { header, decisions, footer }: RunFile,
   { replay, runResult }: OpenedRun,
 ): ReplayVerdict {
   if (replay !== undefined && replay.violated.length > 0)
@@ -66,6 +66,11 @@ export function replayVerdict(
     return verdictWith(
       'holds',
       `the file was recorded for "${name}", which this path no longer violates`,
+    );
+  if (footer.untilUs !== undefined)
+    return verdictWith(
+      'unknown',
+      `the file was recorded for "${name}", whose deadline has not passed on this path`,
     );
   const { origin, loopsFrom = decisions.length } = header;
   const location =

@@ -4,7 +4,6 @@
  */
 import type { CheckedProperty, CheckOptions, CheckResult } from '../../checker/check-contract.ts';
 import { isSafety } from '../../checker/config.ts';
-import { constant, uniform } from '../../model/data/distribution.ts';
 import { withRealGlobals } from '../../model/machine/purity.ts';
 import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
@@ -17,6 +16,7 @@ import { simulate } from '../../simulator/run.ts';
 import type { ContinuationBudget } from '../../simulator/verdicts/continuation.ts';
 import type { Parts } from '../design.ts';
 import { TimeoutCounter } from '../messages/timeouts.ts';
+import { speedWithin } from './durations.ts';
 import { stuck } from './stuck.ts';
 
 /** A run with pending work or goals is continued beyond this. */
@@ -46,6 +46,7 @@ export function crossChecked(
   const progress = { distinct, generated, depth, queued: 0, phase: 'simulated runs' } as const;
   const isProved = ({ name }: { name: string }) => result.properties.some((p) => p.name === name);
   const system = { ...instance.system, properties: instance.system.properties.filter(isProved) };
+  const speed = result.calls?.durations && speedWithin(result.calls.durations);
   const sample = { count: 0, steps: 0 };
   let beyond: string | undefined;
   const maxSteps = Math.max(minSteps, generated);
@@ -60,7 +61,7 @@ export function crossChecked(
   for (const faults of schedules(instance, parts, result)) {
     if (sample.steps >= maxSteps) break;
     if (onProgress?.(progress) === false) return unfinished;
-    const options = { seed: ++sample.count, parameters, faults, horizonMs, ...speedOf(result) };
+    const options = { seed: ++sample.count, parameters, faults, horizonMs, ...speed };
     const run = simulate(system, { ...options, trace: 'decisions' }, budget);
     if (isStopped) return unfinished;
     sample.steps += run.trace.length + (run.continuation?.steps ?? 0);
@@ -76,14 +77,6 @@ export function crossChecked(
   }
   const checked = { ...result, randomWalks: sample };
   return beyond === undefined ? checked : withRemark(checked, beyond);
-}
-
-/** With declared durations, the network and the disks are fast enough for a call and its log writes to keep them. */
-function speedOf({ calls }: CheckResult) {
-  if (calls?.durations === undefined) return {};
-  const { callsWithinMs, restartsWithinMs } = calls.durations;
-  const unitMs = Math.min(callsWithinMs, restartsWithinMs, 160) / 32;
-  return { latency: uniform(unitMs, 3 * unitMs), forceLatency: constant(unitMs / 2) };
 }
 
 /** Why the calls of a run may take longer than declared, however fast its network is. */

@@ -1,4 +1,5 @@
 /** A design as the call level sees it. Operations and programs run through the same code as at the message level. */
+import { exponential } from '../../model/data/distribution.ts';
 import { internedDataView, withStructuralEquality } from '../../model/system/compared-states.ts';
 import {
   describeData,
@@ -122,6 +123,9 @@ export function designModel(design: Design, parameters: Parameters): CallModel<A
 const outcomeOf = ({ input: _, ...outcome }: Execution) =>
   outcome.status === 'running' ? undefined : outcome;
 
+/** A check reads only the least and the greatest value of a distribution. */
+const anyTime = exponential(1);
+
 function serviceModel(service: NamedService): ServiceModel {
   const options = resolveOptions(service.name, service.options);
   const assumptions = new Set<string>();
@@ -150,7 +154,10 @@ function serviceModel(service: NamedService): ServiceModel {
     },
     timers: (state) =>
       timersOf(service, state as Store).map(({ name, fire }) => ({ name, state: fire() })),
-    timerDurations: (state) => timersOf(service, state as Store),
+    timerDurations: (state) =>
+      timersOf(service, state as Store).map((timer) =>
+        timer.isAnyTime ? { ...timer, after: anyTime } : timer,
+      ),
     visible: (state) => (state as Store).state,
   };
 }

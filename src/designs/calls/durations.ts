@@ -1,9 +1,11 @@
 /** The declared durations of a check of a design: from its `scope` and the caller's, and what the verdict says of them. */
 import type { CheckOptions, CheckResult } from '../../checker/check-contract.ts';
+import { constant, uniform } from '../../model/data/distribution.ts';
 import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 import { formatDuration } from '../../model/data/format-duration.ts';
 import type { Property } from '../../model/system/property.ts';
+import type { FuzzSpace } from '../../model/system/system.ts';
 import { boundsOf } from '../../model/system/ticks.ts';
 import type { Durations } from '../../patterns/calls/model.ts';
 import type { Design, Parts } from '../design.ts';
@@ -84,6 +86,36 @@ export function validateServiceTimes(parts: Parts, { callsWithinMs }: Durations)
     );
 }
 
+/**
+ * A network that is fast enough for the bounds. The disks take no time, since a write would delay the timer of a
+ * service, which the search fires on time.
+ */
+export function speedWithin({ callsWithinMs }: Pick<Durations, 'callsWithinMs'>) {
+  const unitMs = Math.min(callsWithinMs, 160) / 32;
+  return { latency: uniform(unitMs, 3 * unitMs), forceLatency: constant(0) };
+}
+
+/** The faults that make a call take longer, or a clock run at another rate. */
+const faultsOfTime = [
+  'hold',
+  'delay',
+  'packet-loss',
+  'slow',
+  'slow-disk',
+  'clock-drift',
+  'clock-jump',
+  'clock-strobe',
+] as const;
+
+export function fuzzWithin(durations: Durations, fuzz: FuzzSpace = {}): FuzzSpace {
+  const { restartsWithinMs, pauses } = durations;
+  return {
+    ...fuzz,
+    excludedFaults: [fuzz.excludedFaults ?? [], faultsOfTime].flat(),
+    durations: { restartsWithinMs, pauses, ...speedWithin(durations) },
+  };
+}
+
 const timedFairness =
   'strong for calls (one that can succeed again and again eventually does); time passes, and a pause ends; ' +
   'no policy blocks a call forever; none for faults and late requests';
@@ -96,7 +128,7 @@ export function withDurationsStated(
   const bound = formatDuration(callsWithinMs);
   const assumption =
     `${pauses > 0 ? 'outside a pause, ' : ''}a request takes effect within ${bound} of being sent or unblocked, or never, ` +
-    'even after its timeout; all clocks run at one rate, and no service restarts its timers; jobs and workers start together';
+    'even after its timeout; all clocks run at one rate, and the timers of services fire on time, even after a crash; jobs and workers start together';
   return {
     ...result,
     ...(result.fairness && { fairness: timedFairness }),

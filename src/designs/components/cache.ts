@@ -54,11 +54,12 @@ export function cache<V>(options: CacheOptions<V> = {}) {
     const fire = (state: CacheState<V>) => remove(state, key);
     if (ttlMs !== undefined) yield { name: `${entry} expires`, afterMs: ttlMs, fire };
     if (evictAfterMs === undefined || Object.hasOwn(isSpared, key)) return;
-    yield { name: `${entry} is evicted`, afterMs: evictAfterMs, fire };
+    yield { name: `${entry} is evicted`, afterMs: evictAfterMs, isAnyTime: true, fire };
     // A check assumes that some timer fires in the end. Without this one, a design could rely on the eviction.
     yield {
       name: `${entry} escapes eviction`,
       afterMs: 2 * evictAfterMs,
+      isAnyTime: true,
       fire(state) {
         state.isSpared = { ...state.isSpared, [key]: true };
       },

@@ -15,7 +15,7 @@ export type TraceLevel = 'off' | 'decisions' | 'full';
 
 /** One decision of a trace and its effects. `effects` is empty if the trace records only decisions. */
 export interface TraceEntry {
-  /** Virtual time in microseconds. Absent in counterexamples under asynchronous or synchronous timing. */
+  /** Virtual time in microseconds. Absent in counterexamples that were found without time. */
   readonly atUs?: number;
   readonly decision: Decision;
   readonly effects: readonly Executed[];
@@ -56,6 +56,8 @@ export interface RunFooter {
   readonly state: string;
   /** Set if the run ended while a node was paused or too slow, or while a fault was holding back messages. */
   readonly suspended?: true;
+  /** For a missed deadline: a time after it, up to which the last state lasts. */
+  readonly untilUs?: number;
   /** The reason why the outcome of the run is unknown. */
   readonly undecided?: string;
   /** Digest of the whole run: its random draws, times, decisions and effects. Only simulated runs have one. */

@@ -379,6 +379,8 @@ export interface PropertyVerdict {
   readonly verdict: Verdict;
   /** False if the premise never occurred, so that `holds` is vacuous. */
   readonly exercised: boolean;
+  /** For a deadline that a run has missed: when it was due, in virtual time. */
+  readonly dueAtMs?: number;
   /** Why a history that was found is not linearizable. */
   readonly explanation?: HistoryExplanation;
 }

@@ -179,7 +179,7 @@ function validateParts(definition: UnvalidatedOptions, label: string): void {
         excludedFaults: true,
         limits: true,
         fixed: true,
-        needsTime: true,
+        durations: true,
       },
       `fuzz of ${label}`,
     );

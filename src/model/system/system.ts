@@ -3,6 +3,7 @@
  * implement lessons, injected bugs and alternative versions of a protocol.
  */
 import type { AnyStateMachine, InputFrom } from 'xstate';
+import type { Distribution } from '../data/distribution.ts';
 import { suggestion, UserError } from '../data/errors.ts';
 import type { ParameterSpecs, ParameterValue, ParameterValues } from '../data/parameters.ts';
 import type { Address, NodeId } from '../machine/effects.ts';
@@ -166,8 +167,13 @@ export interface FuzzSpace {
   readonly limits?: Pick<Scope, 'crashes' | 'partitions'>;
   /** Parameters whose smallest value `fuzz` and `check` must not try, such as the size of a quorum. */
   readonly fixed?: readonly string[];
-  /** @internal Set for a design with declared durations, which untimed walks would ignore. */
-  readonly needsTime?: true;
+  /** @internal For a design with declared durations: what keeps a run within them. Untimed walks would ignore them. */
+  readonly durations?: {
+    readonly restartsWithinMs: number;
+    readonly pauses: number;
+    readonly latency: Distribution;
+    readonly forceLatency: Distribution;
+  };
 }
 
 /** Parameter overrides, typed by the system's parameters if those are known. */

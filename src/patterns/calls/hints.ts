@@ -18,37 +18,57 @@ export interface Hint {
   readonly isResend?: boolean;
   /** The states of the services afterwards, if the move can change them. */
   readonly states?: readonly unknown[];
+  /** With declared durations: the time of the step, and for a crash that of the restart. */
+  readonly atMs?: number | undefined;
+  readonly restartAtMs?: number | undefined;
 }
 
 export function hintsFor(path: readonly PathStep[]): readonly Hint[] {
-  const hints: Hint[] = [];
   /** The move that ends a program makes its outcome visible, so it waits for the step `end`. */
   const endings = new Map<CallerModel, Hint>();
-  for (const step of path) {
-    const { states } = step.after;
-    if (step.of === 'service')
-      hints.push({ kind: 'service timer', service: step.service.id, states });
-    if (step.of === 'orchestrator')
-      hints.push({ kind: step.cost === 'crashes' ? 'crash' : 'timer' });
-    if (step.of !== 'caller') continue;
-    const { type, call, key, result, isExpired, sequel, next } = step.step;
-    const caller = actorOf(step.caller, key);
-    if (call?.isLocal === true) {
-      hints.push({ kind: 'timer', caller, service: call.service.id, isResend: false });
-      continue;
-    }
-    const service = call?.service.id;
-    if (isExpired === true) hints.push({ kind: 'service timer', service });
-    if (type === 'call' || type === 'execute' || type === 'late')
-      hints.push({ kind: 'request', caller, service, result, states });
-    const own = type === 'end' ? endings.get(step.caller) : hintAtCaller(step);
-    const isEnding = type !== 'end' && next.position.outcome !== undefined;
-    if (own !== undefined && isEnding) endings.set(step.caller, own);
-    else if (own !== undefined) hints.push(own);
-    if (sequel === 'retry') hints.push({ kind: 'backoff', caller, isResend: false });
-  }
+  return path.flatMap((step, at) =>
+    hintsOfStep(step, endings).map((hint) => ({
+      ...hint,
+      atMs: step.atMs,
+      restartAtMs: hint.kind === 'crash' ? restartAfter(step, path.slice(at))?.atMs : undefined,
+    })),
+  );
+}
+
+function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly Hint[] {
+  const { states } = step.after;
+  if (step.of === 'service') return [{ kind: 'service timer', service: step.service.id, states }];
+  if (step.of === 'orchestrator') return [{ kind: step.cost === 'crashes' ? 'crash' : 'timer' }];
+  if (step.of !== 'caller') return [];
+  const { type, call, key, result, isExpired, sequel, next } = step.step;
+  const caller = actorOf(step.caller, key);
+  if (call?.isLocal === true)
+    return [{ kind: 'timer', caller, service: call.service.id, isResend: false }];
+  const hints: Hint[] = [];
+  const service = call?.service.id;
+  if (isExpired === true) hints.push({ kind: 'service timer', service });
+  if (type === 'call' || type === 'execute' || type === 'late')
+    hints.push({ kind: 'request', caller, service, result, states });
+  const own = type === 'end' ? endings.get(step.caller) : hintAtCaller(step);
+  const isEnding = type !== 'end' && next.position.outcome !== undefined;
+  if (own !== undefined && isEnding) endings.set(step.caller, own);
+  else if (own !== undefined) hints.push(own);
+  // With declared durations, the end of a backoff is a step of its own.
+  const isIdle = next.open.some((one) => one.call.key === key && one.idle !== undefined);
+  if ((sequel === 'retry' && !isIdle) || (type === 'ready' && key !== undefined))
+    hints.push({ kind: 'backoff', caller, isResend: false });
   return hints;
 }
+
+/** The step in which the crashed process goes on, or else the last one. */
+const restartAfter = (crash: PathStep, rest: readonly PathStep[]): PathStep | undefined =>
+  rest.find(
+    (step) =>
+      step.of === 'caller' &&
+      step.from.delay === 'restart' &&
+      step.step.type !== 'late' &&
+      (crash.of === 'caller' ? step.caller === crash.caller : step.caller.kind === 'workflow'),
+  ) ?? rest.at(-1);
 
 function hintAtCaller(edge: CallerEdge): Hint | undefined {
   const { type, call, key, result } = edge.step;

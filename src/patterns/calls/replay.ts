@@ -11,10 +11,11 @@ import type { Instance } from '../../model/system/instance.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { FullScope } from '../../model/system/scope.ts';
 import type { State } from '../../model/system/state.ts';
-import { fulfils, hintsFor, mayOpen } from './hints.ts';
+import { fulfils, type Hint, hintsFor, mayOpen } from './hints.ts';
 import type { CallModel } from './model.ts';
 import { lastState, type Move, messageMoves } from './moves.ts';
 import { isApproximate, type PathStep } from './space.ts';
+import { type RunTimes, runTimes } from './timed/run-times.ts';
 
 interface Candidate {
   readonly move: Move;
@@ -24,6 +25,15 @@ interface Candidate {
   readonly deviations: number;
   /** Whether the next hint has been tried, so that only the deviations are left. */
   readonly isTried?: boolean;
+  /** The hint that the move follows. */
+  readonly hint?: Hint | undefined;
+}
+
+export interface Replayed {
+  readonly decisions: readonly Decision[];
+  readonly isFaithful: boolean;
+  /** Present if the path has times. */
+  readonly times: RunTimes | undefined;
 }
 
 /** The budget of a replay. A path that can be followed directly needs about two moves for each step. */
@@ -45,7 +55,7 @@ export function replayPath(
   }: { readonly instance: Instance; readonly scope: FullScope; readonly model: CallModel },
   property: Property,
   path: readonly PathStep[],
-): { readonly decisions: readonly Decision[]; readonly isFaithful: boolean } | undefined {
+): Replayed | undefined {
   const decidingIndex = decider(instance, property);
   const maySkip = decidingIndex !== undefined;
   if (!maySkip && path.some(isApproximate)) return undefined;
@@ -62,6 +72,14 @@ export function replayPath(
   const end = path.at(-1)?.after ?? project(initial);
   for (const move of moves.start(initial))
     push({ move, parent: undefined, progress: 0, deviations: 0 });
+  /** The execution up to this many decisions of the last move. */
+  const replayed = (last: Candidate, count: number, isFaithful: boolean): Replayed => {
+    const taken = [{ decisions: last.move.decisions.slice(0, count), hint: last.hint }];
+    for (let at = last.parent; at !== undefined; at = at.parent)
+      taken.unshift({ decisions: [...at.move.decisions], hint: at.hint });
+    const times = runTimes({ instance, scope }, property, taken, path.at(-1)?.atMs);
+    return { decisions: taken.flatMap(({ decisions }) => decisions), isFaithful, times };
+  };
   const seen = new Set<string>();
   let budget = maxMoves + 4 * hints.length;
   for (let at = queue.pop(); at !== undefined && budget > 0; at = queue.pop()) {
@@ -71,12 +89,10 @@ export function replayPath(
     const visible = project(state);
     if (!isTried) {
       const index = decidingIndex?.(at.move.states) ?? -1;
-      if (index >= 0) {
-        const decisions = [...decisionsTo(at.parent), ...at.move.decisions.slice(0, index)];
-        return { decisions, isFaithful: isEqualData(project(at.move.states[index] as State), end) };
-      }
+      if (index >= 0)
+        return replayed(at, index, isEqualData(project(at.move.states[index] as State), end));
       if (!maySkip && hint === undefined && isEqualData(visible, end))
-        return { decisions: decisionsTo(at), isFaithful: true };
+        return replayed(at, at.move.decisions.length, true);
       const key = `${progress} ${stateKey(instance, state)}`;
       if (seen.has(key)) continue;
       seen.add(key);
@@ -94,11 +110,11 @@ export function replayPath(
         const next = { move, parent: at, progress, deviations };
         if (!isTried) {
           if (isExpected && hint !== undefined && fulfils(hint, move))
-            push({ ...next, progress: progress + 1 });
+            push({ ...next, hint, progress: progress + 1 });
         } else if (isEqualData(states, visible.states))
           push({ ...next, deviations: deviations + 1 });
         else if (isExpected && maySkip)
-          push({ ...next, progress: progress + 1, deviations: deviations + 1 });
+          push({ ...next, hint, progress: progress + 1, deviations: deviations + 1 });
       }
     }
   }
@@ -123,12 +139,6 @@ function decider(instance: Instance, property: Property) {
     default:
       return undefined;
   }
-}
-
-function decisionsTo(last: Candidate | undefined): readonly Decision[] {
-  const moves: Move[] = [];
-  for (let at = last; at !== undefined; at = at.parent) moves.push(at.move);
-  return moves.reverse().flatMap(({ decisions }) => decisions);
 }
 
 /** A priority queue for small whole numbers. Of equal priorities, the newest item comes first. */

@@ -136,7 +136,7 @@ function replayed(check: CallCheck, name: string, witness: Witness<PathStep>) {
     : own;
   const replay = replayPath({ instance, scope, model }, property, witness.path);
   if (replay === undefined) return undefined;
-  const settings = { scope, reduced: false, tickMs: undefined, before: [] };
+  const settings = { scope, reduced: false, tickMs: undefined, before: [], times: replay.times };
   // Keys and logs grow at the message level, so only a lasso that stands still is a lasso there too.
   const standsStill = witness.loopsFrom === witness.path.length;
   const path = { path: [replay.decisions], from: 0, ...(standsStill && { loopsFrom: 1 }) };
@@ -155,7 +155,8 @@ function callsOf(
     (step) => describeStep(step) + (step.isRepeated ? ', and so on while time passes' : ''),
   );
   const timesMs = path.flatMap(({ atMs }) => atMs ?? []);
-  const stall = faults.durations === undefined ? stallOf(model, path) : undefined;
+  // A cycle takes the sleeps of idle workers in any order, and by fairness it does not depend on a timer that is early.
+  const stall = faults.durations ? undefined : stallOf(model, path.slice(0, loopsFrom));
   const times = { ...(timesMs.length > 0 && { timesMs }), ...(stall && { stall }) };
   if (loopsFrom === undefined) return { steps, ...times };
   return {

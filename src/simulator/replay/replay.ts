@@ -9,11 +9,13 @@ import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { RunFile, TraceEntry } from '../../model/relation/trace.ts';
 import { withWorkload } from '../../model/situation/workload.ts';
+import { hasDeadline } from '../../model/system/deadlines.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import type { HistoryExplanation, Property } from '../../model/system/property.ts';
 import type { State } from '../../model/system/state.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
+import { DeadlineMonitor } from '../verdicts/deadline-monitor.ts';
 import { classifyFinalState, type Ending } from '../verdicts/outcome.ts';
 import { matchesRecording } from './recorded-run.ts';
 
@@ -33,7 +35,7 @@ export interface Replay {
    * checker, which stops at the violation.
    */
   readonly ending: Ending | undefined;
-  /** The names of the invariants, transition properties and linearizability properties that the run violates. */
+  /** The names of the invariants, transition properties, linearizability properties and deadlines that the run violates. */
   readonly violated: readonly string[];
   /** Why a history is not linearizable, by the name of the property. */
   readonly explanations: Readonly<Record<string, HistoryExplanation>>;
@@ -90,7 +92,10 @@ export function replayPrefix(system: AnySystem, file: RunFile): ReplayedPrefix {
   const violated = new Set<string>();
   const first = initialState(instance, { ...options, start: header.start ?? 0 });
   let { state } = first;
+  const clock = { now: 0, isDrained: false };
+  const deadlines = deadlinesIn(instance, file).map((one) => new DeadlineMonitor(one, clock));
   const evaluate = (before: View | undefined, after: View): void => {
+    for (const monitor of deadlines) monitor.update(after);
     for (const property of instance.properties as readonly Property[]) {
       if (!isEvaluatedInReplay(property, header)) continue;
       if (property.kind === 'invariant' && !property.holds(after)) violated.add(property.name);
@@ -104,6 +109,7 @@ export function replayPrefix(system: AnySystem, file: RunFile): ReplayedPrefix {
   for (const [index, { atUs, decision }] of decisions.entries()) {
     try {
       const step = apply(instance, state, decision, options);
+      clock.now = atUs ?? clock.now;
       // A state with a pending immediate choice is in the middle of a step, so no property is evaluated in it.
       if (openImmediateChoices(instance, step.state).length === 0) {
         const after = viewOf(instance, step.state);
@@ -129,6 +135,9 @@ export function replayPrefix(system: AnySystem, file: RunFile): ReplayedPrefix {
     if (explanation !== undefined) explanations[property.name] = explanation;
   }
   const isComplete = divergence === undefined;
+  if (isComplete) clock.now = Math.max(clock.now, footer.untilUs ?? 0);
+  for (const { verdict } of deadlines)
+    if (verdict.verdict === 'violated') violated.add(verdict.name);
   const same = isComplete && matchesRecording(system, instance, state, file);
   const classified: Ending | undefined =
     !isComplete || !endsInQuiescence(header)
@@ -148,6 +157,15 @@ export function replayPrefix(system: AnySystem, file: RunFile): ReplayedPrefix {
     ...(isComplete ? targetProperty(instance.properties, header, violated) : {}),
   };
   return { replay: replayed, divergence, instance, last: state, classified };
+}
+
+/** The deadlines that the file's times can decide. A check has chosen its times for one property, and says nothing of others. */
+function deadlinesIn({ properties }: Instance, { header, decisions }: RunFile) {
+  if (decisions.some(({ atUs }) => atUs === undefined)) return [];
+  return (properties as readonly Property[])
+    .filter(hasDeadline)
+    .filter((property) => isEvaluatedInReplay(property, header))
+    .filter(({ name }) => header.origin !== 'check' || name === header.property);
 }
 
 function recordedEnding(system: AnySystem, { result }: RunFile['footer']): Ending | undefined {

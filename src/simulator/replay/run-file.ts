@@ -2,12 +2,14 @@
 import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RunFile, RunHeader } from '../../model/relation/trace.ts';
 import { isTemporalKind, type PropertyVerdict } from '../../model/system/property.ts';
+import { toMicroseconds } from '../kernel/sampling.ts';
 import type { Run } from '../options.ts';
 
 /** The run file of a run that kept its trace. `module` is the hash of the user's module, if any. */
 export function runFileOf(run: Run, module?: string): RunFile {
   const violations = run.properties.filter(({ verdict }) => verdict === 'violated');
   const [violated] = violations;
+  const untilMs = Math.max(...violations.map(({ dueAtMs = -Infinity }) => dueAtMs));
   const file: RunFile = {
     header: {
       counterpoint: 'run',
@@ -29,6 +31,7 @@ export function runFileOf(run: Run, module?: string): RunFile {
     footer: {
       state: run.stateDigest,
       ...(run.suspended ? { suspended: true } : {}),
+      ...(untilMs >= 0 ? { untilUs: toMicroseconds(untilMs) + 1 } : {}),
       ...(run.outcome === 'unknown' && run.reason !== undefined ? { undecided: run.reason } : {}),
       digest: run.digest,
     },
@@ -43,11 +46,12 @@ export function runFileOf(run: Run, module?: string): RunFile {
   return sealRunFile(file, result, run.end);
 }
 
-/** The header fields for a violated property. For a temporal property, the run stutters in its final state. */
+/** The header fields for a violated property. For one of liveness, the run stutters in its final state. */
 export function violationHeader(
-  property: Pick<PropertyVerdict, 'name' | 'kind'>,
+  property: Pick<PropertyVerdict, 'name' | 'kind' | 'dueAtMs'>,
   decisionCount: number,
 ): Pick<RunHeader, 'property' | 'loopsFrom'> {
-  const { name, kind } = property;
-  return { property: name, ...(isTemporalKind(kind) ? { loopsFrom: decisionCount } : {}) };
+  const { name, kind, dueAtMs } = property;
+  const stutters = isTemporalKind(kind) && dueAtMs === undefined;
+  return { property: name, ...(stutters ? { loopsFrom: decisionCount } : {}) };
 }

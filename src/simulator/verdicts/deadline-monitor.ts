@@ -15,7 +15,8 @@ export class DeadlineMonitor {
   readonly #clock: RunClock;
   /** When each open obligation is due. */
   #due: ReadonlyMap<string, number> | undefined;
-  #isMissed = false;
+  /** When the first missed obligation was due. */
+  #missed: number | undefined;
   #isExercised = false;
 
   constructor(property: DeadlineProperty<View>, clock: RunClock) {
@@ -26,24 +27,29 @@ export class DeadlineMonitor {
   /** Takes the next state. Returns false once the deadline is missed. */
   update(view: View): boolean {
     const [property, due] = [this.#property, this.#due];
-    this.#isMissed ||= this.#isOverdue;
+    this.#missed ??= this.#dueBefore(this.#clock.now);
     this.#isExercised ||= isExercisedIn(property, view);
     const next = this.#clock.now + toMicroseconds(property.withinMs);
     const open = openObligations(property, due && [...due.keys()], view);
     this.#due = new Map(open.map((name) => [name, due?.get(name) ?? next]));
-    return !this.#isMissed;
+    return this.#missed === undefined;
   }
 
   /** `unknown` while an obligation is open that can still be met. */
   get verdict(): PropertyVerdict {
     const { name, kind } = this.#property;
-    const isOpen = (this.#due?.size ?? 0) > 0;
-    const isViolated = this.#isMissed || this.#isOverdue || (isOpen && this.#clock.isDrained);
-    const verdict = isViolated ? 'violated' : isOpen ? 'unknown' : 'holds';
-    return { name, kind, verdict, exercised: this.#isExercised };
+    const { now, isDrained } = this.#clock;
+    const exercised = this.#isExercised;
+    const missed = this.#missed ?? this.#dueBefore(isDrained ? Infinity : now);
+    if (missed !== undefined)
+      return { name, kind, verdict: 'violated', exercised, dueAtMs: missed / 1000 };
+    return { name, kind, verdict: this.#due?.size ? 'unknown' : 'holds', exercised };
   }
 
-  get #isOverdue(): boolean {
-    return [...(this.#due?.values() ?? [])].some((due) => due < this.#clock.now);
+  /** The earliest time at which an open obligation is due, if that is before this one. */
+  #dueBefore(time: number): number | undefined {
+    let earliest = time;
+    for (const due of this.#due?.values() ?? []) earliest = Math.min(earliest, due);
+    return earliest < time ? earliest : undefined;
   }
 }

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
 import {
+  cache,
   defineDesign,
   job,
   lease,
@@ -19,6 +20,7 @@ import {
   type RunFile,
   replay,
   run,
+  runFileOf,
   verify,
 } from '../../../src/index.ts';
 import { hedge, retry, timeout } from '../../../src/patterns/index.ts';
@@ -79,7 +81,9 @@ describe('a lease without fencing', () => {
     expect(calls?.durations).toEqual({ callsWithinMs: 50, restartsWithinMs: 50, pauses: 1 });
     expect(trace?.steps).toContain('first: pauses');
     expect(trace?.timesMs?.at(-1)).toBe(200);
-    expect(replay(system, counterexample as RunFile).violated).toEqual(['none lost']);
+    const { violated, trace: replayed } = replay(system, counterexample as RunFile);
+    expect(violated).toEqual(['none lost']);
+    expect(replayed.at(-1)?.atUs).toBe(200_000);
   });
 
   test.runIf(isFull)('has as many states with all durations multiplied by 1,000', () => {
@@ -187,14 +191,16 @@ describe('a deadline', () => {
   const bounds: [string, CheckOptions['scope'], number][] = [
     ['the call and the end', {}, 200],
     ['a timeout and a backoff more', { timeouts: 1 }, 1500],
-    ['two timeouts, a backoff and the end', { timeouts: 2 }, 2400],
+    ['two timeouts, a backoff, the log of the failure and the end', { timeouts: 2 }, 2500],
     ['the call twice, a restart and the end', { crashes: 1 }, 5300],
   ];
   test.each(sampled(bounds, 2))('is met exactly by %s', (_, scope, longestMs) => {
     expect(verdictOf(order(longestMs), scope)).toBe('holds');
     const [missed] = checked(order(longestMs - 1), scope).properties;
     expect(missed).toMatchObject({ kind: 'eventually', verdict: 'violated' });
-    expect(replay(order(longestMs - 1), missed?.counterexample as RunFile).same).toBe(true);
+    const file = missed?.counterexample as RunFile;
+    expect(replay(order(longestMs - 1), file)).toMatchObject({ same: true, violated: ['in time'] });
+    expect(replay(order(longestMs), file).violated).toEqual([]);
   });
 
   test('is evaluated in runs, from the start of the execution', () => {
@@ -205,9 +211,11 @@ describe('a deadline', () => {
       think: constant(500),
     };
     expect(run(order(20), options).verdict).toBe('holds');
-    expect(run(order(19), options).properties).toContainEqual(
-      expect.objectContaining({ name: 'in time', verdict: 'violated' }),
+    const late = run(order(19), { ...options, trace: true });
+    expect(late.properties).toContainEqual(
+      expect.objectContaining({ name: 'in time', verdict: 'violated', dueAtMs: 529 }),
     );
+    expect(replay(order(19), runFileOf(late)).violated).toEqual(['in time']);
   });
 
   test('is never taken for plain liveness', () => {
@@ -219,6 +227,32 @@ describe('a deadline', () => {
 test('a key must be kept through a timeout, a backoff and the next request', () => {
   expect(verdictOf(order(1e4, 1401), { timeouts: 1 })).toBe('holds');
   expect(verdictOf(order(1e4, 1400), { timeouts: 1 })).toBe('violated');
+});
+
+test('a cached entry lasts for its time to live, but an eviction can come at any time or never', () => {
+  const cached = (options: { ttlMs?: number; evictAfterMs?: number }, expected?: number) =>
+    defineDesign({
+      name: 'cached',
+      services: { store: cache<number>(options) },
+      processes: ({ store }) => ({
+        reader: job(function* () {
+          yield* store.set({ key: 'a', value: 1 });
+          yield* sleep(100);
+          return yield* store.get('a');
+        }),
+      }),
+      scope: { callsWithinMs: 10 },
+      properties: ({ invariant }) => [
+        invariant(
+          'read',
+          ({ reader }) => reader.status !== 'completed' || reader.output === expected,
+        ),
+      ],
+    });
+  expect(verdictOf(cached({ ttlMs: 121 }, 1))).toBe('holds');
+  expect(verdictOf(cached({ ttlMs: 120 }, 1))).toBe('violated');
+  expect(verdictOf(cached({ evictAfterMs: 60_000 }, 1))).toBe('violated');
+  expect(verdictOf(cached({ evictAfterMs: 20 }))).toBe('violated');
 });
 
 describe('under a long timer, with a worker that polls', () => {

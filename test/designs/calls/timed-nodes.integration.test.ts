@@ -117,7 +117,7 @@ describe('with a handler', () => {
     expect(verdictOf(served(360))).toBe('holds');
     const [{ verdict, counterexample } = {}] = checked(served(359)).properties;
     expect(verdict).toBe('violated');
-    expect(replay(served(359), counterexample as RunFile).same).toBe(true);
+    expect(replay(served(359), counterexample as RunFile).violated).toEqual(['in time']);
   });
 
   test('the caller times out on time and without a fault, and the body goes on', () => {

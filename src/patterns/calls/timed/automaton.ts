@@ -2,6 +2,7 @@
  * A design with declared durations as a timed automaton (Alur and Dill 1994). A location is a row of the call level with
  * its running clocks. Times are whole microseconds.
  */
+import { formatDuration } from '../../../model/data/format-duration.ts';
 import { boundsOf } from '../../../model/system/ticks.ts';
 import { type CallerState, requestKey } from '../caller-state.ts';
 import type { Call, CallFaults, Durations } from '../model.ts';
@@ -147,8 +148,8 @@ export class Automaton {
       });
     for (const [at, { owner, name }] of clocks.entries()) {
       const { withinMs } = this.#deadlines[-1 - owner] ?? {};
-      const text = `the deadline of ${withinMs} ms${name && ` for ${name}`} passes`;
-      if (withinMs !== undefined) add(text, 0, at + 1, [...clocks], -1 - owner);
+      if (withinMs !== undefined)
+        add(this.#describeMiss(withinMs, name, row), 0, at + 1, [...clocks], -1 - owner);
     }
     if (this.#durations.pauses === 0) return found;
     const ids = [
@@ -230,6 +231,13 @@ export class Automaton {
           add(owner, { name, minMs: withinMs + 0.001, maxMs: Infinity, isAge: true });
     }
     return { location: this.#location(row, clocks, -1), sources };
+  }
+
+  #describeMiss(withinMs: number, name: string, row: number): string {
+    const text = `the deadline of ${formatDuration(withinMs)}${name && ` for ${name}`} passes`;
+    const values = this.rows.values(row);
+    const idle = this.#tables.callers.find(({ caller }) => this.#hasYetToStart(caller.id, values));
+    return name === '' && idle ? `${text}; ${idle.caller.id} has not been requested yet` : text;
   }
 
   #hasYetToStart(id: string, values: Int32Array): boolean {

@@ -8,6 +8,7 @@ import type { TimeoutOptions } from '../../resilience/timeout.ts';
 import { awaitedOf, isUnderWay } from '../attempts.ts';
 import { type CallerState, type LateRequest, type OpenCall, requestKey } from '../caller-state.ts';
 import type { Call, CallerModel, Durations } from '../model.ts';
+import { passUp } from '../policies.ts';
 import { depthOf, replacementOf, reroutes } from '../routes.ts';
 import type { CallerStep } from '../step.ts';
 import { endedRound } from './rules.ts';
@@ -67,7 +68,9 @@ export function waitsOf(caller: CallerModel, state: CallerState, durations: Dura
     const limits = limitsOf(one);
     for (const { layer, after } of limits) {
       const [name, [minMs, maxMs]] = [`timeout ${call.key} ${layer}`, boundsOf(after)];
-      if (call.isUnlimited !== true) add(name, minMs, maxMs);
+      // An orchestrator logs the failure of a call before it goes on, but not that of an attempt.
+      const logMs = isDurable && mayEndCall(one, layer) ? callsWithinMs : 0;
+      if (call.isUnlimited !== true) add(name, minMs, maxMs + logMs);
       // The next keepalive reveals a loss.
       else if (idle === 'lost') add(name, 0, maxMs + callsWithinMs + restartsWithinMs);
     }
@@ -168,6 +171,9 @@ export function limitsOf({ call, route, idle }: OpenCall) {
     return after ? [{ layer, after: after as Distribution }] : [];
   });
 }
+
+const mayEndCall = (open: OpenCall, timeoutLayer: number): boolean =>
+  passUp(open, timeoutLayer + 1, { error: 'timeout' }).some((next) => 'result' in next);
 
 /** With unlimited attempts or decorrelated jitter the state does not tell the wait, so it can be any up to the cap. */
 export function backoffOf({ call, route }: OpenCall, layer: number): readonly [number, number] {
