@@ -230,7 +230,7 @@ export function search<L, V>(
     return computeVerdicts(finishedSearch, properties, options);
   };
   let nextGrowthCheck = firstGrowthCheck;
-  let stoppedAtGrowth = false;
+  let stoppedAtGrowth: true | undefined;
   /** Whether to stop because a value keeps growing: it has grown too far, or a liveness violation is already known. */
   const isUnbounded = (): boolean => {
     if (space.size < nextGrowthCheck) return false;
@@ -240,7 +240,7 @@ export function search<L, V>(
     const growth =
       mayBeViolated || mayRunAway ? options.growthAlong?.(samplePath(parents)) : undefined;
     if (growth === undefined) return false;
-    stoppedAtGrowth = mayRunAway && isRunaway(growth, frontier.depth);
+    if (mayRunAway && isRunaway(growth, frontier.depth)) stoppedAtGrowth = true;
     if (stoppedAtGrowth) return true;
     return mayBeViolated && verdictsSoFar(false).some(({ verdict }) => verdict === 'violated');
   };
