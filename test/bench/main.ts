@@ -247,7 +247,6 @@ const onDemand: Readonly<Record<string, () => void | Promise<void>>> = {
   logs: logGrowth,
   'real-services': async () => (await import('./real-services.ts')).realServices(),
   calls: async () => (await import('./call-level.ts')).callLevel(),
-  outbox: async () => (await import('./outbox.ts')).outboxBesideSpin(process.argv.slice(3)),
   search: () => search(...process.argv.slice(3)),
   ten: () => console.log(tenParticipants()),
   ...Object.fromEntries(
@@ -271,6 +270,7 @@ const comparisons: Readonly<Record<string, () => void | Promise<void>>> = {
       () => checkerAgainstSpin(benchmark),
     ]),
   ),
+  outbox: async () => (await import('./outbox.ts')).outboxBesideSpin(process.argv.slice(3)),
   threads: twoThreads,
   regressions: () => regressions(...process.argv.slice(3)),
   throughput: () => throughput(...process.argv.slice(3)),

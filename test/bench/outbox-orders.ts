@@ -1,20 +1,12 @@
 /** docs/examples/outbox.ts with several orders, each of which is saved by a job of its own. */
-import {
-  CallError,
-  database,
-  defineDesign,
-  job,
-  queue,
-  sleep,
-  worker,
-} from '../../src/designs/index.ts';
-import { integer } from '../../src/index.ts';
+import { integer } from 'counterpoint';
+import { CallError, database, defineDesign, job, queue, sleep, worker } from 'counterpoint/designs';
 
 interface Order {
   id: string;
 }
 
-export const outboxOrders = defineDesign({
+export const system = defineDesign({
   name: 'outbox',
   parameters: { orders: integer(2, { min: 1, max: 3 }) },
   services: {
