@@ -1,6 +1,5 @@
 // A refund waits a minute for a manager's approval. The signal is a service: sending changes its state, and waiting blocks.
 // With `--set closes=false`, an approval that comes too late is accepted, and nothing is paid.
-import { constant } from 'counterpoint';
 import {
   block,
   defineDesign,
@@ -50,15 +49,13 @@ export const system = defineDesign({
       yield* approvals.approve();
     }),
   }),
-  resendAfter: constant(5000),
-  scope: { callsWithinMs: 500 },
-  properties: ({ invariant, reachable, endsWithin }) => [
+  properties: ({ invariant, reachable, eventually }) => [
     invariant(
       'an accepted approval is paid',
       ({ refund, approvals, bank }) =>
         refund[0]?.status === 'running' || bank.paid === (approvals.status === 'approved' ? 1 : 0),
     ),
-    endsWithin('the refund ends in time', 'refund', 90_000),
+    eventually('the refund ends', ({ refund }) => refund[0]?.status !== 'running'),
     reachable('it is paid', ({ bank }) => bank.paid === 1),
   ],
 });

@@ -1,5 +1,6 @@
 // Two services call each other, and each has one thread. With `--set queues=true` a request waits for a thread, so each
 // thread can wait for the other forever. The fix rejects a request if no thread is free.
+import { constant } from 'counterpoint';
 import { defineDesign, handler, job, type Steps, service } from 'counterpoint/designs';
 
 const db = service({ operations: { read: (_, table: string) => table }, readOnly: ['read'] });
@@ -9,7 +10,7 @@ export const system = defineDesign({
   parameters: { queues: false, threads: 1 },
   services: { db },
   processes({ db }, { queues, threads }) {
-    const pool = { concurrency: threads, queue: queues ? null : 0 };
+    const pool = { concurrency: threads, queue: queues ? null : 0, time: constant(20) };
     const users = handler(function* (query: 'row' | 'with-orders'): Steps<string> {
       return yield* query === 'row' ? db.read('users') : orders('row');
     }, pool);

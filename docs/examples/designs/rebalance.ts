@@ -1,29 +1,26 @@
-// A partition moves from consumer a to b and back. Each consumer keeps the offset to commit in memory.
-// `--set stores=always` keeps an offset that was stored after a revocation, and commits it when the partition returns.
-// `--set stores=if-assigned` still does so if one record takes as long as two rebalances.
+// A partition moves from consumer a to b and back. The consumer stores its offset in memory, and a background thread commits it.
+// With `--set stores=always`, an offset that is stored after the revocation survives, and is committed when the partition returns.
+// `--set stores=if-assigned` fails only if one record takes as long as two rebalances.
 import { oneOf } from 'counterpoint';
-import { defineDesign, service, sleep, worker } from 'counterpoint/designs';
+import { defineDesign, job, service, sleep, worker } from 'counterpoint/designs';
 
 const records = 2;
-const ownerIn = (generation: number) => (generation === 2 ? 'b' : 'a');
+type Heartbeat = { generation: number | null; stored: number | null };
 
-// `floor` is the committed offset at the last rebalance.
 const group = service({
-  state: { generation: 1, committed: 0, floor: 0 },
+  state: { owner: 'a', generation: 0, committed: 0 },
   operations: {
-    heartbeat(state, { generation, offset }: { generation: number; offset: number | null }) {
-      if (generation === state.generation && offset !== null) state.committed = offset;
-      return { generation: state.generation, start: state.floor };
+    assign(state, owner: string) {
+      state.owner = owner;
+      return ++state.generation;
+    },
+    // A member without a generation joins, which fences what it sent before a crash.
+    heartbeat(state, { generation, stored }: Heartbeat) {
+      if (generation === null) state.generation++;
+      if (generation === state.generation) state.committed = stored ?? state.committed;
+      return state;
     },
   },
-  timers: ({ generation, committed }) =>
-    [1, 2]
-      .filter((number) => number === generation)
-      .map((number) => ({
-        name: `rebalance ${number}`,
-        afterMs: 600,
-        fire: (state) => Object.assign(state, { generation: number + 1, floor: committed }),
-      })),
 });
 
 export const system = defineDesign({
@@ -31,47 +28,36 @@ export const system = defineDesign({
   parameters: { stores: oneOf(['same-generation', 'if-assigned', 'always']) },
   services: { group },
   processes({ group }, { stores }) {
-    const memory = { generation: 0, next: records, stored: null as number | null };
-    const member = (node: string) =>
-      worker(
-        function* (_, own) {
-          const offset = ownerIn(own.generation) === node ? own.stored : null;
-          const { generation, start } = yield* group.heartbeat({
-            generation: own.generation,
-            offset,
-          });
-          if (generation !== own.generation) {
-            const isOwner = ownerIn(generation) === node;
-            if (!isOwner || stores !== 'always') own.stored = null;
-            Object.assign(own, { generation, next: isOwner ? start : records });
-          }
-          yield* sleep(50);
-        },
-        { node, memory },
-      );
-    const consumer = (node: string, workMs: number) =>
-      worker(
-        function* (_, own) {
-          if (own.next >= records) return yield* sleep(50);
-          const [generation, offset] = [own.generation, own.next++];
-          yield* sleep(workMs);
-          if (stores === 'same-generation' && own.generation !== generation) return;
-          if (stores === 'always' || ownerIn(own.generation) === node) own.stored = offset + 1;
-        },
-        { node, memory },
-      );
+    const idle = { generation: null, stored: null } as Heartbeat;
+    const onA = { node: 'a', memory: { ...idle, isAssigned: false, next: 0 } };
     return {
-      memberA: member('a'),
-      workA: consumer('a', 800),
-      memberB: member('b'),
-      workB: consumer('b', 100),
+      background: worker(function* (_, own) {
+        const stored = own.isAssigned ? own.stored : null;
+        const now = yield* group.heartbeat({ generation: own.generation, stored });
+        if (now.generation !== own.generation) {
+          if (own.isAssigned) own.stored = null;
+          [own.generation, own.next] = [now.generation, now.committed];
+          own.isAssigned = now.owner === 'a';
+        }
+        yield* sleep(500);
+      }, onA),
+      consumer: worker(function* (_, own) {
+        if (!own.isAssigned || own.next === records) return yield* sleep(100);
+        const [generation, offset] = [own.generation, own.next++];
+        yield* sleep(1000);
+        if (stores === 'same-generation' && own.generation !== generation) return;
+        if (stores === 'always' || own.isAssigned) own.stored = offset + 1;
+      }, onA),
+      b: job(function* () {
+        yield* sleep(300);
+        yield* group.heartbeat({ generation: yield* group.assign('b'), stored: records });
+        yield* sleep(4000);
+        yield* group.assign('a');
+      }),
     };
   },
-  properties: ({ invariant, reachable }) => [
-    invariant(
-      'no commit undoes that of an earlier owner',
-      ({ group }) => group.committed >= group.floor,
-    ),
+  properties: ({ transition, reachable }) => [
+    transition('the offset never goes back', (x, y) => y.group.committed >= x.group.committed),
     reachable('all is committed', ({ group }) => group.committed === records),
   ],
 });
