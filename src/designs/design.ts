@@ -3,7 +3,7 @@ import type { Distribution } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import type { ParameterSpecs, ParameterValues } from '../model/data/parameters.ts';
-import { canonical } from '../model/data/plain-data.ts';
+import { canonical, isEqualData } from '../model/data/plain-data.ts';
 import { guardNamedImports } from '../model/machine/purity.ts';
 import type { Scenario } from '../model/situation/scenario.ts';
 import type { Property } from '../model/system/property.ts';
@@ -149,7 +149,8 @@ function partsOf(options: AnyOptions, parameters: Parameters): Parts {
 }
 
 export function namedServices(owner: string, services: ServicesByName): Parts['services'] {
-  validateParts(owner, 'services', services, ['service']);
+  // Handlers and memory can be all that a design has.
+  if (!isEqualData(services, {})) validateParts(owner, 'services', services, ['service']);
   return mapValues(services, (service, name) => ({ ...service, name }));
 }
 

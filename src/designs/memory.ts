@@ -5,33 +5,36 @@ import { mistake } from './guards/user-code.ts';
 
 type Fields = Record<string, unknown>;
 
+const trapNames = [
+  'get',
+  'set',
+  'has',
+  'deleteProperty',
+  'ownKeys',
+  'getOwnPropertyDescriptor',
+] as const;
+
 export class MemoryCell {
   /** What the body receives. */
   readonly object: Fields;
   readonly #fields: Fields = {};
   readonly #owner: string;
+  /** The traps of the objects that have come from the memory. A list has no other way to guard its `length`. */
+  readonly #traps = new WeakMap<object, ProxyHandler<object>>();
   #loaded: unknown;
   #isUsed = false;
 
   constructor(owner: string) {
     this.#owner = owner;
-    const traps = [
-      'get',
-      'set',
-      'has',
-      'deleteProperty',
-      'ownKeys',
-      'getOwnPropertyDescriptor',
-    ] as const;
     const noting =
-      (trap: (typeof traps)[number]) =>
+      (trap: (typeof trapNames)[number]) =>
       (...inputs: unknown[]) => {
         this.#isUsed = true;
         return Reflect.apply(Reflect[trap], undefined, inputs);
       };
     this.object = new Proxy(
       this.#fields,
-      Object.fromEntries(traps.map((trap) => [trap, noting(trap)])),
+      Object.fromEntries(trapNames.map((trap) => [trap, noting(trap)])),
     );
   }
 
@@ -49,7 +52,20 @@ export class MemoryCell {
   save(): unknown {
     if (this.#loaded === undefined) return undefined;
     const memory = snapshotOf(this.#fields, `the memory of ${this.#owner}`);
+    this.#rejectAliases(this.#fields, 'memory', new Map());
     return this.#isUsed || !isEqualData(memory, this.#loaded) ? memory : undefined;
+  }
+
+  /** The snapshot has two copies of such an object, so a later round would change only one of them. */
+  #rejectAliases(value: unknown, path: string, paths: Map<object, string>): void {
+    if (!isObject(value) || Object.isFrozen(value)) return;
+    if (paths.has(value))
+      throw mistake(
+        `${this.#owner} stores one object as ${paths.get(value)} and as ${path}; store a copy or an id`,
+      );
+    paths.set(value, path);
+    for (const [key, part] of Object.entries(value))
+      this.#rejectAliases(part, `${path}.${key}`, paths);
   }
 
   #withParts(old: Fields, wanted: Fields, path: string): Fields {
@@ -62,10 +78,14 @@ export class MemoryCell {
   }
 
   #updated(old: unknown, wanted: unknown, path: string): unknown {
-    if (!isObject(old) || Object.isFrozen(old)) return copyOf(wanted);
-    if (isEqualData(copyOf(old), wanted)) return old;
-    const fresh = isObject(wanted) ? this.#withParts(old, wanted, path) : wanted;
-    this.#invalidate(old, wanted, path);
+    const isOwn = isObject(old) && !Object.isFrozen(old);
+    if (isOwn && isEqualData(copyOf(old), wanted)) return old;
+    const parts = this.#withParts(isOwn ? old : {}, isObject(wanted) ? wanted : {}, path);
+    if (isOwn) this.#invalidate(old, wanted, path);
+    if (!isObject(wanted)) return wanted;
+    const traps = {};
+    const fresh = new Proxy(parts, traps);
+    this.#traps.set(fresh, traps);
     return fresh;
   }
 
@@ -76,6 +96,11 @@ export class MemoryCell {
         `${this.#owner} keeps ${path} in a variable during a step, and another task of its node changes it; read it from the memory again, or keep a copy`,
       );
     };
+    const traps = this.#traps.get(old);
+    if (traps !== undefined) {
+      for (const trap of trapNames) traps[trap] = fail;
+      return;
+    }
     for (const key of new Set([old, wanted].flatMap((one) => Object.keys(one ?? {}))))
       Object.defineProperty(old, key, { get: fail, set: fail, enumerable: true });
     Object.setPrototypeOf(old, new Proxy({}, { get: fail, set: fail, has: fail }));

@@ -1,21 +1,19 @@
 // Two services call each other, and each has one thread. With `--set queues=true` a request waits for a thread, so each
 // thread can wait for the other forever. The fix rejects a request if no thread is free.
 import { constant } from 'counterpoint';
-import { defineDesign, handler, job, type Steps, service } from 'counterpoint/designs';
-
-const db = service({ operations: { read: (_, table: string) => table }, readOnly: ['read'] });
+import { defineDesign, handler, job, type Steps } from 'counterpoint/designs';
 
 export const system = defineDesign({
   name: 'nested-calls',
   parameters: { queues: false, threads: 1 },
-  services: { db },
-  processes({ db }, { queues, threads }) {
+  services: {},
+  processes(_, { queues, threads }) {
     const pool = { concurrency: threads, queue: queues ? null : 0, time: constant(20) };
     const users = handler(function* (query: 'row' | 'with-orders'): Steps<string> {
-      return yield* query === 'row' ? db.read('users') : orders('row');
+      return query === 'row' ? 'a user' : yield* orders('row');
     }, pool);
     const orders = handler(function* (query: 'row' | 'with-user'): Steps<string> {
-      return yield* query === 'row' ? db.read('orders') : users('row');
+      return query === 'row' ? 'an order' : yield* users('row');
     }, pool);
     return {
       users,
@@ -24,6 +22,7 @@ export const system = defineDesign({
       invoice: job(() => orders('with-user')),
     };
   },
+  scope: { timeouts: 1 },
   properties: ({ leadsTo, reachable }) => [
     leadsTo(
       'every thread is freed',

@@ -1,10 +1,8 @@
 // A partition moves from consumer a to b and back. The consumer stores its offset in memory, and a background thread commits it.
-// With `--set stores=always`, an offset that is stored after the revocation survives, and is committed when the partition returns.
-// `--set stores=if-assigned` fails only if one record takes as long as two rebalances.
-import { oneOf } from 'counterpoint';
+// With `--set checks=false`, an offset that is stored after the revocation survives, and is committed when the partition returns.
+// The fix assumes that no record takes as long as two rebalances: `--scope pauses=1` shows why.
 import { defineDesign, job, service, sleep, worker } from 'counterpoint/designs';
 
-const records = 2;
 type Heartbeat = { generation: number | null; stored: number | null };
 
 const group = service({
@@ -25,39 +23,40 @@ const group = service({
 
 export const system = defineDesign({
   name: 'rebalance',
-  parameters: { stores: oneOf(['same-generation', 'if-assigned', 'always']) },
+  parameters: { checks: true },
   services: { group },
-  processes({ group }, { stores }) {
-    const idle = { generation: null, stored: null } as Heartbeat;
-    const onA = { node: 'a', memory: { ...idle, isAssigned: false, next: 0 } };
+  processes({ group }, { checks }) {
+    const unknown: Heartbeat = { generation: null, stored: null };
+    const onA = { node: 'a', memory: { ...unknown, isAssigned: false, next: 0 } };
     return {
       background: worker(function* (_, own) {
+        yield* sleep(500);
         const stored = own.isAssigned ? own.stored : null;
         const now = yield* group.heartbeat({ generation: own.generation, stored });
-        if (now.generation !== own.generation) {
-          if (own.isAssigned) own.stored = null;
-          [own.generation, own.next] = [now.generation, now.committed];
-          own.isAssigned = now.owner === 'a';
-        }
-        yield* sleep(500);
+        if (now.generation === own.generation) return;
+        if (own.isAssigned) own.stored = null;
+        own.generation = now.generation;
+        own.isAssigned = now.owner === 'a';
+        own.next = now.committed;
       }, onA),
-      consumer: worker(function* (_, own) {
-        if (!own.isAssigned || own.next === records) return yield* sleep(100);
-        const [generation, offset] = [own.generation, own.next++];
+      // It takes one second for the first of two records.
+      consumer: job(function* (_, own) {
+        yield* sleep(700);
+        if (!own.isAssigned || own.next > 0) return;
         yield* sleep(1000);
-        if (stores === 'same-generation' && own.generation !== generation) return;
-        if (stores === 'always' || own.isAssigned) own.stored = offset + 1;
+        if (own.isAssigned || !checks) own.stored = 1;
       }, onA),
       b: job(function* () {
-        yield* sleep(300);
-        yield* group.heartbeat({ generation: yield* group.assign('b'), stored: records });
-        yield* sleep(4000);
+        yield* sleep(800);
+        yield* group.heartbeat({ generation: yield* group.assign('b'), stored: 2 });
+        yield* sleep(3000);
         yield* group.assign('a');
       }),
     };
   },
+  scope: { callsWithinMs: 50, timeouts: 1 },
   properties: ({ transition, reachable }) => [
     transition('the offset never goes back', (x, y) => y.group.committed >= x.group.committed),
-    reachable('all is committed', ({ group }) => group.committed === records),
+    reachable('all is committed', ({ group }) => group.committed === 2),
   ],
 });

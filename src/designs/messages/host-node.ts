@@ -38,8 +38,17 @@ export interface HostContext {
   readonly state: HostState;
 }
 
+type Entry = readonly [task: Task, step: PendingStep];
+
 /** How often a call without a time limit asks whether its callee still has it. */
-export const pingIntervalMs = 1000;
+const pingIntervalMs = 1000;
+
+/** The report of a stuck run quotes the end of this name. */
+const pingTimer = ([task, step]: Entry) =>
+  `keepalive ${step.id} while ${task.id} waits for ${targetOf(step).split('.')[0]}`;
+
+/** Replays find the task of a timer by the start of its name. */
+const sleepTimer = ([task, { id }]: Entry) => `${task.id}: ${/^\d/.test(id) ? `sleep ${id}` : id}`;
 
 /** Whether a step is a call from one handler to another without policies, which waits as long as the callee has it. */
 export const isUnlimited = ({ processes }: Parts, task: string, step: PendingStep): boolean =>
@@ -68,7 +77,6 @@ export function hostNode(host: Host, parts: Parts, services: Services<string>): 
 
 function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undefined) => string) {
   type Emit = (effect: Effect<{ type: string }, HostRecord>) => void;
-  type Entry = readonly [task: Task, step: PendingStep];
   const stepsOf = ({ restarts, state }: HostContext) =>
     new Map(
       state.tasks.flatMap((task) =>
@@ -78,8 +86,7 @@ function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undef
         ]),
       ),
     );
-  const pingTimer = (key: string) => `ping ${key}`;
-  const startPing = (key: string) => startTimer(pingTimer(key), constant(pingIntervalMs));
+  const startPing = (entry: Entry) => startTimer(pingTimer(entry), constant(pingIntervalMs));
 
   /** Abandons the steps that are no longer pending, and starts the new ones. */
   function adjust(before: Map<string, Entry>, context: HostContext, emit: Emit, answered?: string) {
@@ -88,22 +95,22 @@ function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undef
       isUnlimited(parts, task.id, step) ? `${step.service}/desk` : addressOf(step.stack);
     for (const [key, [task, step]] of before) {
       if (after.has(key)) continue;
-      if (isUnlimited(parts, task.id, step)) emit(stopTimer(pingTimer(key)));
+      if (isUnlimited(parts, task.id, step)) emit(stopTimer(pingTimer([task, step])));
       if (key === answered) continue;
       emit(
         step.kind === 'call'
           ? send(firstHop(task, step), { type: 'cancel', service: targetOf(step), key })
-          : stopTimer(key),
+          : stopTimer(sleepTimer([task, step])),
       );
     }
     for (const [key, [task, step]] of after) {
       if (before.has(key)) continue;
-      if (step.kind === 'sleep') emit(startTimer(key, constant(step.ms)));
+      if (step.kind === 'sleep') emit(startTimer(sleepTimer([task, step]), constant(step.ms)));
       else {
         const call = toCallMessage({ service: targetOf(step), key, input: step.input, from: '' });
         emit(send(firstHop(task, step), call));
       }
-      if (isUnlimited(parts, task.id, step)) emit(startPing(key));
+      if (isUnlimited(parts, task.id, step)) emit(startPing([task, step]));
     }
     return context;
   }
@@ -132,12 +139,16 @@ function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undef
       return adjust(stepsOf(context), { ...context, executions: round + 1, state }, emit);
     }
     const timer = expiredTimer(event) ?? '';
-    for (const [key, [, step]] of stepsOf(context))
-      if (step.kind === 'call' && pingTimer(key) === timer) {
+    for (const [key, entry] of stepsOf(context)) {
+      const [, step] = entry;
+      if (step.kind === 'sleep' && sleepTimer(entry) === timer)
+        return resume(context, emit, key, { output: null });
+      if (step.kind === 'call' && pingTimer(entry) === timer) {
         emit(send<Ping>(`${step.service}/desk`, { type: 'ping', key }));
-        emit(startPing(key));
+        emit(startPing(entry));
       }
-    return resume(context, emit, timer, { output: null });
+    }
+    return context;
   }
 
   const reaction = { actions: 'react' } as const;

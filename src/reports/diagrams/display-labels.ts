@@ -28,6 +28,7 @@ const componentMachines = [
   'bulkhead',
   'design-client',
   'design-job',
+  'design-host',
 ];
 
 /** Whether the library has built the node, for a service, an orchestrator, a policy or a design. */

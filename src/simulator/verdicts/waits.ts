@@ -53,6 +53,9 @@ export function waitsOf(
 export function describeWaits(waits: readonly Wait[]): string {
   if (waits.length === 0) return 'no process has a timer, or waits for a message';
   const clauses = waits.slice(0, maxNamed).map(({ process, state, events, timers, resends }) => {
+    // The keepalive timer of a call between two handlers is named after that call.
+    const call = /\/timer\/keepalive \S+ while (.+)$/.exec(process)?.[1];
+    if (call !== undefined) return call;
     const types = [...new Set(resends.map(({ message }) => message))].slice(0, maxNamed);
     const sends = types.map((type) => {
       const receivers = resends.filter(({ message }) => message === type).map(({ to }) => to);
