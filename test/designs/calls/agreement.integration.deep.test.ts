@@ -7,10 +7,13 @@ import { checkCalls } from '../../../src/designs/calls/index.ts';
 import type { CheckResult } from '../../../src/index.ts';
 import { deepSized } from '../../sizes.ts';
 import { firstReroutingSeed, generatedDesign } from './generated-designs.ts';
+import { nodeShapes } from './generated-nodes.ts';
 import {
+  firstNodeSeed,
   levelsOf,
   missedByCalls,
   missedWhenAlone,
+  withoutDelayedResponses,
   withoutLateRequests,
   withoutLateRequestsElsewhere,
 } from './levels.ts';
@@ -47,6 +50,18 @@ describe('the call level includes the message level', {
       expect(missedWhenAlone(seed, deepSized(40_000, 4000)).missed, `design ${seed}`).toEqual([]);
     for (const seed of rerouting(deepSized(200, 4)))
       expect(missedByCalls(seed, 'central'), `design ${seed}`).toEqual([]);
+  });
+
+  test('with memory, shared nodes and handlers', () => {
+    const shapes = nodeShapes.length;
+    for (const seed of seeds(deepSized(10, 1) * shapes).map((seed) => firstNodeSeed + 4 + seed))
+      expect(missedByCalls(seed, 'central'), `design ${seed}`).toEqual([]);
+  });
+
+  test('but not if the responses to a node are never delayed', () => {
+    const isMissed = (seed: number) =>
+      missedByCalls(firstNodeSeed + seed, 'central', withoutDelayedResponses).length > 0;
+    expect([0, 6, 12].some(isMissed)).toBe(true);
   });
 
   test('but not if late requests to other targets are left out', () => {

@@ -107,7 +107,8 @@ export function generatedNodes(seed: number, forbidden?: string): AnySystem {
         case 'two tiers': {
           const inner = served();
           const outer = served(through(inner));
-          return { j: started(1, through(outer)), outer, inner };
+          // With policies before both tiers, a search can take millions of states.
+          return { j: job(() => outer(1), { restarts: draw(2) === 0 }), outer, inner };
         }
         case 'two callers of a handler': {
           const h = served();

@@ -285,13 +285,22 @@ export const withoutLateRequestsElsewhere = (model: CallModel): CallModel =>
     return change(call);
   });
 
-function withCalls(model: CallModel, changeCall: (call: Call) => Call): CallModel {
+/** The model in which no other task of a node runs between the effect of a call and its response. */
+export const withoutDelayedResponses = (model: CallModel): CallModel =>
+  withCalls(model, (call) => call, { isIndependent: () => true });
+
+function withCalls(
+  model: CallModel,
+  changeCall: (call: Call) => Call,
+  fields: Partial<Position> = {},
+): CallModel {
   const changed = new Map<Position, Position>();
   const change = (position: Position): Position => {
     const { calls, resume, cancel } = position;
     if (!changed.has(position))
       changed.set(position, {
         ...position,
+        ...fields,
         calls: calls.map(changeCall),
         resume: (key, result) => change(resume(key, result)),
         ...(cancel && { cancel: () => change(cancel()) }),

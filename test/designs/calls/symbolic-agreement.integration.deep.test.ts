@@ -28,7 +28,8 @@ import { deepSized } from '../../sizes.ts';
 import { cyclicDesign } from './cyclic-designs.ts';
 import { generatedBackend } from './generated-backends.ts';
 import { generatedDesign, pickWith } from './generated-designs.ts';
-import { levelsOf } from './levels.ts';
+import { generatedNodes, nodeShapeOf, nodeShapes } from './generated-nodes.ts';
+import { firstNodeSeed, levelsOf } from './levels.ts';
 
 type Draw = (bound: number) => number;
 type View = Record<string, Record<string, unknown>>;
@@ -41,7 +42,7 @@ type Mistake = (layout: Layout) => void;
 
 function caseOf(seed: number, draw: Draw) {
   const family = seed % 5;
-  const system =
+  const system = seed >= firstNodeSeed ? generatedNodes(seed) :
     family < 3
       ? cyclicDesign(seed)
       : family === 3 || seed % 2 === 0
@@ -186,6 +187,16 @@ test('both searches agree on generated designs', { timeout: 3_600_000 }, () => {
       verdicts.some((text) => text.includes(part)),
       part,
     ).toBe(true);
+});
+
+test('both searches agree on memory, shared nodes and handlers', { timeout: 3_600_000 }, () => {
+  for (const shape of nodeShapes)
+    for (let seed = firstNodeSeed, compared = 0; compared < deepSized(15, 1); seed++) {
+      const result = nodeShapeOf(seed) === shape ? compare(seed) : undefined;
+      if (result === undefined) continue;
+      expect(result.differences).toEqual([]);
+      compared++;
+    }
 });
 
 /** Changes the fairness classes that the sets narrow with. The explicit verdicts are known by then. */
