@@ -102,6 +102,24 @@ describe('memory', () => {
     expect(observed(counting, memory, { node: 'a', atMs: 500 }).join('')).toBe('012012');
   });
 
+  test('a counterexample keeps its steps if the response to its last call changes the memory', () => {
+    const system = defineDesign({
+      name: 'remembering',
+      services,
+      processes: ({ log }) => ({
+        a: job(
+          function* (_, memory) {
+            memory.n = yield* log.add('x');
+          },
+          { memory: { n: 0 } },
+        ),
+      }),
+      properties: ({ invariant }) => [invariant('empty', ({ log }) => log.lines.length === 0)],
+    });
+    const [{ calls } = {}] = verify(system).result.properties;
+    expect(calls?.steps).toEqual(['a: starts', 'a: log.add("x") returns 1']);
+  });
+
   const sharing = (waitMs: number | undefined, nodes = ['n', 'n']) =>
     designWith(() => {
       const [a, b] = nodes.map((node) =>

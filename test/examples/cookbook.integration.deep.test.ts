@@ -22,13 +22,17 @@ const bugs = Array.from(
 );
 const isDeep = deepSized(1, 0) === 1;
 
-test('the table has all its rows', () => expect(bugs).toHaveLength(14));
+/** Only the deep tier checks these designs with their faults, which takes several seconds each. */
+const boundsOf = (file: string) =>
+  !isDeep && /rebalance|nested-calls/.test(file) ? { scope: { crashes: 0, timeouts: 0 } } : {};
+
+test('the table has all its rows', () => expect(bugs).toHaveLength(21));
 
 // The tests that `init` writes prove the saga and the outbox.
 describe.each(
   [...new Set(bugs.map(({ file }) => file))].filter((file) => file.includes('/designs/')),
 )('%s', (file) => {
-  test('holds', async () => expect(verify(await load(file)).verdict).toBe('holds'));
+  test('holds', async () => expect(verify(await load(file), boundsOf(file)).verdict).toBe('holds'));
 
   test('gets no false alarm from fuzz', async () => {
     const { violations } = fuzz(await load(file), { seed: 1, runs: deepSized(2000, 10) });
@@ -37,11 +41,11 @@ describe.each(
 });
 
 /** The bugs that take `fuzz` more than a few seconds. */
-const slowToFuzz = ['fences=writes', 'bug=no-unique-key', 'bug=delete-first', 'acksFirst=true'];
+const slowToFuzz = ['fences=writes', 'bug=no-unique-key', 'bug=delete-first', 'acksFirst=true', 'checks=false', 'closes=false', 'queues=true'];
 
 describe.each(bugs)('$file with $parameters', ({ file, parameters }) => {
   test('is refuted by check', async () => {
-    expect(verify(await load(file), { parameters }).verdict).toBe('violated');
+    expect(verify(await load(file), { parameters, ...boundsOf(file) }).verdict).toBe('violated');
   });
 
   if (isDeep || !slowToFuzz.includes(Object.entries(parameters).flat().join('=')))

@@ -70,6 +70,11 @@ export function replayPath(
     );
   const initial = initialState(instance, { copies: scope.copies }).state;
   const end = path.at(-1)?.after ?? project(initial);
+  // The effect of the last call can decide the property before its response changes the memory of the caller.
+  const [before, last] = [path.at(-2)?.after ?? project(initial), path.at(-1)];
+  const isCall = last?.of === 'caller' && last.step.type === 'call';
+  const ends = isCall ? [end, { ...end, outcomes: before.outcomes }] : [end];
+  const isEnd = (state: State) => ends.some((one) => isEqualData(project(state), one));
   for (const move of moves.start(initial))
     push({ move, parent: undefined, progress: 0, deviations: 0 });
   /** The execution up to this many decisions of the last move. */
@@ -90,7 +95,7 @@ export function replayPath(
     if (!isTried) {
       const index = decidingIndex?.(at.move.states) ?? -1;
       if (index >= 0)
-        return replayed(at, index, isEqualData(project(at.move.states[index] as State), end));
+        return replayed(at, index, isEnd(at.move.states[index] as State));
       if (!maySkip && hint === undefined && isEqualData(visible, end))
         return replayed(at, at.move.decisions.length, true);
       const key = `${progress} ${stateKey(instance, state)}`;

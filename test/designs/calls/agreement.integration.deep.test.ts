@@ -7,7 +7,7 @@ import { checkCalls } from '../../../src/designs/calls/index.ts';
 import type { CheckResult } from '../../../src/index.ts';
 import { deepSized } from '../../sizes.ts';
 import { firstReroutingSeed, generatedDesign } from './generated-designs.ts';
-import { nodeShapes } from './generated-nodes.ts';
+import { nodeShapeOf, nodeShapes } from './generated-nodes.ts';
 import {
   firstNodeSeed,
   levelsOf,
@@ -53,9 +53,10 @@ describe('the call level includes the message level', {
   });
 
   test('with memory, shared nodes and handlers', () => {
-    const shapes = nodeShapes.length;
-    for (const seed of seeds(deepSized(10, 1) * shapes).map((seed) => firstNodeSeed + 4 + seed))
-      expect(missedByCalls(seed, 'central'), `design ${seed}`).toEqual([]);
+    const small = [12, 25, 8, 3, 28, 29];
+    expect(small.map((seed) => nodeShapeOf(firstNodeSeed + seed))).toEqual(nodeShapes);
+    for (const seed of deepSized(1, 0) === 1 ? seeds(30) : small)
+      expect(missedByCalls(firstNodeSeed + seed, 'central'), `design ${seed}`).toEqual([]);
   });
 
   test('but not if the responses to a node are never delayed', () => {

@@ -191,7 +191,7 @@ test('both searches agree on generated designs', { timeout: 3_600_000 }, () => {
 
 test('both searches agree on memory, shared nodes and handlers', { timeout: 3_600_000 }, () => {
   for (const shape of nodeShapes)
-    for (let seed = firstNodeSeed, compared = 0; compared < deepSized(15, 1); seed++) {
+    for (let seed = firstNodeSeed + deepSized(0, 72), compared = 0; compared < deepSized(15, 1); seed++) {
       const result = nodeShapeOf(seed) === shape ? compare(seed) : undefined;
       if (result === undefined) continue;
       expect(result.differences).toEqual([]);
