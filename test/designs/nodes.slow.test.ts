@@ -218,7 +218,12 @@ describe('a handler', () => {
   test('goes on after the timeout of its caller', () => {
     const system = serving({}, impatient);
     expect(reached(system, progress)).toEqual(expect.arrayContaining(['a timeout', 'a. timeout']));
-    expect(observed(system, progress)).toEqual([' running', 'a running', 'a timeout', 'a. timeout']);
+    expect(observed(system, progress)).toEqual([
+      ' running',
+      'a running',
+      'a timeout',
+      'a. timeout',
+    ]);
   });
 
   test('is not atomic, and holds one unit of concurrency until it ends', () => {
@@ -262,6 +267,29 @@ describe('a handler', () => {
     });
     expect(reached(system, ({ a }) => endOf(a))).toEqual(['3', 'running', 'timeout']);
     expect(observed(system, ({ a }) => endOf(a))).toEqual(['running', '3']);
+  });
+
+  test('shares its memory with a job on its node', () => {
+    const system = designWith(() => {
+      const memory = { n: 0 };
+      const h = handler(
+        function* (_: undefined, own) {
+          yield* sleep(10);
+          return own.n;
+        },
+        { memory },
+      );
+      const b = job(
+        function* (_, own) {
+          yield* sleep(5);
+          own.n = 7;
+        },
+        { node: 'h', memory },
+      );
+      return { h, b, a: job(() => h(undefined)) };
+    });
+    expect(reached(system, ({ a }) => endOf(a))).toEqual(['0', '7', 'running', 'timeout']);
+    expect(observed(system, ({ a }) => endOf(a))).toEqual(['running', '7']);
   });
 
   const recursive = (concurrency: number, start: typeof job | typeof worker = job) =>

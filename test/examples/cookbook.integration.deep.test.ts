@@ -41,7 +41,15 @@ describe.each(
 });
 
 /** The bugs that take `fuzz` more than a few seconds. */
-const slowToFuzz = ['fences=writes', 'bug=no-unique-key', 'bug=delete-first', 'acksFirst=true', 'checks=false', 'closes=false', 'queues=true'];
+const slowToFuzz = [
+  'fences=writes',
+  'bug=no-unique-key',
+  'bug=delete-first',
+  'acksFirst=true',
+  'checks=false',
+  'closes=false',
+  'queues=true',
+];
 
 describe.each(bugs)('$file with $parameters', ({ file, parameters }) => {
   test('is refuted by check', async () => {

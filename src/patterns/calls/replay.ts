@@ -94,8 +94,7 @@ export function replayPath(
     const visible = project(state);
     if (!isTried) {
       const index = decidingIndex?.(at.move.states) ?? -1;
-      if (index >= 0)
-        return replayed(at, index, isEnd(at.move.states[index] as State));
+      if (index >= 0) return replayed(at, index, isEnd(at.move.states[index] as State));
       if (!maySkip && hint === undefined && isEqualData(visible, end))
         return replayed(at, at.move.decisions.length, true);
       const key = `${progress} ${stateKey(instance, state)}`;

@@ -42,12 +42,14 @@ type Mistake = (layout: Layout) => void;
 
 function caseOf(seed: number, draw: Draw) {
   const family = seed % 5;
-  const system = seed >= firstNodeSeed ? generatedNodes(seed) :
-    family < 3
-      ? cyclicDesign(seed)
-      : family === 3 || seed % 2 === 0
-        ? generatedDesign(seed, draw(3) === 0 ? 'alone' : 'competing')
-        : generatedBackend(Math.floor(seed / 10)).system;
+  const system =
+    seed >= firstNodeSeed
+      ? generatedNodes(seed)
+      : family < 3
+        ? cyclicDesign(seed)
+        : family === 3 || seed % 2 === 0
+          ? generatedDesign(seed, draw(3) === 0 ? 'alone' : 'competing')
+          : generatedBackend(Math.floor(seed / 10)).system;
   const { model } = levelsOf(system);
   const hasConstraint = !system.name.startsWith('backend') && draw(5) === 0;
   const constraint = hasConstraint
@@ -191,7 +193,11 @@ test('both searches agree on generated designs', { timeout: 3_600_000 }, () => {
 
 test('both searches agree on memory, shared nodes and handlers', { timeout: 3_600_000 }, () => {
   for (const shape of nodeShapes)
-    for (let seed = firstNodeSeed + deepSized(0, 72), compared = 0; compared < deepSized(15, 1); seed++) {
+    for (
+      let seed = firstNodeSeed + deepSized(0, 72), compared = 0;
+      compared < deepSized(15, 1);
+      seed++
+    ) {
       const result = nodeShapeOf(seed) === shape ? compare(seed) : undefined;
       if (result === undefined) continue;
       expect(result.differences).toEqual([]);
