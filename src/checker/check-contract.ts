@@ -6,6 +6,7 @@ import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
 import type { PropertyVerdict, Timing, Verdict } from '../model/system/property.ts';
 import { worseVerdict } from '../model/system/property.ts';
+import type { ScheduleReport } from '../model/system/schedule-report.ts';
 import type { FullScope } from '../model/system/scope.ts';
 import type { StatePath } from './counterexample.ts';
 import type { Growth } from './growth.ts';
@@ -285,6 +286,8 @@ export interface CheckResult {
     /** If the search of a design did not finish: the service or process with the most states of its own. */
     readonly largest?: { readonly kind: string; readonly name: string; readonly states: number };
   };
+  /** Present for real services, whose search counts runs and no states. */
+  readonly schedules?: ScheduleReport;
   /** The fairness assumptions; present only with liveness properties. */
   readonly fairness?: string;
 }

@@ -10,6 +10,21 @@ export interface Search {
    * use `check`. `isStopped`: whether no further search may start.
    */
   run(system: AnySystem, options: CheckOptions, isStopped: () => boolean): CheckResult;
+  /** Present if other threads can do the work. */
+  divide?(system: AnySystem, options: CheckOptions): DividedSearch;
+}
+
+/** A search as tasks of plain data. Its result does not depend on where they are executed. */
+export interface DividedSearch<TTask = unknown, TOutcome = unknown> {
+  /** The tasks that may be executed now, in the order in which their outcomes are needed. None are left at the end. */
+  readonly tasks: readonly TTask[];
+  /** Executes a task of any search with the same system and options. `mayContinue` can cut a long one short. */
+  execute(task: TTask, mayContinue?: () => boolean): TOutcome;
+  /** Takes the outcome of the first task. */
+  add(outcome: TOutcome): void;
+  /** The stage of the first task, the runs so far, and the tasks that are known to remain. */
+  progress(): { readonly stage: string; readonly runs: number; readonly queued: number };
+  result(): CheckResult;
 }
 
 const searchOfMessages: Search = { run: (system, options) => check(system, options) };

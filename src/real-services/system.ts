@@ -29,6 +29,7 @@ import { fuzzProfile } from './fuzzing.ts';
 import type { RealContext } from './node/machine.ts';
 import { segmentOf } from './node/tcp-state.ts';
 import type { ModelNode, NodeDeclaration, ProgramNode } from './nodes.ts';
+import { scheduleSearch } from './search/capability.ts';
 import { TestBed } from './test-bed.ts';
 import { vacuityOf } from './vacuity.ts';
 
@@ -230,6 +231,7 @@ export function defineRealServices<
     ),
     // Node's timers follow a monotonic clock, which the simulator's jumps would move too.
     fuzz: { excludedFaults: ['clock-jump', 'clock-strobe'] },
+    search: scheduleSearch(testBedOf),
     execution: {
       subject: 'real services',
       caveat:

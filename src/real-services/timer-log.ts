@@ -24,6 +24,8 @@ export class TimerLog {
   >();
   readonly #lives = new Map<string, Life>();
   #terminatedAt = 0;
+  /** The lengths of all timers so far, apart from those of faults and idle connections. */
+  readonly lengths = new Set<number>();
 
   /** `timers` are pending after a step of the node. Those before a start died with their process. */
   record(node: string, now: number, isStart: boolean, timers: readonly PendingTimer[]): void {
@@ -43,8 +45,9 @@ export class TimerLog {
     }
     this.#pending.set(node, timers);
     const inLife = this.#lives.get(node)?.firstArmedAt;
-    for (const { ms, dueAt, isFault } of timers) {
+    for (const { ms, dueAt, isFault, isKeepAlive } of timers) {
       if (isFault) continue;
+      if (!isKeepAlive) this.lengths.add(ms);
       const key = keyOf(node, ms);
       if (inLife?.has(key) === false) inLife.set(key, dueAt - ms);
       const seen = this.#seen.get(key);
@@ -59,9 +62,10 @@ export class TimerLog {
    * start after that time makes all lengths new again. Otherwise a poller, or a program that its supervisor keeps
    * restarting, would keep the run going forever.
    */
-  awaits(now: number, armedUntil: number, limitMs: number): boolean {
+  awaits(now: number, armedUntil: number, limitMs: number, skipsKeepAlive = false): boolean {
     return [...this.#pending].some(([node, timers]) =>
-      timers.some(({ ms, dueAt, isFault }) => {
+      timers.some(({ ms, dueAt, isFault, isKeepAlive }) => {
+        if (isKeepAlive && skipsKeepAlive) return false;
         // The timers of a node that is down never fire.
         if (ms < shortestAwaitedMs || dueAt < now - shortestAwaitedMs) return false;
         const [key, life] = [keyOf(node, ms), this.#lives.get(node)];
@@ -72,6 +76,12 @@ export class TimerLog {
         return isFault || (ms <= limitMs && dueAt - ms <= Math.max(armedUntil, firstArmedAt ?? 0));
       }),
     );
+  }
+
+  /** The length of the longest timer of the node that is due, or 0. Virtual time is rounded to microseconds. */
+  longestDue(node: string, now: number): number {
+    const due = this.#pending.get(node)?.filter(({ dueAt }) => dueAt <= now + 0.001) ?? [];
+    return Math.max(0, ...due.map(({ ms, isKeepAlive }) => (isKeepAlive ? 0 : ms)));
   }
 
   get faultsEndAt(): number {

@@ -2,7 +2,7 @@
 import { checkOptionFields, withCurrentNames } from '../checker/check-contract.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue, rejectUnknownFields } from '../model/data/fields.ts';
-import { rejectOpaqueStates } from '../model/system/opaque-execution.ts';
+import { canCopyStates } from '../model/system/opaque-execution.ts';
 import { stagesOf } from '../model/system/stage.ts';
 import type { AnySystem, GivenParameters } from '../model/system/system.ts';
 import type { AnyTransitionSystem } from '../model/system/transition-system.ts';
@@ -30,11 +30,12 @@ export function verify(
   options: VerifyOptions = {},
 ): Verification {
   validateSystem(system, true);
-  rejectOpaqueStates(system);
   validateOptions(options);
   const searcher = new Searcher(withCurrentNames(options));
-  const evidence =
-    system.kind === 'system' && choosesBounds(options)
+  // Smaller scopes and random walks need states that can be copied.
+  const evidence: Evidence = !canCopyStates(system)
+    ? { result: searcher.search(system, searcher.options) }
+    : system.kind === 'system' && choosesBounds(options)
       ? verifyConfigurations(system, searcher, () =>
           withSmallest(system, verifyWithOwnBounds(system, searcher), searcher),
         )

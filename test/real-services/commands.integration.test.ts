@@ -7,9 +7,9 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { system as shop } from '../../docs/examples/postgres-shop/system.ts';
 import { system as checkout } from '../../docs/examples/real-services/system.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
-import { run } from '../../src/index.ts';
+import { run, verify } from '../../src/index.ts';
 import { matchers } from '../../src/vitest/matchers.ts';
-import { folderWith, root } from '../cli/terminal.ts';
+import { folderWith, counterpoint as inProcess, root } from '../cli/terminal.ts';
 import { hasTool } from '../prerequisites.ts';
 
 expect.extend(matchers);
@@ -55,7 +55,7 @@ describe('the example with a modelled bank', () => {
     ]).toEqual(['holds', 20, 20]);
   });
 
-  test('is written by init, compared, and refused by check', async () => {
+  test('is written by init, and compared', async () => {
     const init = promisify(execFile)(
       process.execPath,
       [join(root, 'bin/counterpoint.mjs'), 'init', 'real-services'],
@@ -78,10 +78,29 @@ describe('the example with a modelled bank', () => {
       violated: 0,
       unfinished: 0,
     });
-    expect(await counterpoint('check', file)).toMatchObject({
-      code: 2,
-      out: expect.stringContaining('sampled'),
+  });
+
+  test('is checked alike by one thread and by two, and the counterexample replays', async () => {
+    const trace = folder.file('check.jsonl');
+    const args = ['check', file, '--set', 'sendsKey=false', '--trace', trace];
+    const { code, out } = await counterpoint(...args, '--workers', '2');
+    const { runs } = verify(checkout, { parameters: { sendsKey: false } }).result.schedules ?? {};
+    expect(code).toBe(1);
+    expect(out).toContain(`violated: charged at most once (in run ${runs},`);
+    expect(await counterpoint('replay', trace)).toMatchObject({
+      code: 1,
+      out: expect.stringContaining('violated: charged at most once'),
     });
+  });
+
+  test('is unknown when its check is interrupted', async () => {
+    const onInterrupt = (stop: () => void) => {
+      setImmediate(stop);
+      return () => {};
+    };
+    const { code, out } = await inProcess(['check', file], { hasThreads: true, onInterrupt });
+    expect([code, out]).toEqual([3, expect.stringContaining('unknown: it was interrupted')]);
+    expect((await inProcess(['check', file, '--confirm', 'spin'])).code).toBe(2);
   });
 });
 

@@ -1,7 +1,7 @@
 /** A Node program as a node: what is controlled, what a crash does, and what makes a result unknown. */
 import { describe, expect, test } from 'vitest';
 import { fuzz } from '../../src/fuzzing/index.ts';
-import { check, type RunOptions, replay, run, runFileOf, verify } from '../../src/index.ts';
+import { check, type RunOptions, replay, run, runFileOf } from '../../src/index.ts';
 import {
   client,
   defineRealServices,
@@ -169,9 +169,8 @@ describe('verdicts', () => {
     expect(verdicts).toEqual(['unknown', 'unknown', 'holds']);
   });
 
-  test('a search is refused', () => {
-    for (const search of [check, verify])
-      expect(() => search(systemOf('get', []))).toThrow(/sampled/);
+  test('a search of states is refused', () => {
+    expect(() => check(systemOf('get', []))).toThrow(/search its schedules with `verify`/);
   });
 });
 

@@ -1,6 +1,7 @@
 /** The options of `check`: their validation, the request that they describe, and the command that repeats it. */
 import { selectProperties } from '../../checker/config.ts';
 import { type Timing, UserError } from '../../index.ts';
+import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import type { Io } from '../io.ts';
 import { shellCommand } from './arguments.ts';
 import type { CheckRequest } from './check-request.ts';
@@ -47,6 +48,12 @@ export function validateCheckArguments(subject: NamedSystem, flags: CheckArgumen
     throw new UserError(
       `--workload ${flags.workload} needs clients, but "${subject.system.name}" is a transition system, which has ` +
         'none; leave it out',
+      'invalid-usage',
+    );
+  const [needsStates] = (['save', 'export', 'confirm'] as const).filter((flag) => flags[flag]);
+  if (needsStates !== undefined && !canCopyStates(subject.system))
+    throw new UserError(
+      `--${needsStates} needs the states of a model, but "${subject.system.name}" runs real services; leave it out`,
       'invalid-usage',
     );
   if (subject.isCode && flags.save !== undefined)

@@ -1,4 +1,5 @@
 /** A check request as plain data, so that it can be sent to a worker thread, and its result. */
+import { type DividedSearch, searchOf } from '../../checker/own-search.ts';
 import {
   type CheckOptions,
   exportPromela,
@@ -80,6 +81,16 @@ export async function executeCheck(
   } catch (error) {
     throw asUserError(subject, error);
   }
+}
+
+/** The search of the system as tasks for a pool of threads, if it has that form. */
+export function dividedSearchOf(
+  { system }: NamedSystem,
+  { maxSeconds: _, stages: __, ...options }: VerifyOptions,
+): DividedSearch | undefined {
+  return system.kind === 'system' && system.execution !== undefined
+    ? searchOf(system, options).divide?.(system, options)
+    : undefined;
 }
 
 /** The options that describe the model of the reported search. */

@@ -8,9 +8,15 @@ import {
 } from '../../index.ts';
 import { stagesOf } from '../../model/system/stage.ts';
 import { choosesBounds } from '../../verify/verify.ts';
-import { type CheckRequest, type CheckResponse, executeCheck } from '../arguments/check-request.ts';
+import {
+  type CheckRequest,
+  type CheckResponse,
+  dividedSearchOf,
+  executeCheck,
+} from '../arguments/check-request.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import type { Io } from '../io.ts';
+import { formatCount, pluralize } from '../output/formatting.ts';
 import { checkProgress, statusLine } from '../output/progress.ts';
 import { stageSummary } from '../output/stages-output.ts';
 import { checkIfSmall, checkInThread } from '../threads/check-thread.ts';
@@ -28,6 +34,18 @@ export async function runCheck(
   const show = (progress: Progress): void =>
     line.show(() => checkProgress(progress, seconds(), request.options));
   try {
+    const divided = dividedSearchOf(subject, request.options);
+    if (divided !== undefined) {
+      const { runTasks } = await import('../threads/search-pool.ts');
+      const text = (): string => {
+        const { stage, runs, queued } = divided.progress();
+        return `${pluralize(runs, 'run')}, ${formatCount(queued)} queued, ${Math.round(seconds())} s: ${stage}`;
+      };
+      const stop = await runTasks(divided, request, () => line.show(text), io);
+      const result = divided.result();
+      const elapsed = Math.round(seconds() * 1000) / 1000;
+      return { verdict: result.verdict, result, seconds: elapsed, ...(stop && { stop }) };
+    }
     if (!io.hasThreads) return await checkInMainThread(request, show, io);
     // A check with `--save` starts in a worker thread: a check that outgrows this thread is aborted and restarted in a
     // worker, which must not happen to a checkpointed check.

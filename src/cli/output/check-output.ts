@@ -11,6 +11,7 @@ import { parameterValues } from '../../model/data/parameters.ts';
 import { isTemporalKind } from '../../model/system/property.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import { type Confirmation, describeConfirmation } from '../commands/confirm.ts';
+import { activityText } from './activity-text.ts';
 import { counterexampleCommands, counterexampleText } from './check-counterexample.ts';
 import type { CheckDetails } from './check-details.ts';
 import { checkSummary, remarksText } from './check-summary.ts';
@@ -86,6 +87,7 @@ export function checkJson(
     ...(smallest && { smallest }),
     ...(omitted && { omitted }),
     ...(result.remarks && { remarks: result.remarks }),
+    ...(result.schedules && { schedules: result.schedules }),
     ...(result.calls && { calls: result.calls }),
     ...(result.safetyOnly && { safetyOnly: true }),
     ...(result.saturated && { saturated: true }),
@@ -105,6 +107,17 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
   const { io, isVerbose } = details;
   const { width } = io;
   const counterexample = counterexampleText(response, details);
+  if (result.schedules !== undefined) {
+    const { activity } = result.schedules;
+    return sections(
+      counterexample,
+      wrapText(`${describeSystem(result, details.system)}, ${response.seconds} s`, width, 0, 2),
+      counterexample === '' && propertyTable(withConstantData(result), io),
+      counterexample === '' && activity && activityText(activity, io),
+      counterexampleCommands(result, details),
+      checkSummary(response, details.system, io),
+    );
+  }
   // The search stops at a violation, so the table would only say that the other properties are undecided.
   const showsProperties = isVerbose || counterexample === '' || result.complete;
   const showsFairness = result.fairness !== undefined && (isVerbose || restsOnFairness(result));
@@ -139,12 +152,14 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
 }
 
 /** Gives the table the reason why a property of a design was not exercised. */
-function withConstantData({ properties, remarks = [] }: CheckResult) {
+function withConstantData({ properties, remarks = [], schedules }: CheckResult) {
   const names = remarks.flatMap(({ kind, subjects = [] }) =>
     kind === 'constant-data' ? subjects : [],
   );
   return properties.map((property) =>
-    names.includes(property.name) ? { ...property, reason: 'constant data' } : property,
+    names.includes(property.name) || (schedules && !property.exercised)
+      ? { ...property, reason: 'constant data' }
+      : property,
   );
 }
 

@@ -15,6 +15,7 @@ import {
 } from './formatting.ts';
 import { wrapText } from './layout.ts';
 import { describeLargest, describeProved } from './proved-bounds.ts';
+import { schedulesSummary } from './schedules-output.ts';
 import { summaryText, type Terminal } from './summary.ts';
 
 type Evidence = Pick<
@@ -28,6 +29,7 @@ export function checkSummary(
   io: Terminal,
 ): string {
   const { result, stage, stages = [], chosenParameters } = evidence;
+  if (result.schedules) return schedulesSummary(evidence, result.schedules, system, io);
   const { verdict, timing, fairness, complete, calls } = result;
   const durations = calls?.durations;
   const bounds = [

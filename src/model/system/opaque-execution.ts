@@ -83,7 +83,7 @@ export const canCopyStates = (system: Executable): boolean => system.execution =
 export function rejectOpaqueStates({ name, execution }: Executable): void {
   if (execution !== undefined)
     throw new UserError(
-      `"${name}" runs ${execution.subject}, whose executions can be sampled but not searched; use \`fuzz\` or \`run\`, and prove a design of it with \`check\``,
+      `"${name}" runs ${execution.subject}, whose states cannot be stored; search its schedules with \`verify\`, or sample them with \`fuzz\``,
       'invalid-system',
     );
 }

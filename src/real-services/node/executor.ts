@@ -15,7 +15,29 @@ interface Step {
   readonly output: string;
 }
 
+/** The steps of earlier runs. Once they have this many characters, those that were not used meanwhile are dropped. */
+export class StepCache {
+  static readonly maxCharacters = 8_000_000;
+  #recent = new Map<string, Step>();
+  #older = new Map<string, Step>();
+  #characters = 0;
+
+  get(history: string): Step | undefined {
+    return this.#recent.get(history) ?? this.#older.get(history);
+  }
+
+  add(history: string, step: Step): void {
+    if (this.#recent.has(history)) return;
+    this.#recent.set(history, step);
+    this.#characters += step.input.length + step.output.length;
+    if (this.#characters > StepCache.maxCharacters)
+      [this.#older, this.#recent, this.#characters] = [this.#recent, new Map(), 0];
+  }
+}
+
 export class Executor {
+  /** While it is set, a step that an earlier run has taken is executed only if a new step follows it. */
+  cache: StepCache | undefined;
   readonly #module: URL;
   readonly #definition: unknown;
   /** The steps since `forget`, by the history that they lead to. The simulator computes some steps twice. */
@@ -59,12 +81,13 @@ export class Executor {
   step(parent: string, event: Input): { readonly history: string; readonly output: Output } {
     const input = JSON.stringify(event);
     const history = hash('sha1', parent + input, 'base64url').slice(0, 16);
-    let step = this.#steps.get(history);
+    let step = this.#steps.get(history) ?? this.cache?.get(history);
     if (step === undefined) {
       this.#moveTo(parent);
       step = { parent, input, output: this.#execute(parent, input, history) };
-      this.#steps.set(history, step);
     }
+    this.#steps.set(history, step);
+    this.cache?.add(history, step);
     return { history, output: JSON.parse(step.output) as Output };
   }
 

@@ -107,6 +107,8 @@ export interface PendingTimer {
   readonly isFault?: boolean;
   /** Whether the program starts again when it is due. */
   readonly isRestart?: boolean;
+  /** Whether all timers of this length only close connections that are idle. */
+  readonly isKeepAlive?: boolean;
 }
 
 /** What a worker thread hosts. Its outputs must depend only on the inputs since `reset`. */

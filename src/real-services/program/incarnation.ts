@@ -26,6 +26,8 @@ export interface Wakeup {
   run: (() => void) | undefined;
   /** Whether it keeps the process alive. Default: true. */
   hasRef?: () => boolean;
+  /** Whether it would only close a connection that is idle. */
+  isKeepAlive?: () => boolean;
   /** Real work that must be complete before it runs. */
   ready?: Promise<unknown>;
 }

@@ -7,6 +7,7 @@ const shortestMs = 100;
 interface Armed {
   readonly at: number;
   readonly run: (() => void) | undefined;
+  readonly isKeepAlive?: () => boolean;
 }
 
 export class PendingTimers {
@@ -20,11 +21,18 @@ export class PendingTimers {
   list(): PendingTimer[] {
     return [...this.#byLength].flatMap(([ms, timers]) => {
       for (const timer of timers) {
-        if (timer.run !== undefined) return { ms, dueAt: timer.at };
+        if (timer.run !== undefined)
+          return { ms, dueAt: timer.at, ...(areKeepAlive(timers) && { isKeepAlive: true }) };
         timers.delete(timer);
       }
       this.#byLength.delete(ms);
       return [];
     });
   }
+}
+
+function areKeepAlive(timers: Iterable<Armed>): boolean {
+  for (const { run, isKeepAlive } of timers)
+    if (run !== undefined && isKeepAlive?.() !== true) return false;
+  return true;
 }

@@ -207,8 +207,10 @@ const socketMethods: ThisType<Socket> & Record<string, unknown> = {
   setTimeout(ms: number, listener?: () => void) {
     idleTimers.get(this)?.close();
     this.timeout = ms;
-    if (ms > 0 && !this.destroyed)
-      idleTimers.set(this, new Timeout(() => this.emit('timeout'), ms));
+    if (ms > 0 && !this.destroyed) {
+      const timer = new Timeout(() => this.emit('timeout'), ms);
+      idleTimers.set(this, Object.assign(timer, { isKeepAlive: () => isKeptAlive(this) }));
+    }
     if (listener !== undefined) this[ms > 0 ? 'once' : 'off']('timeout', listener);
     return this;
   },
@@ -242,4 +244,11 @@ export function installSockets(): void {
       return this.connecting || !endpoints.has(this);
     },
   });
+}
+
+/** Whether it is an HTTP connection between requests, or that of a client's request which ignores its timeout. */
+function isKeptAlive(socket: net.Socket): boolean {
+  const { _httpMessage: message } = socket as { _httpMessage?: NodeJS.EventEmitter | null };
+  if (!message) return message === null;
+  return 'agent' in message && message.listenerCount('timeout') === 0;
 }

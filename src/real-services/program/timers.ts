@@ -54,11 +54,14 @@ export class Timeout extends Pending {
   readonly #owner = current();
   #wakeup: Wakeup | undefined;
   #id: number | undefined;
+  /** Whether it would only close a connection that is idle. The pool of `pg` is known by its log message. */
+  isKeepAlive: () => boolean;
 
   constructor(callback: Callback, ms: unknown, args: readonly unknown[] = [], repeats = false) {
     super(callback, args);
     this.#delayMs = Number(ms) >= 1 && Number(ms) < 2 ** 31 ? Math.trunc(Number(ms)) : 1;
     this.#repeats = repeats;
+    this.isKeepAlive = () => String(callback).includes('remove idle client');
     this.refresh();
   }
 
@@ -70,6 +73,7 @@ export class Timeout extends Pending {
       this.run();
     });
     this.#wakeup.hasRef = () => this.hasRef();
+    this.#wakeup.isKeepAlive = () => this.isKeepAlive();
     return this;
   }
 

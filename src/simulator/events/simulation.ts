@@ -61,6 +61,11 @@ export interface RecordingOptions {
 /** Called with each new state; false ends the run. */
 export type StateListener = (state: State) => boolean;
 
+/** A timeline that chooses the order of events itself, and needs the state for that. */
+export interface SteeringTimeline extends Timeline {
+  attach(simulation: Simulation): void;
+}
+
 export class Simulation {
   readonly instance: Instance;
   readonly digest = new Digest();
@@ -140,6 +145,7 @@ export class Simulation {
       const schedule = execution.scheduleOf(instance.node(fault.node).index);
       schedule.crashes = [...schedule.crashes, planCrash(fault)];
     }
+    (timeline as Partial<SteeringTimeline>).attach?.(this);
     for (const [index, { start }] of nodes.entries()) execution.scheduleEffects(index, start);
   }
 

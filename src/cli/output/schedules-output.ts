@@ -1,0 +1,65 @@
+/** The stages and the summary of a check of real services. */
+import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
+import type { ScheduleReport, ScheduleStage } from '../../model/system/schedule-report.ts';
+import type { CheckResponse } from '../arguments/check-request.ts';
+import { describeLimits } from './activity-text.ts';
+import { formatCount, pluralize, stopReasonText } from './formatting.ts';
+import { table } from './layout.ts';
+import { sections, summaryText, type Terminal } from './summary.ts';
+
+const stageTitles: Readonly<Record<ScheduleStage['name'], string>> = {
+  orders: 'orders of operations',
+  preemption: 'one preemption',
+  fault: 'one fault',
+  'late message': 'one late message',
+  pairs: 'pairs of disturbances',
+  random: 'random schedules',
+};
+
+const caveat =
+  'This is no proof of the programs. Only the random schedules have other latencies and faults, such as partitions and SIGTERM. Races inside one SQL statement and database recovery are not covered.';
+
+export function schedulesSummary(
+  { result, stop }: Pick<CheckResponse, 'result' | 'stop'>,
+  report: ScheduleReport,
+  system: AnySystem | AnyTransitionSystem,
+  io: Terminal,
+): string {
+  const { verdict, assumptions = [], properties } = result;
+  const { stages, runs, bounds, foundIn = 'orders', reason, activity } = report;
+  const execution = system.kind === 'system' ? system.execution : undefined;
+  const runsOf = (name: string) => stages.find((stage) => stage.name === name)?.runs ?? 0;
+  const violated = properties.find((property) => property.verdict === 'violated');
+  const exception =
+    report.undecidedRuns > 0
+      ? `, except that ${formatCount(report.undecidedRuns)} of those schedules are beyond the design's bounds and decide nothing about conformance`
+      : '';
+  const sentence = {
+    holds: `holds in every schedule with one disturbance within these bounds${exception}, and in ${pluralize(runsOf('pairs'), 'pair')} and ${pluralize(runsOf('random'), 'random schedule')} (${pluralize(runs, 'run')})`,
+    violated: `violated: ${violated?.name} (in run ${formatCount(runs)}, ${stageTitles[foundIn]})`,
+    unknown: `unknown: ${reason ?? `${stopReasonText[stop ?? 'interrupt']} after ${pluralize(runs, 'run')}`}`,
+  }[verdict];
+  const isClaim = verdict !== 'violated' && stages.some(({ status }) => status !== 'unfinished');
+  const rows = stages.map(({ name, status, points, runs }) => [
+    stageTitles[name],
+    status,
+    ['orders', 'pairs', 'random'].includes(name) ? '' : formatCount(points),
+    formatCount(runs),
+  ]);
+  return sections(
+    verdict !== 'violated' && runs > 0 && table(['stage', 'status', 'points', 'runs'], rows, io),
+    summaryText(
+      verdict,
+      sentence,
+      [
+        ['Bounds', isClaim && bounds.join('; ')],
+        ['Assumes', isClaim && assumptions.join('; ')],
+        [
+          'Limits',
+          verdict === 'holds' && describeLimits(execution && { ...execution, caveat }, activity),
+        ],
+      ],
+      io,
+    ),
+  );
+}

@@ -1,0 +1,79 @@
+/** Executes the tasks of a divided search in a worker pool. This thread only merges their outcomes, so Ctrl-C works at once. */
+import { availableParallelism, totalmem } from 'node:os';
+import { Tinypool } from 'tinypool';
+import type { DividedSearch } from '../../checker/own-search.ts';
+import { threadEntry } from '../../files/installation.ts';
+import type { CheckRequest, CheckResponse } from '../arguments/check-request.ts';
+import type { Io } from '../io.ts';
+import { deserializeError, type SerializedError } from './check-thread.ts';
+import type { TaskRequest } from './search-worker.ts';
+
+/** Each thread starts its own servers and programs, so a search that ends within this CPU time gets only one. */
+const startupMs = 12_000;
+const bytesPerThread = 2 ** 30;
+
+type Reply = { readonly outcome: unknown } | SerializedError;
+
+/** Returns why the search has been stopped, if it has. */
+export async function runTasks(
+  search: DividedSearch,
+  { typed, cwd, options, workers }: CheckRequest,
+  onProgress: () => void,
+  io: Pick<Io, 'onInterrupt' | 'hasThreads'>,
+): Promise<CheckResponse['stop']> {
+  const memory = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  const threads = Math.min(
+    workers ?? Math.max(1, Math.floor(memory / bytesPerThread)),
+    Math.max(workers === undefined ? 1 : 2, availableParallelism()),
+  );
+  const pool = io.hasThreads
+    ? new Tinypool({
+        filename: threadEntry('search').href,
+        name: 'executeTask',
+        minThreads: 1,
+        maxThreads: threads,
+        idleTimeout: 2 ** 31 - 1,
+      })
+    : undefined;
+  const start = async (task: unknown): Promise<Reply> => {
+    if (pool !== undefined) return pool.run({ typed, cwd, options, task } satisfies TaskRequest);
+    await new Promise((resume) => setImmediate(resume));
+    return { outcome: search.execute(task) };
+  };
+  let stop: CheckResponse['stop'];
+  let wake = (): void => {};
+  const stopper = (reason: CheckResponse['stop']) => () => {
+    stop ??= reason;
+    wake();
+  };
+  const unsubscribe = io.onInterrupt(stopper('interrupt'));
+  const limitMs = Math.min(1000 * (options.maxSeconds ?? Infinity), 2 ** 31 - 1);
+  const timers = [setTimeout(stopper('seconds'), limitMs), setInterval(onProgress, 1000)];
+  const usage = process.cpuUsage();
+  const mayGrow = () => workers !== undefined || process.cpuUsage(usage).user > 1000 * startupMs;
+  const replies: Promise<Reply>[] = [];
+  try {
+    while (search.tasks.length > 0 && stop === undefined) {
+      // The pool starts another thread when a task has to wait.
+      const ahead = pool !== undefined && mayGrow() ? Infinity : 1;
+      for (const task of search.tasks.slice(replies.length, ahead)) {
+        const reply = start(task);
+        // Tasks that turn out not to be needed are rejected when the pool is destroyed.
+        reply.catch(() => {});
+        replies.push(reply);
+      }
+      const reply = await new Promise<Reply | undefined>((resolve, reject) => {
+        wake = () => resolve(undefined);
+        replies.shift()?.then(resolve, reject);
+      });
+      if (reply === undefined) break;
+      if ('kind' in reply) throw deserializeError(reply);
+      search.add(reply.outcome);
+    }
+    return search.tasks.length > 0 ? stop : undefined;
+  } finally {
+    unsubscribe();
+    for (const timer of timers) clearTimeout(timer);
+    await pool?.destroy();
+  }
+}

@@ -1,0 +1,27 @@
+/** The worker that search-pool.ts starts. It executes tasks of one search. */
+import type { DividedSearch } from '../../checker/own-search.ts';
+import { type CheckRequest, dividedSearchOf } from '../arguments/check-request.ts';
+import { asUserError, type NamedSystem, namedSystem } from '../arguments/system-argument.ts';
+import { type SerializedError, serializeError } from './check-thread.ts';
+
+export interface TaskRequest extends Pick<CheckRequest, 'typed' | 'cwd' | 'options'> {
+  readonly task: unknown;
+}
+
+let subject: NamedSystem | undefined;
+let search: DividedSearch | undefined;
+
+export async function executeTask({
+  typed,
+  cwd,
+  options,
+  task,
+}: TaskRequest): Promise<{ readonly outcome: unknown } | SerializedError> {
+  try {
+    subject ??= await namedSystem(typed, cwd);
+    search ??= dividedSearchOf(subject, options);
+    return { outcome: search?.execute(task) };
+  } catch (error) {
+    return serializeError(subject === undefined ? error : asUserError(subject, error));
+  }
+}

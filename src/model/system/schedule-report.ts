@@ -1,0 +1,26 @@
+/** What a search of the schedules of real services has done. It is all that the verdict claims. */
+import type { Activity } from './activity.ts';
+
+export interface ScheduleStage {
+  readonly name: 'orders' | 'preemption' | 'fault' | 'late message' | 'pairs' | 'random';
+  /** `sampled`: the stage has made its fixed number of runs, which are not all that exist. */
+  readonly status: 'exhausted' | 'sampled' | 'unfinished';
+  /** The messages and commits at which it places its disturbance, counted once for each undisturbed schedule. */
+  readonly points: number;
+  readonly runs: number;
+}
+
+export interface ScheduleReport {
+  readonly stages: readonly ScheduleStage[];
+  /** The runs of all stages. */
+  readonly runs: number;
+  /** The runs with at most one disturbance that are beyond the bounds of a design, and decide nothing about conformance. */
+  readonly undecidedRuns: number;
+  /** The orders, faults and delays that the stages try, in words. Empty if the search ended before it knew them. */
+  readonly bounds: readonly string[];
+  /** The stage that found the violation. */
+  readonly foundIn?: ScheduleStage['name'];
+  /** Why the verdict is unknown, unless the search was stopped. */
+  readonly reason?: string;
+  readonly activity?: Activity;
+}

@@ -1,0 +1,87 @@
+/** The search that a system of real services carries, which `verify` and the command call. */
+import { check, validateCheckOptions } from '../../checker/check.ts';
+import type { CheckOptions } from '../../checker/check-contract.ts';
+import type { Search } from '../../checker/own-search.ts';
+import { UserError } from '../../model/data/errors.ts';
+import { declaredOperations, withWorkload } from '../../model/situation/workload.ts';
+import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import type { View } from '../../model/system/view.ts';
+import { situationOf } from '../../simulator/run-settings.ts';
+import type { TestBed } from '../test-bed.ts';
+import { defaultSettings, ScheduleSearch, type Settings } from './search.ts';
+
+export interface RealServicesSearch extends Search {
+  divide(system: AnySystem, options: CheckOptions, settings?: Partial<Settings>): ScheduleSearch;
+}
+
+export function scheduleSearch(
+  testBedOf: (parameters: View['parameters']) => TestBed,
+): RealServicesSearch {
+  const divide: RealServicesSearch['divide'] = (given, options, settings) => {
+    validateOptions(given, options);
+    const { named, instance } = situationOf(given, options);
+    const { parameters } = instance;
+    const listed = options.operations ?? named?.scenario.operations;
+    withWorkload(instance, { operations: listed });
+    const operations =
+      listed?.map(({ process, operation }) => ({ process, operation })) ??
+      [...declaredOperations(instance)].flatMap(([process, list]) =>
+        list.map((operation) => ({ process, operation })),
+      );
+    // The random schedules take their operations from the scenario.
+    const { workload: _, ...scenario } = { ...named?.scenario, operations: listed };
+    const system = options.operations
+      ? ({ ...given, scenarios: { [named?.name ?? 'default']: scenario } } as AnySystem)
+      : given;
+    const execution = system.execution as OpaqueExecution;
+    return new ScheduleSearch(
+      { system, execution, parameters, operations, testBed: testBedOf(parameters) },
+      { ...defaultSettings, maxRuns: options.maxStates ?? defaultSettings.maxRuns, ...settings },
+    );
+  };
+  return {
+    divide,
+    run(system, options) {
+      if (system.execution === undefined) return check(system, options);
+      const search = divide(system, options);
+      const mayContinue = (): boolean => {
+        const { runs, queued } = search.progress();
+        return (
+          options.onProgress?.({ distinct: runs, generated: runs, depth: 0, queued }) !== false
+        );
+      };
+      while (search.tasks[0] !== undefined && mayContinue())
+        search.add(search.execute(search.tasks[0], mayContinue));
+      return search.result();
+    },
+  };
+}
+
+/** `verify` sets the last two for every system. */
+const acceptedOptions = [
+  'parameters',
+  'operations',
+  'maxStates',
+  'threads',
+  'onProgress',
+  'randomWalks',
+  'stopAtGrowth',
+];
+
+function validateOptions({ name }: AnySystem, options: CheckOptions): void {
+  validateCheckOptions(options);
+  const [rejected] =
+    Object.entries(options).find(
+      ([option, value]) =>
+        !acceptedOptions.includes(option) &&
+        value !== undefined &&
+        !(option === 'scope' && Object.keys(value).length === 0),
+    ) ?? [];
+  if (rejected === undefined) return;
+  const fix = rejected === 'workload' ? 'give a list of operations, or use fuzz' : 'leave it out';
+  throw new UserError(
+    `"${name}" runs real services, whose check has no option ${rejected}; ${fix}`,
+    'invalid-option',
+  );
+}

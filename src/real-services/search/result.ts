@@ -1,0 +1,126 @@
+/** The verdict of a search, with its bounds and assumptions. */
+import type { CheckedProperty, CheckResult } from '../../checker/check-contract.ts';
+import type { RunFile } from '../../model/relation/trace.ts';
+import type { Activity } from '../../model/system/activity.ts';
+import type { Property } from '../../model/system/property.ts';
+import type { ScheduleStage } from '../../model/system/schedule-report.ts';
+import { describeOrders } from './orders.ts';
+import { shortOutageMs, type Timing } from './plan.ts';
+import type { Subject } from './runner.ts';
+import { maxAlternatives } from './successors.ts';
+
+const stageNames = ['orders', 'preemption', 'fault', 'late message', 'pairs', 'random'] as const;
+
+/** What a search has done so far. */
+export interface Findings {
+  /** `open` counts the tasks that are known and not done. */
+  readonly stages: Record<ScheduleStage['name'], { points: number; runs: number; open: number }>;
+  runs: number;
+  undecidedRuns: number;
+  isSampling: boolean;
+  hasChoices: boolean;
+  timing?: Timing | undefined;
+  activity?: Activity;
+  reason?: string | undefined;
+  violation?: {
+    readonly name: string;
+    readonly file: RunFile;
+    readonly stage: ScheduleStage['name'];
+  };
+}
+
+export const newFindings = (): Findings => ({
+  stages: Object.fromEntries(
+    stageNames.map((name) => [name, { points: 0, runs: 0, open: 0 }]),
+  ) as Findings['stages'],
+  runs: 0,
+  undecidedRuns: 0,
+  isSampling: false,
+  hasChoices: false,
+});
+
+export function resultOf(subject: Subject, findings: Findings): CheckResult {
+  const { runs, timing, activity, reason, violation } = findings;
+  const stages = stageNames.map((name): ScheduleStage => {
+    const { open, ...counts } = findings.stages[name];
+    const isSample = name === 'pairs' || name === 'random';
+    // Each undisturbed run adds jobs to the other stages.
+    const isKnown = isSample ? findings.isSampling : findings.stages.orders.open === 0;
+    const status = !isKnown || open > 0 ? 'unfinished' : isSample ? 'sampled' : 'exhausted';
+    return { name, status, ...counts };
+  });
+  const holds = reason === undefined && stages.every(({ status }) => status !== 'unfinished');
+  const others = holds ? 'holds' : 'unknown';
+  const declared = (subject.system.properties as readonly Property[]).map(
+    ({ name, kind }): CheckedProperty => ({
+      name,
+      kind,
+      verdict: others,
+      exercised: activity?.unchanged.includes(name) !== true,
+    }),
+  );
+  const violated: CheckedProperty | undefined = violation && {
+    name: violation.name,
+    kind: declared.find(({ name }) => name === violation.name)?.kind ?? 'leadsTo',
+    verdict: 'violated',
+    exercised: true,
+    counterexample: violation.file,
+  };
+  return {
+    system: subject.system.name,
+    parameters: subject.parameters as CheckResult['parameters'],
+    verdict: violated?.verdict ?? others,
+    properties: violated
+      ? [violated, ...declared.filter(({ name }) => name !== violated.name)]
+      : declared,
+    ...(timing && { assumptions: assumptionsOf(timing, findings.hasChoices) }),
+    schedules: {
+      stages,
+      runs,
+      undecidedRuns: findings.undecidedRuns,
+      bounds: timing ? boundsOf(subject, timing) : [],
+      ...(violation && { foundIn: violation.stage }),
+      ...(reason !== undefined && { reason }),
+      ...(activity && { activity }),
+    },
+    ...withoutStates,
+  };
+}
+
+/** The search stores no states, and so never knows that it has seen all. */
+const withoutStates = {
+  timing: undefined,
+  scope: undefined,
+  complete: false,
+  distinct: 0,
+  generated: 0,
+  depth: 0,
+  levels: [],
+  outside: 0,
+  bounds: [],
+  merged: false,
+  reduced: false,
+  order: 'depth-first',
+  skipped: [],
+  notAsked: [],
+} as const;
+
+const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))} s`;
+
+const boundsOf = ({ operations }: Subject, { longMs }: Timing): string[] => [
+  describeOrders(operations),
+  `a fault is a reset, or a kill for ${shortOutageMs} ms or ${seconds(longMs)}`,
+  `a message or commit is up to ${seconds(longMs)} late, and arrives when other work has ended or waits`,
+];
+
+const assumptionsOf = ({ quietMs }: Timing, hasChoices: boolean): string[] => [
+  'fixed random inputs',
+  'a poll that repeats itself is idle, and is not disturbed',
+  `a run is over once it has settled, its timers have fired (apart from those of idle connections), and nothing new has happened for ${seconds(quietMs)}`,
+  'the start of programs and the opening of connections are not disturbed',
+  ...(hasChoices
+    ? [
+        `at most ${maxAlternatives} choices of modelled services in a run differ from their first alternative`,
+      ]
+    : []),
+];

@@ -1,0 +1,131 @@
+/**
+ * A bounded, stateless search of the schedules of real services, after CHESS. It exhausts the schedules with one
+ * disturbance, and then samples those with two and random ones.
+ */
+import type { CheckResult } from '../../checker/check-contract.ts';
+import type { DividedSearch } from '../../checker/own-search.ts';
+import { mergeActivities } from '../../model/system/activity.ts';
+import { Frontier } from './frontier.ts';
+import { selectPairs } from './pairs.ts';
+import type { Job, Timing } from './plan.ts';
+import { type Findings, newFindings, resultOf } from './result.ts';
+import type { Subject } from './runner.ts';
+import { type Outcome, type Reductions, type Task, TaskRunner } from './tasks.ts';
+
+export interface Settings extends Reductions {
+  /** The budget. */
+  readonly maxRuns: number;
+  readonly pairs: number;
+  /** The batches of `fuzz`. */
+  readonly randomBatches: number;
+}
+
+export const defaultSettings: Settings = {
+  maxRuns: 20_000,
+  pairs: 200,
+  randomBatches: 3,
+  prunes: true,
+  keepsSteps: true,
+};
+
+const runsPerBatch = 15;
+
+/** So many tasks are handed out ahead. It is fixed, so that the number of threads does not change their order. */
+const lookahead = 32;
+
+export class ScheduleSearch implements DividedSearch<Task, Outcome> {
+  readonly tasks: Task[] = [{ stage: 'orders', isTrial: true }];
+  readonly runner: TaskRunner;
+  readonly #subject: Subject;
+  readonly #settings: Settings;
+  readonly #frontier = new Frontier();
+  readonly #findings: Findings = newFindings();
+  readonly #proposals: Job[] = [];
+  /** The tasks of the sampling stages that have not been handed out. */
+  #samples: Task[] | undefined;
+
+  constructor(subject: Subject, settings: Settings) {
+    this.#subject = subject;
+    this.#settings = settings;
+    this.runner = new TaskRunner(subject, settings);
+    this.#findings.stages.orders.open = 1;
+  }
+
+  execute(task: Task, mayContinue = () => true): Outcome {
+    return this.runner.execute(task, mayContinue);
+  }
+
+  add(outcome: Outcome): void {
+    const task = this.tasks.shift() as Task;
+    const findings = this.#findings;
+    const { runs, activity, doubt, violation, jobs = [], points = {}, pairs = [] } = outcome;
+    findings.runs += runs;
+    findings.stages[task.stage].runs += runs;
+    if (outcome.isUndecided && task.stage !== 'pairs') findings.undecidedRuns++;
+    findings.timing ??= outcome.timing;
+    findings.hasChoices ||= outcome.hasChoices === true;
+    if (activity !== undefined)
+      findings.activity = findings.activity
+        ? mergeActivities(findings.activity, activity)
+        : activity;
+    findings.reason = doubt;
+    if (violation !== undefined && doubt === undefined)
+      findings.violation = { ...violation, stage: task.stage };
+    const isCutShort = 'runs' in task && runs < task.runs;
+    if (doubt !== undefined || violation !== undefined || isCutShort) return this.#stop();
+    findings.stages[task.stage].open--;
+    for (const [stage, count] of Object.entries(points))
+      findings.stages[stage as Job['stage']].points += count;
+    for (const job of jobs) {
+      this.#frontier.add(job);
+      findings.stages[job.stage].open++;
+    }
+    this.#proposals.push(...pairs);
+    // Without latencies, programs may fail in a way that the survey has not seen.
+    if (task.stage === 'orders' && findings.stages.orders.open === 0 && findings.activity)
+      findings.reason = this.#subject.execution.vacuityOf(findings.activity);
+    if (findings.reason !== undefined) return this.#stop();
+    this.#handOut();
+    const { maxRuns } = this.#settings;
+    if (this.tasks.length === 0 || findings.runs < maxRuns) return;
+    findings.reason = `the budget of ${maxRuns.toLocaleString('en')} runs is exhausted`;
+    this.#stop();
+  }
+
+  progress() {
+    const queued = this.tasks.length + this.#frontier.size + (this.#samples?.length ?? 0);
+    const stage = this.#samples === undefined ? 'one disturbance' : this.tasks[0]?.stage;
+    return { stage: stage ?? 'random', runs: this.#findings.runs, queued };
+  }
+
+  result(): CheckResult {
+    return resultOf(this.#subject, this.#findings);
+  }
+
+  #handOut(): void {
+    const timing = this.#findings.timing as Timing;
+    while (this.tasks.length < lookahead) {
+      const job = this.#frontier.take();
+      if (job === undefined && this.tasks.length === 0) this.#samples ??= this.#sample(timing);
+      const task = job === undefined ? this.#samples?.shift() : { ...job, timing };
+      if (task === undefined) return;
+      this.tasks.push(task);
+    }
+  }
+
+  #sample(timing: Timing): Task[] {
+    const pairs = selectPairs(this.#proposals.splice(0), this.#settings.pairs);
+    const batches = Array.from(
+      { length: this.#settings.randomBatches },
+      (_, index): Task => ({ stage: 'random', seed: index + 1, runs: runsPerBatch }),
+    );
+    const { stages } = this.#findings;
+    [stages.pairs.open, stages.random.open] = [pairs.length, batches.length];
+    this.#findings.isSampling = true;
+    return [...pairs.map((job) => ({ ...job, timing })), ...batches];
+  }
+
+  #stop(): void {
+    this.tasks.length = 0;
+  }
+}

@@ -1,0 +1,181 @@
+/** The work of a search, as tasks and outcomes of plain data. */
+import { createRequire } from 'node:module';
+import { surveyOf } from '../../fuzzing/survey.ts';
+import { UserError } from '../../model/data/errors.ts';
+import { sealRunFile } from '../../model/relation/run-checksum.ts';
+import type { RecordedResult, RunFile } from '../../model/relation/trace.ts';
+import type { Activity } from '../../model/system/activity.ts';
+import type { Run } from '../../simulator/options.ts';
+import { runFileOf } from '../../simulator/replay/run-file.ts';
+import { run } from '../../simulator/run.ts';
+import { undisturbedPlans } from './orders.ts';
+import { proposePairs } from './pairs.ts';
+import type { Job, Timing } from './plan.ts';
+import { type PlannedRun, Runner, type Subject } from './runner.ts';
+import { successorsOf } from './successors.ts';
+
+export type Task =
+  | { readonly stage: 'orders'; readonly isTrial: true }
+  | (Job & { readonly timing: Timing })
+  | { readonly stage: 'random'; readonly seed: number; readonly runs: number };
+
+export interface Outcome {
+  readonly runs: number;
+  readonly activity?: Activity | undefined;
+  /** Why the search cannot go on. */
+  readonly doubt?: string | undefined;
+  readonly violation?: { readonly name: string; readonly file: RunFile } | undefined;
+  readonly timing?: Timing;
+  readonly jobs?: readonly Job[];
+  readonly points?: Partial<Record<Job['stage'], number>>;
+  readonly pairs?: readonly Job[];
+  readonly hasChoices?: boolean;
+  /** Whether the run is beyond the bounds of a design, and so decides nothing about conformance. */
+  readonly isUndecided?: boolean;
+}
+
+/** Only the tests of the reductions change these. */
+export interface Reductions {
+  readonly prunes: boolean;
+  readonly keepsSteps: boolean;
+}
+
+const leastMs = { firstOperation: 100, quiet: 2000, long: 3000 };
+const longestGapMs = 1000;
+const require = createRequire(import.meta.url);
+
+export class TaskRunner {
+  /** The last run of a plan. */
+  last: PlannedRun | undefined;
+  readonly #subject: Subject;
+  readonly #runner: Runner;
+  readonly #prunes: boolean;
+
+  constructor(subject: Subject, { prunes, keepsSteps }: Reductions) {
+    this.#subject = subject;
+    this.#runner = new Runner(subject, keepsSteps);
+    this.#prunes = prunes;
+  }
+
+  execute(task: Task, mayContinue: () => boolean): Outcome {
+    if ('isTrial' in task) return this.#trial();
+    if ('seed' in task) return this.#fuzz(task, mayContinue);
+    const { execution, parameters } = this.#subject;
+    const done = this.#runner.run(task.plan, task.timing);
+    const { doubt, activity, undecided } = done.audit;
+    const common = { runs: 1, activity, isUndecided: undecided !== undefined };
+    this.last = done;
+    if (doubt !== undefined || done.failure !== undefined || task.stage === 'pairs')
+      return { ...common, doubt, violation: violationOf(done) };
+    const rules = {
+      timing: task.timing,
+      roles: execution.rolesOf(parameters),
+      prunes: this.#prunes,
+    };
+    return {
+      ...common,
+      ...successorsOf(task, done, rules),
+      pairs: proposePairs(task, done, rules),
+      hasChoices: done.points.some(({ kind }) => kind === 'choice'),
+    };
+  }
+
+  /** The survey of `fuzz` judges vacuity. Then one long run shows how long the others must wait. */
+  #trial(): Outcome {
+    assertFastCheck();
+    const { system, parameters, operations, execution, testBed } = this.#subject;
+    const { failing, vacuity, activity } = surveyOf(system, { parameters }) ?? {};
+    if (vacuity !== undefined) return { runs: 0, doubt: vacuity, activity };
+    const failure = failing && run(system, { ...failing, trace: 'decisions' });
+    if (failure?.verdict === 'violated')
+      return { runs: 1, violation: { name: nameOf(failure), file: runFileOf(failure) } };
+    const plan = { order: [...operations.keys()], gapMs: 1, deviations: [] };
+    const quietMs = Math.max(leastMs.quiet, execution.settleWithinMs);
+    const done = this.#runner.run(plan, { firstOperationMs: leastMs.firstOperation, quietMs });
+    const { doubt } = done.audit;
+    if (doubt !== undefined || done.failure)
+      return { runs: 1, doubt, violation: violationOf(done) };
+    const timing = timingOf(done, this.#subject, testBed.log.operatedAt - this.#runner.startMs);
+    const jobs = undisturbedPlans(operations, timing).map(
+      (each): Job => ({ stage: 'orders', plan: each, kind: '', isPromising: true }),
+    );
+    return { runs: 0, activity: done.audit.activity, timing, jobs };
+  }
+
+  /** One batch of `fuzz`. It needs fast-check, which no other use of real services does, so it is loaded only now. */
+  #fuzz({ seed, runs }: { seed: number; runs: number }, mayContinue: () => boolean): Outcome {
+    const load = (name: string) => require(`../../fuzzing/${name}${import.meta.url.slice(-3)}`);
+    const { Campaign } = load('campaign') as typeof import('../../fuzzing/campaign.ts');
+    const { batchRunner } = load('portfolio') as typeof import('../../fuzzing/portfolio.ts');
+    const { system, parameters } = this.#subject;
+    const options = { parameters, seed, runs };
+    const campaign = new Campaign(system, options);
+    const batch = campaign.nextBatch();
+    if (batch !== undefined)
+      campaign.add(
+        batch,
+        batchRunner(system, options)(batch, (hasFailed) => hasFailed || !mayContinue()),
+      );
+    const result = campaign.result();
+    const [found] = result.violations;
+    if (found?.error !== undefined) throw new UserError(found.error, 'real-service-failed');
+    const undecided =
+      result.undecidedRuns > 0 ? 'a random schedule could not be judged' : undefined;
+    return {
+      runs: result.runs,
+      activity: result.activity,
+      doubt: found ? undefined : (result.reason ?? undecided),
+      violation: found && { name: found.property, file: found.runFile },
+    };
+  }
+}
+
+/** `operatedAtMs` is when the last operation has ended. */
+function timingOf({ points, bursts }: PlannedRun, subject: Subject, operatedAtMs: number): Timing {
+  const { operations, execution, testBed } = subject;
+  const first = points.find((point) => point.kind === 'rest' && point.cause === 'operation');
+  const firstOperationMs = Math.floor(first?.atMs ?? 0);
+  const spanMs = operatedAtMs - firstOperationMs;
+  const overlaps = operations.length > 1 && spanMs >= operations.length;
+  const quietMs = Math.max(leastMs.quiet, Math.ceil(1.1 * bursts.longestSilenceMs));
+  const lengths = [...testBed.log.timers.lengths].filter((ms) => ms <= execution.timersUpToMs);
+  return {
+    firstOperationMs,
+    gapMs: overlaps ? Math.min(longestGapMs, Math.ceil(2 * spanMs)) : 1,
+    quietMs,
+    longMs: lengths.reduce(
+      (most, ms) => Math.max(most, Math.ceil(ms) + 1000),
+      Math.max(leastMs.long, quietMs),
+    ),
+  };
+}
+
+const nameOf = ({ properties }: Run): string =>
+  properties.find(({ verdict }) => verdict === 'violated')?.name ?? 'stuck';
+
+/** The seed alone does not give the run, so its file has only the decisions. */
+function violationOf({ failure }: PlannedRun): Outcome['violation'] {
+  if (failure === undefined) return undefined;
+  const { header, decisions, footer } = runFileOf(failure);
+  const { seed: _, faults: __, ...rest } = header;
+  const file: RunFile = {
+    header: { ...rest, origin: 'check' },
+    decisions,
+    footer: { state: footer.state },
+  };
+  return {
+    name: nameOf(failure),
+    file: sealRunFile(file, footer.result as RecordedResult, failure.end),
+  };
+}
+
+function assertFastCheck(): void {
+  try {
+    require.resolve('fast-check');
+  } catch {
+    throw new UserError(
+      'a check of real services needs fast-check, which is not installed; npm install fast-check',
+      'missing-dependency',
+    );
+  }
+}
