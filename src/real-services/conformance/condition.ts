@@ -177,8 +177,7 @@ export class ConformanceCondition<V extends Readable> implements ResolvedConditi
 
   /** A run asks after each of its steps, most of which change nothing that matters here. */
   #judge(observed: Observed, view: V): Judgement {
-    const { rows, results, disturbances } = observed;
-    const inputs = [rows, results, disturbances, view.parameters, ...Object.values(view.services)];
+    const inputs = [observed, view.parameters, ...Object.values(view.services)];
     if (this.#last?.inputs.every((input, at) => input === inputs[at]) !== true)
       this.#last = { inputs, judgement: this.#evaluate(observed, view) };
     return (this.#last as { readonly judgement: Judgement }).judgement;
@@ -190,7 +189,10 @@ export class ConformanceCondition<V extends Readable> implements ResolvedConditi
     const { disturbances = undisturbed, results } = observed;
     if (!areDeclared(results, disturbances, this.#operationsOf(view.parameters as Row)))
       return { kind: 'skipped' };
-    const rows = mapValues(this.reads, ({ name }) => observed.rows[name]);
+    // The rows from before a query has failed are stale.
+    const rows = mapValues(this.reads, ({ name }) =>
+      Object.hasOwn(observed.unevaluated, name) ? undefined : observed.rows[name],
+    );
     if (Object.values(rows).includes(undefined))
       return { kind: 'unknown', reason: 'a query has no result' };
     try {
