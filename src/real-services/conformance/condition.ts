@@ -14,62 +14,9 @@ import {
   resolveCondition,
 } from '../conditions.ts';
 import { type Disturbances, undisturbed } from '../node/disturbances.ts';
+import { type Conformance, type Readable, validateConformance } from './declaration.ts';
 import { type Comparison, NotComparable, Outcomes } from './outcomes.ts';
 import { besideNearest, describeBounds, describeDisturbances } from './report.ts';
-
-/**
- * An end condition: the services must end in a state in which the design can end.
- *
- *     'ends as designed': {
- *       conformsTo: booking,
- *       queries: { seats: 'select free from seats' },
- *       abstraction: ({ seats }) => ({ seats: seats[0] }),
- *     }
- */
-export interface Conformance<V extends { readonly parameters: unknown }> {
-  /** The result of `defineDesign`. */
-  readonly conformsTo: AnySystem;
-  /** By name: an SQL query, or a pattern of Redis keys. */
-  readonly queries?: Readonly<
-    Record<
-      string,
-      | string
-      | { readonly sql: string; readonly database?: string }
-      | { readonly keys: string; readonly redis?: string }
-    >
-  >;
-  /** From the rows of each query, the results and the modelled services, to the states of some services of the design. */
-  readonly abstraction: (rows: Row, view: V) => unknown;
-  /** From the view of the design to what the abstraction returns, if that is not whole services and processes. */
-  readonly projection?: (view: Row) => unknown;
-  /** The parameters of the design, which may depend on those of the system. */
-  readonly parameters?: Row | ((parameters: V['parameters']) => Row);
-  /** Bounds in place of the design's own. */
-  readonly scope?: Readonly<Record<string, number | 'any'>>;
-  /** The budget of the design's search, beyond which the verdict is unknown. Default 1,000,000. */
-  readonly maxStates?: number;
-}
-
-export interface Readable {
-  readonly results: Observed['results'];
-  readonly services: Readonly<Record<string, unknown>>;
-  readonly parameters: unknown;
-}
-
-const knownOptions: FieldsOf<Conformance<Readable>> = {
-  conformsTo: true,
-  queries: true,
-  abstraction: true,
-  projection: true,
-  parameters: true,
-  scope: true,
-  maxStates: true,
-};
-
-export const isConformance = <V extends Readable>(
-  condition: Condition<V> | Conformance<V>,
-): condition is Conformance<V> =>
-  typeof condition === 'object' && condition !== null && 'conformsTo' in condition;
 
 /** `unknown`: no run can be trusted. `skipped`: the design does not describe the operations of this run. */
 type Judgement =
@@ -106,7 +53,7 @@ export class ConformanceCondition<V extends Readable> implements ResolvedConditi
   #last: { readonly inputs: readonly unknown[]; readonly judgement: Judgement } | undefined;
 
   constructor(name: string, options: Conformance<V>, operationsOf: OperationsOf) {
-    validate(`the condition "${name}"`, options);
+    validateConformance(`the condition "${name}"`, options);
     this.name = name;
     this.#options = options;
     this.#operationsOf = operationsOf;
@@ -232,26 +179,4 @@ function isWithin({ timeouts, crashes, slowestMs }: Disturbances, bounds: EndSta
   if (bounds.callsWithinMs === undefined)
     return timeouts <= bounds.timeouts && crashes <= bounds.crashes;
   return timeouts + crashes === 0 && slowestMs <= bounds.callsWithinMs;
-}
-
-function validate<V extends Readable>(label: string, options: Conformance<V>): void {
-  validateOptions(label, options, knownOptions);
-  const { conformsTo, abstraction, projection, queries = {} } = options;
-  const reject = (problem: string) => new UserError(`${label} ${problem}`, 'real-service-failed');
-  if ((conformsTo?.search as Partial<HasEndStates> | undefined)?.endStates === undefined)
-    throw reject(
-      `has ${formatValue(conformsTo?.name ?? conformsTo)} as conformsTo; it must be the result of defineDesign`,
-    );
-  validateReturnsValue(abstraction, `${label}: abstraction`);
-  if (projection !== undefined) validateReturnsValue(projection, `${label}: projection`);
-  if (typeof queries !== 'object' || queries === null || Array.isArray(queries))
-    throw reject(
-      `has ${formatValue(queries)} as queries; each needs a name, as in { orders: 'select * from orders' }`,
-    );
-  for (const [name, query] of Object.entries(queries)) {
-    if (typeof query === 'string') continue;
-    const fields =
-      query && 'keys' in query ? { keys: true, redis: true } : { sql: true, database: true };
-    validateOptions(`${label}: the query ${name}`, query, fields as never);
-  }
 }

@@ -15,6 +15,7 @@ import {
 } from '../../src/real-services/index.ts';
 import { root } from '../cli/terminal.ts';
 import { hasTool } from '../prerequisites.ts';
+import { deepSized } from '../sizes.ts';
 import { projects } from './projects.ts';
 
 const project = projects();
@@ -76,10 +77,12 @@ describe.runIf(hasTool('postgres'))('the tutorial’s shop', () => {
   ];
   const release = ".query('update stock set free = free + 1')";
 
-  test.each([
+  const bugs = [
     ['takes a failed charge for a payment', '.catch(() => false)', '.catch(() => true)', 1],
     ['releases the stock outside its transaction', `db${release}`, `pool${release}`, 2],
-  ])('does not conform if it %s', (_, correct, planted, count) => {
+  ] as const;
+
+  test.each(bugs.slice(deepSized(0, 1)))('does not conform if it %s', (_, correct, planted, count) => {
     const { properties } = run(shopWith([correct, planted]), {
       seed: 1,
       faults: faults.slice(0, count),
