@@ -3,7 +3,7 @@
  * the simulator. Read `system.ts` first. `node` makes each of them a process, and `program`, `postgres` and `redis` host them.
  */
 export type { Condition, OperationResult, Row } from './conditions.ts';
-export type { Conformance } from './conformance/condition.ts';
+export type { Conformance } from './conformance/declaration.ts';
 export {
   type ClientOptions,
   client,

@@ -18,13 +18,10 @@ import {
   resolveCondition,
 } from './conditions.ts';
 import { auditConformance, nothingConforms } from './conformance/audit.ts';
-import {
-  type Conformance,
-  ConformanceCondition,
-  isConformance,
-  operationKey,
-} from './conformance/condition.ts';
+import { ConformanceCondition, operationKey } from './conformance/condition.ts';
+import { type Conformance, isConformance } from './conformance/declaration.ts';
 import { deploy } from './deployment.ts';
+import { factsAbout, tablesOf } from './facts.ts';
 import { fuzzProfile } from './fuzzing.ts';
 import type { RealContext } from './node/machine.ts';
 import { segmentOf } from './node/tcp-state.ts';
@@ -108,11 +105,6 @@ const exitProperty = 'no program exits';
 
 const optionsOf = ({ query }: { readonly query?: { readonly sql: string } }) =>
   query === undefined ? {} : { description: `Its query: ${query.sql.replaceAll(/\s+/g, ' ')}` };
-
-const tablesIn = (sql: string): string[] =>
-  [...sql.matchAll(/\b(?:from|join|table)\s+(?:\w+\.)?"?(\w+)/gi)].map(
-    ([, name]) => name as string,
-  );
 
 type RunView = View<Nodes, Observed>;
 type UserView = RealServicesView<Declarations, never>;
@@ -252,12 +244,8 @@ export function defineRealServices<
       ),
       tablesOf(property) {
         const { reads } = conformances.find(({ name }) => name === property) ?? {};
-        return (
-          reads ? Object.values(reads) : conditions.filter(({ name }) => name === property)
-        ).flatMap(({ query, keyQuery }) => [
-          ...tablesIn(query?.sql ?? ''),
-          ...(keyQuery ? [keyQuery.pattern] : []),
-        ]);
+        const own = conditions.filter(({ name }) => name === property);
+        return (reads ? Object.values(reads) : own).flatMap(tablesOf);
       },
       factsAbout(property, view) {
         const { observed } = view as RunView;
@@ -267,22 +255,8 @@ export function defineRealServices<
         if (compared.length > 0)
           return compared.flatMap((one) => one.facts(observed, userViewOf(view as RunView)));
         const condition = conditions.find(({ name }) => name === property);
-        const json = (value: unknown): string => JSON.stringify(value);
-        const rows = Object.hasOwn(observed.rows, property) ? observed.rows[property] : undefined;
-        const services = Object.entries(deploymentOf(view.parameters).statesOf(view));
-        const keys = condition?.keyQuery && observed.rows[condition.keyQuery.name];
-        const prefix = condition?.readsView ? '' : 'offending ';
-        return [
-          ...((condition?.query && rows) ?? [])
-            .slice(0, 5)
-            .map((row) => `${prefix}row ${json(row)}`),
-          ...(keys ?? [])
-            .slice(0, 5)
-            .map(({ key, value }) => `${prefix}key ${json(key)} = ${json(value)}`),
-          ...(condition?.readsView
-            ? services.map(([name, state]) => `${name} = ${json(state)}`)
-            : []),
-        ];
+        const services = deploymentOf(view.parameters).statesOf(view);
+        return condition ? factsAbout(condition, observed, services) : [];
       },
       audit({ end, hasFailed, hasFaults }) {
         const { observed, parameters } = end as RunView;

@@ -82,15 +82,18 @@ describe.runIf(hasTool('postgres'))('the tutorial’s shop', () => {
     ['releases the stock outside its transaction', `db${release}`, `pool${release}`, 2],
   ] as const;
 
-  test.each(bugs.slice(deepSized(0, 1)))('does not conform if it %s', (_, correct, planted, count) => {
-    const { properties } = run(shopWith([correct, planted]), {
-      seed: 1,
-      faults: faults.slice(0, count),
-    });
-    expect(properties.filter(({ verdict }) => verdict === 'violated')).toMatchObject([
-      { name: 'conforms' },
-    ]);
-  });
+  test.each(bugs.slice(deepSized(0, 1)))(
+    'does not conform if it %s',
+    (_, correct, planted, count) => {
+      const { properties } = run(shopWith([correct, planted]), {
+        seed: 1,
+        faults: faults.slice(0, count),
+      });
+      expect(properties.filter(({ verdict }) => verdict === 'violated')).toMatchObject([
+        { name: 'conforms' },
+      ]);
+    },
+  );
 
   test('conforms under the same faults without those bugs', () => {
     expect(run(shopWith(['', '']), { seed: 1, faults })).toMatchObject({

@@ -2,7 +2,8 @@
 import type { Activity } from '../../model/system/activity.ts';
 import type { AuditResult } from '../../model/system/opaque-execution.ts';
 import type { Observed } from '../conditions.ts';
-import type { ConformanceCondition, Readable } from './condition.ts';
+import type { ConformanceCondition } from './condition.ts';
+import type { Readable } from './declaration.ts';
 
 /** For a run that has violated nothing, and can be trusted so far. */
 export function auditConformance<V extends Readable>(

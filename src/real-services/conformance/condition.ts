@@ -1,11 +1,7 @@
 /** The end condition that real services end in a state in which a proved design can end. */
 import type { EndStates, HasEndStates } from '../../designs/calls/end-states.ts';
 import { copyOf, mapValues } from '../../designs/data.ts';
-import { UserError } from '../../model/data/errors.ts';
-import { type FieldsOf, formatValue, validateOptions } from '../../model/data/fields.ts';
-import { validateReturnsValue } from '../../model/data/user-functions.ts';
 import type { ConformanceActivity } from '../../model/system/activity.ts';
-import type { AnySystem } from '../../model/system/system.ts';
 import {
   type Condition,
   type Observed,

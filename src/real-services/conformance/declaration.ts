@@ -1,21 +1,10 @@
 /** How a user declares conformance with a design. */
-import type { EndStates, HasEndStates } from '../../designs/calls/end-states.ts';
-import { copyOf, mapValues } from '../../designs/data.ts';
+import type { HasEndStates } from '../../designs/calls/end-states.ts';
 import { UserError } from '../../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../../model/data/fields.ts';
 import { validateReturnsValue } from '../../model/data/user-functions.ts';
-import type { ConformanceActivity } from '../../model/system/activity.ts';
 import type { AnySystem } from '../../model/system/system.ts';
-import {
-  type Condition,
-  type Observed,
-  type ResolvedCondition,
-  type Row,
-  resolveCondition,
-} from '../conditions.ts';
-import { type Disturbances, undisturbed } from '../node/disturbances.ts';
-import { type Comparison, NotComparable, Outcomes } from './outcomes.ts';
-import { besideNearest, describeBounds, describeDisturbances } from './report.ts';
+import type { Condition, Observed, Row } from '../conditions.ts';
 
 /**
  * An end condition: the services must end in a state in which the design can end.
@@ -71,7 +60,10 @@ export const isConformance = <V extends Readable>(
 ): condition is Conformance<V> =>
   typeof condition === 'object' && condition !== null && 'conformsTo' in condition;
 
-export function validateConformance<V extends Readable>(label: string, options: Conformance<V>): void {
+export function validateConformance<V extends Readable>(
+  label: string,
+  options: Conformance<V>,
+): void {
   validateOptions(label, options, knownOptions);
   const { conformsTo, abstraction, projection, queries = {} } = options;
   const reject = (problem: string) => new UserError(`${label} ${problem}`, 'real-service-failed');
