@@ -5,7 +5,7 @@ import { activityText } from '../../src/cli/output/activity-text.ts';
 import { type EndStates, endStates } from '../../src/designs/calls/end-states.ts';
 import { database, defineDesign, service, workflow } from '../../src/designs/index.ts';
 import { fuzz } from '../../src/fuzzing/index.ts';
-import { constant, type Fault, run, runFileOf } from '../../src/index.ts';
+import { constant, type Fault, run, runFileOf, verify } from '../../src/index.ts';
 import type { Observed } from '../../src/real-services/conditions.ts';
 import { Outcomes } from '../../src/real-services/conformance/outcomes.ts';
 import { besideNearest } from '../../src/real-services/conformance/report.ts';
@@ -257,5 +257,18 @@ test.runIf(isFull)('fuzzing finds the bug with all operations, and accepts the f
   expect([verdict, activity?.conformance?.conforms?.unreached]).toEqual(['holds', []]);
   expect(properties).toContainEqual(
     expect.objectContaining({ name: 'conforms', verdict: 'holds' }),
+  );
+});
+
+test.runIf(isFull)('check finds the bug, or lists it apart if the bounds exclude its runs', () => {
+  expect(verify(billing({ env: newKey })).result.properties).toContainEqual(
+    expect.objectContaining({ name: 'conforms', verdict: 'violated' }),
+  );
+  const { verdict, result } = verify(billing({ env: newKey, scope: { timeouts: 0, crashes: 0 } }), {
+    maxStates: 20,
+  });
+  expect(verdict).toBe('unknown');
+  expect(Object.keys(result.schedules?.activity?.conformance?.conforms?.beyond ?? {})).toContain(
+    '{ "bank": { "charges": [ "a", "a" ] } }',
   );
 });

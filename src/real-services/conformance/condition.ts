@@ -99,6 +99,8 @@ export class ConformanceCondition<V extends Readable> implements ResolvedConditi
     const judgement = this.#judge(observed, view);
     if (judgement.kind === 'unknown')
       return { doubt: `"${this.name}" could not be evaluated: ${judgement.reason}` };
+    // The run was cut off before it could settle, which its own verdict says.
+    if (judgement.kind === 'violated') return {};
     const { bounds } = (this.prepare(view.parameters) as Outcomes).endStates;
     const design = this.#options.conformsTo.name;
     const none = { design, bounds: describeBounds(bounds), reached: {}, beyond: {}, skipped: 0 };
