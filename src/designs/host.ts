@@ -24,6 +24,8 @@ export interface Task {
   readonly round: number;
   /** The memory at the start of the round, if the body used it there. */
   readonly memory?: unknown;
+  /** The paths of the objects in the memory that other tasks have replaced since the body last used it. */
+  readonly replaced?: readonly string[];
   readonly history: readonly HistoryEvent[];
   readonly pending: readonly PendingStep[];
   /** Set while only the step `end` is left. */
@@ -110,20 +112,30 @@ export const programOf = ({ processes }: Host, { id, input, memory }: Task) => (
   memory,
 });
 
+/** Whether the body has used the memory in this round, so that it may hold one of its objects. */
+export const hasUsedMemory = (task: Task): boolean =>
+  [task, ...task.history].some(({ memory }) => memory !== undefined);
+
+function withReplaced(task: Task, paths: readonly string[]): Task {
+  if (paths.length === 0 || !hasUsedMemory(task)) return task;
+  return { ...task, replaced: [...new Set([...(task.replaced ?? []), ...paths])].sort() };
+}
+
 /** Runs a task until it waits. Without an event, its round begins. */
 function run(host: Host, state: HostState, task: Task, event?: HistoryEvent): HostState {
   const { id, round } = task;
-  const found = { memory: state.memory };
+  const found = { memory: state.memory, ...(task.replaced && { replaced: task.replaced }) };
   const extended = (used: object) =>
     event === undefined
       ? { ...task, ...used }
       : { ...task, history: [...task.history, { ...event, ...used }] };
-  const attempted = extended(found);
+  const { replaced: _, ...attempted } = extended(found);
   const program = programOf(host, attempted);
-  const { pending, outcome, memory } = replay(program, attempted.history);
+  const { pending, outcome, memory, replaced = [] } = replay(program, attempted.history);
+  const others = state.tasks.filter((other) => other.id !== id);
   const withTask = (next: Task): HostState => ({
     memory: memory ?? state.memory,
-    tasks: byId([...state.tasks.filter((other) => other.id !== id), next]),
+    tasks: byId([...others.map((other) => withReplaced(other, replaced)), next]),
     outcomes: state.outcomes,
   });
   if (outcome === undefined)

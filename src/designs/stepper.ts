@@ -8,7 +8,7 @@ import { copyOf, snapshotOf } from './data.ts';
 import { CallError, unexpected } from './errors.ts';
 import { locating } from './guards/source-lines.ts';
 import { dependsOnOutside, mistake, mistakeInDefinition, runUserCode } from './guards/user-code.ts';
-import { MemoryCell } from './memory.ts';
+import { type FoundMemory, MemoryCell, withClonableMemory } from './memory.ts';
 import type { DesignProcess } from './process.ts';
 import {
   activate,
@@ -39,9 +39,8 @@ export interface Program {
 export type PendingStep = (CallInstruction | SleepInstruction) & { readonly id: string };
 
 /** The result of a pending step (any output, for a sleep), or the cancellation of the execution. */
-export type HistoryEvent = ((Result & { readonly id: string }) | { readonly isCancelled: true }) & {
-  readonly memory?: unknown;
-};
+export type HistoryEvent = ((Result & { readonly id: string }) | { readonly isCancelled: true }) &
+  FoundMemory;
 
 export type Outcome<R = unknown> =
   | { readonly status: 'completed'; readonly output: R }
@@ -53,6 +52,8 @@ export interface Progress {
   readonly outcome?: Outcome;
   /** The memory afterwards, if the last event had one and the body has used it since. */
   readonly memory?: unknown;
+  /** The paths of the objects in it that the body has replaced since. */
+  readonly replaced?: FoundMemory['replaced'];
 }
 
 /** A step can replay the whole history, so the time of an execution is quadratic in its length. */
@@ -67,7 +68,9 @@ export function replay(program: Program, history: readonly HistoryEvent[]): Prog
       'invalid-system',
     );
   const { body } = program.process;
-  return runUserCode(owner, body, () => interpret(owner, program, history), describeProgress);
+  const evaluate = () => interpret(owner, program, history);
+  const withMemory = () => withClonableMemory(evaluate);
+  return runUserCode(owner, body, hasMemory(program) ? withMemory : evaluate, describeProgress);
 }
 
 function describeProgress({ pending, outcome, memory }: Progress) {
@@ -83,7 +86,7 @@ const hasMemory = ({ process, memory }: Program): boolean =>
 function interpret(owner: string, program: Program, history: readonly HistoryEvent[]): Progress {
   const feed = (interpreter: Interpreter): CreatedStep | undefined => {
     const { memory } = interpreter;
-    memory.load(program.memory);
+    memory.load(program);
     // A body can be an operation itself, which rejects a second argument.
     const inputs = [copyOf(program.input), ...(hasMemory(program) ? [memory.object] : [])];
     let forgotten = activate(() =>
@@ -102,8 +105,7 @@ function interpret(owner: string, program: Program, history: readonly HistoryEve
       locating(() => feed(new Interpreter(owner)))?.line ?? '',
     );
   const { waiting, outcome } = interpreter;
-  const memory = interpreter.memory.save();
-  const used = memory !== undefined && { memory };
+  const used = interpreter.memory.save();
   if (outcome !== undefined) return { pending: [], outcome, ...used };
   if (last !== undefined && history.length >= minKeptHistory)
     keptInterpreters.set(last, { program, history, interpreter });
@@ -177,7 +179,7 @@ class Interpreter {
   }
 
   receive(event: HistoryEvent): void {
-    this.memory.load(event.memory);
+    this.memory.load(event);
     if ('isCancelled' in event) {
       if (this.outcome !== undefined) return;
       this.waiting.clear();

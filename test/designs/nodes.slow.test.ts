@@ -5,10 +5,12 @@
 import { describe, expect, test } from 'vitest';
 import type { Design } from '../../src/designs/design.ts';
 import {
+  block,
   type Clients,
   defineDesign,
   handler,
   job,
+  race,
   reject,
   type Steps,
   service,
@@ -31,7 +33,10 @@ import { levelsOf } from './calls/levels.ts';
 const services = {
   log: service({
     state: { lines: [] as unknown[] },
-    operations: { add: (state, line: unknown) => state.lines.push(line) },
+    operations: {
+      add: (state, line: unknown) => state.lines.push(line),
+      wait: (state) => state.lines.length > 0 || block(),
+    },
   }),
 };
 
@@ -176,6 +181,64 @@ describe('memory', () => {
     expect(reached(keeping, ({ a }) => endOf(a))).toEqual(['7', 'running']);
     expect(observed(keeping, ({ a }) => endOf(a))).toEqual(['running', '7']);
   });
+
+  type Shared = { list: number[] | null; n: number };
+  /** `b` runs `change` once the call of `a` has taken effect. */
+  const overtaken = (
+    body: (call: () => Steps<unknown>, memory: Shared) => Steps<unknown>,
+    change: (memory: Shared) => unknown,
+  ) =>
+    designWith(({ log }) => {
+      const options = { node: 'n', memory: { list: null, n: 0 } as Shared };
+      return {
+        a: job((_, memory) => body(() => log.add('x'), memory), options),
+        b: job(function* (_, memory) {
+          yield* log.wait();
+          change(memory);
+        }, options),
+      };
+    });
+
+  test('a list that a task has created shows the changes of another, and a clone does not', () => {
+    const system = overtaken(
+      function* (call, memory) {
+        const list: number[] = [];
+        memory.list = list;
+        const copy = structuredClone(memory);
+        yield* call();
+        return [list.length, copy.list?.length];
+      },
+      ({ list }) => list?.push(1),
+    );
+    expect(reached(system, ({ a }) => endOf(a))).toEqual(['0,0', '1,0', 'running']);
+  });
+
+  test('another task can run between the effect of a call and its timeout', () => {
+    const system = overtaken(
+      function* (call, memory) {
+        try {
+          return yield* call();
+        } catch {
+          return `timeout at ${memory.n}`;
+        }
+      },
+      (memory) => memory.n++,
+    );
+    expect(reached(system, ({ a }) => endOf(a), { timeouts: 1 })).toContain('timeout at 1');
+  });
+
+  test('the loser of a race can arrive late without a timeout, as for any job', () => {
+    const system = designWith(({ log }) => ({
+      a: job(
+        function* () {
+          yield* race([log.add('a'), sleep(10)]);
+          yield* log.add('b');
+        },
+        { memory: {} },
+      ),
+    }));
+    expect(reached(system, lines)).toContain('ba');
+  });
 });
 
 test.each([
@@ -306,10 +369,8 @@ describe('a handler', () => {
         return { h, a: start(() => h(1)) };
       },
       scope: { crashes: 0, timeouts: 0 },
-      properties: ({ infinitelyOften, invariant }) => [
-        start === job
-          ? invariant('within its pool', ({ h }) => h.running <= concurrency)
-          : infinitelyOften('a thread is free', ({ h }) => h.running < concurrency),
+      properties: ({ invariant }) => [
+        invariant('within its pool', ({ h }) => h.running <= concurrency),
       ],
     });
 
@@ -323,8 +384,26 @@ describe('a handler', () => {
     expect(verify(recursive(2)).verdict).toBe('holds');
   });
 
-  test('that a worker calls needs a property to show the deadlock', () => {
-    expect(verify(recursive(1, worker)).verdict).toBe('violated');
+  test('is also stuck if a worker calls it', () => {
+    const { name, calls } = verify(recursive(1, worker)).result.properties.at(-1) ?? {};
+    expect([name, calls?.steps.at(-1)]).toEqual(['stuck', 'h#1: waits in h(0)']);
+  });
+
+  test.each<[string, (h: () => Steps<unknown>) => ProcessesByName]>([
+    ['another request', (h) => ({ a: workflow([1], () => h()) })],
+    ['a job on its node', () => ({ a: job(() => sleep(1), { node: 'h' }) })],
+  ])('that a worker keeps busy is not stuck, and does not starve %s', (_, others) => {
+    const system = defineDesign({
+      name: 'busy',
+      services: {},
+      processes() {
+        const h = handler(() => sleep(10), { concurrency: 2 });
+        return { h, b: worker(() => h()), ...others(h) };
+      },
+      scope: { crashes: 0, timeouts: 0 },
+      properties: ({ invariant }) => [invariant('within its pool', ({ h }) => h.running <= 2)],
+    });
+    expect(verify(system, { randomWalks: false }).verdict).toBe('holds');
   });
 
   test('fails its call of another handler if that crashes', () => {
@@ -341,7 +420,7 @@ describe('a handler', () => {
 describe('misuse is rejected', () => {
   const idle = () => sleep(1);
   const memory = { list: [{ n: 1 }] };
-  /** The job `a` runs `read` on what it has taken from the memory before `b` changed it. */
+  /** The job `a` runs `read` on what it has taken from the memory before `b` replaced it with an equal list. */
   const stale = (read: (list: { n: number }[]) => unknown) => () => ({
     a: job(
       function* (_, { list }) {
@@ -353,7 +432,7 @@ describe('misuse is rejected', () => {
     b: job(
       function* (_, own) {
         yield* sleep(5);
-        own.list.pop();
+        own.list = [{ n: 1 }];
       },
       { node: 'n', memory },
     ),
@@ -391,8 +470,8 @@ describe('misuse is rejected', () => {
       });
       return { h, forgetful };
     },
-    'keeps memory.list in a variable': stale(({ length }) => length),
-    'read it from the memory again': stale((list) => list[0]?.n),
+    'keeps memory.list during a step': stale(({ length }) => length),
+    'read it from the memory after the step': stale((list) => list[0]?.n),
     'the memory of the job a': storing((own) => Object.assign(own, { list: new Set() })),
     'stores one object as memory.list and as memory.same': storing((own) =>
       Object.assign(own, { same: own.list }),

@@ -11,6 +11,7 @@ import type {
 import {
   type Host,
   type HostState,
+  hasUsedMemory,
   processOf,
   resultOf,
   resumeTask,
@@ -27,13 +28,18 @@ import { poolCall } from './pool.ts';
 
 type CallOf = (task: string, key: string, step: PendingStep & CallInstruction) => Call;
 
-const take = 'take';
+/** No process has this name. */
+const take = '#take';
+
+/** Each slot takes its request in a call of its own, so that no other can delay it. Those from this one on share theirs. */
+const lastOwnSlot = 8;
 
 const keyOf = ({ id, round }: Task, step: PendingStep): string => `${id}:${round}:${step.id}`;
 
-/** A task can read an object that it has taken from the memory earlier, and nothing notes that. */
-const mayHoldObject = (task: Task): boolean =>
-  [task, ...task.history].some(({ memory }) =>
+/** A task can read an object that it has stored in the memory earlier, and nothing notes that. */
+const mayHoldObject = (task: Task, state: HostState): boolean =>
+  hasUsedMemory(task) &&
+  [state, task, ...task.history].some(({ memory }) =>
     Object.values(memory ?? {}).some((value) => typeof value === 'object' && value !== null),
   );
 
@@ -41,7 +47,11 @@ export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: Ca
   const positions = new Map<string, Position>();
   const local = (...call: [key: string, request: Parameters<typeof poolCall>[2]]): Call[] =>
     pool === undefined ? [] : [{ ...poolCall(pool, ...call, ''), isLocal: true }];
-  const [taking, [reset]] = [local(take, { action: 'take' }), local('reset', { action: 'reset' })];
+  const [reset] = local('reset', { action: 'reset' });
+  const length = Math.min(host.handler?.capacity.concurrency ?? 1, lastOwnSlot);
+  const taking = Array.from({ length }, (_, at) => at + 1).flatMap((from) =>
+    local(`${take}:${from}`, { action: 'take', from, ...(from < lastOwnSlot && { to: from }) }),
+  );
 
   /** A key that is pending before and after a step must mean the same call or sleep. Otherwise rounds are alike. */
   function withSmallRounds(before: HostState, after: HostState): HostState {
@@ -102,13 +112,13 @@ export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: Ca
       },
       isIndependent(key, result) {
         const { task } = steps.find((one) => one.key === key) ?? {};
-        if (task?.pending.length !== 1 || mayHoldObject(task)) return false;
+        if (task?.pending.length !== 1 || mayHoldObject(task, state)) return false;
         // The memory is the same object only if the task has not used it.
         return !result || next(key, result).memory === state.memory;
       },
       crash: () => ({ position: positionOf(startHost(host, state.outcomes), []), reset }),
       describe(key, result) {
-        if (key === take) {
+        if (taking.some((call) => call.key === key)) {
           const { slot, input } = (result as { output: { slot: string; input: unknown } }).output;
           return `starts ${describeCall(host.name, input)} as ${host.name}#${slot}`;
         }

@@ -60,7 +60,11 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   const { request, properties, coverage, hasWorkflows } = prepareCheck(system, design, options);
   const { model, faults, config } = request;
   const [{ durations }, { parameters }] = [faults, config.instance];
-  const found = withStuckCalls(request, decideWithRisingBounds(request, properties));
+  const found = withStuckCalls(
+    request,
+    design.build(parameters),
+    decideWithRisingBounds(request, properties),
+  );
   const decided = withStallsExplained(request, design, found);
   const assumption = hasWorkflows ? orchestratorAssumption : callAssumption;
   const ofComponents = model.services.flatMap(({ id, assumptions = [] }) =>

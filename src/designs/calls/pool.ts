@@ -25,7 +25,8 @@ interface Pool {
 export type PoolRequest =
   | { readonly action: 'admit'; readonly input: unknown; readonly ticket?: string }
   | { readonly action: 'collect' | 'withdraw'; readonly ticket: string }
-  | { readonly action: 'take' | 'reset' }
+  | { readonly action: 'take'; readonly from: number; readonly to?: number }
+  | { readonly action: 'reset' }
   | { readonly action: 'respond'; readonly slot: string; readonly result: Result };
 
 type Way = { readonly state: Pool; readonly result: Result };
@@ -64,12 +65,14 @@ export function poolModel(name: string, { capacity }: Handler): ServiceModel {
         return slots
           .filter(([, { ticket }]) => ticket === request.ticket)
           .map(([at, { request }]) => ({ state: withSlot(at, { request }), result: done }));
-      case 'take':
+      case 'take': {
+        const { from, to = Infinity } = request;
         return slots.flatMap(([slot, { ticket, request }]) =>
-          request === undefined
+          request === undefined || Number(slot) < from || Number(slot) > to
             ? []
             : { state: withSlot(slot, { ticket }), result: { output: { slot, ...request } } },
         );
+      }
       case 'respond': {
         const ticket = pool.slots[request.slot]?.ticket;
         const responses = { ...pool.responses, ...(ticket && { [ticket]: request.result }) };

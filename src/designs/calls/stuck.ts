@@ -11,17 +11,21 @@ import {
 } from '../../checker/check-contract.ts';
 import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
-import { eventually, leadsTo, worseVerdict } from '../../model/system/property.ts';
+import { eventually, infinitelyOften, leadsTo, worseVerdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { fairnessDescription } from '../../patterns/calls/fairness.ts';
 import type { CallCheck, CallResult } from '../../patterns/calls/verdicts.ts';
 import { replay } from '../../simulator/replay/replay.ts';
+import type { Parts } from '../design.ts';
+import type { HostView } from '../host.ts';
+import { waitsForHandlers } from '../messages/view.ts';
+import type { AnyDesignView } from '../view.ts';
 import { decideWithRisingBounds, violatedWithFewFaults } from './rising-bounds.ts';
 
 export const stuck = 'stuck';
 
 /** Adds the verdict on waiting to a result of the call level, unless it holds. */
-export function withStuckCalls(given: CallCheck, result: CallResult): CallResult {
+export function withStuckCalls(given: CallCheck, parts: Parts, result: CallResult): CallResult {
   const { model, faults, options, config } = given;
   if (!result.mayWaitForever || result.verdict === 'violated' || options.safetyOnly) return result;
   const isSettled = (view: unknown) => model.isSettled?.(view) !== false;
@@ -29,12 +33,14 @@ export function withStuckCalls(given: CallCheck, result: CallResult): CallResult
   const ends = model.services.some(({ isPool }) => isPool)
     ? leadsTo<unknown>(stuck, (view) => !isSettled(view), isSettled)
     : eventually<unknown>(stuck, isSettled);
-  const ofOutcomes = { ...model, properties: [ends] };
+  const goals = [ends, ...freePools(parts)];
+  const ofOutcomes = { ...model, properties: goals };
   const check = { ...given, model: ofOutcomes, faults: { ...faults, timeouts: result.timeouts } };
   const { system } = config.instance;
-  if (!result.complete) return withWaiting(system, result, violatedWithFewFaults(check, [ends])[0]);
-  const { properties, complete, assumptions = [] } = decideWithRisingBounds(check, [ends]);
-  const [found] = properties;
+  if (!result.complete) return withWaiting(system, result, violatedWithFewFaults(check, goals)[0]);
+  const { properties, complete, assumptions = [] } = decideWithRisingBounds(check, goals);
+  const found =
+    properties.find(({ verdict }) => verdict === 'violated') ?? properties.find(mayWait);
   // The result is complete, but a lasso from a search that is not need not be the shortest.
   const foundWithin = { timeouts: result.timeouts, crashes: faults.crashes };
   const isPartial = !complete && found?.verdict === 'violated';
@@ -43,6 +49,21 @@ export function withStuckCalls(given: CallCheck, result: CallResult): CallResult
     fairness: fairnessDescription,
     assumptions: [...new Set([...(result.assumptions ?? []), ...assumptions])],
   };
+}
+
+/**
+ * Workers can keep a handler busy forever, but it has a free unit between two requests. So one that stays full never ends
+ * a request, and each deadlock of pools has such a handler.
+ */
+function freePools({ processes, hosts }: Parts) {
+  if (waitsForHandlers(processes)) return [];
+  return hosts.flatMap(({ name, handler }) => {
+    if (handler === undefined) return [];
+    const { concurrency = 1 } = handler.capacity;
+    const isFree = (view: unknown) =>
+      ((view as AnyDesignView)[name] as HostView).running < concurrency;
+    return infinitelyOften(`${stuck} at ${name}`, isFree);
+  });
 }
 
 /** The same for a result of the message level. A node that is down excuses waiting there, so no fault is allowed. */
@@ -61,16 +82,19 @@ export function withStuckMessages(system: AnySystem, options: CheckOptions, resu
 }
 
 /** An execution that a bound cuts off, or whose timers are held back, has not been shown to wait. */
+const mayWait = ({ verdict, reason }: CheckedProperty): boolean =>
+  verdict !== 'holds' && reason !== 'bounds' && reason !== 'late timers';
+
 function withWaiting<R extends Pick<CheckResult, 'verdict' | 'properties'>>(
   system: AnySystem,
   result: R,
   found: CheckedProperty | undefined,
 ): R {
-  if (found === undefined || found.verdict === 'holds') return result;
-  if (found.reason === 'bounds' || found.reason === 'late timers') return result;
+  if (found === undefined || !mayWait(found)) return result;
   const { counterexample: file, counterexamples: _, ...verdict } = found;
   const property = {
     ...verdict,
+    name: stuck,
     kind: 'eventually',
     ...(file && { counterexample: asStuck(system, file as RunFile) }),
   };

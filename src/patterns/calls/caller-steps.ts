@@ -29,7 +29,7 @@ import {
   withLate,
 } from './caller-state.ts';
 import { type Ending, endings } from './endings.ts';
-import type { Call, CallerModel, CallFaults, Position } from './model.ts';
+import { actorOf, type Call, type CallerModel, type CallFaults, type Position } from './model.ts';
 import { passUp, rejectionsOf } from './policies.ts';
 import {
   callAt,
@@ -92,15 +92,17 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
   }
 
   /**
-   * The steps in which the program continues at a position. A worker can abandon calls forever, so a request that then
-   * stays under way counts as a timeout.
+   * The steps in which the program continues at a position. A worker or handler can abandon calls forever, so a request
+   * that then stays under way counts as a timeout.
    */
   function advance(
     step: Omit<CallerStep, 'next'>,
     ...target: [Position, readonly OpenCall[], readonly LateRequest[]]
   ): readonly CallerStep[] {
     const next = enter(...target);
-    if (caller.kind !== 'worker' || step.cost !== undefined) return [{ ...step, next }];
+    const { kind, isExecution } = actorOf(caller, step.key);
+    if ((kind !== 'worker' && isExecution !== true) || step.cost !== undefined)
+      return [{ ...step, next }];
     const withoutRequests = enter(...target, withEarlierRequests);
     if (callerKey(withoutRequests) === callerKey(next)) return [{ ...step, next }];
     return [
@@ -180,9 +182,11 @@ export function callerRules(caller: CallerModel, faults: CallFaults) {
     if (call.isLocal === true) return atOnce.map((one) => ({ ...one, attemptLayer: 0 }));
     const { sleeps, isIndependent = () => state.open.length + sleeps.length === 1 } =
       state.position;
+    // A timeout after the effect is one before a late request, unless others can see that the program has gone on.
+    const isWatched = state.position.visible !== undefined && !call.isReadOnly;
     const isAlone =
       open.siblings.length === 0 &&
-      atOnce.every(({ sequel }) =>
+      [...atOnce, ...(isWatched ? expiries(state, open) : [])].every(({ sequel }) =>
         isIndependent(call.key, typeof sequel === 'object' ? sequel : undefined),
       );
     if (isAlone && !isTimed && !feelsRestart(call)) return atOnce;

@@ -125,7 +125,9 @@ export class CallFairness implements FairnessClasses<Labelled> {
   ): number {
     const after = step.next.position;
     const hasAdvanced = step.type === 'wake' || typeof step.sequel === 'object';
-    const remaining = after === caller.start ? [] : [...after.calls, ...after.sleeps];
+    // A node with several tasks can return to its start while one of them has yet to begin.
+    const isNewRound = after === caller.start && caller.actorOf === undefined;
+    const remaining = isNewRound ? [] : [...after.calls, ...after.sleeps];
     const ended = (hasAdvanced ? [...position.calls, ...position.sleeps] : [])
       .filter(({ key }) => !remaining.some((other) => other.key === key))
       .map(({ key }) => this.#class('expiry', caller.id, key));

@@ -25,7 +25,7 @@ export function optionValidators(policy: string) {
     const id = calleeIds.get(value);
     if (id !== undefined) return id;
     throw new UserError(
-      `${policy}: ${name} is a function, but not an operation of a service; give one without policies of its own, such as bank.charge`,
+      `${policy}: ${name} is a function, but not an operation of a service; give one without policies of its own, such as bank.charge, or for a handler its name, such as 'checkout.handle'`,
       'invalid-system',
     );
   };
