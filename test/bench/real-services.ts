@@ -1,7 +1,8 @@
-/** Runs of the shop per CPU second, with the time of its PostgreSQL server and of repeated runs; and the growth of memory. */
+/** Runs of the shop per CPU second in `fuzz` and `check`, with the time of its PostgreSQL server and of repeated runs; and the growth of memory. */
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { fuzz } from '../../src/fuzzing/index.ts';
 import { plantedSystems } from '../real-services/programs/planted-bugs.ts';
+import { explore } from '../real-services/search/outcomes.ts';
 
 const runs = 150;
 const ticksPerSecond = 100;
@@ -24,13 +25,19 @@ function cpuSeconds(): number {
 
 export function realServices(): void {
   const { folder, shop } = plantedSystems();
+  const start = cpuSeconds();
+  const { verdict, schedules } = explore(shop);
+  const seconds = cpuSeconds() - start;
+  console.log(
+    `check, one disturbance: ${verdict}, ${schedules?.runs} runs in ${Math.round(seconds)} CPU s (aim: 150), ${((schedules?.runs ?? 0) / seconds).toFixed(1)} per CPU second (aim: 20), ${Math.round(process.memoryUsage.rss() / 2 ** 20)} MB`,
+  );
   for (const seed of [1, 2, 3]) {
     const before = cpuSeconds();
     const { verdict } = fuzz(shop, { runs, seed });
     const rate = (runs / (cpuSeconds() - before)).toFixed(1);
     const megabytes = Math.round(process.memoryUsage.rss() / 2 ** 20);
     console.log(
-      `runs ${(seed - 1) * runs + 1} to ${seed * runs}: ${verdict}, ${rate} per CPU second (aim: 20), ${megabytes} MB`,
+      `fuzz, runs ${(seed - 1) * runs + 1} to ${seed * runs}: ${verdict}, ${rate} per CPU second (aim: 20), ${megabytes} MB`,
     );
   }
   rmSync(folder, { recursive: true });

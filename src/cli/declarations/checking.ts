@@ -42,7 +42,7 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     )
     .option(
       '--max-states <n>',
-      'the maximum number of states stored one by one; default 5000000',
+      'the maximum number of states stored one by one; default 5000000. For real services, of runs; default 20000',
       positiveIntegerParser('--max-states', 'states'),
     )
     .option(
@@ -66,7 +66,7 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     .option('--depth-first', 'expand the newest state first; counterexamples are then not shortest')
     .option(
       '--workers <n>',
-      'threads for a long search; default: one per core, at most 8. The result does not depend on it',
+      'threads for a long search; default: one per core, at most 8 for a model. The result does not depend on it',
       positiveIntegerParser('--workers', 'threads', maxSearchThreads),
     )
     .option(

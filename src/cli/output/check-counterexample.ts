@@ -77,7 +77,7 @@ export function counterexampleCommands(result: CheckResult, details: CheckDetail
   const { command, trace: file, showsAllSteps, io } = details;
   const path = reportedProperty(result)?.counterexample;
   if (path !== undefined && 'header' in path)
-    return inspectionHints({ file, command, showsAllSteps }, io);
+    return inspectionHints({ file, command, showsAllSteps, needsPage: 'schedules' in result }, io);
   const isElided =
     path !== undefined && !showsAllSteps && pathLines(path, details).length > maxShortPathLines;
   return sections(

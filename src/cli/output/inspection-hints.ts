@@ -10,9 +10,11 @@ interface RunLocation {
   readonly command: string;
   /** Whether every step has been printed already. */
   readonly showsAllSteps: boolean;
+  /** Whether the run can be explored only as a page, as one of real services. */
+  readonly needsPage?: boolean;
 }
 
-export function inspectionHints({ file, command, showsAllSteps }: RunLocation, io: Io): string {
+export function inspectionHints({ file, command, showsAllSteps, needsPage }: RunLocation, io: Io): string {
   const path = shellCommand([file ?? 'run.jsonl']);
   const story = file === undefined ? command : `${io.commandName} replay ${path}`;
   return commandsText(
@@ -20,7 +22,7 @@ export function inspectionHints({ file, command, showsAllSteps }: RunLocation, i
       ['Reproduce', command],
       ['All steps', !showsAllSteps && `${story} --story`],
       ['Run file', file === undefined && `${command} --trace ${path}`],
-      ['Explore', `${io.commandName} explore ${path}`],
+      ['Explore', `${io.commandName} explore ${path}${needsPage ? ' --out failure.html' : ''}`],
     ],
     io,
   );

@@ -15,12 +15,16 @@ interface Step {
   readonly output: string;
 }
 
-/** The steps of earlier runs. Once they have this many characters, those that were not used meanwhile are dropped. */
+/** The steps of earlier runs. Each time that it has taken in `maxCharacters`, it drops those that were not used meanwhile. */
 export class StepCache {
-  static readonly maxCharacters = 8_000_000;
+  readonly #maxCharacters: number;
   #recent = new Map<string, Step>();
   #older = new Map<string, Step>();
   #characters = 0;
+
+  constructor(maxCharacters: number) {
+    this.#maxCharacters = maxCharacters;
+  }
 
   get(history: string): Step | undefined {
     return this.#recent.get(history) ?? this.#older.get(history);
@@ -30,7 +34,7 @@ export class StepCache {
     if (this.#recent.has(history)) return;
     this.#recent.set(history, step);
     this.#characters += step.input.length + step.output.length;
-    if (this.#characters > StepCache.maxCharacters)
+    if (this.#characters > this.#maxCharacters)
       [this.#older, this.#recent, this.#characters] = [this.#recent, new Map(), 0];
   }
 }

@@ -1,6 +1,6 @@
 /** A sample of the plans with two disturbances. Each run with one proposes a few, and the search selects among them. */
 import seedrandom from 'seedrandom';
-import { type Action, deviate, type Job, type Point, type Step } from './plan.ts';
+import { type Action, deviate, type Job, kindOf, type Point, type Step } from './plan.ts';
 import type { PlannedRun } from './runner.ts';
 import { faultsAt, nameOfAction, nameOfPoint, type Rules } from './successors.ts';
 
@@ -27,7 +27,7 @@ export function proposePairs({ plan }: Job, { points, bursts }: PlannedRun, rule
   const jobOf = (at: number, action: Action, isPromising: boolean): Job => ({
     stage: 'pairs',
     plan: deviate(plan, at, points[at] as Point, action),
-    kind: `${isPromising} ${nameOfAction(action)} ${nameOfPoint(points, at)}`,
+    kind: kindOf(isPromising, nameOfAction(action), nameOfPoint(points, at)),
     isPromising,
   });
   const { from, to, name } = points[first.at] as Step;

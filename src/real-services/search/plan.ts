@@ -2,6 +2,7 @@
  * A plan determines a run. By default, messages take no time, and each piece of work runs until it ends or waits. The
  * plan lists the points at which the run deviates from that.
  */
+import { hash } from 'node:crypto';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { ScheduleStage } from '../../model/system/schedule-report.ts';
 
@@ -70,6 +71,10 @@ export interface Job {
   /** Whether it runs before the other kinds of its rank. */
   readonly isPromising: boolean;
 }
+
+/** A hash, since many jobs wait and the statements of an ORM are long. */
+export const kindOf = (...parts: readonly unknown[]): string =>
+  hash('sha1', parts.join(' '), 'base64url').slice(0, 12);
 
 export const shortOutageMs = 50;
 

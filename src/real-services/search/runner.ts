@@ -43,6 +43,8 @@ export interface PlannedRun {
 type Times = Pick<Timing, 'firstOperationMs' | 'quietMs'>;
 
 const maxSteps = 200_000;
+/** All caches together hold at most twice as many. */
+const keptCharacters = 60_000_000;
 const seed = 1;
 const instantly = { latency: constant(0), forceLatency: constant(0), think: constant(0) };
 const recording = {
@@ -62,8 +64,9 @@ export class Runner {
   constructor(subject: Subject, keepsSteps = true) {
     this.#subject = subject;
     this.#system = { ...subject.system, scenarios: {} };
-    for (const { executor } of keepsSteps ? subject.testBed.deployment.real : [])
-      this.#caches.set(executor, new StepCache());
+    const { real } = subject.testBed.deployment;
+    for (const { executor } of keepsSteps ? real : [])
+      this.#caches.set(executor, new StepCache(keptCharacters / real.length));
   }
 
   /** When the clocks of the nodes start. */
@@ -110,7 +113,7 @@ export class Runner {
         return nextMs > Math.max(busyUntilMs, settledAtMs) + execution.settleWithinMs;
       if (nextMs <= Math.max(busyUntilMs, activeAtMs) + times.quietMs) return false;
       if (!timeline.hasFollowedPlan) return nextMs > (plan.deviations.at(-1)?.atMs ?? 0);
-      const armedUntil = startMs + Math.max(busyUntilMs, newAtMs);
+      const armedUntil = startMs + Math.max(busyUntilMs, newAtMs) + 1;
       const { timers } = testBed.log;
       return !timers.awaits(startMs + now / 1000, armedUntil, execution.timersUpToMs, true);
     });

@@ -9,6 +9,7 @@ import {
   type Action,
   deviate,
   type Job,
+  kindOf,
   lastStartMs,
   type Point,
   type Step,
@@ -47,7 +48,7 @@ export function successorsOf(job: Job, { points, bursts }: PlannedRun, rules: Ru
         jobs.push({
           stage: next,
           plan: deviate(plan, at, point, action),
-          kind: `${job.kind} ${next} ${nameOfAction(action)} ${nameOfPoint(points, at)}`,
+          kind: kindOf(job.kind, next, nameOfAction(action), nameOfPoint(points, at)),
           isPromising:
             next === 'fault' || next === 'late message' ? isNextToEffect(points, at) : true,
         });
@@ -76,7 +77,9 @@ export function successorsOf(job: Job, { points, bursts }: PlannedRun, rules: Ru
       if (holds && canBeOvertaken(point.atMs))
         add('preemption', { kind: 'hold', untilMs: overtakenUntilMs });
       if (!getsFaults(plan, timing)) continue;
-      if (holds) add('late message', { kind: 'hold', untilMs: point.atMs + timing.longMs });
+      // With a whole millisecond, similar runs have the same times, and share their steps.
+      const untilMs = Math.floor(point.atMs) + timing.longMs;
+      if (holds) add('late message', { kind: 'hold', untilMs });
       add('fault', ...faultsAt(points, at, rules));
     }
   }

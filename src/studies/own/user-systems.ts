@@ -131,7 +131,7 @@ export function checkUserSystem(
       complete: false,
       distinct: 0,
       scope: '',
-      bounds: `${system.execution.subject}, which can only be sampled`,
+      bounds: `${system.execution.subject}, whose schedules only the command check searches`,
       properties: [],
     };
   const onProgress = ({ distinct }: Progress): void => report(distinct);
