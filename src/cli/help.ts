@@ -185,6 +185,9 @@ Ctrl-C ends a check in the same way; a second Ctrl-C ends it at once.
 Without options, a system that is too large is searched within increasing bounds, and then sampled.
 docs/run-and-check.md and docs/verdicts.md explain the search methods and the remarks of --verbose.
 
+For real services, it tries a fault and a delay at every request and statement, and then samples pairs and
+random schedules. That is no proof; docs/real-services.md has the stages and their assumptions.
+
 Examples:
   ${command} check two-phase-commit --set participants=2 --scope crashes=0
   ${command} check two-phase-commit/non-blocking --set participants=2 --max-seconds 60 --save check.search

@@ -14,7 +14,10 @@ interface RunLocation {
   readonly needsPage?: boolean;
 }
 
-export function inspectionHints({ file, command, showsAllSteps, needsPage }: RunLocation, io: Io): string {
+export function inspectionHints(
+  { file, command, showsAllSteps, needsPage }: RunLocation,
+  io: Io,
+): string {
   const path = shellCommand([file ?? 'run.jsonl']);
   const story = file === undefined ? command : `${io.commandName} replay ${path}`;
   return commandsText(
