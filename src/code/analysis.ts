@@ -6,6 +6,7 @@ import {
   type WorkflowAnswer,
   type WorkflowQuestion,
 } from '../workflows/rules/finding.ts';
+import { describeGrowth } from './growth.ts';
 import type { Counterexample, Defect, Program, ProgramState, Skeleton } from './program.ts';
 import type { ResolvedSamples } from './samples.ts';
 import { GraphSearch, type Path, type SearchScope } from './search.ts';
@@ -68,6 +69,7 @@ export function analyse(
     { maxStates: lacksInput ? Math.min(maxStates, maxStatesWithoutInput) : maxStates },
   ];
   const { complete, distinct } = search.visit(scopes[0] as SearchScope);
+  const deepest = complete ? undefined : [...graph.nodes()].at(-1);
   // Faults multiply the number of states, so an incomplete breadth-first search may not have reached the last steps of
   // the workflow. Search again with at most 0 faults, then with at most 1.
   let coveredFaults: number | undefined;
@@ -99,11 +101,17 @@ export function analyse(
     });
   });
 
-  const gaps = [...graph.gaps.keys()];
+  const gaps = [...graph.gaps.values()].map(({ kind, what }) => {
+    const hasGap = ({ state }: GraphNode) => state.gaps.some((gap) => gap.what === what);
+    return kind === 'bound' ? withGrowth(what, [...graph.nodes()].find(hasGap)) : what;
+  });
   if (isAborted() && !complete) gaps.push('the search was stopped');
   else if (!complete && !lacksInput)
     gaps.push(
-      `the bound of ${maxStates.toLocaleString('en-US')} states was reached; limit repeated events with bounds.events in the samples, or raise bounds.states or --max-states`,
+      withGrowth(
+        `the bound of ${maxStates.toLocaleString('en-US')} states was reached; limit repeated events with bounds.events in the samples, or raise bounds.states or --max-states`,
+        deepest,
+      ),
     );
   const isComplete = gaps.length === 0;
   const summary = program.summary(isComplete);
@@ -144,6 +152,12 @@ export function analyse(
     skeleton: summary.skeleton,
     missingSamples: [...new Set([...graph.gaps.values()].flatMap(({ sample }) => sample ?? []))],
   };
+}
+
+/** Inserts, before the advice in the text of a reached bound, what grows on the path to `node`. */
+function withGrowth(text: string, node: GraphNode | undefined): string {
+  const growth = node && describeGrowth(node);
+  return growth === undefined ? text : text.replace(/;|$/, (end) => `, and ${growth}${end}`);
 }
 
 /** Finds deadlocks and infinite loops. Nodes are examined in discovery order, so each finding has a shortest path. */

@@ -56,6 +56,8 @@ export interface ProgramState {
   steps(): readonly ProgramStep[];
   /** The data that the host has persisted in this state; undefined if nothing can be resumed. */
   persisted?(): unknown;
+  /** The numbers and sizes in the program's data, by name, with which a reached bound is explained. */
+  counters?(): ReadonlyMap<string, number>;
 }
 
 export interface ProgramStep {
@@ -68,6 +70,8 @@ export interface ProgramStep {
    * as progress.
    */
   readonly kind?: 'fault' | 'crash';
+  /** The type of the event that the step sends, if `bounds.events` can limit it. */
+  readonly eventType?: string;
   /** The virtual duration of the step in simulated runs. Default 10. */
   readonly afterMs?: number;
   next(): ProgramState;

@@ -14,6 +14,8 @@ export interface GraphNode {
   readonly state: ProgramState;
   /** The defects of the state, except those that the samples ignore. */
   readonly defects: readonly Defect[];
+  /** The step by which the node was first reached; undefined for an initial state. */
+  readonly origin: { readonly from: GraphNode; readonly step: ProgramStep } | undefined;
   edges(): readonly Edge[];
 }
 
@@ -51,7 +53,7 @@ export class StateGraph {
     );
   }
 
-  #add(state: ProgramState): GraphNode {
+  #add(state: ProgramState, origin?: GraphNode['origin']): GraphNode {
     const defects = state.defects.filter((defect) => !isIgnored(this.#ignore, defect));
     // A defect may come from the step into the state, so defects and gaps are part of the node's identity.
     const messages = [...defects, ...state.gaps].map(({ what }) => what).join('\n');
@@ -61,12 +63,13 @@ export class StateGraph {
       if (existing?.state.key === state.key) return existing;
       if (existing !== undefined) continue;
       let edges: readonly Edge[] | undefined;
-      const node = {
+      const node: GraphNode = {
         id,
         state,
         defects,
+        origin,
         edges: () => {
-          edges ??= state.steps().map((step) => this.#edge(step));
+          edges ??= state.steps().map((step) => this.#edge(node, step));
           return edges;
         },
       };
@@ -76,12 +79,12 @@ export class StateGraph {
     }
   }
 
-  #edge(step: ProgramStep): Edge {
+  #edge(from: GraphNode, step: ProgramStep): Edge {
     let target: GraphNode | undefined;
     return {
       step,
       target: () => {
-        target ??= this.#add(step.next());
+        target ??= this.#add(step.next(), { from, step });
         return target;
       },
     };

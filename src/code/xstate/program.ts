@@ -1,6 +1,7 @@
 /** Wraps an unchanged XState machine as a program: its states, and the defects in each. */
 import type { AnyStateMachine } from 'xstate';
 import { EffectRules, emptyLedger } from '../../workflows/effects/ledger.ts';
+import { countersIn } from '../growth.ts';
 import { invariantDefects } from '../invariants.ts';
 import type { Defect, Gap, Program, ProgramState, ProgramStep } from '../program.ts';
 import type { ResolvedSamples } from '../samples.ts';
@@ -180,6 +181,7 @@ export function machineProgram(
         );
         return hasLostTimers ? steps : [...steps, ...(hangs.get(checkpoint) ?? [])];
       },
+      counters: () => runtime.step(checkpoint, () => countersOf(checkpoint)).result,
       persisted: () =>
         runtime.step(checkpoint, () => {
           try {
@@ -287,6 +289,16 @@ function boundsAt({ live, key }: Checkpoint, initialSize: number): readonly Gap[
       what: `the bound on the growth of a state (10,000 characters) was reached; ${advice}`,
     },
   ];
+}
+
+function countersOf({ root, snapshot, live }: Checkpoint): ReadonlyMap<string, number> {
+  const children = live.filter(({ kind, actor }) => kind === 'machine' && actor !== root);
+  return new Map([
+    ...countersIn(snapshot.context, 'context'),
+    ...children.flatMap((child) => [
+      ...countersIn(child.snapshot.context, `${child.name}.context`),
+    ]),
+  ]);
 }
 
 function locationOf({ root, snapshot, live }: Checkpoint): string {

@@ -329,7 +329,7 @@ export function movesAt(
       return {};
     };
     const changes = limit === undefined ? {} : { sent: { ...ghost.sent, [type]: count + 1 } };
-    return [{ event, text, data, changes, apply }];
+    return [{ event, eventType: type, text, data, changes, apply }];
   };
   const moves = live.flatMap((liveActor, position): readonly Move[] => {
     const { kind, actor, name, snapshot } = liveActor;

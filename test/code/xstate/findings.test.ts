@@ -282,11 +282,29 @@ describe('the verdict is unknown, and says why', () => {
     ],
     ['the same step gives two results', machineOnGo(assign({ n: () => externalCount++ }))],
     [
-      'the bound of 60 states',
+      'the bound of 60 states was reached, and context.n grows with the event GO;',
       machineOnGo(assign({ n: ({ context }) => context.n + 1 }), { context: { n: 0 } }),
     ],
     [
-      'the bound on the growth of a state',
+      'context.retry.left falls when the timer "after 10 in a" fires',
+      createMachine({
+        context: { retry: { left: 0 } },
+        initial: 'a',
+        states: {
+          a: {
+            after: {
+              10: {
+                target: 'a',
+                reenter: true,
+                actions: assign({ retry: ({ context }) => ({ left: context.retry.left - 1 }) }),
+              },
+            },
+          },
+        },
+      }),
+    ],
+    [
+      'the bound on the growth of a state (10,000 characters) was reached, and context.text.length grows',
       machineOnGo(assign({ text: ({ context }) => `${context.text}`.repeat(2) })),
     ],
     [
@@ -294,7 +312,7 @@ describe('the verdict is unknown, and says why', () => {
       machineWith({ a: { invoke: Array.from({ length: 101 }, () => ({ src: call })) } }),
     ],
     [
-      'the bound of 60 states',
+      'the bound of 60 states was reached;',
       machineWith({ a: { invoke: Array.from({ length: 7 }, () => ({ src: call, onError: {} })) } }),
     ],
   ])('%s', async (reason, machine) => {
