@@ -1,11 +1,15 @@
 /** The fields that the results of common service integrations can have, from the API references of the services. */
 import type { Node } from '../semantics/graph.ts';
-import { apiOf } from '../semantics/resources.ts';
+import { apiOf, integrationOf } from '../semantics/resources.ts';
 import type { Shape } from './shapes.ts';
 
 const itemWrite = 'Attributes ConsumedCapacity ItemCollectionMetrics';
 const itemSearch = 'Items Count ScannedCount LastEvaluatedKey ConsumedCapacity';
 const httpResponse = 'ResponseBody Headers StatusCode StatusText';
+const started = 'ExecutionArn StartDate';
+const execution =
+  'Output OutputDetails Input InputDetails ExecutionArn StateMachineArn Name Status Error Cause StartDate StopDate TraceHeader';
+const described = `${execution} StateMachineAliasArn StateMachineVersionArn MapRunArn RedriveCount RedriveDate RedriveStatus RedriveStatusReason`;
 
 /** The main field comes first, because a message names it. */
 const resultFields: Readonly<Record<string, string>> = {
@@ -22,10 +26,20 @@ const resultFields: Readonly<Record<string, string>> = {
   'events:putEvents': 'Entries FailedEntryCount',
   'http:invoke': httpResponse,
   'apigateway:invoke': httpResponse,
-  'states:startExecution': 'ExecutionArn StartDate',
-  'states:startExecution.sync':
-    'Output OutputDetails Input InputDetails ExecutionArn StateMachineArn StateMachineAliasArn StateMachineVersionArn MapRunArn Name Status Error Cause StartDate StopDate TraceHeader RedriveCount RedriveDate RedriveStatus RedriveStatusReason',
+  'states:startExecution': started,
+  'states:startExecution.sync': described,
+  'sfn:startExecution': started,
+  'sfn:startSyncExecution': `${execution} BillingDetails`,
+  'sfn:describeExecution': described,
 };
+
+/** The fields that hold JSON as a string. Only `.sync:2` and the optimized Lambda integration parse them. */
+const unparsedFields: ReadonlyMap<string, readonly string[]> = new Map([
+  ['states:startExecution.sync', ['Output', 'Input']],
+  ['aws-sdk:sfn:startSyncExecution', ['Output', 'Input']],
+  ['aws-sdk:sfn:describeExecution', ['Output', 'Input']],
+  ['aws-sdk:lambda:invoke', ['Payload']],
+]);
 
 /** Narrows the unknown `response` of a task to what its integration returns. A callback can return anything. */
 export function resultShape(
@@ -38,11 +52,14 @@ export function resultShape(
   if (fields === undefined || waitsForWorker || text.endsWith('}') || response.is !== 'unknown')
     return response;
   const only = [...fields.split(' '), 'SdkHttpMetadata', 'SdkResponseMetadata'];
+  const integration = resource && integrationOf(resource);
+  const name = `${integration?.api}${integration?.suffix}`;
+  const unparsed = unparsedFields.get(name);
   return {
     ...response,
     is: 'object',
     fields: {},
     isOpen: true,
-    result: { api: api as string, only },
+    result: unparsed === undefined ? { api: api as string, only } : { api: name, only, unparsed },
   };
 }

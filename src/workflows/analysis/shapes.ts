@@ -17,6 +17,8 @@ export type Shape =
       readonly origin?: Origin;
       /** The values that are still possible after an earlier Choice on the field `name`. */
       readonly among?: { readonly name: string; readonly samples: readonly Sample[] };
+      /** For a string that holds JSON text, and so has no fields: where it comes from. */
+      readonly unparsed?: string;
     }
   | { readonly is: 'scalar'; readonly value: Json }
   | { readonly is: 'array' }
@@ -26,7 +28,12 @@ export type Shape =
       /** Whether the object may have other fields than the listed ones. */
       readonly isOpen: boolean;
       /** For the result of an integration: the only other fields that it may have. */
-      readonly result?: { readonly api: string; readonly only: readonly string[] };
+      readonly result?: {
+        readonly api: string;
+        readonly only: readonly string[];
+        /** Those of them that are strings with JSON text. */
+        readonly unparsed?: readonly string[];
+      };
       readonly origin?: Origin;
     };
 
@@ -69,7 +76,7 @@ export function lookup(root: Shape, steps: readonly Step[]): Lookup {
       continue;
     }
     const isPossible =
-      shape.is === 'unknown' ||
+      (shape.is === 'unknown' && shape.unparsed === undefined) ||
       (shape.is === 'array' && typeof step === 'number') ||
       (shape.is === 'object' &&
         isField &&
@@ -77,6 +84,15 @@ export function lookup(root: Shape, steps: readonly Step[]): Lookup {
         shape.result?.only.includes(step) !== false);
     if (!isPossible) return { missingIn: shape };
     const origin = 'origin' in shape ? shape.origin : undefined;
+    const result = shape.is === 'object' ? shape.result : undefined;
+    if (result?.unparsed?.includes(String(step)) === true) {
+      const text: Shape = {
+        is: 'unknown',
+        unparsed: `the ${step} of ${result.api}`,
+        ...(origin && { origin: [...origin, step] }),
+      };
+      return index === steps.length - 1 ? { shape: text, isCertain: false } : { missingIn: text };
+    }
     return { shape: unknownFrom(origin && [...origin, ...steps.slice(index)]), isCertain: false };
   }
   return { shape, isCertain: true };
@@ -99,9 +115,14 @@ export function insert(target: Shape, steps: readonly Step[], value: Shape | und
   return { ...object, fields: Object.fromEntries(fields.sort(([a], [b]) => (a < b ? -1 : 1))) };
 }
 
+export const isUnparsed = (shape: Shape): boolean =>
+  shape.is === 'unknown' && shape.unparsed !== undefined;
+
 /** Describes a shape for an error message: "an object with only Error and Cause". */
 export function describeShape(shape: Shape): string {
   if (shape.is === 'array') return 'an array';
+  if (shape.is === 'unknown' && shape.unparsed !== undefined)
+    return `${shape.unparsed}, which is a string of JSON text`;
   if (shape.is === 'scalar') return JSON.stringify(shape.value);
   if (shape.is === 'object' && shape.result !== undefined)
     return `the result of ${shape.result.api}, which has only ${shape.result.only[0]} and metadata`;

@@ -4,7 +4,7 @@
  */
 import { definiteSteps } from '../analysis/data-flow.ts';
 import { isExpression } from '../data/expressions.ts';
-import type { Json, JsonObject } from '../data/json.ts';
+import { isObject, type Json, type JsonObject } from '../data/json.ts';
 import { isPath, type Step } from '../data/paths.ts';
 import { partsOf, type StateDefinition } from '../definition/types.ts';
 import { isCallback, resourceOf } from '../semantics/resources.ts';
@@ -14,8 +14,16 @@ export type Locations = readonly (readonly Step[])[];
 /** The location that covers the entire data. */
 const rootLocation: Locations = [[]];
 
-export function afterCatcher({ ResultPath: path, Output: output }: JsonObject): Locations {
-  if (output !== undefined) return inOutput(output, [], rootLocation, rootLocation);
+/** The locations that carry the error in the output of a Catcher of `state`. */
+export function afterCatcher(
+  { ResultPath: path, Output: output }: JsonObject,
+  state: StateDefinition,
+): Locations {
+  if (output !== undefined)
+    return [
+      ...inOutput(output, [], rootLocation, rootLocation),
+      ...newFields(output, state.Output),
+    ];
   return path === null ? [] : withResultAt([], path ?? '$', rootLocation);
 }
 
@@ -31,9 +39,11 @@ export function afterState(state: StateDefinition, raw: Locations, isHandler: bo
   const hasResult = ['Task', 'Map', 'Parallel'].includes(state.Type);
   const response =
     isAcknowledgement(state) || (payload.length === 0 && !isHandler) ? [] : rootLocation;
-  const passResult = Result === undefined ? payload : inTemplate(Result, [], written);
+  const added = isHandler ? newFields(Output ?? Parameters) : [];
+  const passResult =
+    Result === undefined ? [...payload, ...added] : inTemplate(Result, [], written);
   const result = hasResult ? response : passResult;
-  if (Output !== undefined) return inOutput(Output, raw, result, written);
+  if (Output !== undefined) return [...inOutput(Output, raw, result, written), ...added];
   const selectedResult =
     ResultSelector === undefined ? result : inTemplate(ResultSelector, result, written);
   const hasResultPath = hasResult || state.Type === 'Pass';
@@ -43,6 +53,20 @@ export function afterState(state: StateDefinition, raw: Locations, isHandler: bo
       ? raw
       : withResultAt(raw, ResultPath ?? '$', selectedResult);
   return selectLocations(after, OutputPath);
+}
+
+/**
+ * The fields of a handler's template that mark a failure even if they only copy the input, as in
+ * `"failed.$": "$.name"`: those that the output of a success lacks, or, if that is unknown, those that have a new name.
+ */
+function newFields(template: Json | undefined, success?: Json): Locations {
+  return Object.entries(isObject(template) ? template : {}).flatMap(([key, value]) => {
+    const name = key.replace(/\.\$$/, '');
+    const isNew = isObject(success)
+      ? !Object.hasOwn(success, name)
+      : JSON.stringify(value).match(/\w+/g)?.at(-1) !== name;
+    return isNew && value !== null ? [[name]] : [];
+  });
 }
 
 const writeActionPattern =

@@ -19,6 +19,7 @@ import { skippedCleanups } from './cleanup.ts';
 import { CompensationRule } from './compensation.ts';
 import { compensationsOf } from './compensation-pairs.ts';
 import type { Candidate, RuleContext } from './context.ts';
+import { missingContextFields } from './context-object.ts';
 import { coverageOf } from './coverage.ts';
 import { duplicateEffects } from './duplicates.ts';
 import { isIdempotent } from './effects.ts';
@@ -31,6 +32,7 @@ import {
   unreachableStates,
 } from './handlers.ts';
 import { interimsOf, unendedInterims } from './interim.ts';
+import { literalExpressions } from './literal-expressions.ts';
 import { loopFindings } from './loops.ts';
 import { missingCatches } from './missing-catches.ts';
 import { missingFields } from './missing-fields.ts';
@@ -165,8 +167,10 @@ function candidatesOf(context: RuleContext): readonly Candidate[] {
     ...unboundedWaits(context),
     ...misspeltErrors(context),
     ...missingFields(context, uncompensatedAfter),
+    ...missingContextFields(context),
     ...unassignedVariables(context, variables),
     ...invalidValues(context, variables),
+    ...literalExpressions(context),
     ...leaks,
     ...duplicateEffects(context),
     ...overlongWaits(context).filter(isNew),

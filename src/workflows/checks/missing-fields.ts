@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../model/data/group-by.ts';
 import type { Edge } from '../analysis/paths.ts';
-import { describeShape } from '../analysis/shapes.ts';
+import { describeShape, isUnparsed, type Shape } from '../analysis/shapes.ts';
 import { findingOf } from '../rules/finding.ts';
 import { reachableFrom } from '../semantics/cycles.ts';
 import type { Node } from '../semantics/graph.ts';
@@ -32,7 +32,9 @@ export function missingFields(
         : `after the Catch of ${formatList(namesOf(catchingNodes), 3)}, `;
     const uncompensated = namesOf(uncompensatedAfter(edge));
     const error = node.isQuery ? 'States.QueryEvaluationError' : 'States.Runtime';
-    const otherwise = `give ${node.name} data that contain ${path} on this path, or read another field`;
+    const otherwise =
+      parsingFix(node, holder) ??
+      `give ${node.name} data that contain ${path} on this path, or read another field`;
     const replacing = new Map(
       catches
         .filter(replacesInput)
@@ -60,6 +62,12 @@ export function missingFields(
     };
   });
 }
+
+/** The fix for a read of a field from a string of JSON text; undefined for any other holder. */
+export const parsingFix = ({ isQuery }: Node, holder: Shape): string | undefined =>
+  isUnparsed(holder)
+    ? `parse it with ${isQuery ? '$parse' : 'States.StringToJson'} first; only states:startExecution.sync:2 and the optimized lambda:invoke do that for you`
+    : undefined;
 
 const replacesInput = ({ node, catcher = -1 }: Edge): boolean => {
   const { ResultPath: path = '$', Output: output } = node.catchers[catcher]?.definition ?? {};

@@ -24,10 +24,13 @@ export function swallowedErrors(context: RuleContext): readonly Candidate[] {
   );
 
   /** The end state of a path from the Catcher that loses the error: no fallback task runs, and the output omits it. */
-  const silentEnd = (catcher: Catcher) => {
+  const silentEnd = (failing: Node, catcher: Catcher) => {
     const seen = new Set<string>();
     const queue: { node: Node; locations: Locations; reporter?: Node | undefined }[] = [
-      { node: nodeOf(graph, catcher.next), locations: afterCatcher(catcher.definition) },
+      {
+        node: nodeOf(graph, catcher.next),
+        locations: afterCatcher(catcher.definition, failing.definition),
+      },
     ];
     for (const { node, locations: inputLocations, reporter: earlierReporter } of queue) {
       const key = JSON.stringify([
@@ -58,7 +61,8 @@ export function swallowedErrors(context: RuleContext): readonly Candidate[] {
     failure?.isHeartbeat !== true;
   return [...groupBy(edges.filter(isUnexpected), ({ node }) => node)].flatMap(([node, [edge]]) => {
     if (edge === undefined) return [];
-    const { end, reporter } = silentEnd(node.catchers[edge.catcher as number] as Catcher) ?? {};
+    const { end, reporter } =
+      silentEnd(node, node.catchers[edge.catcher as number] as Catcher) ?? {};
     if (end === undefined) return [];
     const after = simplestPath(
       edge.to,

@@ -5,6 +5,7 @@ import { findingOf } from '../rules/finding.ts';
 import { assignedBy, assignersOf, expressionSites } from '../semantics/expression-sites.ts';
 import { distributedMapAround, type Graph, type Node, runsInExpress } from '../semantics/graph.ts';
 import type { Candidate, RuleContext } from './context.ts';
+import { integrationProblem } from './integrations.ts';
 import type { Variables } from './variables.ts';
 
 type Problem = readonly [what: string, fix: string];
@@ -15,9 +16,10 @@ export function unsupportedFeatures(
 ): readonly Candidate[] {
   if (!graph.hasData) return [];
   return [...graph.all.values()].flatMap((node) => {
+    const integration = integrationProblem(node);
     const problems = [
       ...expressProblems(graph, node),
-      ...patternProblems(node),
+      ...(integration === undefined ? [] : [integration]),
       ...mapProblems(node),
       ...queryProblems(node),
       ...shadowingProblems(node, variables),
@@ -59,25 +61,6 @@ function* expressProblems(graph: Graph, node: Node): Generator<Problem> {
     map === undefined
       ? 'make the workflow a Standard one'
       : `set the ExecutionType of ${map.name} to STANDARD`,
-  ];
-}
-
-/** The optimized integrations that lack a pattern. No SDK integration has `.sync`. */
-const withoutPattern: Readonly<Record<string, RegExp>> = {
-  sync: /^(aws-sdk:.*|lambda|dynamodb|sns|sqs|events|apigateway|http)$/,
-  waitForTaskToken:
-    /^(athena|batch|codebuild|dynamodb|elasticmapreduce|emr-containers|emr-serverless|glue|databrew|mediaconvert|sagemaker)$/,
-};
-
-function* patternProblems(node: Node): Generator<Problem> {
-  const pattern = patternOf(node);
-  const service = node.resource?.service ?? '';
-  if (pattern === undefined || withoutPattern[pattern]?.test(service) !== true) return;
-  yield [
-    `${node.name} uses .${pattern}, which the ${service} integration does not have`,
-    pattern === 'sync'
-      ? 'remove .sync; the task waits for the response of the call anyway'
-      : `remove .${pattern}, or use the service's aws-sdk integration`,
   ];
 }
 

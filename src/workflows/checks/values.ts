@@ -11,7 +11,7 @@ import {
   lookupRead,
 } from '../analysis/data-flow.ts';
 import { type Edge, simplestPath } from '../analysis/paths.ts';
-import { describeShape, lookup, type Shape } from '../analysis/shapes.ts';
+import { describeShape, isUnparsed, lookup, type Shape } from '../analysis/shapes.ts';
 import { instantOf } from '../data/choices.ts';
 import { isObject, type Json, type JsonObject, StateError } from '../data/json.ts';
 import { formatRead } from '../data/query-reads.ts';
@@ -20,7 +20,7 @@ import { findingOf } from '../rules/finding.ts';
 import { type ExpressionSite, expressionSites } from '../semantics/expression-sites.ts';
 import type { Node } from '../semantics/graph.ts';
 import type { Candidate, RuleContext } from './context.ts';
-import { originOf } from './missing-fields.ts';
+import { originOf, parsingFix } from './missing-fields.ts';
 import { evaluates, isVariable, type Variables } from './variables.ts';
 
 interface Problem {
@@ -136,7 +136,9 @@ function problemAt(
     if (absent.isTested && !fails) return undefined;
     return {
       what: `${name} reads ${absent.path} from ${describeShape(absent.holder)}, ${fails ? 'and fails with States.QueryEvaluationError' : 'so it never has a value'}`,
-      fix: `give ${name} data that contain ${absent.path}, or read another field`,
+      fix:
+        parsingFix(node, absent.holder) ??
+        `give ${name} data that contain ${absent.path}, or read another field`,
       isMissing: true,
       isMild: !fails,
     };
@@ -193,7 +195,7 @@ function resultPathProblem(
       typeof step === 'string' ? [lookup(input, steps.slice(0, index))] : [],
     )
     .flatMap((field) => ('shape' in field ? [field.shape] : []))
-    .find(({ is }) => is === 'array' || is === 'scalar');
+    .find((shape) => shape.is === 'array' || shape.is === 'scalar' || isUnparsed(shape));
   if (holder === undefined) return undefined;
   return {
     what: `${phase === 'catch' ? `the Catch of ${name}` : name} cannot apply the ResultPath ${text} to ${describeShape(holder)}, and fails`,

@@ -1,7 +1,13 @@
 /** One attempt of a task: its request, the call of the service, and the events of the result. */
 import { isTooLarge, type Json, type JsonObject, tooLarge } from '../data/json.ts';
 import type { Failure } from '../semantics/errors.ts';
-import { eventFamily, isCallback, resourceOf } from '../semantics/resources.ts';
+import {
+  eventFamily,
+  isCallback,
+  mayHaveToken,
+  resourceOf,
+  sendsToken,
+} from '../semantics/resources.ts';
 import { errorDetails } from './errors.ts';
 import type { EventDetails } from './history.ts';
 import type { TaskOutcome } from './services.ts';
@@ -22,8 +28,10 @@ export function withRetryCount(visit: Visit, retries: number): Visit {
 }
 
 export function requestOf(visit: Visit, retries: number): Request {
+  const { state } = visit;
+  const needsToken = isCallback(state) || (sendsToken(state) && mayHaveToken(state));
   return {
-    input: effectiveParameters(isCallback(visit.state) ? withToken(visit) : visit),
+    input: effectiveParameters(needsToken ? withToken(visit) : visit),
     retries,
     timeout: secondsOf(visit, 'TimeoutSeconds'),
     heartbeat: secondsOf(visit, 'HeartbeatSeconds'),

@@ -95,7 +95,7 @@ export const workflowRules = {
     fix: 'add a Catch that leads to the same handler',
   },
   'ineffective-catch': {
-    kind: 'waits',
+    kind: 'uncaught',
     severity: 'error',
     description:
       'A handler can never match: its task has no timeout, or the error name is misspelt',
@@ -132,7 +132,7 @@ export const workflowRules = {
     fix: 'correct the definition',
   },
   'missing-task-token': {
-    kind: 'waits',
+    kind: 'uncaught',
     severity: 'error',
     description: 'A callback does not send its task token, so nobody can respond',
     fix: 'put the task token into the request',

@@ -69,7 +69,10 @@ function holdsPath(keys: readonly string[]): boolean {
     : /Path$|^Variable$/.test(key);
 }
 
-/** The workflow variables in a JSONPath or in the arguments of an intrinsic function. */
+/**
+ * The workflow variables in a JSONPath or in the arguments of an intrinsic function, and the fields of the context
+ * object, for which `$$` counts as `$states.context`.
+ */
 function variablesInPath(
   text: string,
   holder: JsonObject,
@@ -80,10 +83,12 @@ function variablesInPath(
   const isNested = keys.some((key) => key === 'And' || key === 'Or');
   const use = rule.IsPresent !== undefined ? 'tested' : isNested ? 'optional' : 'required';
   const code = text.replace(/'(?:[^'\\]|\\.)*'|\$\{[^}]*\}/g, "''");
-  return [...code.matchAll(/(?:^|[(,])\s*\$(\p{L}[\p{L}\p{N}_]*)/gu)].map(([, variable = '']) => ({
-    variable,
-    steps: [],
-    use,
-    isCall: false,
-  }));
+  const variables = [...code.matchAll(/(?:^|[(,])\s*\$(\p{L}[\p{L}\p{N}_]*)/gu)].map(
+    ([, variable = '']) => ({ variable, steps: [] }),
+  );
+  const dotted = text.startsWith('$$') ? text.replace(/\['(\w+)'\]/g, '.$1') : code;
+  const contextFields = [...dotted.matchAll(/(?:^|[(,])\s*\$\$((?:\.\w+(?![\w$']))+)/g)].map(
+    ([, path]) => ({ variable: 'states', steps: `context${path}`.split('.') }),
+  );
+  return [...variables, ...contextFields].map((read) => ({ ...read, use, isCall: false }));
 }

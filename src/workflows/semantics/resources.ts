@@ -47,6 +47,34 @@ export function apiOf({ service, action }: Resource): readonly [string, string] 
 }
 
 /**
+ * The name of an integration, such as `aws-sdk:sqs:sendMessage`, and its suffix, such as `.sync:2` or none. Undefined
+ * if a placeholder hides the name of an optimized integration, or the suffix.
+ */
+export function integrationOf({ kind, service, action }: Resource) {
+  const pattern = /^(aws-sdk:(?:[\w:-]|\$\{[^}]*\})+(?=\.)|[\w:-]+)((?:\.[\w:.-]*)?)$/;
+  const [, api, suffix = ''] = pattern.exec(`${service}:${action}`) ?? [];
+  return kind === 'integration' && api !== undefined ? { api, suffix } : undefined;
+}
+
+/**
+ * Whether the context object of the state may have a task token. A `.sync` job has one too, with which it can respond
+ * early. Only a request-response integration and the literal ARN of a function certainly have none.
+ */
+export function mayHaveToken(state: StateDefinition): boolean {
+  if (state.Type !== 'Task') return false;
+  const text = String(state.Resource);
+  return (
+    integrationOf(resourceOf(text))?.suffix !== '' && !/^arn:.*:lambda:.*:function:/.test(text)
+  );
+}
+
+/** Whether the request of a task refers to the task token. */
+export const sendsToken = (state: StateDefinition): boolean =>
+  /(\$\$|\$states\.context)\.Task\b/.test(
+    JSON.stringify(state.Parameters ?? state.Arguments ?? null),
+  );
+
+/**
  * Whether the task waits for a task token callback. If a placeholder hides the Resource, a task that uses the token is
  * assumed to be a callback.
  */
@@ -54,6 +82,5 @@ export function isCallback(state: StateDefinition): boolean {
   const resource = String(state.Resource);
   if (resource.includes('.waitForTaskToken')) return true;
   const isHidden = resourceOf(resource).kind === 'unknown' || /^arn:.*:states:.*\}$/.test(resource);
-  const request = JSON.stringify(state.Parameters ?? state.Arguments ?? null);
-  return isHidden && /(\$\$|\$states\.context)\.Task\b/.test(request);
+  return isHidden && sendsToken(state);
 }

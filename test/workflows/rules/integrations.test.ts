@@ -1,0 +1,151 @@
+// Integrations, their results and the context object. Expected results follow AWS's developer guide and SDK types.
+import { describe, expect, test } from 'vitest';
+import { answering, execute, workflowFindings } from '../../../src/workflows/index.ts';
+import { api, callback, caught, lambda, machine, read, type States, task } from './definitions.ts';
+
+const jsonata = { QueryLanguage: 'JSONata' };
+const findingsOf = (states: States, fields: object = {}) =>
+  workflowFindings(read(machine(states, { TimeoutSeconds: 600, ...fields }))).findings;
+const found = (states: States, fields: object = {}) =>
+  findingsOf(states, fields).map(({ severity, rule }) => `${severity} ${rule}`);
+const pass = (fields: object) => ({ Type: 'Pass', End: true, ...fields });
+const missing = ['error missing-field'];
+
+describe('the Resource', () => {
+  test.each([
+    ['athena:getQueryResults.sync', 'remove .sync'],
+    ['sagemaker:createEndpoint.sync', 'remove .sync'],
+    ['bedrockagentcore:invokeHarness.sync', 'remove .sync'],
+    ['bedrockagentcore:invokeHarness.waitForTaskToken', 'remove .waitForTaskToken'],
+    ['glue:startJobRun.sync:2', 'write .sync'],
+    [`aws-sdk:\${service}:start.sync`, 'remove .sync'],
+    ['dynamodb:query', 'aws-sdk:dynamodb:query'],
+    ['s3:getObject', 'aws-sdk:s3:getObject'],
+    ['states:describeExecution', 'aws-sdk:sfn:describeExecution'],
+    ['lambda:Invoke', 'lambda:invoke'],
+    ['sqs:sendMessage.waitForToken', 'write .waitForTaskToken'],
+    ['aws-sdk:sqs:sendMessage.waitForTasktoken', 'write .waitForTaskToken'],
+    ['dynamodb:getItem.async', 'remove .async'],
+  ])('%s is rejected', (action, fix) => {
+    expect(findingsOf({ Call: task(null, api(action)) })).toMatchObject([
+      { rule: 'invalid-definition', severity: 'error', fix: expect.stringContaining(fix) },
+    ]);
+  });
+
+  test.each([
+    'athena:startQueryExecution.sync',
+    'states:startExecution.sync:2',
+    'ecs:runTask.waitForTaskToken',
+    'bedrockagentcore:invokeHarness',
+    'aws-sdk:dynamodb:query',
+    'aws-sdk:dynamodb:updateItem.waitForTaskToken',
+    `dynamodb:\${action}`,
+    `glue:startJobRun\${pattern}`,
+  ])('%s is accepted', (action) => {
+    expect(found({ Call: task(null, api(action)) })).toEqual([]);
+  });
+});
+
+describe('a result', () => {
+  test.each([
+    ['states:startExecution.sync', 'Output.total', missing],
+    ['states:startExecution.sync', 'Output', []],
+    ['states:startExecution.sync:2', 'Output.total', []],
+    ['aws-sdk:lambda:invoke', 'Payload.total', missing],
+    ['lambda:invoke', 'Payload.total', []],
+    ['aws-sdk:sfn:startExecution', 'Output', missing],
+    ['aws-sdk:sfn:startExecution', 'ExecutionArn', []],
+    ['aws-sdk:sfn:startSyncExecution', 'Output.total', missing],
+    ['aws-sdk:sfn:describeExecution', 'OutputDetails.Included', []],
+  ])('of %s is read at %s, in both languages', (action, path, expected) => {
+    const call = (fields: object) => ({ Call: task(null, api(action), fields) });
+    expect(found(call({ ResultSelector: { 'v.$': `$.${path}` } }))).toEqual(expected);
+    expect(found(call({ Output: `{% $states.result.${path} %}` }), jsonata)).toEqual(expected);
+  });
+
+  test.each([
+    ['$.text.total', missing],
+    ['States.StringToJson($.text)', []],
+  ])('stays a string in the next state, which evaluates %s', (path, expected) => {
+    const selector = { ResultSelector: { 'text.$': '$.Output' } };
+    const Call = task('Use', api('states:startExecution.sync'), selector);
+    expect(found({ Call, Use: pass({ Parameters: { 'v.$': path } }) })).toEqual(expected);
+  });
+});
+
+describe('the context object', () => {
+  test.each<[string, string, object, readonly string[]]>([
+    ['Task.Token', 'a callback', callback, []],
+    ['Task.Token', 'a job', api('ecs:runTask.sync'), []],
+    ['Task.Token', 'a request', api('sqs:sendMessage'), missing],
+    ['Task.Token', 'a function', { Resource: lambda }, missing],
+    ['Task.Token', 'a Pass state', { Type: 'Pass', Resource: undefined }, missing],
+    ['Task.token', 'a callback', callback, missing],
+    ['execution.Id', 'a function', {}, missing],
+    ['Execution.Input.anything', 'a function', {}, []],
+  ])('is read at %s by %s, as in the executor', (path, _, fields, expected) => {
+    const Parameters = { 'v.$': `States.Format('$$.No {}', $$.${path})` };
+    const Step = task(null, { Parameters }, fields);
+    expect(found({ Step })).toEqual(expected);
+    const input = { anything: 1 };
+    expect(execute(read(machine({ Step })), { services: answering, input }).status).toBe(
+      expected.length === 0 ? 'SUCCEEDED' : 'FAILED',
+    );
+  });
+
+  test.each([
+    ['$states.context.State.Nmae', missing],
+    ['$states.context.Execution.Initiator', ['warning missing-field']],
+    ['$exists($states.context.Task.Token)', []],
+  ])('is read by %s', (source, expected) => {
+    expect(found({ Step: pass({ Output: `{% ${source} %}` }) }, jsonata)).toEqual(expected);
+  });
+
+  test('may have a token behind a placeholder', () => {
+    const Parameters = { 'token.$': '$$.Task.Token' };
+    expect(found({ Step: task(null, { Resource: `\${Function}`, Parameters }) })).toEqual([]);
+  });
+});
+
+test.each([
+  ['JSONPath', '{% $states.input.id %}', true],
+  ['JSONPath', '{% if user %}Hello{% endif %}', false],
+  ['JSONata', '{% $states.input.id %}', false],
+  ['JSONata', '{% $states.input.id %} ', true],
+  ['JSONata', '$states.input.id', true],
+])('in %s, "%s" is reported as literal text: %s', (QueryLanguage, text, isReported) => {
+  const Step = pass({ [QueryLanguage === 'JSONata' ? 'Output' : 'Parameters']: { id: [text] } });
+  expect(found({ Step }, { QueryLanguage })).toEqual(isReported ? ['warning invalid-value'] : []);
+});
+
+describe('an error is not swallowed if its handler records the failed item', () => {
+  const swallowed = ['warning swallowed-error'];
+  const name = '{% $states.input.name %}';
+
+  test.each([
+    [{ blurred: name }, {}, []],
+    [{ blurred: name }, undefined, []],
+    [{ name }, {}, []],
+    [{ name }, undefined, swallowed],
+    [{ photo: name }, { photo: name }, swallowed],
+    ['{% $states.input %}', {}, swallowed],
+  ])('in the Output %j of a Catcher, beside %j for a success', (Output, success, expected) => {
+    const Decode = task(null, { Output: success }, caught('Noted', 'States.ALL', { Output }));
+    expect(found({ Decode, Noted: pass({}) }, jsonata)).toEqual(expected);
+  });
+
+  test.each([
+    ['blurred.$', []],
+    ['name.$', swallowed],
+  ])('in the field %s of a Pass state', (key, expected) => {
+    const Decode = task(null, caught('Noted', 'States.ALL', { ResultPath: null }));
+    expect(found({ Decode, Noted: pass({ Parameters: { [key]: '$.name' } }) })).toEqual(expected);
+  });
+});
+
+test.each([
+  ['a misspelt error', task(null, { Retry: [{ ErrorEquals: ['States.All'] }] })],
+  ['a callback without its token', task(null, callback, { Parameters: {} })],
+])('%s in a workflow with a timeout does not count as an endless wait', (_, Step) => {
+  expect(findingsOf({ Step })).toMatchObject([{ severity: 'error', kind: 'uncaught' }]);
+});
