@@ -46,7 +46,7 @@ function fixInJsonPath({ name }: Node, text: string, key: string): string | unde
 }
 
 function fixInJsonata(text: string): string | undefined {
-  if (isExpression(text)) return undefined;
-  if (isJsonata(text.trim())) return 'remove the spaces before {% and after %}';
+  if (text !== text.trim() && isJsonata(text.trim()))
+    return 'remove the spaces before {% and after %}';
   return /^\$states(\.\w+)+$/.test(text) ? `write {% ${text} %}` : undefined;
 }
