@@ -1,16 +1,18 @@
 /** The undisturbed schedules from which a search starts, and which disturbances each of them gets. */
 import type { PlannedOperation } from '../../model/situation/scenario.ts';
+import { pausedPlans } from './pauses.ts';
 import type { Plan, Timing } from './plan.ts';
 
 /** The most operations whose orders are all run, and all preempted. Beyond that, each two still come in both orders. */
 const maxOperations = { ordered: 5, preempted: 3 };
 
-/** Each order with operations that begin a millisecond apart, and one after the other if that differs. */
+/** Each order with operations that begin a millisecond apart, and one after the other if that differs. Then the pauses. */
 export function undisturbedPlans(operations: readonly PlannedOperation[], timing: Timing): Plan[] {
   const gaps = [...new Set([timing.gapMs, 1])];
-  return ordersOf(operations).flatMap((order) =>
+  const plans = ordersOf(operations).flatMap((order) =>
     gaps.map((gapMs) => ({ order, gapMs, deviations: [] })),
   );
+  return [...plans, ...pausedPlans([...operations.keys()], timing)];
 }
 
 export const getsPreemptions = ({ order }: Plan): boolean =>
@@ -29,7 +31,7 @@ export function describeOrders({ length }: readonly PlannedOperation[]): string 
       : length <= maxOperations.ordered
         ? `every order, with preemptions in ${both}`
         : both;
-  return `${length} operations in ${orders}; faults and late messages in the declared order`;
+  return `${length} operations in ${orders}; faults and late messages in the declared order, in which the operations overlap only if they are disturbed`;
 }
 
 const isDeclared = (order: readonly number[]): boolean => order.every((index, at) => index === at);

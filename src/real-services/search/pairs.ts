@@ -9,7 +9,7 @@ const proposalsPerRun = { again: 2, random: 6 };
 /** The promising ones repeat the disturbance at the next messages of the same kind, which are often retries. */
 export function proposePairs({ plan }: Job, { points, bursts }: PlannedRun, rules: Rules): Job[] {
   const first = plan.deviations.find(({ kind }) => kind !== 'choose');
-  if (first === undefined) return [];
+  if (first === undefined || plan.pause !== undefined) return [];
   const later = [...points.keys()].filter(
     (at) =>
       at > (plan.deviations.at(-1)?.at ?? 0) &&
@@ -26,7 +26,7 @@ export function proposePairs({ plan }: Job, { points, bursts }: PlannedRun, rule
   };
   const jobOf = (at: number, action: Action, isPromising: boolean): Job => ({
     stage: 'pairs',
-    plan: deviate(plan, at, points[at] as Point, action),
+    plan: deviate({ ...plan, awaitsRecovery: false }, at, points[at] as Point, action),
     kind: kindOf(isPromising, nameOfAction(action), nameOfPoint(points, at)),
     isPromising,
   });

@@ -49,6 +49,10 @@ export interface Plan {
   readonly order: readonly number[];
   /** The time from the start of one operation to that of the next. */
   readonly gapMs: number;
+  /** The operations from this position of the order on begin later. */
+  readonly pause?: { readonly position: number; readonly untilMs: number };
+  /** Whether the run goes on for the whole time in which it may settle, even if it is quiet. */
+  readonly awaitsRecovery?: boolean;
   readonly deviations: readonly Deviation[];
 }
 

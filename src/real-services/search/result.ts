@@ -73,7 +73,7 @@ export function resultOf(subject: Subject, findings: Findings): CheckResult {
     properties: violated
       ? [violated, ...declared.filter(({ name }) => name !== violated.name)]
       : declared,
-    ...(timing && { assumptions: assumptionsOf(timing, findings.hasChoices) }),
+    ...(timing && { assumptions: assumptionsOf(subject, timing, findings.hasChoices) }),
     schedules: {
       stages,
       runs,
@@ -109,14 +109,21 @@ const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))} s`;
 
 const boundsOf = ({ operations }: Subject, { longMs }: Timing): string[] => [
   describeOrders(operations),
+  ...(operations.length > 0
+    ? [`one operation of the declared order may follow a pause of up to ${seconds(longMs)}`]
+    : []),
   `a fault is a reset, or a kill for ${shortOutageMs} ms or ${seconds(longMs)}`,
   `a message or commit is up to ${seconds(longMs)} late, and arrives when other work has ended or waits`,
 ];
 
-const assumptionsOf = ({ quietMs }: Timing, hasChoices: boolean): string[] => [
+const assumptionsOf = (
+  { execution }: Subject,
+  { quietMs }: Timing,
+  hasChoices: boolean,
+): string[] => [
   'fixed random inputs',
   'a poll that repeats itself is idle, and is not disturbed',
-  `a run is over once it has settled, its timers have fired (apart from those of idle connections), and nothing new has happened for ${seconds(quietMs)}`,
+  `a run is over once it has settled, its timers have fired (apart from those of idle connections), and nothing new has happened for ${seconds(quietMs)}, but no sooner than ${seconds(execution.settleWithinMs)} after a short outage in which a program has missed the response to a write`,
   'the start of programs and the opening of connections are not disturbed',
   ...(hasChoices
     ? [

@@ -19,6 +19,7 @@ import { type Executor, StepCache } from '../node/executor.ts';
 import { runSetUp } from '../start-up.ts';
 import type { TestBed } from '../test-bed.ts';
 import { Bursts } from './bursts.ts';
+import { startMsOf } from './pauses.ts';
 import type { Plan, Point, Timing } from './plan.ts';
 import { type Course, PlannedTimeline } from './timeline.ts';
 
@@ -78,7 +79,9 @@ export class Runner {
     const { isBroken, suspectAtMs, ...quick } = this.#runQuickly(plan, times);
     if (suspectAtMs === undefined) return quick;
     const timeline = this.#timelineOf(plan, times, () => false);
-    timeline.lastUntil(Math.max(suspectAtMs, plan.deviations.at(-1)?.atMs ?? 0));
+    timeline.lastUntil(
+      Math.max(suspectAtMs, plan.deviations.at(-1)?.atMs ?? 0, plan.pause?.untilMs ?? 0),
+    );
     const options = { ...this.#optionsOf(plan), trace: 'decisions' } as const;
     const run = simulate(this.#system, options, true, timeline);
     const { points } = timeline;
@@ -112,6 +115,7 @@ export class Runner {
       if (!isSettled())
         return nextMs > Math.max(busyUntilMs, settledAtMs) + execution.settleWithinMs;
       if (nextMs <= Math.max(busyUntilMs, activeAtMs) + times.quietMs) return false;
+      if (plan.awaitsRecovery && nextMs <= busyUntilMs + execution.settleWithinMs) return false;
       if (!timeline.hasFollowedPlan) return nextMs > (plan.deviations.at(-1)?.atMs ?? 0);
       const armedUntil = startMs + Math.max(busyUntilMs, newAtMs) + 1;
       const { timers } = testBed.log;
@@ -172,7 +176,7 @@ export class Runner {
     const startsMs = new Map<string, number[]>();
     for (const [position, index] of plan.order.entries()) {
       const { process } = operations[index] as PlannedOperation;
-      const atMs = times.firstOperationMs + position * plan.gapMs;
+      const atMs = startMsOf(plan, position, times.firstOperationMs);
       startsMs.set(process, [...(startsMs.get(process) ?? []), atMs]);
     }
     const timerMsOf = (node: string, nowMs: number) =>

@@ -5,12 +5,14 @@
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { NodeRole } from '../../model/system/opaque-execution.ts';
 import { getsFaults, getsPreemptions } from './orders.ts';
+import { overtakings } from './pauses.ts';
 import {
   type Action,
   deviate,
   type Job,
   kindOf,
   lastStartMs,
+  type Plan,
   type Point,
   type Step,
   shortOutageMs,
@@ -32,6 +34,7 @@ export const maxAlternatives = 2;
 export function successorsOf(job: Job, { points, bursts }: PlannedRun, rules: Rules) {
   const { plan, stage } = job;
   const { timing, prunes } = rules;
+  const { pause } = plan;
   const [jobs, counts] = [[] as Job[], {} as Partial<Record<Job['stage'], number>>];
   const lastStart = lastStartMs(plan, timing.firstOperationMs);
   const overtakenUntilMs = lastStart + plan.gapMs;
@@ -42,12 +45,15 @@ export function successorsOf(job: Job, { points, bursts }: PlannedRun, rules: Ru
   for (let at = (plan.deviations.at(-1)?.at ?? -1) + 1; at < points.length; at++) {
     if (bursts.isIdle[at]) continue;
     const point = points[at] as Point;
-    const add = (next: Job['stage'], ...actions: readonly Action[]): void => {
+    const add = (next: Job['stage'], actions: readonly Action[], base: Plan = plan): void => {
       if (next !== stage && actions.length > 0) counts[next] = (counts[next] ?? 0) + 1;
       for (const action of actions)
         jobs.push({
           stage: next,
-          plan: deviate(plan, at, point, action),
+          plan: {
+            ...deviate(base, at, point, action),
+            ...(!pause && losesEffect(points, at, action, rules) && { awaitsRecovery: true }),
+          },
           kind: kindOf(job.kind, next, nameOfAction(action), nameOfPoint(points, at)),
           isPromising:
             next === 'fault' || next === 'late message' ? isNextToEffect(points, at) : true,
@@ -57,15 +63,17 @@ export function successorsOf(job: Job, { points, bursts }: PlannedRun, rules: Ru
       for (const alternative of alternatives < maxAlternatives
         ? (point.alternatives?.slice(1) ?? [])
         : [])
-        add(stage, { kind: 'choose', alternative });
+        add(stage, [{ kind: 'choose', alternative }]);
     } else if (point.kind === 'rest') {
       if (!point.isHolding || hold === undefined || (prunes && at === hold.at + 1)) continue;
       // The preemption of the same message has these releases, and ends with the last of them.
-      const isRepeated =
-        stage === 'late message'
+      // Before the end of a pause, a release is that of a plan without it.
+      const isRepeated = pause
+        ? point.atMs < pause.untilMs || (plan.gapMs === 1 && !points[at + 1]?.isHolding)
+        : stage === 'late message'
           ? canBeOvertaken(hold.atMs) && point.atMs < overtakenUntilMs
           : plan.gapMs === 1 && !points[at + 1]?.isHolding;
-      if (!prunes || !isRepeated) add(stage, { kind: 'release' });
+      if (!prunes || !isRepeated) add(stage, [{ kind: 'release' }]);
     } else if (stage === 'orders') {
       const previous = points[at - 1];
       // Holding the statement COMMIT holds its commit.
@@ -74,16 +82,36 @@ export function successorsOf(job: Job, { points, bursts }: PlannedRun, rules: Ru
         point.kind === 'commit' &&
         (previous as Step)?.name?.startsWith('SQL commit')
       );
+      if (pause !== undefined) {
+        // The points of earlier operations have a pause of their own.
+        const sinceMs =
+          pause.position && timing.firstOperationMs + (pause.position - 1) * plan.gapMs;
+        if (point.atMs < sinceMs || point.atMs >= pause.untilMs) continue;
+        for (const each of holds ? overtakings(plan, point, timing) : [])
+          add(each.stage, [each.hold], each.plan);
+        if (pause.position > 0) add('fault', faultsAt(points, at, rules).filter(isShort));
+        continue;
+      }
       if (holds && canBeOvertaken(point.atMs))
-        add('preemption', { kind: 'hold', untilMs: overtakenUntilMs });
+        add('preemption', [{ kind: 'hold', untilMs: overtakenUntilMs }]);
       if (!getsFaults(plan, timing)) continue;
       // With a whole millisecond, similar runs have the same times, and share their steps.
       const untilMs = Math.floor(point.atMs) + timing.longMs;
-      if (holds) add('late message', { kind: 'hold', untilMs });
-      add('fault', ...faultsAt(points, at, rules));
+      if (holds) add('late message', [{ kind: 'hold', untilMs }]);
+      add('fault', faultsAt(points, at, rules));
     }
   }
   return { jobs, points: counts };
+}
+
+const isShort = (action: Action): boolean => !('forMs' in action) || action.forMs === shortOutageMs;
+
+/** Whether a program dies before it learns of an effect. A poller may repeat that work once a lease in the data has run out. */
+function losesEffect(points: readonly Point[], at: number, action: Action, { roles }: Rules) {
+  if (action.kind !== 'kill receiver' || !isShort(action)) return false;
+  const { from, to, name } = points[at] as Step;
+  const mayBeEffect = !name.startsWith('SQL') || points[at - 1]?.kind === 'commit';
+  return roles[to] === 'program' && roles[from] !== 'client' && mayBeEffect;
 }
 
 /** Clients never fail. */

@@ -49,10 +49,10 @@ describe('the stages', () => {
     expect(journalsOf('orders')).toEqual(['abxy', 'xyab']);
     // axby and xayb need two preemptions.
     expect(journalsOf('orders', 'preemption')).toEqual(['abxy', 'axyb', 'xaby', 'xyab']);
-    // Each of the four requests and its response is a point.
+    // Each of the four requests and its response is a point, and those of the first operation again before a pause.
     expect(schedules?.stages.slice(2, 4)).toMatchObject([
-      { name: 'fault', status: 'exhausted', points: 8 },
-      { name: 'late message', status: 'exhausted', points: 8 },
+      { name: 'fault', status: 'exhausted', points: 12 },
+      { name: 'late message', status: 'exhausted', points: 12 },
     ]);
   });
 

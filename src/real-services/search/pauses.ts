@@ -1,0 +1,37 @@
+/**
+ * The plans with a long pause before one operation. Without them, all operations would be over before a killed program
+ * is back, a lock has expired, or a poller has begun.
+ */
+import type { Action, Plan, Point, Timing } from './plan.ts';
+
+/** The declared order, once for each operation that may come late. */
+export const pausedPlans = (order: readonly number[], timing: Timing): Plan[] =>
+  order.map((position) => ({
+    order,
+    gapMs: timing.gapMs,
+    pause: { position, untilMs: timing.firstOperationMs + position * timing.gapMs + timing.longMs },
+    deviations: [],
+  }));
+
+/** When the operation at a position of the order begins. */
+export const startMsOf = ({ gapMs, pause }: Plan, position: number, firstOperationMs: number) =>
+  pause === undefined || position < pause.position
+    ? firstOperationMs + position * gapMs
+    : pause.untilMs + (position - pause.position) * gapMs;
+
+/**
+ * The holds that let the operation after the pause overtake a point. In a preemption it begins at once, which only the
+ * work of timers needs. After a late message it begins at its time, when the timers have fired.
+ */
+export function overtakings(plan: Plan, { atMs }: Point, { firstOperationMs }: Timing) {
+  const { position, untilMs } = plan.pause as NonNullable<Plan['pause']>;
+  const overtakenAt = (startMs: number) => ({
+    plan: { ...plan, pause: { position, untilMs: startMs } },
+    hold: { kind: 'hold', untilMs: startMs + plan.gapMs } satisfies Action,
+  });
+  const isInPause = position === 0 || atMs >= firstOperationMs + position * plan.gapMs;
+  return [
+    ...(isInPause ? [{ stage: 'preemption', ...overtakenAt(Math.floor(atMs) + 1) } as const] : []),
+    ...(position > 0 ? [{ stage: 'late message', ...overtakenAt(untilMs) } as const] : []),
+  ];
+}
