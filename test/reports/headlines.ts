@@ -67,6 +67,8 @@ export const headlines: Readonly<Record<string, (data: Data) => readonly (number
       const raft = rowOf('Raft');
       return [
         1000,
+        150,
+        300,
         raft.electedMs?.mean,
         raft.returnsMs.mean,
         rowOf('Two-phase commit').returnsMs.mean,

@@ -1,6 +1,6 @@
 /** Compares the protocol table with the papers and with its own recorded runs, in deployments other than the default. */
 import { describe, expect, test } from 'vitest';
-import { replay } from '../../src/index.ts';
+import { replay, runFileOf } from '../../src/index.ts';
 import { nodeOfAddress } from '../../src/model/machine/effects.ts';
 import type { Run } from '../../src/simulator/options.ts';
 import { measureProtocolCosts } from '../../src/studies/commit/protocol-costs.ts';
@@ -85,7 +85,7 @@ describe('five nodes, 7 ms apart, with fsyncs of 3 ms', () => {
       ['Multi-Paxos', 2, 'continues', 'continues'],
       ['Raft', 2, 'continues', 'continues'],
       ['Saga', 0, 'blocks', 'blocks'],
-      ['Saga over Raft', 2, 'continues', 'continues'],
+      ['Saga over Raft', 2, 'continues', 'blocks'],
     ]);
   });
 
@@ -116,6 +116,27 @@ describe('five nodes, 7 ms apart, with fsyncs of 3 ms', () => {
     expect(cellOf(rowOf('Three-phase commit'), 'crashes tolerated')).toContain(
       'perfect failure detector',
     );
+  });
+
+  test('a leader that crashes before all votes are requested aborts the transaction', () => {
+    for (const name of ['Two-phase commit over Raft', 'Three-phase commit', 'Paxos Commit'])
+      expect(cellOf(rowOf(name), 'leader crash'), name).toMatch(/^available: may abort/);
+    const paxos = runs[rows.indexOf(rowOf('Paxos Commit'))]?.leaderCrash;
+    expect(paxos?.end.observed).toMatchObject({ decided: { p1: 'abort', p5: 'abort' } });
+  });
+
+  test('only a log claims to serve new requests without the crashed sites', () => {
+    for (const row of rows)
+      expect(cellOf(row, 'crashes tolerated').includes('needs every'), row.protocol).toBe(
+        row.problem !== 'consensus',
+      );
+  });
+
+  test('every partition cuts off the whole site of the leader', () => {
+    for (const [index, { name, sites }] of candidates.entries())
+      expect(runFileOf(runs[index]?.partition as Run).header.faults, name).toEqual([
+        expect.objectContaining({ fault: 'partition', groups: [sites(5)[0]] }),
+      ]);
   });
 
   test('take as long as their round trips and sequential fsyncs', () => {

@@ -58,8 +58,8 @@ export function outageFinding({ latency, seed }: ComparisonData): Finding | unde
   return {
     id: 'outage',
     title: 'Raft replaces a crashed leader; two-phase commit waits for its coordinator',
-    says: `The leader was down for ${ms(failureDurationMs)}. Raft had a new one after ${text(raft.electedMs)}; clients were served again after ${text(raft.returnsMs)}, when their own retry timer fired. With two-phase commit, the rows of the transaction stayed locked for ${text(commit.returnsMs)}. This is why databases replicate the coordinator with consensus.`,
-    basis: `Means with 95 % confidence intervals, ${sampleText(raft.returnsMs.n, seed)}; election timeouts of 150 to 300 ms, client retries after 300 ms`,
+    says: `The leader was down for ${ms(failureDurationMs)}. With election timeouts of 150 to 300 ms, shorter than in the protocol table, Raft had a new one after ${text(raft.electedMs)}; clients were served again after ${text(raft.returnsMs)}, when their own retry timer fired. With two-phase commit, the rows of the transaction stayed locked for ${text(commit.returnsMs)}. This is why databases replicate the coordinator with consensus.`,
+    basis: `Means with 95 % confidence intervals, ${sampleText(raft.returnsMs.n, seed)}; client retries after 300 ms`,
     command: 'compare latency --quick',
     contrasts: [difference],
   };

@@ -38,7 +38,7 @@ export interface Candidate {
   readonly isElected?: true;
   /** The nodes of each site. A site has one region, and the messages within it are free. */
   readonly sites: (nodes: number) => Sites;
-  /** The groups of nodes that crash, or are cut off, together. Default: the sites. */
+  /** The groups of nodes whose tolerated crashes are counted. Default: the sites. */
   readonly faultDomains?: (nodes: number) => Sites;
   /**
    * The system's default timeout for suspecting the leader. The system's timers are scaled by the factor that makes
@@ -97,6 +97,8 @@ export const isAbort = (effect: Executed): boolean =>
   dataOf(effect).decision === 'abort' || isMark(effect, 'failed');
 
 const randomTimeout = 'randomized timeout';
+/** The survivors finish the transaction that the crash interrupts, but can only abort later ones. */
+const needsEveryVote = 'a new commit needs every participant';
 
 const responded: Observer<number> = (effect, atMs) => (isResponse(effect) ? atMs : undefined);
 
@@ -125,6 +127,7 @@ function commitProtocol(name: string, system: AnySystem, leader: NodeId, ownTime
         return undecided.size === 0 ? atMs : undefined;
       };
     },
+    notes: { tolerated: needsEveryVote },
   } satisfies Candidate;
 }
 
@@ -158,7 +161,7 @@ function replicatedLog(name: string, system: AnySystem, leaderMessages: readonly
 }
 
 /**
- * An order that calls three services in turn. The faults spare the services, because no orchestrator can finish or
+ * An order that calls three services in turn. The crashes spare the services, because no orchestrator can finish or
  * compensate an order without them. The order has no deadline, so a lost request is retried and never aborts it.
  */
 function saga(name: string, coordination: 'central' | 'raft'): Candidate {
@@ -200,7 +203,7 @@ function saga(name: string, coordination: 'central' | 'raft'): Candidate {
     notes: {
       name: coordination === 'raft' ? 'replicated orchestrator' : 'one orchestrator',
       tolerated: 'orchestrators; needs every service',
-      partition: 'if the majority reaches the services',
+      partition: 'needs the isolated service',
       failover: randomTimeout,
     },
   };
@@ -216,12 +219,12 @@ export const candidates: readonly Candidate[] = [
     ...commitProtocol('Two-phase commit over Raft', replicatedCommit, 's1', 150),
     parameters: (nodes) => ({ participants: nodes, replicas: nodes, votes: 'yes' }),
     sites: (nodes) => sitesWith(participantNames(nodes), (site) => [`s${site}`]),
-    notes: { name: 'replicated coordinator', failover: randomTimeout },
+    notes: { name: 'replicated coordinator', tolerated: needsEveryVote, failover: randomTimeout },
   },
   {
     ...commitProtocol('Three-phase commit', threePhaseCommit, 'coordinator', 300),
     notes: {
-      tolerated: 'only with a perfect failure detector',
+      tolerated: `only with a perfect failure detector; ${needsEveryVote}`,
       leaderCrash: 'unsafe after a false timeout',
     },
   },
@@ -238,7 +241,7 @@ export const candidates: readonly Candidate[] = [
         ...(site <= toleratedFailures(nodes) + 1 ? [`leader${site}`] : []),
         ...(site <= 2 * toleratedFailures(nodes) + 1 ? [`a${site}`] : []),
       ]),
-    notes: { failover: 'two timeouts: asks the old leader first' },
+    notes: { tolerated: needsEveryVote, failover: 'two timeouts: asks the old leader first' },
   },
   {
     ...replicatedLog('Multi-Paxos', multiPaxos, ['HEARTBEAT', '2a']),

@@ -2,12 +2,12 @@
  * Measures a protocol's fault tolerance, its failover time, and its behaviour when its leader crashes or is
  * partitioned.
  */
-import type { NodeId } from '../../model/machine/effects.ts';
-import type { Fault } from '../../model/situation/faults.ts';
+import { type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
+import type { CrashPoint, Fault } from '../../model/situation/faults.ts';
 import type { Seed } from '../../simulator/kernel/random.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { type QuantileEstimate, quantileEstimate } from '../../statistics/order-statistics.ts';
-import { runUntil, seedsOf } from '../run-until.ts';
+import { runUntil, seedsOf, sentType } from '../run-until.ts';
 import { isAbort, isRequest, isResponse } from './candidates.ts';
 import { type Experiment, optionsOf, runTraced, type WithRun } from './experiment.ts';
 
@@ -43,16 +43,22 @@ const microsecondInMs = 0.001;
 export function measureFailures(experiment: Experiment, failovers: number, seed: Seed): Failures {
   const { candidate, sites, deployment } = experiment;
   const domains = candidate.faultDomains?.(deployment.nodes) ?? sites;
-  const [firstDomain = []] = domains;
-  const faultTimes = faultTimesOf(experiment, seed);
+  const [firstSite = []] = sites;
+  const { leader } = candidate;
+  const { faultTimes, crashPoints } = faultMomentsOf(experiment, seed);
   const trials = (lost: readonly NodeId[], faultsAt: (atMs: number) => readonly Fault[]) =>
     faultTimes.map((atMs) => trialOf(experiment, seed, lost, faultsAt(atMs)));
   const crashes = (nodes: readonly NodeId[]) =>
     trials(nodes, (atMs) => nodes.map((node) => ({ fault: 'crash', node, atMs })));
-  const leaderCrash = worst(experiment, crashes([candidate.leader]));
+  const leaderCrash = worst(experiment, [
+    ...crashPoints.map((point) =>
+      trialOf(experiment, seed, [leader], [{ fault: 'crash', node: leader, point }]),
+    ),
+    ...crashes([leader]),
+  ]);
   const partition = worst(
     experiment,
-    trials(firstDomain, (atMs) => [{ fault: 'partition', groups: [firstDomain], atMs }]),
+    trials(firstSite, (atMs) => [{ fault: 'partition', groups: [firstSite], atMs }]),
   );
   let tolerated = { count: 0, shown: undefined as Trial | undefined };
   for (let count = 1; count < domains.length; count++) {
@@ -81,15 +87,22 @@ export function measureFailures(experiment: Experiment, failovers: number, seed:
 
 /**
  * The times at which faults are injected: just after each message of a fault-free request is sent, and just before its
- * outcome is known.
+ * outcome is known. A broadcast takes no time, so the leader also crashes after the first message of each type.
  */
-function faultTimesOf(experiment: Experiment, seed: Seed): readonly number[] {
+function faultMomentsOf(experiment: Experiment, seed: Seed) {
   const { candidate, system } = experiment;
   const sendsMs = new Set<number>();
+  const pointsByType = new Map<string | undefined, CrashPoint>();
+  let leaderSends = 0;
   let isStarted = false;
   const endMs = runUntil(system, optionsOf(experiment, seed), (effect, atMs) => {
     isStarted ||= isRequest(effect);
     if (isStarted && effect.type === 'send') sendsMs.add(atMs);
+    if (effect.type === 'send' && nodeOfAddress(effect.envelope.from) === candidate.leader) {
+      leaderSends++;
+      if (isStarted && !pointsByType.has(sentType(effect)))
+        pointsByType.set(sentType(effect), { moment: 'after', any: 'send', nth: leaderSends });
+    }
     return isResponse(effect) ? atMs : undefined;
   });
   if (endMs === undefined)
@@ -107,7 +120,10 @@ function faultTimesOf(experiment: Experiment, seed: Seed): readonly number[] {
     .slice(0, maxFaultTimes - 1)
     .map(({ atMs }) => atMs)
     .sort((a, b) => a - b);
-  return [...selected, endMs - microsecondInMs];
+  return {
+    faultTimes: [...selected, endMs - microsecondInMs],
+    crashPoints: [...pointsByType.values()],
+  };
 }
 
 /** A run with faults, and what the surviving nodes did in it. */

@@ -48,7 +48,7 @@ function faultCell(row: ProtocolRow, fault: 'leaderCrash' | 'partition'): TableC
   if (row[fault] === 'blocks')
     return {
       value: 'blocks',
-      notes: [holdsLocks ? 'holds locks' : 'holds no locks'],
+      notes: [holdsLocks ? 'holds locks' : 'holds no locks', notesOf(row)[fault]],
       tone: 'unknown',
     };
   const notes = [row.mayAbort[fault] && 'may abort', notesOf(row)[fault]];

@@ -111,7 +111,7 @@ export function methodNotes({ deployment, failovers, rows }: ProtocolData): read
     ],
     [
       'Faults',
-      `Each cell has the worst result of injecting its fault at up to ${maxFaultTimes} moments of one request. The leader crashes alone. The partition cuts off the leader’s site, and the tolerated crashes are of whole sites, the leader’s first. In a saga, both hit only orchestrators. ${terms.join(' ')} These are simulations, not proofs. Where a cell links to a model check, the checker tried every execution of a small configuration with the same kind of fault.`,
+      `Each cell has the worst result of injecting its fault at up to ${maxFaultTimes} moments of one request. The leader crashes alone, also in the middle of a broadcast. The partition cuts off the leader’s site, with its participant, replica or service. The tolerated crashes are those after which the others finish that request. They are of whole sites, the leader’s first, but in a saga only of orchestrators. ${terms.join(' ')} These are simulations, not proofs. Where a cell links to a model check, the checker tried every execution of a small configuration with the same kind of fault.`,
     ],
     [
       'Failover',
