@@ -14,7 +14,8 @@ import {
 import { type AnySystem, constant, type Fault, UserError } from '../index.ts';
 import { timeout } from '../patterns/index.ts';
 import { checkDesign, generator, runDesign } from './design-tests.ts';
-import { type Lab, type LabTest, type Requirement, range } from './lab.ts';
+import { forAll, type Lab, type LabTest, type Requirement, range } from './lab.ts';
+import { stubsOf, timeoutsUntilEnd } from './long-outage.ts';
 
 type Rules = { checkout(shop: Clients<Services>, order: string): Steps<unknown> };
 
@@ -202,6 +203,28 @@ function survivesOutages(rules: Rules): readonly LabTest[] {
   );
 }
 
+/** A saga that gives up after more than fifty attempts passes those runs too, and is wrong for the same reason. */
+function neverGivesUp({ checkout }: Rules): LabTest {
+  const shop = {
+    stock: stubsOf('stock', 'reserve', 'release'),
+    bank: stubsOf('bank', 'charge', 'refund'),
+    carrier: stubsOf('carrier', 'ship'),
+  };
+  const calls = [
+    ['ship', 'the order may have been shipped'],
+    ['release', 'the rejected order may still be reserved'],
+    ['refund', 'the rejected order may still be paid'],
+  ] as const;
+  return forAll(calls, ([operation, risk]) => {
+    const errors = { ship: 'undeliverable', [operation]: 'timeout' };
+    const timeouts = timeoutsUntilEnd(checkout(shop, 'order-1'), errors);
+    return (
+      timeouts !== undefined &&
+      `Your saga gives up after ${timeouts.toLocaleString('en')} timeouts of ${operation}, although ${risk}.`
+    );
+  });
+}
+
 const requirements: readonly Requirement<Rules>[] = [
   {
     title: 'An order that no service rejects is reserved, paid and shipped.',
@@ -227,6 +250,7 @@ const requirements: readonly Requirement<Rules>[] = [
       check(rules, { ...oneOrder, rejections: 'any' }, 3, 1),
       check(rules, { orders: 2, units: 1, rejections: 'none' }, 1),
       ...survivesOutages(rules),
+      neverGivesUp(rules),
     ],
   },
   {

@@ -53,10 +53,10 @@ test('a rule that is right in one case gets those points, also with the earlier 
 
 const seenFeedback = new Set<string>();
 
-/** CI grades a sample, and always the rules of lab 1 that only a direct call shows to be wrong. */
+/** CI grades a sample, and always the rules of labs 1 and 4 that only a direct call shows to be wrong. */
 const graded = new Set([
   ...deepSampled(wrongSolutions, 3),
-  ...wrongSolutions.filter(({ reason }) => /^With \d participants/.test(reason)),
+  ...wrongSolutions.filter(({ reason }) => /^With \d participants|after 60 timeouts/.test(reason)),
 ]);
 
 test.each([...graded])('$lab: $bug', ({ lab, rules, fails: [first], reason }) => {

@@ -103,6 +103,18 @@ export const wrongSagas: readonly WrongSolution[] = [
     withAttempts({ undo: 10 }),
   ),
   wrong(
+    'It gives up a shipment after sixty attempts.',
+    [3],
+    'gives up after 60 timeouts of ship',
+    withAttempts({ ship: 60 }),
+  ),
+  wrong(
+    'It gives up a compensation after ten thousand attempts.',
+    [3],
+    'gives up after 10,000 timeouts of release',
+    withAttempts({ undo: 10_000 }),
+  ),
+  wrong(
     'It waits for the bank forever.',
     [4],
     'still reserved',
