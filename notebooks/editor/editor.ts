@@ -41,7 +41,7 @@ export function createEditor(
   const results = create('div', { className: 'editor-results' });
   const footer = create('p', { className: 'editor-note editor-footer' });
   const command = create('code');
-  const settings = settingsForm(example, draft.settings, () => handleChange());
+  const settings = settingsForm(example, draft, () => handleChange());
   const outliner = createOutliner(() => ({ source: code.text(), set: settings.values().set }));
   const chart = chartPane(outliner);
   let worker: WorkerClient | undefined;
@@ -57,6 +57,7 @@ export function createEditor(
 
   function handleChange(): void {
     const source = code.text();
+    settings.follow(source);
     const changes = { settings: settings.values(), ...(source !== example.source && { source }) };
     command.textContent = commandFor(example, changes.settings);
     if (!saveDraft(file, changes))
@@ -140,8 +141,8 @@ export function createEditor(
   stop.disabled = true;
 
   function reset(): void {
-    settings.reset();
     code.replace(example.source);
+    settings.reset();
     clear();
   }
 

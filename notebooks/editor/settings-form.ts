@@ -1,8 +1,8 @@
 /** The fields below the code, which mean the same as the command's options. A design of the cookbook also lists its bugs. */
 import { create } from './dom.ts';
+import type { Draft } from './draft.ts';
+import { defaultSettings, isEditOf, trackPresets } from './presets.ts';
 import type { Example, Settings } from './protocol.ts';
-
-const defaultSettings: Settings = { set: '', scope: '', scenario: '', seed: '1' };
 
 const fields = [
   ['set', 'Parameters', 'name=value …'],
@@ -14,14 +14,18 @@ const fields = [
 export interface SettingsForm {
   readonly element: HTMLElement;
   values(): Settings;
+  /** Adapts the form to changed code, which may no longer be the example. */
+  follow(source: string): void;
   reset(): void;
 }
 
 export function settingsForm(
-  { settings, bugs = [], actions }: Example,
-  saved: Partial<Settings> | undefined,
+  example: Example,
+  { source: initialSource = example.source, settings: saved }: Draft,
   onChange: () => void,
 ): SettingsForm {
+  const { settings, bugs = [], actions } = example;
+  const settingsFor = trackPresets(example, initialSource);
   const initial = { ...defaultSettings, ...settings };
   let values = { ...initial, ...saved };
   const bugMenu = create(
@@ -31,6 +35,7 @@ export function settingsForm(
     create('option', { value: '' }, 'None: the fixed design.'),
     create('option', { value: 'other', hidden: true }, 'As the parameters say.'),
   );
+  const bugLabel = create('label', { className: 'editor-bug' }, 'Bug', bugMenu);
   const fix = create('p', { className: 'editor-note' });
   const inputs = fields.map(([name, label, placeholder]) => {
     const input = create('input', {
@@ -58,14 +63,19 @@ export function settingsForm(
     onChange();
   }
 
-  draw();
+  function follow(source: string): void {
+    values = settingsFor(source, values);
+    bugLabel.hidden = !isEditOf(example, source);
+    fix.hidden = bugLabel.hidden;
+    draw();
+  }
+
+  follow(initialSource);
   const element = create(
     'div',
     { className: 'editor-settings' },
-    ...(bugs.length === 0
-      ? []
-      : [create('label', { className: 'editor-bug' }, 'Bug', bugMenu), fix]),
+    ...(bugs.length === 0 ? [] : [bugLabel, fix]),
     create('div', { className: 'editor-fields' }, ...inputs.map(({ label }) => label)),
   );
-  return { element, values: () => values, reset: () => update(initial) };
+  return { element, values: () => values, follow, reset: () => update(initial) };
 }

@@ -6,7 +6,7 @@ import { runJob } from '../../notebooks/editor/job.ts';
 import { exampleAt, examplePaths, textOf } from '../../notebooks/kit/course.ts';
 import { pollOptions } from '../browser.ts';
 import { counterpoint } from '../cli/terminal.ts';
-import { createUserFolder } from '../examples/pages.ts';
+import { blocksOf, createUserFolder } from '../examples/pages.ts';
 import { deepSampled } from '../sizes.ts';
 import { describeLessons } from './lesson-pages.ts';
 
@@ -66,6 +66,17 @@ describeLessons(['playground', 'lab-3'], (open) => {
       await page.keyboard.insertText(rest);
     }
     await page.locator('.editor-charts [data-state="sleep(7)"]').waitFor();
+    await close();
+  });
+
+  test("the README's design is checked without the parameters of the example that it replaces", async () => {
+    const { page, close } = await open('playground');
+    await replaceCode(page, blocksOf('README.md', 'booking.ts')[0] ?? '');
+    await press(page, 'Check');
+    await expect.poll(() => status(page), pollOptions).toBe('violated: never oversold');
+    expect(await page.locator('.editor-bug').isVisible()).toBe(false);
+    await press(page, 'Reset');
+    expect(await page.getByLabel('Bug').inputValue()).toBe('remembersRefunds=false');
     await close();
   });
 
