@@ -387,6 +387,8 @@ describe('a handler', () => {
   test('is also stuck if a worker calls it', () => {
     const { name, calls } = verify(recursive(1, worker)).result.properties.at(-1) ?? {};
     expect([name, calls?.steps.at(-1)]).toEqual(['stuck', 'h#1: waits in h(0)']);
+    expect(run(recursive(1, worker), { seed: 1 }).outcome).toBe('stuck');
+    expect(run(recursive(2, worker), { seed: 1, horizonMs: 100 }).verdict).toBe('holds');
   });
 
   test.each<[string, (h: () => Steps<unknown>) => ProcessesByName]>([

@@ -57,6 +57,17 @@ export const isUnlimited = ({ processes }: Parts, task: string, step: PendingSte
   slotOf(task) !== undefined &&
   processes[step.service]?.kind === 'handler';
 
+/** The pending steps of all tasks, by their keys. */
+export const stepsOf = ({ restarts, state }: HostContext) =>
+  new Map(
+    state.tasks.flatMap((task) =>
+      task.pending.map((step): [string, Entry] => [
+        keyOf(`${task.id}:${restarts}.${task.round}`, step),
+        [task, step],
+      ]),
+    ),
+  );
+
 export function hostNode(host: Host, parts: Parts, services: Services<string>): Node {
   const stacks = policyStacks(parts, services);
   const desk = host.handler && handlerDesk(host.name, host.handler);
@@ -77,15 +88,6 @@ export function hostNode(host: Host, parts: Parts, services: Services<string>): 
 
 function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undefined) => string) {
   type Emit = (effect: Effect<{ type: string }, HostRecord>) => void;
-  const stepsOf = ({ restarts, state }: HostContext) =>
-    new Map(
-      state.tasks.flatMap((task) =>
-        task.pending.map((step): [string, Entry] => [
-          keyOf(`${task.id}:${restarts}.${task.round}`, step),
-          [task, step],
-        ]),
-      ),
-    );
   const startPing = (entry: Entry) => startTimer(pingTimer(entry), constant(pingIntervalMs));
 
   /** Abandons the steps that are no longer pending, and starts the new ones. */

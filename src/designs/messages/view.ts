@@ -4,6 +4,10 @@ import type { Eventually, Property } from '../../model/system/property.ts';
 import type { Observer } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
 import {
+  type DispatcherContext,
+  hasCallWithKey,
+} from '../../patterns/services/dispatcher-context.ts';
+import {
   emptyTable,
   entriesOf,
   hasRow,
@@ -11,12 +15,12 @@ import {
   type Table,
   withRow,
 } from '../../patterns/services/table.ts';
-import { type Design, viewOf } from '../design.ts';
-import { type Host, type HostView, viewOfHost } from '../host.ts';
+import { type Design, type Parts, viewOf } from '../design.ts';
+import { type Host, type HostView, slotOf, viewOfHost } from '../host.ts';
 import type { Outcome } from '../stepper.ts';
 import type { NamedService } from '../store.ts';
 import { type AnyDesignView, liftProperty } from '../view.ts';
-import type { HostContext, HostRecord } from './host-node.ts';
+import { type HostContext, type HostRecord, isUnlimited, stepsOf } from './host-node.ts';
 import type { JobRecord } from './job-node.ts';
 import { stateOf } from './registry.ts';
 
@@ -79,9 +83,40 @@ export function isSettled(design: Design, view: View): boolean {
       ({ name, process }) => process.kind !== 'job' || outcomeOfJob(view, name) !== undefined,
     ) &&
     parts.hosts.every((host) => hasEnded(parts.processes, host, hostView(view, host))) &&
+    !hasDeadlock(parts, view) &&
     entriesOf(view.observed as Outcomes).every(([, outcome]) => outcome !== null) &&
     !view.all.some(({ address }) => address.startsWith('client/request/'))
   );
+}
+
+/** Whether some handlers are full of requests that only wait, without a limit, in the queues of those handlers. */
+function hasDeadlock(parts: Parts, view: View): boolean {
+  const contextAt = (address: string) => {
+    const process = view.all.find((one) => one.address === address);
+    return process?.up ? process.context : undefined;
+  };
+  const waitsFor = (handlers: readonly Host[]) => (host: Host) => {
+    const context = contextAt(`${host.name}/main`) as HostContext | undefined;
+    if (context === undefined) return false;
+    if (viewOfHost(context.state).running < (host.handler?.capacity.concurrency ?? 1)) return false;
+    return [...stepsOf(context)].every(([key, [task, step]]) => {
+      if (slotOf(task.id) === undefined) return true;
+      if (step.kind !== 'call' || !isUnlimited(parts, task.id, step)) return false;
+      const desk = contextAt(`${step.service}/desk`) as DispatcherContext | undefined;
+      const call = { key };
+      return (
+        handlers.some(({ name }) => name === step.service) &&
+        desk !== undefined &&
+        hasCallWithKey(desk.waiting, call)
+      );
+    });
+  };
+  for (let handlers = parts.hosts; handlers.length > 0; ) {
+    const waiting = handlers.filter(waitsFor(handlers));
+    if (waiting.length === handlers.length) return true;
+    handlers = waiting;
+  }
+  return false;
 }
 
 /** Workers can keep a handler busy forever, so only a design without them waits for its handlers. */
