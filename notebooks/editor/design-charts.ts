@@ -34,7 +34,7 @@ export function designCharts(design: Design, parameters: Parameters): Omit<Outli
   const processOf = ({ id, kind, start }: CallerModel): Process => {
     const [name, initial] = [id.replace(/:\d+$/, ''), stateOf(start)];
     const process = processes.get(name) ?? {
-      kind,
+      kind: start.visible === undefined ? kind : 'node',
       initial: initial.id,
       states: new Map(),
       ways: new Map(),
@@ -48,6 +48,7 @@ export function designCharts(design: Design, parameters: Parameters): Omit<Outli
     if (from.position === step.next.position || from.position.outcome !== undefined) return;
     const [source, target] = [stateOf(from.position), stateOf(step.next.position)];
     const way = { from: source.id, to: target.id, ...labelOf(step) };
+    if (step.call?.isLocal && way.from === way.to) return;
     if (caller.kind !== 'workflow' && way.label === 'timeout' && way.to === 'failed') return;
     const { states, ways } = processOf(caller);
     states.set(source.id, source).set(target.id, target);
@@ -61,10 +62,14 @@ export function designCharts(design: Design, parameters: Parameters): Omit<Outli
 }
 
 /** Calls of one operation share a state, whatever their inputs. */
-function stateOf({ calls, sleeps, outcome }: Position): ChartState {
+function stateOf({ calls, sleeps, outcome, describe }: Position): ChartState {
   const status = (outcome?.data as Outcome | undefined)?.status;
-  const name =
-    status ?? [...new Set([...calls.map(nameOf), ...sleeps.map(({ text }) => text)])].join(' ‖ ');
+  // On a node with memory or a handler, the start and the end of a task are steps too.
+  const waits = [
+    ...calls.flatMap((call) => (call.isLocal ? [] : nameOf(call))),
+    ...sleeps.map(({ key, text }) => describe?.(key, undefined) ?? text),
+  ];
+  const name = status ?? ([...new Set(waits)].join(' ‖ ') || 'idle');
   // The default timeout of a job is only a kind, without parts.
   const declared = calls.flatMap(({ policies }) => policies.filter((policy) => 'parts' in policy));
   const note = [...new Set(declared.map(({ kind }) => kind))].join(', ');
@@ -73,6 +78,7 @@ function stateOf({ calls, sleeps, outcome }: Position): ChartState {
 
 /** A database has one operation for all statements, so they are named by their kind and table. */
 function nameOf({ service, request }: Call): string {
+  if (service.isPool) return service.id;
   const { operation, input } = request as Request;
   const { kind, table } = Object(input);
   const isStatement = ['query', 'statement'].includes(operation) && typeof table === 'string';
@@ -81,10 +87,12 @@ function nameOf({ service, request }: Call): string {
 
 function labelOf({
   type,
+  call,
   sequel,
   result,
 }: CallerStep): Required<Pick<ChartWay, 'label' | 'isError'>> {
   if (type === 'cancel') return { label: 'cancelled', isError: true };
+  if (call?.isLocal) return { label: '', isError: false };
   const received = typeof sequel === 'object' ? sequel : result;
   const output = received !== undefined && 'output' in received ? received.output : undefined;
   // Within a transaction, a database wraps its result in an ordinary response.
@@ -134,7 +142,7 @@ function chartsOf(processes: ReadonlyMap<string, Process>): readonly Chart[] {
     const isBranch = (way: ChartWay): boolean =>
       ways.some(({ isError, from, to }) => !isError && from === way.from && to !== way.to);
     const note =
-      kind === 'workflow'
+      kind === 'workflow' || kind === 'node'
         ? {}
         : { note: `an uncaught timeout ends ${kind === 'job' ? 'it' : 'the round'}` };
     return {

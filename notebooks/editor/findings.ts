@@ -6,6 +6,7 @@ import {
   type RunFile,
   replay,
 } from 'counterpoint';
+import { timeOfStep } from '../../src/cli/output/formatting.ts';
 import { explain } from '../../src/reports/explanation/explain.ts';
 import { causesParagraphs, conclusionOf, meaningOf } from '../../src/reports/story/causes.ts';
 import { storyParts, type TraceSource } from '../../src/reports/story/story.ts';
@@ -62,9 +63,9 @@ export function counterexampleOf(
   if ('decisions' in counterexample) {
     const finding = findingOf(title, system as AnySystem, counterexample);
     // A design's counterexample is told in calls, as by the command.
-    return [
-      calls === undefined ? finding : { ...finding, rows: numbered(calls.steps, calls.loopsFrom) },
-    ];
+    if (calls === undefined) return [finding];
+    const steps = calls.steps.map((step, index) => timeOfStep(calls.timesMs, index) + step);
+    return [{ ...finding, rows: numbered(steps, calls.loopsFrom) }];
   }
   const { initial, steps, loopsFrom } = counterexample;
   const rows = numbered(

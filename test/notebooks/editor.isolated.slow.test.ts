@@ -27,6 +27,16 @@ test('the README’s first example violates its invariant, with a run to play', 
   expect(findings[0]?.rows?.map(({ step }) => step)).toEqual([2, 3, 5]);
 });
 
+test('a check with durations names them, and the times of its steps', async () => {
+  const source = textOf('docs/examples/designs/reconciler.ts').replace(
+    'expects: true',
+    'expects: false',
+  );
+  const { scope, findings } = (await outcomeOf(source)) as Report;
+  expect(scope).toContain('calls within 200 ms');
+  expect(findings[0]?.rows?.[1]?.text).toBe('[at 2 s] operator: sleep(2000) ends');
+});
+
 describe('the outline', () => {
   const waysOf = async (path: string, set = '') =>
     (await outlineOf(textOf(path), set)).charts.map(({ ways }) =>
@@ -52,6 +62,11 @@ describe('the outline', () => {
       expect.arrayContaining(['db.insert orders --> db.commit', 'db.commit --> broker.send']),
     );
     expect(workers).toHaveLength(2);
+  });
+
+  test('names the calls of handlers', async () => {
+    const [, , users] = await waysOf('docs/examples/designs/nested-calls.ts');
+    expect(users).toEqual(expect.arrayContaining(['idle --> orders', 'orders -full-> idle']));
   });
 
   test('of other systems has the machines that the reader wrote', async () => {

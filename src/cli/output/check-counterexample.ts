@@ -1,10 +1,9 @@
 /** The counterexample that `check` prints. */
 import { isSafety } from '../../checker/config.ts';
 import type { CheckedProperty, CheckResult, StatePath } from '../../index.ts';
-import { formatDuration } from '../../model/data/format-duration.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import type { CheckDetails } from './check-details.ts';
-import { pluralize } from './formatting.ts';
+import { pluralize, timeOfStep } from './formatting.ts';
 import { inspectionHints } from './inspection-hints.ts';
 import { asSentence, table, wrapText } from './layout.ts';
 import { commandsText, failureHeading, sections, type Terminal } from './summary.ts';
@@ -62,14 +61,8 @@ export function counterexampleText(
 function callRows({ calls }: CheckedProperty) {
   return calls?.steps.flatMap((step, index) => [
     ...(index === calls.loopsFrom ? [{ when: '', sentences: ['The rest repeats forever:'] }] : []),
-    { when: `${index + 1}.`, sentences: [timeOf(calls.timesMs, index) + asSentence(step)] },
+    { when: `${index + 1}.`, sentences: [timeOfStep(calls.timesMs, index) + asSentence(step)] },
   ]);
-}
-
-/** The time of a step, if it is later than that of the one before. */
-function timeOf(timesMs: readonly number[] | undefined, index: number): string {
-  const atMs = timesMs?.[index] ?? 0;
-  return atMs > (timesMs?.[index - 1] ?? 0) ? `[at ${formatDuration(atMs)}] ` : '';
 }
 
 /** The commands that repeat the check and open its counterexample. */

@@ -1,13 +1,13 @@
 /** The summary of a check: its verdict, its bounds, and everything that limits a `holds`. */
 import type { Remark } from '../../checker/remarks.ts';
 import type { AnySystem, AnyTransitionSystem, CheckResult, Property } from '../../index.ts';
-import { formatDuration } from '../../model/data/format-duration.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import {
   describeAssumptions,
   describeBounds,
   describeCheckScope,
+  describeTiming,
   describeUnknown,
   formatSettings,
   pluralize,
@@ -30,17 +30,14 @@ export function checkSummary(
 ): string {
   const { result, stage, stages = [], chosenParameters } = evidence;
   if (result.schedules) return schedulesSummary(evidence, result.schedules, system, io);
-  const { verdict, timing, fairness, complete, calls } = result;
-  const durations = calls?.durations;
+  const { verdict, fairness, complete, calls } = result;
   const bounds = [
     stage === undefined ? undefined : stages[stage]?.description,
     chosenParameters && formatSettings(chosenParameters),
     calls && 'call level',
     calls?.timeouts !== undefined && `timeouts <= ${calls.timeouts}`,
     describeCheckScope(result),
-    durations === undefined
-      ? timing && `${timing} timing`
-      : `calls within ${formatDuration(durations.callsWithinMs)}, restarts within ${formatDuration(durations.restartsWithinMs)}, pauses <= ${durations.pauses}`,
+    describeTiming(result),
   ];
   // A counterexample is real whatever was assumed.
   const isClaim =

@@ -10,6 +10,7 @@ import type {
   Verdict,
   View,
 } from '../../index.ts';
+import { formatDuration } from '../../model/data/format-duration.ts';
 import { describeScope } from '../../model/system/scope.ts';
 import { describeSettled } from '../../reports/story/sentences.ts';
 import type { StageResult } from '../../verify/index.ts';
@@ -53,10 +54,10 @@ export function describeCheckVerdict(
   stoppedBy: string | undefined,
   stage?: StageResult,
 ): string {
-  const { verdict, timing, fairness, properties, safetyOnly } = result;
-  const scope = describeCheckScope(result);
+  const { verdict, fairness, properties, safetyOnly } = result;
+  const [scope, timing] = [describeCheckScope(result), describeTiming(result)];
   const stageClause = stage === undefined ? '' : ` with ${stage.description},`;
-  const bounds = `${scope === undefined ? '' : `${stageClause} within ${scope}`}${timing === undefined ? '' : `, ${timing} timing`}`;
+  const bounds = `${scope === undefined ? '' : `${stageClause} within ${scope}`}${timing === undefined ? '' : `, ${timing}`}`;
   const namesOf = (items: typeof properties) => items.map(({ name }) => name).join(', ');
   if (verdict === 'violated')
     return `violated: ${namesOf(properties.filter((each) => each.verdict === 'violated'))}${bounds && `;${bounds}`}`;
@@ -79,6 +80,18 @@ export function describeCheckScope({ scope }: CheckResult): string | undefined {
   return (
     scope && describeScope(scope).replaceAll(' <= ', `${nonBreakingSpace}<=${nonBreakingSpace}`)
   );
+}
+
+export function describeTiming({ timing, calls }: CheckResult): string | undefined {
+  const durations = calls?.durations;
+  if (durations === undefined) return timing && `${timing} timing`;
+  return `calls within ${formatDuration(durations.callsWithinMs)}, restarts within ${formatDuration(durations.restartsWithinMs)}, pauses <= ${durations.pauses}`;
+}
+
+/** The time of a step, if it is later than that of the one before. */
+export function timeOfStep(timesMs: readonly number[] | undefined, index: number): string {
+  const atMs = timesMs?.[index] ?? 0;
+  return atMs > (timesMs?.[index - 1] ?? 0) ? `[at ${formatDuration(atMs)}] ` : '';
 }
 
 export function describeAssumptions({ assumptions = [] }: CheckResult): readonly string[] {
