@@ -1,6 +1,5 @@
 /** A counterexample that needs a process to stall: looks for one that does not, or else says how to exclude it. */
 import type { CheckedProperty } from '../../checker/check-contract.ts';
-import { isSafety } from '../../checker/config.ts';
 import type { Remark } from '../../checker/remarks.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import { formatRoughly } from '../../model/data/format-duration.ts';
@@ -26,23 +25,26 @@ export function withStallsExplained(
     if (verdict !== 'violated' || stall === undefined) return property;
     // The stall can be the work of a slow service, which no declaration may exclude.
     if (slowerThan(parts, stall.callsWithinMs) !== undefined) return property;
-    const better = withoutStall(check, design, { ...result, property, stall });
-    if (better === undefined) remarks.push(remarkOn(name, stall));
-    return better ?? property;
+    const other = withoutStall(check, design, { ...result, property, stall });
+    if (other?.verdict === 'violated') return other;
+    remarks.push(remarkOn(name, stall, other?.verdict === 'holds'));
+    return property;
   });
   const all = [...(result.remarks ?? []), ...remarks];
   return { ...result, properties, ...(all.length > 0 && { remarks: all }) };
 }
 
+/** The property's verdict if no process stalls. Undefined if short searches do not decide it. */
 function withoutStall(
   check: CallCheck,
   { resendAfter }: Design,
   { timeouts, property, stall }: { timeouts: number; property: CheckedProperty; stall: Stall },
 ): CheckedProperty | undefined {
-  if (!isSafety(property.kind) || check.options.counterexamples > 1) return undefined;
+  if (property.kind === 'alwaysPossible' || check.options.counterexamples > 1) return undefined;
   const scope = { crashes: 0, callsWithinMs: stall.callsWithinMs };
   const durations = durationsOf({ scope, resendAfter });
   const own = check.model.properties.filter(({ name }) => name === property.name);
+  if (own.length === 0) return undefined;
   const { crashes } = check.faults;
   const stages = [
     { timeouts: 0, crashes: 0 },
@@ -58,6 +60,7 @@ function withoutStall(
         decide({ ...timed, model }, own),
       ).properties;
       if (found?.verdict === 'violated') return { ...found, foundWithin: bounds };
+      if (found?.verdict === 'holds' && bounds === stages.at(-1)) return found;
     }
   } catch (error) {
     // Durations do not cover every policy, and the counterexample at hand stands without them.
@@ -66,16 +69,17 @@ function withoutStall(
   return undefined;
 }
 
-function remarkOn(name: string, stall: Stall): Remark {
+function remarkOn(name: string, stall: Stall, isNeeded: boolean): Remark {
   const { process, request, ms, fromStep, toStep, callsWithinMs } = stall;
   const subject = request
     ? `the request ${request} of ${process} must be delayed`
     : `${process} must stall`;
   const when = fromStep === 0 ? `before step ${toStep}` : `between steps ${fromStep} and ${toStep}`;
+  const others = isNeeded ? '' : ' (another way may need no stall)';
   return {
     kind: 'call-level',
     processes: [],
-    message: `To violate "${name}" in this way, ${subject} for ${formatRoughly(ms)} ${when}. If that cannot happen, declare how long a call takes at most, as in scope: { callsWithinMs: ${callsWithinMs} }, or:`,
+    message: `To violate "${name}" in this way, ${subject} for ${formatRoughly(ms)} ${when}${others}. If that cannot happen, declare how long a call takes at most, as in scope: { callsWithinMs: ${callsWithinMs} }, or:`,
     scope: { callsWithinMs },
   };
 }

@@ -68,8 +68,8 @@ export function largestPart({ services, callers }: Tables) {
       name: service.id,
       states: states.all.length,
     })),
-    ...callers.map(({ caller: { kind, id }, states }) => ({
-      kind,
+    ...callers.map(({ caller: { kind, id, actorOf }, states }) => ({
+      kind: actorOf === undefined ? kind : 'node',
       name: id,
       states: states.length,
     })),

@@ -2,10 +2,13 @@
 import { describe, expect, test } from 'vitest';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
 import {
+  database,
   defineDesign,
   handler,
   job,
   lease,
+  race,
+  type Steps,
   service,
   sleep,
   withPolicies,
@@ -165,4 +168,89 @@ test('fuzz keeps to the declared durations, and finds the stall without them', (
     });
   expect(fuzz(leased({}), { seed: 1, runs: 400 }).verdict).toBe('violated');
   expect(fuzz(leased({ callsWithinMs: 100 }), { seed: 1, runs: 400 }).violations).toEqual([]);
+});
+
+describe('a heartbeat in a race with the work', () => {
+  const renewing = (everyMs: number, kind: typeof job | typeof worker) =>
+    defineDesign({
+      name: 'renewing',
+      services: { lock: lease({ ttlMs: 1000 }) },
+      processes({ lock }) {
+        function* heartbeat(token: number): Steps<void> {
+          for (;;) {
+            yield* sleep(everyMs);
+            yield* lock.renew(token);
+          }
+        }
+        function* body(_: string, memory: { step: string }) {
+          if (memory.step === 'done') return yield* sleep(1000);
+          const token = yield* lock.acquire();
+          memory.step = 'working';
+          yield* race([sleep(3000), heartbeat(token)]);
+          memory.step = 'done';
+        }
+        return { holder: (kind as typeof worker)(body, { memory: { step: 'waiting' } }) };
+      },
+      properties: ({ invariant }) => [
+        invariant(
+          'held while working',
+          ({ holder, lock }) =>
+            holder.memory.step !== 'working' || Object.keys(lock.held).length > 0,
+        ),
+      ],
+    });
+  const resultOf = (system: AnySystem, maxStates: number) => {
+    const scope = { crashes: 0, timeouts: 0, callsWithinMs: 50 };
+    return (checkCalls(system, { scope, maxStates }) as { result: CheckResult }).result;
+  };
+
+  test.each([
+    ['job', job],
+    ['worker', worker],
+  ] as const)('of a %s keeps a lease that outlasts its sleep and two calls', (_, kind) => {
+    expect(resultOf(renewing(899, kind), 300).verdict).toBe('holds');
+    expect(resultOf(renewing(900, kind), 300).verdict).toBe('violated');
+  });
+
+  test('an unfinished check does not call a job with memory a worker', () => {
+    expect(resultOf(renewing(100, job), 40).calls?.largest).toMatchObject({
+      kind: 'node',
+      name: 'holder',
+    });
+  });
+});
+
+describe('a transaction that need not commit', () => {
+  const committing = (isNested: boolean) =>
+    defineDesign({
+      name: 'committing',
+      services: {
+        db: database<{ rows: { n: number } }>(
+          { rows: { rows: [{ n: 0 }] } },
+          { transactionTimeoutMs: 50_000 },
+        ),
+      },
+      processes: ({ db }) => ({
+        writer: job(() =>
+          db.transaction(function* (tx) {
+            yield* tx.update('rows', {}, { n: 1 });
+            yield* (isNested ? db : tx).update('rows', {}, { n: 2 });
+          }),
+        ),
+      }),
+      properties: ({ eventually }) => [
+        eventually('commits', ({ writer }) => writer.status === 'completed'),
+      ],
+    });
+
+  test('is shown to wait for its own lock, rather than to stall', () => {
+    const [{ calls } = {}] = checked(committing(true)).properties;
+    expect(calls?.stall).toBeUndefined();
+    expect(calls?.steps.join()).toContain('times out while it waits');
+  });
+
+  test('has a stall that is not in doubt, if nothing else prevents the commit', () => {
+    const { remarks = [] } = checked(committing(false));
+    expect(remarks[0]?.message).toMatch(/writer must stall for 50 s between steps 1 and \d+\. /);
+  });
 });

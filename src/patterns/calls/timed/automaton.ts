@@ -8,7 +8,7 @@ import { type CallerState, requestKey } from '../caller-state.ts';
 import type { Call, CallFaults, Durations } from '../model.ts';
 import { CallSpace, type SpaceOptions } from '../space.ts';
 import { byIndex, type Step, type Tables } from '../tables.ts';
-import { guardOf, type Start, startsOf, type Wait, waitsOf } from './clocks.ts';
+import { guardOf, isIdleSleep, type Start, startsOf, type Wait, waitsOf } from './clocks.ts';
 import { fromAny, fromZero } from './zone.ts';
 
 /** A property that limits how long its obligations stay open. */
@@ -21,7 +21,7 @@ export interface Deadline {
 /**
  * Each of the first two adds executions. `widened`: a cycle that only lets time pass is followed to its limit at once, so
  * the cost does not depend on how many rounds of an idle worker fit into a long timer. `coarse`: timeouts, backoffs and
- * the sleeps of workers may also end early, so their order makes no zones.
+ * the sleeps of idle workers may also end early, so their order makes no zones.
  */
 export type Precision = 'coarse' | 'widened' | 'exact';
 
@@ -256,22 +256,25 @@ export class Automaton {
     return this.#blocked.get(key) as boolean;
   }
 
-  #mayEndEarly({ owner, name, isAge }: Clock): boolean {
+  #mayEndEarly({ owner, name, isAge }: Clock, values: Int32Array): boolean {
     const { services, callers } = this.#tables;
-    const kind = callers[owner - services.length]?.caller.kind;
-    if (!this.#isCoarse || isAge || kind === undefined) return false;
-    return kind === 'worker' || !name.startsWith('sleep ');
+    const { caller, states } = callers[owner - services.length] ?? {};
+    if (!this.#isCoarse || isAge || caller === undefined) return false;
+    const state = states?.[values[owner] as number] as CallerState;
+    return !name.startsWith('sleep ') || isIdleSleep(caller, state, name);
   }
 
   #location(row: number, clocks: readonly Clock[], missed: number): Location {
     const names = clocks.map(({ owner, name, min, max }) => `${owner} ${min} ${max} ${name}`);
-    const key = `${this.rows.values(row).join()} ${missed} ${names.join('\n')}`;
+    const values = this.rows.values(row);
+    const key = `${values.join()} ${missed} ${names.join('\n')}`;
+    const known = this.#locations.get(key);
+    if (known !== undefined) return known;
     const [guards, limits] = [
-      clocks.map((one) => (this.#mayEndEarly(one) ? 0 : one.min)),
+      clocks.map((one) => (this.#mayEndEarly(one, values) ? 0 : one.min)),
       clocks.map(({ max }) => max),
     ];
-    const id = this.#locations.size;
-    const location = this.#locations.get(key) ?? { id, row, clocks, guards, limits, missed };
+    const location = { id: this.#locations.size, row, clocks, guards, limits, missed };
     this.#locations.set(key, location);
     return location;
   }

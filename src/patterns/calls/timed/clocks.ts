@@ -7,7 +7,7 @@ import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
 import type { TimeoutOptions } from '../../resilience/timeout.ts';
 import { awaitedOf, isUnderWay } from '../attempts.ts';
 import { type CallerState, type LateRequest, type OpenCall, requestKey } from '../caller-state.ts';
-import type { Call, CallerModel, Durations } from '../model.ts';
+import { actorOf, type Call, type CallerModel, type Durations } from '../model.ts';
 import { passUp } from '../policies.ts';
 import { depthOf, replacementOf, reroutes } from '../routes.ts';
 import type { CallerStep } from '../step.ts';
@@ -89,6 +89,18 @@ export function waitsOf(caller: CallerModel, state: CallerState, durations: Dura
   for (const { call } of state.late)
     if (call.keys === 'expiring') addAge(`late key ${requestKey(call)}`, call);
   return waits;
+}
+
+/**
+ * Whether the wait is a sleep of a worker that waits for nothing else. A sleep beside another wait can be all that ends a
+ * loop, as with a heartbeat in a race with the work.
+ */
+export function isIdleSleep(caller: CallerModel, state: CallerState, name: string): boolean {
+  const { position, open } = state;
+  const actor = actorOf(caller, position.sleeps.find(({ key }) => name === `sleep ${key}`)?.key);
+  const waits = [...position.sleeps, ...open.map(({ call }) => call)];
+  const own = waits.filter(({ key }) => actorOf(caller, key) === actor);
+  return actor.kind === 'worker' && own.length === 1;
 }
 
 /** The wait that must be over for the step. */
