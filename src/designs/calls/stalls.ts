@@ -1,5 +1,6 @@
 /** A counterexample that needs a process to stall: looks for one that does not, or else says how to exclude it. */
 import type { CheckedProperty } from '../../checker/check-contract.ts';
+import { isSafety } from '../../checker/config.ts';
 import type { Remark } from '../../checker/remarks.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import { formatRoughly } from '../../model/data/format-duration.ts';
@@ -61,6 +62,8 @@ function withoutStall(
       ).properties;
       if (found?.verdict === 'violated') return { ...found, foundWithin: bounds };
       if (found?.verdict === 'holds' && bounds === stages.at(-1)) return found;
+      // A cycle takes up to three searches, which is too much for a note if they have faults.
+      if (!isSafety(property.kind)) break;
     }
   } catch (error) {
     // Durations do not cover every policy, and the counterexample at hand stands without them.

@@ -254,3 +254,19 @@ describe('a transaction that need not commit', () => {
     expect(remarks[0]?.message).toMatch(/writer must stall for 50 s between steps 1 and \d+\. /);
   });
 });
+
+test('a crash that repeats long work does not make a liveness check count the rounds of an idle worker', () => {
+  const system = defineDesign({
+    name: 'long-work',
+    services: {},
+    processes: () => ({
+      work: job(() => sleep(3_600_000)),
+      idle: worker(() => sleep(1000)),
+    }),
+    properties: ({ eventually }) => [eventually('ends', ({ work }) => work.status === 'completed')],
+  });
+  const scope = { crashes: 1, timeouts: 0, callsWithinMs: 50 };
+  expect(checkCalls(system, { scope, maxStates: 500 })).toMatchObject({
+    result: { verdict: 'holds' },
+  });
+});

@@ -176,11 +176,10 @@ export class TimedSpace implements Space<Step, number> {
   }
 
   #widened(state: State): State {
-    const { location, faults, zone } = state;
+    const { location, zone } = state;
     if (this.#options.precision === 'exact' || this.#maximal[location.id] === undefined)
       return state;
-    const isSame = (other: State) => other.faults.every((count, at) => count === faults[at]);
-    for (let at = state.parent; at !== undefined && isSame(at); at = at.parent) {
+    for (let at = state.parent; at !== undefined && hasSameFaults(at, state); at = at.parent) {
       if (at.location !== location) continue;
       if (includes(at.zone, zone)) return state;
       return { ...state, zone: afterDelay(widened(at.zone, zone), location) as Zone, repeats: at };
@@ -192,9 +191,13 @@ export class TimedSpace implements Space<Step, number> {
     const { location, faults, zone } = state;
     if (this.#options.subsumes) {
       const others = this.#maximal[location.id] ?? [];
-      const known = others.find((other) => covers(this.#at(other), state));
+      // A return to a state with fewer faults would close a cycle of faults, which only the exact search could refute.
+      const keepsCounts = this.#options.hasLiveness && this.#options.precision === 'widened';
+      const subsumes = (outer: State, inner: State) =>
+        covers(outer, inner) && (!keepsCounts || hasSameFaults(outer, inner));
+      const known = others.find((other) => subsumes(this.#at(other), state));
       if (known !== undefined) return known;
-      const kept = others.filter((other) => !covers(state, this.#at(other)));
+      const kept = others.filter((other) => !subsumes(state, this.#at(other)));
       this.#maximal[location.id] = [...kept, this.size];
     } else {
       const key = `${location.id} ${faults} ${zone}`;
@@ -245,3 +248,6 @@ const covers = (outer: State, inner: State): boolean =>
   outer.location === inner.location &&
   outer.faults.every((count, at) => count <= (inner.faults[at] as number)) &&
   includes(outer.zone, inner.zone);
+
+const hasSameFaults = (one: State, other: State): boolean =>
+  one.faults.every((count, at) => count === other.faults[at]);
