@@ -1,19 +1,21 @@
 /** The jobs that are still to run. Their order decides only how soon a violation is found. */
-import type { Job } from './plan.ts';
+import { type Job, shortOutageMs } from './plan.ts';
 
 const maxRank = 25;
 
 export class Frontier {
   size = 0;
-  readonly #buckets: Job[][] = Array.from({ length: 2 * maxRank + 3 }, () => []);
+  /** By priority. */
+  readonly #buckets: Job[][] = [];
+  /** The number of jobs of each kind so far. */
   readonly #ranks = new Map<string, number>();
 
-  /** Undisturbed runs come first. Then the stages take turns, so that a long one does not hide the bugs of the next. */
   add(job: Job): void {
     const rank = Math.min(maxRank, this.#ranks.get(job.kind) ?? 0);
     this.#ranks.set(job.kind, rank + 1);
-    const bucket = job.stage === 'orders' ? 0 : 1 + 2 * rank + Number(!job.isPromising);
-    this.#buckets[bucket]?.push(job);
+    const priority = priorityOf(job, rank);
+    while (this.#buckets.length <= priority) this.#buckets.push([]);
+    this.#buckets[priority]?.push(job);
     this.size++;
   }
 
@@ -22,4 +24,18 @@ export class Frontier {
     if (job !== undefined) this.size--;
     return job;
   }
+}
+
+/**
+ * Undisturbed runs come first. Then the stages take turns, so that a long one does not hide the bugs of the next. A write
+ * that is held for long meets all other work in one run, so those have many early turns.
+ */
+function priorityOf({ stage, plan, isPromising }: Job, rank: number): number {
+  if (stage === 'orders') return 0;
+  const last = plan.deviations.at(-1);
+  if (stage === 'late message' && last?.kind === 'hold')
+    return isPromising ? 1 + rank : 12 + 10 * rank;
+  const isShort = last !== undefined && !('forMs' in last && last.forMs > shortOutageMs);
+  if (stage === 'fault' && isShort && isPromising) return 2 + 20 * rank;
+  return (stage === 'preemption' ? 8 : 15) + 20 * rank;
 }

@@ -14,6 +14,7 @@ export interface Step {
   /** What it is, without its values. */
   readonly name: string;
   readonly data: string;
+  readonly isWrite?: boolean;
   /** For a message: the endpoints of its sender and its receiver. */
   readonly ends?: readonly [string, string];
   /** For a message: whether its sender has sent others that have not arrived. */
@@ -72,7 +73,7 @@ export interface Job {
   readonly plan: Plan;
   /** Jobs of one kind do the same at similar points, so the first of each kind runs before the second of any. */
   readonly kind: string;
-  /** Whether it runs before the other kinds of its rank. */
+  /** Whether its point is next to an effect, where most bugs show. */
   readonly isPromising: boolean;
 }
 

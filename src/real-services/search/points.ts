@@ -42,8 +42,8 @@ export function stepOf(
       kind: 'message',
       from: nodeOfAddress(from),
       to: nodeOfAddress(to),
-      name:
-        simulation.instance.system.execution?.fuzzing.requestOf?.(message)?.name ?? message.type,
+      name: message.type,
+      ...simulation.instance.system.execution?.fuzzing.requestOf?.(message),
       data,
       ends: [sender, target],
       hasSiblings: others.some(

@@ -42,9 +42,12 @@ export function successorsOf(job: Job, { points, bursts }: PlannedRun, rules: Ru
     getsPreemptions(plan) && atMs >= timing.firstOperationMs && atMs < lastStart;
   const hold = plan.deviations.find(({ kind }) => kind === 'hold');
   const alternatives = plan.deviations.filter(({ kind }) => kind === 'choose').length;
+  let route = '';
   for (let at = (plan.deviations.at(-1)?.at ?? -1) + 1; at < points.length; at++) {
     if (bursts.isIdle[at]) continue;
     const point = points[at] as Point;
+    // The same statement or status can serve several routes.
+    if (point.kind === 'message' && /^[A-Z]+ \//.test(point.name)) route = point.name;
     const add = (next: Job['stage'], actions: readonly Action[], base: Plan = plan): void => {
       if (next !== stage && actions.length > 0) counts[next] = (counts[next] ?? 0) + 1;
       for (const action of actions)
@@ -54,9 +57,10 @@ export function successorsOf(job: Job, { points, bursts }: PlannedRun, rules: Ru
             ...deviate(base, at, point, action),
             ...(!pause && losesEffect(points, at, action, rules) && { awaitsRecovery: true }),
           },
-          kind: kindOf(job.kind, next, nameOfAction(action), nameOfPoint(points, at)),
+          kind: kindOf(job.kind, next, nameOfAction(action), nameOfPoint(points, at), route),
           isPromising:
-            next === 'fault' || next === 'late message' ? isNextToEffect(points, at) : true,
+            isNextToEffect(points, at) ||
+            (action.kind === 'hold' && (point as Step).isWrite === true),
         });
     };
     if (point.kind === 'choice') {
