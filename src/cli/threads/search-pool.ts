@@ -8,8 +8,8 @@ import type { Io } from '../io.ts';
 import { deserializeError, type SerializedError } from './check-thread.ts';
 import type { TaskRequest } from './search-worker.ts';
 
-/** Each thread starts its own servers and programs, so a search that ends within this CPU time gets only one. */
-const startupMs = 12_000;
+/** Each thread starts its own servers and programs, which pays only after this much CPU time, and if that much seems left. */
+const leastMs = { spent: 12_000, left: 30_000 };
 const bytesPerThread = 2 ** 30;
 
 type Reply = { readonly outcome: unknown } | SerializedError;
@@ -50,7 +50,12 @@ export async function runTasks(
   const limitMs = Math.min(1000 * (options.maxSeconds ?? Infinity), 2 ** 31 - 1);
   const timers = [setTimeout(stopper('seconds'), limitMs), setInterval(onProgress, 1000)];
   const usage = process.cpuUsage();
-  const mayGrow = () => workers !== undefined || process.cpuUsage(usage).user > 1000 * startupMs;
+  let hasGrown = workers !== undefined;
+  const mayGrow = (): boolean => {
+    const [{ runs, queued }, spentMs] = [search.progress(), process.cpuUsage(usage).user / 1000];
+    hasGrown ||= spentMs > leastMs.spent && (spentMs * queued) / runs > leastMs.left;
+    return hasGrown;
+  };
   const replies: Promise<Reply>[] = [];
   try {
     while (search.tasks.length > 0 && stop === undefined) {
