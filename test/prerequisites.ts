@@ -23,6 +23,11 @@ export const frameworkPackages = fileURLToPath(
   new URL('../.ci/frameworks/node_modules', import.meta.url),
 );
 
+/** Where .ci/run installs Mermaid, whose parser reads our diagrams. */
+export const mermaidPackage = fileURLToPath(
+  new URL('../.ci/mermaid/node_modules/mermaid', import.meta.url),
+);
+
 const succeeds = (command: string, option: string): boolean =>
   spawnSync(command, [option]).status === 0;
 
@@ -31,6 +36,7 @@ const probes = {
   chromium: () => existsSync(chromiumPath),
   etcd: () => succeeds('etcd', '--version'),
   frameworks: () => existsSync(`${frameworkPackages}/fastify`),
+  mermaid: () => existsSync(mermaidPackage),
   pg_dump: () => succeeds('pg_dump', '--version'),
   postgres: () => findBinaries() !== undefined,
   prometheus: () => succeeds('prometheus', '--version'),
