@@ -286,6 +286,12 @@ export interface CheckResult {
     /** If the search of a design did not finish: the service or process with the most states of its own. */
     readonly largest?: { readonly kind: string; readonly name: string; readonly states: number };
   };
+  /** For a design: the calls that the search has come to, by process. A call of a handler has no operation. */
+  readonly callGraph?: readonly {
+    readonly caller: string;
+    readonly callee: string;
+    readonly operations: readonly string[];
+  }[];
   /** Present for real services, whose search counts runs and no states. */
   readonly schedules?: ScheduleReport;
   /** The fairness assumptions; present only with liveness properties. */

@@ -40,11 +40,17 @@ import {
   timersOf,
 } from '../store.ts';
 import type { AnyDesignView, Execution } from '../view.ts';
+import { CallGraph } from './call-graph.ts';
 import { describeOutcome, hostModel } from './host-model.ts';
 import { handlerCall, poolModel } from './pool.ts';
 import { Targets } from './targets.ts';
 
-export function designModel(design: Design, parameters: Parameters): CallModel<AnyDesignView> {
+/** `graph` receives each call that a search of the model comes to. */
+export function designModel(
+  design: Design,
+  parameters: Parameters,
+  graph = new CallGraph(),
+): CallModel<AnyDesignView> {
   const parts = design.build(parameters);
   const names = Object.keys(parts.services);
   const { programs, hosts } = parts;
@@ -54,7 +60,8 @@ export function designModel(design: Design, parameters: Parameters): CallModel<A
     ...pools.filter((pool) => pool !== undefined),
   ];
   const targets = new Targets(parts);
-  const callsOf = (id: string, node: string) => callBuilder(id, node, parts, services, targets);
+  const callsOf = (id: string, node: string) =>
+    callBuilder(id, node, parts, services, targets, graph);
   const members = [
     ...programs.map(({ name }) => [name]),
     ...hosts.map(({ processes }) => Object.keys(processes)),
@@ -173,6 +180,7 @@ function callBuilder(
   parts: Parts,
   services: readonly ServiceModel[],
   targets: Targets,
+  graph: CallGraph,
 ) {
   const isDurable = node === '';
 
@@ -193,11 +201,15 @@ function callBuilder(
     const own = parts.stacks[stack ?? '']?.policies ?? [];
     const needsTimeout = !isDurable && !own.some(({ kind }) => kind === 'timeout');
     const policies = needsTimeout ? [...own, defaultTimeout] : own;
-    if (service.isPool === true) return { ...handlerCall(service, id, key, input), policies };
+    if (service.isPool === true) {
+      graph.add(id, name);
+      return { ...handlerCall(service, id, key, input), policies };
+    }
     const { idempotent, retention, readOnly, notation, readsCaller } = parts.services[
       name
     ] as NamedService;
     const written = notation?.(operation, input);
+    graph.add(id, name, written?.operation ?? operation);
     const keyOf = idempotent.get(operation);
     const isReadOnly = readOnly.includes(operation);
     // A key that is computed from the input is shared by calls, so the service's own state has it, and its expiry.

@@ -57,7 +57,8 @@ const callAssumption =
   'call level: each operation is atomic and durable, and a crashed process restarts';
 
 function checkDesign(system: AnySystem, design: Design, options: ValidatedOptions): CheckResult {
-  const { request, properties, coverage, hasWorkflows } = prepareCheck(system, design, options);
+  const prepared = prepareCheck(system, design, options);
+  const { request, properties, coverage, graph, hasWorkflows } = prepared;
   const { model, faults, config } = request;
   const [{ durations }, { parameters }] = [faults, config.instance];
   const found = withStuckCalls(
@@ -71,7 +72,8 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
     Array.from(assumptions, (text) => `${id}: ${text}`).sort(),
   );
   const assumptions = [...(decided.assumptions ?? []), ...ofComponents];
-  const untimed = published({ ...decided, assumptions }, config, true, assumption);
+  const callGraph = graph.edges();
+  const untimed = published({ ...decided, assumptions, callGraph }, config, true, assumption);
   const result = coverage.annotate(durations ? withDurationsStated(untimed, durations) : untimed);
   if (result.verdict !== 'holds' || options.randomWalks !== true) return result;
   const tested = crossChecked(

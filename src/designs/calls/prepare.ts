@@ -9,6 +9,7 @@ import { replacementOf } from '../../patterns/calls/routes.ts';
 import { applicable, configOf, copiesOf, mayDuplicate } from '../../patterns/calls/setup.ts';
 import { Coverage } from '../coverage/coverage.ts';
 import type { Design, Parts } from '../design.ts';
+import { CallGraph } from './call-graph.ts';
 import { designModel } from './design-model.ts';
 import {
   durationsOf,
@@ -27,7 +28,8 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
   // This reports the mistakes that only the start of the real processes shows.
   initialState(config.instance);
   const { parameters } = config.instance;
-  const coverage = new Coverage(design, parameters, designModel(design, parameters));
+  const graph = new CallGraph();
+  const coverage = new Coverage(design, parameters, designModel(design, parameters, graph));
   const model = coverage.model as CallModel;
   const hasWorkflows = model.callers.some(({ kind }) => kind === 'workflow');
   const failover = hasWorkflows && parameters.engine !== 'central';
@@ -65,7 +67,7 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
     copies: copiesOf(system, options),
     ...(isExplicit && { maxWork: 0 }),
   };
-  return { request, properties, coverage, hasWorkflows };
+  return { request, properties, coverage, graph, hasWorkflows };
 }
 
 /** The call level lets these policies choose freely, which can make a goal seem possible that is not. */
