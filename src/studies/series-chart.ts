@@ -21,6 +21,8 @@ export interface Series {
   readonly line?: readonly SeriesPoint[];
   readonly isDashed?: boolean;
   readonly marks?: readonly SeriesPoint[];
+  /** Marks that are drawn as outlines, such as values without an interval. */
+  readonly hollowMarks?: readonly SeriesPoint[];
   /** Where the label stands. Default: at the end of the line, or at the last mark. */
   readonly labelAt?: SeriesPoint;
 }
@@ -92,7 +94,7 @@ export function seriesChart(chart: SeriesChart): TopLevelSpec {
       ...series.flatMap(({ line, colour: color }) =>
         layerOf(line?.filter(hasInterval), { type: 'area', color, opacity: 0.16 }, interval),
       ),
-      ...series.flatMap(({ line, marks, isDashed, colour: color, shape }) => [
+      ...series.flatMap(({ line, marks, hollowMarks, isDashed, colour: color, shape }) => [
         ...layerOf(
           line,
           {
@@ -114,6 +116,11 @@ export function seriesChart(chart: SeriesChart): TopLevelSpec {
           { type: 'point', color, shape, filled: true, size: 46, opacity: 1 },
           { x, y },
         ),
+        ...layerOf(
+          hollowMarks?.filter((point) => isOnAxis(point.y)),
+          { type: 'point', stroke: color, fill: colour('paper'), shape, size: 46, opacity: 1 },
+          { x, y },
+        ),
       ]),
       ...layerOf(
         published,
@@ -133,7 +140,7 @@ export function seriesChart(chart: SeriesChart): TopLevelSpec {
 const hasInterval = ({ low, high }: SeriesPoint): boolean =>
   typeof low === 'number' && typeof high === 'number';
 
-function channelOf(
+export function channelOf(
   { title, isLogarithmic = false, hasZero = true, domain, ticks }: Axis,
   isVertical: boolean,
 ) {

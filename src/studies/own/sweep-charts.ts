@@ -38,7 +38,7 @@ export function sweepChart(
   const notes = [
     metrics[metric].unit === 'ms' &&
       'Failed requests are omitted, so read this with the availability.',
-    'Bars are 95 % confidence intervals.',
+    intervalNote(settings.map((setting) => pointOf(setting, metric).hasInterval)),
     axis !== undefined && settings.some(isSelected) && 'The ring marks the selected setting.',
     axis === undefined &&
       settings.some(isAccepted) &&
@@ -54,24 +54,39 @@ export function sweepChart(
   };
 }
 
+export function intervalNote(haveIntervals: readonly boolean[]): string {
+  return [
+    haveIntervals.includes(true) && 'Bars are 95 % confidence intervals.',
+    haveIntervals.includes(false) &&
+      'A hollow mark has too few runs or responses for a confidence interval, so it can be far off.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
 const isSelected = ({ standing }: SettingResult): boolean => standing === 'best';
-const isAccepted = (setting: SettingResult): boolean =>
+export const isAccepted = (setting: SettingResult): boolean =>
   standingTones[standingOf(setting)] === 'holds';
 const scaleOf = (metric: MetricName): number => (metrics[metric].unit === 'share' ? 100 : 1);
 
-function pointOf(setting: SettingResult, metric: MetricName) {
+export function pointOf(setting: SettingResult, metric: MetricName) {
   const { value = 0, low, high } = setting.metrics[metric] ?? {};
   const scale = scaleOf(metric);
-  return { y: scale * value, low: scale * (low ?? value), high: scale * (high ?? value) };
+  return {
+    y: scale * value,
+    low: scale * (low ?? value),
+    high: scale * (high ?? value),
+    hasInterval: typeof low === 'number' && typeof high === 'number',
+  };
 }
 
-const boundsOn = ({ bounds }: SweepResult, metric: MetricName) =>
+export const boundsOn = ({ bounds }: SweepResult, metric: MetricName) =>
   bounds
     .filter((bound) => bound.metric === metric)
     .map((bound) => ({ y: scaleOf(metric) * bound.value, text: limitText(bound) }));
 
 /** The axis of the availability need not start at 0, where 99 % and 100 % would look the same. */
-function axisOf(metric: MetricName) {
+export function axisOf(metric: MetricName) {
   const unit = unitOf(metric).trim();
   const title = `${metrics[metric].label}${unit === '' ? '' : ` (${unit})`}`;
   return { title, hasZero: metric !== 'availability' };
@@ -92,7 +107,12 @@ function lineChart(result: SweepResult, metric: MetricName, axis: string): Chart
       .map(at)
       .sort((a, b) => a.x - b.x);
     const line = marks.map(({ x, y }) => ({ x, y }));
-    return { ...(others.length > 0 && { name }), marks, line };
+    return {
+      ...(others.length > 0 && { name }),
+      marks: marks.filter(({ hasInterval }) => hasInterval),
+      hollowMarks: marks.filter(({ hasInterval }) => !hasInterval),
+      line,
+    };
   });
   const bounds = boundsOn(result, metric).map(
     ({ y, text }): Series => ({
@@ -102,7 +122,7 @@ function lineChart(result: SweepResult, metric: MetricName, axis: string): Chart
       line: [first, last].map((x) => ({ x, y })),
     }),
   );
-  const values = measured.flatMap(({ marks = [] }) => marks.map(({ y }) => y));
+  const values = measured.flatMap(({ line = [] }) => line.map(({ y }) => y));
   const isSpread = Math.min(...values) > 0 && Math.max(...values) / Math.min(...values) > 30;
   return seriesChart({
     x: {
@@ -116,6 +136,16 @@ function lineChart(result: SweepResult, metric: MetricName, axis: string): Chart
     published: result.settings.filter(isSelected).map(at),
   });
 }
+
+/** The mark of a datum with `colour` and `hasInterval`. */
+export const pointMark = {
+  type: 'point',
+  stroke: { expr: 'datum.colour' },
+  fill: { expr: `datum.hasInterval ? datum.colour : '${colour('paper')}'` },
+  strokeWidth: 1.6,
+  size: 44,
+  opacity: 1,
+} as const;
 
 /** The name of a setting stands above its mark, so that long names leave the plot its width. */
 function rowChart(result: SweepResult, metric: MetricName): ChartSpec {
@@ -148,17 +178,23 @@ function rowChart(result: SweepResult, metric: MetricName): ChartSpec {
     scale: { type: 'band', padding: 0 },
     axis: rules,
   };
-  const data = { values: boundsOn(result, metric) };
-  const bounds = [
+  const limits = boundsOn(result, metric);
+  // A bound is a tick beside each mark, since a line across the rows would cross their names.
+  const bounds = (yOffset: number) => [
     {
-      data,
-      mark: { type: 'rule', color: colour('faint'), strokeDash: [2, 4] },
-      encoding: { x: x('y') },
+      data: { values: rows.flatMap(({ row }) => limits.map((limit) => ({ ...limit, row }))) },
+      mark: { type: 'tick', orient: 'vertical', color: colour('ink'), size: 16, yOffset },
+      encoding: { y, x: x('y') },
     },
     {
-      data,
-      mark: { type: 'text', y: -10, align: 'right' },
-      encoding: { x: x('y'), text: { field: 'text' } },
+      data: { values: limits },
+      mark: {
+        type: 'text',
+        y: -10,
+        align: { expr: "scale('x', datum.y) < width / 2 ? 'left' : 'right'" },
+        text: { expr: "scale('x', datum.y) < width / 2 ? '| ' + datum.text : datum.text + ' |'" },
+      },
+      encoding: { x: x('y') },
     },
   ];
   return ({ width }) => {
@@ -170,7 +206,7 @@ function rowChart(result: SweepResult, metric: MetricName): ChartSpec {
       data: { values },
       height: { step },
       layer: [
-        ...(data.values.length > 0 ? bounds : []),
+        ...(limits.length > 0 ? bounds(mark.yOffset) : []),
         { mark: { ...text, x: 0, align: 'left' }, encoding: { y, text: { field: 'lines' } } },
         {
           mark: { ...text, x: 'width', align: 'right' },
@@ -181,7 +217,7 @@ function rowChart(result: SweepResult, metric: MetricName): ChartSpec {
           encoding: { y, x: x('low'), x2: { field: 'high' } },
         },
         {
-          mark: { ...mark, type: 'point', filled: true, size: 50, opacity: 1 },
+          mark: { ...pointMark, yOffset: mark.yOffset },
           encoding: { y, x: x('y') },
         },
       ],

@@ -2,6 +2,7 @@
 import { chart, panel } from '../../reports/diagrams/charts.ts';
 import {
   type Block,
+  type Card,
   type Column,
   cards,
   code,
@@ -27,12 +28,14 @@ import {
   numberText,
   objectiveMetrics,
   objectivesText,
+  settingText,
   shownMetrics,
   standingOf,
   standingTones,
   unitOf,
   variedNames,
 } from './sweep-text.ts';
+import { tradeOffChart } from './sweep-trade-off.ts';
 
 /** What the terminal and the page say about a sweep, besides its result. */
 export interface SweepContext {
@@ -101,7 +104,7 @@ async function charts(result: SweepResult): Promise<readonly Block[]> {
     'errorRate',
     'requests',
   ]);
-  const drawn = [];
+  const drawn = await tradeOffCard(result);
   for (const metric of order) {
     const { spec, caption = '' } = sweepChart(result, metric) ?? {};
     if (spec === undefined) continue;
@@ -111,11 +114,26 @@ async function charts(result: SweepResult): Promise<readonly Block[]> {
   return drawn.length === 0 ? [] : [heading('Charts'), cards(drawn)];
 }
 
+async function tradeOffCard(result: SweepResult): Promise<Card[]> {
+  const tradeOff = tradeOffChart(result);
+  if (tradeOff === undefined) return [];
+  const title = 'Response time against availability';
+  const picture = await chart(tradeOff.spec, title, panel);
+  const key = table('The settings in the chart', tradeOff.settings, [
+    { head: 'mark', cell: (setting) => tradeOff.settings.indexOf(setting) + 1 },
+    { head: 'setting', cell: ({ parameters }) => settingText(parameters, variedNames(result)) },
+    ...resultColumns(result),
+  ]);
+  return [{ title, blocks: [figure([picture], tradeOff.caption), key] }];
+}
+
+function resultColumns({ settings }: SweepResult): readonly Column<SettingResult>[] {
+  const cell = (setting: SettingResult) =>
+    withTone(standingTones[standingOf(setting)] ?? 'note', standingOf(setting));
+  return settings.some((setting) => standingOf(setting) !== '') ? [{ head: 'result', cell }] : [];
+}
+
 function columns(result: SweepResult): readonly Column<SettingResult>[] {
-  const resultColumn: Column<SettingResult> = {
-    head: 'result',
-    cell: (setting) => withTone(standingTones[standingOf(setting)] ?? 'note', standingOf(setting)),
-  };
   const metricColumn = (name: MetricName): Column<SettingResult> => ({
     head: metrics[name].label,
     isNumber: true,
@@ -123,7 +141,7 @@ function columns(result: SweepResult): readonly Column<SettingResult>[] {
       if (interval === null) return 'no data';
       const value = `${numberText(name, interval.value)}${unitOf(name)}`;
       const limits = intervalText(name, interval.low, interval.high);
-      return limits === '' ? value : withNote(value, limits.replaceAll(' ', '\u00a0'));
+      return withNote(value, (limits || 'no interval').replaceAll(' ', '\u00a0'));
     },
   });
   return [
@@ -131,7 +149,7 @@ function columns(result: SweepResult): readonly Column<SettingResult>[] {
       head: name,
       cell: ({ parameters }: SettingResult) => String(parameters[name]),
     })),
-    ...(result.settings.some((setting) => standingOf(setting) !== '') ? [resultColumn] : []),
+    ...resultColumns(result),
     { head: 'runs', cell: ({ runs }) => runs },
     ...shownMetrics(result).map(metricColumn),
   ];
