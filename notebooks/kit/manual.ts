@@ -1,13 +1,17 @@
 /** The manual: the README, and every Markdown file that is reachable from it or from the course. */
+import { posix } from 'node:path';
 import { titleOf } from './cells.ts';
 import { coursePages, textOf } from './course.ts';
 import type { SitePage } from './layout.ts';
 import { rootFrom, siteUrl, withSiteLinks } from './links.ts';
 import { markdownHtml, withAnchors } from './markdown.ts';
+import type { Section } from './search.ts';
 import { withStateDiagrams } from './state-diagrams.ts';
 
-/** A page with the name of its chapter. */
-export type ManualPage = SitePage & { readonly chapter: string };
+/** A page with its kind, by which the search ranks it. */
+export type ManualPage = SitePage & { readonly kind: Kind };
+
+type Kind = Section['kind'];
 
 /** The pages of the manual. Adds the targets of all their links to `linkedFiles`. */
 export async function manualPages(linkedFiles: Set<string>): Promise<readonly ManualPage[]> {
@@ -19,21 +23,22 @@ export async function manualPages(linkedFiles: Set<string>): Promise<readonly Ma
     const markdown = withSiteLinks(textOf(file), file, rootFrom(siteUrl(file)), linkedFiles);
     bodyByFile.set(file, withAnchors(markdownHtml(await withStateDiagrams(markdown))));
   }
-  const chapters = [...chaptersOf([...bodyByFile.keys()])].map(([title, files]) => ({
+  const chapters = [...chaptersOf([...bodyByFile.keys()])].map(([title, entries]) => ({
     title,
     isCollapsible: true,
-    pages: files.map((file) => ({
+    pages: entries.map(({ file, kind }) => ({
       file,
+      kind,
       text: file === 'README.md' ? 'Overview' : titleOf(textOf(file)).replaceAll('`', ''),
       href: siteUrl(file),
     })),
   }));
-  return chapters.flatMap(({ title: chapter, pages }) =>
-    pages.map(({ file, text, href }) => ({
+  return chapters.flatMap(({ pages }) =>
+    pages.map(({ file, kind, text, href }) => ({
       url: href,
       title: text,
       section: 'Manual',
-      chapter,
+      kind,
       body: bodyByFile.get(file) ?? '',
       groups: chapters,
       hasPager: true,
@@ -45,23 +50,41 @@ export async function manualPages(linkedFiles: Set<string>): Promise<readonly Ma
 const internal =
   /^(CHANGELOG|CONTRIBUTING|docs\/(map|releasing|decisions\/.*)|test\/.*|src\/(?!protocols\/.*\/|patterns\/).*)\.md$/;
 
-/**
- * Groups the files into chapters, following the README's documentation table. Each row with a bold title starts a
- * chapter, and the first chapter starts with the README.
- */
-function chaptersOf(files: readonly string[]): ReadonlyMap<string, readonly string[]> {
-  const chapters = new Map<string, readonly string[]>();
+interface Entry {
+  readonly file: string;
+  readonly kind: Kind;
+}
+
+const contents = 'docs/README.md';
+
+/** Groups the files into chapters, one for each heading of the contents. The first starts with the README. */
+function chaptersOf(files: readonly string[]): ReadonlyMap<string, readonly Entry[]> {
+  const chapters = new Map<string, readonly Entry[]>();
   const remaining = new Set(files.filter((file) => !internal.test(file)));
-  const add = (title: string, candidates: readonly string[]): void => {
-    const chapterFiles = candidates.filter((file) => remaining.delete(file));
-    if (chapterFiles.length > 0) chapters.set(title, chapterFiles);
+  const add = (title: string, candidates: readonly Entry[]): void => {
+    const entries = candidates.filter(({ file }) => remaining.delete(file));
+    if (entries.length > 0) chapters.set(title, entries);
   };
-  const table = textOf('README.md').split(/^## Documentation$/m)[1] ?? '';
-  for (const part of table.split(/^\| \*\*/m).slice(1)) {
-    const links = [...part.matchAll(/\]\(([^)#]+)/g)].map(([, file = '']) => file);
-    add(part.slice(0, part.indexOf('**')), ['README.md', ...links]);
-  }
-  add('Protocols and patterns', [...remaining].filter((file) => file.startsWith('src/')).sort());
-  add('Other pages', [...remaining].sort());
-  return chapters.set('Internals', files.filter((file) => internal.test(file)).sort());
+  const front = entriesOf(['README.md', contents], 'Tutorial');
+  for (const part of textOf(contents).split(/^## /m).slice(1))
+    add(part.slice(0, part.indexOf('\n')), [...front, ...listedIn(part)]);
+  const besideCode = [...remaining].filter((file) => file.startsWith('src/')).sort();
+  add('Protocols and patterns', entriesOf(besideCode, 'Protocol'));
+  add('Other pages', entriesOf([...remaining].sort(), 'Reference'));
+  const internals = files.filter((file) => internal.test(file)).sort();
+  return chapters.set('Internals', entriesOf(internals, 'Internals'));
+}
+
+const entriesOf = (files: readonly string[], kind: Kind): readonly Entry[] =>
+  files.map((file) => ({ file, kind }));
+
+/** The pages in a table of the contents. */
+function listedIn(table: string): readonly Entry[] {
+  const rows = table.matchAll(/^\| (\[.*?) \| (Tutorial|Guide|Reference) \|/gm);
+  return [...rows].flatMap(([, links = '', kind]) =>
+    entriesOf(
+      [...links.matchAll(/\]\(([^)#]+)/g)].map(([, link = '']) => posix.join('docs', link)),
+      kind as Kind,
+    ),
+  );
 }

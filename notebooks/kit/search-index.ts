@@ -2,12 +2,6 @@
 import type { SitePage } from './layout.ts';
 import type { Section } from './search.ts';
 
-const chapterKinds: Readonly<Record<string, Section['kind']>> = {
-  Tutorials: 'Tutorial',
-  'How-to guides': 'Guide',
-  'Protocols and patterns': 'Protocol',
-  Internals: 'Internals',
-};
 const sectionKinds: Readonly<Record<string, Section['kind']>> = {
   Lessons: 'Lesson',
   Labs: 'Lab',
@@ -32,10 +26,11 @@ const plainText = (html: string): string =>
 
 /** Splits each page at its headings. A page of the API reference is one section. */
 export function sectionsOf(
-  pages: readonly (SitePage & { readonly chapter?: string })[],
+  pages: readonly (SitePage & { readonly kind?: Section['kind'] })[],
 ): readonly Section[] {
-  return pages.flatMap(({ url, title, body, section = '', chapter = '' }): Section | Section[] => {
-    const kind = sectionKinds[section] ?? chapterKinds[chapter] ?? 'Reference';
+  return pages.flatMap((page): Section | Section[] => {
+    const { url, title, body, section = '' } = page;
+    const kind = sectionKinds[section] ?? page.kind ?? 'Reference';
     if (kind === 'API') {
       const text = plainText(body.replace(/<(dl|h2)\b[\s\S]*?<\/\1>/g, ''));
       return { kind, url, title, heading: '', text, terms: '' };

@@ -10,11 +10,17 @@ import { compilePage } from './notebook.ts';
 import { searchPage, sectionsOf } from './search-index.ts';
 import { sourcePages } from './source-pages.ts';
 
-/** Redirects for the page URLs of earlier releases. */
+/** Redirects for the page URLs of earlier releases. A target is relative to its page. */
 const redirects = {
   'two-phase-commit.html': '02-two-phase-commit.html',
   'three-phase-commit.html': '03-three-phase-commit.html',
   'api.html': 'manual/modules.html',
+  'manual/docs/open-workflow.html': 'workflows.html#open-workflow',
+  'manual/docs/orders.html': 'report.html#saga-or-two-phase-commit',
+  'manual/docs/planted-bugs.html': 'evidence.html#planted-bugs',
+  'manual/docs/protocol-table.html': 'report.html#the-protocol-table',
+  'manual/docs/public-workflows.html': 'evidence.html#ten-public-workflows',
+  'manual/docs/workflow-defects.html': 'workflows-in-ci.html#what-counts-as-a-defect',
 };
 
 /** The entries of the bundle that no page of the course generates. */

@@ -104,13 +104,14 @@ const defects: readonly (readonly [string, Plan, Record<string, string>, readonl
   ],
 ];
 
-const [header = [], , ...rows] =
-  readFileSync(join(root, 'docs/analysis.md'), 'utf8')
-    .replace(/^.*?(?=\| rule \|)/s, '')
-    .split('\n\n')[0]
-    ?.trim()
-    .split('\n')
-    .map((line) => line.split('|').map((cell) => cell.trim().replaceAll('`', ''))) ?? [];
+/** The table of rules by format. */
+const listedRules = new Map(
+  [
+    ...readFileSync(join(root, 'docs/analysis.md'), 'utf8').matchAll(
+      /^\| ([\w ]+) \| (`[`\w, -]+`) \|$/gm,
+    ),
+  ].map(([, format, rules = '']) => [format, rules.replaceAll('`', '').split(', ')]),
+);
 
 describe.each(Object.entries(formats))('in %s', (format, [file, write]) => {
   test.each(defects)('%s', async (_, plan, files, expected) => {
@@ -118,14 +119,14 @@ describe.each(Object.entries(formats))('in %s', (format, [file, write]) => {
     expect(
       summaryOf(report).flatMap((line) => /\w+ (?:no|missing)-compensation/.exec(line) ?? []),
     ).toEqual(expected);
-    for (const { rule } of report.findings)
-      expect(rows.find((row) => row[1] === rule)?.[header.indexOf(format)], rule).toBe('yes');
+    for (const { rule } of report.findings) expect(listedRules.get(format)).toContain(rule);
   });
 });
 
 test('the table of rules by format names only rules', () => {
-  expect(rows.length).toBeGreaterThan(30);
-  expect(Object.keys(workflowRules)).toEqual(expect.arrayContaining(rows.map(([, rule]) => rule)));
+  const rules = [...new Set([...listedRules.values()].flat())];
+  expect(rules.length).toBeGreaterThan(30);
+  expect(Object.keys(workflowRules)).toEqual(expect.arrayContaining(rules));
 });
 
 test('the command and the library give the same findings, under the standard and the deprecated names', async () => {

@@ -29,7 +29,7 @@ test.each([
   expect(await runProgram([], program)).toEqual({ code: 0, printed });
 });
 
-test.each(deepSampled(commandsOf(page), 2))('%s', async (line) => {
+test.each(deepSampled([page, readme].flatMap(commandsOf), 2))('%s', async (line) => {
   const { code, printed } = await runProgram(line.split(' '));
   expect({ code, printed }).toMatchObject({ code: 0 });
 });
@@ -90,7 +90,7 @@ test("the page lists the checker's verdicts on replication by atomic commit", ()
   ] as const;
   const head = ['coordination', 'timing', 'crashes', 'verdict', 'what is violated'];
   const table = { head, cases: configs, stride: 2 };
-  expectGeneratedRows(page, 'commitment-checks', table, ({ coordination, timing, crashes }) => {
+  expectGeneratedRows(readme, 'commitment-checks', table, ({ coordination, timing, crashes }) => {
     const { verdict, properties } = check(distributedOrchestratorSmall as AnySystem, {
       parameters: { coordination },
       timing,
@@ -146,5 +146,5 @@ test('the page says how orchestrators differ when one fails', async () => {
       return `${rateText(wrongPerHour)}${expected}, ${noticedAfterMs.toFixed(0)}\u00a0ms`;
     }),
   ]);
-  expectGenerated(page, 'detectors', markdownTable(['heartbeats', ...detectorNames], suspicions));
+  expectGenerated(readme, 'detectors', markdownTable(['heartbeats', ...detectorNames], suspicions));
 });

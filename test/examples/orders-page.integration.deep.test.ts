@@ -1,10 +1,10 @@
-// docs/orders.md: its statements on orchestrated orders match the current output.
+// src/patterns/order/README.md: its statements on orchestrated orders match the current output.
 import { expect, test } from 'vitest';
 import { crashAtEveryPoint, observe } from '../patterns/order/locked.ts';
 import { expectGeneratedRows } from './generated-rows.ts';
 import { commandsOf, runProgram } from './pages.ts';
 
-const page = 'docs/orders.md';
+const page = 'src/patterns/order/README.md';
 
 // The bounds are tested in test/patterns/order/orchestrated.integration.deep.test.ts.
 test('the page says how long units are locked', () => {

@@ -1,4 +1,4 @@
-// The formulas in docs/protocol-table.md are the counts of the recorded runs, for several numbers of sites.
+// The formulas in src/studies/protocols/README.md are the counts of the recorded runs, for several numbers of sites.
 import { expect, test } from 'vitest';
 import { type Candidate, candidates } from '../../src/studies/protocols/candidates.ts';
 import { measureCost } from '../../src/studies/protocols/measure-cost.ts';
@@ -49,5 +49,5 @@ test('the page lists the formulas', () => {
     return [candidate.name, String(delays / 2), ...cells];
   });
   const heads = ['protocol', 'round trips', 'messages', 'fsyncs', 'in series'];
-  expectGenerated('docs/protocol-table.md', 'costs', markdownTable(heads, rows));
+  expectGenerated('src/studies/protocols/README.md', 'costs', markdownTable(heads, rows));
 });

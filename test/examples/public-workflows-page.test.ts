@@ -1,4 +1,4 @@
-// docs/public-workflows.md matches what the command finds in the public workflow files, which are stored next to the
+// docs/evidence.md matches what the command finds in the public workflow files, which are stored next to the
 // repository.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -110,6 +110,6 @@ test.runIf(hasSharedData('workflows'))('the findings are those of the page', asy
     rows.push([link, impact, finding.story.join(' → '), String(findings.length)]);
   }
   const text = markdownTable(['workflow', 'what can happen', 'counterexample', 'findings'], rows);
-  expectGenerated('docs/public-workflows.md', 'workflows', text);
+  expectGenerated('docs/evidence.md', 'workflows', text);
   expect(rows).toHaveLength(10);
 });

@@ -43,7 +43,7 @@ test('with ticks, about one election in (ticks per timeout) needs a second round
 
 test('the docs have the prediction next to the recorded measurement', () => {
   const rows = validationRows(validate(recording, 1000, 1));
-  expectGenerated('docs/report.md', 'etcd', markdownTable(validationHeads, rows));
+  expectGenerated('docs/evidence.md', 'etcd', markdownTable(validationHeads, rows));
 });
 
 test('a tick must be shorter than the election timeout', () => {

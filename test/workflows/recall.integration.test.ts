@@ -1,4 +1,4 @@
-// Measures the recall of the analysis on mutants of public workflows, and checks the table in docs/workflow-defects.md.
+// Measures the recall of the analysis on mutants of public workflows, and checks the table in src/workflows/checks/README.md.
 import { readdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { expectGenerated } from '../examples/generated.ts';
@@ -17,7 +17,7 @@ test.runIf(folders.every(hasSharedData))(
         .map((file) => sharedPath(`${folder}/${file}`)),
     );
     const outcomes = await mutationOutcomes(files);
-    expectGenerated('docs/workflow-defects.md', 'recall', recallTable(outcomes));
+    expectGenerated('src/workflows/checks/README.md', 'recall', recallTable(outcomes));
     const defects = outcomes.filter(({ isDefect }) => isDefect);
     expect(defects.filter(({ isFound }) => isFound).length / defects.length).toBeGreaterThanOrEqual(
       0.95,

@@ -1,6 +1,6 @@
 /**
  * `npm run bench -- mutants`: how many mutants `fuzz` and `check` kill with default settings, and in how many CPU
- * seconds. docs/planted-bugs.md describes the method and the options.
+ * seconds. src/fuzzing/README.md describes the method and the options.
  */
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
