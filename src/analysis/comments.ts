@@ -2,7 +2,7 @@
 import type { SourceLocation } from '../findings/finding.ts';
 import type { Suppression } from '../findings/policy.ts';
 import { suggestion } from '../model/data/errors.ts';
-import type { BpmnGraph } from '../workflows/bpmn/graph.ts';
+import type { BpmnGraph } from '../workflows/bpmn/read/graph.ts';
 import type { MachineDefinition } from '../workflows/definition/types.ts';
 import { workflowRules } from '../workflows/rules/rules.ts';
 import { assignersOf } from '../workflows/semantics/expression-sites.ts';

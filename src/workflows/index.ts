@@ -2,10 +2,10 @@
  * Reads Amazon States Language files, executes them in virtual time, and checks them for hangs and uncompensated
  * effects. Also checks compositions of services. Read `checks/findings.ts` first.
  */
-export { bpmnFindings } from './bpmn/findings.ts';
+export { bpmnFindings } from './bpmn/findings/findings.ts';
 export { bpmnModel } from './bpmn/model.ts';
 export type { BpmnProcess } from './bpmn/outline.ts';
-export { isBpmn, readBpmn } from './bpmn/read.ts';
+export { isBpmn, readBpmn } from './bpmn/read/read.ts';
 export { longestTime } from './checks/duration.ts';
 export { workflowFindings } from './checks/findings.ts';
 export { compositionFindings } from './compositions/findings.ts';

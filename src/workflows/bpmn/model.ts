@@ -1,5 +1,7 @@
 /** A BPMN file as a transition system for `check`: the same moves as the findings use, in every interleaving. */
 import { defineTransitionSystem } from '../../model/system/transition-system.ts';
+import type { BpmnProcess } from './outline.ts';
+import { isJoin } from './read/graph.ts';
 import {
   collisions,
   deadlockedJoins,
@@ -8,12 +10,10 @@ import {
   lostWait,
   uncompensated,
   waitingNodes,
-} from './defects.ts';
-import { isJoin } from './graph.ts';
-import { markingAfter, type View, viewOf } from './move.ts';
-import { allMoves, missingFlows } from './moves.ts';
-import { isToken, type Marking, netOf } from './net.ts';
-import type { BpmnProcess } from './outline.ts';
+} from './semantics/defects.ts';
+import { markingAfter, type View, viewOf } from './semantics/move.ts';
+import { allMoves, missingFlows } from './semantics/moves.ts';
+import { isToken, type Marking, netOf } from './semantics/net.ts';
 
 export function bpmnModel({ graph }: BpmnProcess, name = 'process') {
   const net = netOf(graph.processes);

@@ -2,7 +2,7 @@
  * Decides by name and content which files of a folder are workflows. These are then read as if they had been named
  * explicitly.
  */
-import { isBpmn } from '../bpmn/read.ts';
+import { isBpmn } from '../bpmn/read/read.ts';
 import { isObject, type Json } from '../data/json.ts';
 import { type EnclosedDefinition, enclosedDefinitions } from '../definition/enclosing.ts';
 import { isQuotedDefinition } from '../definition/parse.ts';

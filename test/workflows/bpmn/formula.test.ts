@@ -1,7 +1,7 @@
 /** Conditions of sequence flows, compared with JavaScript's evaluation of the same text. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { comparisonsIn, evaluate, parseFormula } from '../../../src/workflows/bpmn/formula.ts';
+import { comparisonsIn, evaluate, parseFormula } from '../../../src/workflows/bpmn/read/formula.ts';
 
 const variable = fc.constantFrom('x', 'y');
 const constant = fc.integer({ min: -1, max: 2 });

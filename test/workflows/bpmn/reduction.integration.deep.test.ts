@@ -1,9 +1,13 @@
 // Compares partial-order reduction with a search of every interleaving, on random processes with planted defects.
 import seedrandom from 'seedrandom';
 import { expect, test } from 'vitest';
-import { hasPlainCompensation, type Net, netOf } from '../../../src/workflows/bpmn/net.ts';
-import { search } from '../../../src/workflows/bpmn/search.ts';
-import { slicesOf } from '../../../src/workflows/bpmn/slices.ts';
+import { search } from '../../../src/workflows/bpmn/findings/search.ts';
+import { slicesOf } from '../../../src/workflows/bpmn/search/slices.ts';
+import {
+  hasPlainCompensation,
+  type Net,
+  netOf,
+} from '../../../src/workflows/bpmn/semantics/net.ts';
 import { readBpmn } from '../../../src/workflows/index.ts';
 import { deepSized } from '../../sizes.ts';
 import { allBlocks, generated } from './generated.ts';

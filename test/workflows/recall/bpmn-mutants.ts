@@ -1,6 +1,6 @@
 /** Changes the type of one gateway, or removes one timer, error boundary event or compensation from a BPMN file. */
 import { BpmnModdle } from 'bpmn-moddle';
-import { type Element, typeOf } from '../../../src/workflows/bpmn/xml.ts';
+import { type Element, typeOf } from '../../../src/workflows/bpmn/read/xml.ts';
 import { type Mutant, reachable } from './mutant.ts';
 
 const moddle = new BpmnModdle();
