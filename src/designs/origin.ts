@@ -39,6 +39,7 @@ const freeFields = [
   'sweeps',
   'fuzz',
   'display',
+  'meter',
 ] satisfies (keyof AnySystem)[];
 
 /**

@@ -2,7 +2,8 @@
 
 import type { AnySystem } from '../model/system/system.ts';
 import { run } from '../simulator/index.ts';
-import type { Run, RunListener, RunOptions } from '../simulator/options.ts';
+import { combineListeners } from '../simulator/listeners.ts';
+import type { Run, RunOptions } from '../simulator/options.ts';
 import { situationOf } from '../simulator/run-settings.ts';
 import { validateWatchOptions } from './known-options.ts';
 import { type Alert, RuleEvaluator, type RuleOptions } from './rules/evaluate-rules.ts';
@@ -69,24 +70,6 @@ export function watchRun(
   scraper.scrapeUntil(endMs * 1000 + 1);
   const everyMs = watch.evaluateEveryMs ?? watch.everyMs ?? 15_000;
   return { run: result, series, ...watchSeries(series, rules, everyMs, endMs, watch) };
-}
-
-function combineListeners(first: RunListener, second: RunListener | undefined): RunListener {
-  if (second === undefined) return first;
-  return {
-    effect: (...args) => {
-      first.effect?.(...args);
-      second.effect?.(...args);
-    },
-    crashed: (...args) => {
-      first.crashed?.(...args);
-      second.crashed?.(...args);
-    },
-    isUp: (...args) => {
-      first.isUp?.(...args);
-      second.isUp?.(...args);
-    },
-  };
 }
 
 /** Evaluates the rules on series from time 0 to the end. */

@@ -16,13 +16,17 @@ export type { Durations, Histogram, Histograms, Percentiles } from './metrics/du
 export type {
   Availability,
   ClientMetrics,
+  GroupedRequestMetrics,
+  LoadMetrics,
   MessageCounts,
   Metrics,
   NodeMetrics,
   OperationMetrics,
+  ServiceMetrics,
   SpanMetrics,
   WriteCounts,
 } from './metrics/metrics.ts';
+export type { LoadObservation, RequestMetrics, RequestObservation } from './metrics/requests.ts';
 export {
   type Continuation,
   defaultSettings,

@@ -16,6 +16,7 @@ import type { View } from '../model/system/view.ts';
 import type { Seed } from './kernel/random.ts';
 import type { Histograms } from './metrics/durations.ts';
 import type { Metrics } from './metrics/metrics.ts';
+import type { LoadObservation, RequestObservation } from './metrics/requests.ts';
 
 /** The options of a run. Only the seed is required. */
 export interface RunOptions<TParameters = Readonly<Record<string, unknown>>> {
@@ -78,6 +79,10 @@ export interface RunListener {
   readonly crashed?: (node: NodeId, atUs: number) => void;
   /** A node became available, or unavailable because it is down or paused. */
   readonly isUp?: (node: NodeId, isUp: boolean, atUs: number) => void;
+  /** An operation of a client has ended, or a request of a service of a design or of real services. */
+  readonly request?: (observation: RequestObservation) => void;
+  /** The queue length or the number of busy workers of such a service has changed. Both start at 0. */
+  readonly load?: (observation: LoadObservation) => void;
 }
 
 /** The default settings: a local network, a fast disk, no think time. */

@@ -246,7 +246,7 @@ function formatNumber(value: number): string {
 
 function distributionTable(distributions: Readonly<Record<string, Durations>>, io: Io): string {
   const rows = Object.entries(distributions)
-    .filter(([name, { count }]) => count > 0 && !name.startsWith('latency at '))
+    .filter(([name, { count }]) => count > 0 && !/^(latency at |response time of )/.test(name))
     .map(([name, { count, meanMs, percentilesMs, maxMs }]) => [
       name,
       formatCount(count),

@@ -19,6 +19,7 @@ import { designDisplay } from './display.ts';
 import { withHandlers } from './handler-desk.ts';
 import { hostNode } from './host-node.ts';
 import { jobNode } from './job-node.ts';
+import { DesignMeter } from './meter.ts';
 import { stepsTaken } from './progress.ts';
 import { registry } from './registry.ts';
 import { designView, isSettled, messageProperty, outcomeObserver } from './view.ts';
@@ -46,6 +47,8 @@ export function messageLevel(
     // The keys of calls rise forever while a worker polls, which is no progress.
     progress: (view) => [toDesignView(view), stepsTaken(view)],
     display: designDisplay(design),
+    meter: (instance, output) =>
+      new DesignMeter(design.build(instance.parameters), instance, output),
     ...(description !== undefined && { description }),
     ...(scenarios && { scenarios }),
     ...(sweeps && { sweeps }),

@@ -31,6 +31,7 @@ export const knownFields = {
     progress: true,
     fairRestarts: true,
     execution: true,
+    meter: true,
     search: true,
     stagesChosenFor: true,
     undecided: true,

@@ -11,6 +11,7 @@ import type { Process } from '../machine/process.ts';
 import type { Fault } from '../situation/faults.ts';
 import type { Scenario } from '../situation/scenario.ts';
 import type { Display } from './display.ts';
+import type { MeterFactory } from './meter.ts';
 import type { NetworkOptions } from './network.ts';
 import type { OpaqueExecution } from './opaque-execution.ts';
 import { type Properties, type Property, resolveProperties, type Timing } from './property.ts';
@@ -143,6 +144,8 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   readonly rules?: Readonly<Record<string, RuleSwitch>>;
   /** @internal How the system runs if its states cannot be copied. */
   readonly execution?: OpaqueExecution;
+  /** @internal Finds the requests of the system's services in the steps of a run. */
+  readonly meter?: MeterFactory;
   /** @internal The `Search` of the checker that `verify` runs in place of `check`. */
   readonly search?: object;
   /** @internal The system that declared `stages`, which a copy may no longer equal. */

@@ -49,10 +49,11 @@ export interface MappedMetric {
 const isBound = ({ label }: Matcher): boolean => label === 'le' || label === 'quantile';
 export function mapMetrics(input: MappingInput): readonly MappedMetric[] {
   const { own, nodes, overrides } = input;
+  const counters = own.all().filter(({ labels }) => labels[metricName] === 'requests_total');
+  // The requests of clients cause those of services, which have an operation. Together they would count twice.
+  const ofClients = counters.filter(({ labels }) => labels.operation === undefined);
   const servingNodes = nodes.filter((node) =>
-    own
-      .all()
-      .some(({ labels }) => labels[metricName] === 'requests_total' && labels.instance === node),
+    (ofClients.length > 0 ? ofClients : counters).some(({ labels }) => labels.instance === node),
   );
   const nodesOf = ({ override }: ExportedSelection): readonly string[] => {
     const source = override?.source;

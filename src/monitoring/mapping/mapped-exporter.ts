@@ -1,7 +1,9 @@
 /** Reads the mapped metrics from the counters of a node. */
-import type { NodeMetrics, Responses, ScrapedMetric } from '../scrape/node-metrics.ts';
+import type { RequestResult } from '../../simulator/metrics/requests.ts';
+import type { NodeMetrics, ScrapedMetric } from '../scrape/node-metrics.ts';
+import type { Responses } from '../scrape/responses.ts';
 import type { MetricExporter } from '../scrape/scraper.ts';
-import { isSuccess } from '../scrape/traffic.ts';
+import { resultOf } from '../scrape/traffic.ts';
 import { type Labels, labelsKey, metricName } from '../series.ts';
 import type { MappedMetric } from './map-metrics.ts';
 
@@ -69,13 +71,14 @@ function readMetric(
  * failures before.
  */
 function byStatus({ role, statuses, unusedStatuses, isProxy }: MappedMetric, node: NodeMetrics) {
-  const isCounted = (code: string): boolean => role !== (isSuccess(code) ? 'errors' : 'successes');
-  const statusOf = (code: string): Labels =>
+  const isCounted = ({ outcome }: RequestResult): boolean =>
+    role !== (outcome === 'failed' ? 'successes' : 'errors');
+  const statusOf = ({ code, outcome }: RequestResult): Labels =>
     Object.fromEntries(
       statuses.map(({ label, ok, failed }) => {
         // If the system's error code is already an HTTP status, it is used as the label value.
         const isHttp = /^\d{3}$/.test(code) && /^\d{3}$/.test(failed);
-        return [label, isSuccess(code) ? ok : isHttp ? code : failed];
+        return [label, isHttp ? code : outcome === 'failed' ? failed : ok];
       }),
     );
   const groups = new Map<string, { readonly status: Labels; readonly responses: Responses[] }>();
@@ -84,11 +87,13 @@ function byStatus({ role, statuses, unusedStatuses, isProxy }: MappedMetric, nod
     groups.set(labelsKey(status), group);
     return group;
   };
-  const codes = role === 'in-flight' ? ['ok'] : ['ok', 'error'].filter(isCounted);
-  for (const status of [...codes.map(statusOf), ...unusedStatuses]) groupOf(status);
+  const [ok, error] = [resultOf({ code: 'ok' }), resultOf({ code: 'error' })];
+  const results = role === 'in-flight' ? [ok] : [ok, error].filter(isCounted);
+  for (const status of [...results.map(statusOf), ...unusedStatuses]) groupOf(status);
   if (role !== 'in-flight')
-    for (const [code, responses] of isProxy ? node.proxied : node.responses)
-      if (isCounted(code)) groupOf(statusOf(code)).responses.push(responses);
+    for (const responses of (isProxy ? node.proxied : node.responses).all())
+      if (isCounted(responses.result))
+        groupOf(statusOf(responses.result)).responses.push(responses);
   return [...groups.values()];
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Address } from '../../model/machine/effects.ts';
 import { callOf } from '../../model/situation/loops.ts';
+import { type RequestResult, resultOfMark } from '../../simulator/metrics/requests.ts';
 import type { Labels } from '../series.ts';
 
 /** OpenTelemetry's default histogram bucket bounds, in seconds. */
@@ -21,14 +22,14 @@ export interface ObservedMark {
 /** The role of a mark in the metrics: it starts a request, ends a request, or increments its own counter. */
 export type MarkRole =
   | { readonly type: 'begins'; readonly call: string }
-  | { readonly type: 'ends'; readonly call: string; readonly code: string }
+  | ({ readonly type: 'ends'; readonly call: string } & RequestResult)
   | { readonly type: 'counts'; readonly metric: string };
 
 export function classifyMark({ name, data, process }: ObservedMark): MarkRole {
   const call = callOf(data) ?? process;
   if (name === 'invoked') return { type: 'begins', call };
   if (name === 'returned' || name === 'failed')
-    return { type: 'ends', call, code: codeOf(name, data) };
+    return { type: 'ends', call, ...resultOfMark(name, data) };
   return { type: 'counts', metric: `${name.replace(/\W+/g, '_')}_total` };
 }
 
@@ -62,14 +63,4 @@ export function requestIncrements(
 /** The target labels of a node. Replicas whose names differ only in a trailing number are instances of the same job. */
 export function targetLabels(node: string): Labels {
   return { job: node.replace(/\d+$/, '') || node, instance: node };
-}
-
-/** The status code of a finished request: `ok`, `degraded`, or the name of its error. */
-function codeOf(name: string, data: unknown): string {
-  const { degraded, error } = (data ?? {}) as {
-    readonly degraded?: boolean;
-    readonly error?: unknown;
-  };
-  if (name === 'returned') return degraded === true ? 'degraded' : 'ok';
-  return typeof error === 'string' ? error : 'error';
 }

@@ -23,6 +23,8 @@ export class Scraper implements RunListener {
   readonly effect: Required<RunListener>['effect'];
   readonly crashed: Required<RunListener>['crashed'];
   readonly isUp: Required<RunListener>['isUp'];
+  readonly request: Required<RunListener>['request'];
+  readonly load: Required<RunListener>['load'];
   readonly #scraper: TrafficScraper;
 
   constructor(nodes: readonly NodeId[], store: SeriesStore, options: ScrapeOptions = {}) {
@@ -32,6 +34,8 @@ export class Scraper implements RunListener {
     this.effect = listener.effect;
     this.crashed = listener.crashed;
     this.isUp = listener.isUp;
+    this.request = listener.request;
+    this.load = listener.load;
   }
 
   /** Performs the scrapes that are due before this time. Call it once more at the end of the run. */
@@ -81,7 +85,7 @@ export class TrafficScraper {
     for (const event of events)
       if ('count' in event && event.atUs < periodMs * 1000)
         this.#nodes.get(event.node)?.apply(event, times, periodMs * 1000);
-    for (const node of this.#nodes.values()) node.inFlight = 0;
+    for (const node of this.#nodes.values()) node.becomeIdle();
   }
 
   add(event: TrafficEvent): void {
@@ -103,9 +107,9 @@ export class TrafficScraper {
         value: Number(node.isUp),
         isCounter: false,
       },
-      ...(node.isUp ? node.nativeMetrics(this.#buckets) : []).filter(
-        ({ labels }) => !replaces.includes(labels[metricName] as string),
-      ),
+      ...node
+        .nativeMetrics(this.#buckets, this.#nextUs)
+        .filter(({ labels }) => !replaces.includes(labels[metricName] as string)),
       ...(this.#exporter?.read(node, this.#nextUs) ?? []),
     ]);
   }

@@ -1,8 +1,14 @@
 /** What a monitor can observe of a run, as a list of events that can be stored, weighted and scraped again. */
 import type { NodeId } from '../../model/machine/effects.ts';
+import {
+  type LoadObservation,
+  type RequestResult,
+  resultOfMark,
+} from '../../simulator/metrics/requests.ts';
 import type { RunListener } from '../../simulator/options.ts';
 import type { Labels } from '../series.ts';
 import { classifyMark } from './counted-marks.ts';
+import { outcomesMetric } from './responses.ts';
 
 /**
  * A node event that a monitor can observe. `count` is its weight: the number of requests or marks that it represents.
@@ -14,7 +20,18 @@ export type TrafficEvent = { readonly node: NodeId; readonly atUs: number } & (
       readonly count: number;
       readonly request: Request;
       readonly code: string;
+      /** Default: any code but `ok` and `degraded` is a failure. */
+      readonly isRejected?: boolean;
     }
+  /** A request of the node's service has ended, as its caller sees it. */
+  | ({
+      readonly type: 'served';
+      readonly count: number;
+      readonly request: Request;
+      readonly operation: string;
+    } & RequestResult)
+  /** `count` is the time that the workers have been busy since the last such event, in seconds. */
+  | ({ readonly type: 'load'; readonly count: number } & Omit<LoadObservation, 'service'>)
   /** A request for a node that is down. Only a proxy in front of the node sees it. */
   | { readonly type: 'unreachable'; readonly count: number }
   | {
@@ -35,11 +52,21 @@ export interface Request {
 /** Whether the code counts as a success. This includes degraded responses, such as those from a fallback. */
 export const isSuccess = (code: string): boolean => code === 'ok' || code === 'degraded';
 
+export const resultOf = (end: { readonly code: string; readonly isRejected?: boolean }) =>
+  resultOfMark(isSuccess(end.code) ? 'returned' : 'failed', {
+    degraded: end.code === 'degraded',
+    rejected: end.isRejected,
+    error: end.code,
+  });
+
 const noLabels: Labels = {};
 
 /** Translates the marks, messages and crashes of a run into events. */
 export function trafficListener(emit: (event: TrafficEvent) => void): Required<RunListener> {
   const openRequests = new Map<NodeId, Map<string, Request>>();
+  const loads = new Map<NodeId, LoadObservation>();
+  /** Only designs and real services have services, and tell rejections from failures. */
+  let hasServices = false;
   return {
     effect: (effect, node, atUs) => {
       if (effect.type === 'send') {
@@ -62,7 +89,8 @@ export function trafficListener(emit: (event: TrafficEvent) => void): Required<R
         emit({ type: 'begin', node, atUs, count: 1, request });
       } else if (role.type === 'ends' && existing !== undefined) {
         requests.delete(role.call);
-        emit({ type: 'end', node, atUs, count: 1, request: existing, code: role.code });
+        const isRejected = role.outcome === 'rejected';
+        emit({ type: 'end', node, atUs, count: 1, request: existing, code: role.code, isRejected });
       }
     },
     crashed: (node, atUs) => {
@@ -70,6 +98,24 @@ export function trafficListener(emit: (event: TrafficEvent) => void): Required<R
       emit({ type: 'crash', node, atUs });
     },
     isUp: (node, isUp, atUs) => emit({ type: 'up', node, atUs, isUp }),
+    request: ({ service, operation, caller, startedUs, atUs, outcome, code }) => {
+      hasServices ||= service !== undefined;
+      if (outcome === 'cancelled' || !hasServices) return;
+      if (service === undefined) {
+        const labels = { operation, outcome };
+        emit({ type: 'count', node: caller, atUs, count: 1, metric: outcomesMetric, labels });
+      } else {
+        const request = { startedUs };
+        emit({ type: 'served', node: service, atUs, count: 1, request, operation, outcome, code });
+      }
+    },
+    load: (load) => {
+      const { service: node, atUs, queued, busy, capacity } = load;
+      const last = loads.get(node) ?? load;
+      loads.set(node, load);
+      const count = (last.busy * (atUs - last.atUs)) / 1e6;
+      emit({ type: 'load', node, atUs, count, queued, busy, capacity });
+    },
   };
 }
 

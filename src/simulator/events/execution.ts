@@ -106,7 +106,7 @@ export class Execution {
       this.observer(decision, step, before);
       return step;
     }
-    recorder.decided(now);
+    recorder.decided(decision, step.state, now);
     digest.number(now);
     digest.text(decision.type);
     for (const effect of step.effects) digestEffect(digest, effect);

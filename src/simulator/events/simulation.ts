@@ -102,7 +102,7 @@ export class Simulation {
     const streams = createStreams(seed, digest);
     const active = new ActiveFaults(instance);
     const injector = new Injector(instance, active, streams, timeline);
-    const recorder = new MetricsRecorder({
+    const recorder = new MetricsRecorder(instance, {
       nodes: instance.nodes.map(({ id }) => id),
       spans: instance.system.spans ?? {},
       answerWithinMs,

@@ -9,6 +9,8 @@ import type { Address } from '../../model/machine/effects.ts';
 export interface OpenOperation {
   readonly client: Address;
   readonly type: string;
+  /** The service or workflow that it requests, or else its type. */
+  readonly name: string;
   /** The arrival time, which is before the start if the operation was queued at its client. */
   readonly arrivedAt: number;
 }
@@ -37,10 +39,10 @@ export class AvailabilityTracker {
     this.#deadlineUs = deadlineUs;
   }
 
-  addOperation(client: Address, type: string, now: number): OpenOperation {
+  addOperation(client: Address, type: string, now: number, name = type): OpenOperation {
     this.#advance(now);
     if (!this.#clients.has(client)) this.#clients.set(client, { late: 0, lateSince: 0, lateUs: 0 });
-    const operation: OpenOperation = { client, type, arrivedAt: now };
+    const operation: OpenOperation = { client, type, name, arrivedAt: now };
     this.#open.add(operation);
     return operation;
   }

@@ -6,6 +6,7 @@
 import type { Address, NodeId } from '../../model/machine/effects.ts';
 import type { DropCause } from '../../model/relation/decision.ts';
 import type { Durations } from './durations.ts';
+import type { RequestMetrics } from './requests.ts';
 
 /** Counts of messages between nodes. Sends within a node are not counted. */
 export interface MessageCounts {
@@ -92,6 +93,28 @@ export interface Availability {
   readonly someClient: number | null;
 }
 
+/** Requests in total, and by operation, route or workflow. */
+export interface GroupedRequestMetrics extends RequestMetrics {
+  readonly operations: Readonly<Record<string, RequestMetrics>>;
+}
+
+/** The queue and the workers of a service. Means are over the time of the run. */
+export interface LoadMetrics {
+  /** The number of workers. */
+  readonly capacity: number;
+  readonly meanQueueLength: number | null;
+  readonly maxQueueLength: number;
+  readonly meanBusy: number | null;
+  /** `meanBusy / capacity` */
+  readonly utilisation: number | null;
+}
+
+/** The requests of one service, as its callers see them. Each attempt is a request. */
+export interface ServiceMetrics extends GroupedRequestMetrics {
+  /** Null for a real program. */
+  readonly load: LoadMetrics | null;
+}
+
 export interface Metrics {
   /** The number of decisions applied. */
   readonly events: number;
@@ -107,6 +130,9 @@ export interface Metrics {
   readonly operations: OperationMetrics;
   readonly operationsByType: Readonly<Record<string, OperationMetrics>>;
   readonly availability: Availability;
+  /** For designs and real services: the operations of clients by outcome, and the requests of each service. */
+  readonly endToEnd?: GroupedRequestMetrics;
+  readonly services?: Readonly<Record<string, ServiceMetrics>>;
   readonly clients: Readonly<Record<Address, ClientMetrics>>;
   readonly nodes: Readonly<Record<NodeId, NodeMetrics>>;
   /** How often each mark was emitted. Marks that the run never emitted are absent. */

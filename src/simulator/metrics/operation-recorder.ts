@@ -1,10 +1,16 @@
 /** Records the metrics of operations: counts and latencies by type and by client, and availability. */
-import type { Address } from '../../model/machine/effects.ts';
+import { type Address, nodeOfAddress } from '../../model/machine/effects.ts';
 import { callOf } from '../../model/situation/loops.ts';
 import { Fifo } from '../workload/fifo.ts';
 import { AvailabilityTracker, type OpenOperation } from './availability.ts';
 import { DurationRecorder, type Histograms } from './durations.ts';
 import type { Availability, ClientMetrics, OperationMetrics } from './metrics.ts';
+import {
+  noResponse,
+  type RequestObservation,
+  type RequestResult,
+  resultOfMark,
+} from './requests.ts';
 
 /** Counts of one group of operations. */
 class OperationGroup {
@@ -68,8 +74,14 @@ export class OperationRecorder {
   readonly #started = new Map<string, OpenOperation>();
   /** The calls that will be retried, so that their next failure does not count as their end. */
   readonly #retrying = new Set<string>();
+  readonly #onEnded: ((observation: RequestObservation) => void) | undefined;
 
-  constructor(answerWithinMs: number, histograms: Histograms | undefined) {
+  constructor(
+    answerWithinMs: number,
+    histograms: Histograms | undefined,
+    onEnded?: (observation: RequestObservation) => void,
+  ) {
+    this.#onEnded = onEnded;
     this.#histograms = histograms;
     this.#answerWithinMs = answerWithinMs;
     this.#availability = new AvailabilityTracker(Math.round(answerWithinMs * 1000));
@@ -110,10 +122,11 @@ export class OperationRecorder {
     const operation = this.#takeStarted(process, data);
     if (operation === undefined) return;
     const inTime = this.#availability.ended(operation, atUs);
-    const degraded = isDegraded(data);
+    const result = resultOfMark('returned', data);
+    this.#report(operation, result, atUs, !inTime);
     for (const group of this.#groupsOf(operation)) {
       group.returned++;
-      if (degraded) group.degraded++;
+      if (result.outcome === 'degraded') group.degraded++;
       if (inTime) group.inTime++;
       else group.failed++;
       group.latency.record(atUs - operation.arrivedAt);
@@ -124,7 +137,7 @@ export class OperationRecorder {
     if (this.#retrying.delete(callOf(data) ?? '')) return;
     const operation = this.#takeStarted(process, data);
     if (operation === undefined) return;
-    this.#endWithoutResponse(operation, atUs);
+    this.#endWithoutResponse(operation, atUs, resultOfMark('failed', data));
     for (const group of this.#groupsOf(operation)) group.errors++;
   }
 
@@ -142,7 +155,10 @@ export class OperationRecorder {
    */
   finish(atUs: number, isOver: boolean) {
     for (const operation of this.#availability.openOperations(atUs))
-      if (operation.late || isOver) for (const group of this.#groupsOf(operation)) group.failed++;
+      if (operation.late || isOver) {
+        this.#report(operation, noResponse, atUs, operation.late);
+        for (const group of this.#groupsOf(operation)) group.failed++;
+      }
     const shares = this.#availability.shares(atUs);
     const operations = this.#total.metrics(atUs);
     const availability: Availability = {
@@ -164,11 +180,10 @@ export class OperationRecorder {
   }
 
   #recordArrival(process: Address, data: unknown, atUs: number): OpenOperation {
-    const operation = this.#availability.addOperation(
-      metricsAddress(process),
-      operationType(data),
-      atUs,
-    );
+    const type = operationType(data);
+    const { service } = Object(data) as { readonly service?: unknown };
+    const name = typeof service === 'string' ? service : type;
+    const operation = this.#availability.addOperation(metricsAddress(process), type, atUs, name);
     for (const group of this.#groupsOf(operation)) group.arrived++;
     return operation;
   }
@@ -180,9 +195,23 @@ export class OperationRecorder {
     return operation;
   }
 
-  #endWithoutResponse(operation: OpenOperation, atUs: number): void {
-    this.#availability.ended(operation, atUs);
+  #endWithoutResponse(operation: OpenOperation, atUs: number, result = noResponse): void {
+    const inTime = this.#availability.ended(operation, atUs);
+    this.#report(operation, result, atUs, !inTime);
     for (const group of this.#groupsOf(operation)) group.failed++;
+  }
+
+  #report(operation: OpenOperation, result: RequestResult, atUs: number, isLate: boolean): void {
+    this.#onEnded?.({
+      service: undefined,
+      operation: operation.name,
+      caller: nodeOfAddress(operation.client),
+      startedUs: operation.arrivedAt,
+      atUs,
+      outcome: result.outcome,
+      code: result.code,
+      isLate,
+    });
   }
 
   #groupsOf({ type, client }: OpenOperation): readonly OperationGroup[] {
@@ -201,11 +230,6 @@ export class OperationRecorder {
     }
     return group;
   }
-}
-
-/** Whether the response is a fallback. */
-function isDegraded(data: unknown): boolean {
-  return typeof data === 'object' && data !== null && 'degraded' in data && data.degraded === true;
 }
 
 /** The type of an operation, such as `BEGIN` or `write`. */

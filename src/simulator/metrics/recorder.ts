@@ -3,12 +3,15 @@
 import { mergeFields } from '../../model/data/merge-fields.ts';
 import type { Address, NodeId } from '../../model/machine/effects.ts';
 import type { Executed, RoutedEnvelope } from '../../model/node/node.ts';
-import type { DropCause } from '../../model/relation/decision.ts';
+import type { Decision, DropCause } from '../../model/relation/decision.ts';
+import type { Instance } from '../../model/system/instance.ts';
+import type { State } from '../../model/system/state.ts';
 import type { Span } from '../../model/system/system.ts';
 import type { RunListener } from '../options.ts';
 import type { Histograms } from './durations.ts';
 import { type MessageCounts, type Metrics, type NodeMetrics, noMessages } from './metrics.ts';
 import { OperationRecorder } from './operation-recorder.ts';
+import { ServiceRecorder } from './service-recorder.ts';
 import { SpanRecorder } from './span-recorder.ts';
 
 export interface RecorderOptions {
@@ -54,16 +57,28 @@ export class MetricsRecorder {
   /** Node status changes since the last decision. Changes that are later than the end of the run are discarded. */
   #statusChanges: StatusChange[] = [];
   readonly #operations: OperationRecorder;
+  readonly #services: ServiceRecorder | undefined;
   readonly #spans: SpanRecorder;
   #events = 0;
   /** Set once the metrics are taken. They share their counters, and the simulation may go on. */
   #isClosed = false;
 
-  constructor(options: RecorderOptions) {
+  constructor(instance: Instance, options: RecorderOptions) {
     this.#options = options;
     this.#listener = options.listener;
-    const { nodes, spans, answerWithinMs, histograms } = options;
-    this.#operations = new OperationRecorder(answerWithinMs, histograms);
+    const { nodes, spans, answerWithinMs, histograms, listener } = options;
+    const { meter } = instance.system;
+    const services = meter && new ServiceRecorder(meter, instance, options);
+    this.#services = services;
+    this.#operations = new OperationRecorder(
+      answerWithinMs,
+      histograms,
+      (services ?? listener?.request) &&
+        ((observation) => {
+          services?.operationEnded(observation);
+          listener?.request?.(observation);
+        }),
+    );
     this.#spans = new SpanRecorder(spans, histograms);
     this.#isUp = nodes.map(() => true);
     this.#nodes = nodes.map(() => ({
@@ -79,14 +94,16 @@ export class MetricsRecorder {
     }));
   }
 
-  decided(atUs: number): void {
+  decided(decision: Decision, after: State, atUs: number): void {
     if (this.#isClosed) return;
+    this.#services?.meter.decided(decision, after, atUs);
     this.#events++;
     if (this.#statusChanges.length > 0) this.#applyStatusChanges(atUs);
   }
 
-  effect(effect: Executed, node: number, atUs: number): void {
+  effect(executed: Executed, node: number, atUs: number): void {
     if (this.#isClosed) return;
+    const effect = this.#services?.meter.effect(executed, atUs) ?? executed;
     this.#listener?.effect?.(effect, this.#idOf(node), atUs);
     switch (effect.type) {
       case 'send': {
@@ -141,6 +158,7 @@ export class MetricsRecorder {
 
   crashed(node: number, atUs: number): void {
     if (this.#isClosed) return;
+    this.#services?.meter.crashed(this.#idOf(node), atUs);
     this.#listener?.crashed?.(this.#idOf(node), atUs);
     this.#node(node).crashes++;
   }
@@ -209,6 +227,7 @@ export class MetricsRecorder {
       lostForces: sum(({ lostForces }) => lostForces),
       timersFired: sum(({ timersFired }) => timersFired),
       ...this.#operations.finish(atUs, isOver),
+      ...this.#services?.finish(atUs, isOver),
       nodes: Object.fromEntries(
         this.#options.nodes.map((id, index) => [id, nodeMetrics(this.#node(index), atUs)]),
       ),

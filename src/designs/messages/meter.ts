@@ -1,0 +1,255 @@
+/**
+ * Measures the requests of a design's services as their callers see them. Each attempt is a request; a resend of one
+ * that is still open is not.
+ */
+import { type Address, type Message, nodeOfAddress } from '../../model/machine/effects.ts';
+import type { Envelope, Executed } from '../../model/node/node.ts';
+import type { Decision } from '../../model/relation/decision.ts';
+import type {
+  Meter,
+  MeteredInstance,
+  MeterOutput,
+  OpenRequest,
+  RequestOutcome,
+} from '../../model/system/meter.ts';
+import type { State } from '../../model/system/state.ts';
+import type { Call, Cancel, Failed, Reply } from '../../patterns/services/messages.ts';
+import type { Parts } from '../design.ts';
+import { DeskLoads } from './desk-loads.ts';
+import type { Begin, Done } from './handler-desk.ts';
+import { CallOutcomes, outcomeOfError } from './outcomes.ts';
+
+interface Attempt extends OpenRequest {
+  readonly key: string;
+  readonly attempt: string | undefined;
+  /** The fencing token of the orchestrator that sent it, if there are several. */
+  readonly epoch: number | undefined;
+  stage: 'sent' | 'received' | 'answered';
+  isIdle?: boolean;
+  /** Set while a cooperative timeout waits for the confirmation of its cancellation. */
+  isTimedOut?: true;
+  /** Set when another attempt of the same call has had a response. */
+  isSuperseded?: true;
+  /** For a handler: what its own calls have met. */
+  nested?: CallOutcomes | undefined;
+}
+
+type Response = Reply | Failed;
+type Mark = Extract<Executed, { readonly type: 'mark' }>;
+
+const isResponse = (message: Message): message is Response =>
+  message.type === 'reply' || message.type === 'failed';
+
+export class DesignMeter implements Meter {
+  readonly capacities: Readonly<Record<string, number>>;
+  readonly #parts: Parts;
+  readonly #output: MeterOutput;
+  readonly #loads: DeskLoads;
+  /** The open attempts, by key. */
+  readonly #open = new Map<string, readonly Attempt[]>();
+  /** By execution: `trip:2` for a workflow, and `users#2` for a handler. */
+  readonly #executions = new Map<string, CallOutcomes>();
+  /** The execution of a handler whose response is sent next. */
+  #done: CallOutcomes | undefined;
+  #epoch = 0;
+  #nowUs = 0;
+
+  constructor(parts: Parts, instance: MeteredInstance, output: MeterOutput) {
+    const services = Object.values(parts.services).map(({ name, options }) => [name, options]);
+    const handlers = parts.hosts.flatMap(({ name, handler }) =>
+      handler === undefined ? [] : [[name, handler.capacity]],
+    );
+    const desks = [...services, ...handlers] as [string, { concurrency?: number }][];
+    this.capacities = Object.fromEntries(
+      desks.map(([name, { concurrency = 1 }]) => [name, concurrency]),
+    );
+    this.#parts = parts;
+    this.#output = output;
+    this.#loads = new DeskLoads(instance, Object.keys(this.capacities), output, (service, key) =>
+      this.#blocked(service, key),
+    );
+  }
+
+  decided(decision: Decision, after: State, atUs: number): void {
+    this.#nowUs = atUs;
+    if (decision.type === 'deliver') this.#delivered(decision);
+    if (decision.type === 'drop') {
+      const attempt = this.#attemptOf(decision);
+      if (attempt?.stage === 'sent' || isResponse(decision.message))
+        this.#end(attempt, 'failed', 'unreachable');
+    }
+    this.#loads.read(after, atUs);
+  }
+
+  effect(effect: Executed, atUs: number): Executed {
+    this.#nowUs = atUs;
+    if (effect.type === 'send') this.#sent(effect.envelope);
+    else if (effect.type === 'local') this.#sentLocally(effect);
+    return effect.type === 'mark' ? this.#marked(effect) : effect;
+  }
+
+  crashed(node: string, atUs: number): void {
+    this.#nowUs = atUs;
+    for (const attempt of this.openRequests())
+      if (attempt.service === node && attempt.stage === 'received')
+        this.#end(attempt, 'failed', 'crashed');
+      else if (attempt.caller === node) this.#end(attempt, 'cancelled', 'cancelled');
+  }
+
+  openRequests(): readonly Attempt[] {
+    return [...this.#open.values()].flat();
+  }
+
+  #sent(envelope: Envelope): void {
+    const { from, to, message } = envelope;
+    const attempt = this.#attemptOf(envelope);
+    if (attempt === undefined) {
+      if (message.type === 'call') this.#begin(from, to, message as Call);
+    } else if (isResponse(message)) {
+      attempt.stage = 'answered';
+      attempt.nested = this.#done;
+    } else if (message.type === 'cancel') {
+      if ((message as Cancel).answered) attempt.isTimedOut = true;
+      else this.#end(attempt, 'cancelled', 'cancelled');
+    }
+    if (isResponse(message)) this.#done = undefined;
+  }
+
+  #sentLocally(envelope: Envelope): void {
+    const { from, to, message } = envelope;
+    const node = nodeOfAddress(from);
+    if (this.#parts.processes[node]?.kind === 'handler') {
+      if (message.type === 'BEGIN') this.#executions.delete(`${node}#${(message as Begin).slot}`);
+      if (message.type === 'DONE')
+        this.#done = this.#executions.get(`${node}#${(message as Done).key}`);
+      // A process has called the handler on its own node.
+      if ((isResponse(message) ? from : to) === `${node}/desk`) {
+        this.#sent(envelope);
+        this.#delivered(envelope);
+        return;
+      }
+    }
+    if (message.type !== 'failed') return;
+    // A policy has failed a call, perhaps without any attempt.
+    const { key, error, attempt: copy } = message as Failed;
+    if (outcomeOfError(error) === 'failed') this.#executionOf(key)?.add(key, 'failed', error);
+    if (error !== 'timeout') return;
+    for (const attempt of this.#open.get(key) ?? []) {
+      const isCovered = copy === undefined || `${attempt.attempt}.`.startsWith(`${copy}.`);
+      if (attempt.caller === node && isCovered) this.#timedOut(attempt);
+    }
+  }
+
+  #delivered(envelope: Envelope): void {
+    const { message } = envelope;
+    const attempt = this.#attemptOf(envelope);
+    if (attempt === undefined) return;
+    if (message.type === 'call' && attempt.stage === 'sent') attempt.stage = 'received';
+    if (!isResponse(message)) return;
+    const { nested, service } = attempt;
+    const error = this.#errorOf(service, message);
+    if (error === 'cancelled' && attempt.isTimedOut) this.#timedOut(attempt);
+    else if (error !== undefined)
+      this.#end(attempt, nested?.outcomeOfError(error) ?? outcomeOfError(error), error);
+    else if (nested?.isDegraded) this.#end(attempt, 'degraded', 'degraded');
+    else this.#end(attempt, 'succeeded', 'ok');
+  }
+
+  /** A database reports the error of a transaction in a reply, since a rejection would undo the abort. */
+  #errorOf(service: string, response: Response): string | undefined {
+    if (response.type === 'failed') return response.error;
+    if (!this.#isDatabase(service)) return undefined;
+    const { error } = Object(response.output) as { readonly error?: string };
+    return error === 'repeated' ? undefined : error;
+  }
+
+  #isDatabase(name: string): boolean {
+    const service = this.#parts.services[name];
+    return service?.isComponent === true && service.operations.includes('rollback');
+  }
+
+  #marked(mark: Mark): Executed {
+    const { name, process } = mark;
+    const data = mark.data as { readonly key: string; readonly error?: string };
+    const execution = name === 'degraded' ? this.#executionOf(data.key) : undefined;
+    if (execution !== undefined) execution.isDegraded = true;
+    if (name !== 'returned' && name !== 'failed') return mark;
+    const id = process.slice(process.lastIndexOf('/') + 1);
+    const calls = this.#executions.get(id) ?? new CallOutcomes();
+    // A client that asks again gets the same response, so an unusual execution is kept.
+    if (!calls.isTroubled) this.#executions.delete(id);
+    const { error } = data;
+    if (error === undefined)
+      return calls.isDegraded ? { ...mark, data: { ...data, degraded: true } } : mark;
+    // A workflow that its customer cancels has worked as it should.
+    const isRejected = error === 'cancelled' || calls.outcomeOfError(error) === 'rejected';
+    return isRejected ? { ...mark, data: { ...data, rejected: true } } : mark;
+  }
+
+  #begin(from: Address, to: Address, call: Call & { readonly epoch?: number }): void {
+    const service = nodeOfAddress(to);
+    const { key, attempt, epoch } = call;
+    if (!Object.hasOwn(this.capacities, service) || (epoch ?? this.#epoch) < this.#epoch) return;
+    // A service does not answer an orchestrator that has been replaced.
+    if (epoch !== undefined && epoch > this.#epoch) {
+      this.#epoch = epoch;
+      for (const old of this.openRequests())
+        if (old.epoch !== undefined) this.#end(old, 'cancelled', 'cancelled');
+    }
+    const operation = call.service.slice(service.length + 1);
+    const [caller, startedUs] = [nodeOfAddress(from), this.#nowUs];
+    this.#open.set(key, [
+      ...(this.#open.get(key) ?? []),
+      { service, operation, caller, startedUs, key, attempt, epoch, stage: 'sent' },
+    ]);
+  }
+
+  /** A worker whose call blocks is waiting for work, unless it waits for a lock of a database. */
+  #blocked(service: string, key: string): void {
+    const isPoll = this.#parts.processes[key.slice(0, key.indexOf(':'))]?.kind === 'worker';
+    if (!isPoll || this.#isDatabase(service)) return;
+    for (const attempt of this.#open.get(key) ?? [])
+      if (attempt.service === service && attempt.stage === 'received') attempt.isIdle = true;
+  }
+
+  #timedOut(attempt: Attempt): void {
+    this.#end(attempt, attempt.isIdle ? 'cancelled' : 'failed', 'timeout');
+  }
+
+  #end(attempt: Attempt | undefined, outcome: RequestOutcome, code: string): void {
+    if (attempt === undefined) return;
+    const { key } = attempt;
+    const others = (this.#open.get(key) ?? []).filter((other) => other !== attempt);
+    if (others.length === 0) this.#open.delete(key);
+    else this.#open.set(key, others);
+    if (outcome !== 'failed' && outcome !== 'cancelled')
+      for (const other of others) other.isSuperseded = true;
+    if (!attempt.isSuperseded) this.#executionOf(key)?.add(key, outcome, code);
+    this.#output.ended(attempt, outcome, code, this.#nowUs);
+  }
+
+  /** The open attempt to which a call, cancellation or response belongs. */
+  #attemptOf({ from, to, message }: Envelope): Attempt | undefined {
+    const { key, attempt } = message as Partial<Call>;
+    const attempts = key === undefined ? undefined : this.#open.get(key);
+    if (attempts === undefined || message.type === 'ping') return undefined;
+    const [caller, service] = (isResponse(message) ? [to, from] : [from, to]).map(nodeOfAddress);
+    return attempts.find(
+      (open) =>
+        open.caller === caller &&
+        open.service === service &&
+        (open.attempt === attempt || 'isLost' in message),
+    );
+  }
+
+  /** The workflow or handler execution that makes the call with this key. */
+  #executionOf(key: string): CallOutcomes | undefined {
+    const [owner = '', position] = key.split(':', 2);
+    const isWorkflow = this.#parts.processes[owner]?.kind === 'workflow';
+    if (!isWorkflow && !owner.includes('#')) return undefined;
+    const id = isWorkflow ? `${owner}:${position}` : owner;
+    const calls = this.#executions.get(id) ?? new CallOutcomes();
+    this.#executions.set(id, calls);
+    return calls;
+  }
+}

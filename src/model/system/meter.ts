@@ -1,0 +1,46 @@
+/** How a system tells a run about the requests of its services. A meter reads steps, and is no part of the state. */
+import type { ParameterValue } from '../data/parameters.ts';
+import type { NodeId } from '../machine/effects.ts';
+import type { Executed, NodeDefinition } from '../node/node.ts';
+import type { Decision } from '../relation/decision.ts';
+import type { State } from './state.ts';
+
+/**
+ * How a request ended. *degraded*: a fallback responded. *rejected*: a business rule refused it, which is a correct
+ * response. *cancelled*: its caller no longer needed it, so it counts in no rate.
+ */
+export type RequestOutcome = 'succeeded' | 'degraded' | 'rejected' | 'failed' | 'cancelled';
+
+export interface OpenRequest {
+  readonly service: string;
+  readonly operation: string;
+  readonly caller: NodeId;
+  readonly startedUs: number;
+  /** A long poll that waits for work is never late. */
+  readonly isIdle?: boolean;
+}
+
+export interface MeterOutput {
+  ended(request: OpenRequest, outcome: RequestOutcome, code: string, atUs: number): void;
+  /** The numbers of queued requests and of busy workers. They need not have changed. */
+  load(service: string, queued: number, busy: number, atUs: number): void;
+}
+
+export interface Meter {
+  /** The number of workers of each service; null if it has no queue and workers. */
+  readonly capacities: Readonly<Record<string, number | null>>;
+  /** Called before the effects of the decision. */
+  decided(decision: Decision, after: State, atUs: number): void;
+  /** Returns the effect; a mark that ends an operation gets `degraded` or `rejected` in its data if that applies. */
+  effect(effect: Executed, atUs: number): Executed;
+  crashed(node: NodeId, atUs: number): void;
+  openRequests(): Iterable<OpenRequest>;
+}
+
+export interface MeteredInstance {
+  readonly parameters: Readonly<Record<string, ParameterValue>>;
+  readonly nodes: readonly NodeDefinition[];
+}
+
+/** Called once for each run. */
+export type MeterFactory = (instance: MeteredInstance, output: MeterOutput) => Meter;

@@ -1,0 +1,148 @@
+/** Records the requests and the load of each service, as the system's meter reports them. */
+import type { Instance } from '../../model/system/instance.ts';
+import type {
+  Meter,
+  MeterFactory,
+  MeterOutput,
+  OpenRequest,
+  RequestOutcome,
+} from '../../model/system/meter.ts';
+import type { RunListener } from '../options.ts';
+import type { Histograms } from './durations.ts';
+import type { GroupedRequestMetrics, LoadMetrics, Metrics } from './metrics.ts';
+import { noResponse, RequestCounter, type RequestObservation } from './requests.ts';
+
+interface RecorderOptions {
+  readonly answerWithinMs: number;
+  readonly histograms: Histograms | undefined;
+  readonly listener: RunListener | undefined;
+}
+
+/** The name of the histogram of a scope: `endToEnd`, a service, or one of these with a dot and an operation. */
+export const responseTimeOf = (scope: string): string => `response time of ${scope}`;
+
+export class ServiceRecorder implements MeterOutput {
+  readonly meter: Meter;
+  readonly #options: RecorderOptions;
+  readonly #deadlineUs: number;
+  readonly #endToEnd: Requests;
+  readonly #services = new Map<string, Requests>();
+  readonly #loads = new Map<string, Load>();
+
+  constructor(createMeter: MeterFactory, instance: Instance, options: RecorderOptions) {
+    this.#options = options;
+    this.#deadlineUs = Math.round(options.answerWithinMs * 1000);
+    this.#endToEnd = new Requests('endToEnd', options.histograms);
+    this.meter = createMeter(instance, this);
+    for (const [service, capacity] of Object.entries(this.meter.capacities)) {
+      this.#services.set(service, new Requests(service, options.histograms));
+      if (capacity !== null) this.#loads.set(service, new Load(capacity));
+    }
+  }
+
+  operationEnded(observation: RequestObservation): void {
+    this.#endToEnd.add(observation);
+  }
+
+  ended(request: OpenRequest, outcome: RequestOutcome, code: string, atUs: number): void {
+    const { service, operation, caller, startedUs } = request;
+    const isLate = this.#isLate(request, atUs);
+    const observation = { service, operation, caller, startedUs, atUs, outcome, code, isLate };
+    this.#services.get(service)?.add(observation);
+    this.#options.listener?.request?.(observation);
+  }
+
+  load(service: string, queued: number, busy: number, atUs: number): void {
+    const load = this.#loads.get(service);
+    if (load === undefined || (load.queued === queued && load.busy === busy)) return;
+    load.set(queued, busy, atUs);
+    this.#options.listener?.load?.({ service, atUs, queued, busy, capacity: load.capacity });
+  }
+
+  /** `isOver`: no event is left, so open requests will never get a response. */
+  finish(atUs: number, isOver: boolean): Pick<Metrics, 'endToEnd' | 'services'> {
+    for (const request of this.meter.openRequests())
+      if (this.#isLate(request, atUs) || (isOver && request.isIdle !== true))
+        this.ended(request, noResponse.outcome, noResponse.code, atUs);
+    const services = [...this.#services].map(([name, requests]) => [
+      name,
+      { ...requests.metrics(atUs), load: this.#loads.get(name)?.metrics(atUs) ?? null },
+    ]);
+    return { endToEnd: this.#endToEnd.metrics(atUs), services: Object.fromEntries(services) };
+  }
+
+  #isLate({ startedUs, isIdle }: OpenRequest, atUs: number): boolean {
+    return isIdle !== true && atUs - startedUs > this.#deadlineUs;
+  }
+}
+
+/** The routes of a real program can have names in them. Beyond this many, operations count as `other`. */
+const maxOperations = 100;
+
+/** The requests of one scope, in total and by operation. */
+class Requests {
+  readonly #scope: string;
+  readonly #histograms: Histograms | undefined;
+  readonly #total: RequestCounter;
+  readonly #operations = new Map<string, RequestCounter>();
+
+  constructor(scope: string, histograms: Histograms | undefined) {
+    this.#scope = scope;
+    this.#histograms = histograms;
+    this.#total = new RequestCounter(histograms?.(responseTimeOf(scope)));
+  }
+
+  add(observation: RequestObservation): void {
+    const operations = this.#operations;
+    const hasPlace = operations.size < maxOperations || operations.has(observation.operation);
+    const name = hasPlace ? observation.operation : 'other';
+    let counter = operations.get(name);
+    if (counter === undefined) {
+      counter = new RequestCounter(this.#histograms?.(responseTimeOf(`${this.#scope}.${name}`)));
+      operations.set(name, counter);
+    }
+    counter.add(observation);
+    this.#total.add(observation);
+  }
+
+  metrics(atUs: number): GroupedRequestMetrics {
+    const operations = [...this.#operations].map(([name, one]) => [name, one.metrics(atUs)]);
+    return { ...this.#total.metrics(atUs), operations: Object.fromEntries(operations) };
+  }
+}
+
+/** Integrates the queue length and the busy workers over time. */
+class Load {
+  readonly capacity: number;
+  queued = 0;
+  busy = 0;
+  #sinceUs = 0;
+  #queuedUs = 0;
+  #busyUs = 0;
+  #maxQueued = 0;
+
+  constructor(capacity: number) {
+    this.capacity = capacity;
+  }
+
+  set(queued: number, busy: number, atUs: number): void {
+    this.#queuedUs += this.queued * (atUs - this.#sinceUs);
+    this.#busyUs += this.busy * (atUs - this.#sinceUs);
+    this.#maxQueued = Math.max(this.#maxQueued, queued);
+    this.#sinceUs = atUs;
+    this.queued = queued;
+    this.busy = busy;
+  }
+
+  metrics(atUs: number): LoadMetrics {
+    this.set(this.queued, this.busy, atUs);
+    const mean = (us: number) => (atUs === 0 ? null : us / atUs);
+    return {
+      capacity: this.capacity,
+      meanQueueLength: mean(this.#queuedUs),
+      maxQueueLength: this.#maxQueued,
+      meanBusy: mean(this.#busyUs),
+      utilisation: mean(this.#busyUs / this.capacity),
+    };
+  }
+}
