@@ -16,6 +16,9 @@ export function combineListeners(
     isUp(node, isUp, atUs) {
       for (const listener of given) listener.isUp?.(node, isUp, atUs);
     },
+    fault(fault, isActive, atUs) {
+      for (const listener of given) listener.fault?.(fault, isActive, atUs);
+    },
     request(observation) {
       for (const listener of given) listener.request?.(observation);
     },

@@ -6,7 +6,12 @@ import type { FieldsOf } from '../model/data/fields.ts';
 import type { Address, NodeId } from '../model/machine/effects.ts';
 import type { Executed } from '../model/node/node.ts';
 import type { TraceEntry, TraceLevel } from '../model/relation/trace.ts';
-import type { CrashFault, ProcessFault, Schedule } from '../model/situation/faults.ts';
+import type {
+  CrashFault,
+  LastingFault,
+  ProcessFault,
+  Schedule,
+} from '../model/situation/faults.ts';
 import type { Latency, LinkRule } from '../model/situation/latency.ts';
 import type { Loops } from '../model/situation/loops.ts';
 import type { Workload } from '../model/situation/scenario.ts';
@@ -79,6 +84,8 @@ export interface RunListener {
   readonly crashed?: (node: NodeId, atUs: number) => void;
   /** A node became available, or unavailable because it is down or paused. */
   readonly isUp?: (node: NodeId, isUp: boolean, atUs: number) => void;
+  /** A fault began or ended. A reset and a SIGTERM end at once. For crashes, see `crashed` and `isUp`. */
+  readonly fault?: (fault: LastingFault | ProcessFault, isActive: boolean, atUs: number) => void;
   /** An operation of a client has ended, or a request of a service of a design or of real services. */
   readonly request?: (observation: RequestObservation) => void;
   /** The queue length or the number of busy workers of such a service has changed. Both start at 0. */

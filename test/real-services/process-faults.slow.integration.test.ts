@@ -141,3 +141,26 @@ test('a model has no process to kill', () => {
   const faults = [{ fault: 'kill', node: 'p1', atMs: 1, forMs: 1 }] as const;
   expect(() => run(twoPhaseCommit, { seed: 1, faults })).toThrow(/no real services; use crash/);
 });
+
+test('a listener hears when each of these faults begins and ends', () => {
+  const events: [fault: string, atMs: number][] = [];
+  run(checkout(['health'], {}), {
+    seed: 1,
+    operations: [{ process: 'buyer', operation: { type: 'visit', input: 'slow' }, atMs: 100 }],
+    faults: [
+      { fault: 'stall', node: 'shop', point: request('before'), forMs: 50 },
+      { fault: 'reset', node: 'shop', atMs: 400 },
+      { fault: 'kill', node: 'shop', atMs: 500, forMs: 100 },
+      { fault: 'terminate', node: 'shop', atMs: 700, forMs: 100 },
+    ],
+    listener: {
+      fault: ({ fault }, isActive, atUs) => events.push([isActive ? fault : 'end', atUs / 1000]),
+    },
+  });
+  const stalledMs = events[0]?.[1] ?? 0;
+  expect(stalledMs).toBeGreaterThan(100);
+  expect(events.flat()).toEqual([
+    ...['stall', stalledMs, 'end', expect.closeTo(stalledMs + 50)],
+    ...['reset', 400, 'end', 400, 'kill', 500, 'end', 600, 'terminate', 700, 'end', 700],
+  ]);
+});

@@ -62,7 +62,9 @@ export const resultOf = (end: { readonly code: string; readonly isRejected?: boo
 const noLabels: Labels = {};
 
 /** Translates the marks, messages and crashes of a run into events. */
-export function trafficListener(emit: (event: TrafficEvent) => void): Required<RunListener> {
+export function trafficListener(
+  emit: (event: TrafficEvent) => void,
+): Omit<Required<RunListener>, 'fault'> {
   const openRequests = new Map<NodeId, Map<string, Request>>();
   const loads = new Map<NodeId, LoadObservation>();
   /** Only designs and real services have services, and tell rejections from failures. */

@@ -100,7 +100,9 @@ export class Simulation {
     const { digest } = this;
     this.#timeline = timeline;
     const streams = createStreams(seed, digest);
-    const active = new ActiveFaults(instance);
+    const active = new ActiveFaults(instance, (fault, isActive) =>
+      recorder.fault(fault, isActive, timeline.now),
+    );
     const injector = new Injector(instance, active, streams, timeline);
     const recorder = new MetricsRecorder(instance, {
       nodes: instance.nodes.map(({ id }) => id),

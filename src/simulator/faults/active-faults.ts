@@ -1,7 +1,12 @@
 /** Tracks the faults that are currently active, and their combined effect on each node and link. */
 import type { Distribution } from '../../model/data/distribution.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
-import type { LastingFault, LinkList, PacketLossFault } from '../../model/situation/faults.ts';
+import type {
+  LastingFault,
+  LinkList,
+  PacketLossFault,
+  ProcessFault,
+} from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
 
 /** One occurrence of a fault. A fault that repeats has several. */
@@ -50,14 +55,19 @@ interface MutableLinkFaults {
 }
 export type LinkFaults = Readonly<MutableLinkFaults>;
 
+/** Is told when a fault begins or ends. */
+export type FaultReporter = (fault: LastingFault | ProcessFault, isActive: boolean) => void;
+
 export class ActiveFaults {
+  readonly report: FaultReporter;
   readonly #instance: Instance;
   readonly #active = new Map<Occurrence, LinkList | undefined>();
   /** The faults of each link, at index source * nodes + target. */
   readonly #links = new Map<number, MutableLinkFaults>();
   readonly #nodes: NodeFaults[];
 
-  constructor(instance: Instance) {
+  constructor(instance: Instance, report: FaultReporter) {
+    this.report = report;
     this.#instance = instance;
     this.#nodes = Array.from(instance.nodes, () => noFaults);
   }
@@ -65,13 +75,14 @@ export class ActiveFaults {
   /** Activates a fault on `links`; undefined means all links. */
   begin(occurrence: Occurrence, links: LinkList | undefined): void {
     this.#active.set(occurrence, links);
+    this.report(occurrence.fault, true);
     this.#combine(occurrence);
   }
 
   /** Deactivates a fault, and returns the links that it affected. */
   end(occurrence: Occurrence): LinkList {
     const links = this.#active.get(occurrence) ?? [];
-    this.#active.delete(occurrence);
+    if (this.#active.delete(occurrence)) this.report(occurrence.fault, false);
     this.#combine(occurrence);
     return links;
   }

@@ -70,7 +70,7 @@ export class Injector {
     this.#active = active;
     this.#streams = streams;
     this.#timeline = timeline;
-    this.processes = new ProcessFaults(instance, timeline);
+    this.processes = new ProcessFaults(instance, timeline, active.report);
   }
 
   /** Schedules the faults that have a start time. Returns the crashes that are triggered by a crash point instead. */
@@ -143,6 +143,7 @@ export class Injector {
   /** A kill turns as soon as its node has crashed. A `heal` does not shorten these faults. */
   *#handleProcessFault(fault: ProcessFault, moment: PendingFault['moment']): Actions {
     if (moment === 'begin' && this.#isHealed) return;
+    if (moment !== 'begin') this.#active.report(fault, moment === 'turn');
     if (fault.fault !== 'kill') {
       if (moment === 'begin') this.processes.begin(fault);
     } else if (moment === 'begin') yield { type: 'crash', fault };

@@ -11,6 +11,7 @@ import type { NodeRole } from '../../model/system/opaque-execution.ts';
 import { type PendingEvent, rescheduled } from '../kernel/pending.ts';
 import { toMicroseconds } from '../kernel/sampling.ts';
 import type { Timeline } from '../kernel/timeline.ts';
+import type { FaultReporter } from './active-faults.ts';
 
 const defaultGraceMs = 30_000;
 
@@ -37,13 +38,15 @@ export function validateProcessFault(
 export class ProcessFaults {
   readonly #instance: Instance;
   readonly #timeline: Timeline;
+  readonly #report: FaultReporter;
   /** The faults that wait for an arrival, with the number of arrivals still to come. */
   readonly #awaiting = new Map<ProcessFault, number>();
   /** A retransmission does not count again. */
   readonly #arrived = new Set<string>();
   readonly #stalledUntil = new Map<string, number>();
 
-  constructor(instance: Instance, timeline: Timeline) {
+  constructor(instance: Instance, timeline: Timeline, report: FaultReporter) {
+    this.#report = report;
     this.#instance = instance;
     this.#timeline = timeline;
   }
@@ -79,6 +82,7 @@ export class ProcessFaults {
       this.#awaiting.delete(fault);
       followsSignal ||= fault.point?.moment === 'before';
       if (fault.fault === 'stall') {
+        this.#report(fault, true);
         const until = this.#lastFor(fault, fault.forMs);
         this.#stalledUntil.set(link, Math.max(until, this.#stalledUntil.get(link) ?? 0));
       } else this.begin(fault, { peer, connection: segment.connection });
@@ -92,6 +96,7 @@ export class ProcessFaults {
   /** Begins a termination or a reset, or the count of a stall. */
   begin(fault: ProcessFault, target?: { peer: string; connection: string }): void {
     if (fault.fault === 'stall') this.awaitArrival(fault);
+    else for (const isActive of [true, false]) this.#report(fault, isActive);
     if (fault.fault === 'reset') this.signal(fault.node, { type: 'fault.reset', ...target });
     if (fault.fault !== 'terminate') return;
     const { node, graceMs = defaultGraceMs, forMs } = fault;

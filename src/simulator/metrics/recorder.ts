@@ -4,6 +4,7 @@ import { mergeFields } from '../../model/data/merge-fields.ts';
 import type { Address, NodeId } from '../../model/machine/effects.ts';
 import type { Executed, RoutedEnvelope } from '../../model/node/node.ts';
 import type { Decision, DropCause } from '../../model/relation/decision.ts';
+import type { LastingFault, ProcessFault } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { State } from '../../model/system/state.ts';
 import type { Span } from '../../model/system/system.ts';
@@ -161,6 +162,10 @@ export class MetricsRecorder {
     this.#services?.meter.crashed(this.#idOf(node), atUs);
     this.#listener?.crashed?.(this.#idOf(node), atUs);
     this.#node(node).crashes++;
+  }
+
+  fault(fault: LastingFault | ProcessFault, isActive: boolean, atUs: number): void {
+    if (!this.#isClosed) this.#listener?.fault?.(fault, isActive, atUs);
   }
 
   restarted(node: number): void {
