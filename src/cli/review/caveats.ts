@@ -1,0 +1,91 @@
+/** What the proofs of a table assume, and what their searches never exercised. */
+import type { Remark } from '../../checker/remarks.ts';
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import type { NamedSystem } from '../arguments/system-argument.ts';
+import { limitsOf } from '../output/check-summary.ts';
+import { describeAssumptions, formatSettings } from '../output/formatting.ts';
+import type { Search } from './column.ts';
+import type { Guarantees } from './guarantees.ts';
+
+/** Each text starts with the settings that it concerns, unless it concerns all. */
+export interface Caveats {
+  readonly assumptions: readonly string[];
+  /** The rules of fairness, if a liveness property holds. */
+  readonly fairness: readonly string[];
+  readonly limits: readonly string[];
+  /** Sentences on operations, processes and data that a finished search never exercised, and the other remarks. */
+  readonly unexercised: readonly string[];
+  readonly remarks: readonly string[];
+  /** The settings for which no search has finished without a violation, so that their coverage is not known. */
+  readonly uncovered: readonly string[];
+  /** Whether that is so for all. */
+  readonly isUncovered: boolean;
+}
+
+interface Case {
+  readonly label: string;
+  readonly searches: readonly Search[];
+}
+
+export function caveatsOf({ variants, scopes }: Guarantees, { system }: NamedSystem): Caveats {
+  const proofs = variants.map(({ settings, columns }) => ({
+    label: formatSettings(settings),
+    searches: columns
+      .flatMap(({ guarantees }) => [...guarantees.values()])
+      .filter(({ verdict, property }) => verdict === 'holds' || property.provedWithin?.length)
+      .map(({ search }) => search),
+  }));
+  // With fewer faults much is rightly never exercised, so only the columns that were asked for count.
+  const asked = variants.flatMap(({ settings, columns }) =>
+    columns.flatMap(({ searches }, at) =>
+      scopes[at] === undefined
+        ? []
+        : {
+            label: formatSettings({ ...settings, ...scopes[at] }),
+            searches: searches.filter(({ response }) => response.verdict !== 'violated'),
+          },
+    ),
+  );
+  const remarks = (isWanted: (remark: Remark) => boolean) =>
+    labelled(asked, ({ response }) => (response.result.remarks ?? []).filter(isWanted).map(describe));
+  const isCoverage = ({ kind }: Remark) => kind !== 'call-level';
+  const uncovered = asked.filter(({ searches }) => searches[0]?.response.verdict !== 'holds');
+  const claims = proofs.filter(({ searches }) => searches.length > 0);
+  return {
+    assumptions: labelled(claims, ({ response: { result } }) => [
+      ...(result.fairness === undefined ? [] : ['fair scheduling']),
+      ...describeAssumptions(result),
+    ]),
+    fairness: labelled(claims, ({ response }) => [response.result.fairness ?? []].flat()),
+    // The cells and the remarks have the other limits.
+    limits: labelled(asked, ({ response }) => {
+      const { result, verdict } = response;
+      const properties = result.properties.map((property) => ({ ...property, exercised: true }));
+      const names = properties.map(({ name }) => name);
+      const declared = (system.properties ?? []) as readonly { readonly name: string }[];
+      const checked = { ...system, properties: declared.filter(({ name }) => names.includes(name)) };
+      const own = { ...response, result: { ...result, properties, remarks: [], outside: 0 } };
+      return verdict === 'holds' ? limitsOf(own, checked as typeof system) : [];
+    }),
+    unexercised: remarks(isCoverage),
+    remarks: remarks((remark) => !isCoverage(remark)),
+    uncovered: uncovered.map(({ label }) => label),
+    isUncovered: uncovered.length === asked.length,
+  };
+}
+
+/** A remark, with the option that shows what it describes. */
+export const describe = ({ message, scope }: Remark): string =>
+  scope === undefined
+    ? message
+    : `${message}${message.endsWith(':') ? ' add' : ' To see it, add'} --scope ${formatSettings(scope)}.`;
+
+function labelled(cases: readonly Case[], textsOf: (search: Search) => readonly string[]) {
+  const labels = new Map<string, Set<string>>();
+  for (const { label, searches } of cases)
+    for (const text of searches.flatMap(textsOf))
+      labels.set(text, (labels.get(text) ?? new Set<string>()).add(label));
+  return [...labels].map(([text, own]) =>
+    own.size === cases.length ? text : `with ${joinWithAnd([...own])}: ${text}`,
+  );
+}

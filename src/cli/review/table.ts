@@ -1,0 +1,130 @@
+/** The words of the table of guarantees, which the terminal and the review share. */
+import { stuck } from '../../designs/calls/stuck.ts';
+import type { Verdict } from '../../index.ts';
+import { describeScope } from '../../model/system/scope.ts';
+import { withConstantData } from '../output/check-output.ts';
+import {
+  describeBounds,
+  describeTiming,
+  describeUnknown,
+  formatSettings,
+  propertyNote,
+  stopReasonText,
+} from '../output/formatting.ts';
+import { describeFaults } from '../output/proved-bounds.ts';
+import type { Bounds, Guarantee } from './column.ts';
+import type { Guarantees } from './guarantees.ts';
+
+export interface GuaranteeTable {
+  /** The bounds of every cell, of each column beyond those, and of each cell beyond these. */
+  readonly bounds: readonly string[];
+  readonly heads: readonly (readonly string[])[];
+  readonly rows: readonly Row[];
+  /** The footnotes, which cells name by their numbers from 1. */
+  readonly notes: readonly string[];
+}
+
+export interface Row {
+  readonly property: string;
+  /** Empty if there is only one. */
+  readonly variant: string;
+  readonly cells: readonly Cell[];
+}
+
+export interface Cell {
+  readonly verdict: Verdict | undefined;
+  readonly text: string;
+  readonly bounds: readonly string[];
+  readonly notes: readonly number[];
+}
+
+export function guaranteeTable({ properties, scopes, variants }: Guarantees): GuaranteeTable {
+  const ofColumns = scopes.map((_, at) =>
+    variants.flatMap(({ columns }) =>
+      properties.flatMap((name) => columns[at]?.guarantees.get(name) ?? []),
+    ),
+  );
+  const bounds = sharedBounds(ofColumns.flat()).filter((one) => !isFaultBound(one));
+  const heads = ofColumns.map((all) => sharedBounds(all).filter((one) => !bounds.includes(one)));
+  const notes: string[] = [];
+  const numberOf = (note: string) => notes.indexOf(note) + 1 || notes.push(note);
+  const cellOf = (guarantee: Guarantee | undefined, at: number): Cell => {
+    if (guarantee === undefined)
+      return { verdict: undefined, text: 'not checked', bounds: [], notes: [] };
+    const { verdict } = guarantee;
+    const named = [...bounds, ...(heads[at] ?? [])];
+    return {
+      verdict: verdict === 'out-of-reach' ? undefined : verdict,
+      text: verdict.replaceAll('-', ' '),
+      bounds: boundsOf(guarantee.bounds).filter((one) => !named.includes(one)),
+      notes: notesOn(guarantee).map(numberOf),
+    };
+  };
+  const rows = properties.flatMap((name) =>
+    variants.map(({ settings, columns }) => ({
+      property: titleOf(name),
+      variant: formatSettings(settings),
+      cells: columns.map(({ guarantees }, at) => cellOf(guarantees.get(name), at)),
+    })),
+  );
+  // A column in which nothing was checked has no bounds but those that were asked for.
+  const asked = (at: number) => formatSettings(scopes[at] ?? {}) || 'verdict';
+  return { bounds, heads: heads.map((one, at) => (one.length > 0 ? one : [asked(at)])), rows, notes };
+}
+
+/** The built-in property is named after its violation, and "stuck holds" would say the opposite. */
+export const titleOf = (property: string): string => (property === stuck ? 'never stuck' : property);
+
+const isFaultBound = (bound: string): boolean => /^(crashes|timeouts) /.test(bound);
+
+/** `crashes <= 1`, `timeouts <= 4`, `call level`, and so on. */
+export function boundsOf(bounds: Bounds): readonly string[] {
+  const { scope, calls } = bounds;
+  const [crashes, ...others] = scope === undefined ? [] : describeScope(scope).split(', ');
+  return [
+    crashes,
+    calls?.timeouts !== undefined && `timeouts <= ${calls.timeouts}`,
+    calls && 'call level',
+    // At the call level, each crashed process restarts.
+    ...others.filter((one) => calls?.isDesign !== true || !one.startsWith('restarts')),
+    ...(describeTiming(bounds)?.split(', ') ?? []),
+  ].filter((one) => typeof one === 'string');
+}
+
+/** The bounds on faults alone, or all if there are none. */
+export function faultBoundsOf(bounds: Bounds): string {
+  return boundsOf(bounds).filter(isFaultBound).join(', ');
+}
+
+function sharedBounds(guarantees: readonly Guarantee[]): readonly string[] {
+  const [first = [], ...others] = guarantees.map(({ bounds }) => boundsOf(bounds));
+  return first.filter((one) => others.every((other) => other.includes(one)));
+}
+
+/** What limits the verdict of a cell, or why there is none. */
+export function notesOn({ verdict, property, search, isImplied }: Guarantee): readonly string[] {
+  const { result, stop, chosenParameters } = search.response;
+  if (verdict === 'out-of-reach')
+    return ['the goal can be out of reach with so few faults, which is no violation'];
+  const other = chosenParameters && `this is the result with ${formatSettings(chosenParameters)}`;
+  if (verdict === 'violated') return other ? [other] : [];
+  if (verdict === 'unknown') {
+    const proved = (isImplied ? [] : (property.provedWithin ?? [])).map(describeFaults);
+    const own = { ...result, properties: [property] };
+    const reason =
+      result.verdict === 'violated' && property.reason === 'unfinished'
+        ? 'the search ended at another violation'
+        : describeUnknown(own, stop && stopReasonText[stop]);
+    const parts = [other, reason, proved.length > 0 && `it holds with ${proved.join(', and with ')}`];
+    return [parts.filter(Boolean).join('; ')];
+  }
+  if (property.kind === 'reachable') return [];
+  const [explained = property] = withConstantData({ ...result, properties: [property] });
+  const { outside, bounds, collisionProbability: collision } = result;
+  return [
+    property.verdict === 'holds' && !property.exercised && propertyNote(explained),
+    property.anyTimeouts && !isImplied && `also ${propertyNote({ ...property, exercised: true })}`,
+    outside > 0 && `nothing was checked beyond ${describeBounds(bounds)}`,
+    collision !== undefined && `a hash collision hid a state with probability ${collision.toExponential(0)}`,
+  ].filter((note) => typeof note === 'string');
+}

@@ -1,0 +1,177 @@
+/** The table of guarantees in the terminal and as JSON. */
+import { type CheckArguments, reproduceCommand } from '../arguments/check-arguments.ts';
+import type { NamedSystem } from '../arguments/system-argument.ts';
+import { explainCounterexample, runFilesOf } from '../commands/check-counterexamples.ts';
+import type { Io } from '../io.ts';
+import { counterexampleText } from '../output/check-counterexample.ts';
+import { remarksText } from '../output/check-summary.ts';
+import { formatSettings } from '../output/formatting.ts';
+import { nonBreakingSpace, paint, paintVerdict, table, wrapText } from '../output/layout.ts';
+import { propertyLocator } from '../output/property-location.ts';
+import { commandsText, sections, summaryText } from '../output/summary.ts';
+import { caveatsOf } from './caveats.ts';
+import { type Guarantees, type Violation, violationsOf } from './guarantees.ts';
+import {
+  type Cell,
+  faultBoundsOf,
+  type GuaranteeTable,
+  guaranteeTable,
+  notesOn,
+  titleOf,
+} from './table.ts';
+
+/** A table with more columns of verdicts is printed in parts. */
+const maxColumns = 4;
+
+export interface Written {
+  readonly review: string | undefined;
+  /** The run file of each violation that has one. */
+  readonly traces: ReadonlyMap<Violation['property'], string>;
+}
+
+export function guaranteesText(
+  guarantees: Guarantees,
+  subject: NamedSystem,
+  { flags, review, traces }: Written & { readonly flags: CheckArguments },
+  io: Io,
+): string {
+  const violations = violationsOf(guarantees);
+  const words = guaranteeTable(guarantees);
+  const { assumptions, limits, unexercised, remarks } = caveatsOf(guarantees, subject);
+  const commands = violations.map(
+    (violation) =>
+      wrapText(`Violated: ${violationTitle(violation)}`, io.width, 0, 2) +
+      commandsText(
+        [
+          ['Reproduce', reproduceCommand(subject, violation.search.flags, io)],
+          ['Run file', traces.get(violation.property)],
+        ],
+        io,
+      ),
+  );
+  const notes = [...unexercised, ...remarks];
+  return sections(
+    violations[0] && firstCounterexample(violations[0], subject, flags, io),
+    commands.join(''),
+    tableText(words, io),
+    words.notes.map((note, at) => wrapText(`[${at + 1}] ${note}`, io.width, 0, 4)).join(''),
+    notes.map((note) => wrapText(`Note: ${note}`, io.width, 0, 6)).join(''),
+    commandsText([['Review', review]], io),
+    summaryText(
+      guarantees.verdict,
+      verdictSentence(guarantees),
+      [
+        ['Bounds', words.bounds.join(', ').replaceAll(' <= ', keptTogether)],
+        ['Assumes', assumptions.join('; ')],
+        ['Limits', limits.join('; ')],
+      ],
+      io,
+    ),
+  );
+}
+
+const keptTogether = `${nonBreakingSpace}<=${nonBreakingSpace}`;
+
+/** `"charged once" with fix=none, crashes <= 1, timeouts <= 0`. */
+export function violationTitle({ property, settings, bounds, search }: Violation): string {
+  const parameters = formatSettings({ ...settings, ...search.response.chosenParameters });
+  const where = [parameters, faultBoundsOf(bounds)].filter(Boolean).join(', ');
+  return `"${titleOf(property.name)}"${where && ` with ${where}`}`;
+}
+
+/** `violated with fix=none; holds with fix=lock`. */
+export function verdictSentence({ variants, scopes, properties }: Guarantees): string {
+  const clauses = (['violated', 'unknown', 'holds'] as const).flatMap((wanted) => {
+    const own = variants.filter(({ verdict }) => verdict === wanted);
+    const labels = own.map(({ settings }) => formatSettings(settings)).join(', and with ');
+    const isPartial = own.some(({ columns }) =>
+      columns.some(
+        ({ guarantees }, at) => scopes[at] && properties.some((name) => !guarantees.has(name)),
+      ),
+    );
+    const extent = wanted === 'holds' && isPartial ? ', as far as it was checked' : '';
+    return own.length === 0 ? [] : `${wanted}${labels && ` with ${labels}`}${extent}`;
+  });
+  const isEmpty = variants.every(({ columns }) => columns.every((one) => !one.guarantees.size));
+  return isEmpty ? 'unknown: no property was evaluated' : clauses.join('; ');
+}
+
+function firstCounterexample(violation: Violation, subject: NamedSystem, flags: CheckArguments, io: Io) {
+  const { response } = violation.search;
+  const result = { ...response.result, properties: [violation.property] };
+  const details = {
+    explained: explainCounterexample(subject, runFilesOf(result)[0]),
+    system: subject.system,
+    showsAllSteps: flags.story === true,
+    locate: propertyLocator(subject, io.cwd),
+    io,
+  };
+  return sections(
+    counterexampleText({ ...response, result }, details),
+    remarksText(result, io, reproduceCommand(subject, violation.search.flags, io)),
+  );
+}
+
+function tableText({ heads, rows }: GuaranteeTable, io: Io): string {
+  const dim = (text: string) => paint('dim', text, io.hasColour && text !== '');
+  const cellText = ({ verdict, text, bounds, notes }: Cell): string =>
+    [
+      verdict === undefined ? text : paintVerdict(verdict, text, io.hasColour),
+      ...notes.map((number) => `[${number}]`),
+      ...(bounds.length === 0 ? [] : [`(${bounds.join(', ')})`]),
+    ].join(' ');
+  const parts = Array.from({ length: Math.ceil(heads.length / maxColumns) }, (_, part) => {
+    const own = <T>(all: readonly T[]) => all.slice(part * maxColumns, (part + 1) * maxColumns);
+    const height = Math.max(...own(heads).map(({ length }) => length));
+    const head = Array.from({ length: height }, (_, line) => {
+      const labels = line === height - 1 ? ['property', rows[0]?.variant ? 'variant' : ''] : ['', ''];
+      return [...labels, ...own(heads).map((lines) => lines[line] ?? '')].map(dim);
+    });
+    const body = rows.map(({ property, variant, cells }, at) => [
+      property === rows[at - 1]?.property ? '' : property,
+      variant,
+      ...own(cells).map(cellText),
+    ]);
+    return table(undefined, [...head, ...body], io);
+  });
+  return rows.length === 0 ? '' : sections(...parts);
+}
+
+export function guaranteesJson(
+  { verdict, properties, scopes, variants }: Guarantees,
+  subject: NamedSystem,
+  { review, traces }: Written,
+  io: Io,
+) {
+  const ofVariants = variants.map(({ settings, verdict, columns }) => ({
+    parameters: settings,
+    verdict,
+    columns: columns.map(({ guarantees }, at) => ({
+      requested: scopes[at] !== undefined,
+      skipped: properties.filter((name) => !guarantees.has(name)),
+      properties: properties.flatMap((name) => {
+        const guarantee = guarantees.get(name);
+        if (guarantee === undefined) return [];
+        const { verdict, bounds, search, property, isImplied = false } = guarantee;
+        const { assumptions = [], fairness, remarks = [] } = search.response.result;
+        const { chosenParameters } = search.response;
+        return {
+          name,
+          kind: property.kind,
+          verdict,
+          scope: bounds.scope ?? null,
+          timing: bounds.timing ?? null,
+          ...(bounds.calls && { calls: bounds.calls }),
+          ...(chosenParameters && { chosenParameters }),
+          implied: isImplied,
+          notes: notesOn(guarantee),
+          ...(verdict === 'holds' && { assumptions, fairness }),
+          ...(verdict === 'violated' && { steps: property.calls?.steps, trace: traces.get(property) }),
+          remarks,
+          command: reproduceCommand(subject, search.flags, io),
+        };
+      }),
+    })),
+  }));
+  return { system: subject.system.name, verdict, variants: ofVariants, ...(review && { review }) };
+}
