@@ -18,7 +18,9 @@ import { checkJson, checkText } from '../output/check-output.ts';
 import { numberedPath } from '../output/counterexamples.ts';
 import { exitCodeByVerdict } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
+import { wrapText } from '../output/layout.ts';
 import { propertyLocator } from '../output/property-location.ts';
+import { unsplitNotes, valueLists } from '../review/value-lists.ts';
 import { explainCounterexample, runFilesOf, withOrigin } from './check-counterexamples.ts';
 import { confirmationToolVersion, validateExport } from './check-with-spin.ts';
 import { type Confirmation, confirmWithSpin } from './confirm.ts';
@@ -35,6 +37,10 @@ export async function checkCommand(
   const subject = await namedSystem(specifier, io.cwd, flags.undo);
   validateCheckArguments(subject, flags);
   for (const file of [trace, flags.save]) if (file !== undefined) await assertWritable(file, io);
+  const lists = valueLists(subject, flags);
+  for (const note of unsplitNotes(subject, lists, flags)) io.err(wrapText(note, io.width));
+  if (lists.variants.length * lists.scopes.length > 1)
+    return (await import('./check-table.ts')).checkTable(subject, lists, flags, io);
   const request = await checkRequestOf(subject, flags, io);
   if (flags.export !== undefined) {
     const { file } = exportTarget(flags.export);

@@ -21,18 +21,19 @@ import { checkProgress, statusLine } from '../output/progress.ts';
 import { stageSummary } from '../output/stages-output.ts';
 import { checkIfSmall, checkInThread } from '../threads/check-thread.ts';
 
-/** Runs a small check in this thread, and a larger one in a worker thread. */
+/** Runs a small check in this thread, and a larger one in a worker thread. `label` tells its progress from that of others. */
 export async function runCheck(
   request: CheckRequest,
   subject: NamedSystem,
   json: boolean,
   io: Io,
+  label = '',
 ): Promise<CheckResponse> {
   const line = statusLine(io, json);
   const startedAt = performance.now();
   const seconds = (): number => (performance.now() - startedAt) / 1000;
   const show = (progress: Progress): void =>
-    line.show(() => checkProgress(progress, seconds(), request.options));
+    line.show(() => checkProgress(progress, seconds(), request.options) + (label && `; ${label}`));
   try {
     const divided = dividedSearchOf(subject, request.options);
     if (divided !== undefined) {

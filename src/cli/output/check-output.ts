@@ -152,7 +152,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
 }
 
 /** Gives the table the reason why a property of a design was not exercised. */
-function withConstantData({ properties, remarks = [], schedules }: CheckResult) {
+export function withConstantData({ properties, remarks = [], schedules }: CheckResult) {
   const names = remarks.flatMap(({ kind, subjects = [] }) =>
     kind === 'constant-data' ? subjects : [],
   );

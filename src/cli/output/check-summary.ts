@@ -95,7 +95,7 @@ function describeVerdict({ result, stop, stage, stages = [] }: Evidence): string
 }
 
 /** What a `holds` does not cover, apart from its bounds. */
-function limitsOf(
+export function limitsOf(
   { result, omitted = [] }: Evidence,
   system: AnySystem | AnyTransitionSystem,
 ): readonly string[] {

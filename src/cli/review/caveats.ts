@@ -28,29 +28,30 @@ interface Case {
 }
 
 export function caveatsOf({ variants, scopes }: Guarantees, { system }: NamedSystem): Caveats {
-  const proofs = variants.map(({ settings, columns }) => ({
-    label: formatSettings(settings),
-    searches: columns
-      .flatMap(({ guarantees }) => [...guarantees.values()])
-      .filter(({ verdict, property }) => verdict === 'holds' || property.provedWithin?.length)
-      .map(({ search }) => search),
-  }));
-  // With fewer faults much is rightly never exercised, so only the columns that were asked for count.
-  const asked = variants.flatMap(({ settings, columns }) =>
-    columns.flatMap(({ searches }, at) =>
-      scopes[at] === undefined
-        ? []
-        : {
-            label: formatSettings({ ...settings, ...scopes[at] }),
-            searches: searches.filter(({ response }) => response.verdict !== 'violated'),
-          },
-    ),
+  const cases = variants.flatMap(({ settings, columns }) =>
+    columns.flatMap(({ searches }, at) => {
+      const scope = scopes[at];
+      if (scope === undefined) return [];
+      const own = columns.filter((_, other) => other === at || scopes[other] === undefined);
+      const proofs = own
+        .flatMap(({ guarantees }) => [...guarantees.values()])
+        .filter(({ verdict, property }) => verdict === 'holds' || property.provedWithin?.length)
+        .map(({ search }) => search);
+      return { label: formatSettings({ ...settings, ...scope }), proofs, searches };
+    }),
   );
+  // With fewer faults much is rightly never exercised, so only the columns that were asked for count.
+  const asked = cases.map(({ label, searches }) => ({
+    label,
+    searches: searches.filter(({ response }) => response.verdict !== 'violated'),
+  }));
   const remarks = (isWanted: (remark: Remark) => boolean) =>
-    labelled(asked, ({ response }) => (response.result.remarks ?? []).filter(isWanted).map(describe));
+    labelled(asked, ({ response }) =>
+      (response.result.remarks ?? []).filter(isWanted).map(describe),
+    );
   const isCoverage = ({ kind }: Remark) => kind !== 'call-level';
   const uncovered = asked.filter(({ searches }) => searches[0]?.response.verdict !== 'holds');
-  const claims = proofs.filter(({ searches }) => searches.length > 0);
+  const claims = cases.flatMap(({ label, proofs }) => (proofs.length === 0 ? [] : { label, searches: proofs }));
   return {
     assumptions: labelled(claims, ({ response: { result } }) => [
       ...(result.fairness === undefined ? [] : ['fair scheduling']),
@@ -63,7 +64,10 @@ export function caveatsOf({ variants, scopes }: Guarantees, { system }: NamedSys
       const properties = result.properties.map((property) => ({ ...property, exercised: true }));
       const names = properties.map(({ name }) => name);
       const declared = (system.properties ?? []) as readonly { readonly name: string }[];
-      const checked = { ...system, properties: declared.filter(({ name }) => names.includes(name)) };
+      const checked = {
+        ...system,
+        properties: declared.filter(({ name }) => names.includes(name)),
+      };
       const own = { ...response, result: { ...result, properties, remarks: [], outside: 0 } };
       return verdict === 'holds' ? limitsOf(own, checked as typeof system) : [];
     }),

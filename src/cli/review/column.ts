@@ -1,6 +1,7 @@
 /** A verdict for each property within one scope. A search ends at its first violation, so this can take several. */
-import type { CheckedProperty, CheckResult, Verdict } from '../../index.ts';
+
 import { stuck } from '../../designs/calls/stuck.ts';
+import type { CheckedProperty, CheckResult, Verdict } from '../../index.ts';
 import type { CheckArguments } from '../arguments/check-arguments.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 
@@ -10,13 +11,11 @@ export interface Search {
   readonly response: CheckResponse;
 }
 
-export type Bounds = Pick<CheckResult, 'scope' | 'timing' | 'calls'>;
-
 /** A cell of the table. */
 export interface Guarantee {
   /** A goal is `out-of-reach` if it needs more faults than a column has that nobody has asked for. */
   readonly verdict: Verdict | 'out-of-reach';
-  readonly bounds: Bounds;
+  readonly bounds: Pick<CheckResult, 'scope' | 'timing' | 'calls'>;
   /** The search that the verdict rests on, and what it says of the property. */
   readonly search: Search;
   readonly property: CheckedProperty;
@@ -67,8 +66,11 @@ function guaranteesOf(search: Search): readonly Guarantee[] {
   const isDoubtful =
     verdict === 'unknown' && !result.properties.some((each) => each.verdict === 'unknown');
   const properties = result.properties.map((property): CheckedProperty => {
-    const mayHold = chosenParameters === undefined && (!isDoubtful || property.kind === 'reachable');
-    return property.verdict === 'holds' && !mayHold ? { ...property, verdict: 'unknown' } : property;
+    const mayHold =
+      chosenParameters === undefined && (!isDoubtful || property.kind === 'reachable');
+    return property.verdict === 'holds' && !mayHold
+      ? { ...property, verdict: 'unknown' }
+      : property;
   });
   // The call level names this property only if it does not hold.
   if (verdict === 'holds' && calls?.isDesign === true && safetyOnly !== true)

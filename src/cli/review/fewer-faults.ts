@@ -32,7 +32,11 @@ export function implied(known: Guarantee, faults: FaultBounds): Guarantee | unde
   if (includes(own, faults) && includes(faults, own)) return known;
   const { crashes, timeouts } = faults;
   const restarts = scope.restarts === scope.crashes ? crashes : scope.restarts;
-  const moved = { ...bounds, scope: { ...scope, crashes, restarts }, calls: { ...calls, timeouts } };
+  const moved = {
+    ...bounds,
+    scope: { ...scope, crashes, restarts },
+    calls: { ...calls, timeouts },
+  };
   const as = (verdict: Guarantee['verdict']) =>
     ({ ...known, verdict, bounds: moved, isImplied: true }) as const;
   if (isLasting(property)) return includes(faults, own) ? as(verdict) : undefined;
@@ -40,7 +44,10 @@ export function implied(known: Guarantee, faults: FaultBounds): Guarantee | unde
   if (property.kind === 'reachable' && property.verdict === 'violated') return as('out-of-reach');
   if (property.kind === 'alwaysPossible') return undefined;
   const { provedWithin = [], reason } = property;
-  if (verdict === 'holds' || provedWithin.some((one) => !one.nothingExpires && includes(one, faults)))
+  if (
+    verdict === 'holds' ||
+    provedWithin.some((one) => !one.nothingExpires && includes(one, faults))
+  )
     return as('holds');
   // The search of a design has tried these bounds by itself, with the same budget.
   return reason === 'unfinished' && known.search.response.verdict === 'unknown'
@@ -66,7 +73,11 @@ export async function columnWithin(
   const needsProperty = open.every(({ property }) => property.name === stuck);
   const skip = [...follows].filter(([, { verdict }]) => !needsProperty || verdict !== 'holds');
   const scope = { crashes: String(faults.crashes), timeouts: String(faults.timeouts) };
-  const { guarantees = [], searches = [] } = (await check(skip.map(([name]) => name), scope)) ?? {};
+  const { guarantees = [], searches = [] } =
+    (await check(
+      skip.map(([name]) => name),
+      scope,
+    )) ?? {};
   const found = [...guarantees].map(([name, guarantee]): [string, Guarantee] => [
     name,
     guarantee.verdict === 'violated' && !isLasting(guarantee.property)

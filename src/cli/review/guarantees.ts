@@ -114,7 +114,8 @@ function validate(subject: NamedSystem, set: Settings): void {
 function verdictOf(columns: readonly Column[], scopes: Guarantees['scopes']): Verdict {
   return columns
     .flatMap(({ guarantees, searches }, at): Verdict[] => {
-      if ([...guarantees.values()].some(({ verdict }) => verdict === 'violated')) return ['violated'];
+      if ([...guarantees.values()].some(({ verdict }) => verdict === 'violated'))
+        return ['violated'];
       return scopes[at] === undefined ? [] : searches.map(({ response }) => response.verdict);
     })
     .reduce(worseVerdict);

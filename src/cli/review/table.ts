@@ -12,8 +12,8 @@ import {
   stopReasonText,
 } from '../output/formatting.ts';
 import { describeFaults } from '../output/proved-bounds.ts';
-import type { Bounds, Guarantee } from './column.ts';
-import type { Guarantees } from './guarantees.ts';
+import type { Guarantee } from './column.ts';
+import type { Guarantees, Violation } from './guarantees.ts';
 
 export interface GuaranteeTable {
   /** The bounds of every cell, of each column beyond those, and of each cell beyond these. */
@@ -56,7 +56,7 @@ export function guaranteeTable({ properties, scopes, variants }: Guarantees): Gu
     return {
       verdict: verdict === 'out-of-reach' ? undefined : verdict,
       text: verdict.replaceAll('-', ' '),
-      bounds: boundsOf(guarantee.bounds).filter((one) => !named.includes(one)),
+      bounds: boundsOf(guarantee).filter((one) => !named.includes(one)),
       notes: notesOn(guarantee).map(numberOf),
     };
   };
@@ -69,16 +69,48 @@ export function guaranteeTable({ properties, scopes, variants }: Guarantees): Gu
   );
   // A column in which nothing was checked has no bounds but those that were asked for.
   const asked = (at: number) => formatSettings(scopes[at] ?? {}) || 'verdict';
-  return { bounds, heads: heads.map((one, at) => (one.length > 0 ? one : [asked(at)])), rows, notes };
+  return {
+    bounds,
+    heads: heads.map((one, at) => (one.length > 0 ? one : [asked(at)])),
+    rows,
+    notes,
+  };
+}
+
+/** `"charged once" with fix=none, crashes <= 1, timeouts <= 0`. */
+export function violationTitle(violation: Violation): string {
+  const { property, settings, search } = violation;
+  const parameters = formatSettings({ ...settings, ...search.response.chosenParameters });
+  const where = [parameters, ...boundsOf(violation).filter(isFaultBound)]
+    .filter(Boolean)
+    .join(', ');
+  return `"${titleOf(property.name)}"${where && ` with ${where}`}`;
+}
+
+/** `violated with fix=none; holds with fix=lock`. */
+export function verdictSentence({ variants, scopes, properties }: Guarantees): string {
+  const clauses = (['violated', 'unknown', 'holds'] as const).flatMap((wanted) => {
+    const own = variants.filter(({ verdict }) => verdict === wanted);
+    const labels = own.map(({ settings }) => formatSettings(settings)).join(', and with ');
+    const isPartial = own.some(({ columns }) =>
+      columns.some(
+        ({ guarantees }, at) => scopes[at] && properties.some((name) => !guarantees.has(name)),
+      ),
+    );
+    const extent = wanted === 'holds' && isPartial ? ', as far as it was checked' : '';
+    return own.length === 0 ? [] : `${wanted}${labels && ` with ${labels}`}${extent}`;
+  });
+  const isEmpty = variants.every(({ columns }) => columns.every((one) => !one.guarantees.size));
+  return isEmpty ? 'unknown: no property was evaluated' : clauses.join('; ');
 }
 
 /** The built-in property is named after its violation, and "stuck holds" would say the opposite. */
-export const titleOf = (property: string): string => (property === stuck ? 'never stuck' : property);
+const titleOf = (property: string): string => (property === stuck ? 'never stuck' : property);
 
 const isFaultBound = (bound: string): boolean => /^(crashes|timeouts) /.test(bound);
 
 /** `crashes <= 1`, `timeouts <= 4`, `call level`, and so on. */
-export function boundsOf(bounds: Bounds): readonly string[] {
+function boundsOf({ bounds, search }: Guarantee): readonly string[] {
   const { scope, calls } = bounds;
   const [crashes, ...others] = scope === undefined ? [] : describeScope(scope).split(', ');
   return [
@@ -87,17 +119,12 @@ export function boundsOf(bounds: Bounds): readonly string[] {
     calls && 'call level',
     // At the call level, each crashed process restarts.
     ...others.filter((one) => calls?.isDesign !== true || !one.startsWith('restarts')),
-    ...(describeTiming(bounds)?.split(', ') ?? []),
+    ...(describeTiming(search.response.result)?.split(', ') ?? []),
   ].filter((one) => typeof one === 'string');
 }
 
-/** The bounds on faults alone, or all if there are none. */
-export function faultBoundsOf(bounds: Bounds): string {
-  return boundsOf(bounds).filter(isFaultBound).join(', ');
-}
-
 function sharedBounds(guarantees: readonly Guarantee[]): readonly string[] {
-  const [first = [], ...others] = guarantees.map(({ bounds }) => boundsOf(bounds));
+  const [first = [], ...others] = guarantees.map(boundsOf);
   return first.filter((one) => others.every((other) => other.includes(one)));
 }
 
@@ -115,7 +142,11 @@ export function notesOn({ verdict, property, search, isImplied }: Guarantee): re
       result.verdict === 'violated' && property.reason === 'unfinished'
         ? 'the search ended at another violation'
         : describeUnknown(own, stop && stopReasonText[stop]);
-    const parts = [other, reason, proved.length > 0 && `it holds with ${proved.join(', and with ')}`];
+    const parts = [
+      other,
+      reason,
+      proved.length > 0 && `it holds with ${proved.join(', and with ')}`,
+    ];
     return [parts.filter(Boolean).join('; ')];
   }
   if (property.kind === 'reachable') return [];
@@ -125,6 +156,7 @@ export function notesOn({ verdict, property, search, isImplied }: Guarantee): re
     property.verdict === 'holds' && !property.exercised && propertyNote(explained),
     property.anyTimeouts && !isImplied && `also ${propertyNote({ ...property, exercised: true })}`,
     outside > 0 && `nothing was checked beyond ${describeBounds(bounds)}`,
-    collision !== undefined && `a hash collision hid a state with probability ${collision.toExponential(0)}`,
+    collision !== undefined &&
+      `a hash collision hid a state with probability ${collision.toExponential(0)}`,
   ].filter((note) => typeof note === 'string');
 }

@@ -5,7 +5,6 @@ import { explainCounterexample, runFilesOf } from '../commands/check-counterexam
 import type { Io } from '../io.ts';
 import { counterexampleText } from '../output/check-counterexample.ts';
 import { remarksText } from '../output/check-summary.ts';
-import { formatSettings } from '../output/formatting.ts';
 import { nonBreakingSpace, paint, paintVerdict, table, wrapText } from '../output/layout.ts';
 import { propertyLocator } from '../output/property-location.ts';
 import { commandsText, sections, summaryText } from '../output/summary.ts';
@@ -13,11 +12,11 @@ import { caveatsOf } from './caveats.ts';
 import { type Guarantees, type Violation, violationsOf } from './guarantees.ts';
 import {
   type Cell,
-  faultBoundsOf,
   type GuaranteeTable,
   guaranteeTable,
   notesOn,
-  titleOf,
+  verdictSentence,
+  violationTitle,
 } from './table.ts';
 
 /** A table with more columns of verdicts is printed in parts. */
@@ -38,21 +37,24 @@ export function guaranteesText(
   const violations = violationsOf(guarantees);
   const words = guaranteeTable(guarantees);
   const { assumptions, limits, unexercised, remarks } = caveatsOf(guarantees, subject);
-  const commands = violations.map(
-    (violation) =>
-      wrapText(`Violated: ${violationTitle(violation)}`, io.width, 0, 2) +
+  const commands = violations.map((violation) => {
+    const command = reproduceCommand(subject, violation.search.flags, io);
+    return [
+      wrapText(`Violated: ${violationTitle(violation)}`, io.width, 0, 2),
       commandsText(
         [
-          ['Reproduce', reproduceCommand(subject, violation.search.flags, io)],
+          ['Reproduce', command],
           ['Run file', traces.get(violation.property)],
         ],
         io,
       ),
-  );
+      remarksText(violation.search.response.result, io, command),
+    ].join('');
+  });
   const notes = [...unexercised, ...remarks];
   return sections(
     violations[0] && firstCounterexample(violations[0], subject, flags, io),
-    commands.join(''),
+    ...commands,
     tableText(words, io),
     words.notes.map((note, at) => wrapText(`[${at + 1}] ${note}`, io.width, 0, 4)).join(''),
     notes.map((note) => wrapText(`Note: ${note}`, io.width, 0, 6)).join(''),
@@ -72,31 +74,12 @@ export function guaranteesText(
 
 const keptTogether = `${nonBreakingSpace}<=${nonBreakingSpace}`;
 
-/** `"charged once" with fix=none, crashes <= 1, timeouts <= 0`. */
-export function violationTitle({ property, settings, bounds, search }: Violation): string {
-  const parameters = formatSettings({ ...settings, ...search.response.chosenParameters });
-  const where = [parameters, faultBoundsOf(bounds)].filter(Boolean).join(', ');
-  return `"${titleOf(property.name)}"${where && ` with ${where}`}`;
-}
-
-/** `violated with fix=none; holds with fix=lock`. */
-export function verdictSentence({ variants, scopes, properties }: Guarantees): string {
-  const clauses = (['violated', 'unknown', 'holds'] as const).flatMap((wanted) => {
-    const own = variants.filter(({ verdict }) => verdict === wanted);
-    const labels = own.map(({ settings }) => formatSettings(settings)).join(', and with ');
-    const isPartial = own.some(({ columns }) =>
-      columns.some(
-        ({ guarantees }, at) => scopes[at] && properties.some((name) => !guarantees.has(name)),
-      ),
-    );
-    const extent = wanted === 'holds' && isPartial ? ', as far as it was checked' : '';
-    return own.length === 0 ? [] : `${wanted}${labels && ` with ${labels}`}${extent}`;
-  });
-  const isEmpty = variants.every(({ columns }) => columns.every((one) => !one.guarantees.size));
-  return isEmpty ? 'unknown: no property was evaluated' : clauses.join('; ');
-}
-
-function firstCounterexample(violation: Violation, subject: NamedSystem, flags: CheckArguments, io: Io) {
+function firstCounterexample(
+  violation: Violation,
+  subject: NamedSystem,
+  flags: CheckArguments,
+  io: Io,
+) {
   const { response } = violation.search;
   const result = { ...response.result, properties: [violation.property] };
   const details = {
@@ -106,10 +89,7 @@ function firstCounterexample(violation: Violation, subject: NamedSystem, flags: 
     locate: propertyLocator(subject, io.cwd),
     io,
   };
-  return sections(
-    counterexampleText({ ...response, result }, details),
-    remarksText(result, io, reproduceCommand(subject, violation.search.flags, io)),
-  );
+  return counterexampleText({ ...response, result }, details);
 }
 
 function tableText({ heads, rows }: GuaranteeTable, io: Io): string {
@@ -123,14 +103,15 @@ function tableText({ heads, rows }: GuaranteeTable, io: Io): string {
   const parts = Array.from({ length: Math.ceil(heads.length / maxColumns) }, (_, part) => {
     const own = <T>(all: readonly T[]) => all.slice(part * maxColumns, (part + 1) * maxColumns);
     const height = Math.max(...own(heads).map(({ length }) => length));
-    const head = Array.from({ length: height }, (_, line) => {
-      const labels = line === height - 1 ? ['property', rows[0]?.variant ? 'variant' : ''] : ['', ''];
-      return [...labels, ...own(heads).map((lines) => lines[line] ?? '')].map(dim);
-    });
-    const body = rows.map(({ property, variant, cells }, at) => [
-      property === rows[at - 1]?.property ? '' : property,
-      variant,
-      ...own(cells).map(cellText),
+    const head = Array.from({ length: height }, (_, line) =>
+      [line === height - 1 ? 'property' : '', ...own(heads).map((lines) => lines[line] ?? '')].map(
+        dim,
+      ),
+    );
+    // With variants, a property is the heading of their rows.
+    const body = rows.flatMap(({ property, variant, cells }, at) => [
+      ...(variant === '' || property === rows[at - 1]?.property ? [] : [[property]]),
+      [variant === '' ? property : `  ${variant}`, ...own(cells).map(cellText)],
     ]);
     return table(undefined, [...head, ...body], io);
   });
@@ -166,7 +147,10 @@ export function guaranteesJson(
           implied: isImplied,
           notes: notesOn(guarantee),
           ...(verdict === 'holds' && { assumptions, fairness }),
-          ...(verdict === 'violated' && { steps: property.calls?.steps, trace: traces.get(property) }),
+          ...(verdict === 'violated' && {
+            steps: property.calls?.steps,
+            trace: traces.get(property),
+          }),
           remarks,
           command: reproduceCommand(subject, search.flags, io),
         };

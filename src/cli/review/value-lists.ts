@@ -44,6 +44,21 @@ export function valueLists(
   };
 }
 
+/** A built-in system documents its lists, such as `weights=2,1`. The author of a design has probably meant variants. */
+export function unsplitNotes(
+  subject: NamedSystem,
+  { unsplit }: ValueLists,
+  { set }: { readonly set?: Settings },
+): readonly string[] {
+  return (isDesign(subject) ? unsplit : []).map(
+    (name) =>
+      `${name}=${set?.[name]} is valid as one value, so it is checked as one. To check each part, declare the parameter with oneOf.`,
+  );
+}
+
+export const isDesign = ({ system }: NamedSystem): boolean =>
+  system.kind === 'system' && system.search !== undefined && 'design' in system.search;
+
 function split(option: string, name: string, text: string, mayBeNumber: boolean): Settings[] {
   const values = text.split(',').map((value) => value.trim());
   const repeated = values.find((value, at) => values.indexOf(value) !== at);

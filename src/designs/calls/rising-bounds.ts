@@ -83,13 +83,13 @@ function boundsBelow(full: FaultBounds): readonly FaultBounds[] {
 
 const hasFewFaults = ({ timeouts, crashes }: FaultBounds): boolean => timeouts + crashes <= 1;
 
-const includes = (larger: FaultBounds, smaller: FaultBounds): boolean =>
+export const includes = (larger: FaultBounds, smaller: FaultBounds): boolean =>
   larger.timeouts >= smaller.timeouts && larger.crashes >= smaller.crashes;
 
 const isUnfinished = ({ reason }: CheckedProperty): boolean => reason === 'unfinished';
 
 /** Whether the verdict stays the same with more faults. Those can make a goal reachable, or possible again. */
-const isLasting = ({ kind, verdict }: Pick<CheckedProperty, 'kind' | 'verdict'>): boolean =>
+export const isLasting = ({ kind, verdict }: Pick<CheckedProperty, 'kind' | 'verdict'>): boolean =>
   kind === 'reachable' ? verdict === 'holds' : kind !== 'alwaysPossible' && verdict === 'violated';
 
 interface Stages {
