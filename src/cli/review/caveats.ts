@@ -1,6 +1,7 @@
 /** What the proofs of a table assume, and what their searches never exercised. */
 import type { Remark } from '../../checker/remarks.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import type { Property } from '../../model/system/property.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import { limitsOf } from '../output/check-summary.ts';
 import { describeAssumptions, formatSettings } from '../output/formatting.ts';
@@ -51,7 +52,9 @@ export function caveatsOf({ variants, scopes }: Guarantees, { system }: NamedSys
     );
   const isCoverage = ({ kind }: Remark) => kind !== 'call-level';
   const uncovered = asked.filter(({ searches }) => searches[0]?.response.verdict !== 'holds');
-  const claims = cases.flatMap(({ label, proofs }) => (proofs.length === 0 ? [] : { label, searches: proofs }));
+  const claims = cases.flatMap(({ label, proofs }) =>
+    proofs.length === 0 ? [] : { label, searches: proofs },
+  );
   return {
     assumptions: labelled(claims, ({ response: { result } }) => [
       ...(result.fairness === undefined ? [] : ['fair scheduling']),
@@ -63,7 +66,7 @@ export function caveatsOf({ variants, scopes }: Guarantees, { system }: NamedSys
       const { result, verdict } = response;
       const properties = result.properties.map((property) => ({ ...property, exercised: true }));
       const names = properties.map(({ name }) => name);
-      const declared = (system.properties ?? []) as readonly { readonly name: string }[];
+      const declared = (system.properties ?? []) as readonly Property[];
       const checked = {
         ...system,
         properties: declared.filter(({ name }) => names.includes(name)),
