@@ -2,7 +2,7 @@
 import type { Suppression } from '../findings/policy.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue, validateOptions } from '../model/data/fields.ts';
-import { connectCallers } from '../workflows/bpmn/findings/callers.ts';
+import { connectCallers } from '../workflows/bpmn/read/callers.ts';
 import { answerOf, type Finding, type WorkflowQuestion } from '../workflows/rules/finding.ts';
 import { workflowRules } from '../workflows/rules/rules.ts';
 import { graphOf, taskNodes } from '../workflows/semantics/graph.ts';

@@ -4,7 +4,7 @@
  */
 export { bpmnFindings } from './bpmn/findings/findings.ts';
 export { bpmnModel } from './bpmn/model.ts';
-export type { BpmnProcess } from './bpmn/outline.ts';
+export type { BpmnProcess } from './bpmn/read/outline.ts';
 export { isBpmn, readBpmn } from './bpmn/read/read.ts';
 export { longestTime } from './checks/duration.ts';
 export { workflowFindings } from './checks/findings.ts';

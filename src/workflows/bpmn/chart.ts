@@ -1,7 +1,7 @@
 /** Converts a BPMN file without diagram coordinates to a statechart, which is laid out automatically. */
 import type { Chart, ChartState } from '../../reports/diagrams/statechart.ts';
-import type { BpmnProcess } from './outline.ts';
 import { type BpmnNode, exitsOf } from './read/graph.ts';
+import type { BpmnProcess } from './read/outline.ts';
 
 /** The statechart of a BPMN file. `marked` lists the ids of the elements to highlight. */
 export function bpmnChart(

@@ -1,7 +1,7 @@
 /** A BPMN file as a transition system for `check`: the same moves as the findings use, in every interleaving. */
 import { defineTransitionSystem } from '../../model/system/transition-system.ts';
-import type { BpmnProcess } from './outline.ts';
 import { isJoin } from './read/graph.ts';
+import type { BpmnProcess } from './read/outline.ts';
 import {
   collisions,
   deadlockedJoins,

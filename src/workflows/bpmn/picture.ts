@@ -3,9 +3,9 @@ import { sentenceOf } from '../../findings/finding.ts';
 import { breakIntoLines, element, escapeHtml, textWidth } from '../../reports/page/markup.ts';
 import { colour, paletteCss } from '../../reports/page/palette.ts';
 import type { Finding } from '../rules/finding.ts';
-import type { BpmnProcess } from './outline.ts';
 import type { Diagram, Shape } from './read/diagram.ts';
 import type { BpmnNode } from './read/graph.ts';
+import type { BpmnProcess } from './read/outline.ts';
 
 type Box = NonNullable<Shape['bounds']>;
 type Mark = 'ink' | 'blue' | 'red';

@@ -2,7 +2,7 @@
 import seedrandom from 'seedrandom';
 import { expect, test } from 'vitest';
 import { search } from '../../../src/workflows/bpmn/findings/search.ts';
-import { slicesOf } from '../../../src/workflows/bpmn/search/slices.ts';
+import { slicesOf } from '../../../src/workflows/bpmn/findings/slices.ts';
 import {
   hasPlainCompensation,
   type Net,

@@ -1,6 +1,6 @@
 /** Tests waits that have no timer but are bounded in another way, and the order of events on the path to a wait. */
 import { describe, expect, test } from 'vitest';
-import { connectCallers } from '../../../src/workflows/bpmn/findings/callers.ts';
+import { connectCallers } from '../../../src/workflows/bpmn/read/callers.ts';
 import { bpmnFindings, readBpmn } from '../../../src/workflows/index.ts';
 import { analyseBpmn, definitions, event, flows, found, node, processOf, tasks } from './xml.ts';
 

@@ -6,14 +6,14 @@ import {
   type WorkflowAnswer,
   type WorkflowQuestion,
 } from '../../rules/finding.ts';
-import type { BpmnProcess } from '../outline.ts';
 import { collaborationsOf } from '../read/channels.ts';
 import { type BpmnNode, isScope } from '../read/graph.ts';
-import { searchSliced } from '../search/slices.ts';
+import type { BpmnProcess } from '../read/outline.ts';
 import { maxConditions } from '../semantics/conditions.ts';
 import { capacity } from '../semantics/move.ts';
 import { netOf } from '../semantics/net.ts';
 import { listNodes } from './reports.ts';
+import { searchSliced } from './slices.ts';
 
 /**
  * Checks every execution, for all possible data. The second argument is an options object, or just `maxStates`.

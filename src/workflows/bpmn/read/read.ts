@@ -1,15 +1,15 @@
 /** Reads a BPMN 2.0 file into a graph. An unsupported element is rejected with an error that names it. */
 import { suggestion, UserError } from '../../../model/data/errors.ts';
-import { connectCallers } from '../findings/callers.ts';
-import { dropsEarlyMessages, isDraft } from '../findings/drafts.ts';
-import { connectRaisedErrors } from '../findings/raised-errors.ts';
-import { type BpmnProcess, withOutline } from '../outline.ts';
+import { connectCallers } from './callers.ts';
 import { connectChannels } from './channels.ts';
 import { diagramsOf } from './diagram.ts';
+import { dropsEarlyMessages, isDraft } from './drafts.ts';
 import { hasUnbalancedBrackets } from './formula.ts';
 import { awaitedBy, type BpmnNode, type Flow, isScope, lacksIncoming } from './graph.ts';
 import { nameNodes } from './names.ts';
 import { definitionOf, isFlowNode, nodeOf } from './nodes.ts';
+import { type BpmnProcess, withOutline } from './outline.ts';
+import { connectRaisedErrors } from './raised-errors.ts';
 import { type BpmnXml, type Element, labelOf, parseBpmn, typeOf } from './xml.ts';
 
 /** Whether the text or the file extension indicates BPMN 2.0. */

@@ -1,8 +1,8 @@
 /** Finds the processes whose waits are bounded by the timers of the call activities that start them. */
 import { groupBy } from '../../../model/data/group-by.ts';
-import { type BpmnGraph, type BpmnNode, processOf } from '../read/graph.ts';
 import { startsOf } from '../semantics/move.ts';
 import { hasTimeout } from '../semantics/net.ts';
+import { type BpmnGraph, type BpmnNode, processOf } from './graph.ts';
 
 /**
  * Sets `timedCaller` on each process that these files call, if every call of it has a timeout or is made by a process

@@ -4,9 +4,9 @@
  * others, so each can get a separate search that ignores the rest (a cone-of-influence reduction).
  */
 
-import { type SearchOptions, search } from '../findings/search.ts';
 import type { BpmnNode } from '../read/graph.ts';
 import { hasPlainCompensation, type Net, netOf } from '../semantics/net.ts';
+import { type SearchOptions, search } from './search.ts';
 
 /** Up to this many concurrent branches, one search with all activities is faster. */
 const maxBranches = 8;

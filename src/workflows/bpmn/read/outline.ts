@@ -1,5 +1,5 @@
 /** What `readBpmn` returns: the graph for the analysis, and an outline of it as plain data for other programs. */
-import type { BpmnGraph, BpmnNode, Flow } from './read/graph.ts';
+import type { BpmnGraph, BpmnNode, Flow } from './graph.ts';
 
 /** The processes of a file. Pass it to `bpmnFindings` or `bpmnModel`. */
 export interface BpmnProcess {

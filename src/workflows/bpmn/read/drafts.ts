@@ -1,6 +1,6 @@
 /** Recognises draft processes, which only document work and which no engine would run unchanged. */
-import { definitionOf } from '../read/nodes.ts';
-import { type Element, typeOf } from '../read/xml.ts';
+import { definitionOf } from './nodes.ts';
+import { type Element, typeOf } from './xml.ts';
 
 const engines = /camunda|zeebe|flowable|activiti/i;
 

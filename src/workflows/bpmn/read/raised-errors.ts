@@ -1,6 +1,6 @@
 /** The error codes that the file declares for each task. Most tasks raise their errors in code outside the file. */
-import { type BpmnNode, catcherOf, descendantsOf } from '../read/graph.ts';
-import type { Element } from '../read/xml.ts';
+import { type BpmnNode, catcherOf, descendantsOf } from './graph.ts';
+import type { Element } from './xml.ts';
 
 /** An element of an engine's own namespace, as the parser returns it. */
 interface Extension {
