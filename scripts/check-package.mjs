@@ -2,7 +2,15 @@
 // then installs it from git.
 
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -16,9 +24,10 @@ const tempDir = mkdtempSync(join(tmpdir(), 'counterpoint-package-'));
 
 try {
   step('npm pack');
-  const tarball = pack();
+  const packageDir = copyOfCheckout();
+  const tarball = pack(packageDir);
   step('publint');
-  await lintPackage();
+  await lintPackage(tarball);
   step('npm install of the packed file in an empty folder');
   const projectDir = install(tarball);
   checkLinks(join(projectDir, 'node_modules/counterpoint'));
@@ -26,6 +35,7 @@ try {
   checkCommands(projectDir);
   step('import and require of every entry point');
   checkEntryPoints(projectDir);
+  checkThreads(projectDir);
   followLesson(projectDir);
   checkSite(projectDir);
   step('the types of a system of the user');
@@ -42,15 +52,25 @@ try {
   rmSync(tempDir, { recursive: true, force: true });
 }
 
-function pack() {
-  npm(root, ['pack', '--pack-destination', tempDir]);
+/** Packing replaces dist/ by the bundle, and other checks may be running from the checkout's. */
+function copyOfCheckout() {
+  const copy = join(tempDir, 'checkout');
+  const skipped = ['.ci', '.git', 'dist', 'node_modules', 'report'].map((name) => join(root, name));
+  cpSync(root, copy, { recursive: true, filter: (path) => !skipped.includes(path) });
+  npm(copy, ['ci']);
+  return copy;
+}
+
+function pack(packageDir) {
+  npm(packageDir, ['pack', '--pack-destination', tempDir]);
   const tarballs = readdirSync(tempDir).filter((name) => name.endsWith('.tgz'));
   if (tarballs.length !== 1) throw new Error(`npm pack left ${tarballs.length} tarballs, not 1`);
   return join(tempDir, tarballs[0]);
 }
 
-async function lintPackage() {
-  const { messages } = await publint({ pkgDir: root, pack: 'npm', strict: true });
+async function lintPackage(tarball) {
+  const pack = { tarball: new Uint8Array(readFileSync(tarball)).buffer };
+  const { messages } = await publint({ pack, strict: true });
   for (const message of messages) console.error(formatMessage(message, packageJson));
   if (messages.length > 0)
     throw new Error(`publint reported ${messages.length} problem(s); see above`);
@@ -85,8 +105,9 @@ function checkLinks(packageDir) {
     );
 }
 
-/** Of the tests, the package has only the reference solutions, which `lab --solution` grades. */
+/** The code is bundled. Of the tests, the package has only the reference solutions, which `lab --solution` grades. */
 function checkContents(packageDir) {
+  if (!existsSync(join(packageDir, 'dist/chunks'))) throw new Error('the package is not bundled');
   const shipped = readdirSync(join(packageDir, 'test'), { recursive: true, encoding: 'utf8' });
   const tests = shipped.filter((path) => !/^labs(.solutions.*)?$/.test(path));
   if (tests.length > 0) throw new Error(`the package contains tests: ${tests.slice(0, 3)}`);
@@ -159,6 +180,27 @@ function checkCommands(projectDir) {
     ['lab 3 --solution', 0, '10 of 10 points'],
     ['compare first.ts payment.ts --quick --out own', 1, 'the checker'],
   ];
+  expectCommands(projectDir, calls);
+  if (/npm run/.test(readFileSync(join(projectDir, 'report/index.html'), 'utf8')))
+    throw new Error('the report names `npm run`, which the reader of an installed package lacks');
+}
+
+/** The README's commands, and those whose threads and pages find their modules by path. */
+function checkThreads(projectDir) {
+  const examples = 'node_modules/counterpoint/docs/examples';
+  expectCommands(projectDir, [
+    [`check ${examples}/booking.ts --trace booking.jsonl`, 1, 'never oversold'],
+    ['explore booking.jsonl --out booking.html', 0, 'Wrote booking.html'],
+    [`explore ${examples}/order.asl.json --out order.html`, 0, 'Wrote order.html'],
+    ['explore two-phase-commit --out commit.html', 0, 'Wrote commit.html'],
+    [`workflow ${examples}/checkout.ts#checkout`, 1, 'missing-compensation'],
+    ['init real-services', 0, 'system.ts'],
+    ['fuzz real-services/system.ts --runs 4 --workers 2', 0, 'holds'],
+    ['check real-services/system.ts --set sendsKey=false', 1, 'violated'],
+  ]);
+}
+
+function expectCommands(projectDir, calls) {
   for (const [line, expectedExitCode, expectedText] of calls) {
     step(`npx counterpoint ${line}`);
     // --no: if our package lacks its command, fail instead of fetching another package of that name.
@@ -167,8 +209,6 @@ function checkCommands(projectDir) {
     if (!output.includes(expectedText))
       throw new Error(`expected "${expectedText}" in the output:\n${output}`);
   }
-  if (/npm run/.test(readFileSync(join(projectDir, 'report/index.html'), 'utf8')))
-    throw new Error('the report names `npm run`, which the reader of an installed package lacks');
 }
 
 /** Copies the code of the last lesson into a file and runs the lesson's commands, as a reader would. */
@@ -243,7 +283,12 @@ function installFromGit() {
     return;
   }
   const projectDir = install(`git+${pathToFileURL(root).href.replace(/\/$/, '')}`);
-  npm(projectDir, ['exec', '--no', '--', 'counterpoint', 'run', 'two-phase-commit', '--seed', '1']);
+  checkContents(join(projectDir, 'node_modules/counterpoint'));
+  expectCommands(projectDir, [
+    ['run two-phase-commit --seed 1 --runs 20 --workers 2', 0, 'holds'],
+    ['init real-services', 0, 'system.ts'],
+    ['run real-services/system.ts --seed 1', 0, 'holds'],
+  ]);
 }
 
 /** Runs npm through Node, because npm.cmd cannot be started without a shell on Windows. */

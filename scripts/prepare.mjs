@@ -1,5 +1,5 @@
-// npm runs `prepare` when it installs the package from git, when it installs it from the path of a checkout, and on
-// `npm ci` in the checkout itself. Only the first two need the declarations and the site.
+// npm runs `prepare` when it packs the package, when it installs it from git or from the path of a checkout, and on
+// `npm ci` in the checkout itself. All but the last need the declarations, the site and the bundle.
 
 import { statSync } from 'node:fs';
 import { relative } from 'node:path';
@@ -12,5 +12,9 @@ const changedAtMs = await compileSources();
 // During `npm pack`, `prepack` has already built everything. The site is the last file of a build.
 const site = statSync(new URL('../dist/site.br', import.meta.url), { throwIfNoEntry: false });
 const isBuilt = site !== undefined && site.mtimeMs > changedAtMs;
+const isPacked = ['pack', 'publish'].includes(process.env.npm_command);
 
-if (relative(root, installedIn) !== '' && !isBuilt) await import('./build.mjs');
+if (isPacked || relative(root, installedIn) !== '') {
+  if (!isBuilt) await import('./build.mjs');
+  await (await import('./bundle.mjs')).bundle();
+}

@@ -6,11 +6,12 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { findChromium } from '../scripts/find-chromium.mjs';
 import { findBinaries } from '../src/real-services/postgres/server.ts';
 import { findBinary } from '../src/real-services/redis/server.ts';
 import { hasSharedFolder, sharedFolder } from './shared-folder.ts';
 
-export const chromiumPath = '/usr/bin/chromium';
+export const chromiumPath = findChromium();
 
 /** Where .ci/run installs Temporal's worker, client and CLI. They are too large for every user's `npm ci`. */
 const temporalTools = fileURLToPath(new URL('../.ci/temporal', import.meta.url));

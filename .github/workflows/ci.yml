@@ -36,6 +36,28 @@ jobs:
       - run: .ci/install-tools
       - run: npm test
 
+  platforms:
+    name: ${{ matrix.os }}
+    if: github.event_name != 'schedule'
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    steps:
+      - run: git config --global core.autocrlf false
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: '22'
+      - run: npm ci
+      # As on a user's computer: the tests that need a tool which is not installed are skipped.
+      - run: npm test
+        env:
+          CI: 'false'
+      - run: npm start
+
   integration:
     name: Integration ${{ matrix.shard }}/4
     if: github.event_name != 'schedule'

@@ -23,6 +23,13 @@ const threadEntries = {
   redis: 'real-services/redis/worker.js',
 };
 
+/** The modules that a bundle must keep at their paths. The search of real services requires those of fuzzing when it needs them. */
+export const modulesLoadedByPath = [
+  ...Object.values(threadEntries),
+  'fuzzing/campaign.js',
+  'fuzzing/portfolio.js',
+];
+
 /** A program that imports the sources, such as a benchmark, has not updated `dist` yet. */
 let isCompiled = !import.meta.url.endsWith('.ts');
 
