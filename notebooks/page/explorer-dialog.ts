@@ -23,8 +23,7 @@ export async function openExplorer(system: AnySystem, file: RunFile): Promise<vo
     if (frame.contentWindow !== null) mountExplorer(frame.contentWindow, api);
   });
   frame.srcdoc = pageHtml(system.name, {
-    // Hide saving and linking, which would need this system to exist outside the lesson.
-    head: `<style>${pageStyle}\n#save,#link{display:none}</style>`,
+    head: `<style>${pageStyle}</style>`,
     end: '',
   });
   dialog.append(close, frame);

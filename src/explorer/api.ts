@@ -27,8 +27,6 @@ export interface ExplorerApi {
 }
 
 export interface Standalone {
-  /** The path so far, as a download. */
-  runFile(): { readonly url: string; readonly name: string };
   /** The path so far, encoded for the fragment of a URL. */
   link(): Promise<string>;
   openLink(link: string): Promise<PageState>;

@@ -57,10 +57,6 @@ export function inPage(
       return dataUrl('image/svg+xml', svg);
     },
     standalone: {
-      runFile() {
-        const { name, text } = controller.runFile();
-        return { name, url: dataUrl('application/jsonl', text) };
-      },
       link: () => linkOf(toRunFile(controller.session)),
       openLink,
     },

@@ -16,14 +16,16 @@ ul,ol{margin:0;padding:0;list-style:none}
 .cluster-only #more{display:block}
 .embedded{--cp-top:0px}.embedded.cluster-only main{padding:0}
 #title p{max-width:70rem}
-.bar{position:sticky;top:var(--cp-top);z-index:2;display:flex;flex-wrap:wrap;gap:.4rem 1.4rem;padding:.55rem 0;background:var(--cp-paper);border-bottom:1px solid var(--cp-rule)}
+.bar{position:sticky;top:var(--cp-top);z-index:5;display:flex;flex-wrap:wrap;align-items:center;gap:.3rem 1.4rem;padding:.45rem 0;background:var(--cp-paper);border-bottom:1px solid var(--cp-rule)}
 .settings{display:flex;flex-wrap:wrap;gap:.5rem 1.8rem;padding:.6rem 0 0}
-.bar>div,.settings>div{display:flex;flex-wrap:wrap;gap:.35rem .45rem;align-items:center;max-width:100%}
+#playback{flex:1 1 20rem}
+html{scroll-padding-top:calc(var(--cp-top) + 4rem)}
+.settings>div{display:flex;flex-wrap:wrap;gap:.35rem .45rem;align-items:center;max-width:100%}
 .bar,.settings,.zoom,.offer{font-size:var(--cp-text-s)}
 #seed{width:4.5rem}
 h2:focus-visible{outline:none;text-decoration:underline}
 label{font-size:var(--cp-text-s);max-width:100%}label :is(select,input:not([type=checkbox])){margin-left:.2rem}.time{white-space:nowrap}
-#position{margin-left:.4rem;font-variant-numeric:tabular-nums}
+#position{margin-right:.4rem;font-weight:600;font-variant-numeric:tabular-nums}
 #ending{margin:.7rem 0 .2rem;font-weight:600;border-left:4px solid var(--cp-slate);padding:.15rem 0 .15rem .7rem}
 #ending[data-kind=settled]{border-color:var(--cp-green)}
 #ending[data-kind=blocked]{border-color:var(--cp-amber)}
@@ -103,7 +105,6 @@ pre{margin:.3rem 0 0;padding:.4rem;font-size:var(--cp-text-xs);line-height:1.4;w
 .pair{display:flex;gap:1rem;align-items:flex-start}.pair img{flex:none}#difference{font-weight:600}
 .scroll{overflow:auto;max-height:46rem;border:1px solid var(--cp-line);border-radius:var(--cp-radius)}
 #picture,#names{display:block;max-width:none}#heads{position:sticky;top:0;overflow:hidden;height:0}.zoom{display:flex;gap:.35rem;margin:0 0 .4rem}
-#slider{width:9rem;flex:1 1 7rem;max-width:16rem}
 #live{font-weight:600}#chart{max-height:34rem}#chart svg{display:block}#chart .live{fill:var(--cp-band);stroke:var(--cp-amber);stroke-width:3.5}
 .chart-of{font-size:.82rem;padding:.1rem .55rem;margin:.15rem 0}.chart-of[aria-pressed=true]{border-color:var(--cp-amber)}
 @media (max-width:46rem){.bar{position:static}}

@@ -14,23 +14,10 @@ function region(id: string, heading: string, content: string): string {
   );
 }
 
-const navigationButtons = [
-  button('first', 'Start', 'To the first state (Home)'),
-  button('undo', '← Back', 'One step back (left arrow)'),
-  button('redo', 'Forward →', 'One step forward again (right arrow)'),
-  button('last', 'End', 'To the last state of this path (End)'),
-].join('');
-
 const simulationButtons = [
   button('run-on', 'Run on', 'Simulate until nothing changes any more (O)'),
   button('random', 'Random step', 'One random step, determined by the seed (R)'),
   '<label>seed <input id="seed" size="5" maxlength="100" autocomplete="off"></label>',
-  '<a class="button" id="save" href="/run.jsonl" title="Saves the path so far; `replay` reads the file">Save run file</a>',
-  button(
-    'link',
-    'Link to this run',
-    'Encodes the current path in the URL of this page, and copies it',
-  ),
   button(
     'return',
     'Back to the file’s path',
@@ -119,16 +106,14 @@ ${header()}
 <p class="faint" id="about"></p>
 <p id="origin" hidden></p>
 </div>
+<div class="bar"><div id="playback"></div></div>
 <div id="cluster"></div>
 <p id="error" role="alert"></p>
 <p id="more">${button('whole', 'Step by step', 'Shows the rest of the explorer')} Choose each step yourself, see the sequence diagram, and search for a violation.</p>
 <div id="stepping">
 <h2>Step by step</h2>
-<div class="bar" role="toolbar" aria-label="Steps">
-<div>${navigationButtons}<input type="range" id="slider" min="0" aria-label="Step" title="Any step of this path"><output id="position"></output></div>
-<div>${simulationButtons}</div>
-</div>
-<div class="settings" role="group" aria-label="Settings and search">
+<div class="settings" role="group" aria-label="Steps, settings and search">
+<div><output id="position"></output>${simulationButtons}</div>
 <div>${settingControls}</div>
 <div id="searching">${searchControls}</div>
 <div>${compareControls}</div>

@@ -24,7 +24,7 @@ const maxSlices = 100;
 /** Starts playback at real-time speed, and advances the page's clock until the condition holds. */
 async function playUntil(page: Page, condition: () => Promise<boolean>): Promise<void> {
   await page.getByLabel('Speed').selectOption({ label: 'real time' });
-  if ((await page.locator('.view .play').innerText()) === 'Play') await press(page, 'Play');
+  if ((await page.locator('.play').innerText()) === 'Play') await press(page, 'Play');
   for (let slices = 0; !(await condition()); slices++) {
     expect(slices, await status(page)).toBeLessThan(maxSlices);
     await page.clock.runFor(sliceMs);
@@ -137,7 +137,7 @@ describe.skipIf(!hasTool('chromium'))('the cluster view', () => {
     for (const selector of ['.site-header', 'h1'])
       expect(await page.locator(selector).isVisible()).toBe(true);
     expect(await page.locator('#stepping').isVisible()).toBe(false);
-    const playButton = () => page.locator('.view .play').innerText();
+    const playButton = () => page.locator('.play').innerText();
     await expect.poll(playButton, pollOptions).toBe('Pause');
     await playUntilStatus(page, 'Settled');
     for (let slices = 0; (await playButton()) === 'Pause'; slices++) {

@@ -172,10 +172,8 @@ describe.skipIf(!hasChromium)('in a browser', () => {
       await page.locator('#position', { hasText: /step \d\d+ of/ }).waitFor();
       await page.locator('.chart-of').first().click();
       await page.locator('#chart .live').first().waitFor();
-      await page.locator('#link').click();
-      await page
-        .locator('#message', { hasText: /link to this run is copied|opens this run/ })
-        .waitFor();
+      await page.getByRole('button', { name: 'Copy link' }).click();
+      await page.getByRole('link', { name: 'Link to this run' }).waitFor();
       const reopened = await openPage(page.url(), problems);
       const position = await page.locator('#position').textContent();
       await reopened.locator('#position', { hasText: position ?? '' }).waitFor();
@@ -185,7 +183,7 @@ describe.skipIf(!hasChromium)('in a browser', () => {
 
       const [download] = await Promise.all([
         page.waitForEvent('download'),
-        page.locator('#save').click(),
+        page.getByRole('button', { name: 'Save run' }).click(),
       ]);
       expect(download.suggestedFilename()).toMatch(/\.jsonl$/);
       await download.saveAs(folder.file('saved.jsonl'));

@@ -80,7 +80,7 @@ describe.skipIf(!hasChromium)('the page', () => {
       'Blocked: p1, p2 are in doubt and the coordinator is down.',
     );
 
-    await page.locator('#undo').click();
+    await page.getByRole('button', { name: 'Previous step' }).click();
     await waitForPosition(page, 'step 9 of 10');
     await page.locator('#run-on').click();
     await page.locator('#ending', { hasText: 'Settled: nothing is left to wait for.' }).waitFor();
@@ -141,12 +141,17 @@ describe.skipIf(!hasChromium)('the page', () => {
     await page.close();
   });
 
-  test('goes to any step with the slider, and shows the diagram larger', async () => {
+  test('has one set of controls, goes to any step with them, and shows the diagram larger', async () => {
     const { page, errors } = await openPage(openSession(twoPhaseCommit));
     await page.locator('#run-on').click();
     await page.locator('#ending', { hasText: /^Settled: nothing/ }).waitFor();
-    await page.getByLabel('Step', { exact: true }).fill('3');
-    await waitForPosition(page, 'step 3 of');
+    expect(await page.getByRole('slider').count()).toBe(1);
+    await page.getByRole('button', { name: 'Go to start' }).click();
+    await waitForPosition(page, 'step 0 of');
+    for (const step of [1, 2, 3]) {
+      await page.getByRole('button', { name: 'Next step' }).click();
+      await waitForPosition(page, `step ${step} of`);
+    }
     await waitForDiagram(page);
     const width = () => page.evaluate("document.getElementById('picture').clientWidth");
     const before = (await width()) as number;

@@ -1,8 +1,10 @@
 /** The layout of the cluster view, for any sites and partitions. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { system as saga } from '../../docs/examples/saga.ts';
 import { crossing, nodeHeight, type Point } from '../../src/explorer/browser/cluster/geometry.ts';
 import { ringOf } from '../../src/explorer/browser/cluster/ring.ts';
+import { clusterHandler } from '../../src/explorer/cluster/handler.ts';
 
 const clusters = fc
   .array(fc.record({ site: fc.constantFrom('', 'a', 'b', 'c'), side: fc.nat(2) }), {
@@ -60,4 +62,34 @@ test('links that are cut in one direction, or around a node that reaches both si
       ['b', 'a'],
     ]).walls,
   ).toEqual([]);
+});
+
+test('a central orchestrator is the hub of the links that are used, with its client above it', () => {
+  const { links, frames } = clusterHandler(saga, { untilMs: 0 })({ type: 'frames' });
+  const nodes = frames[0]?.nodes ?? [];
+  expect(links.map((link) => link.filter((id) => id !== 'orchestrator')).sort()).toEqual(
+    nodes.flatMap(({ id }) => (id === 'orchestrator' ? [] : [[id]])).sort(),
+  );
+  const { positions } = ringOf(nodes, [], links);
+  expect(positions.get('orchestrator')).toEqual({ x: 0, y: 0 });
+  const sides = ['client', 'stock', 'bank'].map((id) => Math.sign(positions.get(id)?.y ?? 0));
+  expect(sides).toEqual([-1, 1, 1]);
+});
+
+test('the leader of replicas is no hub, and the nodes around a hub do not overlap', () => {
+  const ids = Array.from({ length: 10 }, (_, index) => `s${index + 2}`);
+  for (let count = 3; count <= ids.length; count++) {
+    const around = (hub: string) => {
+      const others = ids.slice(0, count);
+      const nodes = [hub, ...others].map((id) => ({ id, site: '' }));
+      const links = others.map((id) => [hub, id] as const);
+      return ringOf(nodes, [], links).positions;
+    };
+    expect(around('s1').get('s1')).not.toEqual({ x: 0, y: 0 });
+    const points = [...around('hub').values()];
+    expect(points).toContainEqual({ x: 0, y: 0 });
+    for (const [index, p] of points.entries())
+      for (const q of points.slice(index + 1))
+        expect(Math.abs(p.x - q.x) > 100 || Math.abs(p.y - q.y) > nodeHeight).toBe(true);
+  }
 });

@@ -1,5 +1,4 @@
 /** Connects the buttons, the fields and the keyboard to actions. */
-import type { Standalone } from '../api.ts';
 import type { Explorer } from './explorer.ts';
 
 type Commands = ReturnType<typeof commandsOf>;
@@ -9,9 +8,12 @@ export function bindControls(window: Window, explorer: Explorer): void {
   const commands = commandsOf(explorer);
   for (const [id, command] of Object.entries(commands))
     page.byId(id).addEventListener('click', command);
-  bindPosition(explorer);
+  bindDiagram(explorer);
   bindFields(explorer);
-  if (api.standalone !== undefined) bindStandalone(window, explorer, api.standalone);
+  if (api.standalone !== undefined)
+    window.addEventListener('hashchange', () => {
+      explorer.load().catch((error) => explorer.showError(error));
+    });
   page.document.addEventListener('keydown', (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey || explorer.state === undefined) return;
     const command = commandOfKey(event, explorer, commands);
@@ -26,10 +28,6 @@ function commandsOf(explorer: Explorer) {
   const { page, diagram } = explorer;
   const action = (name: string) => () => page.dispatch(name);
   return {
-    first: () => page.dispatch('jump', { step: 0 }),
-    undo: action('undo'),
-    redo: action('redo'),
-    last: () => page.dispatch('jump', { step: explorer.state?.last }),
     'run-on': action('run-on'),
     random: action('random'),
     return: action('return'),
@@ -57,9 +55,10 @@ function commandsOf(explorer: Explorer) {
 
 function commandOfKey(
   event: KeyboardEvent,
-  { page }: Explorer,
+  explorer: Explorer,
   commands: Commands,
 ): (() => void) | undefined {
+  const { page } = explorer;
   const { id, tagName, type } = event.target as HTMLInputElement;
   const key = event.key.toLowerCase();
   const { larger, smaller, fit } = commands;
@@ -71,10 +70,10 @@ function commandOfKey(
   if (/^[1-9]$/.test(key))
     return () => page.document.querySelector<HTMLElement>(`.offer[data-number="${key}"]`)?.click();
   return {
-    arrowleft: commands.undo,
-    arrowright: commands.redo,
-    home: commands.first,
-    end: commands.last,
+    arrowleft: () => page.dispatch('undo'),
+    arrowright: () => page.dispatch('redo'),
+    home: () => page.dispatch('jump', { step: 0 }),
+    end: () => page.dispatch('jump', { step: explorer.state?.last }),
     o: commands['run-on'],
     r: commands.random,
     f: commands.find,
@@ -82,19 +81,9 @@ function commandOfKey(
   }[key];
 }
 
-/** The slider and a click on the diagram both jump to a step. */
-function bindPosition(explorer: Explorer): void {
+/** A click on the diagram jumps to that step. */
+function bindDiagram(explorer: Explorer): void {
   const { page, api } = explorer;
-  // The slider may keep moving while a step is drawn, so only its latest position is used.
-  let requested = 0;
-  const seekToSlider = (): void => {
-    if (explorer.isBusy) setTimeout(seekToSlider, 30);
-    else if (requested !== explorer.state?.position) page.dispatch('jump', { step: requested });
-  };
-  page.input('slider').addEventListener('input', () => {
-    requested = Number(page.input('slider').value);
-    seekToSlider();
-  });
   const picture = page.byId<HTMLImageElement>('picture');
   picture.addEventListener('click', ({ offsetY }) => {
     const y = (offsetY * picture.naturalHeight) / picture.clientHeight;
@@ -121,28 +110,5 @@ function bindFields({ page }: Explorer): void {
     const file = field.files?.[0];
     field.value = '';
     if (file !== undefined) page.dispatch('compare', { run: await file.text(), name: file.name });
-  });
-}
-
-/** Binds the save and link buttons of a standalone page, which creates downloads and links without a server. */
-function bindStandalone(window: Window, explorer: Explorer, standalone: Standalone): void {
-  const { page } = explorer;
-  const save = page.byId<HTMLAnchorElement>('save');
-  save.addEventListener('click', () => {
-    const { url, name } = standalone.runFile();
-    save.href = url;
-    save.download = name;
-  });
-  page.byId('link').addEventListener('click', async () => {
-    const url = explorer.setLink(await standalone.link());
-    try {
-      await window.navigator.clipboard.writeText(url);
-      page.setText('message', 'The link to this run is copied.');
-    } catch {
-      page.setText('message', 'The URL of this page now opens this run.');
-    }
-  });
-  window.addEventListener('hashchange', () => {
-    explorer.load().catch((error) => explorer.showError(error));
   });
 }

@@ -1,25 +1,19 @@
-/** Draws the top of the page: the toolbar, the settings, the status line and the search. */
+/** Draws the top of the page: the settings, the status line and the search. */
 import type { PageState } from '../api.ts';
 import { button, el, type Page } from './dom.ts';
 
 export function drawHeader(page: Page, state: PageState): void {
   page.setText('about', state.description);
   page.setText('message', state.message);
-  drawToolbar(page, state);
+  drawSettings(page, state);
   drawStatus(page, state);
   drawPropertyMenu(page, state);
   drawFinding(page, state);
   drawOrigin(page, state);
 }
 
-function drawToolbar(page: Page, { position, last, settings, scope }: PageState): void {
+function drawSettings(page: Page, { position, last, settings, scope }: PageState): void {
   page.setText('position', `step ${position} of ${last}`);
-  const slider = page.input('slider');
-  slider.max = String(last);
-  slider.value = String(position);
-  slider.disabled = last === 0;
-  for (const id of ['undo', 'first']) page.input(id).disabled = position === 0;
-  for (const id of ['redo', 'last']) page.input(id).disabled = position === last;
   page.input('timing').value = settings.timing;
   page.input('faults').checked = settings.faults;
   page.input('limited').checked = settings.limited;

@@ -35,7 +35,6 @@ export class Explorer {
   }
 
   start(): void {
-    this.page.setVisible('link', this.api.standalone !== undefined);
     const charts = this.api.charts().then((loaded) => this.#statecharts.load(loaded));
     for (const promise of [charts, this.load()]) promise.catch((error) => this.showError(error));
   }
@@ -57,7 +56,7 @@ export class Explorer {
   }
 
   /** Puts the encoded run into the URL fragment in the address bar, and returns the whole URL. */
-  setLink(link: string): string {
+  #setLink(link: string): string {
     this.#window.history.replaceState(null, '', `#run=${link}`);
     return this.#window.location.href;
   }
@@ -104,8 +103,9 @@ export class Explorer {
     const canLink = standalone !== undefined && this.#window.location.protocol !== 'about:';
     this.#cluster = mountCluster(api.cluster, {
       document: page.document,
+      controlsIn: page.byId('playback'),
       autoplay: this.#playsByItself,
-      linkTo: canLink ? async () => this.setLink(await standalone.link()) : undefined,
+      linkTo: canLink ? async () => this.#setLink(await standalone.link()) : undefined,
       onPlay: () => setPlaying(true),
       onPause: async () => {
         setPlaying(false);

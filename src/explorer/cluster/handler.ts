@@ -20,6 +20,7 @@ import { framesBetween } from './frames.ts';
 import { applyAction } from './interventions.ts';
 import type { ClusterRequest, ClusterResponse, Setup } from './protocol.ts';
 import { parseRequest } from './request-schema.ts';
+import { usedLinks } from './used-links.ts';
 
 export interface ClusterOptions extends Pick<SessionOptions, 'parameters' | 'scenario' | 'seed'> {
   /** A recorded run or a counterexample. Default: a new run. */
@@ -178,6 +179,7 @@ function respond(
     atUs: Math.min(atUs ?? times[step] ?? 0, times[step + 1] ?? times[step] ?? 0),
     frames: framesBetween(session, times, first, last, narrate),
     messages: flightsBetween(session, times, first, last),
+    links: usedLinks(session),
     last: { step: lastVisitedStep, atUs: times[lastVisitedStep] ?? 0 },
     ...(end !== undefined && last === session.path.length - 1 ? { end } : {}),
   };

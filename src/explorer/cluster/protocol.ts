@@ -47,6 +47,8 @@ export interface ClusterResponse {
   readonly frames: readonly Frame[];
   /** The messages that are in flight in any of these frames. */
   readonly messages: readonly Flight[];
+  /** The links that carry messages, each from the node that sends first. */
+  readonly links: Links;
   /** The last step of the session's path, and its time. */
   readonly last: { readonly step: number; readonly atUs: number };
   /** Set if no frame follows these: the recorded run has ended, or the simulator has failed or has no event left. */

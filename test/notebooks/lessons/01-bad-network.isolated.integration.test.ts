@@ -38,7 +38,7 @@ describeLesson('01-bad-network', (shared, open) => {
     await expect.poll(position, pollOptions).toMatch(/step (\d+) of \1$/);
     expect(await explorer.locator('#ending').innerText()).toMatch(/^Violated: charged once\./);
     const end = await position();
-    await explorer.locator('#undo').click();
+    await explorer.getByRole('button', { name: 'Previous step' }).click();
     await expect.poll(position, pollOptions).not.toBe(end);
     await page.getByRole('button', { name: 'Back to the lesson' }).click();
     await page.locator('dialog').waitFor({ state: 'detached' });

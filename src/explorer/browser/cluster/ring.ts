@@ -1,6 +1,7 @@
 /** Lays the nodes out on a ring, so that the nodes of a site, and those on one side of a partition, are neighbours. */
 import type { Links, NodePanel } from '../../cluster/protocol.ts';
 import { convexHull, interpolate, nodeHeight, type Point, type Segment } from './geometry.ts';
+import { starOf } from './star.ts';
 
 export interface Ring {
   /** The area that the drawing covers. The centre of the ring is the origin. */
@@ -29,11 +30,21 @@ const siteLabelHeight = 14;
 const margin = 14;
 const maxScale = 40;
 
-/** Without sites, up to six nodes fit the width of a phone at full size. */
-export function ringOf(nodes: readonly RingNode[], cuts: Links): Ring {
+/**
+ * Without sites, up to six nodes fit the width of a phone at full size. If the used `links` form a star, its hub is in
+ * the middle, unless sites or a partition group the nodes.
+ */
+export function ringOf(nodes: readonly RingNode[], cuts: Links, links: Links = []): Ring {
   const longest = Math.max(...nodes.map(({ id }) => id.length));
   const nodeWidth = Math.min(132, Math.max(100, longest * 8.5 + 14));
   const seats = seatsOf(nodes, cuts);
+  const ids = seats.map(({ id }) => id);
+  const isGrouped = seats.some(({ site, side }) => site !== '' || side !== 0);
+  const star = isGrouped ? undefined : starOf(ids, links, nodeWidth);
+  if (star !== undefined) {
+    const bounds = boundsOf([...star.values()].flatMap((point) => cornersOf(point, nodeWidth)));
+    return { bounds, nodeWidth, positions: star, sites: [], walls: [] };
+  }
   const { angles, wallAngles } = anglesOf(seats);
   for (let scale = 1; ; scale *= 1.04) {
     const pointAt = (angle: number, beyond = 0): Point => ({

@@ -1,5 +1,5 @@
 /** Draws the nodes, links and messages as clickable SVG elements. */
-import type { ClusterAction, Flight, Frame, NodePanel } from '../../cluster/protocol.ts';
+import type { ClusterAction, Flight, Frame, Links, NodePanel } from '../../cluster/protocol.ts';
 import { svg } from '../dom.ts';
 import { crossing, interpolate, offsetFromLine, type Point, pointOnLink } from './geometry.ts';
 import { NodeShape } from './node-shape.ts';
@@ -8,8 +8,8 @@ import { type Ring, ringOf } from './ring.ts';
 const line = (a: Point, b: Point, className: string): SVGElement =>
   svg('line', { x1: a.x, y1: a.y, x2: b.x, y2: b.y, class: className });
 
-/** With more nodes than this, intact links are hidden unless hovered or focused. */
-const maxNodesWithLinks = 8;
+/** With more used links than this, intact links are hidden unless hovered or focused. */
+const maxLinks = 28;
 /** With more cut links than this, they are only dashed, and get no barrier each. */
 const maxBarriers = 12;
 const maxMessages = 200;
@@ -24,26 +24,44 @@ export class Stage {
   #ring: Ring;
   readonly #nodes = new Map<string, NodeShape>();
   readonly #links: { readonly a: string; readonly b: string; readonly group: SVGElement }[] = [];
+  readonly #linkLayer = svg('g', {});
   readonly #siteLayer = svg('g', {});
   readonly #partitionLayer = svg('g', {});
   readonly #messageLayer = svg('g', {});
   readonly #messages = new Map<string, SVGElement>();
   readonly #dispatch: (action: ClusterAction) => void;
   #frame: Frame | undefined;
+  #used: Links = [];
 
   constructor(panels: readonly NodePanel[], dispatch: (action: ClusterAction) => void) {
     this.#dispatch = dispatch;
     this.#ring = ringOf(panels, []);
-    // The drawing keeps its size when a partition rearranges the nodes.
-    this.element.style.aspectRatio = `${this.#ring.bounds.width} / ${this.#ring.bounds.height}`;
     const ids = panels.map(({ id }) => id);
-    const links = svg('g', { class: ids.length > maxNodesWithLinks ? 'many' : '' });
+    const links = this.#linkLayer;
     const nodes = svg('g', {});
     for (const [index, a] of ids.entries()) {
       nodes.append(this.#node(a));
       for (const b of ids.slice(index + 1)) links.append(this.#link(a, b));
     }
     this.element.append(this.#siteLayer, links, this.#partitionLayer, nodes, this.#messageLayer);
+  }
+
+  /** Sets the links that carry messages. Any other link shows only while it is cut, hovered or focused. */
+  setUsedLinks(nodes: readonly NodePanel[], used: Links): void {
+    if (this.#frame !== undefined && String(used) === String(this.#used)) return;
+    this.#used = used;
+    this.#frame = undefined;
+    this.#linkLayer.classList.toggle('many', used.length > maxLinks);
+    // The drawing keeps its size when a partition rearranges the nodes.
+    const { width, height } = ringOf(nodes, [], used).bounds;
+    this.element.style.aspectRatio = `${width} / ${Math.max(height, ringOf(nodes, []).bounds.height)}`;
+    // Where two links overlap, a click hits the used one.
+    for (const { a, b, group } of this.#links)
+      if (this.#isUsed(a, b) && !group.matches(':focus')) this.#linkLayer.append(group);
+  }
+
+  #isUsed(a: string, b: string): boolean {
+    return this.#used.some((link) => link.includes(a) && link.includes(b));
   }
 
   /** Draws the frame at time `atUs`. With `isStatic`, there is no animation between steps. */
@@ -107,7 +125,7 @@ export class Stage {
 
   /** Groups the nodes by site and by side of a partition. */
   #arrange({ nodes, cuts }: Frame): void {
-    this.#ring = ringOf(nodes, cuts);
+    this.#ring = ringOf(nodes, cuts, this.#used);
     const { bounds, positions, sites, walls } = this.#ring;
     this.element.setAttribute(
       'viewBox',
@@ -133,6 +151,7 @@ export class Stage {
       const isCut = forward || backward;
       const label = `${isCut ? 'Heal' : 'Cut'} the link between ${a} and ${b}`;
       group.setAttribute('class', isCut ? 'link cut' : 'link');
+      group.classList.toggle('unused', !this.#isUsed(a, b));
       group.replaceChildren(
         svg('title', {}, label),
         line(start, end, 'target'),

@@ -14,6 +14,7 @@ p,ul{margin:0;padding:0}
 button{white-space:nowrap}
 button[aria-disabled=true]{color:var(--cp-faint);border-style:dashed;cursor:default}
 .toolbar,.footer,.head,.buttons{display:flex;flex-wrap:wrap;gap:.3rem;align-items:center}
+:host(#playback){margin:0}
 .play{width:4.2rem}
 .time{display:flex;flex:1 1 9.5rem;align-items:center;gap:.3rem}
 .time input{flex:1;width:0;height:1.8rem}
@@ -53,7 +54,7 @@ button[aria-disabled=true]{color:var(--cp-faint);border-style:dashed;cursor:defa
 .target{fill:transparent;stroke:transparent}
 line.target{stroke-width:14}
 .wire{stroke:var(--cp-line);stroke-width:1.5}
-.many .wire{stroke:transparent}
+:where(.many,.unused) .wire{stroke:transparent}
 .cut .wire{stroke:var(--cp-red);stroke-dasharray:2 5}
 .partitioned .cut .wire{stroke:transparent}
 .stage .link:is(:hover,:focus-visible) .wire{stroke:var(--cp-blue);stroke-width:3}

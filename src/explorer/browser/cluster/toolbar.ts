@@ -12,9 +12,13 @@ const speeds = [
   ['1', 'real time'],
 ] as const;
 
+/** The step before or after `step` at which Previous and Next stop. If undefined, they go from sentence to sentence. */
+export type Stops = (step: number, direction: -1 | 1) => number | undefined;
+
 export class Toolbar {
   readonly element: HTMLElement;
   readonly #player: Player;
+  readonly #stops: Stops | undefined;
   readonly #playButton: HTMLButtonElement;
   readonly #slider = el(
     'input',
@@ -24,8 +28,9 @@ export class Toolbar {
   readonly #clock = el('span', { class: 'clock' }, []);
   #isDragging = false;
 
-  constructor(player: Player) {
+  constructor(player: Player, stops: Stops | undefined) {
     this.#player = player;
+    this.#stops = stops;
     this.#playButton = button({ class: 'play primary' }, ['Play'], () => this.toggle());
     const icon = (d: string, label: string, action: () => unknown): HTMLElement => {
       const symbol = svg(
@@ -64,7 +69,7 @@ export class Toolbar {
       this.#playButton,
       icon('M2 2v8M9.5 2l-4 4 4 4', 'Go to start', () => this.goTo(() => 0)),
       icon('M8 2L4 6l4 4', 'Previous step', () => this.stepBack()),
-      icon('M4 2l4 4-4 4', 'Next step', () => player.stepForward()),
+      icon('M4 2l4 4-4 4', 'Next step', () => this.stepForward()),
       icon('M10 2v8M2.5 2l4 4-4 4', 'Go to end', () =>
         this.goTo(() => Math.max(player.step, player.response?.last.step ?? 0)),
       ),
@@ -78,7 +83,17 @@ export class Toolbar {
   }
 
   stepBack(): void {
-    this.goTo(() => this.#player.frameAt(this.#player.step - 1)?.caption.step ?? 0);
+    const player = this.#player;
+    this.goTo(
+      () => this.#stops?.(player.step, -1) ?? player.frameAt(player.step - 1)?.caption.step ?? 0,
+    );
+  }
+
+  stepForward(): void {
+    const player = this.#player;
+    const next = (): number | undefined => this.#stops?.(player.step, 1);
+    if (next() === undefined) void player.stepForward();
+    else this.goTo(() => next() ?? player.step);
   }
 
   goTo(step: () => number): void {

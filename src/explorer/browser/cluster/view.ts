@@ -13,7 +13,7 @@ import { Player } from './player.ts';
 import { SetupForm } from './setup-form.ts';
 import { Stage } from './stage.ts';
 import { clusterStyle } from './style.ts';
-import { formatClock, setText, Toolbar } from './toolbar.ts';
+import { formatClock, type Stops, setText, Toolbar } from './toolbar.ts';
 
 export interface MountOptions {
   /** The accessible name. */
@@ -24,6 +24,9 @@ export interface MountOptions {
   readonly compact?: boolean | undefined;
   /** The document that will contain the view. Needed when mounting inside an iframe. */
   readonly document?: Document;
+  /** An element of the page that gets the playback controls, which then serve the whole page. */
+  readonly controlsIn?: HTMLElement;
+  readonly stops?: Stops;
   /** Returns a URL that opens the run. If given, the view has a button that copies the link. */
   readonly linkTo?: ((file: RunFile) => Promise<string>) | undefined;
   /** Called when playback is paused and the session is at the step that is shown. */
@@ -83,7 +86,7 @@ class ClusterView {
       failed: (error) => this.#fail(error),
     });
     this.#player = player;
-    this.#toolbar = new Toolbar(player);
+    this.#toolbar = new Toolbar(player, options.stops);
     this.#form = new SetupForm((request) => {
       this.#notify('');
       void player.configure(request);
@@ -101,6 +104,12 @@ class ClusterView {
     const root = this.host.attachShadow({ mode: 'open' });
     this.#adoptStyle(root);
     root.append(this.#layout());
+    if (options.controlsIn !== undefined) {
+      const bar = options.controlsIn.attachShadow({ mode: 'open' });
+      this.#adoptStyle(bar);
+      bar.append(this.#toolbar.element);
+      this.#toolbar.element.addEventListener('keydown', (event) => this.#onKey(event));
+    }
     void player.refresh().then(() => {
       if (options.autoplay && this.#window !== null && this.#reducedMotion?.matches === false)
         playWhileVisible(player, this.host, this.#window);
@@ -151,7 +160,7 @@ class ClusterView {
     const command = {
       p: () => this.#toolbar.toggle(),
       arrowleft: () => this.#toolbar.stepBack(),
-      arrowright: () => void this.#player.stepForward(),
+      arrowright: () => this.#toolbar.stepForward(),
     }[event.key.toLowerCase()];
     if (command === undefined) return;
     command();
@@ -170,11 +179,13 @@ class ClusterView {
     if (response === undefined || frame === undefined) return;
     const { stage, list } = this.#partsFor(frame.nodes);
     const { isNarrated } = response.setup;
-    if (response !== this.#drawnResponse) this.#form.draw(response.setup);
+    const isNewResponse = response !== this.#drawnResponse;
+    if (isNewResponse) this.#form.draw(response.setup);
     this.#form.element.hidden = isNarrated;
     this.#drawnResponse = response;
     this.host.value = atUs / 1000;
     this.#toolbar.draw(frame);
+    if (isNewResponse) stage.setUsedLinks(frame.nodes, response.links);
     stage.draw(frame, inFlight, atUs, this.#reducedMotion?.matches === true);
     list.draw(frame);
     this.#healButton.hidden = frame.cuts.length === 0;
