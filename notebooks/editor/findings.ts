@@ -6,10 +6,10 @@ import {
   type RunFile,
   replay,
 } from 'counterpoint';
-import { timeOfStep } from '../../src/cli/output/formatting.ts';
 import { explain } from '../../src/reports/explanation/explain.ts';
 import { causesParagraphs, conclusionOf, meaningOf } from '../../src/reports/story/causes.ts';
 import { storyParts, type TraceSource } from '../../src/reports/story/story.ts';
+import { tracedDesignOf } from '../../src/reports/trace/design-trace.ts';
 import type { Finding } from './protocol.ts';
 
 type Rows = NonNullable<Finding['rows']>;
@@ -24,18 +24,19 @@ export function findingOf(title: string, system: AnySystem, file: RunFile): Find
     replayed.violated.length > 0 ||
     file.header.property !== undefined ||
     replayed.ending?.outcome === 'stuck';
-  if (!hasFailed) return { title, rows: rowsOf(replayed), run: file };
+  if (!hasFailed && tracedDesignOf(system) === undefined)
+    return { title, rows: rowsOf(replayed), run: file };
   const explained = explain(system, file);
-  const { property, facts, rows: causes } = explained.causes;
-  const lastSteps = causes.map(({ steps }) => Math.max(...steps) + 1);
+  const { property, facts } = explained.causes;
   const rows = causesParagraphs(explained).map(
-    ({ when, sentences: [text = '', changes], moments }) => ({
+    ({ when, sentences: [text = '', changes], decisions }) => ({
       when,
       text,
       ...(changes !== undefined && { changes }),
-      ...(moments > 0 && { step: lastSteps.shift() ?? 0 }),
+      ...(decisions !== undefined && { step: decisions }),
     }),
   );
+  if (!hasFailed) return { title, rows: shortened(rows), run: file };
   const details = [
     ...(property === undefined ? [] : meaningOf(property)),
     ...conclusionOf(explained),
@@ -43,12 +44,17 @@ export function findingOf(title: string, system: AnySystem, file: RunFile): Find
   return { title, details, rows, facts, run: file, hasFailed };
 }
 
-/** The whole trace. A long one keeps its beginning and its end. */
+/** The whole trace. */
 export function rowsOf(source: TraceSource): Rows {
   const rows = storyParts(source).paragraphs.map(({ when, sentences }) => ({
     when,
     text: sentences.join(' '),
   }));
+  return shortened(rows);
+}
+
+/** A long trace keeps its beginning and its end. */
+function shortened(rows: Rows): Rows {
   const omitted = rows.length - maxRows;
   if (omitted <= 0) return rows;
   return rows.toSpliced(maxRows / 2, omitted, { when: '', text: `… ${omitted} more moments …` });
@@ -56,17 +62,11 @@ export function rowsOf(source: TraceSource): Rows {
 
 export function counterexampleOf(
   system: AnySystem | AnyTransitionSystem,
-  { name, verdict, counterexample, calls }: CheckedProperty,
+  { name, verdict, counterexample }: CheckedProperty,
 ): readonly Finding[] {
   if (verdict !== 'violated' || counterexample === undefined) return [];
   const title = `Counterexample to “${name}”`;
-  if ('decisions' in counterexample) {
-    const finding = findingOf(title, system as AnySystem, counterexample);
-    // A design's counterexample is told in calls, as by the command.
-    if (calls === undefined) return [finding];
-    const steps = calls.steps.map((step, index) => timeOfStep(calls.timesMs, index) + step);
-    return [{ ...finding, rows: numbered(steps, calls.loopsFrom) }];
-  }
+  if ('decisions' in counterexample) return [findingOf(title, system as AnySystem, counterexample)];
   const { initial, steps, loopsFrom } = counterexample;
   const rows = numbered(
     steps.map(({ label, state }) => `${label}: ${JSON.stringify(state)}`),

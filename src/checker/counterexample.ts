@@ -34,6 +34,8 @@ export interface CounterexampleConfig {
   readonly workload?: Loops | undefined;
   /** The prefix of decisions that was replayed before the search began. */
   readonly before: readonly Decision[];
+  /** See the header of a run file. */
+  readonly repeatsFrom?: number;
   /** With declared durations: the time of each decision, and for a missed deadline that of the end. */
   readonly times?: { readonly atUs: readonly number[]; readonly untilUs?: number } | undefined;
 }
@@ -47,7 +49,16 @@ type Replay = (from: State, decisions: readonly Decision[]) => State;
 export function toRunFile(
   instance: Instance,
   property: string,
-  { scope: { copies }, reduced, tickMs, operations, workload, before, times }: CounterexampleConfig,
+  {
+    scope: { copies },
+    reduced,
+    tickMs,
+    operations,
+    workload,
+    before,
+    times,
+    repeatsFrom,
+  }: CounterexampleConfig,
   { path, from: start, loopsFrom }: Witness<Decisions>,
 ): RunFile {
   const replay: Replay = (from, decisions) =>
@@ -71,6 +82,7 @@ export function toRunFile(
       property,
       ...(start === 0 ? {} : { start }),
       copies,
+      ...(repeatsFrom !== undefined && { repeatsFrom }),
       ...(loopsFrom === undefined
         ? {}
         : { loopsFrom: before.length + path.slice(0, loopsFrom).flat().length }),

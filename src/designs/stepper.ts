@@ -6,7 +6,7 @@ import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import { copyOf, snapshotOf } from './data.ts';
 import { CallError, unexpected } from './errors.ts';
-import { locating } from './guards/source-lines.ts';
+import { lineOf, locating } from './guards/source-lines.ts';
 import { dependsOnOutside, mistake, mistakeInDefinition, runUserCode } from './guards/user-code.ts';
 import { type FoundMemory, MemoryCell, withClonableMemory } from './memory.ts';
 import type { DesignProcess } from './process.ts';
@@ -102,7 +102,7 @@ function interpret(owner: string, program: Program, history: readonly HistoryEve
   if (forgotten !== undefined)
     throw mistake(
       `${owner} never runs ${forgotten.name}(...); write yield* before it, put it into all([...]), or keep it for later as () => ${forgotten.name}(...)`,
-      locating(() => feed(new Interpreter(owner)))?.line ?? '',
+      lineOf(locating(() => feed(new Interpreter(owner)))?.stack) ?? '',
     );
   const { waiting, outcome } = interpreter;
   const used = interpreter.memory.save();

@@ -1,6 +1,6 @@
 /** The steps of sequential code: calls, sleeps, parallel branches and races. `stepper.ts` runs them. */
 import { formatValue } from '../model/data/fields.ts';
-import { lineIfLocating } from './guards/source-lines.ts';
+import { stackIfLocating } from './guards/source-lines.ts';
 import { mistake } from './guards/user-code.ts';
 
 /**
@@ -95,7 +95,7 @@ let unused: Map<Steps<unknown>, CreatedStep> | undefined;
 
 export interface CreatedStep {
   readonly name: string;
-  readonly line: string | undefined;
+  readonly stack: Error | undefined;
 }
 
 export function stepOf<T>(instruction: Instruction): Steps<T> {
@@ -112,15 +112,36 @@ export function stepOf<T>(instruction: Instruction): Steps<T> {
 
 /** The same steps, which are reported under this name if the code that has created them does not run them. */
 export function tracked<T>(name: string, steps: Steps<T>): Steps<T> {
+  const stack = stackIfLocating();
   const result: Steps<T> = {
     [Symbol.iterator]() {
       unused?.delete(result);
-      return steps[Symbol.iterator]();
+      const iterator = steps[Symbol.iterator]();
+      return stack === undefined ? iterator : withStack(iterator, stack);
     },
   };
   unused?.delete(steps);
-  unused?.set(result, { name, line: lineIfLocating() });
+  unused?.set(result, { name, stack });
   return result;
+}
+
+/** While lines are located, an instruction has the stacks at which it and the helpers around it were created. */
+export interface Located {
+  readonly createdAt?: readonly Error[];
+}
+
+function withStack<T>(iterator: Iterator<Instruction, T, unknown>, stack: Error): typeof iterator {
+  const located = (next: IteratorResult<Instruction & Located, T>): typeof next =>
+    next.done === true
+      ? next
+      : { value: { ...next.value, createdAt: [...(next.value?.createdAt ?? []), stack] } };
+  return {
+    next: (value) => located(iterator.next(value)),
+    throw(error) {
+      if (iterator.throw === undefined) throw error;
+      return located(iterator.throw(error));
+    },
+  };
 }
 
 /** Runs sequential code until it waits. Returns the first step that it has created and not started, if there is one. */

@@ -116,6 +116,7 @@ export const headerSchema = v.strictObject({
   start: v.exactOptional(countSchema),
   copies: v.exactOptional(ordinalSchema),
   loopsFrom: v.exactOptional(countSchema),
+  repeatsFrom: v.exactOptional(countSchema),
   module: v.exactOptional(stringSchema),
   release: v.exactOptional(nameSchema),
 }) satisfies v.GenericSchema<unknown, RunHeader>;

@@ -79,7 +79,7 @@ describe('a Mermaid sequence diagram', () => {
         ? { ...entry, decision: { ...entry.decision, message: messageWithSyntax } }
         : entry,
     );
-    expect(mermaid({ ...result, trace } as Run)).toContain(': 10 ms: A#59;B#35;#60;i#62; \n');
+    expect(mermaid({ ...result, trace } as Run)).toContain(': 10 ms: A#59;B#35;#60;i>\n');
   });
 
   test('matches its pinned text', () => {

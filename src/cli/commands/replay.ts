@@ -88,7 +88,9 @@ export async function replayCommand(
         `${sourceName(path)} cannot be exported: ${opened.note}`,
         'invalid-usage',
       );
-    exportNote = await writeExport(opened.replay, exportRequest, io);
+    const { replay } = opened;
+    const run = () => replayedPart(file, replay.trace.length);
+    exportNote = await writeExport({ system, source: replay, run }, exportRequest, io);
     if (exportNote === undefined) {
       if (opened.note !== undefined) io.err(`note: ${opened.note}\n`);
       return exitCodeByVerdict[result.verdict];
@@ -108,6 +110,14 @@ export async function replayCommand(
       : replayText(path, file, result, { ...flags, failure: failureOf(), notes }, io),
   );
   return exitCodeByVerdict[result.verdict];
+}
+
+/** The first decisions of a run, if the current code diverges after them. They claim nothing about a property. */
+function replayedPart(file: RunFile, count: number): RunFile {
+  if (count === file.decisions.length) return file;
+  const { property: _, ...header } = file.header;
+  const decisions = file.decisions.slice(0, count);
+  return { header: { ...header, origin: 'explorer' }, decisions, footer: { state: '' } };
 }
 
 /** `replay --recorded`: prints the file without executing it, so the verdict for the current code is `unknown`. */

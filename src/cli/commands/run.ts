@@ -202,7 +202,13 @@ async function singleRun(
       io,
     );
   }
-  const exportNote = exportRequest && (await writeExport(result, exportRequest, io));
+  const exportNote =
+    exportRequest &&
+    (await writeExport(
+      { system, source: result, run: () => runFileOf(result) },
+      exportRequest,
+      io,
+    ));
   if (exportRequest !== undefined && exportNote === undefined)
     return exitCodeByVerdict[result.verdict];
   const alerts = alertsOf(result);

@@ -3,7 +3,7 @@ import { isSafety } from '../../checker/config.ts';
 import type { CheckedProperty, CheckResult, StatePath } from '../../index.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import type { CheckDetails } from './check-details.ts';
-import { pluralize, timeOfStep } from './formatting.ts';
+import { pluralize } from './formatting.ts';
 import { inspectionHints } from './inspection-hints.ts';
 import { asSentence, table, wrapText } from './layout.ts';
 import { commandsText, failureHeading, sections, type Terminal } from './summary.ts';
@@ -38,8 +38,7 @@ export function counterexampleText(
     isShortest && ((result.complete && result.symbolic !== true) || isSafety(kind))
       ? 'Shortest counterexample'
       : 'Counterexample';
-  if (explained !== undefined)
-    return failureText(explained, { title, locate, showsAllSteps, rows: callRows(property) }, io);
+  if (explained !== undefined) return failureText(explained, { title, locate, showsAllSteps }, io);
   const declared = (system.properties ?? []) as readonly { name: string; description?: string }[];
   const meaning = declared.flatMap((each) => (each.name === name ? (each.description ?? []) : []));
   const heading = failureHeading(name, locate(name), meaning, io);
@@ -55,14 +54,6 @@ export function counterexampleText(
     `${title} (${pluralize(path.steps.length, 'step')}):\n${visible.join('\n')}`,
     lassoText(path, io.width),
   );
-}
-
-/** A counterexample that was found at the call level, with one row for each call. */
-function callRows({ calls }: CheckedProperty) {
-  return calls?.steps.flatMap((step, index) => [
-    ...(index === calls.loopsFrom ? [{ when: '', sentences: ['The rest repeats forever:'] }] : []),
-    { when: `${index + 1}.`, sentences: [timeOfStep(calls.timesMs, index) + asSentence(step)] },
-  ]);
 }
 
 /** The commands that repeat the check and open its counterexample. */

@@ -88,12 +88,6 @@ export function describeTiming({ timing, calls }: CheckResult): string | undefin
   return `calls within ${formatDuration(durations.callsWithinMs)}, restarts within ${formatDuration(durations.restartsWithinMs)}, pauses <= ${durations.pauses}`;
 }
 
-/** The time of a step, if it is later than that of the one before. */
-export function timeOfStep(timesMs: readonly number[] | undefined, index: number): string {
-  const atMs = timesMs?.[index] ?? 0;
-  return atMs > (timesMs?.[index - 1] ?? 0) ? `[at ${formatDuration(atMs)}] ` : '';
-}
-
 export function describeAssumptions({ assumptions = [] }: CheckResult): readonly string[] {
   return assumptions.map((assumption) =>
     assumption.includes('the order of keys in an object')

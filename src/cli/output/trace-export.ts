@@ -1,10 +1,12 @@
 /** `run` and `replay` with `--export shiviz|mermaid [FILE]`: the run as text for another tool. */
 
 import { assertWritable, writeText } from '../../files/index.ts';
-import { UserError } from '../../index.ts';
+import { type AnySystem, type RunFile, UserError } from '../../index.ts';
 import { mermaid } from '../../reports/diagrams/mermaid.ts';
 import { shiviz } from '../../reports/diagrams/shiviz.ts';
 import type { Told } from '../../reports/story/story.ts';
+import { callTrace } from '../../reports/trace/build.ts';
+import { callDiagram } from '../../reports/trace/mermaid.ts';
 import type { Io } from '../io.ts';
 import { wrapText } from './layout.ts';
 
@@ -14,6 +16,8 @@ export interface TraceExport {
   readonly format: keyof typeof formats;
   /** The output file; undefined to write the export, and nothing else, to standard output. */
   readonly file: string | undefined;
+  /** Whether a design or real services are drawn with the engine's steps, and not as calls. */
+  readonly showsAllSteps: boolean;
 }
 
 /** Parses `--export FORMAT [FILE]`, and rejects two outputs on standard output. */
@@ -38,7 +42,7 @@ export function traceExport(
       `--${conflictingFlag} and --export ${format} both write to standard output; give the export a file, as in --export ${format} run.txt`,
       'invalid-usage',
     );
-  return { format, file };
+  return { format, file, showsAllSteps: flags.story === true };
 }
 
 function isFormat(format: string): format is TraceExport['format'] {
@@ -47,11 +51,12 @@ function isFormat(format: string): format is TraceExport['format'] {
 
 /** Writes the export. Returns the message that names the file, or undefined if it went to standard output. */
 export async function writeExport(
-  source: Told,
-  { format, file }: TraceExport,
+  { system, source, run }: { system: AnySystem; source: Told; run: () => RunFile },
+  { format, file, showsAllSteps }: TraceExport,
   io: Io,
 ): Promise<string | undefined> {
-  const text = formats[format](source);
+  const calls = format === 'mermaid' && !showsAllSteps ? callTrace(system, run()) : undefined;
+  const text = calls === undefined ? formats[format](source) : callDiagram(calls);
   if (file === undefined) {
     io.out(text);
     return undefined;

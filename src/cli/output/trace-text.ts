@@ -23,25 +23,19 @@ interface FailureOptions {
   readonly locate: (property: string) => string | undefined;
   /** Whether to print every step, and not only the causes. */
   readonly showsAllSteps: boolean;
-  /** Rows to print instead of the causes. */
-  readonly rows?: readonly Row[] | undefined;
 }
-
-type Row = Pick<Paragraph, 'when' | 'sentences'>;
 
 export function failureText(
   source: ExplainedReplay,
   options: FailureOptions,
   io: Terminal,
 ): string {
-  const { title, name = 'the run is stuck', locate, showsAllSteps, rows } = options;
-  const { causes, ...replayed } = source;
+  const { title, name = 'the run is stuck', locate, showsAllSteps } = options;
+  const { causes, calls: _, ...replayed } = source;
   const { property, facts } = causes;
   const [extent, steps] = showsAllSteps
     ? [pluralize(source.trace.length, 'step'), fullTraceText(replayed, io)]
-    : rows === undefined
-      ? [describeSelection(source), rowsText(causesParagraphs(source), io)]
-      : [pluralize(rows.filter(({ when }) => when !== '').length, 'step'), rowsText(rows, io)];
+    : [describeSelection(source), rowsText(causesParagraphs(source), io)];
   return sections(
     property === undefined
       ? failureHeading(name, undefined, [], io)
@@ -65,13 +59,16 @@ export function fullTraceText(source: TraceSource, io: Terminal): string {
   return sections(wrap(opening.slice(-1)), rowsText(paragraphs, io), wrap(finalSentences(source)));
 }
 
-function rowsText(rows: readonly Row[], { width, hasColour }: Terminal): string {
+function rowsText(rows: readonly Paragraph[], { width, hasColour }: Terminal): string {
   const margin = rows.reduce((widest, { when }) => Math.max(widest, when.length), 6) + 2;
-  const lines = rows.flatMap(({ when, sentences }) =>
+  const lines = rows.flatMap(({ when, sentences, source }) =>
     sentences.map((sentence, index) => {
       const isChange = sentence.startsWith(changeMarker);
       const text = wrapText(sentence, width, margin, isChange ? 2 : 0).slice(margin, -1);
-      return `${(index === 0 ? when : '').padStart(margin - 2)}  ${paint('dim', text, hasColour && isChange)}\n`;
+      const line = `${(index === 0 ? when : '').padStart(margin - 2)}  ${paint('dim', text, hasColour && isChange)}`;
+      if (index > 0 || source === undefined) return `${line}\n`;
+      const fits = (line.split('\n').at(-1) as string).length + 2 + source.length <= width;
+      return `${line}${fits ? '  ' : `\n${' '.repeat(margin)}`}${paint('dim', source, hasColour)}\n`;
     }),
   );
   return lines.join('');

@@ -22,13 +22,13 @@ export function withStallsExplained(
   const remarks: Remark[] = [];
   const parts = design.build(check.config.instance.parameters);
   const properties = result.properties.map((property) => {
-    const { name, verdict, calls: { stall } = {} } = property;
+    const { name, verdict, calls: { stall, steps = [] } = {} } = property;
     if (verdict !== 'violated' || stall === undefined) return property;
     // The stall can be the work of a slow service, which no declaration may exclude.
     if (slowerThan(parts, stall.callsWithinMs) !== undefined) return property;
     const other = withoutStall(check, design, { ...result, property, stall });
     if (other?.verdict === 'violated') return other;
-    remarks.push(remarkOn(name, stall, other?.verdict === 'holds'));
+    remarks.push(remarkOn(name, stall, steps, other?.verdict === 'holds'));
     return property;
   });
   const all = [...(result.remarks ?? []), ...remarks];
@@ -72,12 +72,14 @@ function withoutStall(
   return undefined;
 }
 
-function remarkOn(name: string, stall: Stall, isNeeded: boolean): Remark {
+function remarkOn(name: string, stall: Stall, steps: readonly string[], isNeeded: boolean): Remark {
   const { process, request, ms, fromStep, toStep, callsWithinMs } = stall;
   const subject = request
     ? `the request ${request} of ${process} must be delayed`
     : `${process} must stall`;
-  const when = fromStep === 0 ? `before step ${toStep}` : `between steps ${fromStep} and ${toStep}`;
+  // A printed trace has other numbers than the path of the call level.
+  const [from, to] = [fromStep, toStep].map((step) => `“${steps[step - 1]}”`);
+  const when = fromStep === 0 ? `before ${to}` : `between ${from} and ${to}`;
   const others = isNeeded ? '' : ' (another way may need no stall)';
   return {
     kind: 'call-level',

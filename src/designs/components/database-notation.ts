@@ -1,5 +1,5 @@
 /** The requests of the database in counterexamples: as the user has written them, and not as its client sends them. */
-import type { Notation } from '../service.ts';
+import type { Notation, Service } from '../service.ts';
 import type { Statement } from './database-transactions.ts';
 
 export function databaseNotation(operation: string, input: unknown): Notation | undefined {
@@ -18,3 +18,10 @@ export function databaseNotation(operation: string, input: unknown): Notation | 
       return undefined;
   }
 }
+
+interface Database {
+  lockHolders(state: unknown, caller: string): readonly string[];
+}
+
+export const isDatabase = <S extends Service>(service: S | undefined): service is S & Database =>
+  service !== undefined && 'lockHolders' in service;

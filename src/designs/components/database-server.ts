@@ -41,6 +41,18 @@ export function validateIsolation(isolation: string): void {
 export const liveTransactions = ({ openTransactions }: State): Transaction[] =>
   Object.values(openTransactions).filter((one): one is Transaction => !('error' in one));
 
+/** The callers whose transactions keep a statement of this caller waiting. */
+export function lockHolders(state: State, keys: Surroundings['keys'], caller: string): string[] {
+  const { openTransactions: _, ...tables } = state;
+  const all = liveTransactions(state);
+  const blocks = (other: Transaction, own: Transaction): boolean =>
+    own !== other &&
+    own.owner === caller &&
+    own.waiting !== undefined &&
+    !canResume(own, own.waiting, { tables, keys, others: [other] });
+  return all.filter((other) => all.some((own) => blocks(other, own))).map(({ owner }) => owner);
+}
+
 export function databaseOperations(keys: Surroundings['keys'], defaultIsolation: Isolation) {
   const around = (state: State, own?: Transaction): Surroundings => {
     const { openTransactions: _, ...tables } = state;

@@ -5,7 +5,13 @@ import { databaseAssumptions } from './database-assumptions.ts';
 import { type DatabaseClient, databaseClient } from './database-client.ts';
 import { databaseNotation } from './database-notation.ts';
 import { merged, type Row, type Tables } from './database-rows.ts';
-import { databaseOperations, type State, timeouts, validateIsolation } from './database-server.ts';
+import {
+  databaseOperations,
+  lockHolders,
+  type State,
+  timeouts,
+  validateIsolation,
+} from './database-server.ts';
 import type { Isolation } from './database-transactions.ts';
 
 export type { Statements } from './database-client.ts';
@@ -61,6 +67,7 @@ export function database<T extends object>(
     ...server,
     isComponent: true,
     notation: databaseNotation,
+    lockHolders: (state: State, caller: string) => lockHolders(state, keys, caller),
     readsCaller: ['execute', 'begin', 'commit'],
     assumptions: databaseAssumptions(defaultIsolation),
     allAssumptions: [

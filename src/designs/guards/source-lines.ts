@@ -1,4 +1,10 @@
-/** Finds the line of the user's code that is running, or that has defined a function, for error messages. */
+/** Finds the line of the user's code that is running, or that has defined a function, for error messages and traces. */
+
+export interface SourceLine {
+  /** An absolute path. */
+  readonly file: string;
+  readonly line: number;
+}
 
 /** `billing.ts:16`; undefined if the stack has no file outside this package and `node_modules`. */
 export function currentLine(): string | undefined {
@@ -7,10 +13,10 @@ export function currentLine(): string | undefined {
 
 let isLocating = false;
 
-/** The current line within {@link locating}. Reading the stack takes longer than a step, so it is not read otherwise. */
-export const lineIfLocating = (): string | undefined => (isLocating ? currentLine() : undefined);
+/** The current stack within {@link locating}. Reading it takes longer than a step, so it is not read otherwise. */
+export const stackIfLocating = (): Error | undefined => (isLocating ? captureStack() : undefined);
 
-/** Runs code again, to find the line of a mistake that it has made. */
+/** Runs code again, to find the line of a call, or of a mistake that it has made. */
 export function locating<T>(code: () => T): T {
   isLocating = true;
   try {
@@ -31,8 +37,7 @@ export function noteDefinitions(functions: readonly unknown[]): void {
 
 /** The line of the `service`, `workflow`, `job` or `worker` that received the function. */
 export function definitionLine(defined: object): string | undefined {
-  const stack = definitions.get(defined);
-  return stack && lineOf(stack);
+  return lineOf(definitions.get(defined));
 }
 
 function captureStack(): Error {
@@ -44,7 +49,17 @@ function captureStack(): Error {
   return error;
 }
 
-function lineOf({ stack = '' }: Error): string | undefined {
+/** The file's name without its folder, and the line. */
+export const shortLine = ({ file, line }: SourceLine): string =>
+  `${file.slice(file.lastIndexOf('/') + 1)}:${line}`;
+
+export function lineOf(stack: Error | undefined): string | undefined {
+  const source = stack && sourceLineOf(stack);
+  return source && shortLine(source);
+}
+
+/** The innermost frame in the user's code. */
+export function sourceLineOf({ stack = '' }: Error): SourceLine | undefined {
   const frames = stack.replaceAll('\\', '/').matchAll(/^\s+at (?:.*?\()?(.+):(\d+):\d+\)?$/gm);
   const [own, ...callers] = Array.from(frames, ([, path = '', line]) => ({
     path: decoded(path.replace(/^file:\/\/|\?.*$/g, '')),
@@ -57,7 +72,7 @@ function lineOf({ stack = '' }: Error): string | undefined {
   const frame = callers.find(
     ({ path }) => !path.startsWith('node:') && !foreign.some((folder) => path.includes(folder)),
   );
-  return frame && `${frame.path.slice(frame.path.lastIndexOf('/') + 1)}:${frame.line}`;
+  return frame && { file: frame.path.replace(/^\/(?=\w:)/, ''), line: Number(frame.line) };
 }
 
 /** A frame has a path or a URL, and a path can contain a percent sign. */

@@ -44,6 +44,8 @@ export interface RunHeader {
   readonly copies?: number;
   /** For a lasso (an infinite execution): the number of decisions before its cycle. */
   readonly loopsFrom?: number;
+  /** For a lasso of a design: the number of decisions before the calls that repeat. Their keys differ in each round. */
+  readonly repeatsFrom?: number;
   /** SHA-256 of the user's module that defined the system, followed by `+` and a hash of its local imports, if any. */
   readonly module?: string;
   /** The version of the package that recorded the run. Absent in files of 0.1.0. */

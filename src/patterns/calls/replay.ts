@@ -32,6 +32,8 @@ interface Candidate {
 export interface Replayed {
   readonly decisions: readonly Decision[];
   readonly isFaithful: boolean;
+  /** The number of decisions that replay the steps before the cycle of a lasso. */
+  readonly repeatsFrom: number;
   /** Present if the path has times. */
   readonly times: RunTimes | undefined;
 }
@@ -55,6 +57,7 @@ export function replayPath(
   }: { readonly instance: Instance; readonly scope: FullScope; readonly model: CallModel },
   property: Property,
   path: readonly PathStep[],
+  loopsFrom = path.length,
 ): Replayed | undefined {
   const decidingIndex = decider(instance, property);
   const maySkip = decidingIndex !== undefined;
@@ -80,10 +83,19 @@ export function replayPath(
   /** The execution up to this many decisions of the last move. */
   const replayed = (last: Candidate, count: number, isFaithful: boolean): Replayed => {
     const taken = [{ decisions: last.move.decisions.slice(0, count), hint: last.hint }];
-    for (let at = last.parent; at !== undefined; at = at.parent)
+    const prefixHints = hintsFor(path.slice(0, loopsFrom)).length;
+    let repeatsFrom = last.progress <= prefixHints ? count : 0;
+    for (let at = last.parent; at !== undefined; at = at.parent) {
       taken.unshift({ decisions: [...at.move.decisions], hint: at.hint });
+      if (at.progress <= prefixHints) repeatsFrom += at.move.decisions.length;
+    }
     const times = runTimes({ instance, scope }, property, taken, path.at(-1)?.atMs);
-    return { decisions: taken.flatMap(({ decisions }) => decisions), isFaithful, times };
+    return {
+      decisions: taken.flatMap(({ decisions }) => decisions),
+      isFaithful,
+      repeatsFrom,
+      times,
+    };
   };
   const seen = new Set<string>();
   let budget = maxMoves + 4 * hints.length;

@@ -134,11 +134,20 @@ function replayed(check: CallCheck, name: string, witness: Witness<PathStep>) {
   const property = isSafety(own.kind)
     ? (instance.properties.find((candidate) => candidate.name === name) as Property)
     : own;
-  const replay = replayPath({ instance, scope, model }, property, witness.path);
+  const replay = replayPath({ instance, scope, model }, property, witness.path, witness.loopsFrom);
   if (replay === undefined) return undefined;
-  const settings = { scope, reduced: false, tickMs: undefined, before: [], times: replay.times };
   // Keys and logs grow at the message level, so only a lasso that stands still is a lasso there too.
   const standsStill = witness.loopsFrom === witness.path.length;
+  const hasCycle = witness.loopsFrom !== undefined && !standsStill;
+  const { times, repeatsFrom } = replay;
+  const settings = {
+    scope,
+    reduced: false,
+    tickMs: undefined,
+    before: [],
+    times,
+    ...(hasCycle && { repeatsFrom }),
+  };
   const path = { path: [replay.decisions], from: 0, ...(standsStill && { loopsFrom: 1 }) };
   const counterexample = toRunFile(instance, name, settings, path);
   // A replay that has left the path has no length in calls.

@@ -11,6 +11,8 @@ import type { Act, Action } from '../story/joining.ts';
 import { describeEnd, requireTrace, type TraceSource } from '../story/story.ts';
 import { type TimersAndDisks, timersAndDisks } from '../story/timers-and-disks.ts';
 import { formatMessage, formatTimer, ms } from '../story/words.ts';
+import { callDiagram } from '../trace/mermaid.ts';
+import { escapeMermaid } from './mermaid-text.ts';
 
 export interface MermaidOptions {
   /** The maximum number of steps drawn. A final note counts the omitted ones. Default: 200. */
@@ -18,14 +20,16 @@ export interface MermaidOptions {
 }
 
 /**
- * The sequence diagram of a run that kept its full trace, or of a replay.
+ * The sequence diagram of a run that kept its full trace, or of a replay. For the result of `explain`, a design and real
+ * services are drawn as calls.
  *
  *     mermaid(run(system, { seed: 1, trace: true }))
  */
 export function mermaid(given: TraceSource, options: MermaidOptions = {}): string {
-  const source = inApplicationTerms(given);
   validateOptions('mermaid', options, { decisions: true });
   const { decisions = 200 } = options;
+  if ('calls' in given && given.calls !== undefined) return callDiagram(given.calls, decisions);
+  const source = inApplicationTerms(given);
   requireTrace(source);
   const { trace, start, end } = source;
   const nodes = [...new Set(end.all.map(({ node }) => node))];
@@ -173,11 +177,4 @@ function actionNote(action: Action): string | undefined {
     case 'follow':
       return `${action.process}: ${action.change.after}`;
   }
-}
-
-/** Escapes `;`, `#` and `<`, which are special to Mermaid. */
-function escapeMermaid(text: string): string {
-  return text
-    .replace(/[#;<>]/g, (character) => `#${character.charCodeAt(0)};`)
-    .replace(/\s+/g, ' ');
 }

@@ -15,6 +15,8 @@ import { type Replay, replay } from '../../simulator/replay/replay.ts';
 import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { inApplicationTerms } from '../story/application-trace.ts';
 import type { ExplainedReplay } from '../story/causes.ts';
+import { designTrace, tracedDesignOf } from '../trace/design-trace.ts';
+import { isFailure, withCalls } from '../trace/violation.ts';
 import { applicationRows } from './application-rows.ts';
 import { nodesWithInternals } from './calls.ts';
 import { changesIn } from './changes.ts';
@@ -38,7 +40,7 @@ export function explain(system: AnySystem, file: RunFile): ExplainedReplay {
   for (const { decision } of replayed.trace)
     states.push(apply(instance, states.at(-1) as State, decision, options).state);
   const name = replayed.violated.find((violated) => violated === header.property);
-  return explainPath(instance, replayed, states, name);
+  return explainPath(instance, replayed, states, name, file);
 }
 
 /** The result has the trace in the application's terms, to which its rows refer. */
@@ -70,6 +72,7 @@ export function explainPath(
   replayed: Replay,
   states: readonly State[],
   name = replayed.about?.property ?? replayed.violated[0],
+  file?: RunFile,
 ): ExplainedReplay {
   const views: View[] = [];
   const viewAt = (position: number): View =>
@@ -93,7 +96,7 @@ export function explainPath(
   const components = nodesWithInternals(path);
   const abstract = property === undefined ? [] : abstractParts(property, viewAt(to));
   const lemmas = (instance.system.lemmas ?? []) as readonly Property[];
-  return {
+  const explained = {
     ...replayed,
     causes: {
       property: property && {
@@ -109,6 +112,18 @@ export function explainPath(
       isComplete,
     },
   };
+  const design = tracedDesignOf(instance.system);
+  if (design === undefined) return explained;
+  const hasFailed = isFailure(replayed);
+  const calls = designTrace(design, instance, path, {
+    loopsFrom: file?.header.repeatsFrom ?? loopsFrom,
+    isAboutProgress: hasFailed && isAboutProgress,
+    // A check has no step to spare.
+    causes: hasFailed && file?.header.origin !== 'check' ? new Set(steps) : undefined,
+  });
+  // What makes a run count as stuck is in the engine's terms, and the waiting calls say the same.
+  const causes = property === undefined ? { ...explained.causes, facts: [] } : explained.causes;
+  return withCalls({ ...explained, causes }, calls, file);
 }
 
 /** The positions of the last two states that violate a transition property; for any other, one position twice. */

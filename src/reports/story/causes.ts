@@ -1,6 +1,8 @@
 /** The text of an explained violation: its rows with what each changed, and the values that make the property false. */
 import type { Property } from '../../model/system/property.ts';
 import type { Replay } from '../../simulator/replay/replay.ts';
+import type { CallTrace } from '../trace/call-trace.ts';
+import { describeExtent, traceRows, waitText } from '../trace/text.ts';
 import type { Paragraph } from './paragraph.ts';
 import { historySentence } from './sentences.ts';
 import { ms } from './words.ts';
@@ -29,12 +31,31 @@ export interface Causes {
 /** A replay whose story and diagram show only the causes of its violation. */
 export interface ExplainedReplay extends Replay {
   readonly causes: Causes;
+  /** For a design or real services: the run in the user's terms, which stories and diagrams then show. */
+  readonly calls?: CallTrace;
 }
 
 /** Begins the line that lists what a row changed. */
 export const changeMarker = '↳';
 
-export function causesParagraphs({ causes, trace, about }: ExplainedReplay): readonly Paragraph[] {
+const changeLines = (changes: readonly string[]): readonly string[] =>
+  changes.length === 0 ? [] : [`${changeMarker} ${changes.join('; ')}`];
+
+export function causesParagraphs({
+  causes,
+  calls,
+  trace,
+  about,
+}: ExplainedReplay): readonly Paragraph[] {
+  if (calls !== undefined)
+    return traceRows(calls).map(({ when, text, changes, source, step }) => ({
+      when,
+      sentences: [text, ...changeLines(changes)],
+      moments: step === undefined ? 0 : 1,
+      isNeeded: true,
+      ...(source !== undefined && { source }),
+      ...(step && { decisions: step.decisions }),
+    }));
   const cycle = causes.rows.find(
     ({ steps: [first = 0] }) => first >= (about?.loopsFrom ?? trace.length),
   );
@@ -44,10 +65,8 @@ export function causesParagraphs({ causes, trace, about }: ExplainedReplay): rea
     const atUs = trace[last]?.atUs;
     const paragraph = {
       when: atUs === undefined ? `${stepNumbers(steps)}.` : `${ms(atUs / 1000)} ms`,
-      sentences: [
-        sentence,
-        ...(changes.length === 0 ? [] : [`${changeMarker} ${changes.join('; ')}`]),
-      ],
+      sentences: [sentence, ...changeLines(changes)],
+      decisions: last + 1,
       moments: steps.length,
       isNeeded: true,
     };
@@ -71,7 +90,8 @@ function stepNumbers(steps: readonly number[]): string {
 }
 
 /** How much of the trace the rows cover, such as `12 of 40 steps`. */
-export function describeSelection({ causes, trace: { length } }: ExplainedReplay): string {
+export function describeSelection({ causes, calls, trace: { length } }: ExplainedReplay): string {
+  if (calls !== undefined) return describeExtent(calls);
   const shown = causes.rows.reduce((sum, { steps }) => sum + steps.length, 0);
   const total = `${length} ${length === 1 ? 'step' : 'steps'}`;
   if (shown === length) return total;
@@ -90,6 +110,12 @@ export function meaningOf({
 
 /** What the last state shows, besides the facts: that it is stuck, lasts forever, or has no linearization. */
 export function conclusionOf(source: ExplainedReplay): readonly string[] {
+  const { calls } = source;
+  if (calls?.violation === undefined) return lastStateSentences(source);
+  return [...calls.violation.conclusion, ...calls.waits.map((wait) => `${waitText(wait)}.`)];
+}
+
+export function lastStateSentences(source: ExplainedReplay): readonly string[] {
   const { causes, about, trace, ending, explanations } = source;
   if (causes.property === undefined)
     return ending?.outcome === 'stuck'

@@ -10,6 +10,9 @@ export interface Paragraph {
    * cycle of a liveness counterexample.
    */
   readonly isNeeded: boolean;
+  /** For a cause of a violation: the number of decisions up to its end, and the line of its call if it is one. */
+  readonly decisions?: number;
+  readonly source?: string;
   /** For folded repetitions: the number of preceding paragraphs that repeat. */
   readonly repeats?: number;
 }

@@ -2,6 +2,9 @@
  * An execution of a design or of real services in its user's terms: who called what, with which result, what changed, and
  * at which source line. It is plain data, which the terminal, Mermaid and the pages render.
  */
+import type { SourceLine } from '../../designs/guards/source-lines.ts';
+
+export type { SourceLine };
 
 export interface CallTrace {
   /** The callers and the services that take part, in the order of their first steps. */
@@ -52,6 +55,8 @@ export interface TraceStep {
   readonly isError?: true;
   /** What else happens to the call: `the response is delayed`, `deduplicated`, `120 ms late`. */
   readonly remark?: string;
+  /** What stands before `text` in a sentence, if that is not the lane and a colon: `shop → db:`. */
+  readonly subject?: string;
   /** The whole step without its lane: `seats.take() returns 0`. */
   readonly text: string;
   readonly changes: readonly Change[];
@@ -71,18 +76,15 @@ export interface TraceStep {
   readonly isMinor?: true;
 }
 
-/** A value of the state that a step has added (no `before`), removed (no `after`) or replaced. */
+/**
+ * A value of the state that a step has added (no `before`), removed (no `after`) or replaced. In a list, adding and removing
+ * shift the later items, so the changes of a step apply in their order.
+ */
 export interface Change {
   /** It starts with a key of `initial`: `['db', 'orders', 0, 'status']`. */
   readonly path: readonly (string | number)[];
   readonly before?: unknown;
   readonly after?: unknown;
-}
-
-export interface SourceLine {
-  /** An absolute path. */
-  readonly file: string;
-  readonly line: number;
 }
 
 export interface Wait {

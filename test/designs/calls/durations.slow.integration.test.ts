@@ -102,7 +102,7 @@ describe('a lease without fencing', () => {
       ms: 840_000,
       fromStep: 1,
     });
-    expect(remarks[0]?.message).toContain('first must stall for 14 minutes between steps 1 and');
+    expect(remarks[0]?.message).toContain('first must stall for 14 minutes between “first: ');
     expect(verdictOf(unfenced(840_000), remarks[0]?.scope)).toBe('holds');
   });
 });

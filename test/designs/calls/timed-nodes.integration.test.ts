@@ -251,7 +251,7 @@ describe('a transaction that need not commit', () => {
 
   test('has a stall that is not in doubt, if nothing else prevents the commit', () => {
     const { remarks = [] } = checked(committing(false));
-    expect(remarks[0]?.message).toMatch(/writer must stall for 50 s between steps 1 and \d+\. /);
+    expect(remarks[0]?.message).toMatch(/writer must stall for 50 s between “.+” and “.+”\. /);
   });
 });
 

@@ -1,0 +1,57 @@
+/** The steps for the faults in a run of a design. */
+import type { Decision } from '../../model/relation/decision.ts';
+import type { Draft, Drafts } from './drafts.ts';
+
+/** The client and the orchestrators are no lanes of the user's. */
+const engineNodes = /^(client|orchestrator\d*)$/;
+
+function faultOf(node: string, text: string) {
+  if (!engineNodes.test(node)) return { kind: 'fault', lane: node, text } as const;
+  return { kind: 'fault', text: `${/\d/.test(node) ? '' : 'the '}${node} ${text}` } as const;
+}
+
+export class Faults {
+  readonly #crashes = new Map<string, Draft>();
+  readonly #drafts: Drafts;
+
+  constructor(drafts: Drafts) {
+    this.#drafts = drafts;
+  }
+
+  /** `during` are the calls that the node has been waiting for. */
+  crash(node: string, during: readonly string[]): Draft {
+    const calls = during.length === 1 && !engineNodes.test(node) ? ` during ${during[0]}` : '';
+    const step = this.#drafts.add(faultOf(node, `crashes${calls}`));
+    this.#crashes.set(node, step);
+    return step;
+  }
+
+  /** Any decision but a crash. A restart that follows its crash at once is part of that step. */
+  read(decision: Decision, isJob: boolean): void {
+    const drafts = this.#drafts;
+    if (decision.type === 'restart') {
+      const { node } = decision;
+      const resends = node === 'orchestrator' ? ' and sends the open calls again' : '';
+      const text = isJob ? 'starts again' : `restarts${resends}`;
+      const crash = this.#crashes.get(node);
+      if (crash === undefined || crash !== drafts.all.at(-1) || crash.atMs !== drafts.atMs)
+        drafts.add(faultOf(node, text));
+      else crash.text += resends === '' ? `, and ${text}` : `, ${text}`;
+    } else if (decision.type === 'loseDisk') drafts.add(faultOf(decision.node, 'loses its disk'));
+    else if (decision.type === 'loseForce')
+      drafts.add(faultOf(decision.node, 'has a write acknowledged that is not on its disk'));
+    else if (decision.type === 'failWrite')
+      drafts.add(faultOf(decision.node, 'cannot write to its disk'));
+    else if (decision.type === 'mend') drafts.add({ kind: 'fault', text: 'the network heals' });
+    else if (decision.type === 'cut') drafts.add({ kind: 'fault', text: cutText(decision.links) });
+  }
+}
+
+export function cutText(links: readonly (readonly [string, string])[]): string {
+  const all = new Set(links.map((link) => link.join(' ')));
+  const parts = links.flatMap(([from, to]) => {
+    if (!all.has(`${to} ${from}`)) return `from ${from} to ${to}`;
+    return from < to ? `between ${from} and ${to}` : [];
+  });
+  return `the network is cut ${parts.join(', ')}`;
+}

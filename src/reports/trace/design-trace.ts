@@ -1,0 +1,134 @@
+/** The trace of a design, from a replay of its message level. */
+import type { Design, Parts } from '../../designs/design.ts';
+import { type DesignOrigin, designOf } from '../../designs/origin.ts';
+import type { Handler } from '../../designs/process.ts';
+import type { Instance } from '../../model/system/instance.ts';
+import { nodeAt, type State } from '../../model/system/state.ts';
+import type { AnySystem } from '../../model/system/system.ts';
+import type { Path } from '../explanation/slice.ts';
+import type { CallTrace, Lane, Wait } from './call-trace.ts';
+import { DesignReader, type NodeAt } from './design-reader.ts';
+import { deskOf, visibleState } from './design-services.ts';
+import { type Draft, finish } from './drafts.ts';
+import { withoutIdlePolling } from './polling.ts';
+
+/** The design whose nodes the system has, if any. */
+export function tracedDesignOf(system: AnySystem): Design | undefined {
+  const { design, original } = (system.search ?? {}) as Partial<DesignOrigin>;
+  const hasOwnNodes = original?.nodes === system.nodes && system.variations.length === 0;
+  return hasOwnNodes ? design : designOf(system);
+}
+
+interface Failure {
+  /** The number of decisions before the cycle of a lasso. */
+  readonly loopsFrom: number | undefined;
+  /** Whether something should happen and does not. */
+  readonly isAboutProgress: boolean;
+  /** The indexes of the decisions that have caused the violation. Undefined if every step is needed. */
+  readonly causes: ReadonlySet<number> | undefined;
+}
+
+/** A trace of up to this many steps is shown whole. */
+const maxShortLength = 40;
+
+export function designTrace(
+  design: Design,
+  instance: Instance,
+  path: Path,
+  failure: Failure,
+): CallTrace {
+  const parts = design.build(instance.parameters);
+  const names = instance.nodes.map(({ id }) => id);
+  const nodesAt =
+    (position: number): NodeAt =>
+    (name) =>
+      nodeAt(path.states[position] as State, names.indexOf(name));
+  const reader = new DesignReader(parts, path.start, names, nodesAt(0));
+  for (const [index, entry] of path.trace.entries())
+    reader.read(entry, nodesAt(index + 1), () => path.viewAt(index + 1));
+  const { loopsFrom = Infinity, isAboutProgress, causes } = failure;
+  const { all } = reader.drafts;
+  const prefix = withoutIdlePolling(all.filter(({ decisions }) => decisions <= loopsFrom));
+  const cycle = all.filter(({ decisions }) => decisions > loopsFrom);
+  const drafts = [...prefix, ...cycle];
+  const busy = new Set(cycle.map(({ lane }) => lane));
+  const waits = isAboutProgress
+    ? waitsOf(reader, parts, nodesAt(path.trace.length)).filter(({ lane }) => !busy.has(lane))
+    : [];
+  if (causes !== undefined && drafts.length > maxShortLength) markMinor(prefix, causes);
+  const mentioned = [...drafts, ...waits].flatMap(({ lane, target, waitsFor = [] }) => [
+    lane,
+    target,
+    ...waitsFor,
+  ]);
+  const memories = parts.hosts.filter(
+    ({ memory }) => Object.keys(memory).length > 0 || changesMemory(drafts),
+  );
+  return {
+    lanes: [...new Set(mentioned)].flatMap((name) =>
+      name === undefined ? [] : laneNamed(name, parts),
+    ),
+    initial: Object.fromEntries([
+      ...Object.values(parts.services).map((service) => [
+        service.name,
+        visibleState(service, service.state),
+      ]),
+      ...memories.map(({ name, memory }) => [name, { memory }]),
+    ]),
+    steps: drafts.map(finish),
+    ...(cycle.length > 0 && { loopsFrom: prefix.length }),
+    waits,
+  };
+}
+
+const changesMemory = (drafts: readonly Draft[]): boolean =>
+  drafts.some(({ changes }) => changes.some(({ path }) => path[1] === 'memory'));
+
+function laneNamed(name: string, { services, processes }: Parts): Lane {
+  const [owner = name] = name.split(/[:#]/);
+  if (Object.hasOwn(services, name)) return { name, kind: 'service' };
+  const kind = Object.hasOwn(processes, owner) ? processes[owner]?.kind : undefined;
+  return { name, kind: kind ?? 'program', ...(owner !== name && { owner }) };
+}
+
+/** The calls that are open in the end. A worker that waits for work is only idle. */
+function waitsOf(reader: DesignReader, parts: Parts, nodes: NodeAt): Wait[] {
+  const waits = [...reader.callers.awaited.values()].flatMap((awaited) => {
+    const written = reader.callOf(awaited);
+    if (written === undefined) return [];
+    const { key } = awaited;
+    const { target } = written;
+    const { lane, locate } = reader.callers.about(key);
+    const callee = parts.processes[target] as Handler;
+    const desk = callee?.kind === 'handler' ? deskOf(target, nodes(target)) : undefined;
+    const servers = reader.calls.serversOf(key);
+    const isFull = desk !== undefined && desk.working.length >= (callee.capacity.concurrency ?? 1);
+    const waitsFor =
+      isFull && servers.length === 0
+        ? desk.working.map(({ place }) => `${target}#${place}`)
+        : [...servers, ...reader.services.lockHolders(target, lane)];
+    if (parts.processes[lane]?.kind === 'worker' && waitsFor.length === 0) return [];
+    const source = locate();
+    return { lane, ...written, waitsFor, ...(source && { source }) };
+  });
+  return waits.sort((a, b) => a.lane.localeCompare(b.lane, 'en', { numeric: true }));
+}
+
+/**
+ * Keeps the faults, and the whole of each execution in which a cause has changed something, so that the read on which a
+ * write rests is never missing. Of more than that, the last steps are kept.
+ */
+function markMinor(drafts: readonly Draft[], causes: ReadonlySet<number>): void {
+  const isCause = ({ decisions }: Draft) => causes.has(decisions - 1);
+  const writers = new Set(
+    drafts
+      .filter((draft) => isCause(draft) && draft.changes.length > 0)
+      .map(({ execution }) => execution),
+  );
+  const related = drafts.filter(
+    (draft) =>
+      draft.kind === 'fault' || isCause(draft) || (draft.execution && writers.has(draft.execution)),
+  );
+  const kept = new Set([...related.slice(-2 * maxShortLength), ...drafts.slice(-1)]);
+  for (const draft of drafts) if (!kept.has(draft)) draft.isMinor = true;
+}

@@ -1,0 +1,72 @@
+/** A trace in the user's terms as lines of text. */
+import { shortLine } from '../../designs/guards/source-lines.ts';
+import { formatDuration } from '../../model/data/format-duration.ts';
+import { joinWithAnd } from '../../model/data/join-with-and.ts';
+import type { CallTrace, TraceStep, Wait } from './call-trace.ts';
+import { changeText } from './state.ts';
+
+export interface TraceRow {
+  /** `3.`; empty for a line that is no step. */
+  readonly when: string;
+  readonly text: string;
+  readonly changes: readonly string[];
+  /** `booking.ts:12` */
+  readonly source?: string;
+  readonly step?: TraceStep;
+}
+
+/** The number of changes that are listed for one step. */
+const maxChanges = 6;
+
+/** `book:1: seats.take() returns 0` */
+export function stepText({ lane, subject = lane && `${lane}:`, text, repeats }: TraceStep): string {
+  const sentence =
+    subject === undefined
+      ? text.replace(/^(?:the|another) /, (word) => word[0]?.toUpperCase() + word.slice(1))
+      : `${subject} ${text}`;
+  return printable(repeats === undefined ? sentence : `${sentence} (${repeats} times)`);
+}
+
+/** `users#1 waits in orders(1), for orders#1` */
+export const waitText = ({ lane, call, waitsFor }: Wait): string =>
+  printable(
+    `${lane} waits in ${call}${waitsFor.length === 0 ? '' : `, for ${joinWithAnd(waitsFor)}`}`,
+  );
+
+export function changeTexts({ changes }: TraceStep): readonly string[] {
+  const count = changes.length > maxChanges + 1 ? maxChanges : changes.length;
+  const texts = changes.slice(0, count).map((change) => printable(changeText(change)));
+  return count < changes.length ? [...texts, `${changes.length - count} more values`] : texts;
+}
+
+/** For each step its time, as in `[at 5 ms] `, if that is later than the time of the step before. */
+export function timeTexts(steps: readonly TraceStep[]): readonly string[] {
+  const times = steps.map(({ atMs = 0 }) => Math.round(atMs));
+  return times.map((ms, at) => (ms > (times[at - 1] ?? 0) ? `[at ${formatDuration(ms)}] ` : ''));
+}
+
+/** The steps that a short rendering shows. They keep the numbers that they have among all steps. */
+export function traceRows({ steps, loopsFrom }: CallTrace): readonly TraceRow[] {
+  const shown = [...steps.entries()].filter(([, { isMinor }]) => !isMinor);
+  const times = timeTexts(shown.map(([, step]) => step));
+  return shown.flatMap(([index, step], at): TraceRow[] => [
+    ...(index === loopsFrom ? [{ when: '', text: 'The rest repeats forever:', changes: [] }] : []),
+    {
+      when: `${index + 1}.`,
+      text: times[at] + stepText(step),
+      changes: changeTexts(step),
+      ...(step.source && { source: shortLine(step.source) }),
+      step,
+    },
+  ]);
+}
+
+/** `4 steps`, or `12 of 90 steps: the faults and the nearest causes`. */
+export function describeExtent({ steps }: CallTrace): string {
+  const shown = steps.filter(({ isMinor }) => !isMinor).length;
+  const total = `${steps.length} ${steps.length === 1 ? 'step' : 'steps'}`;
+  return shown === steps.length ? total : `${shown} of ${total}: the faults and the nearest causes`;
+}
+
+/** Control characters, as in the name of a timer or an error, could move the cursor of a terminal. */
+const printable = (text: string): string => text.replaceAll(/\p{Cc}+/gu, ' ');

@@ -1,0 +1,59 @@
+/** Adds to a trace in the user's terms what its run violates. */
+import { formatDuration } from '../../model/data/format-duration.ts';
+import type { RunFile } from '../../model/relation/trace.ts';
+import { isTemporalKind } from '../../model/system/property.ts';
+import type { Replay } from '../../simulator/replay/replay.ts';
+import { type ExplainedReplay, lastStateSentences } from '../story/causes.ts';
+import type { CallTrace, Wait } from './call-trace.ts';
+
+/** Whether the run violates a property or is stuck. The file of a witness, and a part of a file, name a property too. */
+export const isFailure = ({ violated, about, ending }: Replay): boolean =>
+  violated.length > 0 ||
+  ending?.outcome === 'stuck' ||
+  (about !== undefined && (about.kind === 'alwaysPossible' || isTemporalKind(about.kind)));
+
+export function withCalls(
+  explained: ExplainedReplay,
+  calls: CallTrace,
+  file?: RunFile,
+): ExplainedReplay {
+  if (!isFailure(explained)) return { ...explained, calls };
+  const { property, facts } = explained.causes;
+  const violation = {
+    ...(property && { property: property.name }),
+    ...(property?.description !== undefined && { description: property.description }),
+    facts,
+    conclusion: conclusionOf(explained, calls, file),
+  };
+  return { ...explained, calls: { ...calls, violation } };
+}
+
+function conclusionOf(
+  explained: ExplainedReplay,
+  { waits, loopsFrom }: CallTrace,
+  file?: RunFile,
+): readonly string[] {
+  const { causes, about, trace } = explained;
+  const untilUs = file?.footer.untilUs;
+  if (untilUs !== undefined)
+    return [`This lasts until ${formatDuration(untilUs / 1000)}, which is past the deadline.`];
+  if (hasDeadlock(waits)) return ['This is a deadlock:'];
+  const standsStill = file?.header.origin === 'check' && about?.loopsFrom === trace.length;
+  if ((causes.property === undefined || standsStill) && waits.length > 0)
+    return ['Nothing makes progress any more:'];
+  // A file of an earlier release does not say where its cycle begins.
+  const hasHiddenCycle =
+    about && isTemporalKind(about.kind) && (about.loopsFrom ?? loopsFrom) === undefined;
+  return hasHiddenCycle && file?.header.origin === 'check'
+    ? ['The last steps can repeat forever.']
+    : lastStateSentences(explained);
+}
+
+/** Whether some lanes wait only for each other. */
+function hasDeadlock(waits: readonly Wait[]): boolean {
+  const lanes = new Set(waits.map(({ lane }) => lane));
+  const blocked = waits.filter(
+    ({ waitsFor }) => waitsFor.length > 0 && waitsFor.every((lane) => lanes.has(lane)),
+  );
+  return blocked.length > 0 && (blocked.length === waits.length || hasDeadlock(blocked));
+}
