@@ -2,17 +2,21 @@
 import type { Distribution } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue, validateOptions } from '../model/data/fields.ts';
-import { validateSynchronous } from '../model/data/user-functions.ts';
+import { validateReturnsValue, validateSynchronous } from '../model/data/user-functions.ts';
 import { resolveOptions } from '../patterns/services/options.ts';
 import { handlerClient } from './clients.ts';
 import { snapshotOf } from './data.ts';
 import { noteDefinitions } from './guards/source-lines.ts';
 import { validateName } from './service.ts';
 import type { Steps } from './steps.ts';
+import { guarded } from './store.ts';
 
 export interface Workflow<I = unknown, R = unknown> {
   readonly kind: 'workflow';
+  /** The inputs of the declared executions. */
   readonly inputs: readonly I[];
+  /** @internal Set if the inputs are generated, so that a workload can request further executions. */
+  generate?(number: number): I;
   readonly cancellable: boolean;
   body(input: I): Steps<R>;
 }
@@ -60,27 +64,62 @@ export type DesignProcess = Workflow | Job | Worker | Handler;
  * cancel it at any time: the step that it waits for then throws the error `cancelled`.
  *
  *     workflow(orders, function* (order) { yield* seats.reserve(order.id); yield* bank.charge(order); })
+ *
+ * `inputs` can also be a function of the request's number, from 1. A workload then requests as many executions as it
+ * likes. Without one, as in a check, there are `executions` of them, by default 2.
  */
 export function workflow<I, R>(
-  inputs: readonly I[],
+  inputs: readonly I[] | ((number: number) => I),
   body: (input: I) => Steps<R>,
-  options: { readonly cancellable?: boolean } = {},
+  options: { readonly cancellable?: boolean; readonly executions?: number } = {},
 ): NoInfer<Workflow<I, R>> {
-  if (!Array.isArray(inputs))
+  if (!Array.isArray(inputs) && (typeof inputs !== 'function' || typeof body !== 'function'))
     throw new UserError(
-      `workflow: the inputs are ${formatValue(inputs)}; give a list with one input for each execution: workflow(orders, function* (order) { ... })`,
+      `workflow: the inputs are ${formatValue(inputs)}; give a list with one input for each execution, or a function of its number, and then the body: workflow(orders, function* (order) { ... })`,
       'invalid-system',
     );
   validateBody('workflow', body);
-  validateOptions('workflow', options, { cancellable: true });
-  const { cancellable = false } = options;
+  validateOptions('workflow', options, { cancellable: true, executions: true });
+  const { cancellable = false, executions } = options;
   if (typeof cancellable !== 'boolean')
     throw new UserError(
       `workflow: cancellable is ${formatValue(cancellable)}; it must be true or false`,
       'invalid-system',
     );
+  if (typeof inputs === 'function')
+    return { kind: 'workflow', ...generatedInputs(inputs, executions), cancellable, body };
+  if (executions !== undefined)
+    throw new UserError(
+      `workflow: executions is ${formatValue(executions)}, but a list of inputs has one execution for each; leave it out, or give a function: workflow((number) => ({ id: number }), ...)`,
+      'invalid-system',
+    );
   return { kind: 'workflow', inputs: snapshotOf(inputs, 'workflow: inputs'), cancellable, body };
 }
+
+/** Two executions are the fewest that can race. */
+function generatedInputs<I>(inputOf: (number: number) => I, executions = 2) {
+  validateReturnsValue(inputOf, 'workflow: the function for the inputs');
+  if (!(Number.isSafeInteger(executions) && executions >= 1))
+    throw new UserError(
+      `workflow: executions is ${formatValue(executions)}; it must be a whole number, 1 or more`,
+      'invalid-system',
+    );
+  noteDefinitions([inputOf]);
+  const inputs = Array.from({ length: executions }, (_, at) => generatedInput(inputOf, at + 1));
+  return { inputs: Object.freeze(inputs), generate: inputOf };
+}
+
+/** As in a list of inputs, `undefined` becomes null. */
+function generatedInput<I>(inputOf: (number: number) => I, number: number): I {
+  const label = `workflow: input ${number}`;
+  return guarded(label, inputOf, () => snapshotOf(inputOf(number) ?? null, label) as I);
+}
+
+/** The input of the execution with this number, from 1. */
+export const inputAt = ({ inputs, generate }: Workflow, number: number): unknown =>
+  generate === undefined || number <= inputs.length
+    ? inputs[number - 1]
+    : generatedInput(generate, number);
 
 /**
  * Defines a job, which runs once. After a crash it starts again from the beginning, unless it has ended; with

@@ -3,26 +3,28 @@
 import { constant, type Distribution } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
-import { isEqualData } from '../model/data/plain-data.ts';
 import type { Result } from '../patterns/calls/call-data.ts';
-import { copyOf, snapshotOf } from './data.ts';
+import { copyOf, revisionOf, snapshotOf } from './data.ts';
 import { CallError, unexpected } from './errors.ts';
 import { runUserCode } from './guards/user-code.ts';
 import type { Service, Timer } from './service.ts';
+import {
+  keysOf,
+  resultOf,
+  type Store,
+  withoutResult,
+  withResult,
+  withState,
+} from './stored-results.ts';
 
 /** A service with the name that a design gives it. */
 export interface NamedService extends Service {
   readonly name: string;
+  /** Set by a component whose operations need only part of the state copied, since they replace the rest. */
+  readonly draftOf?: (state: never) => unknown;
 }
 
-/** The durable data of a service: immutable plain data with sorted keys. */
-export interface Store {
-  readonly state: unknown;
-  /** The stored result for each idempotency key. */
-  readonly results: Readonly<Record<string, Result>>;
-}
-
-export type { Result };
+export type { Result, Store };
 
 export interface Request {
   readonly operation: string;
@@ -104,9 +106,9 @@ export function idempotencyKeyOf(service: NamedService, request: Request): strin
 }
 
 /** The result that the service has stored for an earlier copy of the request. */
-export function storedResult(service: NamedService, { results }: Store, request: Request) {
+export function storedResult(service: NamedService, store: Store, request: Request) {
   const key = idempotencyKeyOf(service, request);
-  return key !== undefined && Object.hasOwn(results, key) ? results[key] : undefined;
+  return key === undefined ? undefined : resultOf(store, key);
 }
 
 /** Every way in which the request can be executed. The list is empty if it must wait. */
@@ -141,24 +143,22 @@ export function attemptRequest(
     label,
     service.handlers[request.operation] as object,
     () => {
-      const draft = copyOf(store.state);
+      const draft = draftOf(service, store);
       return { draft, result: runOperation(service, draft, request, choices) };
     },
     ({ draft, result }) => ({ state: draft, response: result }),
   );
   if ('isBlocked' in result || 'alternatives' in result) return result;
-  const next = 'error' in result ? store : withState(service, store, draft);
-  if (next !== store && service.readOnly.includes(request.operation))
+  const state = 'error' in result ? store.state : stateAfter(service, store, draft);
+  if (state !== store.state && service.readOnly.includes(request.operation))
     throw new UserError(
       `${label} changes the state, but is listed in readOnly; remove it there`,
       'invalid-system',
     );
   // A rejection is stored too. Otherwise a late copy could succeed after the caller has acted on the rejection.
   const key = idempotencyKeyOf(service, request);
-  if (key === undefined) return { store: next, result };
-  const results = Object.entries({ ...store.results, [key]: result });
-  results.sort(([a], [b]) => (a < b ? -1 : 1));
-  return { store: { state: next.state, results: Object.fromEntries(results) }, result };
+  const next = key === undefined ? withState(store, state) : withResult(store, state, key, result);
+  return { store: next, result };
 }
 
 function runOperation(
@@ -185,11 +185,11 @@ function runOperation(
   }
 }
 
-function withState({ name }: NamedService, store: Store, draft: unknown): Store {
-  if (isEqualData(draft, store.state)) return store;
-  const state = snapshotOf(draft, `${name}: state`);
-  return isEqualData(state, store.state) ? store : { state, results: store.results };
-}
+const draftOf = (service: NamedService, { state }: Store): unknown =>
+  (service.draftOf ?? copyOf)(state as never);
+
+const stateAfter = ({ name }: NamedService, { state }: Store, draft: unknown): unknown =>
+  revisionOf(state, draft, `${name}: state`);
 
 /** A running timer of a service. */
 export interface ArmedTimer {
@@ -213,25 +213,22 @@ export function timersOf(service: NamedService, store: Store): readonly ArmedTim
         const owner = `the timer "${name}" of ${service.name}`;
         const state = guarded(owner, service.timers as object, () => {
           // The timer is taken from the draft, so that `fire` can also change objects that `timers` has captured.
-          const draft = copyOf(store.state);
+          const draft = draftOf(service, store);
           service.timers?.(draft as never)[index]?.fire(draft as never);
           return draft;
         });
-        return withState(service, store, state);
+        return withState(store, stateAfter(service, store, state));
       },
     }),
   );
   const { retention } = service;
   if (retention === undefined) return own;
-  const expiries = Object.keys(store.results).map(
+  const expiries = keysOf(store).map(
     (key): ArmedTimer => ({
       name: `the idempotency key ${key} expires`,
       after: retention,
       key,
-      fire() {
-        const { [key]: _, ...results } = store.results;
-        return { state: store.state, results };
-      },
+      fire: () => withoutResult(store, key),
     }),
   );
   return [...own, ...expiries];
@@ -263,7 +260,8 @@ function declaredTimers({ name, timers }: NamedService, state: unknown): readonl
   return list;
 }
 
-function guarded<T>(owner: string, definition: object, userCode: () => T): T {
+/** Runs user code that has no caller, and so cannot reject. */
+export function guarded<T>(owner: string, definition: object, userCode: () => T): T {
   try {
     return runUserCode(owner, definition, userCode, (result) => ({ result }));
   } catch (error) {

@@ -86,8 +86,15 @@ export function endsWithin(
     const idOf = (at: number) => (Array.isArray(view[process]) ? `${process}:${at + 1}` : process);
     return executions.flatMap((execution, at) => (execution?.status === 'running' ? idOf(at) : []));
   };
+  deadlineSubjects.set(running, process);
   return { ...eventually(name, (view) => running(view).length === 0, { withinMs }), running };
 }
+
+const deadlineSubjects = new WeakMap<object, string>();
+
+/** The process whose executions this function of {@link endsWithin} lists. */
+export const deadlineSubjectOf = (running: object): string | undefined =>
+  deadlineSubjects.get(running);
 
 export function allOrNothing(
   name: string,
@@ -103,6 +110,7 @@ export function allOrNothing(
       );
     return (executions as readonly Execution[]).filter(({ status }) => status !== 'running');
   };
+  const label = `an effect of "${name}"`;
   const isAtomic = ({ input, status }: Execution, view: AnyDesignView): boolean => {
     const present = effects(input, view);
     if (!Array.isArray(present) || present.length === 0)
@@ -110,7 +118,6 @@ export function allOrNothing(
         `the effects of "${name}" are ${formatValue(present)}; they must be a list that says for each effect whether it is present`,
         'invalid-property',
       );
-    const label = `an effect of "${name}"`;
     return present.every((effect) => toBoolean(effect, label) === (status === 'completed'));
   };
   return invariant(name, (view) => ended(view).every((execution) => isAtomic(execution, view)), {

@@ -280,6 +280,7 @@ const comparisons: Readonly<Record<string, () => void | Promise<void>>> = {
   swarm: swarmRuns,
   long: oneLongRun,
   growth,
+  orders: async () => (await import('./design-load.ts')).orderCost(...process.argv.slice(3)),
   workflows: memoryOfWorkflows,
   workers: twoWorkers,
   runs: () =>

@@ -1,5 +1,6 @@
 /** The rows of the database: conditions on them, changes to them, and tables as sorted multisets. */
 import { UserError } from '../../model/data/errors.ts';
+import { partitionPoint } from '../../model/data/sorted.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 export type Tables = Record<string, Row[]>;
@@ -23,7 +24,8 @@ export type Changes<R> = {
 type Increment<V> = V extends number ? { readonly increment: number } : never;
 
 /** Equal data has equal text, because a service gets its state and its inputs with sorted keys. */
-export const isSame = (a: unknown, b: unknown): boolean => JSON.stringify(a) === JSON.stringify(b);
+export const isSame = (a: unknown, b: unknown): boolean =>
+  a === b || (isObject(a) && isObject(b) && JSON.stringify(a) === JSON.stringify(b));
 
 const comparisons: Readonly<Record<string, (value: never, bound: never) => boolean>> = {
   not: (value, bound) => !isSame(value, bound),
@@ -41,19 +43,22 @@ export const valueIn = (row: Row, column: string): unknown =>
 
 /** `null` stands for `IS NULL`, and `{ not: null }` for `IS NOT NULL`. A null satisfies no comparison. */
 export function matches(row: Row, where: Row): boolean {
-  return Object.entries(where).every(([column, condition]) => {
-    const value = valueIn(row, column);
-    if (!isObject(condition) || isSame(value, condition)) return isSame(value, condition);
-    return Object.entries(condition).every(([name, bound]) => {
-      if (value === null) return false;
-      if (Object.hasOwn(comparisons, name))
-        return comparisons[name]?.(value as never, bound as never);
-      if (isObject(value)) return false;
-      throw new UserError(
-        `the condition on the column ${column} has "${name}"; expected one of ${Object.keys(comparisons).join(', ')}`,
-        'invalid-system',
-      );
-    });
+  for (const column in where)
+    if (!satisfies(valueIn(row, column), where[column], column)) return false;
+  return true;
+}
+
+function satisfies(value: unknown, condition: unknown, column: string): boolean {
+  if (!isObject(condition) || isSame(value, condition)) return isSame(value, condition);
+  return Object.entries(condition).every(([name, bound]) => {
+    if (value === null) return false;
+    if (Object.hasOwn(comparisons, name))
+      return comparisons[name]?.(value as never, bound as never);
+    if (isObject(value)) return false;
+    throw new UserError(
+      `the condition on the column ${column} has "${name}"; expected one of ${Object.keys(comparisons).join(', ')}`,
+      'invalid-system',
+    );
   });
 }
 
@@ -92,6 +97,26 @@ export function merged<T extends Row>(
   }
   return [...result, ...added].sort(compareRows);
 }
+
+/** The same as {@link merged} for rows that are sorted already, by binary search. */
+export function mergedIntoSorted(
+  rows: readonly Row[] = [],
+  removed: readonly Row[] = [],
+  added: readonly Row[] = [],
+): Row[] {
+  const result = [...rows];
+  const placeOf = (row: Row) => partitionPoint(result, (other) => compareRows(other, row) < 0);
+  for (const row of removed) {
+    const at = placeOf(row);
+    if (isSame(result[at], row)) result.splice(at, 1);
+  }
+  for (const row of added) result.splice(placeOf(row), 0, row);
+  return result;
+}
+
+/** The rows of a table that pass the test. V8 reads a frozen array slowly, except by spreading it. */
+export const rowsWhere = (rows: readonly Row[] | undefined, test: (row: Row) => boolean): Row[] =>
+  [...(rows ?? [])].filter(test);
 
 /** The sorted rows, each of them once. */
 export const distinct = <T extends Row>(rows: readonly T[]): T[] =>

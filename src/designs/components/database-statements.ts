@@ -4,7 +4,16 @@
  */
 import { reject } from '../errors.ts';
 import { choose } from '../store.ts';
-import { changed, includes, isSame, matches, merged, type Row, valueIn } from './database-rows.ts';
+import {
+  changed,
+  includes,
+  isSame,
+  matches,
+  merged,
+  type Row,
+  rowsWhere,
+  valueIn,
+} from './database-rows.ts';
 import { isUnserializable } from './database-serializable.ts';
 import {
   type Claim,
@@ -29,7 +38,8 @@ export function start(own: Transaction, statement: Statement, around: Surroundin
     own.claims.push({ table, after: values, isWritten: true, checkedKeys: 0 });
     return proceed(own, { statement, pending: [], output: 1 }, around);
   }
-  const base = (own.snapshot?.tables ?? around.tables)[table];
+  const { tables } = own.snapshot ?? around;
+  const base = rowsWhere(tables[table], (row) => matches(row, where));
   const found = [
     ...merged(base, versions(own.claims, table, 'before')).map((row): Target => ({ row })),
     ...own.claims.flatMap((claim) =>
@@ -143,10 +153,11 @@ function checkKeys(own: Transaction, around: Surroundings): boolean {
     table,
     'after',
   );
-  const rows = merged(around.tables[table], versions(own.claims, table, 'before'), added);
+  const removed = versions(own.claims, table, 'before');
   for (const key of around.keys[table]?.slice(claim.checkedKeys) ?? []) {
     if (isKeyContended(claim, around)) return false;
-    if (rows.some((row) => sharesKey(key, after, row)))
+    const hasKey = (row: Row) => sharesKey(key, after, row);
+    if (merged(rowsWhere(around.tables[table], hasKey), removed, added).some(hasKey))
       reject(isUnserializable(own) ? 'serialization-failure' : 'duplicate-key');
     claim.checkedKeys++;
   }

@@ -2,7 +2,15 @@
  * The transactions of the database, after PostgreSQL (chapter 13 of its manual). A row is identified by its value, since
  * no statement can tell equal rows apart. All lists are sorted, so that states differ only in what can be observed.
  */
-import { distinct, includes, isSame, merged, type Row, type Tables } from './database-rows.ts';
+import {
+  distinct,
+  includes,
+  isSame,
+  merged,
+  mergedIntoSorted,
+  type Row,
+  type Tables,
+} from './database-rows.ts';
 import { noteCommit, type Overlap } from './database-serializable.ts';
 
 export type Isolation = 'read-committed' | 'snapshot' | 'serializable';
@@ -64,6 +72,8 @@ export interface Surroundings {
   readonly others: readonly Transaction[];
   /** The unique keys of each table, each a list of columns. */
   readonly keys: Readonly<Record<string, readonly (readonly string[])[]>>;
+  /** False if a table starts out of order, as the order of keys in a nested value can cause. Its first write sorts it. */
+  readonly isSorted?: boolean;
 }
 
 export function begin(isolation: Isolation, owner: string, tables: Tables): Transaction {
@@ -82,12 +92,13 @@ export const versions = (claims: readonly Claim[], table: string, which: 'before
   claims.flatMap((claim) => (claim.table === table && claim[which] ? [claim[which]] : []));
 
 /** Returns the tables after the commit. The other transactions note what concerns them. */
-export function commit(own: Transaction, { tables, others }: Surroundings): Tables {
+export function commit(own: Transaction, { tables, others, isSorted }: Surroundings): Tables {
   const writes = own.claims.filter(({ isWritten }) => isWritten);
   const next = { ...tables };
   for (const table of new Set(writes.map((claim) => claim.table))) {
     const removed = versions(writes, table, 'before');
-    next[table] = merged(tables[table], removed, versions(writes, table, 'after'));
+    const merge = isSorted ? mergedIntoSorted : merged;
+    next[table] = merge(tables[table], removed, versions(writes, table, 'after'));
     for (const { snapshot, waiting } of others) {
       const outdated = removed.filter((row) => includes(snapshot?.tables[table], row));
       if (snapshot !== undefined && outdated.length > 0)

@@ -50,7 +50,13 @@ export function checkSource(
       (helper): Owned => [`${helper.name} in the client of ${name}`, client, helper],
     ),
   );
-  const functions = [...bodies, ...operations, ...predicates, ...helpers, ...ofClients];
+  const inputs = owned(
+    Object.entries(processes).map(([name, process]) => [
+      `the function for the inputs of ${name}`,
+      process.kind === 'workflow' && process.generate,
+    ]),
+  );
+  const functions = [...bodies, ...inputs, ...operations, ...predicates, ...helpers, ...ofClients];
   const findings = [
     ...[...bodies, ...helpers].flatMap((body) => unstartedGenerators(body, generators)),
     ...sharedVariables(functions, Object.keys(services)),

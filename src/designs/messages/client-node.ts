@@ -31,6 +31,8 @@ interface Requested {
 
 interface ClientContext {
   readonly requested: Table<true>;
+  /** The requests beyond the declared executions, which the client never makes by itself. */
+  readonly added?: Table<true>;
 }
 
 export function clientNode(
@@ -82,11 +84,16 @@ function executionOf(workflows: Workflows, { service, call, input }: Request): R
       `a request names ${JSON.stringify(service)}, which is not a workflow${suggestion(service, names)}`,
       'invalid-system',
     );
-  const count = workflows[service]?.inputs.length ?? 0;
+  const { inputs, generate } = workflows[service] as Workflow;
   const position = Number(/\d+$/.exec(call)?.[0]);
-  if (!(position >= 1 && position <= count))
+  if (generate !== undefined && !(position >= 1 && Number.isSafeInteger(position)))
     throw new UserError(
-      `the request ${JSON.stringify(call)} must end in the number of one of the ${count} inputs of ${service}; give the workflow an input for each request`,
+      `the request ${JSON.stringify(call)} must end in a number from 1, from which ${service} generates its input; give the workload the field call: { kind: 'serial' }`,
+      'invalid-system',
+    );
+  if (generate === undefined && !(position >= 1 && position <= inputs.length))
+    throw new UserError(
+      `the request ${JSON.stringify(call)} must end in the number of one of the ${inputs.length} inputs of ${service}; give the workflow an input for each request, or generate them from that number: workflow((number) => ({ id: number }), ...)`,
       'invalid-system',
     );
   if (input !== undefined)
@@ -100,14 +107,17 @@ function executionOf(workflows: Workflows, { service, call, input }: Request): R
 function clientMachine(workflows: Workflows, executions: readonly Requested[]) {
   const requesting = (select: (context: ClientContext, event: Request) => readonly Requested[]) =>
     enqueueActions<ClientContext, Request, undefined>(({ context, event, enqueue }) => {
-      let { requested } = context;
+      let { requested, added = emptyTable } = context;
       for (const execution of select(context, event)) {
         const id = idOf(execution);
-        if (hasRow(requested, id)) enqueue.emit(stop('request', id));
+        const isDeclared =
+          Number(execution.key) <= (workflows[execution.workflow] as Workflow).inputs.length;
+        if (hasRow(isDeclared ? requested : added, id)) enqueue.emit(stop('request', id));
         enqueue.emit(start('request', id, execution));
-        requested = withRow(requested, id, true);
+        if (isDeclared) requested = withRow(requested, id, true);
+        else added = withRow(added, id, true);
       }
-      enqueue.assign({ requested });
+      enqueue.assign(added.size === 0 ? { requested } : { requested, added });
     }) as never;
   return setup({
     types: {} as {

@@ -9,8 +9,10 @@ import type { Statement } from '../components/database-transactions.ts';
 import { mapValues } from '../data.ts';
 import type { Design } from '../design.ts';
 import { programOf } from '../host.ts';
+import { inputAt } from '../process.ts';
 import { type Program, replay } from '../stepper.ts';
 import type { StoreContext } from './execution.ts';
+import { splitId } from './executions.ts';
 import type { HostContext } from './host-node.ts';
 import { type Position, targetOf } from './progress.ts';
 
@@ -66,7 +68,13 @@ function statementLabel(message: Message): string | undefined {
 export function designDisplay({ build }: Design): Display {
   const codeDisplay: MachineDisplay = ({ context, node }, _, parameters) => {
     const { key = node } = context as { readonly key?: string };
-    const program = build(parameters).programs.find(({ id }) => id === key);
+    const { processes, programs } = build(parameters);
+    const [name, number] = splitId(key);
+    const process = key.includes(':') ? processes[name] : undefined;
+    const program =
+      process?.kind === 'workflow'
+        ? { name, process, input: inputAt(process, number) }
+        : programs.find(({ id }) => id === key);
     return { lists: { steps: stepCells(program, context as Position) } };
   };
   const hostDisplay: MachineDisplay = ({ context, node }, _, parameters) => {

@@ -1,41 +1,23 @@
 /** The view of a design at the message level, from the disks of services and jobs and the marks of workflows. */
-import { markReadOnly } from '../../model/data/user-functions.ts';
+import { memoize } from '../../model/data/memoize.ts';
 import type { Eventually, Property } from '../../model/system/property.ts';
-import type { Observer } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
 import {
   type DispatcherContext,
   hasCallWithKey,
 } from '../../patterns/services/dispatcher-context.ts';
-import {
-  emptyTable,
-  entriesOf,
-  hasRow,
-  rowOf,
-  type Table,
-  withRow,
-} from '../../patterns/services/table.ts';
+import { hasRow } from '../../patterns/services/table.ts';
 import { type Design, type Parts, viewOf } from '../design.ts';
 import { type Host, type HostView, slotOf, viewOfHost } from '../host.ts';
 import type { Outcome } from '../stepper.ts';
 import type { NamedService } from '../store.ts';
-import { type AnyDesignView, liftProperty } from '../view.ts';
+import { type AnyDesignView, deadlineSubjectOf, liftProperty } from '../view.ts';
+import { type Executions, executionsIn, type Outcomes } from './executions.ts';
 import { type HostContext, type HostRecord, isUnlimited, stepsOf } from './host-node.ts';
 import type { JobRecord } from './job-node.ts';
 import { stateOf } from './registry.ts';
 
-/** The outcome of each execution of a workflow that has started, by its id; null until it ends. */
-type Outcomes = Table<Outcome | null>;
-
-/** A workflow ends on logged events alone, so a replay after a crash repeats its marks and changes nothing here. */
-export const outcomeObserver: Observer<Outcomes> = {
-  initial: emptyTable,
-  on: markReadOnly((outcomes, { name, data }) => {
-    if (name !== 'flow-started' && name !== 'flow-ended') return outcomes;
-    const { key, outcome = null } = data as { readonly key: string; readonly outcome?: Outcome };
-    return outcome === null && hasRow(outcomes, key) ? outcomes : withRow(outcomes, key, outcome);
-  }),
-};
+export { outcomeObserver } from './executions.ts';
 
 const outcomeOfJob = (view: View, name: string): Outcome | undefined =>
   (view.records(`${name}/main`).durable.at(-1) as JobRecord | undefined)?.outcome;
@@ -49,17 +31,34 @@ export function hostView(view: View, { name, memory }: Host): HostView {
   return { ...live, outcomes: record?.outcomes ?? {} };
 }
 
+const withoutExecutions = memoize(
+  (parts: Parts): Parts => ({
+    ...parts,
+    programs: parts.programs.filter(({ process }) => process.kind !== 'workflow'),
+  }),
+);
+
+const workflowNamesOf = memoize(({ processes }: Parts) =>
+  Object.keys(processes).filter((name) => processes[name]?.kind === 'workflow'),
+);
+
+/** The list of a workflow is copied when a property reads it, so one that does not pays nothing for it. */
 export function designView(design: Design, view: View): AnyDesignView {
   const parts = design.build(view.parameters);
-  return viewOf(
-    parts,
+  const result = viewOf(
+    withoutExecutions(parts),
     (service) => stateOf(parts.services[service] as NamedService, view),
-    ({ id, process }) =>
-      process.kind === 'job'
-        ? outcomeOfJob(view, id)
-        : (rowOf(view.observed as Outcomes, id) ?? undefined),
+    ({ id }) => outcomeOfJob(view, id),
     (host) => hostView(view, host),
   );
+  for (const name of workflowNamesOf(parts)) {
+    const outcomes = view.observed as Outcomes;
+    let list: unknown;
+    Object.defineProperty(result, name, {
+      get: () => (list ??= executionsIn(parts, outcomes).byWorkflow.get(name)?.list.slice()),
+    });
+  }
+  return result;
 }
 
 /** A property of the design as one of the message level. The deadline of a workflow runs once it has started. */
@@ -67,11 +66,33 @@ export function messageProperty(design: Design, property: Property<AnyDesignView
   const lifted = liftProperty(property, (view: View) => designView(design, view));
   const running = property.kind === 'eventually' && property.running;
   if (!running) return lifted;
+  const { goal } = lifted as Eventually<View>;
+  const subject = deadlineSubjectOf(running);
+  /** Undefined unless the deadline is about a workflow. */
+  const executionsOf = (view: View) => {
+    const parts = design.build(view.parameters);
+    if (subject === undefined || !workflowNamesOf(parts).includes(subject)) return undefined;
+    const { byWorkflow, open } = executionsIn(parts, view.observed as Outcomes);
+    return { ...(byWorkflow.get(subject) as Executions), open };
+  };
   const hasStarted = (id: string, { observed }: View) =>
     !id.includes(':') || hasRow(observed as Outcomes, id);
   return {
     ...(lifted as Eventually<View>),
-    running: (view) => running(designView(design, view)).filter((id) => hasStarted(id, view)),
+    // Reports explain the goal by its abstraction, which is copied.
+    goal: Object.assign((view: View) => {
+      const executions = executionsOf(view);
+      return executions ? executions.ended.size === executions.list.length : goal(view);
+    }, goal),
+    running(view) {
+      const open = executionsOf(view)?.open;
+      if (open === undefined)
+        return running(designView(design, view)).filter((id) => hasStarted(id, view));
+      // By number: a longer id has a higher one.
+      return [...open]
+        .filter((id) => id.startsWith(`${subject}:`))
+        .sort((a, b) => a.length - b.length || (a < b ? -1 : 1));
+    },
   };
 }
 
@@ -79,12 +100,12 @@ export function messageProperty(design: Design, property: Property<AnyDesignView
 export function isSettled(design: Design, view: View): boolean {
   const parts = design.build(view.parameters);
   return (
-    parts.programs.every(
+    withoutExecutions(parts).programs.every(
       ({ name, process }) => process.kind !== 'job' || outcomeOfJob(view, name) !== undefined,
     ) &&
     parts.hosts.every((host) => hasEnded(parts.processes, host, hostView(view, host))) &&
     !hasDeadlock(parts, view) &&
-    entriesOf(view.observed as Outcomes).every(([, outcome]) => outcome !== null) &&
+    executionsIn(parts, view.observed as Outcomes).open.size === 0 &&
     !view.all.some(({ address }) => address.startsWith('client/request/'))
   );
 }

@@ -9,8 +9,9 @@ import { task } from '../../patterns/composition/plan.ts';
 import type { Workflow as EngineWorkflow } from '../../patterns/orchestrators/catalog.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import type { Parts } from '../design.ts';
-import type { Workflow } from '../process.ts';
+import { inputAt, type Workflow } from '../process.ts';
 import type { HistoryEvent } from '../stepper.ts';
+import { splitId } from './executions.ts';
 import { advance, eventOf, keyOf, type Position, startPosition, targetOf } from './progress.ts';
 
 interface Context extends Position {
@@ -69,7 +70,9 @@ function familyOf(name: string, process: Workflow, directory: Directory): Family
     },
     actions: {
       begin: enqueueActions(({ context, enqueue }) => {
-        enqueue.emit(mark('flow-started', { key: context.key }));
+        const { key } = context;
+        const isAdded = splitId(key)[1] > process.inputs.length;
+        enqueue.emit(mark('flow-started', isAdded ? { key, isAdded } : { key }));
         enqueue.assign(proceed(context, enqueue.emit));
       }),
       receive: enqueueActions(({ context, event, enqueue }) =>
@@ -91,7 +94,7 @@ function familyOf(name: string, process: Workflow, directory: Directory): Family
     id: 'design-workflow',
     context: ({ input: { key } }) => ({
       key,
-      input: process.inputs[Number(key.slice(name.length + 1)) - 1],
+      input: inputAt(process, splitId(key)[1]),
       ...startPosition,
       outcome: null,
     }),

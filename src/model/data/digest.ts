@@ -60,6 +60,27 @@ export class Digest {
     }
   }
 
+  /** The same as `data(records)`, for the records of a log. */
+  records(records: readonly unknown[]): void {
+    const hash = records.length === 1 ? recordHashers.get(records[0] as object) : undefined;
+    if (hash === undefined) return this.data(records);
+    this.#mix(13 + 1);
+    hash(this, records[0] as never);
+  }
+
+  /** The 32-bit words that `feed` gives to a digest. */
+  static wordsOf(feed: (digest: Digest) => void): readonly number[] {
+    const digest = new Digest();
+    digest.#collectedWords = [];
+    feed(digest);
+    return digest.#collectedWords;
+  }
+
+  /** Hashes words from {@link wordsOf}, which is many times as fast as hashing their data again. */
+  words(words: Int32Array): void {
+    this.#mixAll(words, words.length);
+  }
+
   /** Sixteen hexadecimal digits. */
   hex(): string {
     const word = (value: number): string => (value >>> 0).toString(16).padStart(8, '0');
@@ -67,8 +88,8 @@ export class Digest {
   }
 
   /**
-   * Hashes a long array, reusing the cached words of the prefix that it shares with the previous array, as in a growing
-   * log.
+   * Hashes a long array, reusing the cached words of the prefix and the suffix that it shares with the previous array,
+   * as in a growing log or a sorted table.
    */
   #hashLongList(list: readonly unknown[]): void {
     const [first] = list;
@@ -83,15 +104,22 @@ export class Digest {
     };
     cachedLists.set(first, cached);
     const prefixLength = commonPrefixLength(cached.elements, list);
+    const suffix = sharedSuffix(cached, list, prefixLength);
     cached.elements.length = prefixLength;
     cached.ends.length = prefixLength;
     this.#mixAll(cached.words, cached.ends.at(-1) ?? 0);
-    for (const element of list.slice(prefixLength)) {
+    for (const element of list.slice(prefixLength, list.length - (suffix?.elements.length ?? 0))) {
       this.#collectedWords = [];
       this.data(element);
       cacheElement(cached, deepFreeze(element), this.#collectedWords);
       this.#collectedWords = undefined;
     }
+    if (suffix === undefined) return;
+    this.words(suffix.words);
+    const from = cached.ends.at(-1) ?? 0;
+    storeWords(cached, from, suffix.words);
+    for (const element of suffix.elements) cached.elements.push(element);
+    for (const end of suffix.ends) cached.ends.push(from + end);
   }
 
   #mix(word: number): void {
@@ -112,6 +140,16 @@ export class Digest {
     this.#high = high;
     this.#low = low;
   }
+}
+
+const recordHashers = new WeakMap<object, (digest: Digest, record: never) => void>();
+
+/** Gives a large record of a log a faster way to be hashed, which must have the effect of `digest.data(record)`. */
+export function hashRecordWith<R extends object>(
+  record: R,
+  hash: (digest: Digest, record: R) => void,
+): void {
+  recordHashers.set(record, hash);
 }
 
 function mixHigh(before: number, word: number): number {
@@ -137,8 +175,33 @@ interface CachedList {
 
 const cachedLists = new WeakMap<object, CachedList>();
 
+/** The part after the prefix with which both the cached array and `list` end; undefined if it is empty. */
+function sharedSuffix(
+  { elements, ends, words }: CachedList,
+  list: readonly unknown[],
+  prefixLength: number,
+): CachedList | undefined {
+  const shift = list.length - elements.length;
+  const first = Math.max(prefixLength, prefixLength - shift);
+  let start = elements.length;
+  while (start > first && elements[start - 1] === list[start - 1 + shift]) start--;
+  if (start === elements.length) return undefined;
+  const from = ends[start - 1] ?? 0;
+  return {
+    elements: elements.slice(start),
+    ends: ends.slice(start).map((end) => end - from),
+    words: words.slice(from, ends.at(-1)),
+  };
+}
+
 function cacheElement(cached: CachedList, element: unknown, words: readonly number[]): void {
   const from = cached.ends.at(-1) ?? 0;
+  storeWords(cached, from, words);
+  cached.elements.push(element);
+  cached.ends.push(from + words.length);
+}
+
+function storeWords(cached: CachedList, from: number, words: ArrayLike<number>): void {
   const end = from + words.length;
   if (end > cached.words.length) {
     const grown = new Int32Array(2 * end);
@@ -146,8 +209,6 @@ function cacheElement(cached: CachedList, element: unknown, words: readonly numb
     cached.words = grown;
   }
   cached.words.set(words, from);
-  cached.elements.push(element);
-  cached.ends.push(end);
 }
 
 const scratch = new Float64Array(1);

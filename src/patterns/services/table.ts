@@ -113,6 +113,20 @@ export function entriesOf<T>({ rows }: Table<T>): readonly (readonly [string, T]
   return isBranch(rows) ? rows.flatMap((subtable) => entriesOf(subtable)) : Object.entries(rows);
 }
 
+/** The keys whose rows are not the same object in both tables. It skips the subtables that they share. */
+export function changedKeys<T>(before: Table<T>, after: Table<T>): string[] {
+  if (before === after) return [];
+  const [left, right] = [before.rows, after.rows];
+  if (isBranch(left) && isBranch(right))
+    return left.flatMap((subtable, digit) => changedKeys(subtable, right[digit] as Table<T>));
+  const rows = new Map(entriesOf(before));
+  const changed = entriesOf(after).filter(([key, row]) => {
+    const earlier = rows.get(key);
+    return !rows.delete(key) || earlier !== row;
+  });
+  return [...changed.map(([key]) => key), ...rows.keys()];
+}
+
 /** A table of these rows. If a key appears twice, the last row counts. */
 export function tableOf<T>(entries: Iterable<readonly [string, T]>): Table<T> {
   let table: Table<T> = emptyTable;

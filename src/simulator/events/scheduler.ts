@@ -4,12 +4,14 @@
  */
 import type { EventObject } from 'xstate';
 import type { Distribution } from '../../model/data/distribution.ts';
+import { memoize } from '../../model/data/memoize.ts';
 import type { Address } from '../../model/machine/effects.ts';
 import type { Timer } from '../../model/machine/timers.ts';
 import {
   definitionOf,
   type Executed,
   findProcess,
+  type NodeDefinition,
   type NodeState,
   type ProcessDefinition,
   type RoutedEnvelope,
@@ -107,8 +109,10 @@ export class Scheduler {
   scheduleChoices(node: number, schedule: NodeSchedule, state: NodeState): void {
     if (!schedule.hasChoices && !schedule.hasOperations) return;
     const { definition } = schedule;
+    const skipsInstances = schedule.hasChoices && !hasFamilyChoices(definition);
     if (schedule.hasChoices)
       for (const running of state.running) {
+        if (skipsInstances && running.parent !== undefined) continue;
         const { address } = running;
         const enabled = enabledChoices(definition, running);
         const nextChoice = schedule.choices.next(address, enabled, this.#streams);
@@ -254,3 +258,8 @@ export class Scheduler {
           this.reschedule(schedule, pending, clock.virtualTimeOf(pending.deadline));
   }
 }
+
+/** A node can have thousands of instances, such as timers, which need not be asked for choices after each step. */
+const hasFamilyChoices = memoize(({ families }: NodeDefinition): boolean =>
+  [...families.values()].some(({ process }) => process.choices?.length || process.dynamicChoices),
+);

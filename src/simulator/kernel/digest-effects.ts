@@ -24,7 +24,7 @@ export function digestEffect(digest: Digest, effect: Executed): void {
       digest.data(effect.record);
       return;
     case 'replace':
-      digest.data(effect.records);
+      digest.records(effect.records);
       return;
     case 'mark':
       digest.text(effect.name);
