@@ -21,7 +21,10 @@ test.each([
   ['atomic.ts', 'saga 1 2 0\n2pc 1 0 2\n'],
   ['actor.ts', '{"status":"completed","output":["stock 5","payments 5"],"abandoned":{}}\n'],
 ])('%s runs and prints the expected output', async (name, printed) => {
-  const program = folder.file(name, blocksOf(page, name)[0] ?? '');
+  const program = folder.file(
+    name,
+    [page, readme].flatMap((file) => blocksOf(file, name))[0] ?? '',
+  );
   expect(await runProgram([], program)).toEqual({ code: 0, printed });
 });
 
@@ -45,7 +48,7 @@ test('the diagram matches the machines', () => {
   const { machine, families } = compile(order, 'order');
   expectPinned(stateDiagram(machine), 'test/golden/composition-chart.txt');
   const diagrams = Object.values(families).map((part) => stateDiagram(part.machine));
-  expectGenerated(page, 'chart', diagrams.join('\n'));
+  expectGenerated(readme, 'chart', diagrams.join('\n'));
 });
 
 test.skipIf(!isFull)("the README lists the checker's verdicts", () => {

@@ -9,16 +9,17 @@ import { blocksOf, commandsOf, runProgram } from './pages.ts';
 const page = 'docs/faults.md';
 
 test('every fault has a row: meaning, decisions, and which other tools have it', () => {
-  const rows = Object.entries(catalogue).map(([name, { meaning, mapsTo, alsoIn }]) => [
-    `\`${name}\``,
-    meaning,
-    mapsTo,
-    alsoIn,
-  ]);
+  const faults = Object.entries(catalogue).map(([name, entry]) => ({
+    ...entry,
+    name: `\`${name}\``,
+  }));
+  const meanings = faults.map(({ name, meaning }) => [name, meaning]);
+  expectGenerated(page, 'faults', markdownTable(['fault', 'what happens'], meanings));
+  const mappings = faults.map(({ name, mapsTo, alsoIn }) => [name, mapsTo, alsoIn]);
   expectGenerated(
-    page,
-    'faults',
-    markdownTable(['fault', 'what happens', 'decisions', 'also in'], rows),
+    'src/simulator/faults/README.md',
+    'decisions',
+    markdownTable(['fault', 'decisions', 'also in'], mappings),
   );
 });
 

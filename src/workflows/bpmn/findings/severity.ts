@@ -1,5 +1,5 @@
 /**
- * Decides the severity of each finding in a BPMN process, in the order of "Severities" in docs/bpmn.md. Any other
+ * Decides the severity of each finding in a BPMN process, in the order of "Severities" in README.md. Any other
  * finding has the severity of its rule.
  */
 import type { Severity } from '../../../findings/finding.ts';
