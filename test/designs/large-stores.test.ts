@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { merged, mergedIntoSorted } from '../../src/designs/components/database-rows.ts';
 import { copyOf, revisionOf, snapshotOf } from '../../src/designs/data.ts';
+import { database } from '../../src/designs/index.ts';
 import {
   keysOf,
   resultOf,
@@ -12,6 +13,7 @@ import {
   withState,
 } from '../../src/designs/stored-results.ts';
 import { Digest } from '../../src/model/data/digest.ts';
+import { drive } from './driver.ts';
 
 function digestOf(feed: (digest: Digest) => void): string {
   const digest = new Digest();
@@ -130,4 +132,11 @@ test('a write to a sorted table gives the table that sorting gives', () => {
     }),
     { seed: 1, numRuns: 200 },
   );
+});
+
+test('a table whose nested keys start out of order is sorted by its first write', () => {
+  const rows = [{ tag: { a: 2 } }, { tag: { z: 0, a: 1 } }, { tag: { z: 1, a: 0 } }];
+  const db = drive(database<{ tags: object }>({ tags: { rows } }));
+  db.call('execute', { kind: 'delete', table: 'tags', where: { tag: { a: 1, z: 0 } } });
+  expect(db.state.tags).toEqual([{ tag: { a: 0, z: 1 } }, { tag: { a: 2 } }]);
 });

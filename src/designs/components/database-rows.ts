@@ -43,8 +43,14 @@ export const valueIn = (row: Row, column: string): unknown =>
 
 /** `null` stands for `IS NULL`, and `{ not: null }` for `IS NOT NULL`. A null satisfies no comparison. */
 export function matches(row: Row, where: Row): boolean {
-  for (const column in where)
-    if (!satisfies(valueIn(row, column), where[column], column)) return false;
+  for (const column in where) {
+    const condition = where[column];
+    const isMet =
+      typeof condition === 'object'
+        ? satisfies(valueIn(row, column), condition, column)
+        : row[column] === condition;
+    if (!isMet) return false;
+  }
   return true;
 }
 

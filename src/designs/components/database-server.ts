@@ -3,6 +3,7 @@
  * So it keeps its locks, and a client that stops waiting has no statement under way, and can give its id back.
  */
 import { UserError } from '../../model/data/errors.ts';
+import { copyOf } from '../data.ts';
 import { CallError, reject } from '../errors.ts';
 import type { FromCaller, Timer } from '../service.ts';
 import { block } from '../store.ts';
@@ -53,10 +54,21 @@ export function lockHolders(state: State, keys: Surroundings['keys'], caller: st
   return all.filter((other) => all.some((own) => blocks(other, own))).map(({ owner }) => owner);
 }
 
-export function databaseOperations(keys: Surroundings['keys'], defaultIsolation: Isolation) {
+/** Operations replace a table and never change it in place, so a draft can share the tables. */
+export const draftOfDatabase = (state: State): State => ({
+  ...state,
+  openTransactions: copyOf(state.openTransactions),
+});
+
+export function databaseOperations(
+  keys: Surroundings['keys'],
+  defaultIsolation: Isolation,
+  isSorted: boolean,
+) {
   const around = (state: State, own?: Transaction): Surroundings => {
     const { openTransactions: _, ...tables } = state;
-    return { tables, keys, others: liveTransactions(state).filter((other) => other !== own) };
+    const others = liveTransactions(state).filter((other) => other !== own);
+    return { tables, keys, others, isSorted };
   };
   const run = (state: State, own: Transaction, statement: Statement) => {
     if (!Object.hasOwn(keys, statement.table))

@@ -156,8 +156,12 @@ function checkKeys(own: Transaction, around: Surroundings): boolean {
   const removed = versions(own.claims, table, 'before');
   for (const key of around.keys[table]?.slice(claim.checkedKeys) ?? []) {
     if (isKeyContended(claim, around)) return false;
-    const hasKey = (row: Row) => sharesKey(key, after, row);
-    if (merged(rowsWhere(around.tables[table], hasKey), removed, added).some(hasKey))
+    const [first] = key;
+    const candidates = rowsWhere(
+      around.tables[table],
+      (row) => first === undefined || isSame(row[first], after[first]),
+    );
+    if (merged(candidates, removed, added).some((row) => sharesKey(key, after, row)))
       reject(isUnserializable(own) ? 'serialization-failure' : 'duplicate-key');
     claim.checkedKeys++;
   }

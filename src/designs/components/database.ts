@@ -1,5 +1,6 @@
 /** A relational database with unique keys, conditional writes and transactions. */
 import { UserError } from '../../model/data/errors.ts';
+import { snapshotOf } from '../data.ts';
 import { type Capacity, type Service, service } from '../service.ts';
 import { databaseAssumptions } from './database-assumptions.ts';
 import { type DatabaseClient, databaseClient } from './database-client.ts';
@@ -7,6 +8,7 @@ import { databaseNotation } from './database-notation.ts';
 import { merged, type Row, type Tables } from './database-rows.ts';
 import {
   databaseOperations,
+  draftOfDatabase,
   lockHolders,
   type State,
   timeouts,
@@ -49,7 +51,11 @@ export function database<T extends object>(
   const server = service({
     ...capacity,
     state: { ...initial, openTransactions: {} } as State,
-    operations: databaseOperations(keys, defaultIsolation),
+    operations: databaseOperations(
+      keys,
+      defaultIsolation,
+      Object.entries(initial).every(staysSorted),
+    ),
     readOnly: notesReads ? [] : ['query'],
     // A connection delivers these once. A write on its own and a commit are executed again if they are resent.
     idempotent: {
@@ -66,6 +72,7 @@ export function database<T extends object>(
   return {
     ...server,
     isComponent: true,
+    draftOf: draftOfDatabase,
     notation: databaseNotation,
     lockHolders: (state: State, caller: string) => lockHolders(state, keys, caller),
     readsCaller: ['execute', 'begin', 'commit'],
@@ -74,6 +81,12 @@ export function database<T extends object>(
       'its differences from PostgreSQL, which docs/components.md lists, do not matter',
     ],
   } as never;
+}
+
+/** Whether the rows are still in order once the keys of their nested values are sorted. */
+function staysSorted([table, rows]: [string, readonly Row[]]): boolean {
+  const stored = snapshotOf(rows, `service: state.${table}`);
+  return merged(stored).every((row, at) => row === stored[at]);
 }
 
 function readSchema(schema: object) {
