@@ -38,11 +38,14 @@ export async function loadModule(path: string, typed: string, hash: string): Pro
   const url = pathToFileURL(path).href;
   addModuleInputs(path, typed);
   try {
-    return await recordLoadedFiles(`${url} ${hash}`, () =>
-      typeScriptExtensions.includes(extname(path)) || importsSources
-        ? importTypeScript(url, `v=${hash.slice(0, 8)}`)
-        : (import(`${url}?${hash.slice(0, 8)}`) as Promise<unknown>),
-    );
+    return await recordLoadedFiles(`${url} ${hash}`, async (): Promise<unknown> => {
+      if (!typeScriptExtensions.includes(extname(path)) && !importsSources)
+        return import(`${url}?${hash.slice(0, 8)}`);
+      // Once tsx is registered, every module passes through its thread, and these take four times as long to load.
+      if ((await readFile(path, 'utf8')).includes('counterpoint/designs'))
+        await import('../../designs/index.ts');
+      return importTypeScript(url, `v=${hash.slice(0, 8)}`);
+    });
   } catch (error) {
     if (isUserError(error))
       throw new UserError(`${typed}: ${error.message}`, {
