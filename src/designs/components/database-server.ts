@@ -103,7 +103,7 @@ export function databaseOperations(
         const output = run(state, own, statement);
         return output === undefined ? { waits: own.statements.length } : { output };
       }),
-    // A late copy can meet another transaction with its id. That is harmless, since the output is kept for its client.
+    // A late copy can meet another transaction with its id, and advance its statement. The output is kept for its client.
     resume: (state: State, { id, number }: { id: number; number: number }) =>
       within(state, id, (own) => {
         if (own.outputs?.[number] !== undefined) return { output: own.outputs[number] };
