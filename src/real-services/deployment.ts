@@ -21,6 +21,8 @@ import type { RedisSettings } from './redis/lockstep.ts';
 export interface Deployment {
   readonly real: readonly RealNode[];
   readonly roles: Readonly<Record<string, NodeRole>>;
+  /** The programs, and the modelled services with their numbers of workers. */
+  readonly capacities: Readonly<Record<string, number | null>>;
   /** `key` is the same for deployments whose stores hold the same data after it. */
   readonly setUp: {
     readonly key: string;
@@ -138,6 +140,10 @@ export function deploy<V>(
   return {
     real,
     roles: Object.fromEntries(entries.map(([name, { kind }]) => [name, roles[kind]])),
+    capacities: Object.fromEntries([
+      ...entries.flatMap(([name, { kind }]) => (kind === 'program' ? [[name, null]] : [])),
+      ...services.map(([name, { options }]) => [name, options.concurrency ?? 1]),
+    ]),
     setUp: { key, programs },
     nodesWith: (environment, hasOperations = true) =>
       Object.fromEntries(

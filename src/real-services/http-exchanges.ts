@@ -36,21 +36,30 @@ export class HttpExchanges {
     return actions.flatMap((action) => {
       const requests = action.type === 'write' ? this.#open.get(action.socket) : undefined;
       if (action.type !== 'write' || !requests?.length) return [];
-      // An interim response, such as 100 Continue, precedes the final one.
-      const response = action.data.replace(/^(HTTP\/1\.1 10[023].*?\r\n\r\n)+/s, '');
-      const status = /^HTTP\/1\.[01] (\d{3})/.exec(response)?.[1];
+      const response = finalResponse(action.data);
+      const status = statusOf(response);
       if (status === undefined) return [];
       const { route = '', text = '' } = requests.shift() ?? {};
       return {
         route,
         procedure: procedureOf(text),
-        status: Number(status),
+        status,
         reportsError:
           /"(errors?|fail(ed|ure)?|ok|success)"/i.test(response) && isError(bodyOf(response)),
         body: () => excerptOf(bodyOf(response)),
       };
     });
   }
+}
+
+/** An interim response, such as 100 Continue, precedes the final one. */
+export const finalResponse = (data: string): string =>
+  data.replace(/^(HTTP\/1\.1 10[023].*?\r\n\r\n)+/s, '');
+
+/** The status of the response with which the bytes begin, if they do. */
+export function statusOf(data: string): number | undefined {
+  const digits = /^HTTP\/1\.[01] (\d{3})/.exec(data)?.[1];
+  return digits === undefined ? undefined : Number(digits);
 }
 
 /** The route of the request with which the bytes begin, if they do. */

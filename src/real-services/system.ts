@@ -223,6 +223,7 @@ export function defineRealServices<
     ),
     // Node's timers follow a monotonic clock, which the simulator's jumps would move too.
     fuzz: { excludedFaults: ['clock-jump', 'clock-strobe'] },
+    meter: (instance, output) => testBedOf(instance.parameters).meter(instance, output),
     search: scheduleSearch(testBedOf),
     execution: {
       subject: 'real services',

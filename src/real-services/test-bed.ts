@@ -1,8 +1,10 @@
 /** A deployment with what outlives its runs: the set-up, the ports that clients wait for, and the log of the present run. */
+import type { Meter, MeteredInstance, MeterOutput } from '../model/system/meter.ts';
 import type { RunWatch } from '../model/system/opaque-execution.ts';
 import type { Nodes } from '../model/system/view.ts';
 import { Auditor } from './audit.ts';
 import type { Deployment } from './deployment.ts';
+import { HttpMeter } from './meter.ts';
 import { RunLog } from './run-log.ts';
 import { latePorts, runSetUp } from './start-up.ts';
 
@@ -20,6 +22,7 @@ export class TestBed {
   readonly auditor: Auditor;
   log = new RunLog();
   readonly #limits: Limits;
+  #meter: HttpMeter | undefined;
   #startMs: number | undefined;
   #latePorts: readonly string[] | undefined;
 
@@ -30,8 +33,17 @@ export class TestBed {
     this.#limits = limits;
     this.nodes = deployment.nodesWith({
       setUp: () => this.#setUp(),
-      record: (...step) => this.log.record(...step),
+      record: (...step) => {
+        this.log.record(...step);
+        this.#meter?.record(...step);
+      },
     });
+  }
+
+  /** The meter of the next run. */
+  meter(instance: MeteredInstance, output: MeterOutput): Meter {
+    this.#meter = new HttpMeter(this.deployment, instance, output);
+    return this.#meter;
   }
 
   /** Begins a run. */

@@ -1,4 +1,5 @@
 /** The numeric metrics of a run that are averaged over many runs, each named by its path. */
+import type { RequestMetrics } from '../simulator/metrics/requests.ts';
 import type { Run } from '../simulator/options.ts';
 import type { Estimate } from './estimate.ts';
 
@@ -43,6 +44,22 @@ export function figuresOf({ metrics, virtualMs }: Run): Figures {
   for (const [name, ratio] of Object.entries(metrics.ratios)) figures[`ratios.${name}`] = ratio;
   for (const [node, { availability: uptimeShare }] of Object.entries(metrics.nodes))
     figures[`nodes.${node}.availability`] = uptimeShare;
+  const addRequests = (path: string, { requests, errorRate, availability }: RequestMetrics) => {
+    figures[`${path}.requests`] = requests;
+    figures[`${path}.errorRate`] = errorRate;
+    figures[`${path}.availability`] = availability;
+  };
+  if (metrics.endToEnd !== undefined) {
+    addRequests('endToEnd', metrics.endToEnd);
+    figures['endToEnd.rejected'] = metrics.endToEnd.rejected;
+  }
+  for (const [name, service] of Object.entries(metrics.services ?? {})) {
+    addRequests(`services.${name}`, service);
+    figures[`services.${name}.latency.meanMs`] = service.latency.meanMs;
+    if (service.load === null) continue;
+    figures[`services.${name}.load.utilisation`] = service.load.utilisation;
+    figures[`services.${name}.load.meanQueueLength`] = service.load.meanQueueLength;
+  }
   return figures;
 }
 
@@ -54,7 +71,7 @@ export function clampToRange(name: string, estimate: Estimate): Estimate {
   if (low === null || high === null) return estimate;
   const isFraction =
     name.startsWith('availability.') ||
-    (name.startsWith('nodes.') && name.endsWith('.availability'));
+    /^(nodes|services|endToEnd)\.(.*\.)?(availability|errorRate|utilisation)$/.test(name);
   return { ...estimate, low: Math.max(low, 0), high: isFraction ? Math.min(high, 1) : high };
 }
 

@@ -115,11 +115,11 @@ function splitValues(
 /** Reads `availability>=99%`, `p99Ms<=200` or `p99Ms=lowest`. */
 function parseObjective(text: string): readonly [string, Objective] {
   const [, name = '', relation, value = ''] =
-    /^([^<>=\s]+)\s*(>=|<=|=)\s*(.*)$/.exec(text.trim()) ?? [];
+    /^([^<>=]*[^<>=\s])\s*(>=|<=|=)\s*(.*)$/.exec(text.trim()) ?? [];
   if (relation === '=' && (value === 'lowest' || value === 'highest')) return [name, value];
   const [, digits, unit] = /^((?:\d+(?:\.\d*)?|\.\d+)(?:e-?\d+)?)\s*(%|ms)?$/.exec(value) ?? [];
   if (digits !== undefined && relation !== '=') {
-    const isShare = name === 'availability' || name.endsWith('Rate');
+    const isShare = /(Rate|availability|utilisation)$/.test(name);
     if (unit === '%' ? !isShare : unit === 'ms' && !name.endsWith('Ms'))
       throw new UserError(
         `--objective ${text}: ${name} is not measured in ${unit}`,

@@ -216,10 +216,14 @@ function describeShare({ count, of, share, low, high }: Share): string {
   return `${formatCount(count)} of ${pluralize(of, 'run')} (${percent(share)}, ${percent(low)} to ${percent(high)})`;
 }
 
-/** Formats the table of metrics. Per-node metrics appear only in `--json`, and constant ones get no interval. */
+/** The metrics of nodes appear only in `--json`, and so do those of services, except their error rates. */
+const isPrinted = (name: string): boolean =>
+  !/^(nodes|services)\./.test(name) || name.endsWith('.errorRate');
+
+/** Formats the table of metrics. Constant ones get no interval. */
 function figureTable(figures: ManyRuns['figures'], io: Io): string {
   const rows = Object.entries(figures)
-    .filter(([name, { min, max }]) => !name.startsWith('nodes.') && (min !== 0 || max !== 0))
+    .filter(([name, { min, max }]) => isPrinted(name) && (min !== 0 || max !== 0))
     .map(([name, estimate]) => [
       name,
       formatNumber(estimate.mean),
@@ -263,7 +267,7 @@ function comparisonText(
   io: Io,
 ): readonly string[] {
   const rows = Object.entries(differences)
-    .filter(([name, { min, max }]) => !name.startsWith('nodes.') && (min !== 0 || max !== 0))
+    .filter(([name, { min, max }]) => isPrinted(name) && (min !== 0 || max !== 0))
     .map(([name, difference]) => [
       name,
       formatNumber(baseline.figures[name]?.mean ?? 0),

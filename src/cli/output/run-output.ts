@@ -26,6 +26,7 @@ import {
 import { inspectionHints } from './inspection-hints.ts';
 import { paint, paintVerdict, table, wrapText } from './layout.ts';
 import { propertyTable } from './property-table.ts';
+import { outcomeRows, serviceTable } from './request-output.ts';
 import { describeRunVerdict, violatedNames } from './run-verdict.ts';
 import { commandsText, failureHeading, sections, summaryText } from './summary.ts';
 import { failureText, fullTraceText } from './trace-text.ts';
@@ -99,6 +100,7 @@ export function runText(result: Run, output: OutputOptions, io: Io): string {
       notEvaluatedNote(system, result.properties, width),
     violated === undefined && result.audit && activityText(result.audit.activity, io),
     table(undefined, metricRows(result, output.alerts), io),
+    violated === undefined && serviceTable(metrics, io),
     output.notes,
     trace !== undefined || verdict === 'violated'
       ? inspectionHints({ file: trace, command, showsAllSteps }, io)
@@ -164,11 +166,14 @@ function metricRows(
     const unstarted = arrived > invoked ? `, ${arrived - invoked} not started yet` : '';
     rows.push(['operations', `${returned} of ${arrived} returned${attemptsNote}${unstarted}`]);
   }
-  if (operations.degraded > 0) rows.push(['', `${operations.degraded} degraded`]);
-  if (operations.errors > 0) rows.push(['', `${operations.errors} failed`]);
-  const ended = returned + operations.errors;
-  if (ended > 0 && (operations.errors > 0 || alerts !== undefined))
-    rows.push(['error rate', percent(operations.errors / ended)]);
+  const { endToEnd } = metrics;
+  if (endToEnd === undefined) {
+    if (operations.degraded > 0) rows.push(['', `${operations.degraded} degraded`]);
+    if (operations.errors > 0) rows.push(['', `${operations.errors} failed`]);
+    const ended = returned + operations.errors;
+    if (ended > 0 && (operations.errors > 0 || alerts !== undefined))
+      rows.push(['error rate', percent(operations.errors / ended)]);
+  } else rows.push(...outcomeRows(endToEnd, availability.answerWithinMs));
   if (latency.count > 0) rows.push(['latency', describeDurations(latency)]);
   if (wait !== null && (wait.maxMs ?? 0) > 0) rows.push(['wait', describeDurations(wait)]);
   // Goodput is shown only for open-loop workloads. In a closed loop, a slow system receives fewer requests, so goodput
@@ -180,13 +185,16 @@ function metricRows(
   for (const [name, ratio] of Object.entries(metrics.ratios))
     if (ratio !== null) rows.push([name, toThreeDigits(ratio)]);
   const { inRequests, everyClient, answerWithinMs } = availability;
-  if (inRequests !== null && everyClient !== null) {
+  if (endToEnd === undefined && inRequests !== null && everyClient !== null) {
     // No request can be overdue in a run that is shorter than the response deadline, so unanswered requests say nothing
     // about availability.
     const isTooShort = returned < arrived && virtualMs <= answerWithinMs;
     const availabilityText = isTooShort
       ? 'the run ended too early to measure how long clients wait'
-      : `all clients served ${percent(everyClient)} of the time`;
+      : // A client that gets an error at once is not waiting, but it has not been served either.
+        operations.errors > 0
+        ? `a response was overdue ${percent(1 - everyClient)} of the time`
+        : `all clients served ${percent(everyClient)} of the time`;
     rows.push([
       'availability',
       `${percent(inRequests)} of the operations completed within ${milliseconds(answerWithinMs)}; ` +

@@ -1,12 +1,13 @@
 /** Prints the result of a sweep: a table of the settings, then the findings. */
 import type { MetricName } from '../../statistics/sweep/metrics.ts';
+import { objectiveMetrics } from '../../statistics/sweep/objectives.ts';
 import type { SweepResult } from '../../statistics/sweep/result.ts';
 import { sweepFindings } from '../../studies/own/sweep-findings.ts';
 import type { SweepContext } from '../../studies/own/sweep-page.ts';
 import {
+  availabilityText,
   notableSettings,
   numberText,
-  objectiveMetrics,
   objectivesText,
   shownMetrics,
   standingOf,
@@ -18,7 +19,7 @@ import type { Io } from '../io.ts';
 import { formatCount, pluralize } from './formatting.ts';
 import { nonBreakingSpace, paint, paintVerdict, wrapText } from './layout.ts';
 
-const heads: Readonly<Record<MetricName, string>> = {
+const heads: Readonly<Partial<Record<MetricName, string>>> = {
   requests: 'requests',
   availability: 'available',
   errorRate: 'errors',
@@ -28,10 +29,20 @@ const heads: Readonly<Record<MetricName, string>> = {
   p95Ms: 'p95 ms',
   p99Ms: 'p99 ms',
   messagesPerRequest: 'messages',
+  'endToEnd.availability': 'available',
+  'endToEnd.errorRate': 'errors',
+  'endToEnd.rejectionRate': 'rejected',
 };
 
+/** Beside the metric that leaves rejections out, the one that counts them as errors needs another head. */
+function headOf(name: MetricName, shown: readonly string[]): string {
+  if (name === 'availability' && shown.includes('endToEnd.availability')) return 'succeeded';
+  if (name === 'errorRate' && shown.includes('endToEnd.errorRate')) return 'errors+rejected';
+  return heads[name] ?? name;
+}
+
 /** The columns that a narrow terminal omits, in this order, unless an objective names them. */
-const optionalColumns = ['p50Ms', 'runs', 'requests', 'errorRate'];
+const optionalColumns = ['p50Ms', 'runs', 'requests', 'errorRate', 'endToEnd.errorRate'];
 const maxRows = 40;
 
 export function sweepText(result: SweepResult, context: SweepContext, io: Io): string {
@@ -52,7 +63,7 @@ export function sweepText(result: SweepResult, context: SweepContext, io: Io): s
       (objectives === '' ? '' : wrapText(`Objective: ${objectives}.`, io.width)),
     sweepTable(result, io) +
       wrapText(
-        `Available: succeeded within ${formatCount(context.answerWithinMs)} ms. Response times omit failed requests.`,
+        `Available: ${availabilityText(result, context.answerWithinMs)}. Response times omit failed requests.`,
         io.width,
       ),
     findingsText(result, context, io),
@@ -88,9 +99,9 @@ export function sweepTable(result: SweepResult, { width, hasColour }: Io): strin
     ...shownMetrics(result).map((name) =>
       column(
         name,
-        heads[name],
+        headOf(name, shownMetrics(result)),
         settings.map(({ metrics: { [name]: interval } }) =>
-          interval === null
+          interval == null
             ? 'no data'
             : `${numberText(name, interval.value)}${unitOf(name).replace(' ms', '')}`,
         ),

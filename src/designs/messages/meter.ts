@@ -12,8 +12,10 @@ import type {
   OpenRequest,
   RequestOutcome,
 } from '../../model/system/meter.ts';
+import { endToEnd } from '../../model/system/meter.ts';
 import type { State } from '../../model/system/state.ts';
 import type { Call, Cancel, Failed, Reply } from '../../patterns/services/messages.ts';
+import { handlerOperation } from '../clients.ts';
 import type { Parts } from '../design.ts';
 import { DeskLoads } from './desk-loads.ts';
 import type { Begin, Done } from './handler-desk.ts';
@@ -68,6 +70,13 @@ export class DesignMeter implements Meter {
     this.#loads = new DeskLoads(instance, Object.keys(this.capacities), output, (service, key) =>
       this.#blocked(service, key),
     );
+  }
+
+  operationsOf(name: string): readonly string[] {
+    const { services, processes } = this.#parts;
+    if (name === endToEnd)
+      return Object.keys(processes).filter((id) => processes[id]?.kind === 'workflow');
+    return services[name]?.operations ?? (name in this.capacities ? [handlerOperation] : []);
   }
 
   decided(decision: Decision, after: State, atUs: number): void {

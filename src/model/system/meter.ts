@@ -11,6 +11,9 @@ import type { State } from './state.ts';
  */
 export type RequestOutcome = 'succeeded' | 'degraded' | 'rejected' | 'failed' | 'cancelled';
 
+/** Stands for the operations of clients, in place of the name of a service. */
+export const endToEnd = 'endToEnd';
+
 export interface OpenRequest {
   readonly service: string;
   readonly operation: string;
@@ -29,6 +32,8 @@ export interface MeterOutput {
 export interface Meter {
   /** The number of workers of each service; null if it has no queue and workers. */
   readonly capacities: Readonly<Record<string, number | null>>;
+  /** The operations of a service, or the workflows for `endToEnd`. Absent if only runs can tell them. */
+  operationsOf?(name: string): readonly string[];
   /** Called before the effects of the decision. */
   decided(decision: Decision, after: State, atUs: number): void;
   /** Returns the effect; a mark that ends an operation gets `degraded` or `rejected` in its data if that applies. */

@@ -7,6 +7,7 @@ import type {
   OpenRequest,
   RequestOutcome,
 } from '../../model/system/meter.ts';
+import { endToEnd } from '../../model/system/meter.ts';
 import type { RunListener } from '../options.ts';
 import type { Histograms } from './durations.ts';
 import type { GroupedRequestMetrics, LoadMetrics, Metrics } from './metrics.ts';
@@ -32,7 +33,7 @@ export class ServiceRecorder implements MeterOutput {
   constructor(createMeter: MeterFactory, instance: Instance, options: RecorderOptions) {
     this.#options = options;
     this.#deadlineUs = Math.round(options.answerWithinMs * 1000);
-    this.#endToEnd = new Requests('endToEnd', options.histograms);
+    this.#endToEnd = new Requests(endToEnd, options.histograms);
     this.meter = createMeter(instance, this);
     for (const [service, capacity] of Object.entries(this.meter.capacities)) {
       this.#services.set(service, new Requests(service, options.histograms));

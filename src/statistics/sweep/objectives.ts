@@ -1,8 +1,16 @@
 /** Validates the objectives of a sweep: bounds on metrics, and at most one goal. */
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import type { ParameterValue } from '../../model/data/parameters.ts';
+import { endToEnd } from '../../model/system/meter.ts';
 import type { Objective } from '../../model/system/sweep.ts';
-import { isMetric, type MetricName, metricNames, metrics } from './metrics.ts';
+import {
+  isMetric,
+  type MetricName,
+  metricNames,
+  metricOf,
+  scopeMetricNames,
+  splitMetric,
+} from './metrics.ts';
 
 export interface Bound {
   readonly metric: MetricName;
@@ -30,10 +38,12 @@ export function resolveObjectives(
   const bounds: Bound[] = [];
   const goals: Goal[] = [];
   for (const [name, objective] of given) {
-    if (!isMetric(name) && !Object.hasOwn(vary, name))
-      reject(
-        `there is no metric or swept parameter "${name}"${suggestion(name, [...metricNames, ...numeric])}`,
-      );
+    if (!isMetric(name) && !Object.hasOwn(vary, name)) {
+      const scope = name.slice(0, name.lastIndexOf('.') + 1);
+      const known =
+        scope === '' ? [...metricNames, ...numeric] : scopeMetricNames.map((one) => scope + one);
+      reject(`there is no metric or swept parameter "${name}"${suggestion(name, known)}`);
+    }
     if (typeof objective === 'string') {
       if (!isMetric(name) && !numeric.includes(name))
         reject(
@@ -53,21 +63,40 @@ export function resolveObjectives(
     reject(
       `both ${goal.name} and ${second.name} are to be best; keep one, and give the other a bound`,
     );
-  const latency = given.find(([name]) => isMetric(name) && metrics[name].unit === 'ms');
-  const needsAvailability =
-    bounds.some(({ metric, relation }) => metric === 'availability' && relation === 'atLeast') ||
-    (goal?.name === 'availability' && goal.direction === 'highest');
-  if (latency !== undefined && !needsAvailability)
+  const raised = [
+    ...bounds.flatMap(({ metric, relation }) => (relation === 'atLeast' ? metric : [])),
+    ...(goal?.direction === 'highest' ? [goal.name] : []),
+  ];
+  const latency = given.find(
+    ([name]) =>
+      isMetric(name) &&
+      metricOf(name).unit === 'ms' &&
+      !availabilitiesFor(name).some((availability) => raised.includes(availability)),
+  );
+  if (latency !== undefined)
     reject(
       `${latency[0]} omits failed requests, so a setting that fails fast would look best; add a bound on availability, such as --objective 'availability>=99%' or availability: { atLeast: 0.99 }`,
     );
   return { bounds, ...(goal && { goal }) };
 }
 
+/** The availabilities that keep failed requests from improving this response time. */
+function availabilitiesFor(latency: string): readonly string[] {
+  const { scope = endToEnd } = splitMetric(latency) ?? {};
+  const scopes = [endToEnd, scope, scope.split('.')[0]];
+  return ['availability', ...scopes.map((one) => `${one}.availability`)];
+}
+
+/** The metrics that the objectives name. */
+export function objectiveMetrics({ bounds, goal }: Objectives): readonly MetricName[] {
+  const names = [...bounds.map(({ metric }) => metric), ...(goal === undefined ? [] : [goal.name])];
+  return [...new Set(names.filter(isMetric))];
+}
+
 function validateBound(bound: Bound): Bound {
   const { metric, relation, value } = bound;
   if (value < 0) reject(`the bound on ${metric} is ${value}; it must be 0 or more`);
-  if (metrics[metric].unit !== 'share') return bound;
+  if (metricOf(metric).unit !== 'share') return bound;
   if (value > 1)
     reject(
       `the bound on ${metric} is ${value}; it must be a share from 0 to 1, such as 0.99 for 99 %`,

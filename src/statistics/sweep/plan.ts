@@ -2,10 +2,12 @@
 import { UserError } from '../../model/data/errors.ts';
 import { formatValue } from '../../model/data/fields.ts';
 import type { ParameterValue } from '../../model/data/parameters.ts';
+import type { Instance } from '../../model/system/instance.ts';
 import type { Objective } from '../../model/system/sweep.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { situationOf } from '../../simulator/run-settings.ts';
-import { type Objectives, resolveObjectives } from './objectives.ts';
+import { type Objectives, objectiveMetrics, resolveObjectives } from './objectives.ts';
+import { validateScopes } from './scopes.ts';
 import { minSections } from './sectioning.ts';
 
 /** One combination of values, by parameter. */
@@ -52,11 +54,13 @@ export function planSweep(system: AnySystem, request: SweepRequest): SweepPlan {
       partial.flatMap((others) => values.map((value) => ({ ...others, [name]: value }))),
     [{}],
   );
+  const instances: Instance[] = [];
   const settings = combinations.map((parameters): Setting => {
     const { instance } = situationOf(system, {
       parameters,
       ...(scenario !== undefined && { scenario }),
     });
+    instances.push(instance);
     // An instance omits a built-in parameter that is switched off, such as an empty `disable`.
     return Object.fromEntries(
       lists.map(([name]) => [
@@ -76,7 +80,9 @@ export function planSweep(system: AnySystem, request: SweepRequest): SweepPlan {
       return [name, distinct];
     }),
   );
-  return { vary, settings, runs, ...resolveObjectives(request.objectives, vary) };
+  const objectives = resolveObjectives(request.objectives, vary);
+  validateScopes(objectiveMetrics(objectives), instances);
+  return { vary, settings, runs, ...objectives };
 }
 
 export const hasObjectives = ({ bounds, goal }: Objectives): boolean =>

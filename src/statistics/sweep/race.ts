@@ -5,7 +5,7 @@
  * The error rate is split by Bonferroni's inequality over every one-sided test that could wrongly drop the best
  * setting or misjudge a bound: in each round and for each setting, one test per bound and one against the best setting.
  */
-import { isMetric, metrics } from './metrics.ts';
+import { isMetric, metricOf } from './metrics.ts';
 import type { Bound, Goal } from './objectives.ts';
 import { roundSizes, type SweepPlan } from './plan.ts';
 import type { RunSample } from './samples.ts';
@@ -75,7 +75,7 @@ export function judgeBounds(
 ): Extract<Standing, 'meets' | 'misses' | 'undecided' | 'violated'> {
   if (runs.some(({ violated }) => violated.length > 0)) return 'violated';
   const verdicts = bounds.map((bound) =>
-    judgeBound(bound, intervalOf(metrics[bound.metric], runs, confidence)),
+    judgeBound(bound, intervalOf(metricOf(bound.metric), runs, confidence)),
   );
   return (['misses', 'undecided'] as const).find((worst) => verdicts.includes(worst)) ?? 'meets';
 }
@@ -99,7 +99,7 @@ function ranking(
 ) {
   const runsOf = (index: number): Runs => samples[index] ?? [];
   const goalOf = (index: number): number | null =>
-    isMetric(name) ? metrics[name].value(runsOf(index)) : Number(settings[index]?.[name]);
+    isMetric(name) ? metricOf(name).value(runsOf(index)) : Number(settings[index]?.[name]);
   return {
     scoreOf(index: number): number | null {
       const value = goalOf(index);
@@ -107,7 +107,7 @@ function ranking(
     },
     excessOf(index: number, other: number): Interval | null {
       const [from, to] = direction === 'lowest' ? [other, index] : [index, other];
-      if (isMetric(name)) return differenceOf(metrics[name], runsOf(from), runsOf(to), confidence);
+      if (isMetric(name)) return differenceOf(metricOf(name), runsOf(from), runsOf(to), confidence);
       const value = Number(goalOf(to)) - Number(goalOf(from));
       return { value, low: value, high: value };
     },

@@ -1,7 +1,7 @@
 /** The result of a sweep, as plain data. */
 import type { Verdict } from '../../model/system/property.ts';
-import { type MetricName, metricNames, metrics } from './metrics.ts';
-import type { Objectives } from './objectives.ts';
+import { type MetricName, metricNames, metricOf } from './metrics.ts';
+import { type Objectives, objectiveMetrics } from './objectives.ts';
 import type { Setting, SweepPlan } from './plan.ts';
 import { judgeBounds, type Standing } from './race.ts';
 import type { RunSample } from './samples.ts';
@@ -13,7 +13,7 @@ type Runs = readonly RunSample[];
 export interface Measured {
   readonly parameters: Setting;
   readonly runs: number;
-  /** With 95 % confidence intervals. Null if there is no observation. */
+  /** With 95 % confidence intervals. Null if there is no observation. Of the metrics of scopes, it has the outcomes end to end and those of the objectives. */
   readonly metrics: Readonly<Record<MetricName, Interval | null>>;
   /** For each violated property, the number of runs that violate it and the index of the first. */
   readonly violations: readonly {
@@ -48,6 +48,12 @@ export interface SweepResult extends Objectives, Pick<SweepPlan, 'vary' | 'runs'
 
 const confidence = 0.95;
 
+const outcomeMetrics = [
+  'endToEnd.availability',
+  'endToEnd.errorRate',
+  'endToEnd.rejectionRate',
+] as const;
+
 /** Without `end`, the sweep is unfinished. */
 export function resultOf(
   plan: SweepPlan,
@@ -57,7 +63,7 @@ export function resultOf(
   const { vary, runs, bounds, goal } = plan;
   const settings = plan.settings.map((parameters, index): SettingResult => {
     const standing = end?.standings?.[index];
-    return { ...measure(parameters, samples[index] ?? []), ...(standing && { standing }) };
+    return { ...measure(plan, parameters, samples[index] ?? []), ...(standing && { standing }) };
   });
   const winner = settings.find(({ standing }) => standing === 'best');
   const confirmation = winner && end && confirm(plan, winner, end.confirmation);
@@ -74,11 +80,16 @@ export function resultOf(
   };
 }
 
-function measure(parameters: Setting, runs: Runs): Measured {
+function measure(objectives: Objectives, parameters: Setting, runs: Runs): Measured {
   const isVacuous = runs.every(({ vacuity }) => vacuity !== undefined);
   const doubtful =
     runs.find(({ doubt }) => doubt !== undefined) ?? (isVacuous ? runs[0] : undefined);
-  const intervals = metricNames.map((name) => [name, intervalOf(metrics[name], runs, confidence)]);
+  const names = [
+    ...metricNames,
+    ...(runs[0]?.scopes ? outcomeMetrics : []),
+    ...objectiveMetrics(objectives),
+  ];
+  const intervals = names.map((name) => [name, intervalOf(metricOf(name), runs, confidence)]);
   return {
     parameters,
     runs: runs.length,
@@ -93,9 +104,9 @@ function measure(parameters: Setting, runs: Runs): Measured {
   };
 }
 
-function confirm({ bounds }: SweepPlan, winner: Measured, runs: Runs): Confirmation {
-  const measured = measure(winner.parameters, runs);
-  const standing = judgeBounds(bounds, runs, confidence);
+function confirm(plan: SweepPlan, winner: Measured, runs: Runs): Confirmation {
+  const measured = measure(plan, winner.parameters, runs);
+  const standing = judgeBounds(plan.bounds, runs, confidence);
   if (standing === 'violated' || standing === 'misses') return { ...measured, outcome: 'failed' };
   const isCertain = standing === 'meets' && (measured.unknown ?? winner.unknown) === undefined;
   return { ...measured, outcome: isCertain ? 'confirmed' : 'inconclusive' };

@@ -1,10 +1,38 @@
 /** Reduces runs to the counts that a sweep needs, as plain data that threads and files can hold. */
+
+import { endToEnd } from '../../model/system/meter.ts';
 import type { AnySystem } from '../../model/system/system.ts';
-import type { Histograms } from '../../simulator/metrics/durations.ts';
+import type { Durations, Histograms } from '../../simulator/metrics/durations.ts';
+import type { LoadMetrics } from '../../simulator/metrics/metrics.ts';
+import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
+import { responseTimeOf } from '../../simulator/metrics/service-recorder.ts';
+import type { Run } from '../../simulator/options.ts';
 import { run } from '../../simulator/run.ts';
 import { type ManyOptions, optionsOfRun, seedOf } from '../slices.ts';
 
-export interface RunSample {
+/** The counts of a group of requests in one run. */
+export interface RequestSample {
+  readonly requests: number;
+  /** The requests that count for the availability: all but those that could still return in time. */
+  readonly decided: number;
+  readonly inTime: number;
+  readonly errors: number;
+  readonly degraded: number;
+  readonly responses: number;
+  readonly latencySumMs: number;
+  /** The distinct latencies, each rounded up by less than 0.1 %, and the number of responses with each. */
+  readonly latenciesUs: readonly number[];
+  readonly latencyCounts: readonly number[];
+}
+
+/** Here a rejection is a response, and no error. */
+export interface ScopeSample extends RequestSample {
+  readonly rejected: number;
+  /** The length of the run, and the integrals of the utilisation and of the queue length over it. */
+  readonly load?: { readonly ms: number; readonly busyMs: number; readonly queuedMs: number };
+}
+
+export interface RunSample extends RequestSample {
   /** The number of the run, from 1. */
   readonly index: number;
   /** The violated properties, or `stuck`. */
@@ -13,18 +41,9 @@ export interface RunSample {
   readonly doubt?: string;
   /** For real services: why the run has tested nothing. */
   readonly vacuity?: string;
-  readonly requests: number;
-  /** The requests that count for the availability: all but those that could still return in time. */
-  readonly decided: number;
-  readonly inTime: number;
-  readonly errors: number;
-  readonly degraded: number;
   readonly messages: number;
-  readonly responses: number;
-  readonly latencySumMs: number;
-  /** The distinct latencies, each rounded up by less than 0.1 %, and the number of responses with each. */
-  readonly latenciesUs: readonly number[];
-  readonly latencyCounts: readonly number[];
+  /** For designs and real services: by `endToEnd`, by service, and by one of these with a dot and an operation. */
+  readonly scopes?: Readonly<Record<string, ScopeSample>>;
 }
 
 /** Executes `count` runs, starting with run `from`. They are the runs of `run --runs` with the same options. */
@@ -38,14 +57,26 @@ export function sampleRuns(
 }
 
 function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunSample {
-  const latencies = new Map<number, number>();
-  const record = (us: number): void => {
-    const rounded = roundUp(us);
-    latencies.set(rounded, (latencies.get(rounded) ?? 0) + 1);
+  const latencies = new Map<string, Map<number, number>>();
+  const histograms: Histograms = (name) => {
+    const counts = new Map<number, number>();
+    latencies.set(name, counts);
+    return {
+      record(us) {
+        const rounded = roundUp(us);
+        counts.set(rounded, (counts.get(rounded) ?? 0) + 1);
+      },
+    };
   };
-  const histograms: Histograms = (name) => ({ record: name === 'latency' ? record : () => {} });
+  const responsesOf: Responses = (name, { count, meanMs }) => ({
+    responses: count,
+    latencySumMs: count * (meanMs ?? 0),
+    latenciesUs: [...(latencies.get(name)?.keys() ?? [])],
+    latencyCounts: [...(latencies.get(name)?.values() ?? [])],
+  });
   const runOptions = optionsOfRun(system, options, seedOf(options.seed, index));
-  const { verdict, properties, metrics, audit } = run(system, { ...runOptions, histograms });
+  const result = run(system, { ...runOptions, histograms });
+  const { verdict, properties, metrics, audit } = result;
   const { arrived, inTime, errors, degraded, availability, latency } = metrics.operations;
   const violated = properties.filter((property) => property.verdict === 'violated');
   const undecided = verdict === 'unknown' ? 'a property could not be decided' : undefined;
@@ -64,11 +95,36 @@ function sampleRun(system: AnySystem, options: ManyOptions, index: number): RunS
     errors,
     degraded,
     messages: metrics.messages.sent,
-    responses: latency.count,
-    latencySumMs: latency.count * (latency.meanMs ?? 0),
-    latenciesUs: [...latencies.keys()],
-    latencyCounts: [...latencies.values()],
+    ...responsesOf('latency', latency),
+    ...(metrics.services && { scopes: scopesOf(result, responsesOf) }),
   };
+}
+
+type Responses = (
+  histogram: string,
+  latency: Durations,
+) => Pick<RequestSample, 'responses' | 'latencySumMs' | 'latenciesUs' | 'latencyCounts'>;
+
+function scopesOf({ metrics, virtualMs: ms }: Run, responsesOf: Responses) {
+  const scopes: [string, ScopeSample][] = [];
+  const add = (scope: string, group: RequestMetrics, load?: LoadMetrics | null): void => {
+    const { requests, failed, late, degraded, rejected, latency } = group;
+    const [busyMs, queuedMs] = [ms * (load?.utilisation ?? 0), ms * (load?.meanQueueLength ?? 0)];
+    const counts = { requests, decided: requests, inTime: requests - failed - late };
+    const responses = responsesOf(responseTimeOf(scope), latency);
+    const sample = { ...counts, errors: failed, degraded, rejected, ...responses };
+    scopes.push([scope, load ? { ...sample, load: { ms, busyMs, queuedMs } } : sample]);
+  };
+  for (const [name, group] of Object.entries({
+    ...metrics.services,
+    [endToEnd]: metrics.endToEnd,
+  })) {
+    if (group === undefined) continue;
+    add(name, group, metrics.services?.[name]?.load);
+    for (const [operation, one] of Object.entries(group.operations))
+      add(`${name}.${operation}`, one);
+  }
+  return Object.fromEntries(scopes);
 }
 
 /** Rounds up to four significant digits, which bounds the size of a sample however many requests its run has. */

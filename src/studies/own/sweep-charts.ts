@@ -3,7 +3,7 @@ import type { TopLevelSpec } from 'vega-lite';
 import type { ChartSpec } from '../../reports/diagrams/charts.ts';
 import { breakIntoLines } from '../../reports/page/markup.ts';
 import { colour } from '../../reports/page/palette.ts';
-import { type MetricName, metrics } from '../../statistics/sweep/metrics.ts';
+import { type MetricName, metricOf } from '../../statistics/sweep/metrics.ts';
 import type { SettingResult, SweepResult } from '../../statistics/sweep/result.ts';
 import { type Series, seriesChart } from '../series-chart.ts';
 import {
@@ -27,7 +27,7 @@ export function sweepChart(
   metric: MetricName,
 ): { readonly spec: ChartSpec; readonly caption: string } | undefined {
   const sound = result.settings.filter(({ violations }) => violations.length === 0);
-  const settings = sound.filter((setting) => setting.metrics[metric] !== null);
+  const settings = sound.filter((setting) => setting.metrics[metric]);
   if (settings.length === 0) return undefined;
   const sizeOf = (name: string): number => result.vary[name]?.length ?? 0;
   const [axis] = variedNames(result)
@@ -36,7 +36,7 @@ export function sweepChart(
     .toSorted((a, b) => sizeOf(b) - sizeOf(a));
   const drawn = { ...result, settings };
   const notes = [
-    metrics[metric].unit === 'ms' &&
+    metricOf(metric).unit === 'ms' &&
       'Failed requests are omitted, so read this with the availability.',
     intervalNote(settings.map((setting) => pointOf(setting, metric).hasInterval)),
     axis !== undefined && settings.some(isSelected) && 'The ring marks the selected setting.',
@@ -67,7 +67,7 @@ export function intervalNote(haveIntervals: readonly boolean[]): string {
 const isSelected = ({ standing }: SettingResult): boolean => standing === 'best';
 export const isAccepted = (setting: SettingResult): boolean =>
   standingTones[standingOf(setting)] === 'holds';
-const scaleOf = (metric: MetricName): number => (metrics[metric].unit === 'share' ? 100 : 1);
+const scaleOf = (metric: MetricName): number => (metricOf(metric).unit === 'share' ? 100 : 1);
 
 export function pointOf(setting: SettingResult, metric: MetricName) {
   const { value = 0, low, high } = setting.metrics[metric] ?? {};
@@ -88,7 +88,7 @@ export const boundsOn = ({ bounds }: SweepResult, metric: MetricName) =>
 /** The axis of the availability need not start at 0, where 99 % and 100 % would look the same. */
 export function axisOf(metric: MetricName) {
   const unit = unitOf(metric).trim();
-  const title = `${metrics[metric].label}${unit === '' ? '' : ` (${unit})`}`;
+  const title = `${metricOf(metric).label}${unit === '' ? '' : ` (${unit})`}`;
   return { title, hasZero: metric !== 'availability' };
 }
 
@@ -131,7 +131,7 @@ function lineChart(result: SweepResult, metric: MetricName, axis: string): Chart
       isLogarithmic: first > 0 && last / first >= 8,
       ...(ticks.length <= 8 && { ticks }),
     },
-    y: { ...axisOf(metric), isLogarithmic: isSpread && metrics[metric].unit === 'ms' },
+    y: { ...axisOf(metric), isLogarithmic: isSpread && metricOf(metric).unit === 'ms' },
     series: [...measured, ...bounds],
     published: result.settings.filter(isSelected).map(at),
   });

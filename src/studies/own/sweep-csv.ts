@@ -1,29 +1,41 @@
 /** The result of a sweep as CSV: one line for each setting, and one for the confirmation. */
 import { textCell } from '../../model/data/csv.ts';
-import { metricNames } from '../../statistics/sweep/metrics.ts';
+import {
+  isMetric,
+  type MetricName,
+  metricNames,
+  splitMetric,
+} from '../../statistics/sweep/metrics.ts';
 import type { Measured, SweepResult } from '../../statistics/sweep/result.ts';
 import { standingOf } from './sweep-text.ts';
 
 /** Shares are fractions, and a missing number is an empty cell. The column of a parameter is `set.NAME`. */
 export function sweepCsv({ vary, settings, confirmation }: SweepResult): string {
   const names = Object.keys(vary);
+  // Columns that are newer than the format come last, so that the others keep their positions.
+  const scoped = Object.keys(settings[0]?.metrics ?? {})
+    .filter(isMetric)
+    .filter(splitMetric);
+  const headsOf = (name: MetricName) => [name, `${name}.low`, `${name}.high`].map(textCell);
+  const cellsOf = ({ metrics }: Pick<Measured, 'metrics'>, name: MetricName) =>
+    [metrics[name]?.value, metrics[name]?.low, metrics[name]?.high].map((value) =>
+      typeof value === 'number' ? Number(value.toPrecision(10)) : '',
+    );
   const head = [
     ...names.map((name) => textCell(`set.${name}`)),
     'result',
     'runs',
-    ...metricNames.flatMap((name) => [name, `${name}.low`, `${name}.high`]),
+    ...metricNames.flatMap(headsOf),
     'violated',
+    ...scoped.flatMap(headsOf),
   ];
   const line = ({ parameters, runs, metrics, violations }: Measured, result: string) => [
     ...names.map((name) => textCell(String(parameters[name]))),
     result,
     runs,
-    ...metricNames.flatMap((name) =>
-      [metrics[name]?.value, metrics[name]?.low, metrics[name]?.high].map((value) =>
-        typeof value === 'number' ? Number(value.toPrecision(10)) : '',
-      ),
-    ),
+    ...metricNames.flatMap((name) => cellsOf({ metrics }, name)),
     textCell(violations.map(({ property }) => property).join('; ')),
+    ...scoped.flatMap((name) => cellsOf({ metrics }, name)),
   ];
   const lines = [
     head,

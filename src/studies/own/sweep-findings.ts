@@ -1,6 +1,7 @@
 /** What a sweep has found, in sentences: violations first, then the answer to the objectives, then what limits it. */
 import type { Verdict } from '../../model/system/property.ts';
-import { metrics } from '../../statistics/sweep/metrics.ts';
+import { type MetricName, metricOf, splitMetric } from '../../statistics/sweep/metrics.ts';
+import { objectiveMetrics } from '../../statistics/sweep/objectives.ts';
 import { hasObjectives, type Setting } from '../../statistics/sweep/plan.ts';
 import { judgeBound, type Standing } from '../../statistics/sweep/race.ts';
 import type { Confirmation, Measured, SweepResult } from '../../statistics/sweep/result.ts';
@@ -9,7 +10,7 @@ import {
   boundText,
   countOf,
   estimateText,
-  objectiveMetrics,
+  hasRejections,
   settingText,
   variedNames,
 } from './sweep-text.ts';
@@ -123,11 +124,11 @@ function moreRuns(result: SweepResult): string {
   const perRun = Math.max(...settings.map((setting) => setting.metrics.requests?.value ?? 0));
   const requests = [
     ...bounds
-      .filter(({ metric, value }) => metrics[metric].unit === 'share' && value > 0 && value < 1)
+      .filter(({ metric, value }) => metricOf(metric).unit === 'share' && value > 0 && value < 1)
       // Wilson's interval needs z² requests for each one that may fail, and z² is about 15 in a large sweep.
       .map(({ relation, value }) => 15 / (relation === 'atLeast' ? 1 - value : value)),
     ...[...objectiveMetrics(result), 'p99Ms' as const].map(
-      (name) => minSections * metrics[name].minObservations,
+      (name) => minSections * metricOf(name).minObservations,
     ),
   ];
   const needed = Math.max(4 * runs, Math.round(Math.max(...requests) / (perRun || Infinity)));
@@ -137,7 +138,7 @@ function moreRuns(result: SweepResult): string {
 
 function figuresText(result: SweepResult, measured: Measured, prefix: string): string {
   const figures = objectiveMetrics(result).map(
-    (name) => `${metrics[name].label} ${estimateText(name, measured)}`,
+    (name) => `${metricOf(name).label} ${estimateText(name, measured)}`,
   );
   return figures.length === 0 ? '' : `${prefix}${figures.join(' and ')}`;
 }
@@ -157,7 +158,7 @@ function confirmationFinding(result: SweepResult, confirmation: Confirmation): S
     return { label, tone: 'violated', text: `${seeds} it violates a property. Do not use it.` };
   const boundsThat = (verdict: string): string =>
     result.bounds
-      .filter((bound) => judgeBound(bound, confirmation.metrics[bound.metric]) === verdict)
+      .filter((bound) => judgeBound(bound, confirmation.metrics[bound.metric] ?? null) === verdict)
       .map(boundText)
       .join(' and ');
   if (outcome === 'failed')
@@ -187,7 +188,7 @@ function closestText(result: SweepResult): string {
       sign * ((setting.metrics[metric]?.value ?? -sign * Number.MAX_VALUE) - value);
     const [closest] = sound.toSorted((a, b) => margin(b) - margin(a));
     if (closest?.metrics[metric] == null || margin(closest) >= 0) return [];
-    return ` The ${sign > 0 ? 'highest' : 'lowest'} ${metrics[metric].label} is ${estimateText(metric, closest)}, with ${nameOf(result, closest)}.`;
+    return ` The ${sign > 0 ? 'highest' : 'lowest'} ${metricOf(metric).label} is ${estimateText(metric, closest)}, with ${nameOf(result, closest)}.`;
   });
   return sentences.join('');
 }
@@ -207,7 +208,10 @@ function limits(result: SweepResult): readonly SweepFinding[] {
       text: `Runs have no verdict with ${namesOf(result, doubtful)}: ${first.unknown.reason}.`,
       run: { parameters: first.parameters, index: first.unknown.firstRun },
     });
-  if (settings.every(({ metrics: measured }) => measured.availability === null))
+  const named = objectiveMetrics(result);
+  const isMissing = (name: MetricName) => settings.every((setting) => !setting.metrics[name]);
+  const ofScopes = named.filter((name) => splitMetric(name));
+  if (isMissing('availability') && ofScopes.every(isMissing))
     return [
       ...findings,
       {
@@ -217,9 +221,22 @@ function limits(result: SweepResult): readonly SweepFinding[] {
       },
     ];
   if (!complete) return findings;
+  for (const name of ofScopes.filter(isMissing))
+    findings.push({
+      label: 'No data',
+      tone: 'unknown',
+      text: `No run has a value of ${name}. The command run lists the operations and routes that are called.`,
+    });
+  const strict = named.find((name) => name === 'availability' || name === 'errorRate');
+  if (strict !== undefined && hasRejections(result))
+    findings.push({
+      label: 'Rejections',
+      tone: 'unknown',
+      text: `The objective on ${strict} counts business rejections as errors. To leave them out, name endToEnd.${strict}.`,
+    });
   const [sparse] = [...objectiveMetrics(result), 'p99Ms' as const].filter(
     (name) =>
-      metrics[name].unit === 'ms' &&
+      metricOf(name).unit === 'ms' &&
       settings.some(
         ({ metrics: measured, standing, violations }) =>
           standing !== 'misses' &&
@@ -232,7 +249,7 @@ function limits(result: SweepResult): readonly SweepFinding[] {
     findings.push({
       label: 'Few data',
       tone: 'unknown',
-      text: `Some values of ${metrics[sparse].label} have no confidence interval, which needs ${minSections} runs and ${minSections * metrics[sparse].minObservations} responses${goal?.name === sparse ? ', so they cannot be ranked' : ''}.${settings.some(({ standing }) => standing === 'undecided') ? '' : ` ${moreRuns(result)}`}`,
+      text: `Some values of ${metricOf(sparse).label} have no confidence interval, which needs ${minSections} runs and ${minSections * metricOf(sparse).minObservations} responses${goal?.name === sparse ? ', so they cannot be ranked' : ''}.${settings.some(({ standing }) => standing === 'undecided') ? '' : ` ${moreRuns(result)}`}`,
     });
   return findings;
 }

@@ -17,16 +17,18 @@ import {
   withTone,
 } from '../../reports/page/document.ts';
 import { htmlOf } from '../../reports/page/html.ts';
-import { type MetricName, metrics } from '../../statistics/sweep/metrics.ts';
+import { type MetricName, metricOf } from '../../statistics/sweep/metrics.ts';
+import { objectiveMetrics } from '../../statistics/sweep/objectives.ts';
 import type { Setting } from '../../statistics/sweep/plan.ts';
 import { errorProbability } from '../../statistics/sweep/race.ts';
 import type { SettingResult, SweepResult } from '../../statistics/sweep/result.ts';
 import { sweepChart } from './sweep-charts.ts';
 import { sweepFindings } from './sweep-findings.ts';
 import {
+  hasRejections,
   intervalText,
+  leading,
   numberText,
-  objectiveMetrics,
   objectivesText,
   settingText,
   shownMetrics,
@@ -92,16 +94,16 @@ export async function sweepPage(result: SweepResult, context: SweepContext): Pro
 }
 
 const titleOf = (metric: MetricName): string =>
-  metrics[metric].label
-    .replace(/^p\d+$/, 'response time, $&')
+  metricOf(metric)
+    .label.replace(/^p\d+$/, 'response time, $&')
     .replace(/^./, (first) => first.toUpperCase());
 
 async function charts(result: SweepResult): Promise<readonly Block[]> {
   const order = new Set<MetricName>([
-    'availability',
+    leading(result, 'availability'),
     ...objectiveMetrics(result),
     'p99Ms',
-    'errorRate',
+    leading(result, 'errorRate'),
     'requests',
   ]);
   const drawn = await tradeOffCard(result);
@@ -135,10 +137,10 @@ function resultColumns({ settings }: SweepResult): readonly Column<SettingResult
 
 function columns(result: SweepResult): readonly Column<SettingResult>[] {
   const metricColumn = (name: MetricName): Column<SettingResult> => ({
-    head: metrics[name].label,
+    head: metricOf(name).label,
     isNumber: true,
     cell({ metrics: { [name]: interval } }) {
-      if (interval === null) return 'no data';
+      if (interval == null) return 'no data';
       const value = `${numberText(name, interval.value)}${unitOf(name)}`;
       const limits = intervalText(name, interval.low, interval.high);
       return withNote(value, (limits || 'no interval').replaceAll(' ', '\u00a0'));
@@ -165,6 +167,11 @@ function method(
   ];
   return [
     `Availability is the share of requests that succeed within ${answerWithinMs} ms, and the error rate the share that end in an error. Response times omit failed requests, so read them together with the availability.`,
+    ...(hasRejections(result)
+      ? [
+          'In the end-to-end metrics and those of services, a rejection by a business rule is a response and no error.',
+        ]
+      : []),
     'Each figure pools the requests of all runs of its setting. Its interval comes from the variation between runs.',
     ...(objectivesText(result) === '' ? [] : race),
     hasProperties

@@ -1,8 +1,17 @@
 /** The result of a sweep in words and figures, for both the terminal and the page. */
 import type { Verdict } from '../../model/system/property.ts';
 import { formatCount } from '../../reports/page/cells.ts';
-import { isMetric, type MetricName, metrics } from '../../statistics/sweep/metrics.ts';
-import type { Bound, Objectives } from '../../statistics/sweep/objectives.ts';
+import {
+  isMetric,
+  type MetricName,
+  metricNames,
+  metricOf,
+} from '../../statistics/sweep/metrics.ts';
+import {
+  type Bound,
+  type Objectives,
+  objectiveMetrics,
+} from '../../statistics/sweep/objectives.ts';
 import type { Setting } from '../../statistics/sweep/plan.ts';
 import type { Standing } from '../../statistics/sweep/race.ts';
 import type { Measured, SettingResult, SweepResult } from '../../statistics/sweep/result.ts';
@@ -23,7 +32,7 @@ export const countOf = (count: number, noun: string): string =>
 
 /** The value without its unit. A share is in percent, and is printed as 0 or 100 only if it is exactly that. */
 export function numberText(name: MetricName, value: number): string {
-  if (metrics[name].unit !== 'share')
+  if (metricOf(name).unit !== 'share')
     return value >= 100 ? formatCount(Math.round(value)) : value.toFixed(value >= 10 ? 1 : 2);
   if (value === 0 || value === 1) return String(100 * value);
   const distance = 100 * Math.min(value, 1 - value);
@@ -31,12 +40,12 @@ export function numberText(name: MetricName, value: number): string {
 }
 
 export const unitOf = (name: MetricName): string =>
-  ({ share: ' %', ms: ' ms', number: '' })[metrics[name].unit];
+  ({ share: ' %', ms: ' ms', number: '' })[metricOf(name).unit];
 
 /** `99.7 % (99.5 to 99.8)` */
 export function estimateText(name: MetricName, { metrics: measured }: Measured): string {
   const interval = measured[name];
-  if (interval === null) return 'no data';
+  if (interval == null) return 'no data';
   const limits = intervalText(name, interval.low, interval.high);
   return `${numberText(name, interval.value)}${unitOf(name)}${limits === '' ? '' : ` (${limits})`}`;
 }
@@ -49,41 +58,45 @@ export function intervalText(name: MetricName, low: number | null, high: number 
 
 /** `at least 99 %` */
 export function limitText({ metric, relation, value }: Bound): string {
-  const scaled = metrics[metric].unit === 'share' ? Number((100 * value).toPrecision(12)) : value;
+  const scaled = metricOf(metric).unit === 'share' ? Number((100 * value).toPrecision(12)) : value;
   return `${relation === 'atLeast' ? 'at least' : 'at most'} ${scaled}${unitOf(metric)}`;
 }
 
 export const boundText = (bound: Bound): string =>
-  `${metrics[bound.metric].label} ${limitText(bound)}`;
+  `${metricOf(bound.metric).label} ${limitText(bound)}`;
 
 /** `availability at least 99 %, then the lowest p99`; empty without objectives. */
 export function objectivesText({ bounds, goal }: Objectives): string {
   const best =
-    goal && `the ${goal.direction} ${isMetric(goal.name) ? metrics[goal.name].label : goal.name}`;
+    goal && `the ${goal.direction} ${isMetric(goal.name) ? metricOf(goal.name).label : goal.name}`;
   return [bounds.map(boundText).join(' and '), best].filter(Boolean).join(', then ');
 }
 
-/** The metrics that the objectives name. */
-export function objectiveMetrics({ bounds, goal }: Objectives): readonly MetricName[] {
-  const names = [...bounds.map(({ metric }) => metric), ...(goal === undefined ? [] : [goal.name])];
-  return [...new Set(names.filter(isMetric))];
+export const hasRejections = ({ settings }: SweepResult): boolean =>
+  settings.some(({ metrics }) => (metrics['endToEnd.rejectionRate']?.value ?? 0) > 0);
+
+/** The metric that tables and charts show first. Business rejections must not look like an outage. */
+export function leading(result: SweepResult, name: 'availability' | 'errorRate'): MetricName {
+  const scoped = `endToEnd.${name}` as const;
+  return hasRejections(result) || objectiveMetrics(result).includes(scoped) ? scoped : name;
 }
 
-/** The metrics of tables and charts: the usual ones, those of the objectives, and degraded responses if there are any. */
+/** The metrics of tables: the usual ones, those of the objectives, and the outcomes that occur. */
 export function shownMetrics(result: SweepResult): readonly MetricName[] {
   const isDegraded = result.settings.some(({ metrics }) => (metrics.degradedRate?.value ?? 0) > 0);
-  const shown = [
+  const first: readonly MetricName[] = [
     'requests',
-    'availability',
-    'errorRate',
-    'p50Ms',
-    'p99Ms',
-    ...objectiveMetrics(result),
+    leading(result, 'availability'),
+    leading(result, 'errorRate'),
+    ...(hasRejections(result) ? (['endToEnd.rejectionRate'] as const) : []),
   ];
-  return Object.keys(metrics)
-    .filter(isMetric)
-    .filter((name) => shown.includes(name) || (name === 'degradedRate' && isDegraded));
+  const named = objectiveMetrics(result);
+  const shown = ['p50Ms', 'p99Ms', ...named, isDegraded && 'degradedRate'];
+  return [...new Set([...first, ...metricNames.filter((name) => shown.includes(name)), ...named])];
 }
+
+export const availabilityText = (result: SweepResult, answerWithinMs: number): string =>
+  `${hasRejections(result) ? 'succeeded or was rejected by a business rule' : 'succeeded'} within ${formatCount(answerWithinMs)} ms`;
 
 /** One word for the result of a setting; empty if there is nothing to say. */
 export function standingOf(setting: SettingResult): Standing | 'unknown' | '' {

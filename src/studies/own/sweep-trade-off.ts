@@ -1,11 +1,12 @@
 /** The chart of a sweep's trade-off: one numbered mark for each setting, at its response time and its availability. */
 import type { TopLevelSpec } from 'vega-lite';
 import { colour } from '../../reports/page/palette.ts';
-import { type MetricName, metrics } from '../../statistics/sweep/metrics.ts';
+import { type MetricName, metricOf } from '../../statistics/sweep/metrics.ts';
+import { objectiveMetrics } from '../../statistics/sweep/objectives.ts';
 import type { SettingResult, SweepResult } from '../../statistics/sweep/result.ts';
 import { channelOf } from '../series-chart.ts';
 import { axisOf, boundsOn, intervalNote, isAccepted, pointMark, pointOf } from './sweep-charts.ts';
-import { boundText, countOf, notableSettings, objectiveMetrics } from './sweep-text.ts';
+import { boundText, countOf, leading, notableSettings } from './sweep-text.ts';
 
 const maxMarks = 12;
 
@@ -18,8 +19,10 @@ interface TradeOff {
 
 /** The axes are the metrics that the objectives name, if any. Undefined unless two settings have both values. */
 export function tradeOffChart(result: SweepResult): TradeOff | undefined {
-  const latency = objectiveMetrics(result).find((name) => metrics[name].unit === 'ms') ?? 'p99Ms';
-  const availability: MetricName = 'availability';
+  const latency = objectiveMetrics(result).find((name) => metricOf(name).unit === 'ms') ?? 'p99Ms';
+  const availability =
+    objectiveMetrics(result).find((name) => /^(endToEnd\.)?availability$/.test(name)) ??
+    leading(result, 'availability');
   const axes = [latency, availability];
   const measured = result.settings.filter(
     (setting) => setting.violations.length === 0 && axes.every((name) => setting.metrics[name]),
