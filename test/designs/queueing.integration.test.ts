@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { defineDesign, service, workflow } from '../../src/designs/index.ts';
 import { constant, exponential, run } from '../../src/index.ts';
+import { mmc } from '../patterns/services/closed-forms.ts';
 
 const [orders, serviceMs, arrivalMs] = [300, 10, 8];
 
@@ -25,16 +26,10 @@ const system = defineDesign({
   properties: () => [],
 });
 
-/** The steady state of an M/M/c queue, from Erlang's C formula (Kleinrock, Queueing Systems, volume 1, 3.5). */
 function erlang(workers: number) {
   const offered = serviceMs / arrivalMs;
-  const utilisation = offered / workers;
-  let blocking = 1;
-  for (let count = 1; count <= workers; count++)
-    blocking = (offered * blocking) / (count + offered * blocking);
-  const waiting = blocking / (1 - utilisation * (1 - blocking));
-  const meanQueueLength = (waiting * utilisation) / (1 - utilisation);
-  return { utilisation, meanQueueLength, meanMs: meanQueueLength * arrivalMs + serviceMs };
+  const { wq, w } = mmc(offered, workers);
+  return { utilisation: offered / workers, meanQueueLength: offered * wq, meanMs: serviceMs * w };
 }
 
 test('a service with Poisson arrivals and exponential service times is an M/M/c queue', () => {
@@ -52,7 +47,6 @@ test('a service with Poisson arrivals and exponential service times is an M/M/c 
     const mean = values.reduce((sum, value) => sum + value) / values.length;
     const squares = values.reduce((sum, value) => sum + (value - mean) ** 2, 0);
     const standardError = Math.sqrt(squares / (values.length - 1) / values.length);
-    console.log(name, mean, standardError, erlang(2)[name]);
     expect(Math.abs(mean - erlang(2)[name]), name).toBeLessThan(3 * standardError);
     // The negative control: a third worker would be noticed.
     expect(Math.abs(mean - erlang(3)[name]), name).toBeGreaterThan(3 * standardError);

@@ -234,6 +234,13 @@ function limits(result: SweepResult): readonly SweepFinding[] {
       tone: 'unknown',
       text: `The objective on ${strict} counts business rejections as errors. To leave them out, name endToEnd.${strict}.`,
     });
+  const winner = settings.find(({ standing }) => standing === 'best');
+  if (winner?.metrics.degradedRate?.value && !named.some((name) => name.endsWith('degradedRate')))
+    findings.push({
+      label: 'Degraded',
+      tone: 'unknown',
+      text: `With the best setting, ${estimateText('degradedRate', winner)} of the responses come from a fallback, and count as available. To limit them, add a bound on degradedRate.`,
+    });
   const [sparse] = [...objectiveMetrics(result), 'p99Ms' as const].filter(
     (name) =>
       metricOf(name).unit === 'ms' &&
