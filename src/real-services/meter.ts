@@ -125,7 +125,12 @@ export class HttpMeter implements Meter {
       this.#causes.add(connection.lastOutcome);
     } else if (event.type === 'end' || event.type === 'reset') {
       this.#causes.add(openOn(connection).length > 0 ? 'failed' : connection.lastOutcome);
-      this.#close(caller, event.socket, 'failed', event.type === 'reset' ? event.code : 'ECONNRESET');
+      this.#close(
+        caller,
+        event.socket,
+        'failed',
+        event.type === 'reset' ? event.code : 'ECONNRESET',
+      );
     }
   }
 

@@ -50,7 +50,8 @@ export function serviceTable({ services = {}, endToEnd }: Metrics, io: Io): stri
       failed > 0 && `failed ${codesText(failures)}`,
       rejected > 0 && `rejected ${codesText(rejections)}`,
       others.degraded > 0 && `${formatCount(others.degraded)} degraded`,
-      others.cancelled > 0 && `${formatCount(others.cancelled)} cancelled by their callers, and not counted`,
+      others.cancelled > 0 &&
+        `${formatCount(others.cancelled)} cancelled by their callers, and not counted`,
     ].filter(Boolean);
     return counts.length === 0 ? [] : wrapText(`${name}: ${counts.join('; ')}`, io.width, 0, 2);
   });
@@ -65,7 +66,9 @@ function rowsOf(name: string, group: GroupedRequestMetrics, load: LoadMetrics | 
   const omitted = operations.length - maxOperations;
   return [
     [name, ...cells],
-    ...operations.slice(0, maxOperations).map(([id, one]) => [`${name}.${id}`, ...cellsOf(one), '', '']),
+    ...operations
+      .slice(0, maxOperations)
+      .map(([id, one]) => [`${name}.${id}`, ...cellsOf(one), '', '']),
     ...(omitted > 0 ? [[`and ${omitted} more in --json`, ...cells.map(() => '')]] : []),
   ];
 }

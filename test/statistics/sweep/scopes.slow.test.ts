@@ -25,7 +25,13 @@ const shop = defineDesign({
     }),
   }),
   properties: () => [],
-  scenarios: { even: { description: 'Each message takes 1 ms.', latency: constant(1), forceLatency: constant(0) } },
+  scenarios: {
+    even: {
+      description: 'Each message takes 1 ms.',
+      latency: constant(1),
+      forceLatency: constant(0),
+    },
+  },
 });
 
 const planOf = (objective: readonly string[], system: Parameters<typeof planSweep>[0] = shop) =>
