@@ -44,6 +44,7 @@ export function resolveConfig(system: AnySystem, options: ConfigOptions): CheckC
   const timing = validateTiming(options.timing ?? instance.timing);
   const { scope, bounds } = scopeUnder(timing, options.scope ?? {}, instance);
   validateClocks(instance, timing, bounds);
+  if (timing === 'synchronous') validateSuspicions(instance);
   if (options.after !== undefined && timing === 'timed')
     throw new UserError(
       'a timed check must start in the initial state, because decisions do not record the ages of messages and timers; use asynchronous or synchronous timing',
@@ -92,6 +93,19 @@ function validateTiming(timing: string): Timing {
     `the timing is ${JSON.stringify(timing)}; it must be asynchronous, synchronous or timed`,
     'invalid-option',
   );
+}
+
+/** A timeout that suspects a live peer fires only if no operation can start, and an alert can always change. */
+function validateSuspicions({ nodes }: Instance): void {
+  const hosted = nodes.flatMap(({ processes, families }) => [...processes, ...families.values()]);
+  if (
+    hosted.some(({ process }) => process.alerts) &&
+    hosted.some(({ process }) => process.suspects)
+  )
+    throw new UserError(
+      'synchronous timing cannot tell when a failure detector times out in a system with alerts; use asynchronous timing',
+      'invalid-option',
+    );
 }
 
 /**

@@ -7,6 +7,7 @@ export { type Clients, withPolicies } from './clients.ts';
 export { cache } from './components/cache.ts';
 export { database, type Statements } from './components/database.ts';
 export { lease } from './components/lease.ts';
+export { monitor } from './components/monitor.ts';
 export { queue } from './components/queue.ts';
 export { defineDesign } from './define.ts';
 export { CallError, reject } from './errors.ts';

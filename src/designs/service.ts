@@ -4,6 +4,7 @@ import { type Distribution, validateDistribution } from '../model/data/distribut
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
 import { validateSynchronous } from '../model/data/user-functions.ts';
+import type { Alerts } from '../model/machine/process.ts';
 import type { Notation } from '../patterns/calls/call-data.ts';
 import type { ServiceOptions } from '../patterns/services/options.ts';
 import { snapshotOf } from './data.ts';
@@ -110,6 +111,8 @@ export interface Service<S = unknown, C = unknown, TOperation = string> {
   ) => Iterable<string>;
   /** @internal The same for any request, since a search of the message level does not report its requests. */
   readonly allAssumptions?: readonly string[];
+  /** @internal Set by a monitor, whose state says for each alert whether it fires. */
+  readonly alerts?: Alerts;
 }
 
 export interface FromCaller<I> {

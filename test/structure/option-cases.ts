@@ -106,6 +106,7 @@ export const optionCases: Readonly<Record<string, OptionCase>> = {
   queue: caseOf(designs.queue),
   lease: caseOf(designs.lease),
   cache: caseOf(designs.cache),
+  monitor: caseOf(designs.monitor, { rules: data({ Down: { expr: 'up == 0' } }) }),
   defineTransitionSystem: caseOf(core.defineTransitionSystem, {
     name: 'idle',
     initial: () => [0],

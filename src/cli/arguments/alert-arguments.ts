@@ -238,7 +238,7 @@ export function parseActions(
     );
   if (setup.system.name !== incidentSystem.name)
     throw new UserError(
-      `--act only applies to the built-in incidents; in ${setup.system.name}, handle the alert notifications in a process of your own`,
+      `--act only applies to the built-in incidents; if ${setup.system.name} is a design, add the service alerts: monitor({ rules }), let a worker act on alerts.isFiring(RULE), and use \`run\`; any other system can receive the notifications of defineMonitor`,
       'invalid-usage',
     );
   if (load > simulatedPerSecond || baselineErrors !== undefined || severity !== undefined)

@@ -1,6 +1,7 @@
 /** The alerts that the monitors of a system fire during a run. */
 import type { Run, RunOptions } from '../../index.ts';
 import type { ProcessView } from '../../model/system/view.ts';
+import type { AlertMetrics } from '../../simulator/metrics/alerts.ts';
 import { milliseconds } from './formatting.ts';
 
 export interface FiredAlert {
@@ -32,16 +33,42 @@ export function withAlertCollector(innerListener: Listener) {
         fired[lastIndex] = { ...(fired[lastIndex] as FiredAlert), resolvedAtMs: atUs / 1000 };
     },
   };
-  const alertsOf = ({ end }: Run): readonly FiredAlert[] | undefined =>
-    fired.length > 0 || end.all.some(isMonitor) ? fired : undefined;
+  const alertsOf = ({ end, metrics }: Run): readonly FiredAlert[] | undefined =>
+    fired.length > 0 || metrics.alerts !== undefined || end.all.some(isMonitor) ? fired : undefined;
   return { listener, alertsOf };
 }
 
-export function alertRows(alerts: readonly FiredAlert[]): string[][] {
+/** `declared` are the alerts of a design, which have one row each. */
+export function alertRows(
+  alerts: readonly FiredAlert[],
+  declared?: Run['metrics']['alerts'],
+): string[][] {
+  if (declared !== undefined)
+    return Object.entries(declared).map(([name, alert], index) => [
+      index === 0 ? 'alerts' : '',
+      `${name} ${describeFirings(alert)}`,
+    ]);
   if (alerts.length === 0) return [['alerts', 'none fired']];
   return alerts.map(({ alert, firedAtMs, resolvedAtMs }, index) => {
     const end =
       resolvedAtMs === null ? 'still firing' : `resolved at ${milliseconds(resolvedAtMs)}`;
     return [index === 0 ? 'alerts' : '', `${alert} fired at ${milliseconds(firedAtMs)}, ${end}`];
   });
+}
+
+function describeFirings(alert: AlertMetrics): string {
+  const { firings, timeToDetectMs, timeToRecoverMs, unmatched = [] } = alert;
+  const [first, last] = [firings[0], firings.at(-1)];
+  if (first === undefined || last === undefined)
+    return `never fired${unmatched.length > 0 ? `; no series matches ${unmatched.join(' or ')}` : ''}`;
+  const isOnce = firings.length === 1;
+  const start = `fired ${isOnce ? '' : `${firings.length} times, first `}at ${milliseconds(first.firingMs)}`;
+  const end =
+    last.resolvedMs === null
+      ? 'still firing'
+      : `${isOnce ? '' : 'last '}resolved at ${milliseconds(last.resolvedMs)}`;
+  if (timeToDetectMs === null) return `${start}, ${end}, without a fault or added load`;
+  const incidents = new Set(firings.flatMap(({ incidentMs }) => incidentMs ?? []));
+  const recovery = timeToRecoverMs === null ? '' : `, to recover ${milliseconds(timeToRecoverMs)}`;
+  return `${start}, ${end}; ${incidents.size > 1 ? 'mean ' : ''}time to detect ${milliseconds(timeToDetectMs)}${recovery}`;
 }

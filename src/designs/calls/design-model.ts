@@ -18,6 +18,7 @@ import type {
 } from '../../patterns/calls/model.ts';
 import { hasUnlimitedFallback, Unsupported } from '../../patterns/calls/policies.ts';
 import { resolveOptions } from '../../patterns/services/options.ts';
+import { changesAlert, describeAlert, withAlert } from '../alerts.ts';
 import {
   type DeclaredProgram,
   type Design,
@@ -135,7 +136,8 @@ const anyTime = exponential(1);
 
 function serviceModel(service: NamedService): ServiceModel {
   const options = resolveOptions(service.name, service.options);
-  const assumptions = new Set<string>();
+  const assumptions = new Set<string>(service.alerts && service.allAssumptions);
+  const changes = service.alerts?.changes ?? [];
   return {
     id: service.name,
     assumptions,
@@ -159,8 +161,16 @@ function serviceModel(service: NamedService): ServiceModel {
         result,
       }));
     },
-    timers: (state) =>
-      timersOf(service, state as Store).map(({ name, fire }) => ({ name, state: fire() })),
+    timers: (state) => [
+      ...timersOf(service, state as Store).map(({ name, fire }) => ({ name, state: fire() })),
+      ...changes
+        .filter((change) => changesAlert(state as Store, change))
+        .map((change) => ({
+          name: describeAlert(change),
+          state: withAlert(state as Store, change),
+          isAlert: true as const,
+        })),
+    ],
     timerDurations: (state) =>
       timersOf(service, state as Store).map((timer) =>
         timer.isAnyTime ? { ...timer, after: anyTime } : timer,

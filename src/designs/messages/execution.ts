@@ -4,6 +4,7 @@
  * the store changes.
  */
 import { type Effect, mark, replaceRecords, send } from '../../model/machine/effects.ts';
+import type { AlertChange } from '../../model/machine/process.ts';
 import { callersOf, type Held } from '../../patterns/services/held.ts';
 import {
   type Attempt,
@@ -11,6 +12,7 @@ import {
   type Failed,
   type Reply,
 } from '../../patterns/services/messages.ts';
+import { withAlert } from '../alerts.ts';
 import {
   applyRequest,
   attemptRequest,
@@ -83,6 +85,12 @@ export class Execution implements StoreContext {
     const timer = timersOf(this.#service, this.store).find((armed) => armed.name === name);
     if (timer === undefined) return;
     this.#commit(timer.fire(), name);
+    this.#runParked();
+  }
+
+  changeAlert(change: AlertChange): void {
+    this.effects.push(mark(change.isFiring ? 'alerted' : 'resolved', { alert: change.alert }));
+    this.#commit(withAlert(this.store, change));
     this.#runParked();
   }
 

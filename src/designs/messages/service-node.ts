@@ -6,6 +6,7 @@ import { type AnyStateMachine, enqueueActions, setup } from 'xstate';
 import { suggestion, UserError } from '../../model/data/errors.ts';
 import { type Received, send } from '../../model/machine/effects.ts';
 import {
+  type AlertChange,
   type Choice,
   defineNode,
   defineProcess,
@@ -20,6 +21,7 @@ import {
 import { callersOf, isSameCaller } from '../../patterns/services/held.ts';
 import { attemptOf, type Call, type Cancel } from '../../patterns/services/messages.ts';
 import { defineService } from '../../patterns/services/services.ts';
+import { changesAlert } from '../alerts.ts';
 import { initialStore, type NamedService, type Store, storedResult, timersOf } from '../store.ts';
 import {
   choosingCall,
@@ -55,6 +57,7 @@ export function serviceNode(service: NamedService): Node {
     recover: (records: readonly unknown[], initial: unknown) => records.at(-1) ?? initial,
     dynamicChoices: ({ context }) => choicesUpTo(choosingCall(context)?.alternatives ?? 0),
     ...(queuedCopies && { queuedCopies }),
+    ...(service.alerts && { alerts: service.alerts }),
   });
   return defineNode({
     processes: { ...node.processes, desk },
@@ -88,6 +91,7 @@ function withStore(dispatcher: AnyStateMachine, service: NamedService): AnyState
           cancel: [{ guard: 'isParked', actions: 'forgetParked' }, on.cancel].flat(),
           FINISHED: [{ guard: 'isTimer', actions: 'fireTimer' }, ...(on.FINISHED ?? [])],
           CHOOSE: { actions: 'takeChoice' },
+          ...(service.alerts && { ALERT: { guard: 'changesAlert', actions: 'changeAlert' } }),
         },
       },
     },
@@ -114,6 +118,7 @@ function storeRules(service: NamedService) {
     /** A resend of a call that waits is not a second call, or each resend would take the lock once more. */
     isParked: ({ context, event }: Args<Call>) =>
       context.parked.some(({ key }) => key === event.key),
+    changesAlert: ({ context, event }: Args<AlertChange>) => changesAlert(context.store, event),
     isTimer: ({ event }: Args<Call>) => expiredTimer(event) !== undefined,
   };
   const actions = {
@@ -135,6 +140,7 @@ function storeRules(service: NamedService) {
       for (const { name, after } of timersOf(service, store)) effects.push(startTimer(name, after));
     }),
     fireTimer: action<Call>(({ event }, execution) => execution.fire(expiredTimer(event) ?? '')),
+    changeAlert: action<AlertChange>(({ event }, execution) => execution.changeAlert(event)),
     takeChoice: action<Choose>(({ event }, execution) => execution.choose(event.index)),
     joinParked: action<Received<Call>>(({ event }, execution) => {
       const sender = { from: event.from, ...attemptOf(event) };

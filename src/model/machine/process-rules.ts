@@ -33,6 +33,7 @@ export const knownFields = {
     queuedCopies: true,
     hears: true,
     isExternal: true,
+    alerts: true,
     origin: true,
     kind: true,
   },

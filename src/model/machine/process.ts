@@ -131,7 +131,23 @@ export interface ProcessOptions<TMachine extends AnyStateMachine> {
   /** @internal The state is held by a real program, so the steps of earlier runs cannot be repeated to test purity. */
   readonly isExternal?: boolean;
   /** @internal */
+  readonly alerts?: Alerts;
+  /** @internal */
   readonly origin?: PartOrigin;
+}
+
+/** An alert fires or resolves. */
+export interface AlertChange {
+  readonly type: 'ALERT';
+  readonly alert: string;
+  readonly isFiring: boolean;
+}
+
+/** The alerts of a monitor. The environment invokes their changes: in a check, any number of times or never. */
+export interface Alerts {
+  readonly changes: readonly AlertChange[];
+  /** The `AlertWatch` of the simulator, whose rules decide in a run. */
+  readonly watch: object;
 }
 
 /** How the library has built a node or process. A copy carries it along, so it counts only while they are equal. */

@@ -3,7 +3,7 @@
 import type { EventObject } from 'xstate';
 import { withElement } from '../data/arrays.ts';
 import { UserError } from '../data/errors.ts';
-import { canonical } from '../data/plain-data.ts';
+import { canonical, isEqualData } from '../data/plain-data.ts';
 import type { Address } from '../machine/effects.ts';
 import { findTimer, type Timer } from '../machine/timers.ts';
 import {
@@ -126,7 +126,8 @@ export function enabledOperations(
   node: NodeState,
   processIndex: number,
 ): readonly EventObject[] {
-  const { address, demand } = definition.processes[processIndex] as ProcessDefinition;
+  const { address, demand, process } = definition.processes[processIndex] as ProcessDefinition;
+  if (process.alerts !== undefined) return process.alerts.changes;
   if (demand !== undefined)
     return possibleOperations(demand, address, node.operations[processIndex] ?? 0);
   const next = nextOperation(definition, node, processIndex);
@@ -159,10 +160,18 @@ function invoke(
 ): NodeRun {
   const { process, operation, now, crashAfter } = decision;
   const processIndex = definition.processes.findIndex(({ address }) => address === process);
-  const operationCount = operationCountAfter(definition, node, processIndex, decision);
+  // The change of an alert is no request of a client, so it is neither counted nor marked.
+  const isAlert = definition.processes[processIndex]?.process.alerts?.changes.some((change) =>
+    isEqualData(change, operation),
+  );
+  const operationCount = isAlert
+    ? 0
+    : operationCountAfter(definition, node, processIndex, decision);
   const { state } = requireRunning(node, process, decision);
   if (definition.processes[processIndex]?.stepper.handles(state, operation) !== true)
     return rejectDecision(decision, `${process} has no enabled transition for this event`);
+  if (isAlert)
+    return runNode(definition, node, { kind: 'event', process, event: operation, now }, crashAfter);
   const operations = withElement(node.operations, processIndex, operationCount);
   const invoking = nodeState(
     node.up,

@@ -18,7 +18,7 @@ function endViews({ model, faults }: CallSearch, { space, fairness, visibleOf }:
   const viewAt = (view: number) => model.view(visibleOf(view));
   const isSettled = byIndex((view) => model.isSettled?.(viewAt(view)) !== false);
   const isInevitable = (step: Step): boolean => {
-    if (step.of !== 'caller') return step.of === 'service';
+    if (step.of !== 'caller') return step.of === 'service' && !step.isAlert;
     const { type, cost, isFailure, isApproximate } = step.step;
     if (cost !== undefined) return false;
     if (fairness.actionOf(step.kind) !== 0) return true;

@@ -37,7 +37,8 @@ export function hintsFor(path: readonly PathStep[]): readonly Hint[] {
 
 function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly Hint[] {
   const { states } = step.after;
-  if (step.of === 'service') return [{ kind: 'service timer', service: step.service.id, states }];
+  if (step.of === 'service')
+    return [{ kind: step.isAlert ? 'alert' : 'service timer', service: step.service.id, states }];
   if (step.of === 'orchestrator') return [{ kind: step.cost === 'crashes' ? 'crash' : 'timer' }];
   if (step.of !== 'caller') return [];
   const { type, call, key, result, isExpired, sequel, next } = step.step;
@@ -96,7 +97,7 @@ function hintAtCaller(edge: CallerEdge): Hint | undefined {
 export function mayOpen({ caller, service, result }: Hint, decision: Decision): boolean {
   const isAt = (address: string) => service === undefined || address.split('/')[0] === service;
   if (decision.type === 'crash') return caller?.owns(decision.node, undefined) ?? true;
-  if (decision.type === 'fire') return isAt(decision.process);
+  if (decision.type === 'fire' || decision.type === 'invoke') return isAt(decision.process);
   if (decision.type === 'choose')
     return decision.event.type === 'CANCEL' && decision.process.endsWith(`/${caller?.id}`);
   if (decision.type !== 'deliver') return false;

@@ -64,7 +64,10 @@ export interface ServiceModel {
   execute(state: unknown, request: unknown): readonly { state: unknown; result: Result }[];
   /** The errors with which any attempt can fail without an effect. */
   readonly failures: readonly Failure[];
-  timers(state: unknown): readonly { readonly name: string; readonly state: unknown }[];
+  /** The steps that it takes by itself. The change of an alert is one that has no duration and need never happen. */
+  timers(
+    state: unknown,
+  ): readonly { readonly name: string; readonly state: unknown; readonly isAlert?: true }[];
   /** The same timers with their durations. */
   timerDurations?(
     state: unknown,

@@ -20,6 +20,7 @@ export type MoveKind =
   | 'timer'
   | 'backoff'
   | 'service timer'
+  | 'alert'
   | 'choice'
   | 'crash'
   | 'drop';
@@ -76,6 +77,8 @@ export function messageMoves(
       }
       case 'choose':
         return isService(decision.process) || isImmediate(state) ? undefined : 'choice';
+      case 'invoke':
+        return isService(decision.process) ? 'alert' : undefined;
       case 'crash':
       case 'drop':
         return decision.type;

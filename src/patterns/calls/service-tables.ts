@@ -44,7 +44,7 @@ function createServiceTables(models: CallModel['services']) {
     const timers = byIndex((state) =>
       service
         .timers(states.all[state])
-        .map(({ name, state: next }) => ({ name, target: states.idOf(next) })),
+        .map(({ name, state: next, isAlert }) => ({ name, target: states.idOf(next), isAlert })),
     );
     return { service, states, timers };
   });

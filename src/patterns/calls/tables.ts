@@ -22,6 +22,7 @@ export type Step = { readonly kind: number } & (
       readonly service: ServiceModel;
       readonly name: string;
       readonly target: number;
+      readonly isAlert?: true | undefined;
     }
   | { readonly of: 'orchestrator'; readonly cost: 'timeouts' | 'crashes' }
   | { readonly of: 'nobody' }
@@ -91,9 +92,9 @@ export function createTables(
     service,
     states,
     timers: byIndex((state) =>
-      timers(state).map(({ name, target }) => {
-        const kind = fairness.ofTimer(service.id, name);
-        return { of: 'service', service, name, kind, target } as const;
+      timers(state).map(({ name, target, isAlert }) => {
+        const kind = isAlert ? 0 : fairness.ofTimer(service.id, name);
+        return { of: 'service', service, name, kind, target, isAlert } as const;
       }),
     ),
   }));

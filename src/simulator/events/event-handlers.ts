@@ -15,6 +15,7 @@ import type { Streams } from '../kernel/random.ts';
 import type { Timeline } from '../kernel/timeline.ts';
 import type { MetricsRecorder } from '../metrics/recorder.ts';
 import type { WorkloadDriver } from '../workload/workload-driver.ts';
+import type { Alerting } from './alerting.ts';
 import type { BusyNodes } from './busy-nodes.ts';
 import { Deliveries } from './deliveries.ts';
 import type { Execution, ExecutionParts } from './execution.ts';
@@ -37,6 +38,7 @@ export class EventHandlers {
   readonly #recorder: MetricsRecorder;
   readonly #driver: WorkloadDriver | undefined;
   readonly #watch: RunWatch | undefined;
+  readonly #alerting: Alerting | undefined;
 
   constructor(
     instance: Instance,
@@ -44,7 +46,9 @@ export class EventHandlers {
     busy: BusyNodes,
     parts: ExecutionParts,
     watch: RunWatch | undefined,
+    alerting: Alerting | undefined,
   ) {
+    this.#alerting = alerting;
     this.#watch = watch;
     this.#instance = instance;
     this.#execution = execution;
@@ -64,6 +68,8 @@ export class EventHandlers {
     switch (pending.kind) {
       case 'fault':
       case 'signal':
+      case 'evaluation':
+      case 'alert':
         return false;
       case 'ask':
         return this.#driver?.isObsolete(pending) === true;
@@ -128,6 +134,12 @@ export class EventHandlers {
       }
       case 'signal':
         if (!this.#busy.mustWait(pending.node, pending)) this.#signal(pending.node, pending.event);
+        return;
+      case 'evaluation':
+        return this.#alerting?.evaluate(pending.process, execution);
+      case 'alert':
+        if (!this.#busy.mustWait(pending.node, pending))
+          this.#alerting?.notify(pending.process, pending.change, execution);
         return;
       case 'operation': {
         const schedule = execution.scheduleOf(pending.node);

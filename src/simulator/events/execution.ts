@@ -102,11 +102,11 @@ export class Execution {
     const before = this.state;
     this.state = step.state;
     this.decidedAt = now;
+    recorder.decided(decision, step.state, now);
     if (this.observer !== undefined) {
       this.observer(decision, step, before);
       return step;
     }
-    recorder.decided(decision, step.state, now);
     digest.number(now);
     digest.text(decision.type);
     for (const effect of step.effects) digestEffect(digest, effect);

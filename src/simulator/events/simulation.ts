@@ -22,12 +22,14 @@ import { Timeline } from '../kernel/timeline.ts';
 import type { Histograms } from '../metrics/durations.ts';
 import type { Metrics } from '../metrics/metrics.ts';
 import { withRatios } from '../metrics/ratios.ts';
-import { MetricsRecorder } from '../metrics/recorder.ts';
+import { MetricsRecorder, type RecorderOptions } from '../metrics/recorder.ts';
+import { feedTwin } from '../metrics/twin.ts';
 import type { RunListener } from '../options.ts';
 import type { PreparedSystem } from '../prepared.ts';
 import type { RunSettings } from '../run-settings.ts';
 import { isQuiescent } from '../verdicts/quiescence.ts';
 import { needsDriver, WorkloadDriver } from '../workload/workload-driver.ts';
+import { Alerting } from './alerting.ts';
 import { BusyNodes } from './busy-nodes.ts';
 import { EventHandlers } from './event-handlers.ts';
 import { Execution, type ExecutionParts } from './execution.ts';
@@ -80,6 +82,7 @@ export class Simulation {
   readonly #execution: Execution;
   readonly #busy: BusyNodes;
   readonly #handlers: EventHandlers;
+  readonly #alerting: Alerting | undefined;
   readonly #endsAtRest: boolean;
   /** The first event after the horizon. It has left the queue, and comes first if the simulation is continued. */
   #overdue: PendingEvent | undefined;
@@ -104,14 +107,21 @@ export class Simulation {
       recorder.fault(fault, isActive, timeline.now),
     );
     const injector = new Injector(instance, active, streams, timeline);
-    const recorder = new MetricsRecorder(instance, {
+    const recording: RecorderOptions = {
       nodes: instance.nodes.map(({ id }) => id),
       spans: instance.system.spans ?? {},
       answerWithinMs,
       histograms,
       listener,
       bytesOf: ({ message }) => bytesOf(message, settings),
-    });
+    };
+    const recorder = new MetricsRecorder(instance, recording);
+    const alerting = Alerting.of(instance, timeline, settings.workload);
+    if (alerting !== undefined) {
+      const forRules = { ...recording, histograms: undefined, listener: alerting.listener };
+      feedTwin(recorder, new MetricsRecorder(instance, forRules));
+    }
+    this.#alerting = alerting;
     // Faults are scheduled first, so that at equal times they come before everything else.
     const pointCrashes = injector.plan(faults);
     const driver = needsDriver(settings)
@@ -142,13 +152,21 @@ export class Simulation {
     this.#busy = new BusyNodes(execution, scheduler, active, streams, timeline);
     this.#injector = injector;
     this.watch = instance.system.execution?.watch(instance.parameters);
-    this.#handlers = new EventHandlers(instance, execution, this.#busy, parts, this.watch);
+    this.#handlers = new EventHandlers(
+      instance,
+      execution,
+      this.#busy,
+      parts,
+      this.watch,
+      alerting,
+    );
     for (const fault of pointCrashes) {
       const schedule = execution.scheduleOf(instance.node(fault.node).index);
       schedule.crashes = [...schedule.crashes, planCrash(fault)];
     }
     (timeline as Partial<SteeringTimeline>).attach?.(this);
     for (const [index, { start }] of nodes.entries()) execution.scheduleEffects(index, start);
+    alerting?.start();
   }
 
   /** Virtual time in microseconds. */
@@ -277,7 +295,8 @@ export class Simulation {
   /** The metrics of the run. Call it once, when the run has ended. */
   metrics(): Metrics {
     const { ratios = {} } = this.instance.system;
-    return withRatios(this.#recorder.metrics(this.now, this.isDrained), ratios);
+    const metrics = withRatios(this.#recorder.metrics(this.now, this.isDrained), ratios);
+    return this.#alerting ? { ...metrics, alerts: this.#alerting.metrics() } : metrics;
   }
 
   /** The planned faults whose point was never reached. */

@@ -1,6 +1,7 @@
 /** The events in a simulation's queue. Each happens unless an earlier step invalidates it. */
 import { mergeFields } from '../../model/data/merge-fields.ts';
 import type { Address } from '../../model/machine/effects.ts';
+import type { AlertChange } from '../../model/machine/process.ts';
 import type { Timer } from '../../model/machine/timers.ts';
 import type { RoutedEnvelope } from '../../model/node/node.ts';
 import type { Fault, FaultEvent } from '../../model/situation/faults.ts';
@@ -42,6 +43,13 @@ export type PendingEvent =
         | { readonly kind: 'arrival'; readonly envelope: RoutedEnvelope }
         | { readonly kind: 'durable'; readonly node: number; readonly incarnation: number }
         | { readonly kind: 'signal'; readonly node: number; readonly event: FaultEvent }
+        | { readonly kind: 'evaluation'; readonly node: number; readonly process: Address }
+        | {
+            readonly kind: 'alert';
+            readonly node: number;
+            readonly process: Address;
+            readonly change: AlertChange;
+          }
         | { readonly kind: 'choice'; readonly node: number; readonly choice: ScheduledChoice }
         | {
             readonly kind: 'operation';

@@ -5,6 +5,7 @@
 
 import type { Address, NodeId } from '../../model/machine/effects.ts';
 import type { DropCause } from '../../model/relation/decision.ts';
+import type { AlertMetrics } from './alerts.ts';
 import type { Durations } from './durations.ts';
 import type { RequestMetrics } from './requests.ts';
 
@@ -135,6 +136,8 @@ export interface Metrics {
   readonly services?: Readonly<Record<string, ServiceMetrics>>;
   readonly clients: Readonly<Record<Address, ClientMetrics>>;
   readonly nodes: Readonly<Record<NodeId, NodeMetrics>>;
+  /** The alerts that a design declares, by name. Absent if it has none. */
+  readonly alerts?: Readonly<Record<string, AlertMetrics>>;
   /** How often each mark was emitted. Marks that the run never emitted are absent. */
   readonly marks: Readonly<Record<string, number>>;
   /** Spans by the name that the system gives them. */

@@ -6,6 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
 import type { CheckResult } from '../../../src/index.ts';
 import { deepSized } from '../../sizes.ts';
+import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
 import { firstReroutingSeed, generatedDesign } from './generated-designs.ts';
 import { nodeShapeOf, nodeShapes } from './generated-nodes.ts';
 import {
@@ -16,6 +17,7 @@ import {
   withoutDelayedResponses,
   withoutLateRequests,
   withoutLateRequestsElsewhere,
+  withoutResolutions,
 } from './levels.ts';
 
 const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
@@ -59,6 +61,19 @@ describe('the call level includes the message level', {
       expect(missedByCalls(firstNodeSeed + seed, 'central'), `design ${seed}`).toEqual([]);
   });
 
+  const alerting = (count: number) => seeds(count).map((seed) => firstAlertSeed + seed);
+
+  test('with alerts', () => {
+    for (const seed of alerting(deepSized(200, 2)))
+      expect(missedWhenAlone(seed, deepSized(40_000, 3000)).missed, `design ${seed}`).toEqual([]);
+    for (const seed of alerting(deepSized(200, 2)))
+      expect(missedByCalls(seed, 'central'), `design ${seed}`).toEqual([]);
+  });
+
+  test('but not if alerts never resolve', () => {
+    expect(missedWhenAlone(firstAlertSeed + 1, 500, withoutResolutions).missed).not.toEqual([]);
+  });
+
   test('but not if the responses to a node are never delayed', () => {
     const isMissed = (seed: number) =>
       missedByCalls(firstNodeSeed + seed, 'central', withoutDelayedResponses).length > 0;
@@ -100,5 +115,19 @@ test('a counterexample replays, unless it needs an over-approximated step', {
         ? { verdict: 'unknown', reason: 'not replayed' }
         : { verdict: 'violated' },
     ]);
+  }
+});
+
+test('a counterexample with alerts replays', { timeout: deepSized(3_600_000, 600_000) }, () => {
+  for (const seed of seeds(deepSized(100, 3)).map((seed) => firstAlertSeed + seed)) {
+    const { views } = levelsOf(generatedAlerts(seed, 'competing')).calls(
+      { timeouts: 0, crashes: 1 },
+      { maxStates: 20_000, isExact: true },
+    );
+    const deepest = [...views].findLast((text) => !text.includes('then'));
+    const checked = checkCalls(generatedAlerts(seed, 'competing', deepest), {
+      scope: { timeouts: 0 },
+    });
+    expect((checked as { result: CheckResult }).result.verdict, `design ${seed}`).toBe('violated');
   }
 });

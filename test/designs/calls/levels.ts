@@ -19,6 +19,7 @@ import { withFullCaches } from '../../../src/patterns/calls/caches.ts';
 import type { Call, CallModel, Position } from '../../../src/patterns/calls/model.ts';
 import { searchCalls } from '../../../src/patterns/calls/search.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
+import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
 import { generatedDesign, textOf } from './generated-designs.ts';
 import { generatedNodes } from './generated-nodes.ts';
 
@@ -48,7 +49,11 @@ const collectors = <V>(collect: (text: string) => boolean, text: (view: V) => st
 export const firstNodeSeed = 240_000;
 
 const designAt = (seed: number, shape: 'alone' | 'competing') =>
-  seed >= firstNodeSeed ? generatedNodes(seed) : generatedDesign(seed, shape);
+  seed >= firstAlertSeed
+    ? generatedAlerts(seed, shape)
+    : seed >= firstNodeSeed
+      ? generatedNodes(seed)
+      : generatedDesign(seed, shape);
 
 type Change = (model: CallModel) => CallModel;
 
@@ -288,6 +293,16 @@ export const withoutLateRequestsElsewhere = (model: CallModel): CallModel =>
 /** The model in which no other task of a node runs between the effect of a call and its response. */
 export const withoutDelayedResponses = (model: CallModel): CallModel =>
   withCalls(model, (call) => call, { isIndependent: () => true });
+
+/** The model in which an alert that fires never resolves. */
+export function withoutResolutions(model: CallModel): CallModel {
+  // Calls refer to the service's own object, so that is changed in place.
+  for (const service of model.services) {
+    const { timers } = service;
+    service.timers = (state) => timers(state).filter(({ name }) => !name.endsWith('is resolved'));
+  }
+  return model;
+}
 
 function withCalls(
   model: CallModel,

@@ -26,6 +26,7 @@ import { byIndex, createTables, type Tables } from '../../../src/patterns/calls/
 import { seededRandom } from '../../histories/simulated-histories.ts';
 import { deepSized } from '../../sizes.ts';
 import { cyclicDesign } from './cyclic-designs.ts';
+import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
 import { generatedBackend } from './generated-backends.ts';
 import { generatedDesign, pickWith } from './generated-designs.ts';
 import { generatedNodes, nodeShapeOf, nodeShapes } from './generated-nodes.ts';
@@ -43,13 +44,15 @@ type Mistake = (layout: Layout) => void;
 function caseOf(seed: number, draw: Draw) {
   const family = seed % 5;
   const system =
-    seed >= firstNodeSeed
-      ? generatedNodes(seed)
-      : family < 3
-        ? cyclicDesign(seed)
-        : family === 3 || seed % 2 === 0
-          ? generatedDesign(seed, draw(3) === 0 ? 'alone' : 'competing')
-          : generatedBackend(Math.floor(seed / 10)).system;
+    seed >= firstAlertSeed
+      ? generatedAlerts(seed, seed % 2 === 0 ? 'alone' : 'competing')
+      : seed >= firstNodeSeed
+        ? generatedNodes(seed)
+        : family < 3
+          ? cyclicDesign(seed)
+          : family === 3 || seed % 2 === 0
+            ? generatedDesign(seed, draw(3) === 0 ? 'alone' : 'competing')
+            : generatedBackend(Math.floor(seed / 10)).system;
   const { model } = levelsOf(system);
   const hasConstraint = !system.name.startsWith('backend') && draw(5) === 0;
   const constraint = hasConstraint
@@ -230,4 +233,13 @@ const mistakes: Record<string, Mistake> = {
 test.each(Object.keys(mistakes))('the comparison notices that %s', { timeout: 600_000 }, (name) => {
   const isNoticed = (seed: number) => (compare(seed, mistakes[name])?.differences.length ?? 0) > 0;
   expect(Array.from({ length: 300 }, (_, index) => index + 1).some(isNoticed)).toBe(true);
+});
+
+test('both searches agree on alerts', { timeout: 3_600_000 }, () => {
+  for (let seed = firstAlertSeed, compared = 0; compared < deepSized(100, 4); seed++) {
+    const result = compare(seed);
+    if (result === undefined) continue;
+    expect(result.differences).toEqual([]);
+    compared++;
+  }
 });

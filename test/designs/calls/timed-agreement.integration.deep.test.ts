@@ -16,6 +16,7 @@ import type { CallModel } from '../../../src/patterns/calls/model.ts';
 import { searchCalls } from '../../../src/patterns/calls/search.ts';
 import { deepSized } from '../../sizes.ts';
 import { designOfCase, generatedCase, logsInDiscreteTime } from './discrete-time.ts';
+import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
 import { generatedDesign, textOf } from './generated-designs.ts';
 
 type Scope = { timeouts: number; crashes: number; callsWithinMs?: number };
@@ -71,7 +72,7 @@ test('zones reach exactly what a search in discrete time reaches', { timeout: 3_
 
 /** What runs reach whose calls take at most 40 ms, and the search does not with this bound. */
 function missedRuns(seed: number, callsWithinMs: number): readonly string[] {
-  const system = generatedDesign(seed, 'competing');
+  const system = (seed >= firstAlertSeed ? generatedAlerts : generatedDesign)(seed, 'competing');
   const design = designOf(system) as Design;
   const instance = instantiate(system);
   const parts = design.build(instance.parameters);
@@ -112,4 +113,9 @@ test('the search reaches what runs within the declared durations reach', {
 }, () => {
   for (const seed of seeds(deepSized(200, 4)))
     expect(missedRuns(seed, 40), `design ${seed}`).toEqual([]);
+});
+
+test('and what they reach with alerts', { timeout: 3_600_000 }, () => {
+  for (const seed of seeds(deepSized(100, 1)))
+    expect(missedRuns(firstAlertSeed + seed, 40), `design ${seed}`).toEqual([]);
 });

@@ -129,7 +129,10 @@ export class Automaton {
       const cost = costOf(step);
       const [owner, name] =
         step.of === 'service'
-          ? [services.findIndex(({ service }) => service === step.service), step.name]
+          ? [
+              services.findIndex(({ service }) => service === step.service),
+              step.isAlert ? undefined : step.name,
+            ]
           : step.of === 'caller'
             ? [this.#columnOf(step.caller.id), guardOf(step.from, step.step)]
             : [];
