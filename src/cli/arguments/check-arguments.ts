@@ -30,6 +30,7 @@ export interface CheckArguments {
   readonly export?: readonly string[];
   readonly confirm?: string;
   readonly trace?: string;
+  readonly out?: string;
   readonly story?: boolean;
   readonly json?: boolean;
 }

@@ -39,7 +39,7 @@ export async function checkCommand(
   for (const file of [trace, flags.save]) if (file !== undefined) await assertWritable(file, io);
   const lists = valueLists(subject, flags);
   for (const note of unsplitNotes(subject, lists, flags)) io.err(wrapText(note, io.width));
-  if (lists.variants.length * lists.scopes.length > 1)
+  if (lists.variants.length * lists.scopes.length > 1 || flags.out !== undefined)
     return (await import('./check-table.ts')).checkTable(subject, lists, flags, io);
   const request = await checkRequestOf(subject, flags, io);
   if (flags.export !== undefined) {

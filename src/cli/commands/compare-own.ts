@@ -6,6 +6,7 @@ import {
   type CheckedSystem,
   type CheckWithCounterexample,
   cellSummary,
+  cellVerdict,
   checkUserSystem,
   comparedPresets,
   type FaultCell,
@@ -29,6 +30,7 @@ import { exitCodeByVerdict, formatCount } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { paint, paintVerdict, table, wrapText } from '../output/layout.ts';
 import { progressBar, statusLine } from '../output/progress.ts';
+import { isDesign } from '../review/value-lists.ts';
 import { writeExplorers } from './explorer-pages.ts';
 
 interface CompareArguments {
@@ -62,18 +64,27 @@ export async function compareOwn(
   const out = await reportFolder(flags.out, 'own', io);
   const page = join(out, 'index.html');
   const data = join(out, 'data.json');
-  await prepareReport(out, data, [page], { version: 1 }, io);
+  const design = subjects.length === 1 ? subjects.find(isDesign) : undefined;
+  const markdown = design && join(out, 'index.md');
+  await prepareReport(out, data, markdown ? [page, markdown] : [page], { version: 1 }, io);
   io.setPartialResult?.(unfinishedReport(out, json, io));
-  const { cells, checks } = measure(subjects, userSystems, flags, io);
+  const measured = measure(subjects, userSystems, { ...flags, hasChecks: !design }, io);
+  const { cells } = measured;
   const args = ['compare', ...specifiers, '--out', flags.out, ...(quick ? ['--quick'] : [])];
   const command = `${io.commandName} ${shellCommand(args)}`;
   const explored = await writeExplorers(subjects, out, io);
-  await writeText(
-    page,
-    userSystemsPage({ systems: specifiers, cells, checks, command, explored }),
-    io,
-  );
-  const verdict = worst([...checks.map((check) => check.verdict), ...cells.map(verdictOf)]);
+  const checks = [...measured.checks];
+  if (design === undefined) {
+    const html = userSystemsPage({ systems: specifiers, cells, checks, command, explored });
+    await writeText(page, html, io);
+  } else {
+    const { writeDesignPages } = await import('./compare-design.ts');
+    const budget = { maxStates: maxStates[quick ? 'quick' : 'usual'], json };
+    checks.push(
+      await writeDesignPages(design, { cells, flags: budget, command, explored, out }, io),
+    );
+  }
+  const verdict = worst([...checks.map((check) => check.verdict), ...cells.map(cellVerdict)]);
   const results = {
     systems: specifiers,
     verdict,
@@ -85,9 +96,9 @@ export async function compareOwn(
     `${JSON.stringify({ counterpoint: 'comparison', version: 1, ...results })}\n`,
     io,
   );
-  if (json) io.out(jsonDocument({ page, data, quick, ...results }));
+  if (json) io.out(jsonDocument({ page, markdown, data, quick, ...results }));
   else {
-    const pageNote = `The page: ${page}${out === flags.out ? '' : `. ${otherReportNote(flags.out)}`}`;
+    const pageNote = `The page: ${page}${markdown ? `, also as ${markdown}` : ''}${out === flags.out ? '' : `. ${otherReportNote(flags.out)}`}`;
     io.out(
       `${paint('dim', command, io.hasColour)}\n\n${comparisonText(results, io)}${scenarioNotes(userSystems, io)}${wrapText(pageNote, io.width)}`,
     );
@@ -103,7 +114,7 @@ interface Measurements {
 function measure(
   subjects: readonly NamedSystem[],
   userSystems: readonly UserSystem[],
-  { quick = false, json = false }: CompareArguments,
+  { quick = false, json = false, hasChecks }: CompareArguments & { readonly hasChecks: boolean },
   io: Io,
 ): Measurements {
   const line = statusLine(io, json);
@@ -120,6 +131,7 @@ function measure(
           show(`${userSystem.typed}: ${presetDescription(preset)}`, true);
           cells.push(measureFaults(userSystem, preset, runCounts[size]));
         }
+        if (!hasChecks) continue;
         show(`${userSystem.typed}: the checker`, true);
         checks.push(
           checkUserSystem(userSystem, maxStates[size], (distinct) =>
@@ -148,10 +160,6 @@ function scenarioNotes(systems: readonly UserSystem[], io: Io): string {
 
 type Verdict = CheckedSystem['verdict'];
 
-function verdictOf({ violated, unknown }: FaultCell): Verdict {
-  return violated > 0 ? 'violated' : unknown === undefined ? 'holds' : 'unknown';
-}
-
 function worst(verdicts: readonly Verdict[]): Verdict {
   return (
     (['violated', 'unknown'] as const).find((verdict) => verdicts.includes(verdict)) ?? 'holds'
@@ -169,7 +177,7 @@ function comparisonText({ systems, cells, checks }: ComparisonResults, io: Io): 
     preset === 'none' ? 'no faults' : preset,
     ...cells
       .filter((cell) => cell.preset === preset)
-      .map((cell) => paintVerdict(verdictOf(cell), cellSummary(cell), io.hasColour)),
+      .map((cell) => paintVerdict(cellVerdict(cell), cellSummary(cell), io.hasColour)),
   ]);
   const checked = checks.map(({ verdict, distinct, bounds }) =>
     paintVerdict(

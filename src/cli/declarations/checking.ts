@@ -95,6 +95,10 @@ export function declareChecking({ add, io, finish }: Declarations): void {
       '--trace <file>',
       'write the counterexample as a run file, further ones as FILE-2, FILE-3, ..',
     )
+    .option(
+      '--out <file>',
+      'write a review of the design, as .md with Mermaid diagrams or as .html',
+    )
     .addOption(compensationOption)
     .addOption(undoOption)
     .option('--story', 'print every step of the counterexample, not only its causes')

@@ -47,6 +47,8 @@ export interface Picture {
   readonly narrowSvg?: string;
   /** The Vega-Lite specification of a chart, as JSON. */
   readonly specification?: string;
+  /** The same picture as Mermaid text, which Markdown has in place of a file. */
+  readonly mermaid?: string;
 }
 
 export interface Table {

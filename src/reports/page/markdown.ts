@@ -29,6 +29,7 @@ class MarkdownRenderer {
   readonly files = new Map<string, string>();
   readonly #folder: string;
   #pictureCount = 0;
+  #isInTable = false;
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -45,7 +46,8 @@ class MarkdownRenderer {
   #inline(inline: Inline): string {
     switch (inline.kind) {
       case 'code':
-        return codeSpan(inline.text);
+        // In a table, a pipe would end the cell.
+        return codeSpan(this.#isInTable ? inline.text.replaceAll('|', '\\|') : inline.text);
       case 'link': {
         const content = this.text(inline.content);
         return inline.href.startsWith('#') ? content : `[${content}](${inline.href})`;
@@ -99,6 +101,7 @@ class MarkdownRenderer {
   }
 
   #table({ columns, rows, groups = {} }: Table): string {
+    this.#isInTable = true;
     const lines = [
       columns.map(({ head, group }) => escapedText(group ? `${group}: ${head}` : head)),
       columns.map(() => '---'),
@@ -109,10 +112,15 @@ class MarkdownRenderer {
         return [[`**${this.text(group)}**`, ...columns.slice(1).map(() => '')], cells];
       }),
     ];
+    this.#isInTable = false;
     return lines.map((cells) => `| ${cells.join(' | ')} |`).join('\n');
   }
 
-  #picture({ svg, label, specification }: Picture): string {
+  #picture({ svg, label, specification, mermaid }: Picture): string {
+    if (mermaid !== undefined) {
+      const fence = backticksAround(mermaid, 3);
+      return `${fence}mermaid\n${mermaid.trimEnd()}\n${fence}`;
+    }
     const path = `${this.#folder}/picture-${++this.#pictureCount}`;
     this.files.set(`${path}.svg`, `${toStandaloneSvg(svg)}\n`);
     if (specification !== undefined) this.files.set(`${path}.vl.json`, `${specification}\n`);
@@ -120,18 +128,27 @@ class MarkdownRenderer {
   }
 }
 
+/** GitHub also reads `~` as strikethrough, and `$` as maths. */
 function escapedText(text: string): string {
   return text
     .replace(/[\r\n]+/g, ' ')
-    .replace(/[\\`*_[\]<>|&]/g, (character) => `\\${character}`)
-    .replace(/^(\s*)([#+-])(?=\s)/, '$1\\$2')
-    .replace(/^(\s*\d+)\.(?=\s)/, '$1\\.');
+    .replace(/[\\`*_[\]<>|&$~]/g, (character) => `\\${character}`)
+    .replace(/^\s{2,}|^\t/, ' ')
+    .replace(/^( ?)(#(?=#*(?:\s|$))|[+-](?=\s|-|$))/, '$1\\$2')
+    .replace(/^( ?\d+)([.)])(?=\s|$)/, '$1\\$2')
+    .replace(/(?<=\s)#(?=#*\s*$)/, '\\#');
 }
 
 function codeSpan(text: string): string {
-  // In a table, a pipe would end the cell.
-  const escaped = text.replaceAll('|', '\\|');
-  return escaped.includes('`') ? `\`\` ${escaped} \`\`` : `\`${escaped}\``;
+  const line = text.replace(/[\r\n]+/g, ' ');
+  const backticks = backticksAround(line, 1);
+  return backticks.length > 1 ? `${backticks} ${line} ${backticks}` : `\`${line}\``;
+}
+
+/** More backticks than the text has in a row. */
+function backticksAround(text: string, least: number): string {
+  const runs = text.match(/`+/g) ?? [];
+  return '`'.repeat(runs.reduce((most, { length }) => Math.max(most, length + 1), least));
 }
 
 /** Adds the XML namespace and the colours that an SVG file needs. An inline SVG inherits them from its page. */

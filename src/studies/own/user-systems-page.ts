@@ -25,6 +25,7 @@ import { runFileOf } from '../../simulator/replay/run-file.ts';
 import {
   type CheckWithCounterexample,
   cellSummary,
+  cellVerdict,
   type FaultCellWithRun,
   presetDescription,
 } from './user-systems.ts';
@@ -54,10 +55,7 @@ export function userSystemsPage({
     if (faultCell === undefined) return '–';
     return link(
       `#${anchorOf(faultCell)}`,
-      withTone(
-        faultCell.violated > 0 ? 'violated' : faultCell.unknown ? 'unknown' : 'holds',
-        cellSummary(faultCell),
-      ),
+      withTone(cellVerdict(faultCell), cellSummary(faultCell)),
     );
   };
   return htmlOf({

@@ -178,6 +178,10 @@ function withOtherViolations(system: AnySystem, { result, stages }: Verification
   return continued.verdict === 'violated' ? continued : result;
 }
 
+export function cellVerdict({ violated, unknown }: FaultCell): Verdict {
+  return violated > 0 ? 'violated' : unknown === undefined ? 'holds' : 'unknown';
+}
+
 /** Summarizes a cell, such as `holds`, `violated in 3 of 20` or `holds, 5 of 20 do not finish`. */
 export function cellSummary({ violated, unfinished, unknown, runs }: FaultCell): string {
   if (violated > 0) return `violated in ${violated} of ${runs}`;

@@ -1,0 +1,147 @@
+/** The design review: a document with the guarantees, the calls, the executions and the metrics of a design. */
+import type { AnySystem } from '../../index.ts';
+import {
+  type Block,
+  code,
+  type Document,
+  details,
+  heading,
+  lineBreak,
+  list,
+  paragraph,
+  type Text,
+  table,
+  withTone,
+} from '../../reports/page/document.ts';
+import type { CheckArguments } from '../arguments/check-arguments.ts';
+import type { NamedSystem } from '../arguments/system-argument.ts';
+import type { Io } from '../io.ts';
+import { formatSettings } from '../output/formatting.ts';
+import { callGraphFigure } from './call-graph.ts';
+import { type Caveats, caveatsOf } from './caveats.ts';
+import { executionsOf } from './executions.ts';
+import type { Guarantees } from './guarantees.ts';
+import { metricsBlocks } from './metrics.ts';
+import { sampleOf } from './samples.ts';
+import { type Cell, guaranteeTable, type Row, verdictSentence } from './table.ts';
+
+export interface Review {
+  readonly subject: NamedSystem;
+  readonly guarantees: Guarantees;
+  readonly flags: CheckArguments;
+  /** The command that writes the review. */
+  readonly command: string;
+}
+
+export async function reviewDocument(review: Review, io: Io): Promise<Document> {
+  const { subject, guarantees, flags, command } = review;
+  const system = subject.system as AnySystem;
+  const samples = guarantees.variants.map((variant) => {
+    const set = { ...flags.set, ...variant.settings };
+    return { ...sampleOf(subject, set), variant, set };
+  });
+  const { violations, success, traces } = executionsOf(review, samples, io);
+  const caveats = caveatsOf(guarantees, subject);
+  return {
+    title: `Design review: ${system.name}`,
+    blocks: [
+      paragraph(
+        ['Verdict: ', withTone(guarantees.verdict, verdictSentence(guarantees)), '.'],
+        'lead',
+      ),
+      ...(system.description === undefined ? [] : [paragraph(system.description)]),
+      heading('Guarantees'),
+      ...guaranteeBlocks(guarantees),
+      heading('Who calls whom'),
+      await callGraphFigure(system, guarantees, flags.set ?? {}, traces),
+      ...(violations.length === 0 ? [] : [heading('Violations'), ...violations]),
+      heading('Assumptions'),
+      ...assumptionBlocks(caveats),
+      heading('Never exercised'),
+      ...coverageBlocks(caveats),
+      heading('A successful execution'),
+      ...success,
+      heading('Metrics'),
+      ...metricsBlocks(subject, samples, io),
+    ],
+    footer: ['Written by ', code(command), '.'],
+  };
+}
+
+function guaranteeBlocks(guarantees: Guarantees): readonly Block[] {
+  const { bounds, heads, rows, notes } = guaranteeTable(guarantees);
+  if (rows.length === 0) return [paragraph('The design declares no property.')];
+  const hasVariants = guarantees.variants.length > 1;
+  const [first] = guarantees.variants;
+  const { parameters = {} } = first?.columns.at(-1)?.searches.at(-1)?.response.result ?? {};
+  const shared = Object.entries(parameters).filter(([name]) => !(name in (first?.settings ?? {})));
+  const columns = heads.map((head, at) => ({
+    head: typeset(head.join(', ')),
+    cell: ({ cells }: Row) => cellText(cells[at] as Cell),
+  }));
+  const name = hasVariants
+    ? { head: 'property and variant', cell: ({ variant }: Row) => code(variant) }
+    : { head: 'property', cell: ({ property }: Row) => property };
+  const facts: readonly (readonly [string, string])[] = [
+    ['Other bounds', typeset(bounds.join(', '))],
+    ['Parameters', formatSettings(Object.fromEntries(shared))],
+  ];
+  return [
+    table('Guarantees', rows, [name, ...columns], {
+      ...(hasVariants && { groupOf: ({ property }: Row) => property }),
+    }),
+    ...(notes.length === 0 ? [] : [list(notes.map((note, at) => `[${at + 1}] ${sentence(note)}`))]),
+    paragraph(
+      [
+        'A property holds if no execution within the bounds violates it. That says nothing about more faults.',
+        ...facts.filter(([, text]) => text !== '').map(([label, text]) => ` ${label}: ${text}.`),
+      ],
+      'note',
+    ),
+  ];
+}
+
+function cellText({ verdict, text, bounds, notes }: Cell): Text {
+  return [
+    withTone(verdict ?? 'note', text),
+    ...notes.map((number) => withTone('note', ` [${number}]`)),
+    ...(bounds.length === 0 ? [] : [lineBreak, withTone('note', typeset(bounds.join(', ')))]),
+  ];
+}
+
+/** A bound stays on one line. */
+const typeset = (bounds: string): string => bounds.replaceAll(' <= ', '\u00a0≤\u00a0');
+
+/** Only these first words are surely no name of the user's. */
+const sentence = (text: string): string =>
+  text
+    .replace(
+      /^(the|with|a|it|this|these|also|nothing|whether|untested:|fair|call level:) /,
+      (word) => word.charAt(0).toUpperCase() + word.slice(1),
+    )
+    .replace(/(?<!\.)$/, '.');
+
+function assumptionBlocks({ assumptions, limits, remarks, fairness }: Caveats): readonly Block[] {
+  const all = [...assumptions, ...limits, ...remarks];
+  return [
+    all.length === 0
+      ? paragraph(
+          'The table assumes nothing beyond its bounds. A violation is an execution that has been replayed.',
+        )
+      : list(all.map(sentence)),
+    ...(fairness.length === 0 ? [] : [details('The rules of fairness', [list(fairness)])]),
+  ];
+}
+
+function coverageBlocks({ unexercised, uncovered, isUncovered }: Caveats): readonly Block[] {
+  const unknown = `This is not known${isUncovered ? '' : ` with ${uncovered.join(', nor with ')}`}, since it takes a complete search of the calls that ends in a proof.`;
+  if (isUncovered) return [paragraph(unknown)];
+  return [
+    unexercised.length > 0
+      ? list(unexercised.map(sentence))
+      : paragraph(
+          'Nothing: in some execution each operation succeeds, each workflow and job completes, and what the proved properties read changes. A component may have unused operations.',
+        ),
+    ...(uncovered.length === 0 ? [] : [paragraph(unknown, 'note')]),
+  ];
+}
