@@ -1,5 +1,6 @@
 /** One document gives an HTML page and a Markdown page with the same content, and text never becomes markup. */
 import fc from 'fast-check';
+import MarkdownIt from 'markdown-it';
 import { expect, test } from 'vitest';
 import {
   type Block,
@@ -102,4 +103,30 @@ test('no text changes the structure of either page', () => {
     { seed: 1 },
   );
   expect(htmlOf(documentOf('a', paragraph(code('<b>'))))).toContain('<code>&lt;b&gt;</code>');
+});
+
+test('a Markdown parser reads back any text and any code, wherever they stand', () => {
+  const parser = new MarkdownIt({ html: true });
+  const inlines = (text: string) =>
+    parser
+      .parse(text, {})
+      .flatMap(({ children }) => (children === null ? [] : [children]))
+      .map((tokens) =>
+        tokens.map(({ content, type }) => content || (type === 'text' ? '' : type)).join(''),
+      );
+  const unit = fc.constantFrom(...'<>&|*_[]()`\\#-+=~$!.1 a');
+  fc.assert(
+    fc.property(fc.string({ unit, minLength: 1 }), (given) => {
+      const text = given.trim() || 'a';
+      const blocks = [
+        heading(text),
+        paragraph(text),
+        list([text, code(text)]),
+        rowsTable([text], [[code(text)]]),
+      ];
+      const [page] = markdownFiles('a', documentOf(text, ...blocks));
+      expect(inlines(page?.text ?? '')).toEqual([...Array(7).fill(text), 'The end.']);
+    }),
+    { seed: 1, numRuns: 500 },
+  );
 });
