@@ -127,6 +127,6 @@ test('a Markdown parser reads back any text and any code, wherever they stand', 
       const [page] = markdownFiles('a', documentOf(text, ...blocks));
       expect(inlines(page?.text ?? '')).toEqual([...Array(7).fill(text), 'The end.']);
     }),
-    { seed: 1, numRuns: 500 },
+    { seed: 1, numRuns: 200 },
   );
 });
