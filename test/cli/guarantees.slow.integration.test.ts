@@ -136,6 +136,11 @@ describe('the table of guarantees', () => {
     expect(cells(1, 'never negative')?.[1]?.notes[0]).toContain('budget was exhausted');
   });
 
+  test.runIf(isFull)('names a proof whose premise is never true', async () => {
+    const { out } = await check('counting.mjs --set most=1,2 --scope crashes=0 timeouts=0');
+    expect(out).toContain('Note: The precondition of "large counts are even" is never true.');
+  });
+
   test.runIf(isFull)('is unknown from Ctrl-C on', async () => {
     const onInterrupt = (stop: () => void) => {
       stop();

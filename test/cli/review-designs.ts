@@ -61,6 +61,7 @@ export const reviewDesigns = {
       constraint: ({ counter, parameters }) => counter.count < parameters.most,
       properties: ({ invariant }) => [
         invariant('never negative', ({ counter }) => counter.count >= 0),
+        invariant('large counts are even', ({ counter }) => counter.count % 2 === 0 || counter.count < 10000, { premise: ({ counter }) => counter.count >= 10000 }),
         invariant('a limit', ({ parameters }) => parameters.most > 0),
       ],
     });`,

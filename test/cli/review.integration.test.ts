@@ -63,7 +63,9 @@ describe('a review', () => {
     expect(texts('li')).toContain('bank.audit is never called within these bounds.');
     expect(texts('li').join()).toContain('each operation is atomic and durable');
     // Each of the ten runs of a variant has one charge.
-    expect(rows.filter((row) => row.startsWith('bank | 10 | 0 | 0 % | 100 % |'))).toHaveLength(2);
+    expect(
+      rows.filter((row) => row.startsWith('bank | 10 | 0 | 0\u00a0% | 100\u00a0% |')),
+    ).toHaveLength(2);
   });
 
   test('from compare has the four calls of the race, in HTML and in Markdown', () => {

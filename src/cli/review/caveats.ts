@@ -3,6 +3,7 @@ import type { Remark } from '../../checker/remarks.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
+import { withConstantData } from '../output/check-output.ts';
 import { limitsOf } from '../output/check-summary.ts';
 import { describeAssumptions, formatSettings } from '../output/formatting.ts';
 import type { Search } from './column.ts';
@@ -51,7 +52,10 @@ export function caveatsOf({ variants, scopes }: Guarantees, { system }: NamedSys
       (response.result.remarks ?? []).filter(isWanted).map(describe),
     );
   const isCoverage = ({ kind }: Remark) => kind !== 'call-level';
-  const uncovered = asked.filter(({ searches }) => searches[0]?.response.verdict !== 'holds');
+  const uncovered = asked.filter(
+    ({ searches }) =>
+      !searches.some(({ response }) => response.verdict === 'holds' && response.result.calls),
+  );
   const claims = cases.flatMap(({ label, proofs }) =>
     proofs.length === 0 ? [] : { label, searches: proofs },
   );
@@ -74,11 +78,18 @@ export function caveatsOf({ variants, scopes }: Guarantees, { system }: NamedSys
       const own = { ...response, result: { ...result, properties, remarks: [], outside: 0 } };
       return verdict === 'holds' ? limitsOf(own, checked as typeof system) : [];
     }),
-    unexercised: remarks(isCoverage),
+    unexercised: [...remarks(isCoverage), ...labelled(asked, vacuous)],
     remarks: remarks((remark) => !isCoverage(remark)),
     uncovered: uncovered.map(({ label }) => label),
     isUncovered: uncovered.length === asked.length,
   };
+}
+
+/** The properties that hold because their premise is never true. Those whose data never changes have a remark. */
+function vacuous({ response: { result } }: Search): readonly string[] {
+  return withConstantData(result)
+    .filter(({ verdict, exercised, reason }) => verdict === 'holds' && !exercised && !reason)
+    .map(({ name }) => `The precondition of "${name}" is never true.`);
 }
 
 /** A remark, with the option that shows what it describes. */

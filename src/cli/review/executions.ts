@@ -108,7 +108,8 @@ export function diagramBlocks(
 ): readonly Block[] {
   let count = mostSteps;
   while (count > 1 && callDiagram(trace, count).length > maxMermaidLength) count >>= 1;
-  const svg = sequenceSvg(sequenceOf(trace, count), label);
+  const svgOf = (width: number) => sequenceSvg(sequenceOf(trace, count), label, width);
+  const drawing = { ...picture(svgOf(900), label), narrowSvg: svgOf(360) };
   const steps = traceRows(trace).map(({ when, text, changes, source }) =>
     [
       when && `Step ${when}`,
@@ -120,13 +121,13 @@ export function diagramBlocks(
       .join(' '),
   );
   return [
-    figure([{ ...picture(svg, label), mermaid: callDiagram(trace, count) }], caption),
-    ...(steps.length === 0
-      ? []
-      : [
-          details(steps.length > count ? `The first ${count} steps as text` : 'The steps as text', [
-            list(steps.slice(0, count)),
-          ]),
-        ]),
+    figure([{ ...drawing, mermaid: callDiagram(trace, count) }], caption),
+    ...collapsedList(
+      steps.length > count ? `The first ${count} steps as text` : 'The steps as text',
+      steps.slice(0, count),
+    ),
   ];
 }
+
+export const collapsedList = (summary: string, items: readonly Text[]): readonly Block[] =>
+  items.length === 0 ? [] : [{ ...details(summary, [list(items)]), isCollapsedInMarkdown: true }];

@@ -28,7 +28,8 @@ export function metricsBlocks(
     const title = [formatSettings(variant.settings), pluralize(runs, 'run')].filter(Boolean);
     return groups.map((group) => ({ ...group, title: title.join(', ') }));
   });
-  const share = (fraction: number | null) => (fraction === null ? 'no data' : percent(fraction));
+  const share = (fraction: number | null) =>
+    fraction === null ? 'no data' : percent(fraction).replaceAll(' ', '\u00a0');
   const time = (ms: number | null | undefined) =>
     typeof ms === 'number' ? `${formatCount(Math.round(ms))}\u00a0ms` : 'no data';
   const hasP99 = ({ metrics }: Row) => metrics.latency.count >= minResponsesForP99;
@@ -85,7 +86,7 @@ export function metricsBlocks(
       : table('Metrics', rows, columns, { groupOf: ({ title }) => title }),
     paragraph(
       [
-        'These are totals of simulated runs in the default scenario, with the seeds from 1. A rejection is a response, so it is no error and no downtime. For other faults and confidence intervals, use ',
+        'These are totals of simulated runs in the default scenario, with the seeds from 1. A run ends at its first violation. A rejection is a response, so it is no error and no downtime. For other faults and confidence intervals, use ',
         code('run --faults PRESET --runs 100'),
         '.',
       ],

@@ -4,7 +4,6 @@ import {
   type Block,
   code,
   type Document,
-  details,
   heading,
   lineBreak,
   list,
@@ -19,11 +18,11 @@ import type { Io } from '../io.ts';
 import { formatSettings } from '../output/formatting.ts';
 import { callGraphFigure } from './call-graph.ts';
 import { type Caveats, caveatsOf } from './caveats.ts';
-import { executionsOf } from './executions.ts';
+import { collapsedList, executionsOf } from './executions.ts';
 import type { Guarantees } from './guarantees.ts';
 import { metricsBlocks } from './metrics.ts';
 import { sampleOf } from './samples.ts';
-import { type Cell, guaranteeTable, type Row, verdictSentence } from './table.ts';
+import { type Cell, guaranteeTable, type Row, verdictClauses } from './table.ts';
 
 export interface Review {
   readonly subject: NamedSystem;
@@ -46,7 +45,14 @@ export async function reviewDocument(review: Review, io: Io): Promise<Document> 
     title: `Design review: ${system.name}`,
     blocks: [
       paragraph(
-        ['Verdict: ', withTone(guarantees.verdict, verdictSentence(guarantees)), '.'],
+        [
+          'Verdict: ',
+          verdictClauses(guarantees).map(({ verdict, text }, at) => [
+            at === 0 ? '' : '; ',
+            withTone(verdict, text),
+          ]),
+          '.',
+        ],
         'lead',
       ),
       ...(system.description === undefined ? [] : [paragraph(system.description)]),
@@ -90,7 +96,7 @@ function guaranteeBlocks(guarantees: Guarantees): readonly Block[] {
     table('Guarantees', rows, [name, ...columns], {
       ...(hasVariants && { groupOf: ({ property }: Row) => property }),
     }),
-    ...(notes.length === 0 ? [] : [list(notes.map((note, at) => `[${at + 1}] ${sentence(note)}`))]),
+    ...notes.map((note, at) => paragraph(`[${at + 1}] ${sentence(note)}`)),
     paragraph(
       [
         'A property holds if no execution within the bounds violates it. That says nothing about more faults.',
@@ -116,7 +122,7 @@ const typeset = (bounds: string): string => bounds.replaceAll(' <= ', '\u00a0≤
 const sentence = (text: string): string =>
   text
     .replace(
-      /^(the|with|a|it|this|these|also|nothing|whether|untested:|fair|call level:) /,
+      /^(the|with|a (?:request|hash|counterexample|timer)|outside a|this|these|also|nothing|whether|untested:|fair|call level:) /,
       (word) => word.charAt(0).toUpperCase() + word.slice(1),
     )
     .replace(/(?<!\.)$/, '.');
@@ -129,19 +135,17 @@ function assumptionBlocks({ assumptions, limits, remarks, fairness }: Caveats): 
           'The table assumes nothing beyond its bounds. A violation is an execution that has been replayed.',
         )
       : list(all.map(sentence)),
-    ...(fairness.length === 0 ? [] : [details('The rules of fairness', [list(fairness)])]),
+    ...collapsedList('The rules of fairness', fairness),
   ];
 }
 
 function coverageBlocks({ unexercised, uncovered, isUncovered }: Caveats): readonly Block[] {
   const unknown = `This is not known${isUncovered ? '' : ` with ${uncovered.join(', nor with ')}`}, since it takes a complete search of the calls that ends in a proof.`;
-  if (isUncovered) return [paragraph(unknown)];
+  const nothing =
+    'Nothing: in some execution each operation succeeds, each workflow and job completes, and each proved property applies. A component may have unused operations.';
   return [
-    unexercised.length > 0
-      ? list(unexercised.map(sentence))
-      : paragraph(
-          'Nothing: in some execution each operation succeeds, each workflow and job completes, and what the proved properties read changes. A component may have unused operations.',
-        ),
-    ...(uncovered.length === 0 ? [] : [paragraph(unknown, 'note')]),
+    ...(unexercised.length > 0 ? [list(unexercised.map(sentence))] : []),
+    ...(unexercised.length > 0 || isUncovered ? [] : [paragraph(nothing)]),
+    ...(uncovered.length === 0 ? [] : [paragraph(unknown)]),
   ];
 }

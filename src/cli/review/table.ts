@@ -87,8 +87,8 @@ export function violationTitle(violation: Violation): string {
   return `"${titleOf(property.name)}"${where && ` with ${where}`}`;
 }
 
-/** `violated with fix=none; holds with fix=lock`. */
-export function verdictSentence({ variants, scopes, properties }: Guarantees): string {
+/** `violated with fix=none`, `holds with fix=lock`. */
+export function verdictClauses({ variants, scopes, properties }: Guarantees) {
   const clauses = (['violated', 'unknown', 'holds'] as const).flatMap((wanted) => {
     const own = variants.filter(({ verdict }) => verdict === wanted);
     const labels = own.map(({ settings }) => formatSettings(settings)).join(', and with ');
@@ -98,10 +98,14 @@ export function verdictSentence({ variants, scopes, properties }: Guarantees): s
       ),
     );
     const extent = wanted === 'holds' && isPartial ? ', as far as it was checked' : '';
-    return own.length === 0 ? [] : `${wanted}${labels && ` with ${labels}`}${extent}`;
+    return own.length === 0
+      ? []
+      : { verdict: wanted, text: `${wanted}${labels && ` with ${labels}`}${extent}` };
   });
   const isEmpty = variants.every(({ columns }) => columns.every((one) => !one.guarantees.size));
-  return isEmpty ? 'unknown: no property was evaluated' : clauses.join('; ');
+  return isEmpty
+    ? [{ verdict: 'unknown', text: 'unknown: no property was evaluated' } as const]
+    : clauses;
 }
 
 /** The built-in property is named after its violation, and "stuck holds" would say the opposite. */

@@ -15,7 +15,7 @@ import {
   type GuaranteeTable,
   guaranteeTable,
   notesOn,
-  verdictSentence,
+  verdictClauses,
   violationTitle,
 } from './table.ts';
 
@@ -61,7 +61,9 @@ export function guaranteesText(
     commandsText([['Review', review]], io),
     summaryText(
       guarantees.verdict,
-      verdictSentence(guarantees),
+      verdictClauses(guarantees)
+        .map(({ text }) => text)
+        .join('; '),
       [
         ['Bounds', words.bounds.join(', ').replaceAll(' <= ', keptTogether)],
         ['Assumes', assumptions.join('; ')],

@@ -7,15 +7,18 @@ const fontSize = 13;
 const lineHeight = 17;
 const headHeight = 30;
 
-/** The diagram takes about this width if it has few participants. */
-const preferredWidth = 900;
-const laneWidths = { least: 170, most: 300 };
+const laneWidths = { least: 112, most: 300 };
 
-export function sequenceSvg({ participants, items }: Sequence, label: string): string {
+/** The diagram is `preferredWidth` wide, unless its lanes would then be too narrow or needlessly wide. */
+export function sequenceSvg(
+  { participants, items }: Sequence,
+  label: string,
+  preferredWidth: number,
+): string {
   const count = Math.max(1, participants.length);
   const laneWidth = Math.max(
     Math.min(Math.max(preferredWidth / count, laneWidths.least), laneWidths.most),
-    ...participants.map((name) => textWidth(name, fontSize) + 40),
+    ...participants.map((name) => textWidth(name, fontSize) + 32),
   );
   const width = Math.ceil(count * laneWidth);
   const xOf = (lane: string) => (participants.indexOf(lane) + 0.5) * laneWidth;
@@ -55,7 +58,7 @@ function draw(item: SequenceItem, top: number, { width, laneWidth, xOf }: Layout
     const [lane] = item.over;
     const x = lane === undefined ? width / 2 : xOf(lane);
     const room = Math.min(lane === undefined ? width : 2 * laneWidth, 2 * x, 2 * (width - x));
-    const lines = linesOf(item.text, room - 28);
+    const lines = linesOf(item.text, room - 20);
     const size = Math.max(...lines.map((line) => textWidth(line, fontSize))) + 16;
     const height = lines.length * lineHeight + 8;
     const border = lane === undefined ? 'slate' : 'line';

@@ -84,6 +84,8 @@ export interface Details {
   readonly id?: string;
   /** The content is stored compressed and left out of the Markdown: for pages with hundreds of diagrams. */
   readonly isPacked?: boolean;
+  /** Markdown collapses it too, with the element that GitHub allows for that. */
+  readonly isCollapsedInMarkdown?: boolean;
 }
 
 /** A slider that shows one of several frames. Markdown shows only the initial frame. */

@@ -104,7 +104,10 @@ function cardHtml({ title, blocks, isWide }: Card): string {
  */
 function pictureHtml(picture: Picture): string {
   const { svg, narrowSvg, label } = picture;
-  if (!isChart(picture)) return html.scrolling(svg, label);
+  if (!isChart(picture)) {
+    const both = `<div class="for-wide">${svg}</div><div class="for-narrow">${narrowSvg}</div>`;
+    return html.scrolling(narrowSvg === undefined ? svg : both, label);
+  }
   const plot = (drawing: string, className: string, minimumScale: number): string => {
     const width = Number(/ width="([\d.]+)"/.exec(drawing)?.[1]);
     const style = `min-width:${Math.round(minimumScale * width)}px;max-width:${Math.round(1.25 * width)}px`;

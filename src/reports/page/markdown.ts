@@ -9,6 +9,7 @@ import {
   type Text,
   type WrittenFile,
 } from './document.ts';
+import { escapeHtml } from './markup.ts';
 import { paletteCss } from './palette.ts';
 
 /** Renders a document as files. For the name `latency`: `latency.md`, then its assets in the folder `latency`. */
@@ -94,6 +95,10 @@ class MarkdownRenderer {
         return [this.#table(block)];
       case 'details':
         if (block.isPacked) return [`- ${escapedText(block.summary)}`];
+        if (block.isCollapsedInMarkdown) {
+          const start = `<details><summary>${escapeHtml(block.summary)}</summary>`;
+          return [start, ...this.blocks(block.blocks), '</details>'];
+        }
         return [`**${escapedText(block.summary)}**`, ...this.blocks(block.blocks)];
       case 'slider':
         return this.blocks(block.frames[block.initial]?.blocks ?? []);
