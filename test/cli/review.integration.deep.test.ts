@@ -8,6 +8,7 @@ import { expectAccessible } from '../accessibility.ts';
 import { launchBrowser, newPage } from '../browser.ts';
 import { hasTool } from '../prerequisites.ts';
 import { parseMermaid } from '../reports/mermaid-parser.ts';
+import { deepSized } from '../sizes.ts';
 import { markup, reviewDesigns } from './review-designs.ts';
 import { counterpoint, folderWith, modules, root } from './terminal.ts';
 
@@ -28,6 +29,8 @@ function opened(name: string) {
   );
   return { text, texts, rows, diagrams: texts('.language-mermaid') };
 }
+
+const isDeep = deepSized(1, 0) === 1;
 
 const sections = [
   'Guarantees',
@@ -113,7 +116,7 @@ describe('a review', () => {
     );
   });
 
-  test.runIf(hasTool('chromium'))('is accessible, fits a phone, and loads nothing', async () => {
+  test.runIf(isDeep && hasTool('chromium'))('is accessible, fits a phone, and loads nothing', async () => {
     const browser = await launchBrowser();
     try {
       const problems: string[] = [];
@@ -126,7 +129,7 @@ describe('a review', () => {
     }
   });
 
-  test('is written if the verdict is unknown, and --json names it', async () => {
+  test.runIf(isDeep)('is written if the verdict is unknown, and --json names it', async () => {
     const options = '--set most=9999 --max-states 200 --out counting.md --json'.split(' ');
     const { code, out } = await command('check', 'counting.mjs', ...options);
     expect([code, JSON.parse(out).review]).toEqual([3, 'counting.md']);

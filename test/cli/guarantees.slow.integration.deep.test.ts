@@ -2,7 +2,7 @@
 import { afterAll, describe, expect, test } from 'vitest';
 import { namedSystem } from '../../src/cli/arguments/system-argument.ts';
 import { verify } from '../../src/index.ts';
-import { isFull } from '../sizes.ts';
+import { deepSampled, isFull } from '../sizes.ts';
 import { reviewDesigns } from './review-designs.ts';
 import { counterpoint, folderWith, modules, root, splitArguments } from './terminal.ts';
 
@@ -61,10 +61,10 @@ describe('the table of guarantees', () => {
     expect(out).toContain('Note: bank.audit is never called');
   });
 
-  test.runIf(isFull).each([
+  test.runIf(isFull).each(deepSampled([
     ['payment.mjs', 'fix=none,key strict=true', 32],
     [`${root}docs/examples/designs/trip.ts`, 'remembersRefunds=true,false orders=1', 32],
-  ])('of %s agrees with a check of each cell alone', async (file, set, count) => {
+  ] as const, 2))('of %s agrees with a check of each cell alone', async (file, set, count) => {
     const { variants } = await tableOf(`${file} --set ${set}`);
     const { system } = await namedSystem(file, folder.path);
     const fixed = Object.fromEntries(set.split(' ').map((pair) => pair.split('=')));
