@@ -61,10 +61,15 @@ describe('the table of guarantees', () => {
     expect(out).toContain('Note: bank.audit is never called');
   });
 
-  test.runIf(isFull).each(deepSampled([
-    ['payment.mjs', 'fix=none,key strict=true', 32],
-    [`${root}docs/examples/designs/trip.ts`, 'remembersRefunds=true,false orders=1', 32],
-  ] as const, 2))('of %s agrees with a check of each cell alone', async (file, set, count) => {
+  test.runIf(isFull).each(
+    deepSampled(
+      [
+        ['payment.mjs', 'fix=none,key strict=true', 32],
+        [`${root}docs/examples/designs/trip.ts`, 'remembersRefunds=true,false orders=1', 32],
+      ] as const,
+      2,
+    ),
+  )('of %s agrees with a check of each cell alone', async (file, set, count) => {
     const { variants } = await tableOf(`${file} --set ${set}`);
     const { system } = await namedSystem(file, folder.path);
     const fixed = Object.fromEntries(set.split(' ').map((pair) => pair.split('=')));

@@ -116,18 +116,21 @@ describe('a review', () => {
     );
   });
 
-  test.runIf(isDeep && hasTool('chromium'))('is accessible, fits a phone, and loads nothing', async () => {
-    const browser = await launchBrowser();
-    try {
-      const problems: string[] = [];
-      const page = await newPage(browser, problems);
-      await page.goto(pathToFileURL(folder.file('report/index.html')).href);
-      await expectAccessible(page);
-      expect(problems).toEqual([]);
-    } finally {
-      await browser.close();
-    }
-  });
+  test.runIf(isDeep && hasTool('chromium'))(
+    'is accessible, fits a phone, and loads nothing',
+    async () => {
+      const browser = await launchBrowser();
+      try {
+        const problems: string[] = [];
+        const page = await newPage(browser, problems);
+        await page.goto(pathToFileURL(folder.file('report/index.html')).href);
+        await expectAccessible(page);
+        expect(problems).toEqual([]);
+      } finally {
+        await browser.close();
+      }
+    },
+  );
 
   test.runIf(isDeep)('is written if the verdict is unknown, and --json names it', async () => {
     const options = '--set most=9999 --max-states 200 --out counting.md --json'.split(' ');

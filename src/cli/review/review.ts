@@ -131,9 +131,7 @@ function assumptionBlocks({ assumptions, limits, remarks, fairness }: Caveats): 
   const all = [...assumptions, ...limits, ...remarks];
   return [
     all.length === 0
-      ? paragraph(
-          'The table assumes nothing beyond its bounds. A violation is an execution that has been replayed.',
-        )
+      ? paragraph('Nothing is assumed beyond the bounds of the table.')
       : list(all.map(sentence)),
     ...collapsedList('The rules of fairness', fairness),
   ];
