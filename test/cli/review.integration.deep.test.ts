@@ -85,6 +85,8 @@ describe('a review', () => {
         expect.stringMatching(/^Step 3.*take\(\) returns 0/),
         expect.stringMatching(/^Step 4.*take\(\) returns -1/),
       ]);
+      // Every run of the default scenario oversells, so the successful one has other times.
+      expect(texts('li').filter((one) => /book:\d: completes/.test(one))).toHaveLength(2);
       expect(text).not.toMatch(/orchestrator\/|\/desk|\/work\/\d/);
     }
     const { checks } = JSON.parse(readFileSync(folder.file('report/data.json'), 'utf8'));
@@ -140,6 +142,12 @@ describe('a review', () => {
     expect(rows[0]).toMatch(/^never negative( \| unknown \[\d\])+$/);
     expect(text).toContain('a call can be missing');
     expect(text).toContain('This is not known');
+  });
+
+  test.runIf(isDeep)('shows no run as successful in which every job fails', async () => {
+    const design = `${root}docs/examples/designs/nested-calls.ts`;
+    await command('check', design, '--scope', 'crashes=0', 'timeouts=0', '--out', 'pools.md');
+    expect(opened('pools.md').diagrams[1]).toContain('completes');
   });
 
   test.each([

@@ -53,7 +53,7 @@ export function executionsOf(
     ? diagramBlocks(shown.trace, maxSteps.success, 'A successful execution', [
         `A simulated run${settings && ` with ${settings}`} that violates nothing. `,
         shown.isSpaced
-          ? 'Its workflows are requested one second apart, since no run succeeded without that.'
+          ? 'Its requests are spread out in time, since no run of the default scenario succeeded.'
           : code(runCommand(subject, shown.set, shown.seed, io)),
       ])
     : [paragraph('None of the simulated runs ended in success.')];

@@ -1,4 +1,7 @@
 /** The simulated runs of a review: the metrics of each variant, and one execution in which all goes well. */
+import { designView } from '../../designs/messages/view.ts';
+import type { DesignOrigin } from '../../designs/origin.ts';
+import type { Execution } from '../../designs/view.ts';
 import {
   type AnySystem,
   constant,
@@ -7,6 +10,7 @@ import {
   type RunFile,
   run,
   runFileOf,
+  uniform,
 } from '../../index.ts';
 import {
   RequestCounter,
@@ -40,8 +44,11 @@ const maxRuns = 10;
 /** No further run starts after this many requests, so that a scenario with much load is run once. */
 const maxRequests = 2000;
 
-/** Executions that start this far apart rarely overlap, so even a design with a race has a successful run. */
-const spacing = constant(1000);
+/** Executions that start far apart, or whose messages differ much in speed, rarely overlap. So even a race can succeed. */
+const otherTimings = [
+  { think: constant(1000) },
+  ...Array.from({ length: 5 }, () => ({ latency: uniform(1, 150) })),
+];
 
 export function sampleOf(subject: NamedSystem, parameters: Settings): Sample {
   try {
@@ -75,11 +82,13 @@ function sample(system: AnySystem, parameters: Settings): Sample {
     const seed = results.length + 1;
     results.push(run(system, { seed, parameters, trace: 'decisions', listener: { request } }));
   }
-  const isOverlapping = !results.some(isSuccess) && results[0]?.metrics.endToEnd !== undefined;
-  const candidates = isOverlapping
-    ? [run(system, { seed: 1, parameters, trace: 'decisions', think: spacing })]
-    : results;
-  const best = candidates.filter(isSuccess).toSorted((a, b) => completed(b) - completed(a))[0];
+  const scoreOf = (result: Run) => successOf(system, result);
+  let best = results.filter(scoreOf).toSorted((a, b) => scoreOf(b) - scoreOf(a))[0];
+  const isSpaced = best === undefined;
+  for (const [at, timing] of otherTimings.entries())
+    best ??= [run(system, { seed: at + 1, parameters, trace: 'decisions', ...timing })].find(
+      scoreOf,
+    );
   return {
     runs: results.length,
     violated: results.flatMap(({ verdict }, at) => (verdict === 'violated' ? at + 1 : [])),
@@ -87,15 +96,21 @@ function sample(system: AnySystem, parameters: Settings): Sample {
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .map(([, { counter, ...group }]) => ({ ...group, metrics: counter.metrics(0) })),
     ...(best && {
-      success: { file: runFileOf(best), seed: Number(best.seed), isSpaced: isOverlapping },
+      success: { file: runFileOf(best), seed: Number(best.seed), isSpaced },
     }),
   };
 }
 
-const completed = ({ metrics }: Run): number => metrics.endToEnd?.succeeded ?? 0;
-
-/** Nothing is violated, all work has ended, and not every workflow has failed. */
-const isSuccess = (result: Run): boolean =>
-  result.verdict !== 'violated' &&
-  result.outcome === 'recovered' &&
-  (completed(result) > 0 || (result.metrics.endToEnd?.requests ?? 0) === 0);
+/** The number of workflows and jobs that have completed, or 1 for workers without a failure. 0 if the run went wrong. */
+function successOf(system: AnySystem, { verdict, outcome, end, parameters, metrics }: Run): number {
+  if (verdict === 'violated' || outcome !== 'recovered') return 0;
+  const { design } = system.search as unknown as DesignOrigin;
+  const view = designView(design, end);
+  const executions = Object.entries(design.build(parameters).processes).flatMap(
+    ([name, { kind }]) =>
+      kind === 'workflow' || kind === 'job' ? (view[name] as Execution | Execution[]) : [],
+  );
+  if (executions.length > 0)
+    return executions.filter(({ status }) => status === 'completed').length;
+  return Number(Object.values(metrics.services ?? {}).every(({ failed }) => failed === 0));
+}

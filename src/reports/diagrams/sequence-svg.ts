@@ -94,6 +94,8 @@ function linesOf(content: string, widthPx: number): readonly string[] {
     .split('\n')
     .flatMap((line) => breakIntoLines(line, fontSize, widthPx))
     .flatMap((line) => {
+      // The width of a text is an upper estimate, and a label may touch a lifeline.
+      if (textWidth(line, fontSize) <= 1.2 * widthPx) return line;
       const parts = [''];
       for (const character of line)
         if (textWidth(parts.at(-1) + character, fontSize) > widthPx) parts.push(character);
