@@ -23,9 +23,8 @@ import type { Io } from '../io.ts';
 import { formatSettings } from '../output/formatting.ts';
 import { propertyLocator } from '../output/property-location.ts';
 import { describe } from './caveats.ts';
-import { type Violation, violationsOf } from './guarantees.ts';
+import { type Guarantees, type Violation, violationsOf } from './guarantees.ts';
 import { runCommand, type VariantSample } from './metrics.ts';
-import type { Review } from './review.ts';
 import { violationTitle } from './table.ts';
 
 /** Mermaid's `maxTextSize`, beyond which GitHub shows an error. */
@@ -34,7 +33,8 @@ const maxMermaidLength = 50_000;
 export const maxSteps = { violation: 200, success: 40 };
 
 export function executionsOf(
-  { subject, guarantees }: Review,
+  subject: NamedSystem,
+  guarantees: Guarantees,
   samples: readonly VariantSample[],
   io: Io,
 ) {

@@ -39,7 +39,7 @@ export async function reviewDocument(review: Review, io: Io): Promise<Document> 
     const set = { ...flags.set, ...variant.settings };
     return { ...sampleOf(subject, set), variant, set };
   });
-  const { violations, success, traces } = executionsOf(review, samples, io);
+  const { violations, success, traces } = executionsOf(subject, guarantees, samples, io);
   const caveats = caveatsOf(guarantees, subject);
   return {
     title: `Design review: ${system.name}`,
