@@ -202,8 +202,15 @@ export interface ArmedTimer {
   fire(): Store;
 }
 
-/** The timers that run in this store: those of the service's definition, and the expiry of each idempotency key. */
-export function timersOf(service: NamedService, store: Store): readonly ArmedTimer[] {
+/**
+ * The timers that run in this store: those of the service's definition, and the expiry of each idempotency key. With
+ * `keys`, only the expiries of those are listed.
+ */
+export function timersOf(
+  service: NamedService,
+  store: Store,
+  keys?: readonly string[],
+): readonly ArmedTimer[] {
   const own = declaredTimers(service, store.state).map(
     ({ name, afterMs, isAnyTime }, index): ArmedTimer => ({
       name,
@@ -223,7 +230,8 @@ export function timersOf(service: NamedService, store: Store): readonly ArmedTim
   );
   const { retention } = service;
   if (retention === undefined) return own;
-  const expiries = keysOf(store).map(
+  const stored = keys?.filter((key) => resultOf(store, key) !== undefined) ?? keysOf(store);
+  const expiries = stored.map(
     (key): ArmedTimer => ({
       name: `the idempotency key ${key} expires`,
       after: retention,
@@ -233,6 +241,10 @@ export function timersOf(service: NamedService, store: Store): readonly ArmedTim
   );
   return [...own, ...expiries];
 }
+
+/** The idempotency key whose expiry has this name, if there is one. */
+export const expiringKeyOf = (timer: string): string | undefined =>
+  /^the idempotency key (.*) expires$/s.exec(timer)?.[1];
 
 function declaredTimers({ name, timers }: NamedService, state: unknown): readonly Timer<never>[] {
   if (timers === undefined) return [];

@@ -7,6 +7,7 @@ import { designOf } from '../../src/designs/origin.ts';
 import { type Execution, endsWithin } from '../../src/designs/view.ts';
 import {
   type AnySystem,
+  constant,
   exponential,
   type RunOptions,
   replay,
@@ -161,6 +162,25 @@ test.each([
     expect(generated).toEqual({ ...listed, violated: names });
   },
 );
+
+test('each of many idempotency keys expires once, and the run keeps its digests', () => {
+  const tally = service({
+    state: { count: 0 },
+    operations: { add: (state) => ++state.count },
+    idempotent: true,
+    retention: constant(1000),
+  });
+  const system = defineDesign({
+    name: 'tally',
+    services: { tally },
+    processes: ({ tally }) => ({ buy: workflow(numbers(40), () => tally.add()) }),
+  });
+  const faults = [{ fault: 'crash', node: 'tally', atMs: 1200, forMs: 10 }] as const;
+  const done = run(system, { seed: 1, workload: requests(40, 'buy'), faults });
+  expect(done.end.records('tally/desk').durable).toEqual([{ state: { count: 40 }, results: {} }]);
+  // Regression pins, from a build that kept the results in a plain record.
+  expect([done.digest, done.stateDigest]).toEqual(['e367a7ad4782a93f', '87d7b34163537c48']);
+});
 
 test('a check has two generated executions, unless the workflow names their number', async () => {
   const verdictWith = async (options: { executions?: number }) => {

@@ -16,6 +16,8 @@ import { withAlert } from '../alerts.ts';
 import {
   applyRequest,
   attemptRequest,
+  expiringKeyOf,
+  idempotencyKeyOf,
   type NamedService,
   type Request,
   type Result,
@@ -82,9 +84,10 @@ export class Execution implements StoreContext {
   }
 
   fire(name: string): void {
-    const timer = timersOf(this.#service, this.store).find((armed) => armed.name === name);
+    const key = expiringKeyOf(name);
+    const timer = this.#timersOf(this.store, key).find((armed) => armed.name === name);
     if (timer === undefined) return;
-    this.#commit(timer.fire(), name);
+    this.#commit(timer.fire(), key, name);
     this.#runParked();
   }
 
@@ -101,7 +104,8 @@ export class Execution implements StoreContext {
       if ('result' in attempt) {
         const { state } = this.store;
         this.#replace(call);
-        this.#commit(attempt.store);
+        const expires = this.#service.retention !== undefined;
+        this.#commit(attempt.store, expires ? idempotencyKeyOf(this.#service, request) : undefined);
         const service = `${this.#service.name}.${request.operation}`;
         if (this.store.state !== state)
           this.effects.push(mark('effect', { service, key: call.key }));
@@ -124,17 +128,22 @@ export class Execution implements StoreContext {
     this.parked = this.parked.toSpliced(this.parked.indexOf(call), 1, ...replacements);
   }
 
+  /** A step adds or removes at most one idempotency key, so the expiries of the others need not be compared. */
+  #timersOf(store: Store, key: string | undefined) {
+    return timersOf(this.#service, store, key === undefined ? [] : [key]);
+  }
+
   /** Makes the store durable, and adjusts the timers to it. A timer that has fired and is still declared starts again. */
-  #commit(store: Store, fired?: string): void {
+  #commit(store: Store, key?: string, fired?: string): void {
     if (store === this.store && fired === undefined) return;
-    const running = new Set(timersOf(this.#service, this.store).map(({ name }) => name));
+    const running = new Set(this.#timersOf(this.store, key).map(({ name }) => name));
     if (fired !== undefined) running.delete(fired);
     if (store !== this.store) {
       this.effects.push(replaceRecords([store]));
       this.store = store;
       this.parked = this.parked.map(({ alternatives: _, ...call }) => ({ ...call, choices: [] }));
     }
-    for (const { name, after } of timersOf(this.#service, store))
+    for (const { name, after } of this.#timersOf(store, key))
       if (!running.delete(name)) this.effects.push(startTimer(name, after));
     for (const name of running) this.effects.push(stopTimer(name));
   }
