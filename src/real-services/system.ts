@@ -21,6 +21,7 @@ import { auditConformance, nothingConforms } from './conformance/audit.ts';
 import { ConformanceCondition, operationKey } from './conformance/condition.ts';
 import { type Conformance, isConformance } from './conformance/declaration.ts';
 import { deploy } from './deployment.ts';
+import { inDetail } from './details.ts';
 import { factsAbout, tablesOf } from './facts.ts';
 import { fuzzProfile } from './fuzzing.ts';
 import type { RealContext } from './node/machine.ts';
@@ -233,6 +234,7 @@ export function defineRealServices<
       timersUpToMs,
       rolesOf: (parameters) => deploymentOf(parameters).roles,
       segmentOf,
+      inDetail: (parameters, replay) => inDetail(deploymentOf(parameters), replay),
       watch(parameters) {
         for (const conformance of conformances) conformance.prepare(parameters);
         return testBedOf(parameters).watch();

@@ -4,6 +4,9 @@ import { join } from 'node:path';
 import { type AnySystem, check, verify } from 'counterpoint';
 import { fuzz } from 'counterpoint/fuzzing';
 import { afterAll, describe, expect, test } from 'vitest';
+import { hasTool } from '../prerequisites.ts';
+import { parseMermaid } from '../reports/mermaid-parser.ts';
+import { expectSameCalls } from '../reports/same-calls.ts';
 import { deepSized } from '../sizes.ts';
 import { blocksOf, createUserFolder, root } from './pages.ts';
 import '../../docs/examples/outbox.test.ts';
@@ -51,9 +54,15 @@ const slowToFuzz = [
   'queues=true',
 ];
 
+const diagrams: string[] = [];
+
 describe.each(bugs)('$file with $parameters', ({ file, parameters }) => {
-  test('is refuted by check', async () => {
-    expect(verify(await load(file), { parameters, ...boundsOf(file) }).verdict).toBe('violated');
+  test('is refuted by check, whose calls its replay and its diagram show too', async () => {
+    const setting = Object.entries(parameters).flat().join('=');
+    const bounds = 'scope' in boundsOf(file) ? ['--scope', 'crashes=0', 'timeouts=0'] : [];
+    const runFile = folder.file(`${setting}.jsonl`, '');
+    const { diagram } = await expectSameCalls([file, '--set', setting, ...bounds], runFile);
+    diagrams.push(diagram);
   });
 
   if (isDeep || !slowToFuzz.includes(Object.entries(parameters).flat().join('=')))
@@ -62,6 +71,10 @@ describe.each(bugs)('$file with $parameters', ({ file, parameters }) => {
       const names = system.properties.map(({ name }) => name);
       expect(names).toContain(fuzz(system, { seed: 1, parameters }).violations[0]?.property);
     });
+});
+
+test.runIf(hasTool('mermaid'))('Mermaid reads the diagrams of the bugs', () => {
+  expect(parseMermaid(diagrams).map(({ type }) => type)).toEqual(bugs.map(() => 'sequence'));
 });
 
 test.runIf(isDeep)('fuzz finds the late charge on three Raft orchestrators', async () => {

@@ -92,7 +92,7 @@ test('a kill can fall between the work and the response', () => {
   const { rows } = explain(checkout(['health']), runFileOf(result)).causes;
   const faultRows = rows.filter(({ sentence }) => /kill|crash|start/.test(sentence));
   expect(faultRows.map(({ sentence }) => sentence)).toEqual([
-    'bank is killed, and refuses connections.',
+    'bank is killed, and refuses connections',
   ]);
 });
 

@@ -33,6 +33,7 @@ const restricted: Readonly<Record<string, readonly string[]>> = {
     'fuzzing',
     'protocols',
     'patterns',
+    'designs',
   ],
   workflows: ['model', 'findings', 'checker', 'reports', 'patterns'],
   code: ['model', 'checker', 'findings', 'workflows', 'patterns'],

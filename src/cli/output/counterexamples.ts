@@ -1,6 +1,8 @@
 /** The output of `check --counterexamples N` for the counterexamples after the first. */
 import { type CheckResult, describeDecision, type RunFile, type StatePath } from '../../index.ts';
-import type { Io } from '../io.ts';
+import { callTrace } from '../../reports/trace/build.ts';
+import { stepText } from '../../reports/trace/text.ts';
+import type { CheckDetails } from './check-details.ts';
 import { pluralize } from './formatting.ts';
 import { table, wrapText } from './layout.ts';
 
@@ -13,7 +15,7 @@ export function numberedPath(path: string, index: number): string {
 
 export function otherCounterexamples(
   { properties }: CheckResult,
-  { trace, io }: { readonly trace: string | undefined; readonly io: Io },
+  { trace, system, io }: Pick<CheckDetails, 'trace' | 'system' | 'io'>,
 ): readonly string[] {
   const allCounterexamples = properties.flatMap(
     ({ name, verdict, counterexample, counterexamples }) =>
@@ -23,12 +25,15 @@ export function otherCounterexamples(
   );
   const additionalCounterexamples = allCounterexamples.slice(1);
   if (additionalCounterexamples.length === 0) return [];
-  const rows = additionalCounterexamples.map(({ name, path }, index) => [
-    name,
-    pluralize(lengthOf(path), 'step'),
-    lastStep(path),
-    trace === undefined || !('header' in path) ? '' : numberedPath(trace, index + 1),
-  ]);
+  const rows = additionalCounterexamples.map(({ name, path }, index) => {
+    const steps = stepsOf(system, path);
+    return [
+      name,
+      pluralize(steps.length, 'step'),
+      steps.at(-1) ?? 'the first state',
+      trace === undefined || !('header' in path) ? '' : numberedPath(trace, index + 1),
+    ];
+  });
   const tableRows = trace === undefined ? rows.map((row) => row.slice(0, 3)) : rows;
   const headings = ['property', 'length', 'last step', 'written to'];
   return [
@@ -41,12 +46,10 @@ export function otherCounterexamples(
   ];
 }
 
-function lengthOf(path: RunFile | StatePath): number {
-  return 'header' in path ? path.decisions.length : path.steps.length;
-}
-
-function lastStep(path: RunFile | StatePath): string {
-  if (!('header' in path)) return path.steps.at(-1)?.label ?? 'the first state';
-  const last = path.decisions.at(-1);
-  return last === undefined ? 'the first state' : describeDecision(last.decision);
+function stepsOf(system: CheckDetails['system'], path: RunFile | StatePath): readonly string[] {
+  if (!('header' in path)) return path.steps.map(({ label }) => label);
+  const calls = system.kind === 'system' ? callTrace(system, path) : undefined;
+  return (
+    calls?.steps.map(stepText) ?? path.decisions.map(({ decision }) => describeDecision(decision))
+  );
 }

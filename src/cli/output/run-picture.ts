@@ -15,17 +15,7 @@ export function runPicture(result: TraceSource, file: string, command: string): 
       `<h1>${escapeHtml(title)}</h1>`,
       scrolling(svg, title),
       paragraph(`Made by ${code(command)}.`, 'note'),
-      `<h2>The trace</h2>${storyMarkup(withFullSentences(result))}`,
+      `<h2>The trace</h2>${storyMarkup(result)}`,
     ].join(''),
   );
-}
-
-/** A page wraps its lines, so nothing needs to be cut. */
-function withFullSentences(source: TraceSource): TraceSource {
-  if (!('causes' in source)) return source;
-  const rows = source.causes.rows.map((row) => ({
-    ...row,
-    sentence: row.fullSentence ?? row.sentence,
-  }));
-  return { ...source, causes: { ...source.causes, rows } };
 }

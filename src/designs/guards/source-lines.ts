@@ -1,10 +1,5 @@
 /** Finds the line of the user's code that is running, or that has defined a function, for error messages and traces. */
-
-export interface SourceLine {
-  /** An absolute path. */
-  readonly file: string;
-  readonly line: number;
-}
+import type { SourceLine } from '../../model/data/source-line.ts';
 
 /** `billing.ts:16`; undefined if the stack has no file outside this package and `node_modules`. */
 export function currentLine(): string | undefined {

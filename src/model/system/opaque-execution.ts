@@ -1,5 +1,6 @@
 /** What a system brings along if the states of its nodes can be neither copied nor compared, like those of real programs. */
 import { UserError } from '../data/errors.ts';
+import type { SourceLine } from '../data/source-line.ts';
 import type { Message, NodeId } from '../machine/effects.ts';
 import { type Activity, mergeActivities } from './activity.ts';
 import type { FuzzProfile } from './fuzz-profile.ts';
@@ -45,6 +46,22 @@ export interface RunWatch {
   readonly terminationsEndAtMs: () => number;
 }
 
+/** What the nodes know of a run besides its effects, which stored digests fix. Each list is in the order of the run. */
+export interface RunDetails {
+  readonly writes: readonly {
+    readonly node: NodeId;
+    readonly data: string;
+    readonly source?: SourceLine;
+  }[];
+  readonly lockWaits: readonly {
+    readonly node: NodeId;
+    readonly session: number;
+    readonly holders: readonly number[];
+  }[];
+  /** The first state of each modelled service. */
+  readonly initial: Readonly<Record<NodeId, unknown>>;
+}
+
 export interface OpaqueExecution {
   /** What the system runs, as messages name it: "real services". */
   readonly subject: string;
@@ -57,6 +74,11 @@ export interface OpaqueExecution {
   readonly factsAbout: (property: string, view: View) => readonly string[];
   /** The tables that a property reads. */
   readonly tablesOf: (property: string) => readonly string[];
+  /** Calls `replay`, and executes the programs once more to find the source lines of what they send. */
+  readonly inDetail: <T>(
+    parameters: View['parameters'],
+    replay: () => T,
+  ) => readonly [T, RunDetails];
   /** Neither runs nor generated faults outlast a longer timer. */
   readonly timersUpToMs: number;
   readonly rolesOf: (parameters: View['parameters']) => Readonly<Record<NodeId, NodeRole>>;

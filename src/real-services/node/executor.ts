@@ -42,6 +42,8 @@ export class StepCache {
 export class Executor {
   /** While it is set, a step that an earlier run has taken is executed only if a new step follows it. */
   cache: StepCache | undefined;
+  /** While it is set, it collects the history after each step. */
+  visited: Set<string> | undefined;
   readonly #module: URL;
   readonly #definition: unknown;
   /** The steps since `forget`, by the history that they lead to. The simulator computes some steps twice. */
@@ -92,6 +94,7 @@ export class Executor {
     }
     this.#steps.set(history, step);
     this.cache?.add(history, step);
+    this.visited?.add(history);
     return { history, output: JSON.parse(step.output) as Output };
   }
 
@@ -103,6 +106,19 @@ export class Executor {
       this.#liveHistory = undefined;
       this.#moveTo(history);
     }
+  }
+
+  /** The outputs of recorded steps. With `isLocating`, they are executed again, and their writes have source lines. */
+  outputsOf(histories: Iterable<string>, isLocating: boolean): Output[] {
+    if (isLocating) this.#liveHistory = undefined;
+    return [...histories].flatMap((history) => {
+      const step = this.#steps.get(history);
+      if (step === undefined) return [];
+      if (!isLocating) return JSON.parse(step.output) as Output;
+      this.#moveTo(step.parent);
+      const input = JSON.stringify({ ...JSON.parse(step.input), isLocating });
+      return JSON.parse(this.#execute(step.parent, input, history)) as Output;
+    });
   }
 
   /** The uncontrolled sources that the node has used since it last started. */

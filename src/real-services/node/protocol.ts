@@ -1,4 +1,5 @@
 /** What the simulator and the worker thread of a real node say to each other. Bytes are Latin-1 strings. */
+import type { SourceLine } from '../../model/data/source-line.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 
 /** The wall-clock time at which every run starts. */
@@ -32,6 +33,8 @@ export type SocketAction =
       label: string;
       /** Whether it is known to belong to an operation of a client that expects no rejection. */
       readonly expectsSuccess?: true;
+      /** The line of the user's code that has caused it, if the step was asked for that. */
+      readonly source?: SourceLine;
     };
 
 /** An operation of a client: the name of an exported function, and its argument. */
@@ -81,6 +84,8 @@ export interface Input<TSettings = unknown> {
   /** The node's clock, in ms. */
   readonly now: number;
   readonly events: readonly NodeEvent<TSettings>[];
+  /** Whether a program notes the source line of each write, which makes it slow. */
+  readonly isLocating?: true;
 }
 
 export interface Output {
@@ -94,6 +99,8 @@ export interface Output {
   readonly writes?: readonly string[];
   /** The tables or keys that each condition reads, once they are known. `*` matches any text. */
   readonly reads?: Readonly<Record<string, readonly string[]>>;
+  /** For each statement that has begun to wait: its session, and those that hold the lock. */
+  readonly lockWaits?: readonly { readonly session: number; readonly holders: readonly number[] }[];
   /** The ports on which a program listens. */
   readonly ports?: readonly number[];
   /** The `process.exitCode` of a program, unless it is 0. */

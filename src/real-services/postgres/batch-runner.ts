@@ -15,6 +15,8 @@ export interface BatchHost {
   output(): StepOutput;
   /** Whether another session has an open transaction, and so is likely to hold locks. */
   isContended(session: Session): boolean;
+  /** The numbers of the sessions that these backends serve, in order. */
+  sessionsOf(pids: readonly number[]): readonly number[];
   /** A transaction of the session has ended, and `respond` sends what its client must hear first. */
   afterTransaction(respond: () => Promise<void>): Promise<void>;
   respond(session: Session, response: readonly WireMessage[]): Promise<void>;
@@ -54,6 +56,8 @@ export class BatchRunner {
     const output = this.#host.output();
     if (!(await this.#waits.follow(session, output.now, this.#host.isContended(session)))) {
       if (showsTimeouts) await session.readPrelude(backend);
+      const holders = this.#host.sessionsOf(session.running?.blockers ?? []);
+      if (batch.executions.length > 0) output.lockWaits.push({ session: session.number, holders });
       return output.markStatement(session, batch, { result: 'waits for a lock', isWaiting: true });
     }
     const response = await session.finish(backend);

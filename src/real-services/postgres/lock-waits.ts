@@ -40,8 +40,8 @@ export class LockWaits {
       ms = Math.min(2 * ms, pollMs.longest)
     ) {
       // A cancelled backend stays in the lock's queue until it has handled the signal.
-      if (running.failure !== undefined || (await this.#blockers(backend.pid)).length === 0)
-        continue;
+      running.blockers = running.failure === undefined ? await this.#blockers(backend.pid) : [];
+      if (running.blockers.length === 0) continue;
       this.#database.server.signal(backend.pid, 'SIGSTOP');
       running.waitsSince = now;
       running.hasCheckedDeadlock = false;

@@ -46,6 +46,10 @@ export class Lockstep implements Engine<DatabaseSettings> {
       output: () => this.#output,
       isContended: (session) =>
         [...this.#sessions.values()].some((other) => other !== session && other.isInTransaction),
+      sessionsOf: (pids) =>
+        [...this.#sessions.values()]
+          .filter(({ backend }) => backend !== undefined && pids.includes(backend.pid))
+          .map(({ number }) => number),
       afterTransaction: (respond) => this.#afterTransaction(respond),
       respond: (session, response) => this.#respond(session, response),
     });
@@ -73,8 +77,15 @@ export class Lockstep implements Engine<DatabaseSettings> {
     await this.#settle(events.some(({ type }) => type !== 'data' && type !== 'incoming'));
     const timers = [...this.#waits.timers, ...[...this.#sessions.values()].flatMap(idleTimersOf)];
     const wakeAt = timers.length === 0 ? null : Math.min(...timers.map(({ dueAt }) => dueAt));
-    const { actions, writes, reads } = this.#output;
-    return { actions, wakeAt, timers, writes: [...writes], reads };
+    const { actions, writes, reads, lockWaits } = this.#output;
+    return {
+      actions,
+      wakeAt,
+      timers,
+      writes: [...writes],
+      reads,
+      ...(lockWaits.length > 0 && { lockWaits }),
+    };
   }
 
   async #handle(event: NodeEvent<DatabaseSettings>): Promise<void> {

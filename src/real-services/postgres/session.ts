@@ -45,6 +45,8 @@ export interface Running {
   readonly showsTimeouts: boolean;
   /** When it began to wait for a lock. Its backend is paused while this is set. */
   waitsSince?: number | undefined;
+  /** The process ids of the backends for which it has begun to wait. */
+  blockers?: readonly number[];
   hasCheckedDeadlock?: boolean;
   /** The error that replaces that of our cancellation. */
   failure?: WireMessage;

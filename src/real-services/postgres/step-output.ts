@@ -1,5 +1,5 @@
 /** Collects what a step of a PostgreSQL node sends and reports. */
-import type { Action } from '../node/protocol.ts';
+import type { Action, Output } from '../node/protocol.ts';
 import type { Batch } from './frontend.ts';
 import type { Session } from './session.ts';
 
@@ -7,6 +7,7 @@ export class StepOutput {
   readonly now: number;
   readonly actions: Action[] = [];
   readonly writes = new Set<string>();
+  readonly lockWaits: NonNullable<Output['lockWaits']>[number][] = [];
   reads: Readonly<Record<string, readonly string[]>> = {};
 
   constructor(now: number) {

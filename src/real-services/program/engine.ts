@@ -10,6 +10,7 @@ import type {
   PendingTimer,
 } from '../node/protocol.ts';
 import { installAddons } from './addons.ts';
+import { trackCallSites } from './call-sites.ts';
 import { installClocks, installRandomNumbers } from './clocks.ts';
 import { eraseDisk } from './disk/disk.ts';
 import { installDns } from './dns.ts';
@@ -84,7 +85,8 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     return [...current().suspects, ...permanentProperties()];
   }
 
-  async step({ now, events }: Input<ProgramSettings>): Promise<Output> {
+  async step({ now, events, isLocating }: Input<ProgramSettings>): Promise<Output> {
+    trackCallSites(isLocating && this.#loader);
     current().actions = [];
     // Timers need a monotonic clock.
     current().now = Math.max(now, current().now);

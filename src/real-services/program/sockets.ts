@@ -1,7 +1,9 @@
 /** `net.Socket` on the simulator's TCP. Node's HTTP code and database drivers run unchanged above them. */
 import net from 'node:net';
+import type { SourceLine } from '../../model/data/source-line.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
 import type { ClientOperation, SocketEvent } from '../node/protocol.ts';
+import { callSite } from './call-sites.ts';
 import { hostAt } from './dns.ts';
 import { current, type Incarnation, openOperation, replace, unsupported } from './incarnation.ts';
 import { labelOf } from './labels.ts';
@@ -95,8 +97,16 @@ function handle(socket: Socket, event: SocketEvent): void {
   }
 }
 
+/** On whose behalf a write is made. It is read at once, since the write can have to wait for the connection. */
+interface Origin {
+  readonly operation: ClientOperation | undefined;
+  readonly source: SourceLine | undefined;
+}
+
+const currentOrigin = (): Origin => ({ operation: openOperation.getStore(), source: callSite() });
+
 /** Writes within one step share a segment, so that a crash cannot split a request from its body. */
-function write(socket: Socket, { chunk, encoding }: Chunk, operation?: ClientOperation): void {
+function write(socket: Socket, { chunk, encoding }: Chunk, { operation, source }: Origin): void {
   const { id, peer, owner } = endpoints.get(socket) as Endpoint;
   const bytes = typeof chunk === 'string' ? Buffer.from(chunk, encoding) : Buffer.from(chunk);
   const data = bytes.toString('latin1');
@@ -114,6 +124,7 @@ function write(socket: Socket, { chunk, encoding }: Chunk, operation?: ClientOpe
       data,
       label,
       ...(expectsSuccess && { expectsSuccess }),
+      ...(source && { source }),
     });
   }
 }
@@ -172,13 +183,13 @@ const socketMethods: ThisType<Socket> & Record<string, unknown> = {
   connect,
   _read() {},
   _write(chunk: string | Uint8Array, encoding: BufferEncoding, done: Done) {
-    const operation = openOperation.getStore();
-    whenConnected(this, done, () => write(this, { chunk, encoding }, operation));
+    const origin = currentOrigin();
+    whenConnected(this, done, () => write(this, { chunk, encoding }, origin));
   },
   _writev(chunks: readonly Chunk[], done: Done) {
-    const operation = openOperation.getStore();
+    const origin = currentOrigin();
     whenConnected(this, done, () => {
-      for (const chunk of chunks) write(this, chunk, operation);
+      for (const chunk of chunks) write(this, chunk, origin);
     });
   },
   _final(done: Done) {

@@ -6,7 +6,7 @@ import type { RunFile } from '../../model/relation/trace.ts';
 import { withWorkload } from '../../model/situation/workload.ts';
 import { type Instance, instantiate } from '../../model/system/instance.ts';
 import { propertiesAndLemmas } from '../../model/system/lemmas.ts';
-import { canCopyStates } from '../../model/system/opaque-execution.ts';
+import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import { isTemporal, type Property } from '../../model/system/property.ts';
 import type { State } from '../../model/system/state.ts';
 import type { AnySystem } from '../../model/system/system.ts';
@@ -16,8 +16,8 @@ import { isWaiting } from '../../simulator/verdicts/outcome.ts';
 import { inApplicationTerms } from '../story/application-trace.ts';
 import type { ExplainedReplay } from '../story/causes.ts';
 import { designTrace, tracedDesignOf } from '../trace/design-trace.ts';
+import { serviceTrace } from '../trace/service-trace.ts';
 import { isFailure, withCalls } from '../trace/violation.ts';
-import { applicationRows } from './application-rows.ts';
 import { nodesWithInternals } from './calls.ts';
 import { changesIn } from './changes.ts';
 import { abstractParts, factsAbout, partsRead, partsReadBy } from './facts.ts';
@@ -31,10 +31,10 @@ import { type Path, slice } from './slice.ts';
  *     story(explain(system, counterexample))
  */
 export function explain(system: AnySystem, file: RunFile): ExplainedReplay {
+  if (system.execution !== undefined) return explainOpaque(system, system.execution, file);
   const replayed = replay(system, file);
   const { header } = file;
   const instance = withWorkload(instantiate(system, header.parameters), header);
-  if (!canCopyStates(system)) return explainOpaque(instance, replayed);
   const options = header.copies === undefined ? {} : { copies: header.copies };
   const states = [initialState(instance, { ...options, start: header.start ?? 0 }).state];
   for (const { decision } of replayed.trace)
@@ -44,26 +44,32 @@ export function explain(system: AnySystem, file: RunFile): ExplainedReplay {
 }
 
 /** The result has the trace in the application's terms, to which its rows refer. */
-function explainOpaque({ system, properties }: Instance, replayed: Replay): ExplainedReplay {
+function explainOpaque(
+  system: AnySystem,
+  execution: OpaqueExecution,
+  file: RunFile,
+): ExplainedReplay {
+  const { parameters, properties } = instantiate(system, file.header.parameters);
+  const [replayed, details] = execution.inDetail(parameters, () => replay(system, file));
   const name = replayed.about?.property ?? replayed.violated[0];
   const { description } =
     (properties as readonly Property[]).find((each) => each.name === name) ?? {};
   const projected = inApplicationTerms(replayed);
-  return {
-    ...projected,
-    causes: {
-      property:
-        name === undefined
-          ? undefined
-          : { name, ...(description && { description }), isLemma: false },
-      facts: system.execution?.factsAbout(name ?? '', replayed.end) ?? [],
-      rows: applicationRows(projected.trace, system.execution?.tablesOf(name ?? '')).map((row) => ({
-        ...row,
-        changes: [],
-      })),
-      isComplete: false,
-    },
-  };
+  const { calls, rows } = serviceTrace(projected.trace, {
+    ...details,
+    isWhole: !isShortened(replayed, file),
+    roles: execution.rolesOf(parameters),
+    tables: execution.tablesOf(name ?? ''),
+    isAboutProgress: replayed.violated.length === 0 && isFailure(replayed),
+  });
+  const property =
+    name === undefined ? undefined : { name, ...(description && { description }), isLemma: false };
+  const facts = execution.factsAbout(name ?? '', replayed.end);
+  return withCalls(
+    { ...projected, causes: { property, facts, rows, isComplete: false } },
+    calls,
+    file,
+  );
 }
 
 /** Like {@link explain}, for a caller that has the state before each step, and the last state. */
@@ -114,17 +120,23 @@ export function explainPath(
   };
   const design = tracedDesignOf(instance.system);
   if (design === undefined) return explained;
-  const hasFailed = isFailure(replayed);
   const calls = designTrace(design, instance, path, {
     loopsFrom: file?.header.repeatsFrom ?? loopsFrom,
-    isAboutProgress: hasFailed && isAboutProgress,
+    isAboutProgress: isFailure(replayed) && isAboutProgress,
     // A check has no step to spare.
-    causes: hasFailed && file?.header.origin !== 'check' ? new Set(steps) : undefined,
+    causes:
+      isShortened(replayed, file) && file?.header.origin !== 'check'
+        ? { reads: parts.map(({ name }) => name), decisions: new Set(steps) }
+        : undefined,
   });
   // What makes a run count as stuck is in the engine's terms, and the waiting calls say the same.
   const causes = property === undefined ? { ...explained.causes, facts: [] } : explained.causes;
   return withCalls({ ...explained, causes }, calls, file);
 }
+
+/** Only a failure has causes to select. Fuzzing also reports a run that throws. */
+const isShortened = (replayed: Replay, file: RunFile | undefined): boolean =>
+  isFailure(replayed) || file?.header.origin === 'fuzz';
 
 /** The positions of the last two states that violate a transition property; for any other, one position twice. */
 function violationIn(

@@ -38,8 +38,17 @@ export interface SqlMark {
 
 /** An entry of the projected trace. */
 export interface ApplicationEntry extends TraceEntry {
+  /** The number of the run's decisions up to this one. */
+  readonly decisions?: number;
   /** For a delivery or a drop: what kind of message it is, and how long it was under way. */
-  readonly transit?: { readonly protocol: 'http' | 'sql' | 'redis' | 'other'; readonly ms: number };
+  readonly transit?: {
+    readonly protocol: 'http' | 'sql' | 'redis' | 'other';
+    readonly ms: number;
+    /** The sender's end of the connection. */
+    readonly connection: string;
+    /** The bytes as they were sent. */
+    readonly data: string;
+  };
   readonly statements?: readonly SqlMark[];
   readonly commands?: readonly RedisMark[];
 }
@@ -71,7 +80,10 @@ export function inApplicationTerms<T extends Traced>(source: T): T {
   );
   if (!hasSegments) return source;
   const projection = new Projection();
-  const trace = source.trace.flatMap((entry) => projection.project(entry) ?? []);
+  const trace = source.trace.flatMap((entry, index): ApplicationEntry[] => {
+    const projected = projection.project(entry);
+    return projected === undefined ? [] : [{ ...projected, decisions: index + 1 }];
+  });
   const start = source.start.flatMap((effect) =>
     effect.type === 'step' && !effect.process.endsWith('/desk')
       ? { ...effect, process: nodeOfAddress(effect.process), after: 'running' }
@@ -185,7 +197,12 @@ class Projection {
       decision: isRefused
         ? { type: 'drop', ...fields, cause: 'down' }
         : { type: 'deliver', ...fields, ...(crashAfter !== undefined && { crashAfter: 0 }) },
-      transit: { protocol, ms: (atUs - sent.atUs) / 1000 },
+      transit: {
+        protocol,
+        ms: (atUs - sent.atUs) / 1000,
+        connection: `${envelope.from} ${segment.tcp.source}`,
+        data: segment.tcp.data ?? '',
+      },
     };
   }
 }

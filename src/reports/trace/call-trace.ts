@@ -2,7 +2,7 @@
  * An execution of a design or of real services in its user's terms: who called what, with which result, what changed, and
  * at which source line. It is plain data, which the terminal, Mermaid and the pages render.
  */
-import type { SourceLine } from '../../designs/guards/source-lines.ts';
+import type { SourceLine } from '../../model/data/source-line.ts';
 
 export type { SourceLine };
 
@@ -60,8 +60,6 @@ export interface TraceStep {
   /** The whole step without its lane: `seats.take() returns 0`. */
   readonly text: string;
   readonly changes: readonly Change[];
-  /** The rows that a statement of a real database has returned, as far as the run has them. */
-  readonly rows?: readonly Readonly<Record<string, unknown>>[];
   /** For a `wait`: the lanes that hold the lock, if they are known. */
   readonly waitsFor?: readonly string[];
   /** Where the caller makes the call. */

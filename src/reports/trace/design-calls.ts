@@ -4,7 +4,7 @@ import { describeResult } from '../../patterns/calls/describe.ts';
 import type { Call, Failed, Reply } from '../../patterns/services/messages.ts';
 import type { Callers } from './design-callers.ts';
 import { type Notation, type Request, resultFields, resultOf } from './design-notation.ts';
-import { addRemark, type Draft, type Drafts, type NewDraft } from './drafts.ts';
+import { addRemark, type Draft, type Drafts, delayed, type NewDraft } from './drafts.ts';
 
 /** A response that takes longer gets a step of its own. */
 const delayMs = 50;
@@ -220,8 +220,6 @@ export class Calls {
     return this.#drafts.add({ ...about, ...written, ...fields, text: say(written.call) });
   }
 }
-
-const delayed = 'the response is delayed';
 
 function noteDelay(step: Draft): void {
   if (!step.remark?.includes(delayed)) addRemark(step, ', but', delayed);

@@ -10,6 +10,7 @@ import type { CallTrace, Lane, Wait } from './call-trace.ts';
 import { DesignReader, type NodeAt } from './design-reader.ts';
 import { deskOf, visibleState } from './design-services.ts';
 import { type Draft, finish } from './drafts.ts';
+import { type Criterion, markMinor } from './minor-steps.ts';
 import { withoutIdlePolling } from './polling.ts';
 
 /** The design whose nodes the system has, if any. */
@@ -24,12 +25,9 @@ interface Failure {
   readonly loopsFrom: number | undefined;
   /** Whether something should happen and does not. */
   readonly isAboutProgress: boolean;
-  /** The indexes of the decisions that have caused the violation. Undefined if every step is needed. */
-  readonly causes: ReadonlySet<number> | undefined;
+  /** Undefined if every step is needed. */
+  readonly causes: Criterion | undefined;
 }
-
-/** A trace of up to this many steps is shown whole. */
-const maxShortLength = 40;
 
 export function designTrace(
   design: Design,
@@ -55,7 +53,7 @@ export function designTrace(
   const waits = isAboutProgress
     ? waitsOf(reader, parts, nodesAt(path.trace.length)).filter(({ lane }) => !busy.has(lane))
     : [];
-  if (causes !== undefined && drafts.length > maxShortLength) markMinor(prefix, causes);
+  if (causes !== undefined) markMinor(prefix, causes, waits);
   const mentioned = [...drafts, ...waits].flatMap(({ lane, target, waitsFor = [] }) => [
     lane,
     target,
@@ -96,39 +94,21 @@ function waitsOf(reader: DesignReader, parts: Parts, nodes: NodeAt): Wait[] {
   const waits = [...reader.callers.awaited.values()].flatMap((awaited) => {
     const written = reader.callOf(awaited);
     if (written === undefined) return [];
-    const { key } = awaited;
+    const { key, step } = awaited;
     const { target } = written;
     const { lane, locate } = reader.callers.about(key);
     const callee = parts.processes[target] as Handler;
     const desk = callee?.kind === 'handler' ? deskOf(target, nodes(target)) : undefined;
+    const isResuming = step.kind === 'call' && step.operation === 'resume';
     const servers = reader.calls.serversOf(key);
     const isFull = desk !== undefined && desk.working.length >= (callee.capacity.concurrency ?? 1);
     const waitsFor =
       isFull && servers.length === 0
         ? desk.working.map(({ place }) => `${target}#${place}`)
-        : [...servers, ...reader.services.lockHolders(target, lane)];
+        : [...servers, ...(isResuming ? reader.services.lockHolders(target, lane) : [])];
     if (parts.processes[lane]?.kind === 'worker' && waitsFor.length === 0) return [];
     const source = locate();
     return { lane, ...written, waitsFor, ...(source && { source }) };
   });
   return waits.sort((a, b) => a.lane.localeCompare(b.lane, 'en', { numeric: true }));
-}
-
-/**
- * Keeps the faults, and the whole of each execution in which a cause has changed something, so that the read on which a
- * write rests is never missing. Of more than that, the last steps are kept.
- */
-function markMinor(drafts: readonly Draft[], causes: ReadonlySet<number>): void {
-  const isCause = ({ decisions }: Draft) => causes.has(decisions - 1);
-  const writers = new Set(
-    drafts
-      .filter((draft) => isCause(draft) && draft.changes.length > 0)
-      .map(({ execution }) => execution),
-  );
-  const related = drafts.filter(
-    (draft) =>
-      draft.kind === 'fault' || isCause(draft) || (draft.execution && writers.has(draft.execution)),
-  );
-  const kept = new Set([...related.slice(-2 * maxShortLength), ...drafts.slice(-1)]);
-  for (const draft of drafts) if (!kept.has(draft)) draft.isMinor = true;
 }

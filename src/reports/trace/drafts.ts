@@ -31,6 +31,8 @@ export class Drafts {
   }
 }
 
+export const delayed = 'the response is delayed';
+
 /** Appends a clause, such as `, but the response is lost`. */
 export function addRemark(draft: Draft, link: string, remark: string): void {
   draft.text += `${link} ${remark}`;

@@ -1,5 +1,6 @@
 /** A trace in the user's terms as a sequence diagram: one participant for each lane, and two arrows for each call. */
 import type { CallTrace, TraceStep } from './call-trace.ts';
+import { delayed } from './drafts.ts';
 import { changeTexts, timeTexts, waitText } from './text.ts';
 
 export type SequenceItem =
@@ -88,9 +89,9 @@ function itemsOf(step: TraceStep, time: string): readonly SequenceItem[] {
   const about = remark === undefined ? '' : ` (${remark})`;
   const holders = waitsFor.length === 0 ? '' : ` of ${waitsFor.join(', ')}`;
   const answer =
-    kind === 'wait'
+    kind === 'wait' && result === undefined
       ? `waits for a lock${holders}`
-      : `${step.isError && !/^error/.test(result ?? '') ? 'error: ' : ''}${result ?? 'ok'}`;
+      : `${step.isError && !/^(error|\d{3} )/.test(result ?? '') ? 'error: ' : ''}${result ?? 'ok'}`;
   const owner = step.changes.every(({ path }) => path[0] === target)
     ? target
     : kind === 'request'
@@ -98,7 +99,10 @@ function itemsOf(step: TraceStep, time: string): readonly SequenceItem[] {
       : lane;
   const changed = changes.length === 0 ? [] : [note(owner, ...changes)];
   if (kind === 'request') return [arrow(false, time + call, about + count), ...changed];
-  if (kind === 'response') return [arrow(true, time + answer, about + count), ...changed];
+  // A delayed response gets its arrow when it arrives.
+  const reply = (start: string, end: string): SequenceItem =>
+    remark?.includes(delayed) ? note(target, `answers ${answer}${end}`) : arrow(true, start, end);
+  if (kind === 'response') return [reply(time + answer, about + count), ...changed];
   const request = arrow(false, time + call + count);
-  return [request, ...changed, arrow(true, answer, about)];
+  return [request, ...changed, reply(answer, about)];
 }

@@ -62,13 +62,14 @@ function listChanges(path: Path, before: readonly unknown[], after: readonly unk
   return changes;
 }
 
+export const pathText = ([root, ...keys]: Path): string =>
+  keys.reduce<string>((name, key) => childPath(name, String(key)), String(root));
+
 /** `seats.free: 1 -> 0`, `bank.paid.a = 5`, `db.orders gains { id: "a" }`. */
 export function changeText({ path, before, after }: Change): string {
-  const nameOf = ([root, ...keys]: Path) =>
-    keys.reduce<string>((name, key) => childPath(name, String(key)), String(root));
   if (before !== undefined && after !== undefined)
-    return `${nameOf(path)}: ${describeValue(before)} -> ${describeValue(after)}`;
+    return `${pathText(path)}: ${describeValue(before)} -> ${describeValue(after)}`;
   if (typeof path.at(-1) === 'number')
-    return `${nameOf(path.slice(0, -1))} ${after === undefined ? `loses ${describeValue(before)}` : `gains ${describeValue(after)}`}`;
-  return `${nameOf(path)} ${after === undefined ? 'is removed' : `= ${describeValue(after)}`}`;
+    return `${pathText(path.slice(0, -1))} ${after === undefined ? `loses ${describeValue(before)}` : `gains ${describeValue(after)}`}`;
+  return `${pathText(path)} ${after === undefined ? 'is removed' : `= ${describeValue(after)}`}`;
 }

@@ -1,9 +1,11 @@
 /** Loads a program file by file. CommonJS goes through Node's own `Module`, whose cache is emptied at each start. */
+
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import Module, { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isUserError, UserError } from '../../../model/data/errors.ts';
+import type { SourceLine } from '../../../model/data/source-line.ts';
 import { isWritten } from '../disk/disk.ts';
 import { restrictBuiltin } from '../facilities.ts';
 import { replace, unobserved, unsupported } from '../incarnation.ts';
@@ -96,14 +98,25 @@ export class Loader implements Host {
   /** The file and line of the first stack frame in the user's own code, or else in a dependency. */
   locate(frames: readonly NodeJS.CallSite[]): string | undefined {
     const places = frames.flatMap((frame) => {
-      const name = frame.getFileName() ?? '';
-      const compiled = this.#files.get(name);
-      if (compiled === undefined) return [];
-      const [row, column] = [frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
-      const { file, line } = unobserved(() => originOf(name, compiled, row, column));
-      return `${relative(dirname(this.entry), file).replace(/^.*(?=node_modules)/, '')}:${line}`;
+      const origin = this.originOf(frame);
+      if (origin === undefined) return [];
+      return `${relative(dirname(this.entry), origin.file).replace(/^.*(?=node_modules)/, '')}:${origin.line}`;
     });
     return places.find((place) => !place.startsWith('node_modules')) ?? places[0];
+  }
+
+  /** Whether the file is the program's own, and no dependency. */
+  isOwn(file: string): boolean {
+    const isInstalled = (): boolean => relative(dirname(this.entry), file).includes('node_modules');
+    return this.#files.has(file) && !(file.includes('node_modules') && isInstalled());
+  }
+
+  /** The line that was written for a stack frame; undefined outside the program and its dependencies. */
+  originOf(frame: NodeJS.CallSite): SourceLine | undefined {
+    const name = frame.getFileName() ?? '';
+    const compiled = this.#files.get(name);
+    const [row, column] = [frame.getLineNumber() ?? 1, frame.getColumnNumber() ?? 1];
+    return compiled && unobserved(() => originOf(name, compiled, row, column));
   }
 
   resolve(specifier: string, importer: string, prefersRequire = false): string {

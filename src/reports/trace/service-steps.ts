@@ -1,0 +1,134 @@
+/** The steps of a trace of real services, each with the rank by which a short rendering selects it. */
+import type { Executed } from '../../model/node/node.ts';
+import { isFaultEvent } from '../../model/situation/faults.ts';
+import { type ApplicationEntry, describeFaultEvent, oneLine } from '../story/application-trace.ts';
+import type { ExpiryMark } from '../story/redis-marks.ts';
+import type { SourceLine } from './call-trace.ts';
+import { cutText } from './design-faults.ts';
+import type { NewDraft } from './drafts.ts';
+
+/** A message or commit that takes longer than this was delayed by a fault. */
+export const delayMs = 50;
+
+export const ranks = {
+  fault: 0,
+  error: 1,
+  duringDelay: 2,
+  related: 3,
+  request: 4,
+  write: 5,
+  other: 6,
+  /** Never selected: `BEGIN`, and the commit of what does not concern the property. */
+  routine: 7,
+} as const;
+
+export interface Ranked {
+  readonly step: NewDraft;
+  readonly rank: number;
+  /** For something that was delayed: for how long. */
+  readonly lateMs?: number | undefined;
+  /** For a statement or command: its program, and whether it has written, or has found nothing to do. */
+  readonly access?: {
+    readonly client: string;
+    readonly isWrite: boolean;
+    readonly poll?: string | undefined;
+  };
+}
+
+export const clip = (text: string, length: number): string =>
+  text.length <= length ? text : `${text.slice(0, length - 1)}…`;
+
+/** The length to which the text of a step cuts a statement or a body. Its fields keep them whole. */
+export const maxLength = 120;
+
+export const lateness = (ms: number): string | undefined =>
+  ms > delayMs ? `${Math.round(ms)} ms late` : undefined;
+
+export const inParentheses = (remark: string | undefined): string =>
+  remark === undefined ? '' : ` (${remark})`;
+
+/** Something that a node does, or that happens to it. */
+export const nodeStep = (
+  kind: 'fault' | 'event',
+  lane: string,
+  text: string,
+  rank: number,
+): Ranked => ({
+  step: { kind, lane, subject: lane, text: clip(oneLine(text), maxLength) },
+  rank,
+});
+
+export const faultStep = (lane: string, text: string): Ranked =>
+  nodeStep('fault', lane, text, ranks.fault);
+
+export function stepsOfDecision(entry: ApplicationEntry, source: SourceLine | undefined): Ranked[] {
+  const { decision, transit, commands = [] } = entry;
+  const ofNetwork = (text: string): Ranked[] => [
+    { step: { kind: 'fault', text }, rank: ranks.fault },
+  ];
+  if (decision.type === 'crash') return [faultStep(decision.node, 'crashes')];
+  if (decision.type === 'restart') return [faultStep(decision.node, 'restarts')];
+  if (decision.type === 'choose' && isFaultEvent(decision.event))
+    return [faultStep(decision.process, describeFaultEvent(decision.event))];
+  if (decision.type === 'mend') return ofNetwork('the network heals');
+  if (decision.type === 'cut') return ofNetwork(cutText(decision.links));
+  if (transit === undefined || !('message' in decision)) return [];
+  const { from, to, message, type } = decision;
+  const late = lateness(transit.ms);
+  const isShownByServer =
+    transit.protocol === 'sql' || (transit.protocol === 'redis' && (!late || commands.length > 0));
+  if (isShownByServer && type === 'deliver') return [];
+  const remark = type === 'drop' ? 'the connection is gone' : late;
+  const status = transit.protocol === 'http' ? /^\d{3}\b/.exec(message.type)?.[0] : undefined;
+  const direction =
+    status === undefined
+      ? ({ kind: 'request', lane: from, target: to, call: message.type } as const)
+      : ({
+          kind: 'response',
+          lane: to,
+          target: from,
+          result: message.type,
+          isError: Number(status) >= 400 || undefined,
+        } as const);
+  const text = clip(message.type, maxLength) + inParentheses(remark);
+  const rank = remark ? ranks.error : transit.protocol === 'http' ? ranks.request : ranks.other;
+  const step = { ...direction, subject: `${from} → ${to}:`, text, remark, locate: () => source };
+  return [{ step, rank, lateMs: late ? transit.ms : undefined }];
+}
+
+/** A program that logs a whole object must not push the requests out of the trace. */
+const maxLogLinesPerStep = 2;
+
+export function stepsOfMarks(effects: readonly Executed[]): Ranked[] {
+  let logLines = 0;
+  return effects.flatMap((effect) => {
+    if (effect.type !== 'mark' || effect.name === 'state') return [];
+    const ranked = stepOfMark(effect.process, effect.name, effect.data);
+    const isSurplus = effect.name === 'log' && ++logLines > maxLogLinesPerStep;
+    return isSurplus ? { ...ranked, rank: ranks.other } : ranked;
+  });
+}
+
+function stepOfMark(lane: string, name: string, data: unknown): Ranked {
+  const event = (text: string, rank: number): Ranked => ({
+    step: { kind: 'event', lane, text: clip(oneLine(text), maxLength) },
+    rank,
+  });
+  if (name === 'log') {
+    const withoutColours = String(data).replaceAll(/\p{Cc}\[[\d;]*m/gu, '');
+    return nodeStep('event', lane, `logs: ${withoutColours}`, ranks.request);
+  }
+  if (name === 'expired') {
+    const { key, ms } = data as ExpiryMark;
+    return event(`the key ${key} expires after ${ms} ms`, ranks.related);
+  }
+  const { type, input, output, error, reason, facility } = data as Readonly<
+    Record<string, string | undefined>
+  >;
+  if (name === 'exited') return faultStep(lane, reason ? `exits: ${reason}` : 'exits');
+  if (name === 'unsupported') return faultStep(lane, `uses ${facility}`);
+  const operation = `${type}(${JSON.stringify(input) ?? ''})`;
+  return name === 'failed'
+    ? event(`${operation} throws ${error}`, ranks.error)
+    : event(`${operation} returns ${JSON.stringify(output)}`, ranks.write);
+}

@@ -1,0 +1,199 @@
+/**
+ * The trace of real services. What a program has read is unknown, so there is no causal slice. A short rendering has the
+ * faults, then the statements on the tables that the violated query names, then requests.
+ */
+import type { NodeRole, RunDetails } from '../../model/system/opaque-execution.ts';
+import type { ApplicationEntry } from '../story/application-trace.ts';
+import type { Causes } from '../story/causes.ts';
+import type { CallTrace, Lane, TraceStep, Wait } from './call-trace.ts';
+import { finish } from './drafts.ts';
+import { Connections } from './service-connections.ts';
+import {
+  delayMs,
+  faultStep,
+  maxLength,
+  nodeStep,
+  type Ranked,
+  ranks,
+  stepsOfDecision,
+  stepsOfMarks,
+} from './service-steps.ts';
+import { Commands, Statements } from './service-stores.ts';
+import { changesBetween } from './state.ts';
+import { changeTexts, stepText } from './text.ts';
+
+/** The number of steps in a short rendering. */
+const maxShown = 20;
+
+interface Context extends RunDetails {
+  readonly roles: Readonly<Record<string, NodeRole>>;
+  /** The tables that the violated property reads, and its patterns of Redis keys. */
+  readonly tables: readonly string[];
+  /** Whether only routine steps are minor. */
+  readonly isWhole: boolean;
+  /** Whether something should happen and does not. */
+  readonly isAboutProgress: boolean;
+}
+
+interface Candidate extends Ranked {
+  /** Its index in the projected trace. */
+  readonly index: number;
+  readonly atMs: number;
+}
+
+/** `rows` are the steps of a short rendering, as the causes of the violation. */
+export function serviceTrace(
+  trace: readonly ApplicationEntry[],
+  context: Context,
+): { readonly calls: CallTrace; readonly rows: Causes['rows'] } {
+  const connections = new Connections(context);
+  const candidates = withoutIdlePolls(candidatesOf(trace, context, connections));
+  const shown = selected(candidates, context.isWhole ? Infinity : maxShown);
+  const steps = candidates.map((candidate) => {
+    const { step, index, atMs } = candidate;
+    const decisions = trace[index]?.decisions ?? index + 1;
+    return finish({
+      changes: [],
+      ...step,
+      decisions,
+      atMs,
+      isMinor: !shown.has(candidate) || undefined,
+    });
+  });
+  const laneNamed = (name: string): Lane => {
+    const { store: _, ...connection } = connections.lanes.get(name) ?? {};
+    const isService = ['store', 'model'].includes(context.roles[name] ?? '');
+    return { name, kind: isService ? 'service' : 'program', ...connection };
+  };
+  const names = steps.flatMap(({ lane, target }) => [lane ?? [], target ?? []].flat());
+  const waits = context.isAboutProgress ? lockWaitsIn(steps) : [];
+  return {
+    calls: { lanes: [...new Set(names)].map(laneNamed), initial: context.initial, steps, waits },
+    rows: steps.flatMap((step, at) =>
+      step.isMinor ? [] : rowOf(step, (candidates[at] as Candidate).index),
+    ),
+  };
+}
+
+function rowOf(step: TraceStep, index: number): Causes['rows'][number] {
+  const sentence = stepText(step);
+  const whole = step.call ?? step.result ?? '';
+  const fullSentence = sentence.replace(`${whole.slice(0, maxLength - 1)}…`, () => whole);
+  return {
+    steps: [index],
+    sentence,
+    ...(fullSentence !== sentence && { fullSentence }),
+    changes: changeTexts(step),
+  };
+}
+
+function candidatesOf(
+  trace: readonly ApplicationEntry[],
+  context: Context,
+  connections: Connections,
+): Candidate[] {
+  const [statements, commands] = [new Statements(context.tables), new Commands(context.tables)];
+  const states = new Map(Object.entries(context.initial));
+  const killedAt = new Set(
+    trace
+      .filter(({ decision }) => decision.type === 'choose' && decision.event.type === 'fault.kill')
+      .map((entry) => `${actorOf(entry)} ${entry.atUs}`),
+  );
+  return trace.flatMap((entry, index) => {
+    const { decision, effects, atUs = 0 } = entry;
+    const actor = actorOf(entry);
+    const source = connections.sourceOf(entry);
+    // The crash and the restart of the host are how a kill is done, and no events of their own.
+    const isPartOfKill = killedAt.has(`${actor} ${entry.atUs}`);
+    const isHidden = isPartOfKill && ['crash', 'restart'].includes(decision.type);
+    const hasCrashed =
+      !isPartOfKill && 'crashAfter' in decision && decision.crashAfter !== undefined;
+    const stores = effects.flatMap((effect): Ranked[] => {
+      if (effect.type !== 'mark' || effect.name !== 'state') return [];
+      const changes = changesBetween([actor], states.get(actor), effect.data);
+      states.set(actor, effect.data);
+      const { step, rank } = nodeStep('event', actor, 'changes its state', ranks.request);
+      return changes.length === 0 ? [] : [{ step: { ...step, changes }, rank }];
+    });
+    return [
+      ...(isHidden ? [] : stepsOfDecision(entry, source)),
+      ...(entry.statements ?? []).map((mark) => {
+        const holders = mark.isWaiting ? connections.lockHolders(actor, mark) : [];
+        return statements.stepOf(mark, entry, connections.of(actor, mark), holders);
+      }),
+      ...stores,
+      ...stepsOfMarks(effects),
+      ...(entry.commands ?? []).map((mark) =>
+        commands.stepOf(mark, entry, connections.of(actor, mark)),
+      ),
+      ...(hasCrashed ? [faultStep(actor, 'crashes before it sends its next message')] : []),
+    ].map((ranked) => ({ ...ranked, index, atMs: atUs / 1000 }));
+  });
+}
+
+function actorOf({ decision }: ApplicationEntry): string {
+  if ('to' in decision) return decision.to;
+  return 'process' in decision ? decision.process : 'node' in decision ? decision.node : '';
+}
+
+/** Equal reads that are closer than this belong to concurrent requests, which may race. */
+const minPollIntervalMs = 10;
+
+/**
+ * Of three or more equal reads that find nothing, with no write of their program between them, keeps the last. A write
+ * after it may rest on it.
+ */
+function withoutIdlePolls(candidates: readonly Candidate[]): readonly Candidate[] {
+  const runs: Candidate[][] = [];
+  const open = new Map<string, Map<string, Candidate[]>>();
+  for (const candidate of candidates) {
+    const { access, atMs, lateMs } = candidate;
+    if (access?.isWrite) open.delete(access.client);
+    if (access?.poll === undefined || lateMs !== undefined) continue;
+    const polls = open.get(access.client) ?? new Map<string, Candidate[]>();
+    const run = polls.get(access.poll) ?? [];
+    if (atMs - (run.at(-1)?.atMs ?? -Infinity) < minPollIntervalMs) continue;
+    if (run.push(candidate) === 1) runs.push(run);
+    open.set(access.client, polls.set(access.poll, run));
+  }
+  const idle = runs.filter(({ length }) => length >= 3);
+  for (const run of idle) (run.at(-1) as Candidate).step.repeats = run.length;
+  const folded = new Set(idle.flatMap((run) => run.slice(0, -1)));
+  return candidates.filter((candidate) => !folded.has(candidate));
+}
+
+function selected(all: readonly Candidate[], count: number): ReadonlySet<Candidate> {
+  const candidates = all.filter(({ rank }) => rank !== ranks.routine);
+  const delays = candidates.filter(({ lateMs }) => lateMs !== undefined);
+  const isDuringDelay = (atMs: number): boolean =>
+    delays.some(
+      (delay) => atMs > delay.atMs - (delay.lateMs ?? 0) - delayMs && atMs < delay.atMs + delayMs,
+    );
+  const pollCounts = new Map<string, number>();
+  const ranked = candidates.map((candidate, at) => {
+    const { access, atMs } = candidate;
+    let { rank } = candidate;
+    if (rank === ranks.related && isDuringDelay(atMs)) rank = ranks.duringDelay;
+    // Between the writes of a busy program the same poll comes again and again.
+    if (access?.poll !== undefined && candidate.lateMs === undefined) {
+      const count = (pollCounts.get(access.poll) ?? 0) + 1;
+      pollCounts.set(access.poll, count);
+      if (count > 2) return { candidate, at, rank: ranks.routine };
+    }
+    // The last steps are the violation itself.
+    return { candidate, at, rank: at < candidates.length - 2 ? rank : Math.min(rank, ranks.error) };
+  });
+  const best = ranked
+    .filter(({ rank }) => rank !== ranks.routine)
+    .sort((a, b) => a.rank - b.rank || b.at - a.at);
+  return new Set(best.slice(0, count).map(({ candidate }) => candidate));
+}
+
+/** The statements that wait for another connection in the end. */
+function lockWaitsIn(steps: readonly TraceStep[]): Wait[] {
+  const lastSteps = new Map(steps.map((step) => [step.lane, step]));
+  return [...lastSteps.values()].flatMap(
+    ({ lane = '', call = '', target = '', waitsFor, source }) =>
+      waitsFor === undefined ? [] : { lane, call, target, waitsFor, ...(source && { source }) },
+  );
+}

@@ -1,0 +1,111 @@
+import { expect, test } from 'vitest';
+import type { ApplicationEntry, SqlMark } from '../../src/reports/story/application-trace.ts';
+import { serviceTrace } from '../../src/reports/trace/service-trace.ts';
+import { stepText, waitText } from '../../src/reports/trace/text.ts';
+
+const traceOf = (trace: readonly ApplicationEntry[], context = {}) =>
+  serviceTrace(trace, {
+    ...{ writes: [], lockWaits: [], initial: {}, roles: { db: 'store' }, tables: ['orders'] },
+    ...{ isWhole: false, isAboutProgress: false, ...context },
+  });
+
+const sql = (statement: string, mark: Partial<SqlMark> = {}, atMs = 0): ApplicationEntry => ({
+  atUs: atMs * 1000,
+  decision: { type: 'durable', node: 'db' },
+  effects: [],
+  statements: [{ client: 'shop', session: 1, statement, result: '1 row', commitMs: 0, ...mark }],
+});
+
+test('a step keeps the whole of a statement that is too long for the terminal', () => {
+  const long = `update orders set ${Array.from('abcdefghij', (name) => `${name}_column = 1`).join(', ')}`;
+  const { calls, rows } = traceOf([sql(long), sql('delete from orders')]);
+  expect(calls.steps[0]).toMatchObject({ call: long, text: expect.stringMatching(/… → 1 row$/) });
+  expect(rows[0]?.fullSentence).toBe(`shop #1: ${long} → 1 row`);
+  expect(rows[1]).toEqual({
+    steps: [1],
+    sentence: 'shop #1: delete from orders → 1 row',
+    changes: [],
+  });
+});
+
+test('a step that logs many lines leaves room for earlier steps, and colours are removed', () => {
+  const logging = (lines: readonly string[]) => ({
+    decision: { type: 'durable', node: 'shop' } as const,
+    effects: lines.map((data) => ({ type: 'mark', process: 'shop', name: 'log', data }) as const),
+  });
+  const dump = Array.from({ length: 100 }, (_, index) => `line ${index}`);
+  const { rows } = traceOf([logging(['\u001b[32mearlier\u001b[39m']), logging(dump)]);
+  expect(rows.slice(0, 2)).toMatchObject([
+    { sentence: 'shop logs: earlier' },
+    { sentence: 'shop logs: line 0' },
+  ]);
+});
+
+test.each([
+  ['begin', false],
+  ['rollback', false],
+  ['begin; delete from orders', true],
+  ['rollback to a; delete from orders', true],
+])('whether a short rendering has "%s": %s', (statement, isShown) => {
+  expect(traceOf([sql(statement)]).rows).toHaveLength(Number(isShown));
+});
+
+const empty = { result: '0 rows', isEmpty: true };
+
+test('idle polling appears once, at its last time', () => {
+  const { steps } = traceOf(
+    [100, 200, 300].map((atMs) => sql('select from orders', empty, atMs)),
+  ).calls;
+  expect(steps.map(stepText)).toEqual(['shop #1: select from orders → 0 rows (3 times)']);
+  expect(steps[0]?.atMs).toBe(300);
+});
+
+test('the equal reads of racing requests are no polling', () => {
+  const reads = [1, 2, 3].map((session) =>
+    sql('select from orders', { ...empty, session }, session),
+  );
+  expect(traceOf(reads).calls.steps.map(({ lane }) => lane)).toEqual([
+    'shop #1',
+    'shop #2',
+    'shop #3',
+  ]);
+});
+
+test('a run that is stuck lists the connections that wait for each other', () => {
+  const waiting = { result: 'waits for a lock', isWaiting: true };
+  const lockWaits = [
+    { node: 'db', session: 1, holders: [2] },
+    { node: 'db', session: 2, holders: [1] },
+  ];
+  const trace = [
+    sql('lock a'),
+    sql('lock b', { session: 2 }),
+    sql('lock b', waiting),
+    sql('lock a', { ...waiting, session: 2 }),
+  ];
+  expect(traceOf(trace, { lockWaits, isAboutProgress: true }).calls.waits.map(waitText)).toEqual([
+    'shop #1 waits in lock b, for shop #2',
+    'shop #2 waits in lock a, for shop #1',
+  ]);
+});
+
+test('Redis and PostgreSQL number their sessions alike, and get a lane each', () => {
+  const get = {
+    client: 'shop',
+    session: 1,
+    command: 'GET',
+    arguments: ['k'],
+    keys: ['k'],
+    changed: [],
+    result: 'nil',
+  };
+  const redis = {
+    decision: { type: 'durable', node: 'cache' },
+    effects: [],
+    commands: [get],
+  } as const;
+  expect(traceOf([sql('select 1'), redis]).calls.steps).toMatchObject([
+    { lane: 'shop #1', target: 'db' },
+    { lane: 'shop #1 to cache', target: 'cache', call: 'GET k', result: 'nil' },
+  ]);
+});
