@@ -1,0 +1,183 @@
+/** The dashboard of a run as one HTML file. Its size depends on the number of services, not on that of requests. */
+import { formatDuration } from '../../model/data/format-duration.ts';
+import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
+import type { Run } from '../../simulator/options.ts';
+import { formatCount } from '../page/cells.ts';
+import {
+  type Block,
+  code,
+  figure,
+  heading,
+  list,
+  paragraph,
+  type Text,
+  table,
+  withTone,
+} from '../page/document.ts';
+import { htmlOf } from '../page/html.ts';
+import { type Dashboard, dashboardOf, type Row } from './dashboard.ts';
+import { baselineIntervals, impairment } from './incidents.ts';
+import { panelPlots } from './panels.ts';
+import { stackedChart } from './plots.ts';
+import type { Recording, Track } from './recording.ts';
+import { incidentCounts, incidentText, kindOf, msText, percentText, timeText } from './text.ts';
+import { timelinePlot } from './timeline.ts';
+
+/** Further services are only in the overview and the table. */
+const maxSections = 12;
+const maxOperations = 20;
+
+/** `command` repeats the run. */
+export async function dashboardPage(
+  run: Run,
+  recording: Recording,
+  command: string,
+): Promise<string> {
+  const dashboard = dashboardOf(run, recording);
+  const { rows, tracks } = dashboard;
+  const active = rows.filter(({ total }) => total.requests > 0);
+  const detailed = active.toSorted((a, b) => severity(b) - severity(a)).slice(0, maxSections);
+  const parameters = Object.entries(run.parameters).map(([name, value]) => `${name}=${value}`);
+  const blocks = [
+    paragraph(summary(run), 'lead'),
+    ...(parameters.length > 0 ? [paragraph(parameters.join(' '), 'note')] : []),
+    list(findings(dashboard)),
+  ];
+  if (rows.length > 1 || (rows.length === 0 && tracks.length > 0)) {
+    const overview = await stackedChart(dashboard, 'The state of each service', (size) => [
+      timelinePlot(dashboard, rows, tracks, size),
+    ]);
+    blocks.push(heading('Overview'), figure([overview], key(dashboard)));
+  }
+  for (const row of detailed) blocks.push(...(await section(dashboard, row)));
+  if (active.length > detailed.length)
+    blocks.push(paragraph(`${active.length - detailed.length} more services have no charts.`));
+  if (active.length > 0) blocks.push(heading('Totals'), totals(active));
+  blocks.push(heading('Method'), list(method(run, dashboard)));
+  return htmlOf({
+    title: `A run of ${run.system}`,
+    blocks,
+    footer: ['Made by ', code(command), '. With ', code('--story'), ', it prints every step.'],
+  });
+}
+
+/** The clients come first, and then the services with the most impaired requests. */
+const severity = ({ service, incidents }: Row): number =>
+  service === undefined ? Number.MAX_SAFE_INTEGER : (incidents[0]?.impaired ?? 0);
+
+function summary({ scenario, seed, virtualMs, verdict, properties, reason }: Run): Text {
+  const violated = properties.filter((property) => property.verdict === 'violated');
+  const verdicts = {
+    holds: properties.length === 0 ? '' : 'No property was violated in this run.',
+    violated: `Violated: ${violated.map(({ name }) => `"${name}"`).join(', ') || reason}.`,
+    unknown: 'The verdict of this run is unknown; the command says why.',
+  };
+  return [
+    `${timeText(virtualMs, Math.max(1, virtualMs))} of virtual time with seed ${seed}`,
+    scenario === undefined ? '. ' : `, in the scenario "${scenario}". `,
+    verdict === 'holds' ? verdicts.holds : withTone(verdict, verdicts[verdict]),
+  ];
+}
+
+function findings({ rows, endMs }: Dashboard): readonly Text[] {
+  if (rows.every(({ total }) => total.requests === 0))
+    return ['No request ended in this run, so there are no metrics to draw.'];
+  // The services come first, since they are the cause of what the clients see.
+  const ordered = [
+    ...rows.filter((row) => row.service).toSorted((a, b) => severity(b) - severity(a)),
+    ...rows.filter((row) => !row.service),
+  ];
+  const found = ordered.flatMap(({ name, incidents: [incident, ...others] }): Text[] => {
+    if (incident === undefined) return [];
+    const tone = kindOf(incident) === 'degraded' ? 'unknown' : 'violated';
+    const more =
+      others.length === 0 ? '' : ` This is the largest of ${others.length + 1} incidents.`;
+    const headline = withTone(tone, `${name}: ${incidentText(incident, endMs)}.`);
+    return [[headline, `${incident.impaired === 1 ? '' : ` ${incidentCounts(incident)}`}${more}`]];
+  });
+  const calm = ordered
+    .filter(({ total, incidents }) => total.requests > 0 && incidents.length === 0)
+    .map(({ name, total }) => `${name} (${percentText(total.availability)} available)`);
+  return [...found, ...(calm.length === 0 ? [] : [`No incident: ${calm.join(', ')}.`])];
+}
+
+function key({ faults, tracks, rows }: Dashboard): string {
+  const has = (state: Track['state']): boolean => tracks.some((track) => track.state === state);
+  return [
+    'Requests are good where a lane is faint green, fail or are late where it is red, and are degraded where it is amber. In a gap, no request has a result.',
+    rows.some(({ incidents }) => incidents.length > 0) && 'A green line marks a recovery.',
+    faults.length > 0 && 'The grey band is the time of a fault.',
+    has('half-open') && 'A breaker is half-open where its lane is faint.',
+    has('firing') && 'An alert fires at a dashed pink line.',
+    has('pending') && 'An alert is pending where its lane is faint.',
+    rows.some(({ anomalies }) => anomalies?.length) && 'Violet diamonds are anomalies.',
+  ]
+    .filter(Boolean)
+    .join(' ');
+}
+
+async function section(dashboard: Dashboard, row: Row): Promise<readonly Block[]> {
+  const { name, total, anomalies } = row;
+  const tracks = dashboard.tracks.filter((track) => serviceOf(track, dashboard) === row.service);
+  const picture = await stackedChart(dashboard, `The metrics of ${name} over time`, (size) => [
+    timelinePlot(dashboard, [row], tracks, size),
+    ...panelPlots(dashboard, row, size),
+  ]);
+  const figures = [
+    `${formatCount(total.requests)} request${total.requests === 1 ? '' : 's'}`,
+    `availability ${percentText(total.availability)}`,
+    `error rate ${percentText(total.errorRate)}`,
+    `p50 ${msText(total.latency.percentilesMs?.p50)}`,
+    `p99 ${msText(total.latency.percentilesMs?.p99)}`,
+  ];
+  const caption = [
+    dashboard.rows.length === 1 ? `${key(dashboard)} ` : '',
+    anomalies ? '' : 'There are too few intervals without a fault to look for anomalies.',
+  ];
+  return [heading(name), paragraph(figures.join(' · ')), figure([picture], caption)];
+}
+
+/** The name of a breaker's policy begins with that of its service. What belongs to no service is shown to the clients. */
+function serviceOf({ subject = '', state }: Track, { rows }: Dashboard): string | undefined {
+  const isOwn = (service: string): boolean =>
+    state === 'fault'
+      ? subject === service
+      : subject.startsWith(service) && /^\d*-/.test(subject.slice(service.length));
+  const names = rows.flatMap(({ service }) => service ?? []);
+  return names.toSorted((a, b) => b.length - a.length).find(isOwn);
+}
+
+function totals(rows: readonly Row[]): Block {
+  const lines = rows.flatMap(({ name, total, operations }) => {
+    const all = Object.entries(operations).toSorted(([, a], [, b]) => b.requests - a.requests);
+    const shown = all.slice(0, maxOperations);
+    const rest = all.length > shown.length ? ` (${shown.length} of ${all.length} operations)` : '';
+    const entries: [string, RequestMetrics][] =
+      all.length === 1 ? shown : [['all', total], ...shown];
+    return entries.map(([operation, metrics]) => ({ group: name + rest, operation, ...metrics }));
+  });
+  type Line = (typeof lines)[number];
+  const number = (head: string, cell: (line: Line) => string) => ({ head, cell, isNumber: true });
+  const counts = ['requests', 'succeeded', 'degraded', 'rejected', 'failed', 'late'] as const;
+  const columns = [
+    { head: 'operation', cell: ({ operation }: Line) => operation },
+    ...counts.map((count) => number(count, (line) => formatCount(line[count]))),
+    number('availability', ({ availability }) => percentText(availability)),
+    number('p50', ({ latency }) => msText(latency.percentilesMs?.p50)),
+    number('p99', ({ latency }) => msText(latency.percentilesMs?.p99)),
+  ];
+  return table('Totals of the run', lines, columns, {
+    isWide: true,
+    groupOf: ({ group }) => group,
+  });
+}
+
+function method({ metrics, virtualMs }: Run, { stepMs, endMs }: Dashboard): readonly Text[] {
+  const idle = endMs < virtualMs ? ` No request ended after ${timeText(endMs, endMs)}.` : '';
+  return [
+    `A request counts in the interval of ${formatDuration(stepMs)} in which it began. The requests of a service are the attempts that its callers made, so a call that an open breaker rejects is none.${idle}`,
+    `A request is available unless it fails or is late, which is after ${formatDuration(metrics.availability.answerWithinMs)}. A rejection by a business rule is a response. Response times omit failed requests.`,
+    `In an incident, at least ${100 * impairment.share} % of an interval's requests, or ${impairment.streak} in a row, fail, are late or are degraded. The recovery is the start of the first good request after them, so it can come later than the end of the fault.`,
+    `An anomaly is a request count, an error rate, a median response time or a queue length more than four standard deviations from its baseline, which is the first ${baselineIntervals.min} to ${baselineIntervals.max} intervals without a fault.`,
+  ];
+}

@@ -1,0 +1,71 @@
+/** The numbers and the incidents of a dashboard in words. */
+import { formatCount } from '../page/cells.ts';
+import type { Incident } from './incidents.ts';
+import type { Period } from './recording.ts';
+
+/** The unit in which all times of a run of this length are written. */
+export function timeUnit(endMs: number) {
+  if (endMs < 2000) return { name: 'ms', ms: 1 };
+  return endMs < 600_000 ? { name: 's', ms: 1000 } : { name: 'min', ms: 60_000 };
+}
+
+/** Exact to a thousandth of the axis or better. */
+export function timeText(ms: number, endMs: number): string {
+  const unit = timeUnit(endMs);
+  const digits = Math.max(0, Math.ceil(2.5 - Math.log10(endMs / unit.ms)));
+  return `${Number((ms / unit.ms).toFixed(digits))}\u00a0${unit.name}`;
+}
+
+export function periodText({ fromMs, toMs }: Period, endMs: number): string {
+  const [from, to] = [timeText(fromMs, endMs), timeText(toMs, endMs)];
+  if (from === to) return `at ${from}`;
+  return toMs >= endMs ? `from ${from} on` : `from ${from} to ${to}`;
+}
+
+export const numberText = (value: number): string =>
+  value >= 100 ? formatCount(Math.round(value)) : String(Number(value.toPrecision(3)));
+
+/** A share is written as 0 or 100 % only if it is exactly that. */
+export function percentText(share: number | null): string {
+  if (share === null) return 'no data';
+  const distance = 100 * Math.min(share, 1 - share) || 1;
+  return `${Number((100 * share).toFixed(Math.max(1, Math.ceil(-Math.log10(distance)))))}\u00a0%`;
+}
+
+export const msText = (ms: number | undefined): string =>
+  ms === undefined ? 'no data' : `${numberText(ms)}\u00a0ms`;
+
+/** What happened to most of the impaired requests. */
+export function kindOf({ metrics: { failed, late, degraded } }: Incident) {
+  if (failed >= Math.max(late, degraded)) return 'failing';
+  return late >= degraded ? 'late' : 'degraded';
+}
+
+/** `failing from 1.02 s, recovered at 3.1 s` */
+export function incidentText(incident: Incident, endMs: number): string {
+  const { fromMs, recoveredMs } = incident;
+  const end =
+    recoveredMs === undefined ? 'no recovery seen' : `recovered at ${timeText(recoveredMs, endMs)}`;
+  const kind = kindOf(incident);
+  const start =
+    incident.impaired === 1
+      ? `one ${kind === 'failing' ? 'failed' : kind} request at`
+      : `${kind} from`;
+  return `${start} ${timeText(fromMs, endMs)}, ${end}`;
+}
+
+/** `Of 42 requests in that time, 40 failed (timeout) and 2 were late.` */
+export function incidentCounts({ metrics }: Incident): string {
+  const { requests, failed, failures, late, degraded } = metrics;
+  const codes = Object.entries(failures)
+    .toSorted(([, a], [, b]) => b - a)
+    .map(([code]) => code);
+  const named = [...codes.slice(0, 3), ...(codes.length > 3 ? ['…'] : [])].join(', ');
+  const were = (count: number): string => `${formatCount(count)} ${count === 1 ? 'was' : 'were'}`;
+  const parts = [
+    failed > 0 && `${formatCount(failed)} failed (${named})`,
+    late > 0 && `${were(late)} late`,
+    degraded > 0 && `${were(degraded)} degraded`,
+  ];
+  return `Of ${formatCount(requests)} requests in that time, ${parts.filter(Boolean).join(' and ')}.`;
+}
