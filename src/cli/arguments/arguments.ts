@@ -43,6 +43,14 @@ export function parsePicturePath(text: string): string {
   );
 }
 
+export function parseDashboardPath(text: string): string {
+  if (/\.html?$/i.test(text)) return text;
+  throw new UserError(
+    `--dashboard is "${text}"; a dashboard is a web page, so use a name that ends in .html`,
+    'invalid-usage',
+  );
+}
+
 /** Parses `3/200` as shard 3 of 200. */
 export function parseShard(text: string): { readonly index: number; readonly of: number } {
   const [index = 0, of = 0] = (/^(\d+)\/(\d+)$/.exec(text)?.slice(1) ?? []).map(Number);

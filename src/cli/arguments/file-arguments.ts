@@ -19,7 +19,7 @@ const inputOptions = [
   'input',
   'mocks',
 ];
-const outputOptions = ['trace', 'picture', 'export', 'out', 'save', 'sarif', 'series'];
+const outputOptions = ['trace', 'picture', 'dashboard', 'export', 'out', 'save', 'sarif', 'series'];
 
 /** Rejects an output that is also an input or another output. `args` are the positional arguments. */
 export async function validateFileArguments(

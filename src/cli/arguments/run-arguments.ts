@@ -17,6 +17,7 @@ export interface RunArguments {
   readonly horizon?: number;
   readonly trace?: string;
   readonly picture?: string;
+  readonly dashboard?: string;
   readonly export?: readonly string[];
   readonly story?: boolean;
   readonly json?: boolean;

@@ -17,6 +17,7 @@ import {
 } from '../../index.ts';
 import { explain } from '../../reports/explanation/explain.ts';
 import { crashPointsOf } from '../../simulator/faults/crash-points.ts';
+import { combineListeners } from '../../simulator/listeners.ts';
 import { hdrHistograms } from '../../statistics/index.ts';
 import { type CrashRow, type CrashTableOptions, crashRows } from '../../studies/crash-table.ts';
 import { type CrashRequest, parseCrashRequest, shellCommand } from '../arguments/arguments.ts';
@@ -37,6 +38,7 @@ import { exitCodeByVerdict, pluralize } from '../output/formatting.ts';
 import { jsonDocument } from '../output/json-document.ts';
 import { taskProgressLine } from '../output/progress.ts';
 import { propertyLocator } from '../output/property-location.ts';
+import { dashboardWriter } from '../output/run-dashboard.ts';
 import {
   crashTableJson,
   crashTableText,
@@ -100,7 +102,7 @@ function validateRunsOptions(flags: RunArguments, requests: readonly CrashReques
     throw new UserError(`--${option} requires --runs, such as --runs 200`, 'invalid-usage');
   }
   validatePartsOptions(flags);
-  const option = (['story', 'picture', 'export'] as const).find(
+  const option = (['story', 'picture', 'dashboard', 'export'] as const).find(
     (flag) => flags[flag] !== undefined,
   );
   if (option !== undefined)
@@ -154,8 +156,9 @@ async function singleRun(
   flags: SeededArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const { seed, trace, picture, json = false } = flags;
-  for (const file of [trace, picture]) if (file !== undefined) await assertWritable(file, io);
+  const { seed, trace, picture, dashboard, json = false } = flags;
+  for (const file of [trace, picture, dashboard])
+    if (file !== undefined) await assertWritable(file, io);
   const exportRequest = flags.export && traceExport(flags.export, flags);
   const crashes = crashesOf(requests);
   const { settings, faults: plannedFaults } = await faultsOf(system, flags, io);
@@ -166,11 +169,12 @@ async function singleRun(
   const needsTrace = flags.story === true || exportRequest !== undefined || picture !== undefined;
   const { listener: unhandledListener, unheard } = watchUnhandled(system, options);
   const { listener, alertsOf } = withAlertCollector(unhandledListener);
+  const dashboards = dashboardWriter(flags);
   const result = withReportedVerdict(
     run(system, {
       ...settings,
       ...options,
-      listener,
+      listener: dashboards ? combineListeners(listener, dashboards.listener) : listener,
       faults,
       trace: needsTrace ? 'full' : trace === undefined ? 'off' : 'decisions',
       histograms: hdrHistograms(),
@@ -194,7 +198,8 @@ async function singleRun(
           ),
         )
       : undefined;
-  if (picture !== undefined) {
+  const written = await dashboards?.write(result, command, explained !== undefined, io);
+  if (picture !== undefined && !written?.includes(picture)) {
     const { runPicture } = await import('../output/run-picture.ts');
     await writeText(
       picture,
@@ -297,9 +302,9 @@ async function crashTable(
   flags: SeededArguments,
   io: Io,
 ): Promise<ExitCode> {
-  const unsupported = (['trace', 'picture', 'export', 'story', 'faults'] as const).find(
-    (flag) => flags[flag] !== undefined,
-  );
+  const unsupported = (
+    ['trace', 'picture', 'dashboard', 'export', 'story', 'faults'] as const
+  ).find((flag) => flags[flag] !== undefined);
   if (unsupported !== undefined || (flags.crash ?? []).length > 1)
     throw new UserError(
       `--crash ${request.node ?? 'all'} makes a table of many runs and cannot be combined with ${unsupported === undefined ? 'a second --crash' : `--${unsupported}`}; name a point, such as ${request.node ?? 'NODE'}@before:1:MESSAGE`,

@@ -1,5 +1,6 @@
 /** Declares the commands that simulate a system: `run`, `merge` and `fuzz`. */
 import {
+  parseDashboardPath,
   parsePicturePath,
   parsePositiveNumber,
   parseSeed,
@@ -67,6 +68,11 @@ export function declareSimulation({ add, io, finish }: Declarations): void {
       '--picture <file.svg>',
       'draw the run as a space-time diagram; .html: a page to step through it',
       parsePicturePath,
+    )
+    .option(
+      '--dashboard <file.html>',
+      'chart the metrics of each service over time, with faults and alerts',
+      parseDashboardPath,
     )
     .addOption(traceExportOption)
     .option('--story', 'print every step of the run')
