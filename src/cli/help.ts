@@ -43,7 +43,7 @@ const optionGroups: Readonly<Record<string, string>> = {
     'runs quick full horizon max-states max-seconds max-steps counterexamples workers parts shard save',
   'Search method:': 'fingerprints depth-first symmetry exact-key-order confirm',
   'Findings:': 'fail-on config baseline no-baseline update-baseline',
-  'Output:': 'story verbose json trace picture export out against sarif',
+  'Output:': 'story verbose json trace picture dashboard export out against sarif',
 };
 
 /** With fewer options, headings would only add lines. */
