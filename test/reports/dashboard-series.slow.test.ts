@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { anomaliesOf, incidentsOf } from '../../src/reports/dashboard/incidents.ts';
 import { joinPeriods } from '../../src/reports/dashboard/recording.ts';
 import { seriesOf, timeAxis } from '../../src/reports/dashboard/series.ts';
+import { incidentsText } from '../../src/reports/dashboard/text.ts';
 import type { RequestObservation } from '../../src/simulator/metrics/requests.ts';
 import { randomOf } from '../statistics/sweep/synthetic.ts';
 
@@ -79,6 +80,14 @@ describe('an incident', () => {
     const flaky = (atMs: number) => request(atMs, atMs % 50 === 0 ? 'failed' : 'succeeded');
     for (const requestAt of [during(5000, Infinity, 'failed'), flaky])
       expect(incidentsOf(intervalsOf(requestAt))).toMatchObject([{ recoveredMs: undefined }]);
+  });
+
+  test('that has not ended is named beside a larger one that has', () => {
+    const twice = (atMs: number) =>
+      during(atMs < 5000 ? 1000 : 9000, atMs < 5000 ? 4000 : 1e6, 'failed')(atMs);
+    expect(incidentsText(incidentsOf(intervalsOf(twice)), 10_000)).toMatch(
+      /from 1.s, recovered at 4.s; failing from 9.s, no recovery/,
+    );
   });
 
   test.each(['rejected', 'cancelled'] as const)('does not come from %s requests', (outcome) => {

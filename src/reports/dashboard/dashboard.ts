@@ -2,7 +2,7 @@
 import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
 import type { Run } from '../../simulator/options.ts';
 import { type Anomaly, anomaliesOf, type Incident, incidentsOf } from './incidents.ts';
-import { joinPeriods, type Period, type Recording, type Track } from './recording.ts';
+import { alertLane, joinPeriods, type Period, type Recording, type Track } from './recording.ts';
 import { type Interval, metricsOf, seriesOf, type TimeAxis, timeAxis } from './series.ts';
 
 export interface Dashboard extends TimeAxis {
@@ -31,7 +31,7 @@ const resolution = 1 / 300;
 
 export function dashboardOf(run: Run, recording: Recording): Dashboard {
   const { endToEnd, services = {} } = run.metrics;
-  const recorded = recording.tracks();
+  const recorded = [...recording.tracks(), ...pendingAlerts(run)];
   const endMs = endOf(run, recording, recorded);
   const tracks = recorded
     .map((track) => ({ ...track, periods: joinPeriods(track.periods, endMs, resolution * endMs) }))
@@ -66,6 +66,15 @@ export function dashboardOf(run: Run, recording: Recording): Dashboard {
   const isShown = ({ service, total }: Row): boolean => service !== undefined || total.requests > 0;
   return { ...axis, tracks, faults, rows: rows.filter(isShown) };
 }
+
+const pendingAlerts = ({ metrics: { alerts = {} } }: Run): readonly Track[] =>
+  Object.entries(alerts).map(([name, { firings }]) => ({
+    lane: alertLane(name),
+    state: 'pending',
+    periods: firings
+      .map(({ pendingMs, firingMs }) => ({ fromMs: pendingMs, toMs: firingMs }))
+      .filter(({ fromMs, toMs }) => fromMs < toMs),
+  }));
 
 /** A run can go on for its timers long after its last request. The axis leaves that out. */
 function endOf({ virtualMs }: Run, { requests }: Recording, tracks: readonly Track[]): number {

@@ -20,7 +20,7 @@ import { baselineIntervals, impairment } from './incidents.ts';
 import { panelPlots } from './panels.ts';
 import { stackedChart } from './plots.ts';
 import type { Recording, Track } from './recording.ts';
-import { incidentCounts, incidentText, kindOf, msText, percentText, timeText } from './text.ts';
+import { incidentCounts, incidentsText, kindOf, msText, percentText, timeText } from './text.ts';
 import { timelinePlot } from './timeline.ts';
 
 /** Further services are only in the overview and the table. */
@@ -41,7 +41,7 @@ export async function dashboardPage(
   const blocks = [
     paragraph(summary(run), 'lead'),
     ...(parameters.length > 0 ? [paragraph(parameters.join(' '), 'note')] : []),
-    list(findings(dashboard)),
+    list([...findings(dashboard), ...alertFindings(run, dashboard)]),
   ];
   if (rows.length > 1 || (rows.length === 0 && tracks.length > 0)) {
     const overview = await stackedChart(dashboard, 'The state of each service', (size) => [
@@ -87,18 +87,34 @@ function findings({ rows, endMs }: Dashboard): readonly Text[] {
     ...rows.filter((row) => row.service).toSorted((a, b) => severity(b) - severity(a)),
     ...rows.filter((row) => !row.service),
   ];
-  const found = ordered.flatMap(({ name, incidents: [incident, ...others] }): Text[] => {
-    if (incident === undefined) return [];
-    const tone = kindOf(incident) === 'degraded' ? 'unknown' : 'violated';
-    const more =
-      others.length === 0 ? '' : ` This is the largest of ${others.length + 1} incidents.`;
-    const headline = withTone(tone, `${name}: ${incidentText(incident, endMs)}.`);
-    return [[headline, `${incident.impaired === 1 ? '' : ` ${incidentCounts(incident)}`}${more}`]];
+  const found = ordered.flatMap(({ name, incidents }): Text[] => {
+    const [largest] = incidents;
+    if (largest === undefined) return [];
+    const tone = kindOf(largest) === 'degraded' ? 'unknown' : 'violated';
+    const isOnly = incidents.length === 1;
+    return [
+      [
+        withTone(tone, `${name}: ${incidentsText(incidents, endMs)}.`),
+        isOnly ? '' : ` There were ${incidents.length} incidents.`,
+        largest.impaired === 1 ? '' : ` ${incidentCounts(largest, isOnly)}`,
+      ],
+    ];
   });
   const calm = ordered
     .filter(({ total, incidents }) => total.requests > 0 && incidents.length === 0)
     .map(({ name, total }) => `${name} (${percentText(total.availability)} available)`);
   return [...found, ...(calm.length === 0 ? [] : [`No incident: ${calm.join(', ')}.`])];
+}
+
+function alertFindings({ metrics: { alerts = {} } }: Run, { endMs }: Dashboard): readonly Text[] {
+  return Object.entries(alerts).map(([name, { firings, timeToDetectMs }]) => {
+    const [first] = firings;
+    if (first === undefined) return `The alert ${name} did not fire.`;
+    const count = firings.length === 1 ? '' : ` ${formatCount(firings.length)} times, first`;
+    const detection =
+      timeToDetectMs === null ? '' : ` Its time to detect is ${timeText(timeToDetectMs, endMs)}.`;
+    return `The alert ${name} fired${count} at ${timeText(first.firingMs, endMs)}.${detection}`;
+  });
 }
 
 function key({ faults, tracks, rows }: Dashboard): string {

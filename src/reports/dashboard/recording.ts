@@ -136,4 +136,4 @@ export function joinPeriods(periods: readonly Period[], endMs: number, gapMs = 0
   return joined;
 }
 
-export const overlaps = (a: Period, b: Period): boolean => a.fromMs <= b.toMs && b.fromMs <= a.toMs;
+export const overlaps = (a: Period, b: Period): boolean => a.fromMs < b.toMs && b.fromMs < a.toMs;

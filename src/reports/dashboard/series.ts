@@ -35,7 +35,7 @@ export function timeAxis(endMs: number, requests: number): TimeAxis {
   const wanted = Math.min(maxIntervals, Math.max(minIntervals, requests / requestsPerInterval));
   const magnitude = 10 ** Math.floor(Math.log10(endMs / wanted));
   const stepMs =
-    magnitude * ([1, 2, 2.5, 5].find((step) => step * magnitude * wanted >= endMs) ?? 10);
+    magnitude * ([1, 2, 2.5, 4, 5].find((step) => step * magnitude * wanted >= endMs) ?? 10);
   const count = Math.round(endMs / stepMs);
   const intervals = Array.from({ length: count }, (_, index) => ({
     fromMs: index * stepMs,

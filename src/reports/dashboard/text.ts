@@ -41,8 +41,17 @@ export function kindOf({ metrics: { failed, late, degraded } }: Incident) {
   return late >= degraded ? 'late' : 'degraded';
 }
 
+/** The first incident, and any other that has not ended, so that a recovery is never the last word on a failing service. */
+export const incidentsText = (incidents: readonly Incident[], endMs: number): string =>
+  incidents
+    .filter(({ recoveredMs }, index) => index === 0 || recoveredMs === undefined)
+    .slice(0, 2)
+    .toSorted((a, b) => a.fromMs - b.fromMs)
+    .map((incident) => incidentText(incident, endMs))
+    .join('; ');
+
 /** `failing from 1.02 s, recovered at 3.1 s` */
-export function incidentText(incident: Incident, endMs: number): string {
+function incidentText(incident: Incident, endMs: number): string {
   const { fromMs, recoveredMs } = incident;
   const end =
     recoveredMs === undefined ? 'no recovery seen' : `recovered at ${timeText(recoveredMs, endMs)}`;
@@ -55,7 +64,7 @@ export function incidentText(incident: Incident, endMs: number): string {
 }
 
 /** `Of 42 requests in that time, 40 failed (timeout) and 2 were late.` */
-export function incidentCounts({ metrics }: Incident): string {
+export function incidentCounts({ metrics }: Incident, isOnly: boolean): string {
   const { requests, failed, failures, late, degraded } = metrics;
   const codes = Object.entries(failures)
     .toSorted(([, a], [, b]) => b - a)
@@ -67,5 +76,5 @@ export function incidentCounts({ metrics }: Incident): string {
     late > 0 && `${were(late)} late`,
     degraded > 0 && `${were(degraded)} degraded`,
   ];
-  return `Of ${formatCount(requests)} requests in that time, ${parts.filter(Boolean).join(' and ')}.`;
+  return `Of ${formatCount(requests)} requests in ${isOnly ? 'that time' : 'the largest incident'}, ${parts.filter(Boolean).join(' and ')}.`;
 }

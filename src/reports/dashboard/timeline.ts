@@ -17,7 +17,7 @@ import {
 } from './plots.ts';
 import type { Period, Track } from './recording.ts';
 import type { Interval } from './series.ts';
-import { incidentText, kindOf, periodText } from './text.ts';
+import { incidentsText, kindOf, periodText } from './text.ts';
 
 interface Lane {
   readonly label: string;
@@ -101,7 +101,7 @@ function healthLane({ name, total, intervals, incidents, anomalies = [] }: Row, 
   const calm = total.requests === 0 ? ': no requests' : '';
   const recoveries = incidents.flatMap(({ recoveredMs }) => recoveredMs ?? []);
   return {
-    label: incident ? `${name}: ${incidentText(incident, endMs)}` : `${name}${calm}`,
+    label: incident ? `${name}: ${incidentsText(incidents, endMs)}` : `${name}${calm}`,
     colour: colour(incident ? hueOf(incident) : 'ink'),
     isBold: true,
     bars: [
