@@ -1,8 +1,10 @@
 /** `run --dashboard`, from the command to the page in a browser. */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
+import { system as failover } from '../../docs/examples/designs/failover.ts';
 import { run } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
+import { dashboardOf } from '../../src/reports/dashboard/dashboard.ts';
 import { dashboardPage } from '../../src/reports/dashboard/page.ts';
 import { startRecording } from '../../src/reports/dashboard/recording.ts';
 import { hasBrowser, inspectPage } from '../reports/browser.ts';
@@ -47,6 +49,24 @@ test('the dashboard of an outage names the service, its recovery, the fault and 
   // So many requests are too long for a diagram.
   expect(read('picture.html')).toBe(html);
   if (hasBrowser) await inspectPage(html, [['dark', 400]]);
+});
+
+test('the intervals add up to the metrics of the run, and an alert is pending before it fires', () => {
+  const recording = startRecording();
+  const result = run(failover, { seed: 1, listener: recording.listener });
+  const { rows, tracks } = dashboardOf(result, recording);
+  expect(rows.map(({ name }) => name)).toEqual(expect.arrayContaining(['End to end', 'primary']));
+  for (const { intervals, total, name } of rows)
+    for (const count of ['succeeded', 'failed', 'cancelled'] as const)
+      expect(
+        intervals.reduce((sum, { metrics }) => sum + metrics[count], 0),
+        name,
+      ).toBe(total[count]);
+  // The bank is down from 2.5 s to 10.5 s. The rule is evaluated every second, and has `for: 1s`.
+  expect(tracks.filter(({ lane }) => lane === 'alert BankDown')).toMatchObject([
+    { state: 'firing', periods: [{ fromMs: 4000, toMs: 11_000 }] },
+    { state: 'pending', periods: [{ fromMs: 3000, toMs: 4000 }] },
+  ]);
 });
 
 test('the page of --picture is still a diagram for a short run', async () => {

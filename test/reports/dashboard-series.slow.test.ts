@@ -46,7 +46,7 @@ describe('the intervals', () => {
     const load = (atMs: number, queued: number, busy: number) =>
       ({ service: 'bank', atUs: 1000 * atMs, queued, busy, capacity: 2 }) as const;
     const loads = [load(25, 9, 9), load(25, 4, 2), load(150, 0, 1)];
-    expect(seriesOf(timeAxis(2000, 0), [], loads).slice(0, 3)).toMatchObject([
+    expect(seriesOf(timeAxis(3000, 0), [], loads).slice(0, 3)).toMatchObject([
       { toMs: 100, queued: 3, busy: 1.5 },
       { queued: 2, busy: 1.5 },
       { queued: 0, busy: 1 },

@@ -27,7 +27,7 @@ export interface Interval extends Period {
   readonly busy: number;
 }
 
-const [minIntervals, maxIntervals] = [20, 80];
+const [minIntervals, maxIntervals] = [30, 80];
 /** With fewer requests in an interval, a chart shows mostly chance. */
 const requestsPerInterval = 3;
 
