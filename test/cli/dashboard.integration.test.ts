@@ -4,9 +4,9 @@ import { afterAll, expect, test } from 'vitest';
 import { system as failover } from '../../docs/examples/designs/failover.ts';
 import { run } from '../../src/index.ts';
 import { twoPhaseCommit } from '../../src/protocols/index.ts';
-import { dashboardOf } from '../../src/reports/dashboard/dashboard.ts';
-import { dashboardPage } from '../../src/reports/dashboard/page.ts';
-import { startRecording } from '../../src/reports/dashboard/recording.ts';
+import { dashboardOf } from '../../src/studies/dashboard/dashboard.ts';
+import { dashboardPage } from '../../src/studies/dashboard/page.ts';
+import { startRecording } from '../../src/studies/dashboard/recording.ts';
 import { hasBrowser, inspectPage } from '../reports/browser.ts';
 import { counterpoint, folderWith, splitArguments } from './terminal.ts';
 

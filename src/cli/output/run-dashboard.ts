@@ -1,7 +1,7 @@
 /** Writes the dashboard of a run: for `--dashboard`, and for the page of `--picture` if a diagram would be too long. */
 import { writeText } from '../../files/index.ts';
 import type { Run } from '../../index.ts';
-import { startRecording } from '../../reports/dashboard/recording.ts';
+import { startRecording } from '../../studies/dashboard/recording.ts';
 import type { RunArguments } from '../arguments/run-arguments.ts';
 import type { Io } from '../io.ts';
 
@@ -21,7 +21,7 @@ export function dashboardWriter({ dashboard, picture, story }: RunArguments) {
         run.metrics.services !== undefined && recording.requests.length > maxDrawnRequests;
       const files = [dashboard ?? [], (isLong && !isExplained && page) || []].flat();
       if (files.length === 0) return files;
-      const { dashboardPage } = await import('../../reports/dashboard/page.ts');
+      const { dashboardPage } = await import('../../studies/dashboard/page.ts');
       const html = await dashboardPage(run, recording, command);
       for (const file of files) await writeText(file, html, io);
       return files;

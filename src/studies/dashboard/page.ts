@@ -1,8 +1,6 @@
 /** The dashboard of a run as one HTML file. Its size depends on the number of services, not on that of requests. */
 import { formatDuration } from '../../model/data/format-duration.ts';
-import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
-import type { Run } from '../../simulator/options.ts';
-import { formatCount } from '../page/cells.ts';
+import { formatCount } from '../../reports/page/cells.ts';
 import {
   type Block,
   code,
@@ -13,8 +11,10 @@ import {
   type Text,
   table,
   withTone,
-} from '../page/document.ts';
-import { htmlOf } from '../page/html.ts';
+} from '../../reports/page/document.ts';
+import { htmlOf } from '../../reports/page/html.ts';
+import type { RequestMetrics } from '../../simulator/metrics/requests.ts';
+import type { Run } from '../../simulator/options.ts';
 import { type Dashboard, dashboardOf, type Row } from './dashboard.ts';
 import { baselineIntervals, impairment } from './incidents.ts';
 import { panelPlots } from './panels.ts';

@@ -1,5 +1,5 @@
 /** The numbers and the incidents of a dashboard in words. */
-import { formatCount } from '../page/cells.ts';
+import { formatCount } from '../../reports/page/cells.ts';
 import type { Incident } from './incidents.ts';
 import type { Period } from './recording.ts';
 

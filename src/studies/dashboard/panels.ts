@@ -1,7 +1,7 @@
 /** The plots of one service: its traffic, errors, response time and saturation. */
-import type { ChartSize } from '../diagrams/charts.ts';
-import { textWidth } from '../page/markup.ts';
-import { colour, type Hue } from '../page/palette.ts';
+import type { ChartSize } from '../../reports/diagrams/charts.ts';
+import { textWidth } from '../../reports/page/markup.ts';
+import { colour, type Hue } from '../../reports/page/palette.ts';
 import type { Dashboard, Row } from './dashboard.ts';
 import type { Anomaly } from './incidents.ts';
 import {

@@ -1,8 +1,8 @@
 /** What the charts of a dashboard share: the time axis, the annotations, and the stacking of plots. */
 import type { TopLevelSpec } from 'vega-lite';
-import { type ChartSize, chart } from '../diagrams/charts.ts';
-import type { Picture } from '../page/document.ts';
-import { colour } from '../page/palette.ts';
+import { type ChartSize, chart } from '../../reports/diagrams/charts.ts';
+import type { Picture } from '../../reports/page/document.ts';
+import { colour } from '../../reports/page/palette.ts';
 import type { Dashboard, Row } from './dashboard.ts';
 import type { Period } from './recording.ts';
 import { timeUnit } from './text.ts';

@@ -1,7 +1,7 @@
 /** A state timeline: one lane for the health of each service, and one for each fault, breaker and alert. */
-import type { ChartSize } from '../diagrams/charts.ts';
-import { breakIntoLines } from '../page/markup.ts';
-import { colour } from '../page/palette.ts';
+import type { ChartSize } from '../../reports/diagrams/charts.ts';
+import { breakIntoLines } from '../../reports/page/markup.ts';
+import { colour } from '../../reports/page/palette.ts';
 import type { Dashboard, Row } from './dashboard.ts';
 import type { Incident } from './incidents.ts';
 import {
