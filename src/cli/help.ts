@@ -185,6 +185,8 @@ Ctrl-C ends a check in the same way; a second Ctrl-C ends it at once.
 Without options, a system that is too large is searched within increasing bounds, and then sampled.
 docs/run-and-check.md and docs/verdicts.md explain the search methods and the remarks of --verbose.
 
+A list in --set or --scope, such as fix=a,b, gives a table of guarantees: a check of each combination.
+
 For real services, it tries a fault and a delay at every request and statement, and then samples pairs and
 random schedules. That is no proof; docs/real-services.md has the stages and their assumptions.
 
