@@ -41,6 +41,11 @@ export function figuresOf({ metrics, virtualMs }: Run): Figures {
     figures[`spans.${name}.meanMs`] = meanMs;
     figures[`spans.${name}.maxMs`] = maxMs;
   }
+  for (const [name, alert] of Object.entries(metrics.alerts ?? {})) {
+    figures[`alerts.${name}.firings`] = alert.firings.length;
+    figures[`alerts.${name}.timeToDetectMs`] = alert.timeToDetectMs;
+    figures[`alerts.${name}.timeToRecoverMs`] = alert.timeToRecoverMs;
+  }
   for (const [name, ratio] of Object.entries(metrics.ratios)) figures[`ratios.${name}`] = ratio;
   for (const [node, { availability: uptimeShare }] of Object.entries(metrics.nodes))
     figures[`nodes.${node}.availability`] = uptimeShare;

@@ -41,7 +41,7 @@ export function withAlertCollector(innerListener: Listener) {
 /** `declared` are the alerts of a design, which have one row each. */
 export function alertRows(
   alerts: readonly FiredAlert[],
-  declared?: Run['metrics']['alerts'],
+  declared: Run['metrics']['alerts'],
 ): string[][] {
   if (declared !== undefined)
     return Object.entries(declared).map(([name, alert], index) => [

@@ -206,7 +206,7 @@ function metricRows(
     const unfinishedNote = open === 0 ? '' : `, ${open} of ${durations.count} unfinished`;
     rows.push([`time ${name}`, `${describeDurations(durations)}${unfinishedNote}`]);
   }
-  if (alerts !== undefined) rows.push(...alertRows(alerts));
+  if (alerts !== undefined) rows.push(...alertRows(alerts, metrics.alerts));
   rows.push(['virtual time', milliseconds(virtualMs)], ['digest', digest]);
   return rows;
 }
