@@ -1,5 +1,5 @@
 // A worker sends payments to a standby bank while an alert says that the first bank is down.
-// `--set reacts=to-changes` can stay at the standby forever, and `--set reacts=never` shows what the worker gains.
+// `--set reacts=to-changes` can stay at the standby forever, and `run --scenario outage --set reacts=never` shows what the worker gains.
 import { constant, exponential, oneOf } from 'counterpoint';
 import {
   defineDesign,
@@ -84,6 +84,7 @@ export const system = defineDesign({
     ),
   ],
   scenarios: {
+    calm: { description: 'One order, and no fault.' },
     outage: {
       description: 'Five orders a second. The first bank is down from second 2.5 to second 10.5.',
       parameters: { orders: 60 },
