@@ -29,7 +29,7 @@ const isDeep = deepSized(1, 0) === 1;
 const boundsOf = (file: string) =>
   !isDeep && /rebalance|nested-calls/.test(file) ? { scope: { crashes: 0, timeouts: 0 } } : {};
 
-test('the table has all its rows', () => expect(bugs).toHaveLength(21));
+test('the table has all its rows', () => expect(bugs).toHaveLength(22));
 
 // The tests that `init` writes prove the saga and the outbox.
 describe.each(
@@ -52,6 +52,7 @@ const slowToFuzz = [
   'checks=false',
   'closes=false',
   'queues=true',
+  'reacts=to-changes',
 ];
 
 const diagrams: string[] = [];

@@ -61,6 +61,18 @@ describeLesson(lesson, (shared) => {
     expect(await row(/^cusum/)).toMatch(/ s\s+0$/);
   });
 
+  test('a failover recovers sooner, and `for` delays it', async () => {
+    const { page, read } = await shared();
+    const row = (name: RegExp): Promise<string> =>
+      read(() => page.getByRole('row', { name }).first().innerText());
+    const figures = async (name: RegExp) => ((await row(name)).match(/[\d.]+/g) ?? []).map(Number);
+    const [idle, acting] = [await figures(/^does nothing/), await figures(/^fails over/)];
+    expect([idle[0], acting[0]]).toEqual([1.5, 1.5]);
+    expect(acting[1]).toBeLessThan((idle[1] as number) - 4);
+    await page.getByRole('radio', { name: '3s', exact: true }).check();
+    expect((await figures(/^fails over/)).slice(0, 2)).toEqual([3.5, (acting[1] as number) + 2]);
+  });
+
   test('the seed changes the run', async () => {
     await expectSeedToMatter(await shared());
   });
