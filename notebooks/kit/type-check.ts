@@ -17,7 +17,7 @@ export function checkLessons(names: readonly string[], markdownOf = textOf): str
   mkdirSync(folder, { recursive: true });
   for (const name of names) {
     // The cells' imports are relative to the lesson, which is one folder up.
-    const text = moduleOf(markdownOf(name)).replaceAll("'./page/", "'../page/");
+    const text = moduleOf(markdownOf(name)).replace(/'(\.\/page|\.\.\/docs)\//g, "'../$1/");
     writeFileSync(join(folder, `${name}.ts`), text);
   }
   const compiler = createRequire(import.meta.url).resolve('typescript/bin/tsc');
