@@ -109,3 +109,17 @@ test('Redis and PostgreSQL number their sessions alike, and get a lane each', ()
     { lane: 'shop #1 to cache', target: 'cache', call: 'GET k', result: 'nil' },
   ]);
 });
+
+test('what the accepting end of a connection sends is a response', () => {
+  const late = (from: string, to: string, connection: string): ApplicationEntry => ({
+    decision: { type: 'deliver', from, to, message: { type: 'nil' } },
+    effects: [],
+    transit: { protocol: 'redis', ms: 100, connection, data: '' },
+  });
+  expect(
+    traceOf([late('shop', 'db', 'shop 5:out1'), late('db', 'shop', 'db 1:in1')]).calls.steps,
+  ).toMatchObject([
+    { kind: 'request', lane: 'shop', target: 'db', remark: '100 ms late' },
+    { kind: 'response', lane: 'shop', target: 'db', result: 'nil' },
+  ]);
+});

@@ -46,11 +46,11 @@ function currentSite(): Site {
 /** The program may have its own settings for stack traces. */
 function currentFrames(): readonly NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
-  Object.assign(Error, {
-    prepareStackTrace: (_: Error, frames: unknown) => frames,
-    stackTraceLimit: 50,
-  });
+  // `Reflect.set` does not throw if the program has frozen them.
+  Reflect.set(Error, 'prepareStackTrace', (_: Error, frames: unknown) => frames);
+  Reflect.set(Error, 'stackTraceLimit', 50);
   const { stack } = new Error();
-  Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  Reflect.set(Error, 'prepareStackTrace', prepareStackTrace);
+  Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
   return Array.isArray(stack) ? stack : [];
 }

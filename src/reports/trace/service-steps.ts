@@ -80,16 +80,16 @@ export function stepsOfDecision(entry: ApplicationEntry, source: SourceLine | un
   if (isShownByServer && type === 'deliver') return [];
   const remark = type === 'drop' ? 'the connection is gone' : late;
   const status = transit.protocol === 'http' ? /^\d{3}\b/.exec(message.type)?.[0] : undefined;
-  const direction =
-    status === undefined
-      ? ({ kind: 'request', lane: from, target: to, call: message.type } as const)
-      : ({
-          kind: 'response',
-          lane: to,
-          target: from,
-          result: message.type,
-          isError: Number(status) >= 400 || undefined,
-        } as const);
+  // Only the end that has connected sends requests.
+  const direction = /:out\d+$/.test(transit.connection)
+    ? ({ kind: 'request', lane: from, target: to, call: message.type } as const)
+    : ({
+        kind: 'response',
+        lane: to,
+        target: from,
+        result: message.type,
+        isError: Number(status) >= 400 || undefined,
+      } as const);
   const text = clip(message.type, maxLength) + inParentheses(remark);
   const rank = remark ? ranks.error : transit.protocol === 'http' ? ranks.request : ranks.other;
   const step = { ...direction, subject: `${from} → ${to}:`, text, remark, locate: () => source };
