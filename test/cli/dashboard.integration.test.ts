@@ -85,7 +85,10 @@ test.each([
 });
 
 test('the size of the page does not grow with the requests, and names stay text', async () => {
-  const result = { ...run(twoPhaseCommit, { seed: 1 }), virtualMs: 10_000 };
+  const result = {
+    ...run(twoPhaseCommit, { seed: 1, scenario: 'coordinator-crash' }),
+    virtualMs: 10_000,
+  };
   async function pageOf(count: number): Promise<string> {
     const recording = startRecording();
     for (let n = 0; n < count; n++) {
@@ -108,4 +111,5 @@ test('the size of the page does not grow with the requests, and names stay text'
   expect(large.length / small.length).toBeLessThan(1.05);
   expect(large).toContain('alert &lt;b&gt;');
   expect(large).not.toContain('<b>');
+  expect(large).toContain('The run is blocked: p1');
 });

@@ -65,7 +65,8 @@ export async function dashboardPage(
 const severity = ({ service, incidents }: Row): number =>
   service === undefined ? Number.MAX_SAFE_INTEGER : (incidents[0]?.impaired ?? 0);
 
-function summary({ scenario, seed, virtualMs, verdict, properties, reason }: Run): Text {
+function summary(run: Run): Text {
+  const { scenario, seed, virtualMs, verdict, properties, outcome, reason } = run;
   const violated = properties.filter((property) => property.verdict === 'violated');
   const verdicts = {
     holds: properties.length === 0 ? '' : 'No property was violated in this run.',
@@ -76,6 +77,8 @@ function summary({ scenario, seed, virtualMs, verdict, properties, reason }: Run
     `${timeText(virtualMs, Math.max(1, virtualMs))} of virtual time with seed ${seed}`,
     scenario === undefined ? '. ' : `, in the scenario "${scenario}". `,
     verdict === 'holds' ? verdicts.holds : withTone(verdict, verdicts[verdict]),
+    // Good metrics do not show that work is left.
+    outcome === 'blocked' ? withTone('unknown', ` The run is blocked: ${reason}.`) : '',
   ];
 }
 
@@ -148,7 +151,9 @@ async function section(dashboard: Dashboard, row: Row): Promise<readonly Block[]
   ];
   const caption = [
     dashboard.rows.length === 1 ? `${key(dashboard)} ` : '',
-    anomalies ? '' : 'There are too few intervals without a fault to look for anomalies.',
+    anomalies
+      ? ''
+      : 'There are too few intervals with requests and without a fault to look for anomalies.',
   ];
   return [heading(name), paragraph(figures.join(' · ')), figure([picture], caption)];
 }
