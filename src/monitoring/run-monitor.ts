@@ -25,10 +25,17 @@ export function runMonitor(groups: readonly RuleGroup[], everyMs: number): Alert
   const alerts = rules.filter(({ kind }) => kind === 'alert');
   const rulesOf = (name: string): readonly Rule[] =>
     alerts.flatMap((rule) => (rule.name === name ? withDependencies(rule, rules) : []));
+  const windowMsOf = (name: string): number =>
+    rulesOf(name).reduce((ms, rule) => ms + windowMs(rule.expression), 0);
+  const lagsMs = rules.map((rule) =>
+    rule.kind === 'alert' ? windowMsOf(rule.name) + rule.forMs + rule.keepFiringForMs : 0,
+  );
+  const intervalsMs = groups.map(({ intervalMs = 0 }) => intervalMs);
   return {
     names: [...new Set(alerts.map(({ name }) => name))],
     everyMs,
-    windowMsOf: (name) => rulesOf(name).reduce((ms, rule) => ms + windowMs(rule.expression), 0),
+    windowMsOf,
+    lagMs: Math.max(...lagsMs) + 3 * Math.max(everyMs, ...intervalsMs),
     start(nodes) {
       const store = new SeriesStore();
       const scraper = new Scraper(nodes, store, { everyMs });

@@ -236,9 +236,13 @@ test('the metrics of each service follow from the run file', () => {
   // Little's law: a call of the stock spends 2 ms in the network, 7 ms at the worker, and the rest in the queue.
   const calls = recompute(file, 'stock');
   const queuedMs = calls.reduce((sum, { ms }) => sum + ms - 9, 0);
+  const responses = file.decisions.filter(
+    ({ decision }) => decision.type === 'deliver' && decision.to.startsWith('client/'),
+  );
+  const measuredMs = (responses.at(-1)?.atUs ?? 0) / 1000;
   expect(services.stock?.load).toMatchObject({
-    utilisation: expect.closeTo((7 * calls.length) / result.virtualMs, 9),
-    meanQueueLength: expect.closeTo(queuedMs / result.virtualMs, 9),
+    utilisation: expect.closeTo((7 * calls.length) / measuredMs, 9),
+    meanQueueLength: expect.closeTo(queuedMs / measuredMs, 9),
   });
 });
 

@@ -14,7 +14,7 @@ const maxCodes = 4;
 const maxCodeLength = 40;
 
 /** Rows for the operations of clients. */
-export function outcomeRows(endToEnd: RequestMetrics, answerWithinMs: number): string[][] {
+export function outcomeRows(endToEnd: GroupedRequestMetrics, answerWithinMs: number): string[][] {
   const { succeeded, degraded, rejected, failed, errorRate, availability } = endToEnd;
   if (errorRate === null || availability === null) return [];
   const outcomes = [
@@ -22,6 +22,7 @@ export function outcomeRows(endToEnd: RequestMetrics, answerWithinMs: number): s
     degraded > 0 && `${formatCount(degraded)} degraded`,
     rejected > 0 && `${formatCount(rejected)} rejected (${codesText(endToEnd.rejections)})`,
     failed > 0 && `${formatCount(failed)} failed (${codesText(endToEnd.failures)})`,
+    pendingText(endToEnd),
   ];
   const included = [degraded > 0 && 'fallbacks', rejected > 0 && 'rejections'].filter(Boolean);
   const note = included.length > 0 ? `, including ${included.join(' and ')}` : '';
@@ -37,7 +38,9 @@ export function outcomeRows(endToEnd: RequestMetrics, answerWithinMs: number): s
 
 /** Each service, with its operations if it has several. Services that nobody called are left out. */
 export function serviceTable({ services = {}, endToEnd }: Metrics, io: Io): string | false {
-  const called = Object.entries(services).filter(([, one]) => one.requests + one.cancelled > 0);
+  const called = Object.entries(services).filter(
+    ([, one]) => one.requests + one.cancelled + one.pending > 0,
+  );
   if (called.length === 0) return false;
   const hasWorkflows = endToEnd !== undefined && Object.keys(endToEnd.operations).length > 1;
   const rows = [
@@ -52,6 +55,7 @@ export function serviceTable({ services = {}, endToEnd }: Metrics, io: Io): stri
       others.degraded > 0 && `${formatCount(others.degraded)} degraded`,
       others.cancelled > 0 &&
         `${formatCount(others.cancelled)} cancelled by their callers, and not counted`,
+      pendingText(others),
     ].filter(Boolean);
     return counts.length === 0 ? [] : wrapText(`${name}: ${counts.join('; ')}`, io.width, 0, 2);
   });
@@ -78,6 +82,9 @@ function cellsOf({ requests, errorRate, availability, latency }: RequestMetrics)
   const cells = [share(errorRate), share(availability), number(p50), number(p99)];
   return [formatCount(requests), ...cells.map((cell) => cell || 'no data')];
 }
+
+const pendingText = ({ pending }: { readonly pending: number }): string | false =>
+  pending > 0 && `${formatCount(pending)} still open and not counted`;
 
 const share = (value: number | null): string => (value === null ? '' : percent(value));
 

@@ -17,9 +17,10 @@ import type { State } from '../../model/system/state.ts';
 import type { Call, Cancel, Failed, Reply } from '../../patterns/services/messages.ts';
 import { handlerOperation } from '../clients.ts';
 import type { Parts } from '../design.ts';
+import { AbandonedCalls } from './abandoned-calls.ts';
 import { DeskLoads } from './desk-loads.ts';
 import type { Begin, Done } from './handler-desk.ts';
-import { CallOutcomes, outcomeOfError } from './outcomes.ts';
+import { type CallOutcomes, ExecutionOutcomes, isDatabase, outcomeOfError } from './outcomes.ts';
 
 interface Attempt extends OpenRequest {
   readonly key: string;
@@ -27,6 +28,8 @@ interface Attempt extends OpenRequest {
   /** The fencing token of the orchestrator that sent it, if there are several. */
   readonly epoch: number | undefined;
   stage: 'sent' | 'received' | 'answered';
+  /** Set once it waits in `block()` for anything but a lock of a database. */
+  isBlocked?: true;
   isIdle?: boolean;
   /** Set while a cooperative timeout waits for the confirmation of its cancellation. */
   isTimedOut?: true;
@@ -37,7 +40,6 @@ interface Attempt extends OpenRequest {
 }
 
 type Response = Reply | Failed;
-type Mark = Extract<Executed, { readonly type: 'mark' }>;
 
 const isResponse = (message: Message): message is Response =>
   message.type === 'reply' || message.type === 'failed';
@@ -47,10 +49,10 @@ export class DesignMeter implements Meter {
   readonly #parts: Parts;
   readonly #output: MeterOutput;
   readonly #loads: DeskLoads;
+  readonly #executions: ExecutionOutcomes;
+  readonly #abandoned = new AbandonedCalls();
   /** The open attempts, by key. */
   readonly #open = new Map<string, readonly Attempt[]>();
-  /** By execution: `trip:2` for a workflow, and `users#2` for a handler. */
-  readonly #executions = new Map<string, CallOutcomes>();
   /** The execution of a handler whose response is sent next. */
   #done: CallOutcomes | undefined;
   #epoch = 0;
@@ -66,6 +68,7 @@ export class DesignMeter implements Meter {
       desks.map(([name, { concurrency = 1 }]) => [name, concurrency]),
     );
     this.#parts = parts;
+    this.#executions = new ExecutionOutcomes(parts);
     this.#output = output;
     this.#loads = new DeskLoads(instance, Object.keys(this.capacities), output, (service, key) =>
       this.#blocked(service, key),
@@ -92,9 +95,14 @@ export class DesignMeter implements Meter {
 
   effect(effect: Executed, atUs: number): Executed {
     this.#nowUs = atUs;
+    const timedOut = this.#abandoned.timedOutBy(effect);
+    if (timedOut !== undefined)
+      for (const attempt of this.#open.get(timedOut) ?? [])
+        if (attempt.isBlocked) this.#end(attempt, 'cancelled', 'cancelled');
+        else this.#timedOut(attempt);
     if (effect.type === 'send') this.#sent(effect.envelope);
     else if (effect.type === 'local') this.#sentLocally(effect);
-    return effect.type === 'mark' ? this.#marked(effect) : effect;
+    return effect.type === 'mark' ? this.#executions.marked(effect) : effect;
   }
 
   crashed(node: string, atUs: number): void {
@@ -128,9 +136,10 @@ export class DesignMeter implements Meter {
     const { from, to, message } = envelope;
     const node = nodeOfAddress(from);
     if (this.#parts.processes[node]?.kind === 'handler') {
-      if (message.type === 'BEGIN') this.#executions.delete(`${node}#${(message as Begin).slot}`);
+      if (message.type === 'BEGIN')
+        this.#executions.byId.delete(`${node}#${(message as Begin).slot}`);
       if (message.type === 'DONE')
-        this.#done = this.#executions.get(`${node}#${(message as Done).key}`);
+        this.#done = this.#executions.byId.get(`${node}#${(message as Done).key}`);
       // A process has called the handler on its own node.
       if ((isResponse(message) ? from : to) === `${node}/desk`) {
         this.#sent(envelope);
@@ -138,10 +147,11 @@ export class DesignMeter implements Meter {
         return;
       }
     }
+    if (message.type === 'call') this.#executions.noteCall(message as Call);
     if (message.type !== 'failed') return;
     // A policy has failed a call, perhaps without any attempt.
     const { key, error, attempt: copy } = message as Failed;
-    if (outcomeOfError(error) === 'failed') this.#executionOf(key)?.add(key, 'failed', error);
+    if (outcomeOfError(error) === 'failed') this.#executions.of(key)?.add(key, 'failed', error);
     if (error !== 'timeout') return;
     for (const attempt of this.#open.get(key) ?? []) {
       const isCovered = copy === undefined || `${attempt.attempt}.`.startsWith(`${copy}.`);
@@ -167,32 +177,9 @@ export class DesignMeter implements Meter {
   /** A database reports the error of a transaction in a reply, since a rejection would undo the abort. */
   #errorOf(service: string, response: Response): string | undefined {
     if (response.type === 'failed') return response.error;
-    if (!this.#isDatabase(service)) return undefined;
+    if (!isDatabase(this.#parts, service)) return undefined;
     const { error } = Object(response.output) as { readonly error?: string };
     return error === 'repeated' ? undefined : error;
-  }
-
-  #isDatabase(name: string): boolean {
-    const service = this.#parts.services[name];
-    return service?.isComponent === true && service.operations.includes('rollback');
-  }
-
-  #marked(mark: Mark): Executed {
-    const { name, process } = mark;
-    const data = mark.data as { readonly key: string; readonly error?: string };
-    const execution = name === 'degraded' ? this.#executionOf(data.key) : undefined;
-    if (execution !== undefined) execution.isDegraded = true;
-    if (name !== 'returned' && name !== 'failed') return mark;
-    const id = process.slice(process.lastIndexOf('/') + 1);
-    const calls = this.#executions.get(id) ?? new CallOutcomes();
-    // A client that asks again gets the same response, so an unusual execution is kept.
-    if (!calls.isTroubled) this.#executions.delete(id);
-    const { error } = data;
-    if (error === undefined)
-      return calls.isDegraded ? { ...mark, data: { ...data, degraded: true } } : mark;
-    // A workflow that its customer cancels has worked as it should.
-    const isRejected = error === 'cancelled' || calls.outcomeOfError(error) === 'rejected';
-    return isRejected ? { ...mark, data: { ...data, rejected: true } } : mark;
   }
 
   #begin(from: Address, to: Address, call: Call & { readonly epoch?: number }): void {
@@ -205,6 +192,7 @@ export class DesignMeter implements Meter {
       for (const old of this.openRequests())
         if (old.epoch !== undefined) this.#end(old, 'cancelled', 'cancelled');
     }
+    this.#executions.noteCall(call);
     const operation = call.service.slice(service.length + 1);
     const [caller, startedUs] = [nodeOfAddress(from), this.#nowUs];
     this.#open.set(key, [
@@ -213,12 +201,15 @@ export class DesignMeter implements Meter {
     ]);
   }
 
-  /** A worker whose call blocks is waiting for work, unless it waits for a lock of a database. */
+  /** A blocked call is idle if a worker waits for work, or anybody for an alert. */
   #blocked(service: string, key: string): void {
-    const isPoll = this.#parts.processes[key.slice(0, key.indexOf(':'))]?.kind === 'worker';
-    if (!isPoll || this.#isDatabase(service)) return;
+    if (isDatabase(this.#parts, service)) return;
+    const { processes, services } = this.#parts;
+    const isWorker = processes[key.slice(0, key.indexOf(':'))]?.kind === 'worker';
+    const isIdle = isWorker || services[service]?.alerts !== undefined;
     for (const attempt of this.#open.get(key) ?? [])
-      if (attempt.service === service && attempt.stage === 'received') attempt.isIdle = true;
+      if (attempt.service === service && attempt.stage === 'received')
+        Object.assign(attempt, { isBlocked: true, isIdle });
   }
 
   #timedOut(attempt: Attempt): void {
@@ -233,7 +224,11 @@ export class DesignMeter implements Meter {
     else this.#open.set(key, others);
     if (outcome !== 'failed' && outcome !== 'cancelled')
       for (const other of others) other.isSuperseded = true;
-    if (!attempt.isSuperseded) this.#executionOf(key)?.add(key, outcome, code);
+    // The service has kept the call waiting as it should, until the body no longer needed it.
+    const isWaitOver = outcome === 'cancelled' && attempt.isBlocked;
+    if (isWaitOver) attempt.isIdle = true;
+    if (!attempt.isSuperseded)
+      this.#executions.of(key)?.add(key, isWaitOver ? 'succeeded' : outcome, code);
     this.#output.ended(attempt, outcome, code, this.#nowUs);
   }
 
@@ -249,16 +244,5 @@ export class DesignMeter implements Meter {
         open.service === service &&
         (open.attempt === attempt || 'isLost' in message),
     );
-  }
-
-  /** The workflow or handler execution that makes the call with this key. */
-  #executionOf(key: string): CallOutcomes | undefined {
-    const [owner = '', position] = key.split(':', 2);
-    const isWorkflow = this.#parts.processes[owner]?.kind === 'workflow';
-    if (!isWorkflow && !owner.includes('#')) return undefined;
-    const id = isWorkflow ? `${owner}:${position}` : owner;
-    const calls = this.#executions.get(id) ?? new CallOutcomes();
-    this.#executions.set(id, calls);
-    return calls;
   }
 }

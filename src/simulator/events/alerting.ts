@@ -22,6 +22,8 @@ export interface AlertWatch {
   readonly everyMs: number;
   /** How far into the past the alert's rule looks. */
   windowMsOf(name: string): number;
+  /** How long after the system has come to rest an alert can still change. */
+  readonly lagMs: number;
   /** Starts the evaluation for one run. */
   start(nodes: readonly NodeId[]): {
     readonly listener: RunListener;
@@ -75,6 +77,10 @@ export class Alerting {
       isUp: (node, isUp) => (isUp ? this.#end(node) : this.#begin(node)),
       fault: (fault, isActive) => (isActive ? this.#begin(fault) : this.#end(fault)),
     });
+  }
+
+  get lagMs(): number {
+    return Math.max(...Array.from(this.#monitors.values(), ({ watch }) => watch.lagMs));
   }
 
   start(): void {

@@ -179,6 +179,11 @@ export class Simulation {
     return this.#timeline.lastFaultAt;
   }
 
+  /** How long after the system has come to rest one of its alerts can still change, in microseconds. */
+  get alertLag(): number {
+    return 1000 * (this.#alerting?.lagMs ?? 0);
+  }
+
   get state(): State {
     return this.#execution.state;
   }

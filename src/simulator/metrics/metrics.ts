@@ -96,13 +96,19 @@ export interface Availability {
 
 /** Requests in total, and by operation, route or workflow. */
 export interface GroupedRequestMetrics extends RequestMetrics {
+  /** Requests that are open at the end of the run, and not late yet. They count in nothing else. */
+  readonly pending: number;
+  /** When the oldest of them began. */
+  readonly pendingSinceMs: number | null;
   readonly operations: Readonly<Record<string, RequestMetrics>>;
 }
 
-/** The queue and the workers of a service. Means are over the time of the run. */
+/** The queue and the workers of a service. */
 export interface LoadMetrics {
   /** The number of workers. */
   readonly capacity: number;
+  /** The means are over this time: until its last request, and the last operation of a client, have ended. */
+  readonly measuredMs: number;
   readonly meanQueueLength: number | null;
   readonly maxQueueLength: number;
   readonly meanBusy: number | null;

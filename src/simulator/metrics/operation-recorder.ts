@@ -150,6 +150,12 @@ export class OperationRecorder {
     if (operation !== undefined) this.#endWithoutResponse(operation, atUs);
   }
 
+  /** The arrival times of the operations that are open, and not late yet. */
+  pendingSince(atUs: number): readonly number[] {
+    const open = this.#availability.openOperations(atUs);
+    return open.flatMap(({ late, arrivedAt }) => (late ? [] : arrivedAt));
+  }
+
   /**
    * Returns the final operation metrics. `isOver`: no event is left, so pending operations will never get a response.
    */

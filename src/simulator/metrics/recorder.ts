@@ -202,6 +202,7 @@ export class MetricsRecorder {
     if (up === this.#isUp[node]) return;
     this.#isUp[node] = up;
     this.#statusChanges.push({ node, up, atUs });
+    this.#services?.isUp(this.#idOf(node), up);
     this.#listener?.isUp?.(this.#idOf(node), up, atUs);
   }
 
@@ -232,7 +233,7 @@ export class MetricsRecorder {
       lostForces: sum(({ lostForces }) => lostForces),
       timersFired: sum(({ timersFired }) => timersFired),
       ...this.#operations.finish(atUs, isOver),
-      ...this.#services?.finish(atUs, isOver),
+      ...this.#services?.finish(atUs, isOver, this.#operations.pendingSince(atUs)),
       nodes: Object.fromEntries(
         this.#options.nodes.map((id, index) => [id, nodeMetrics(this.#node(index), atUs)]),
       ),

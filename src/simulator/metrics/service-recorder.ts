@@ -29,6 +29,7 @@ export class ServiceRecorder implements MeterOutput {
   readonly #endToEnd: Requests;
   readonly #services = new Map<string, Requests>();
   readonly #loads = new Map<string, Load>();
+  readonly #down = new Set<string>();
 
   constructor(createMeter: MeterFactory, instance: Instance, options: RecorderOptions) {
     this.#options = options;
@@ -43,11 +44,22 @@ export class ServiceRecorder implements MeterOutput {
 
   operationEnded(observation: RequestObservation): void {
     this.#endToEnd.add(observation);
+    this.#measureAllUntil(observation.atUs);
+  }
+
+  /** Whether a node is neither down nor paused. */
+  isUp(node: string, isUp: boolean): void {
+    if (isUp) this.#down.delete(node);
+    else this.#down.add(node);
   }
 
   ended(request: OpenRequest, outcome: RequestOutcome, code: string, atUs: number): void {
     const { service, operation, caller, startedUs } = request;
     const isLate = this.#isLate(request, atUs);
+    // A caller that has found another way must not hide that the service hangs.
+    if (outcome === 'cancelled' && (isLate || this.#down.has(service)))
+      return this.ended(request, noResponse.outcome, noResponse.code, atUs);
+    if (outcome !== 'cancelled') this.#measureUntil(service, atUs);
     const observation = { service, operation, caller, startedUs, atUs, outcome, code, isLate };
     this.#services.get(service)?.add(observation);
     this.#options.listener?.request?.(observation);
@@ -60,16 +72,38 @@ export class ServiceRecorder implements MeterOutput {
     this.#options.listener?.load?.({ service, atUs, queued, busy, capacity: load.capacity });
   }
 
-  /** `isOver`: no event is left, so open requests will never get a response. */
-  finish(atUs: number, isOver: boolean): Pick<Metrics, 'endToEnd' | 'services'> {
+  /** `isOver`: no event is left, so open requests will never get a response. `pendingUs` has the starts of the clients' open ones. */
+  finish(
+    atUs: number,
+    isOver: boolean,
+    pendingUs: readonly number[],
+  ): Pick<Metrics, 'endToEnd' | 'services'> {
+    if (!isOver) for (const startedUs of pendingUs) this.#endToEnd.addPending(startedUs);
+    if (pendingUs.length > 0) this.#measureAllUntil(atUs);
     for (const request of this.meter.openRequests())
       if (this.#isLate(request, atUs) || (isOver && request.isIdle !== true))
         this.ended(request, noResponse.outcome, noResponse.code, atUs);
+      else if (request.isIdle !== true) {
+        this.#services.get(request.service)?.addPending(request.startedUs);
+        this.#measureUntil(request.service, atUs);
+      }
     const services = [...this.#services].map(([name, requests]) => [
       name,
-      { ...requests.metrics(atUs), load: this.#loads.get(name)?.metrics(atUs) ?? null },
+      { ...requests.metrics(), load: this.#loads.get(name)?.metrics() ?? null },
     ]);
-    return { endToEnd: this.#endToEnd.metrics(atUs), services: Object.fromEntries(services) };
+    return { endToEnd: this.#endToEnd.metrics(), services: Object.fromEntries(services) };
+  }
+
+  #measureAllUntil(atUs: number): void {
+    this.#endToEnd.untilUs = atUs;
+    for (const service of this.#services.keys()) this.#measureUntil(service, atUs);
+  }
+
+  /** Rates and means end with the last request, since a monitor or an idle worker keeps a run going until its horizon. */
+  #measureUntil(service: string, atUs: number): void {
+    const requests = this.#services.get(service);
+    if (requests !== undefined) requests.untilUs = atUs;
+    this.#loads.get(service)?.measureUntil(atUs);
   }
 
   #isLate({ startedUs, isIdle }: OpenRequest, atUs: number): boolean {
@@ -82,6 +116,9 @@ const maxOperations = 100;
 
 /** The requests of one scope, in total and by operation. */
 class Requests {
+  untilUs = 0;
+  #pending = 0;
+  #pendingSinceUs = Infinity;
   readonly #scope: string;
   readonly #histograms: Histograms | undefined;
   readonly #total: RequestCounter;
@@ -106,9 +143,20 @@ class Requests {
     this.#total.add(observation);
   }
 
-  metrics(atUs: number): GroupedRequestMetrics {
+  addPending(startedUs: number): void {
+    this.#pending++;
+    this.#pendingSinceUs = Math.min(this.#pendingSinceUs, startedUs);
+  }
+
+  metrics(): GroupedRequestMetrics {
+    const atUs = this.untilUs;
     const operations = [...this.#operations].map(([name, one]) => [name, one.metrics(atUs)]);
-    return { ...this.#total.metrics(atUs), operations: Object.fromEntries(operations) };
+    return {
+      ...this.#total.metrics(atUs),
+      pending: this.#pending,
+      pendingSinceMs: this.#pending === 0 ? null : this.#pendingSinceUs / 1000,
+      operations: Object.fromEntries(operations),
+    };
   }
 }
 
@@ -121,6 +169,7 @@ class Load {
   #queuedUs = 0;
   #busyUs = 0;
   #maxQueued = 0;
+  #measured = { atUs: 0, queuedUs: 0, busyUs: 0 };
 
   constructor(capacity: number) {
     this.capacity = capacity;
@@ -135,15 +184,21 @@ class Load {
     this.busy = busy;
   }
 
-  metrics(atUs: number): LoadMetrics {
+  measureUntil(atUs: number): void {
     this.set(this.queued, this.busy, atUs);
+    this.#measured = { atUs, queuedUs: this.#queuedUs, busyUs: this.#busyUs };
+  }
+
+  metrics(): LoadMetrics {
+    const { atUs, queuedUs, busyUs } = this.#measured;
     const mean = (us: number) => (atUs === 0 ? null : us / atUs);
     return {
       capacity: this.capacity,
-      meanQueueLength: mean(this.#queuedUs),
+      measuredMs: atUs / 1000,
+      meanQueueLength: mean(queuedUs),
       maxQueueLength: this.#maxQueued,
-      meanBusy: mean(this.#busyUs),
-      utilisation: mean(this.#busyUs / this.capacity),
+      meanBusy: mean(busyUs),
+      utilisation: mean(busyUs / this.capacity),
     };
   }
 }

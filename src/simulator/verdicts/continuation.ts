@@ -27,6 +27,8 @@ const limits = {
   livelockSteps: 4000,
   /** Where rounds are so long that half of the budget passes without progress, this many are enough. */
   longRounds: 10,
+  /** The rounds without progress for which an alert with a long window is awaited, before the verdict is unknown. */
+  alertRounds: 1000,
   /** States are compared only this often, since that costs much more than a step. */
   roundsPerComparison: 5,
 };
@@ -71,7 +73,7 @@ export function continueFairly(
   const sent = new Map<string, Map<string, Sends>>();
   let steps = 0;
   let rounds = 0;
-  let progressAt = { steps, rounds };
+  let progressAt = { steps, rounds, atUs: simulation.now };
   let faultAtStep = -1;
   simulation.beginContinuation((decision, { effects }, before) => {
     steps++;
@@ -96,6 +98,8 @@ export function continueFairly(
   const withoutProgress = () =>
     faultAtStep > (progressAt.steps + steps) / 2 ? 'faults' : 'livelock';
 
+  const mayAlertChange = (): boolean => simulation.now < progressAt.atUs + simulation.alertLag;
+
   /** Undefined if the round was completed. */
   const takeRound = (): Continuation['end'] | undefined => {
     const round = simulation.pendingEvents().sort((a, b) => a.at - b.at);
@@ -118,7 +122,7 @@ export function continueFairly(
         rounds - progressAt.rounds >= limits.longRounds &&
         steps - progressAt.steps >= limits.steps / 2;
       if (end === 'budget' && isLong && !novelty.hasProgressed(simulation.state))
-        return novelty.hasUntriedChoice ? end : withoutProgress();
+        return novelty.hasUntriedChoice || mayAlertChange() ? end : withoutProgress();
       if (end !== undefined) return end;
       // What the first round sends may still be left over from before.
       if (rounds === 0) sent.clear();
@@ -127,13 +131,15 @@ export function continueFairly(
       if (rounds > 2 && isPowerOfTwo(rounds) && isAtRest(simulation)) return 'deadlock';
       if (rounds % limits.roundsPerComparison !== 0) continue;
       if (novelty.hasProgressed(simulation.state)) {
-        progressAt = { steps, rounds };
+        progressAt = { steps, rounds, atUs: simulation.now };
         sent.clear();
       }
       const hadChances =
         rounds - progressAt.rounds >= limits.rounds &&
         (novelty.isDeclared || steps - progressAt.steps >= limits.livelockSteps);
-      if (hadChances && !novelty.hasUntriedChoice) return withoutProgress();
+      if (!hadChances || novelty.hasUntriedChoice) continue;
+      if (!mayAlertChange()) return withoutProgress();
+      if (rounds - progressAt.rounds >= limits.alertRounds) return 'budget';
     }
   };
 

@@ -28,7 +28,7 @@ export interface RequestSample {
 /** Here a rejection is a response, and no error. */
 export interface ScopeSample extends RequestSample {
   readonly rejected: number;
-  /** The length of the run, and the integrals of the utilisation and of the queue length over it. */
+  /** The measured time of the run, and the integrals of the utilisation and of the queue length over it. */
   readonly load?: { readonly ms: number; readonly busyMs: number; readonly queuedMs: number };
 }
 
@@ -105,10 +105,11 @@ type Responses = (
   latency: Durations,
 ) => Pick<RequestSample, 'responses' | 'latencySumMs' | 'latenciesUs' | 'latencyCounts'>;
 
-function scopesOf({ metrics, virtualMs: ms }: Run, responsesOf: Responses) {
+function scopesOf({ metrics }: Run, responsesOf: Responses) {
   const scopes: [string, ScopeSample][] = [];
   const add = (scope: string, group: RequestMetrics, load?: LoadMetrics | null): void => {
     const { requests, failed, late, degraded, rejected, latency } = group;
+    const ms = load?.measuredMs ?? 0;
     const [busyMs, queuedMs] = [ms * (load?.utilisation ?? 0), ms * (load?.meanQueueLength ?? 0)];
     const counts = { requests, decided: requests, inTime: requests - failed - late };
     const responses = responsesOf(responseTimeOf(scope), latency);

@@ -6,6 +6,7 @@ import { hasObjectives, type Setting } from '../../statistics/sweep/plan.ts';
 import { judgeBound, type Standing } from '../../statistics/sweep/race.ts';
 import type { Confirmation, Measured, SweepResult } from '../../statistics/sweep/result.ts';
 import { minSections } from '../../statistics/sweep/sectioning.ts';
+import { hiddenCosts } from './sweep-hidden-costs.ts';
 import {
   boundText,
   countOf,
@@ -234,13 +235,7 @@ function limits(result: SweepResult): readonly SweepFinding[] {
       tone: 'unknown',
       text: `The objective on ${strict} counts business rejections as errors. To leave them out, name endToEnd.${strict}.`,
     });
-  const winner = settings.find(({ standing }) => standing === 'best');
-  if (winner?.metrics.degradedRate?.value && !named.some((name) => name.endsWith('degradedRate')))
-    findings.push({
-      label: 'Degraded',
-      tone: 'unknown',
-      text: `With the best setting, ${estimateText('degradedRate', winner)} of the responses come from a fallback, and count as available. To limit them, add a bound on degradedRate.`,
-    });
+  findings.push(...hiddenCosts(result, strict !== undefined));
   const [sparse] = [...objectiveMetrics(result), 'p99Ms' as const].filter(
     (name) =>
       metricOf(name).unit === 'ms' &&

@@ -7,11 +7,12 @@ import { planSweep } from '../../../src/statistics/sweep/plan.ts';
 import { sampleRuns } from '../../../src/statistics/sweep/samples.ts';
 import { runSweep } from '../../../src/statistics/sweep/sweep.ts';
 import { sweepCsv } from '../../../src/studies/own/sweep-csv.ts';
+import { sweepFindings } from '../../../src/studies/own/sweep-findings.ts';
 import { shownMetrics } from '../../../src/studies/own/sweep-text.ts';
 
 const shop = defineDesign({
   name: 'shop',
-  parameters: { workers: 1 },
+  parameters: { workers: 1, sheds: false },
   services: ({ workers }) => ({
     stock: service({
       time: constant(10),
@@ -19,8 +20,9 @@ const shop = defineDesign({
       operations: { reserve: (_state, id: number) => id === 1 || reject('sold-out') },
     }),
   }),
-  processes: ({ stock }) => ({
+  processes: ({ stock }, { sheds }) => ({
     order: workflow([1, 2, 3, 4], function* (id) {
+      if (sheds) reject('busy');
       yield* stock.reserve(id);
     }),
   }),
@@ -37,6 +39,30 @@ const shop = defineDesign({
 const planOf = (objective: readonly string[], system: Parameters<typeof planSweep>[0] = shop) =>
   planSweep(system, sweepChoice(system, { out: '', runs: 5, objective, set: { workers: '1,4' } }));
 
+const sweep = (plan: ReturnType<typeof planOf>) =>
+  runSweep(plan, async (batches) =>
+    batches.map(({ setting, from, count }) =>
+      sampleRuns(shop, { seed: 1, runs: 5, parameters: plan.settings[setting] ?? {} }, from, count),
+    ),
+  );
+
+const labelsOf = (result: Awaited<ReturnType<typeof sweep>>) =>
+  sweepFindings(result).map(({ label }) => label);
+
+test.each([['endToEnd.meanMs=lowest'], ['endToEnd.meanMs<=10']])(
+  'a setting that meets %s by rejecting every request has a warning',
+  async (latency) => {
+    const objective = ['endToEnd.availability>=50%', latency];
+    const choice = sweepChoice(shop, {
+      out: '',
+      runs: 20,
+      objective,
+      set: { sheds: 'false,true' },
+    });
+    expect(labelsOf(await sweep(planSweep(shop, choice)))).toContain('Rejections');
+  },
+);
+
 test('objectives can leave rejections out, and name a service and its operation', async () => {
   const plan = planOf([
     'endToEnd.availability>=50%',
@@ -44,13 +70,10 @@ test('objectives can leave rejections out, and name a service and its operation'
     'stock.utilisation<=99%',
     'stock.reserve.meanMs=lowest',
   ]);
-  const result = await runSweep(plan, async (batches) =>
-    batches.map(({ setting, from, count }) =>
-      sampleRuns(shop, { seed: 1, runs: 5, parameters: plan.settings[setting] ?? {} }, from, count),
-    ),
-  );
+  const result = await sweep(plan);
   expect(result.settings.map(({ standing }) => standing)).toEqual(['worse', 'best']);
   const { virtualMs } = run(shop, { seed: 1 });
+  expect(labelsOf(result)).not.toContain('Rejections');
   // With one worker, the four calls wait 0, 10, 20 and 30 ms.
   expect(result.settings[0]?.metrics).toMatchObject({
     availability: { value: 0.25 },
