@@ -4,7 +4,7 @@ import type { Executed } from '../../model/node/node.ts';
 import { expiredTimer } from './timer.ts';
 
 export class AbandonedCalls {
-  /** The keys of the sleeps of workflows. Other bodies sleep with timers. */
+  /** The sleeps of workflows by process and key, since each replica of an orchestrator has them. Other bodies sleep with timers. */
   readonly #sleeps = new Set<string>();
   /** The process that takes the present step, if the end of a sleep has caused it. */
   #woken: Address | undefined;
@@ -13,17 +13,18 @@ export class AbandonedCalls {
   timedOutBy(effect: Executed): string | undefined {
     if (effect.type === 'step') {
       const { event, process } = effect;
-      const { key = '', from = '' } = event as { readonly key?: string; readonly from?: string };
+      const { key } = event as { readonly key?: string };
       const isWoken =
         event.type === 'reply'
-          ? from.endsWith('/desk') && this.#sleeps.delete(key)
+          ? this.#sleeps.delete(`${process} ${key}`)
           : expiredTimer(event)?.includes('sleep ');
       this.#woken = isWoken ? process : undefined;
     }
     if (effect.type !== 'local') return undefined;
     const { type, key = '' } = effect.message as { readonly type: string; readonly key?: string };
-    if (type === 'ASK' && 'law' in effect.message) this.#sleeps.add(key);
+    const sleep = `${effect.from} ${key}`;
+    if (type === 'ASK' && 'law' in effect.message) this.#sleeps.add(sleep);
     if (type !== 'GIVE_UP' && type !== 'cancel') return undefined;
-    return !this.#sleeps.delete(key) && effect.from === this.#woken ? key : undefined;
+    return !this.#sleeps.delete(sleep) && effect.from === this.#woken ? key : undefined;
   }
 }
