@@ -82,6 +82,16 @@ describe('an incident', () => {
       expect(incidentsOf(intervalsOf(requestAt))).toMatchObject([{ recoveredMs: undefined }]);
   });
 
+  test('has no recovery if only the fast ones of the last requests have ended', () => {
+    const hangs = (atMs: number) => {
+      const isHanging = atMs >= 3000 && atMs % 20 === 0;
+      return request(atMs, !isHanging ? 'succeeded' : atMs < 9000 ? 'failed' : 'cancelled');
+    };
+    const recoveryOf = (sinceMs?: number) =>
+      incidentsOf(intervalsOf(hangs), sinceMs)[0]?.recoveredMs;
+    expect([recoveryOf(), recoveryOf(9000)]).toEqual([8990, undefined]);
+  });
+
   test('that has not ended is named beside a larger one that has', () => {
     const twice = (atMs: number) =>
       during(atMs < 5000 ? 1000 : 9000, atMs < 5000 ? 4000 : 1e6, 'failed')(atMs);

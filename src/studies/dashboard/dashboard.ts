@@ -20,6 +20,8 @@ export interface Row {
   readonly operations: Readonly<Record<string, RequestMetrics>>;
   /** The number of workers, if it is limited. */
   readonly capacity: number | undefined;
+  /** The requests that have not ended, and are not late yet. */
+  readonly pending: { readonly count: number; readonly sinceMs: number } | undefined;
   readonly intervals: readonly Interval[];
   /** The largest first. */
   readonly incidents: readonly Incident[];
@@ -51,13 +53,17 @@ export function dashboardOf(run: Run, recording: Recording): Dashboard {
     const total = service === undefined ? endToEnd : measured;
     const loads = recording.loads.filter((load) => load.service === service);
     const intervals = seriesOf(axis, requests, loads);
-    const incidents = incidentsOf(intervals).toSorted((a, b) => b.impaired - a.impaired);
+    const { pending = 0, pendingSinceMs = null } = total ?? {};
+    const incidents = incidentsOf(intervals, pendingSinceMs ?? Infinity).toSorted(
+      (a, b) => b.impaired - a.impaired,
+    );
     return {
       service,
       name: service ?? 'End to end',
       total: total ?? metricsOf(requests, run.virtualMs),
       operations: total?.operations ?? {},
       capacity: measured?.load?.capacity ?? undefined,
+      pending: pendingSinceMs === null ? undefined : { count: pending, sinceMs: pendingSinceMs },
       intervals,
       incidents,
       anomalies: anomaliesOf(intervals, faults, incidents),
@@ -77,7 +83,12 @@ const pendingAlerts = ({ metrics: { alerts = {} } }: Run): readonly Track[] =>
   }));
 
 /** A run can go on for its timers long after its last request. The axis leaves that out. */
-function endOf({ virtualMs }: Run, { requests }: Recording, tracks: readonly Track[]): number {
+function endOf(
+  { virtualMs, metrics }: Run,
+  { requests }: Recording,
+  tracks: readonly Track[],
+): number {
+  if (metrics.endToEnd?.pending) return Math.max(1, virtualMs);
   const lastMs = [
     ...requests.map(({ atUs }) => atUs / 1000),
     ...tracks.flatMap(({ periods }) => periods.flatMap(({ fromMs, toMs }) => [fromMs, toMs])),

@@ -22,7 +22,11 @@ const isImpaired = ({ outcome, isLate }: RequestObservation): boolean =>
 
 const isGood = (request: RequestObservation): boolean => !isImpaired(request);
 
-export function incidentsOf(intervals: readonly Interval[]): readonly Incident[] {
+/** From `pendingSinceMs` on, only the fast requests have ended, so they cannot show a recovery. */
+export function incidentsOf(
+  intervals: readonly Interval[],
+  pendingSinceMs = Infinity,
+): readonly Incident[] {
   const requests = intervals.flatMap((interval) => interval.requests);
   const ranges: { first: number; last: number }[] = [];
   let [offset, quiet] = [0, Infinity];
@@ -48,8 +52,8 @@ export function incidentsOf(intervals: readonly Interval[]): readonly Incident[]
     while (requests[last + 1] && isImpaired(requests[last + 1] as RequestObservation)) last++;
     const own = requests.slice(first, last + 1);
     // A service that fails now and then has not recovered just because its last requests were good.
-    const hasRecovered =
-      longestStreak(requests.slice(last + 1), isGood) > 2 * longestStreak(own, isGood);
+    const later = requests.slice(last + 1).filter((one) => one.startedUs / 1000 < pendingSinceMs);
+    const hasRecovered = longestStreak(later, isGood) > 2 * longestStreak(own, isGood);
     return {
       fromMs: startMs(first),
       toMs: startMs(last),
