@@ -105,7 +105,14 @@ function findings({ rows, endMs }: Dashboard): readonly Text[] {
   });
   const calm = ordered
     .filter(({ total, incidents }) => total.requests > 0 && incidents.length === 0)
-    .map(({ name, total }) => `${name} (${percentText(total.availability)} available)`);
+    .map(({ name, total, pending }) => {
+      // A healthy service has open requests too, but only recent ones.
+      const isHanging = pending !== undefined && pending.sinceMs < 0.9 * endMs;
+      const open = isHanging
+        ? `, not counting ${formatCount(pending.count)} still open since ${timeText(pending.sinceMs, endMs)} or later`
+        : '';
+      return `${name} (${percentText(total.availability)} available${open})`;
+    });
   return [...found, ...(calm.length === 0 ? [] : [`No incident: ${calm.join(', ')}.`])];
 }
 

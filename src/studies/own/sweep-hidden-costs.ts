@@ -25,7 +25,7 @@ export function hiddenCosts(result: SweepResult, countsRejections: boolean) {
   // What every setting rejects is due to the workload.
   const fewest = Math.min(...result.settings.map(({ metrics }) => metrics[rejections]?.high ?? 1));
   return [
-    ...warn('Degraded', 'degradedRate', 0, 'come from a fallback'),
+    ...warn('Degraded', 'degradedRate', 0, 'come from a fallback or a caught failure'),
     ...(countsRejections
       ? []
       : warn('Rejections', rejections, fewest, 'are rejections, more than with another setting')),
