@@ -1,35 +1,60 @@
-// Draws docs/pictures/front-page.png from report/index.html, which `npm start` writes. It needs Chromium.
+// Draws the pictures of the README, which needs Chromium: docs/pictures/failure-page.png from the README's race, and
+// docs/pictures/front-page.png from report/index.html, which `npm start` writes.
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { crc32, deflateSync } from 'node:zlib';
 import { chromium } from 'playwright-core';
+import { findChromium } from './find-chromium.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const page = join(root, 'report/index.html');
-const picture = join(root, 'docs/pictures/front-page.png');
-const [width, height] = [1280, 860];
+const width = 1280;
 
-if (!existsSync(page)) {
-  console.error('there is no report/index.html; run npm start first');
+// The design's import of the package resolves only within the package.
+const folder = mkdtempSync(join(root, '.picture-'));
+try {
+  copyFileSync(join(root, 'docs/examples/booking.ts'), join(folder, 'booking.ts'));
+  counterpoint(1, 'check', 'booking.ts', '--trace', 'run.jsonl');
+  counterpoint(0, 'explore', 'run.jsonl', '--out', 'failure.html');
+  await draw(join(folder, 'failure.html'), 'failure-page.png', '.trace-viewer');
+} finally {
+  rmSync(folder, { recursive: true });
+}
+const frontPage = join(root, 'report/index.html');
+if (!existsSync(frontPage)) {
+  console.error('front-page.png needs report/index.html; run npm start first');
   process.exit(2);
 }
-const { data, size } = await pixelsOf(page);
-mkdirSync(join(picture, '..'), { recursive: true });
-writeFileSync(picture, pngOf(data, size));
-console.log(`written: ${picture}`);
+await draw(frontPage, 'front-page.png');
 
-/** The pixels of the top of the page, in the light colour scheme. */
-async function pixelsOf(file) {
+function counterpoint(exitCode, ...line) {
+  const command = [join(root, 'bin/counterpoint.mjs'), ...line];
+  const { status, stderr } = spawnSync(process.execPath, command, { cwd: folder });
+  if (status !== exitCode) throw new Error(`${line.join(' ')} exits with ${status}: ${stderr}`);
+}
+
+async function draw(page, name, lastElement) {
+  const picture = join(root, 'docs/pictures', name);
+  const { data, size } = await pixelsOf(page, lastElement);
+  mkdirSync(join(picture, '..'), { recursive: true });
+  writeFileSync(picture, pngOf(data, size));
+  console.log(`written: ${picture}`);
+}
+
+/** The pixels of the first screen, or down to the end of an element on it, in the light colour scheme. */
+async function pixelsOf(file, lastElement) {
   const chrome = await chromium.launch({
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+    executablePath: findChromium(),
     args: ['--disable-gpu', '--disable-background-networking', '--disable-lcd-text'],
   });
   try {
-    const tab = await chrome.newPage({ colorScheme: 'light', viewport: { width, height } });
+    const tab = await chrome.newPage({ colorScheme: 'light', viewport: { width, height: 860 } });
     await tab.goto(pathToFileURL(file).href);
-    const screenshot = await tab.screenshot();
+    const box = lastElement && (await tab.locator(lastElement).boundingBox());
+    const height = box ? Math.ceil(box.y + box.height) + 8 : 860;
+    const screenshot = await tab.screenshot({ clip: { x: 0, y: 0, width, height } });
     // Decode the screenshot in the browser, and read its pixels from a canvas.
     const canvas = await chrome.newPage();
     const pixels = await canvas.evaluate(

@@ -109,7 +109,7 @@ export function createEditor(
           title,
           linkTo,
         });
-      results.append(...reportView(report, { view, linkTo }));
+      results.append(...reportView(report, { view, linkTo, code: job }));
     } catch (error) {
       if (!(error instanceof JobError)) throw error;
       code.mark(error.problem);

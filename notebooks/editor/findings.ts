@@ -27,6 +27,8 @@ export function findingOf(title: string, system: AnySystem, file: RunFile): Find
   if (!hasFailed && tracedDesignOf(system) === undefined)
     return { title, rows: rowsOf(replayed), run: file };
   const explained = explain(system, file);
+  const { calls } = explained;
+  if (calls !== undefined) return { title, calls, run: file, hasFailed };
   const { property, facts } = explained.causes;
   const rows = causesParagraphs(explained).map(
     ({ when, sentences: [text = '', changes], decisions }) => ({
@@ -36,7 +38,6 @@ export function findingOf(title: string, system: AnySystem, file: RunFile): Find
       ...(decisions !== undefined && { step: decisions }),
     }),
   );
-  if (!hasFailed) return { title, rows: shortened(rows), run: file };
   const details = [
     ...(property === undefined ? [] : meaningOf(property)),
     ...conclusionOf(explained),

@@ -2,6 +2,7 @@
 import type { RunFile, Verdict } from 'counterpoint';
 import type { ClusterRequest } from '../../src/explorer/cluster/protocol.ts';
 import type { Chart } from '../../src/reports/diagrams/statechart.ts';
+import type { CallTrace } from '../../src/reports/trace/call-trace.ts';
 
 /** The editor's option fields as raw text. They mean the same as the command's options. */
 export interface Settings {
@@ -40,6 +41,8 @@ export interface Finding {
   readonly title: string;
   readonly verdict?: Verdict;
   readonly details?: readonly string[];
+  /** For a design: its calls, which the trace viewer shows in place of rows and facts. */
+  readonly calls?: CallTrace;
   /** What happens, in order. `step` is the position in `run` that a row leads to. */
   readonly rows?: readonly {
     readonly when: string;

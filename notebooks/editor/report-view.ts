@@ -1,12 +1,17 @@
 /** Shows a report: the properties, and each finding with its trace and its run. */
 import type { RunFile } from 'counterpoint';
 import type { ClusterElement } from '../../src/explorer/browser/cluster/index.ts';
+import { mountTraceViewer } from '../../src/explorer/browser/trace/index.ts';
+import { type TraceDocument, traceDocument } from '../../src/explorer/trace-document.ts';
+import type { CallTrace } from '../../src/reports/trace/call-trace.ts';
 import { button, create } from './dom.ts';
-import type { Finding, Report } from './protocol.ts';
+import type { Finding, Job, Report } from './protocol.ts';
 
 export interface Playback {
   /** The cluster view of the finding with this index. */
   readonly view: (finding: number, title: string) => ClusterElement;
+  /** The module that was analysed. */
+  readonly code: Pick<Job, 'file' | 'source'>;
   readonly linkTo: ((run: RunFile) => Promise<string>) | undefined;
 }
 
@@ -40,11 +45,14 @@ function findingView(
   isOpen: boolean,
   playback: Playback,
 ): HTMLElement {
-  const { title, verdict = '', details = [], rows, facts = [], trace, run } = finding;
+  const { title, verdict = '', details = [], calls, rows, facts = [], trace, run } = finding;
   const section = create(
     'section',
     { className: 'finding' },
-    create('p', { className: `finding-title ${verdict}` }, title),
+    // The viewer begins with the violated property.
+    calls?.violation?.property === undefined
+      ? create('p', { className: `finding-title ${verdict}` }, title)
+      : '',
     ...details.map((text) => create('p', {}, text)),
   );
   let view: ClusterElement | undefined;
@@ -57,9 +65,13 @@ function findingView(
   const list =
     rows &&
     rowsView(rows, (step) => {
-      openView().goTo(step);
+      void openView().goTo(step);
       view?.scrollIntoView({ block: 'nearest' });
     });
+  if (calls !== undefined) {
+    const onSelect = (step: number) => void view?.goTo(step);
+    section.append(mountTraceViewer(withCode(calls, playback.code), { onSelect }));
+  }
   // The rows of a failure are its few causes. Those of any other run are its whole trace.
   const isShort = run === undefined || finding.hasFailed === true;
   if (list && isShort) section.append(list);
@@ -92,6 +104,15 @@ function findingView(
     );
   }
   return section;
+}
+
+function withCode(calls: CallTrace, { file, source }: Playback['code']): TraceDocument {
+  const name = calls.violation?.property;
+  const declares = (text: string) =>
+    [`'${name}',`, `"${name}",`].some((form) => text.includes(form));
+  const line = name === undefined ? 0 : source.split('\n').findIndex(declares) + 1;
+  const read = () => ({ name: file, text: source });
+  return traceDocument(calls, read, line === 0 ? undefined : { file, line });
 }
 
 /** A row that leads to a step of the run is a button. The list opens at its end, where the violation is. */

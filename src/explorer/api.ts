@@ -5,6 +5,7 @@
 import type { ClusterApi } from './cluster/protocol.ts';
 import type { SessionController } from './controller.ts';
 import type { DrawnCharts } from './machine-charts.ts';
+import type { TraceDocument } from './trace-document.ts';
 
 /** The state that the page renders. */
 export type PageState = ReturnType<SessionController['state']>;
@@ -20,6 +21,8 @@ export interface ExplorerApi {
   finding(): Promise<ReturnType<SessionController['finding']>>;
   /** The vertical position of each step in the diagram. */
   moments(): Promise<ReturnType<SessionController['moments']>>;
+  /** The whole path as calls; null unless the system is a design. */
+  calls(): Promise<TraceDocument | null>;
   charts(): Promise<DrawnCharts>;
   diagramUrl(diagram: Diagram, version: number): string;
   /** Extra operations that only a standalone page (one without a server) has. */

@@ -3,6 +3,7 @@ import { isUserError } from '../model/index.ts';
 import { momentPositions, spaceTimeSvg } from '../reports/diagrams/space-time.ts';
 import { spaceTimePair } from '../reports/diagrams/space-time-pair.ts';
 import { commitmentHues, type Hue } from '../reports/page/palette.ts';
+import type { CallTrace } from '../reports/trace/call-trace.ts';
 import { actions } from './actions.ts';
 import { handleClusterRequest } from './cluster/handler.ts';
 import type { ClusterResponse } from './cluster/protocol.ts';
@@ -12,7 +13,9 @@ import { runFileName, toReplay, toRunFileText, toShownReplay } from './save.ts';
 import type { Searcher } from './search.ts';
 import { SearchTask } from './search-task.ts';
 import type { ExplorerSession } from './session.ts';
+import { hasCalls, sessionTrace } from './session-trace.ts';
 import { StageTask } from './stage-task.ts';
+import { type TraceDocument, traceDocument } from './trace-document.ts';
 import { present } from './view-model.ts';
 
 /** A rejected request, with its HTTP status. */
@@ -23,6 +26,8 @@ export class RequestError extends Error {
     this.status = status;
   }
 }
+
+export type Documenter = (trace: CallTrace, session: ExplorerSession) => TraceDocument;
 
 /** The diagram shows at most this many of the last steps. */
 const diagramRows = 300;
@@ -36,10 +41,18 @@ export class SessionController {
   #viewModel: ReturnType<typeof present> | undefined;
   #version = 0;
   readonly #searcher: Searcher | undefined;
+  readonly #documentOf: Documenter;
+  /** The last visit of the path whose calls the page shows, and the version at which the path got it. */
+  #traced: { readonly last: unknown; readonly version: number } | undefined;
   #searchTask: SearchTask | StageTask | undefined;
 
   /** Without a searcher, the page offers no search. */
-  constructor(session: ExplorerSession, searcher?: Searcher) {
+  constructor(
+    session: ExplorerSession,
+    searcher?: Searcher,
+    documentOf: Documenter = (trace) => traceDocument(trace),
+  ) {
+    this.#documentOf = documentOf;
     this.#searcher = searcher;
     this.#session = session;
     this.#viewModel = present(session);
@@ -72,7 +85,26 @@ export class SessionController {
 
   /** The state that the page renders. `message` reports the result of the last action. */
   state(message = '') {
-    return { ...this.#getViewModel().shown, ...this.finding(), message };
+    return {
+      ...this.#getViewModel().shown,
+      ...this.finding(),
+      message,
+      callsVersion: this.#callsVersion(),
+    };
+  }
+
+  /** It changes with the path, and not with the position on it. Undefined unless the system is a design. */
+  #callsVersion(): number | undefined {
+    if (!hasCalls(this.#session)) return undefined;
+    const last = this.#session.path.at(-1);
+    if (this.#traced?.last !== last) this.#traced = { last, version: this.#version };
+    return this.#traced?.version;
+  }
+
+  /** The whole path as calls; null unless the system is a design. */
+  calls(): TraceDocument | null {
+    const trace = sessionTrace(this.#session);
+    return trace === undefined ? null : this.#documentOf(trace, this.#session);
   }
 
   /** The state of the search, if any, and the version of the session. */

@@ -8,10 +8,14 @@ import type { DrawnCharts } from './machine-charts.ts';
 import { handleSearches, isInWorker, pageSearcher } from './page-worker.ts';
 import { toRunFile } from './save.ts';
 import { openFile, openSession, type SessionOptions } from './session.ts';
+import { atViolation, isLoadedRun } from './session-trace.ts';
+import { type TraceDocument, traceDocument } from './trace-document.ts';
 
 export interface InPageOptions extends SessionOptions {
   /** A run file to begin with. */
   readonly file?: RunFile;
+  /** The calls of `file`, with the source lines that a bundled script no longer knows. */
+  readonly calls?: TraceDocument | undefined;
   /** Another run, to compare with. */
   readonly other?: { readonly name: string; readonly file: RunFile } | undefined;
   /** The statecharts of the machines. */
@@ -23,17 +27,21 @@ export interface InPageOptions extends SessionOptions {
 /** Creates the API of a standalone page. Inside the page's search worker, it handles searches and returns undefined. */
 export function inPage(
   system: AnySystem,
-  { file, other, charts = {}, canSearch = true, ...options }: InPageOptions = {},
+  { file, calls, other, charts = {}, canSearch = true, ...options }: InPageOptions = {},
 ): ExplorerApi | undefined {
   if (isInWorker()) {
     handleSearches(system);
     return undefined;
   }
   const open = (runFile: RunFile | undefined) =>
-    runFile === undefined ? openSession(system, options) : openFile(system, runFile, options);
+    runFile === undefined
+      ? openSession(system, options)
+      : atViolation(openFile(system, runFile, options));
   const controller = new SessionController(
     other === undefined ? open(file) : withComparison(open(file), other.file, other.name),
     canSearch ? pageSearcher() : undefined,
+    (trace, session) =>
+      (isLoadedRun(session) && session.loaded?.file === file && calls) || traceDocument(trace),
   );
   const openLink = async (link: string) => {
     try {
@@ -50,6 +58,7 @@ export function inPage(
     cluster: async (request) => controller.cluster(request),
     finding: async () => controller.finding(),
     moments: async () => controller.moments(),
+    calls: async () => controller.calls(),
     charts: async () => charts,
     diagramUrl(diagram) {
       const svg =

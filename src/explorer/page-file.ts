@@ -1,5 +1,4 @@
 /** The whole explorer as one HTML file: a system, its machines and the code that steps them, without a server. */
-import { createHash } from 'node:crypto';
 import { basename, extname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BuildFailure, build, type Plugin } from 'esbuild';
@@ -8,7 +7,7 @@ import { icon } from '../reports/page/header.ts';
 import { drawCharts, parameterVariants } from './drawn-charts.ts';
 import type { InPageOptions } from './in-page.ts';
 import { pageHtml } from './page.ts';
-import { browserEntry } from './page-script.ts';
+import { browserEntry, hashOf, inlineScript } from './page-script.ts';
 import { pageStyle } from './page-style.ts';
 
 /** Where a page imports its system from: a module, and the name of the export. */
@@ -56,12 +55,10 @@ export async function explorerPages(pages: readonly PageRequest[]): Promise<read
     entries.push(entryModule(system, { ...options, charts }));
   }
   const scripts = await bundle(entries);
-  return pages.map(({ title }, index) =>
-    pageWithScript(title, escapeInlineScript(scripts[index] as string)),
-  );
+  return pages.map((page, index) => pageWithScript(page, inlineScript(scripts[index] as string)));
 }
 
-function pageWithScript(title: string, script: string): string {
+function pageWithScript({ title, options }: PageRequest, script: string): string {
   const policy = [
     "default-src 'none'",
     // A search runs the same script in a worker, and compiles WebAssembly there.
@@ -75,6 +72,7 @@ function pageWithScript(title: string, script: string): string {
   return pageHtml(title, {
     head: `<meta http-equiv="Content-Security-Policy" content="${policy}">\n${icon}\n<style>${pageStyle}</style>`,
     end: `<script>${script}</script>\n`,
+    hasSource: options.module !== undefined,
   });
 }
 
@@ -145,12 +143,3 @@ const resolverPlugin: Plugin = {
     );
   },
 };
-
-/** Escapes the sequences that would end or comment out an inline script. */
-function escapeInlineScript(script: string): string {
-  return script.replaceAll('<!--', '\\x3C!--').replaceAll(/<\/(script)/gi, '<\\/$1');
-}
-
-function hashOf(text: string): string {
-  return `sha256-${createHash('sha256').update(text).digest('base64')}`;
-}

@@ -1,9 +1,15 @@
 /** What the explorer's page adds to the theme. */
 import { themeCss } from '../reports/page/theme.ts';
 
-export const pageStyle = `${themeCss}
-main{max-width:96rem;margin:0 auto;padding:1.5rem var(--cp-gutter) 3rem;font-size:.9375rem;line-height:1.45;overflow-wrap:anywhere}
-h1{margin:0 0 .3rem;font-size:var(--cp-text-xl)}
+/** One line for the name of the system, which leaves the first screen to the run. */
+export const titleStyle = `
+#title{display:flex;flex-wrap:wrap;align-items:baseline;gap:0 1rem;padding-top:.7rem}
+#title h1{margin:0;font-size:var(--cp-text-xl)}
+#title p{margin:0;max-width:70rem}
+#title #notice{margin-left:auto}`;
+
+export const pageStyle = `${themeCss}${titleStyle}
+main{max-width:96rem;margin:0 auto;padding:0 var(--cp-gutter) 3rem;--trace-height:calc(100vh - 11rem);font-size:.9375rem;line-height:1.45;overflow-wrap:anywhere}
 h2{font-size:var(--cp-text-m);margin:0 0 .6rem}
 #stepping>h2{margin:2rem 0 .2rem;font-size:var(--cp-text-l)}
 h3{font-size:.9375rem;margin:1rem 0 .35rem}
@@ -12,10 +18,10 @@ ul,ol{margin:0;padding:0;list-style:none}
 .faint,.keys,#more{color:var(--cp-faint);font-size:var(--cp-text-s)}
 .keys{margin-top:2rem}#more button{margin-right:.5rem}
 #stepping[inert]{opacity:.45}
-#more,.cluster-only :is(#stepping,#origin),.embedded .site-header,.embedded.cluster-only :is(#title,#more){display:none}
+#more,.cluster-only #stepping,.embedded .site-header,.embedded.cluster-only :is(#title,#more){display:none}
 .cluster-only #more{display:block}
 .embedded{--cp-top:0px}.embedded.cluster-only main{padding:0}
-#title p{max-width:70rem}
+.calls-only :is(#regions,.keys,#origin,#random,#position),.read-only :is(#cluster,#stepping>h2,.settings,#ending){display:none}
 .bar{position:sticky;top:var(--cp-top);z-index:5;display:flex;flex-wrap:wrap;align-items:center;gap:.3rem 1.4rem;padding:.45rem 0;background:var(--cp-paper);border-bottom:1px solid var(--cp-rule)}
 .settings{display:flex;flex-wrap:wrap;gap:.5rem 1.8rem;padding:.6rem 0 0}
 #playback{flex:1 1 20rem}

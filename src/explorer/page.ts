@@ -80,6 +80,8 @@ const recordedRegion = region(
 export interface PageParts {
   readonly head: string;
   readonly end: string;
+  /** Whether the page is a file that contains the user's code. */
+  readonly hasSource?: boolean;
 }
 
 const servedParts: PageParts = {
@@ -87,8 +89,13 @@ const servedParts: PageParts = {
   end: '',
 };
 
+export const sourceNotice = '<p class="faint" id="notice">This file contains source code.</p>';
+
 /** The page as one HTML document. */
-export function pageHtml(system: string, { head, end }: PageParts = servedParts): string {
+export function pageHtml(
+  system: string,
+  { head, end, hasSource }: PageParts = servedParts,
+): string {
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -104,14 +111,16 @@ ${header()}
 <div id="title">
 <h1>${escapeHtml(system)}</h1>
 <p class="faint" id="about"></p>
-<p id="origin" hidden></p>
+${hasSource ? sourceNotice : ''}
 </div>
-<div class="bar"><div id="playback"></div></div>
+<div class="bar"><div id="playback"></div><label id="switch" hidden><input type="checkbox" role="switch" id="engine" autocomplete="off"> engine steps</label></div>
 <div id="cluster"></div>
+<div id="calls" hidden></div>
 <p id="error" role="alert"></p>
 <p id="more">${button('whole', 'Step by step', 'Shows the rest of the explorer')} Choose each step yourself, see the sequence diagram, and search for a violation.</p>
 <div id="stepping">
 <h2>Step by step</h2>
+<p id="origin" hidden></p>
 <div class="settings" role="group" aria-label="Steps, settings and search">
 <div><output id="position"></output>${simulationButtons}</div>
 <div>${settingControls}</div>

@@ -5,7 +5,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { UserError } from '../model/index.ts';
-import { RequestError, SessionController } from './controller.ts';
+import { type Documenter, RequestError, SessionController } from './controller.ts';
 import type { DrawnCharts } from './machine-charts.ts';
 import { pageHtml } from './page.ts';
 import { pageStyle } from './page-style.ts';
@@ -19,14 +19,15 @@ export interface ExplorerServer {
 
 /**
  * Serves the session until the server is closed. Port 0 selects a free port. `searcher` runs searches from the state
- * that the page shows.
+ * that the page shows. `documentOf` adds source code to the calls of a design.
  */
 export async function serve(
   session: ExplorerSession,
   port = 0,
   searcher?: Searcher,
+  documentOf?: Documenter,
 ): Promise<ExplorerServer> {
-  const controller = new SessionController(session, searcher);
+  const controller = new SessionController(session, searcher, documentOf);
   const respond = requestHandler(controller);
   const server = createServer((request, response) => {
     respond(request, (server.address() as AddressInfo).port).then(
@@ -87,6 +88,8 @@ function requestHandler(controller: SessionController) {
         return jsonReply(200, controller.finding());
       case '/moments':
         return jsonReply(200, controller.moments());
+      case '/calls':
+        return jsonReply(200, controller.calls());
       case '/charts':
         charts ??= import('./drawn-charts.ts').then(({ drawCharts }) =>
           drawCharts(controller.session.instance),

@@ -41,8 +41,12 @@ describeLessons(['playground', 'lab-3'], (open) => {
     await press(page, 'Check');
     await page.locator('.view .status', { hasText: 'Violated: booked or compensated' }).waitFor();
     expect(await status(page)).toBe('violated: booked or compensated');
-    await expectBesideCode('.finding-rows li:has-text("the late request bank.charge")');
-    await expectBesideCode('.finding-facts');
+    await expectBesideCode('.trace-viewer .cell:has-text("the late request bank.charge")');
+    await expectBesideCode('.trace-viewer .facts');
+    const sourceLine = page.locator('.trace-viewer .source .current');
+    expect(await sourceLine.innerText()).toContain("'booked or compensated'");
+    await page.locator('.trace-viewer .cell', { hasText: 'the late request' }).click();
+    expect(await sourceLine.innerText()).toContain('yield* charge(order)');
 
     await page.getByLabel('Bug').selectOption('');
     await press(page, 'Check');

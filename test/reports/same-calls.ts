@@ -1,6 +1,13 @@
 /** Asserts that every rendering of a design's counterexample shows the same calls, and nothing of the engine. */
+import { JSDOM } from 'jsdom';
 import { expect } from 'vitest';
-import { counterpoint } from '../cli/terminal.ts';
+import { namedSystem, requireMachines } from '../../src/cli/arguments/system-argument.ts';
+import { withSources } from '../../src/cli/output/trace-sources.ts';
+import { failurePage } from '../../src/explorer/failure-page.ts';
+import { openFile } from '../../src/explorer/session.ts';
+import { sessionTrace } from '../../src/explorer/session-trace.ts';
+import { readRunFile } from '../../src/files/index.ts';
+import { counterpoint, root } from '../cli/terminal.ts';
 
 /** Addresses of processes, keys of calls, and the operations and state that a database hides from its users. */
 export const internals =
@@ -36,6 +43,21 @@ function callsInDiagram(diagram: string): readonly string[] {
   );
 }
 
+/** What the trace viewer renders of the file. Its page is written without the explorer, which takes seconds to bundle. */
+async function viewerOf(runFile: string) {
+  const file = await readRunFile(runFile, { cwd: root, readInput: async () => '' });
+  const named = await namedSystem(file.header.system, root);
+  const trace = sessionTrace(openFile(requireMachines(named), file, { module: named.module }));
+  const html = await failurePage('', withSources(trace ?? expect.fail(), named, root), '');
+  const { window } = new JSDOM(html, { runScripts: 'dangerously' });
+  const viewer = window.document.querySelector('.trace-viewer')?.shadowRoot;
+  const sentences = [...(viewer?.querySelectorAll('.sentence') ?? [])];
+  const rows = sentences.map(({ textContent }, index) => `${index + 1}. ${textContent}`);
+  const text = viewer?.textContent ?? '';
+  window.close();
+  return { rows, text };
+}
+
 /** Runs `check` with these arguments, and replays the file that it writes. Returns the calls and their diagram. */
 export async function expectSameCalls(checkArguments: readonly string[], runFile: string) {
   const checked = await counterpoint(['check', ...checkArguments, '--trace', runFile]);
@@ -47,6 +69,9 @@ export async function expectSameCalls(checkArguments: readonly string[], runFile
   expect(calls).not.toEqual([]);
   expect(rowsIn(replayed.out)).toEqual(rows);
   expect(callsInDiagram(diagram)).toEqual(calls);
-  for (const text of [checked.out, replayed.out, diagram]) expect(text).not.toMatch(internals);
+  const viewer = await viewerOf(runFile);
+  expect([viewer.rows.length, callsInRows(viewer.rows)]).toEqual([rows.length, calls]);
+  for (const text of [checked.out, replayed.out, diagram, viewer.text])
+    expect(text).not.toMatch(internals);
   return { rows, calls, diagram };
 }

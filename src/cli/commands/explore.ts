@@ -13,11 +13,13 @@ import {
   serve,
 } from '../../explorer/index.ts';
 import type { SystemExport } from '../../explorer/page-file.ts';
+import { atViolation, isLoadedRun, sessionTrace } from '../../explorer/session-trace.ts';
 import { assertWritable, readRunFile, readText, writeText } from '../../files/index.ts';
-import { type Timing, UserError } from '../../index.ts';
+import { isUserError, type Timing, UserError } from '../../index.ts';
 import { canCopyStates } from '../../model/system/opaque-execution.ts';
 import { builtInSystems } from '../../patterns/registry.ts';
-import { explain } from '../../reports/explanation/explain.ts';
+import { callTrace } from '../../reports/trace/build.ts';
+import type { CallTrace } from '../../reports/trace/call-trace.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import { systemOfFile, warnOfChange, withPath } from '../arguments/run-file-argument.ts';
 import {
@@ -28,7 +30,7 @@ import {
 } from '../arguments/system-argument.ts';
 import { isWorkflowFile, workflowModule } from '../arguments/workflow-argument.ts';
 import type { ExitCode, Io } from '../io.ts';
-import { runPicture } from '../output/run-picture.ts';
+import { withSources } from '../output/trace-sources.ts';
 import { searcherOf } from '../threads/explorer-search.ts';
 
 export interface ExploreArguments {
@@ -53,19 +55,20 @@ export async function exploreCommand(
       'invalid-usage',
     );
   const port = portOf(flags.port);
-  if (out !== undefined) await assertWritable(out, io);
-  if (out !== undefined && (await writeStaticPage(specifier, out, io))) return 0;
-  const opened = await addSecondRun(await openArgument(specifier, flags, io), flags.other, io);
   if (out !== undefined) {
-    const { named, options, session } = opened;
-    const { explorerPage } = await import('../../explorer/page-file.ts');
-    const from = await exportOf(named, io.cwd);
-    const { instance } = session;
-    await writeText(out, await explorerPage(instance.system.name, from, options, instance), io);
+    await assertWritable(out, io);
+    await writeText(out, await pageOf(specifier, { ...flags, out }, io), io);
     io.out(`Wrote ${out}. Open it in a browser, from disk or from any web server.\n`);
     return 0;
   }
-  const server = await serve(opened.session, port, searcherOf(opened.named, io.cwd));
+  const { session, named } = await addSecondRun(
+    await openArgument(specifier, flags, io),
+    flags.other,
+    io,
+  );
+  const server = await serve(session, port, searcherOf(named, io.cwd), (trace) =>
+    withSources(trace, named, io.cwd),
+  );
   io.out(`${specifier} is at ${server.url}\n`);
   io.err('Ctrl-C ends it.\n');
   await new Promise<void>((resolve) => {
@@ -75,16 +78,41 @@ export async function exploreCommand(
   return 0;
 }
 
-/** A run with opaque states gets a page with its diagram and trace, which executes nothing. False for any other argument. */
-async function writeStaticPage(specifier: string, out: string, io: Io): Promise<boolean> {
-  if (specifier === '-' || !(await isRunFile(specifier, io))) return false;
-  const file = await readRunFile(specifier, io);
-  const { system } = await systemOfFile(file, specifier, io);
-  if (system.kind !== 'system' || canCopyStates(system)) return false;
-  const command = `${io.commandName} ${shellCommand(['explore', specifier, '--out', out])}`;
-  await writeText(out, runPicture(explain(system, file), out, command), io);
-  io.out(`Wrote ${out}. Open it in a browser, from disk or from any web server.\n`);
-  return true;
+/** The whole explorer, or the trace viewer alone if a browser cannot execute the run. */
+async function pageOf(
+  specifier: string,
+  flags: ExploreArguments & { readonly out: string },
+  io: Io,
+): Promise<string> {
+  const viewerPage = async (trace: CallTrace, subject: NamedSystem): Promise<string> => {
+    const { failurePage } = await import('../../explorer/failure-page.ts');
+    const command = `${io.commandName} ${shellCommand(['explore', specifier, '--out', flags.out])}`;
+    return failurePage(subject.system.name, withSources(trace, subject, io.cwd), command);
+  };
+  if (specifier !== '-' && (await isRunFile(specifier, io))) {
+    const file = await readRunFile(specifier, io);
+    const subject = await systemOfFile(file, specifier, io);
+    const { system } = subject;
+    if (system.kind === 'system' && !canCopyStates(system)) {
+      warnOfChange(file, subject, io);
+      const trace = callTrace(system, file);
+      if (trace !== undefined) return viewerPage(trace, subject);
+    }
+  }
+  const opened = await openArgument(specifier, flags, io);
+  const { named, options, session } = await addSecondRun(opened, flags.other, io);
+  const { explorerPage } = await import('../../explorer/page-file.ts');
+  const from = await exportOf(named, io.cwd);
+  const { instance } = session;
+  const trace = isLoadedRun(session) ? sessionTrace(session) : undefined;
+  const calls = trace && withSources(trace, named, io.cwd);
+  try {
+    return await explorerPage(instance.system.name, from, { ...options, calls }, instance);
+  } catch (error) {
+    if (trace === undefined || flags.other !== undefined || !isUserError(error)) throw error;
+    io.err(`note: the page shows the run, and cannot change it, because ${error.message}\n`);
+    return viewerPage(trace, named);
+  }
 }
 
 /** Adds the second run file, if one was given. */
@@ -136,7 +164,7 @@ async function openArgument(
   warnOfChange(file, subject, io);
   const options = { ...common, ...sessionOptionsOf(subject, file.header.system) };
   const session = startSession(subject, (system) =>
-    withPath(specifier, io, () => openFile(system, file, options)),
+    withPath(specifier, io, () => atViolation(openFile(system, file, options))),
   );
   const corrected = session.loaded?.corrected;
   if (corrected !== undefined) io.err(`note: ${corrected.reason}\n`);

@@ -124,7 +124,7 @@ export function declareChecking({ add, io, finish }: Declarations): void {
       collectPairs('--scope'),
     )
     .option('--port <n>', 'default: any free port')
-    .option('--out <file>', 'write the whole explorer as one HTML file, which needs no server')
+    .option('--out <file>', 'write the page as one HTML file, which contains source code')
     .action((system: string, secondRunFile: string | undefined, flags: ExploreArguments) =>
       finish(
         import('../commands/explore.ts').then((loaded) =>

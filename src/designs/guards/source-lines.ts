@@ -50,7 +50,7 @@ export const shortLine = ({ file, line }: SourceLine): string =>
 
 export function lineOf(stack: Error | undefined): string | undefined {
   const source = stack && sourceLineOf(stack);
-  return source && shortLine(source);
+  return source?.file.includes('/') ? shortLine(source) : undefined;
 }
 
 /** The innermost frame in the user's code. */
@@ -60,7 +60,10 @@ export function sourceLineOf({ stack = '' }: Error): SourceLine | undefined {
     path: decoded(path.replace(/^file:\/\/|\?.*$/g, '')),
     line,
   }));
-  // The first frame is in this file. In a browser, the user's code has no file of its own.
+  // The playground evaluates the user's code under a bare name. In a bundle, that code has no file of its own.
+  const evaluated = callers.find(({ path }) => /^[\w-]+\.js$/.test(path));
+  if (evaluated !== undefined) return { file: evaluated.path, line: Number(evaluated.line) };
+  // The first frame is in this file.
   const root = /^\/?(?:\w:)?(.*)\/(?:src|dist)\//.exec(own?.path ?? '')?.[1];
   if (root === undefined) return undefined;
   const foreign = [`${root}/src/`, `${root}/dist/`, '/node_modules/'];

@@ -36,8 +36,8 @@ function commandsOf(explorer: Explorer) {
     alone: action('alone'),
     whole() {
       page.document.body.classList.remove('cluster-only');
-      page.byId('next-heading').focus();
-      diagram.resize();
+      explorer.showParts();
+      page.byId(explorer.state?.callsVersion === undefined ? 'next-heading' : 'engine').focus();
     },
     smaller: () => diagram.zoomBy(1 / 1.25),
     larger: () => diagram.zoomBy(1.25),
@@ -58,7 +58,11 @@ function commandOfKey(
   explorer: Explorer,
   commands: Commands,
 ): (() => void) | undefined {
-  const { page } = explorer;
+  const { page, calls, state } = explorer;
+  const move = (direction: -1 | 1, action: string) => () => {
+    const step = calls.stopFrom(state?.position ?? 0, direction);
+    page.dispatch(step === undefined ? action : 'jump', { step });
+  };
   const { id, tagName, type } = event.target as HTMLInputElement;
   const key = event.key.toLowerCase();
   const { larger, smaller, fit } = commands;
@@ -68,10 +72,13 @@ function commandOfKey(
   // In scrollable regions, the arrow keys scroll instead of stepping.
   if (['drawing', 'chart'].includes(id) && key.startsWith('arrow')) return undefined;
   if (/^[1-9]$/.test(key))
-    return () => page.document.querySelector<HTMLElement>(`.offer[data-number="${key}"]`)?.click();
+    return () =>
+      page.document
+        .querySelector<HTMLElement>(`body:not(.calls-only) .offer[data-number="${key}"]`)
+        ?.click();
   return {
-    arrowleft: () => page.dispatch('undo'),
-    arrowright: () => page.dispatch('redo'),
+    arrowleft: move(-1, 'undo'),
+    arrowright: move(1, 'redo'),
     home: () => page.dispatch('jump', { step: 0 }),
     end: () => page.dispatch('jump', { step: explorer.state?.last }),
     o: commands['run-on'],
@@ -95,9 +102,11 @@ function bindDiagram(explorer: Explorer): void {
   });
 }
 
-function bindFields({ page }: Explorer): void {
+function bindFields(explorer: Explorer): void {
+  const { page } = explorer;
   const onChange = (id: string, handle: (field: HTMLInputElement) => void): void =>
     page.input(id).addEventListener('change', () => handle(page.input(id)));
+  onChange('engine', () => explorer.showParts());
   onChange('timing', ({ value }) => page.dispatch('settings', { timing: value }));
   onChange('faults', ({ checked }) => page.dispatch('settings', { faults: checked }));
   onChange('limited', ({ checked }) => page.dispatch('settings', { limited: checked }));

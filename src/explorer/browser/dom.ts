@@ -38,6 +38,17 @@ export function button(
   return element;
 }
 
+/** Gives the element a shadow root with a constructed style sheet, which no content security policy forbids. */
+export function attachStyledRoot(host: HTMLElement, style: string): ShadowRoot {
+  const root = host.attachShadow({ mode: 'open' });
+  const window = host.ownerDocument.defaultView;
+  if (window === null || root.adoptedStyleSheets === undefined) return root;
+  const sheet = new window.CSSStyleSheet();
+  sheet.replaceSync(style);
+  root.adoptedStyleSheets = [sheet];
+  return root;
+}
+
 /**
  * Appends the children one by one, since spreading the elements of a long run would exceed the limit on call arguments.
  */

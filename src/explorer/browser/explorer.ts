@@ -1,5 +1,6 @@
 /** The state of the page: sends actions one at a time and draws each response. */
 import type { ActionBody, ExplorerApi, PageState } from '../api.ts';
+import { CallsPanel } from './calls-panel.ts';
 import { type ClusterElement, mountCluster } from './cluster/index.ts';
 import { SpaceTimeDiagram } from './diagram.ts';
 import { Page } from './dom.ts';
@@ -15,6 +16,7 @@ export class Explorer {
   readonly api: ExplorerApi;
   readonly page: Page;
   readonly diagram: SpaceTimeDiagram;
+  readonly calls: CallsPanel;
   /** The latest page state; undefined until the first response. */
   state: PageState | undefined;
   isBusy = false;
@@ -31,6 +33,7 @@ export class Explorer {
     this.api = api;
     this.page = new Page(window.document, (name, body) => void this.dispatch(name, body));
     this.diagram = new SpaceTimeDiagram(this.page);
+    this.calls = new CallsPanel(this.page, api, () => this.#cluster);
     this.#statecharts = new Statecharts(this.page, () => this.#redraw());
   }
 
@@ -80,6 +83,13 @@ export class Explorer {
     }
   }
 
+  /** Updates the page after the user has chosen which of its parts are shown. */
+  showParts(): void {
+    this.calls.applySwitch();
+    this.#cluster?.redraw();
+    this.diagram.resize();
+  }
+
   showError(error: unknown): undefined {
     this.page.setText('error', error instanceof Error ? error.message : String(error));
   }
@@ -104,6 +114,8 @@ export class Explorer {
     this.#cluster = mountCluster(api.cluster, {
       document: page.document,
       controlsIn: page.byId('playback'),
+      stops: this.calls,
+      onStep: (step) => this.calls.follow(step),
       autoplay: this.#playsByItself,
       linkTo: canLink ? async () => this.#setLink(await standalone.link()) : undefined,
       onPlay: () => setPlaying(true),
@@ -127,6 +139,7 @@ export class Explorer {
     const focused = page.document.activeElement?.getAttribute('data-key');
     this.state = state;
     drawHeader(page, state);
+    this.calls.draw(state).catch((error) => this.showError(error));
     drawRecorded(page, state, previous);
     drawOffers(page, state);
     drawState(page, state, this.#statecharts);

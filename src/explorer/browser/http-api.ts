@@ -7,6 +7,7 @@ export const httpApi: ExplorerApi = {
   cluster: (body) => request('/cluster', body),
   finding: () => request('/finding'),
   moments: () => request('/moments'),
+  calls: () => request('/calls'),
   charts: () => request('/charts'),
   diagramUrl: (diagram, version) => `/${diagram}.svg?version=${version}`,
 };

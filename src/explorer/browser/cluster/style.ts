@@ -18,7 +18,7 @@ button[aria-disabled=true]{color:var(--cp-faint);border-style:dashed;cursor:defa
 .play{width:4.2rem}
 .time{display:flex;flex:1 1 9.5rem;align-items:center;gap:.3rem}
 .time input{flex:1;width:0;height:1.8rem}
-.clock{min-width:4.2em;text-align:right;font-variant-numeric:tabular-nums}
+.clock{white-space:nowrap;min-width:4.2em;text-align:right;font-variant-numeric:tabular-nums}
 .icon{display:grid;place-items:center;width:2rem;padding:0}
 .icon svg{width:13px;fill:none;stroke:currentColor;stroke-width:1.7;stroke-linecap:round;stroke-linejoin:round}
 .toolbar :is(button,select){height:2rem}

@@ -12,8 +12,14 @@ const speeds = [
   ['1', 'real time'],
 ] as const;
 
-/** The step before or after `step` at which Previous and Next stop. If undefined, they go from sentence to sentence. */
-export type Stops = (step: number, direction: -1 | 1) => number | undefined;
+/** Lets a page count the steps of a run in its own way. Where it returns undefined, the toolbar's own way applies. */
+export interface Stops {
+  /** The step before or after `step` at which Previous and Next stop. */
+  stopFrom(step: number, direction: -1 | 1): number | undefined;
+  describePosition(): string | undefined;
+  /** Whether the run is only shown, so that the simulator must not continue it at its end. */
+  readonly isReadOnly: boolean;
+}
 
 export class Toolbar {
   readonly element: HTMLElement;
@@ -79,32 +85,37 @@ export class Toolbar {
   }
 
   toggle(): void {
+    if (this.#stops?.isReadOnly && this.#player.isAtEnd) void this.goTo(() => 0);
     void (this.#player.isPlaying ? this.#player.pause() : this.#player.play());
   }
 
   stepBack(): void {
     const player = this.#player;
-    this.goTo(
-      () => this.#stops?.(player.step, -1) ?? player.frameAt(player.step - 1)?.caption.step ?? 0,
+    void this.goTo(
+      () =>
+        this.#stops?.stopFrom(player.step, -1) ??
+        player.frameAt(player.step - 1)?.caption.step ??
+        0,
     );
   }
 
   stepForward(): void {
     const player = this.#player;
-    const next = (): number | undefined => this.#stops?.(player.step, 1);
-    if (next() === undefined) void player.stepForward();
-    else this.goTo(() => next() ?? player.step);
+    const next = (): number | undefined => this.#stops?.stopFrom(player.step, 1);
+    if (next() === undefined && !this.#stops?.isReadOnly) void player.stepForward();
+    else void this.goTo(() => next() ?? player.step);
   }
 
-  goTo(step: () => number): void {
+  goTo(step: () => number): Promise<unknown> {
     if (this.#player.isPlaying) void this.#player.pause();
-    void this.#player.goTo(step);
+    return this.#player.goTo(step);
   }
 
   draw({ step, isTimed }: Frame): void {
     const { isPlaying, atUs, response } = this.#player;
     setText(this.#playButton, isPlaying ? 'Pause' : 'Play');
-    setText(this.#clock, isTimed ? formatClock(atUs) : `step ${step}`);
+    const position = this.#stops?.describePosition() ?? `step ${step}`;
+    setText(this.#clock, isTimed ? formatClock(atUs) : position);
     this.#slider.setAttribute('aria-valuetext', this.#clock.textContent ?? '');
     if (this.#isDragging) return;
     this.#slider.max = String(Math.max(atUs, response?.last.atUs ?? 0));

@@ -6,7 +6,7 @@ import type {
   ClusterResponse,
   NodePanel,
 } from '../../cluster/protocol.ts';
-import { button, el } from '../dom.ts';
+import { attachStyledRoot, button, el } from '../dom.ts';
 import { playWhileVisible } from './autoplay.ts';
 import { NodeList } from './node-list.ts';
 import { Player } from './player.ts';
@@ -32,6 +32,8 @@ export interface MountOptions {
   /** Called when playback is paused and the session is at the step that is shown. */
   readonly onPause?: () => void | Promise<void>;
   readonly onPlay?: () => void;
+  /** Called whenever a step is drawn, also during playback. */
+  readonly onStep?: (step: number) => void;
 }
 
 /**
@@ -43,8 +45,10 @@ export interface ClusterElement extends HTMLElement {
   value: number;
   /** Shows the session's current step, after something else has changed the session. */
   refresh(): Promise<unknown>;
+  /** Draws the same step again, after the page's `stops` have changed. */
+  redraw(): void;
   /** Pauses, and shows the state after this number of steps. */
-  goTo(step: number): void;
+  goTo(step: number): Promise<unknown>;
   /** Pauses, and returns the run up to the step that is shown. */
   runFile(): Promise<RunFile | undefined>;
 }
@@ -98,33 +102,19 @@ class ClusterView {
       className: 'cluster-view',
       value: 0,
       refresh: () => player.refresh(),
+      redraw: () => this.#draw(),
       goTo: (step: number) => this.#toolbar.goTo(() => step),
       runFile: () => this.#runFile(),
     });
-    const root = this.host.attachShadow({ mode: 'open' });
-    this.#adoptStyle(root);
-    root.append(this.#layout());
+    attachStyledRoot(this.host, clusterStyle).append(this.#layout());
     if (options.controlsIn !== undefined) {
-      const bar = options.controlsIn.attachShadow({ mode: 'open' });
-      this.#adoptStyle(bar);
-      bar.append(this.#toolbar.element);
+      attachStyledRoot(options.controlsIn, clusterStyle).append(this.#toolbar.element);
       this.#toolbar.element.addEventListener('keydown', (event) => this.#onKey(event));
     }
     void player.refresh().then(() => {
       if (options.autoplay && this.#window !== null && this.#reducedMotion?.matches === false)
         playWhileVisible(player, this.host, this.#window);
     });
-  }
-
-  /**
-   * Applies the styles as a constructed style sheet, which works even if the content security policy forbids inline
-   * styles.
-   */
-  #adoptStyle(root: ShadowRoot): void {
-    if (this.#window === null || root.adoptedStyleSheets === undefined) return;
-    const sheet = new this.#window.CSSStyleSheet();
-    sheet.replaceSync(clusterStyle);
-    root.adoptedStyleSheets = [sheet];
   }
 
   #layout(): HTMLElement {
@@ -184,6 +174,7 @@ class ClusterView {
     this.#form.element.hidden = isNarrated;
     this.#drawnResponse = response;
     this.host.value = atUs / 1000;
+    this.#options.onStep?.(step);
     this.#toolbar.draw(frame);
     if (isNewResponse) stage.setUsedLinks(frame.nodes, response.links);
     stage.draw(frame, inFlight, atUs, this.#reducedMotion?.matches === true);
