@@ -126,6 +126,12 @@ describe('the table of guarantees', () => {
     },
   );
 
+  test.runIf(isFull)('calls a goal that is lost without any fault violated', async () => {
+    const { row } = await tableOf('trap.mjs --set frees=false,true');
+    expect(row(0, 'it is free')).toBe('violated violated');
+    expect(row(1, 'it is free')).toBe('holds holds');
+  });
+
   test.runIf(isFull)('claims nothing beyond a budget or a constraint', async () => {
     const { code, row, cells } = await tableOf(
       'counting.mjs --set most=2,9999 --max-states 500 --scope crashes=0',

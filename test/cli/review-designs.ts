@@ -49,6 +49,23 @@ export const reviewDesigns = {
       }),
       properties: ({ invariant }) => [invariant('one holder', ({ lock }) => lock.holders <= 1)],
     });`,
+  /** The lock is lost for good unless the workflow frees it. */
+  'trap.mjs': `
+    import { defineDesign, service, workflow } from ${designs};
+    const lock = service({
+      state: { isHeld: false },
+      operations: { set(state, isHeld) { state.isHeld = isHeld; } },
+      idempotent: true,
+    });
+    export const system = defineDesign({
+      name: 'trap',
+      parameters: { frees: true },
+      services: { lock },
+      processes: ({ lock }, { frees }) => ({
+        work: workflow(['a'], function* () { yield* lock.set(true); if (frees) yield* lock.set(false); }),
+      }),
+      properties: ({ alwaysPossible }) => [alwaysPossible('it is free', ({ lock }) => !lock.isHeld)],
+    });`,
   /** A worker counts forever, unless the constraint cuts it off. */
   'counting.mjs': `
     import { defineDesign, service, worker } from ${designs};

@@ -78,9 +78,14 @@ export async function columnWithin(
       skip.map(([name]) => name),
       scope,
     )) ?? {};
+  // A goal that can be lost for good within the full bounds too is not merely out of reach.
+  const isTrap = ({ name, kind }: Guarantee['property']) =>
+    kind === 'alwaysPossible' && known.at(-1)?.guarantees.get(name)?.verdict === 'violated';
   const found = [...guarantees].map(([name, guarantee]): [string, Guarantee] => [
     name,
-    guarantee.verdict === 'violated' && !isLasting(guarantee.property)
+    guarantee.verdict === 'violated' &&
+    !isLasting(guarantee.property) &&
+    !isTrap(guarantee.property)
       ? { ...guarantee, verdict: 'out-of-reach' }
       : guarantee,
   ]);
