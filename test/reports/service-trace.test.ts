@@ -123,3 +123,48 @@ test('what the accepting end of a connection sends is a response', () => {
     { kind: 'response', lane: 'shop', target: 'db', result: 'nil' },
   ]);
 });
+
+const http = (from: string, to: string, connection: string, type: string): ApplicationEntry => ({
+  decision: { type: 'deliver', from, to, message: { type } },
+  effects: [],
+  transit: { protocol: 'http', ms: 1, connection: `${from} ${connection}`, data: type },
+});
+
+test('each of three slow requests keeps the read on which its write rests', () => {
+  const sessions = [1, 2, 3];
+  const { rows } = traceOf([
+    ...sessions.map((at) => http('user', 'shop', `1:out${at}`, 'POST /orders')),
+    ...sessions.map((session) => sql('select from orders', { ...empty, session }, 50 * session)),
+    ...sessions.map((session) => sql('insert into orders', { session }, 200)),
+  ]);
+  expect(rows.map(({ sentence }) => sentence).filter((text) => text.includes('select'))).toEqual(
+    sessions.map((session) => `shop #${session}: select from orders → 0 rows`),
+  );
+});
+
+test('of the equal reads between writes, a short rendering has the last', () => {
+  const { steps } = traceOf(
+    [100, 200, 300, 400].flatMap((atMs) => [
+      sql('select from orders', empty, atMs),
+      sql('insert into log', {}, atMs),
+    ]),
+  ).calls;
+  const reads = steps.filter(({ call, isMinor }) => call?.startsWith('select') && !isMinor);
+  expect(reads.map(({ atMs }) => atMs)).toEqual([300, 400]);
+});
+
+test('equal messages that overtake each other keep their source lines', () => {
+  const writes = [1, 2].map((line) => ({
+    ...{ node: 'user', socket: `out${line}`, data: 'GET /' },
+    source: { file: 'user.ts', line },
+  }));
+  const trace = [2, 1].map((at) => http('user', 'shop', `1:out${at}`, 'GET /'));
+  expect(traceOf(trace, { writes }).calls.steps.map(({ source }) => source?.line)).toEqual([2, 1]);
+});
+
+test('parameters become literals, except in quoted text', () => {
+  const insert = sql("insert into orders values ($1, 'from $1')", { parameters: ["O'Brien"] });
+  expect(traceOf([insert]).calls.steps[0]?.call).toBe(
+    "insert into orders values ('O''Brien', 'from $1')",
+  );
+});

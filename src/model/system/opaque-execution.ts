@@ -50,6 +50,7 @@ export interface RunWatch {
 export interface RunDetails {
   readonly writes: readonly {
     readonly node: NodeId;
+    readonly socket: string;
     readonly data: string;
     readonly source?: SourceLine;
   }[];

@@ -34,10 +34,10 @@ export function markMinor(
   const seeds = new Set([...writes, ...waiting, ...drafts.slice(-1)]);
   const executions = new Set(Array.from(seeds, ({ execution }) => execution));
   const isNeeded = (draft: Draft): boolean =>
-    draft.kind === 'fault' ||
-    seeds.has(draft) ||
-    (draft.execution !== undefined && executions.has(draft.execution));
-  const kept = new Set(drafts.filter(isNeeded).slice(-2 * maxShortLength));
+    seeds.has(draft) || (draft.execution !== undefined && executions.has(draft.execution));
+  const kept = new Set(drafts.filter(({ kind }) => kind === 'fault').slice(-maxShortLength));
+  for (const draft of drafts.filter(isNeeded).reverse())
+    if (kept.size < 2 * maxShortLength) kept.add(draft);
   for (const draft of drafts.toReversed()) {
     if (kept.size < maxShortLength && decisions.has(draft.decisions - 1)) kept.add(draft);
     if (!kept.has(draft)) draft.isMinor = true;

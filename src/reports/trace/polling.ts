@@ -4,29 +4,49 @@ import type { Draft } from './drafts.ts';
 /** The greatest number of steps in one round of polling. */
 const maxPeriod = 16;
 
+/** For each step that is folded, the step that stands for it. */
+type Folds = Map<Draft, Draft>;
+
 /** Keeps the last round, since that is the one whose reads can be stale when the lane acts. */
 export function withoutIdlePolling(drafts: readonly Draft[]): readonly Draft[] {
-  const idle = new Map<string | undefined, Draft[]>();
-  const folded = new Set<Draft>();
-  for (const draft of drafts) {
-    const run = idle.get(draft.lane) ?? [];
-    const isIdle = draft.changes.length === 0 && draft.kind !== 'fault';
-    if (isIdle) run.push(draft);
-    else fold(run, folded);
-    idle.set(draft.lane, isIdle ? run : []);
+  // A handler polls only if its callers do, and those can be handlers too.
+  let singles = new Set<Draft>();
+  for (;;) {
+    const folds = foldsOf(drafts, singles);
+    const repeated = new Set([...folds].flat());
+    const found = drafts.filter((one) => one.kind === 'request' && !repeated.has(one));
+    if (found.some((one) => !singles.has(one))) {
+      singles = new Set([...singles, ...found]);
+      continue;
+    }
+    for (const kept of folds.values()) kept.repeats = (kept.repeats ?? 1) + 1;
+    return drafts.filter((draft) => !folds.has(draft));
   }
-  for (const run of idle.values()) fold(run, folded);
-  return drafts.filter((draft) => !folded.has(draft));
 }
 
-function fold(run: readonly Draft[], folded: Set<Draft>): void {
+/** What a handler does for one of the requests in `singles` is not folded with what it has done before. */
+function foldsOf(drafts: readonly Draft[], singles: ReadonlySet<Draft>): Folds {
+  const idle = new Map<string | undefined, Draft[]>();
+  const folds: Folds = new Map();
+  const end = (lane: string | undefined): void => {
+    fold(idle.get(lane) ?? [], folds);
+    idle.delete(lane);
+  };
+  for (const draft of drafts) {
+    if (singles.has(draft)) end(draft.target);
+    const run = idle.get(draft.lane) ?? [];
+    if (draft.changes.length > 0 || draft.kind === 'fault') end(draft.lane);
+    else if (run.push(draft) === 1) idle.set(draft.lane, run);
+  }
+  for (const run of idle.values()) fold(run, folds);
+  return folds;
+}
+
+function fold(run: readonly Draft[], folds: Folds): void {
   for (let end = run.length; end > 0; ) {
     const { period, length } = repetitionBefore(run, end);
-    for (let back = period; back < length; back++) {
-      const kept = run[end - 1 - (back % period)] as Draft;
-      kept.repeats = (kept.repeats ?? 1) + 1;
-      folded.add(run[end - 1 - back] as Draft);
-    }
+    for (let back = period; back < length; back++)
+      folds.set(run[end - 1 - back] as Draft, run[end - 1 - (back % period)] as Draft);
     end -= length;
   }
 }

@@ -28,7 +28,7 @@ export class Connections {
   readonly #lastSources = new Map<string | undefined, SourceLine | undefined>();
 
   constructor({ writes, lockWaits }: RunDetails) {
-    this.#writes = queuesOf(writes, ({ node, data }) => `${node} ${data}`);
+    this.#writes = queuesOf(writes, ({ node, socket, data }) => `${node} ${socket} ${data}`);
     this.#lockWaits = queuesOf(lockWaits, ({ node, session }) => `${node} ${session}`);
   }
 
@@ -40,7 +40,9 @@ export class Connections {
     commands = [],
   }: ApplicationEntry): SourceLine | undefined {
     if (transit === undefined || !('message' in decision)) return undefined;
-    const source = this.#writes.get(`${decision.from} ${transit.data}`)?.shift()?.source;
+    // Equal messages on different connections can overtake each other.
+    const socket = transit.connection.split(':').at(-1);
+    const source = this.#writes.get(`${decision.from} ${socket} ${transit.data}`)?.shift()?.source;
     this.#lastSources.set(transit.connection, source);
     // A store first executes what has just arrived.
     const [first] = [...statements, ...commands];

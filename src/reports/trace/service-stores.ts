@@ -21,6 +21,14 @@ function callFields(call: string, given: string, isError: boolean | undefined, l
   };
 }
 
+/** A `$1` in a quoted text is no parameter. */
+const withValues = (statement: string, parameters: readonly (string | null)[]): string =>
+  statement.replaceAll(/--.*|'[^']*'|"[^"]*"|\$(\d+)/g, (text, number) => {
+    const value = parameters[number - 1];
+    if (value === undefined) return text;
+    return value === null ? 'null' : `'${clip(value, 40).replaceAll("'", "''")}'`;
+  });
+
 export class Statements {
   readonly #tables: RegExp;
   /** The connections whose transaction has touched one of the tables. */
@@ -46,12 +54,7 @@ export class Statements {
     const isLate = lateness(lateMs) !== undefined;
     const isRoutine =
       mark.isImplicit || /^begin\b[^;]*$/i.test(statement) || (ending && !isRelated);
-    const call = oneLine(
-      statement.replaceAll(/\$(\d+)/g, (name, number) => {
-        const value = parameters[number - 1];
-        return value === undefined ? name : value === null ? 'null' : `'${clip(value, 40)}'`;
-      }),
-    );
+    const call = oneLine(withValues(statement, parameters));
     const result =
       holders.length === 0 ? mark.result : `${mark.result} of ${holders.join(' and ')}`;
     const isWrite = /^(insert|update|delete|with)/i.test(call) && !isEmpty;

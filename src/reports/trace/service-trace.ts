@@ -39,6 +39,8 @@ interface Candidate extends Ranked {
   /** Its index in the projected trace. */
   readonly index: number;
   readonly atMs: number;
+  /** For a read: the number of requests that its program is serving. Each of them can rest on an equal read. */
+  readonly openRequests?: number;
 }
 
 /** `rows` are the steps of a short rendering, as the causes of the violation. */
@@ -47,7 +49,7 @@ export function serviceTrace(
   context: Context,
 ): { readonly calls: CallTrace; readonly rows: Causes['rows'] } {
   const connections = new Connections(context);
-  const candidates = withoutIdlePolls(candidatesOf(trace, context, connections));
+  const candidates = withoutIdlePolls(withOpenRequests(candidatesOf(trace, context, connections)));
   const shown = selected(candidates, context.isWhole ? Infinity : maxShown);
   const steps = candidates.map((candidate) => {
     const { step, index, atMs } = candidate;
@@ -136,12 +138,27 @@ function actorOf({ decision }: ApplicationEntry): string {
   return 'process' in decision ? decision.process : 'node' in decision ? decision.node : '';
 }
 
+function withOpenRequests(candidates: readonly Candidate[]): readonly Candidate[] {
+  const open = new Map<string, number>();
+  return candidates.map((candidate) => {
+    const { step, access } = candidate;
+    const { kind, lane = '', target = '' } = step;
+    const count = open.get(target) ?? 0;
+    if (kind === 'request') open.set(target, count + 1);
+    else if (kind === 'response') open.set(target, Math.max(0, count - 1));
+    else if (kind === 'fault' && /^(crashes|is killed|exits)/.test(step.text)) open.delete(lane);
+    return access === undefined
+      ? candidate
+      : { ...candidate, openRequests: open.get(access.client) ?? 0 };
+  });
+}
+
 /** Equal reads that are closer than this belong to concurrent requests, which may race. */
 const minPollIntervalMs = 10;
 
 /**
- * Of three or more equal reads that find nothing, with no write of their program between them, keeps the last. A write
- * after it may rest on it.
+ * Of three or more equal reads that find nothing, with no write of their program between them, keeps the last, or one for
+ * each open request. A later write may rest on those.
  */
 function withoutIdlePolls(candidates: readonly Candidate[]): readonly Candidate[] {
   const runs: Candidate[][] = [];
@@ -156,7 +173,9 @@ function withoutIdlePolls(candidates: readonly Candidate[]): readonly Candidate[
     if (run.push(candidate) === 1) runs.push(run);
     open.set(access.client, polls.set(access.poll, run));
   }
-  const idle = runs.filter(({ length }) => length >= 3);
+  const idle = runs
+    .map((run) => run.slice(0, Math.max(0, run.length + 1 - (run.at(-1)?.openRequests || 1))))
+    .filter(({ length }) => length >= 3);
   for (const run of idle) (run.at(-1) as Candidate).step.repeats = run.length;
   const folded = new Set(idle.flatMap((run) => run.slice(0, -1)));
   return candidates.filter((candidate) => !folded.has(candidate));
@@ -169,16 +188,17 @@ function selected(all: readonly Candidate[], count: number): ReadonlySet<Candida
     delays.some(
       (delay) => atMs > delay.atMs - (delay.lateMs ?? 0) - delayMs && atMs < delay.atMs + delayMs,
     );
-  const pollCounts = new Map<string, number>();
-  const ranked = candidates.map((candidate, at) => {
-    const { access, atMs } = candidate;
+  const pollsLeft = new Map<string, number>();
+  const ranked = [...candidates.entries()].reverse().map(([at, candidate]) => {
+    const { access, atMs, openRequests = 0 } = candidate;
     let { rank } = candidate;
     if (rank === ranks.related && isDuringDelay(atMs)) rank = ranks.duringDelay;
-    // Between the writes of a busy program the same poll comes again and again.
+    // Between the writes of a busy program the same poll comes again and again. The last ones can be stale.
     if (access?.poll !== undefined && candidate.lateMs === undefined) {
-      const count = (pollCounts.get(access.poll) ?? 0) + 1;
-      pollCounts.set(access.poll, count);
-      if (count > 2) return { candidate, at, rank: ranks.routine };
+      const poll = `${access.client} ${access.poll}`;
+      const left = pollsLeft.get(poll) ?? Math.max(2, openRequests);
+      pollsLeft.set(poll, left - 1);
+      if (left <= 0) return { candidate, at, rank: ranks.routine };
     }
     // The last steps are the violation itself.
     return { candidate, at, rank: at < candidates.length - 2 ? rank : Math.min(rank, ranks.error) };

@@ -40,26 +40,59 @@ export function changesBetween(path: Path, before: unknown, after: unknown): Cha
   );
 }
 
-/** Equal items are matched, so that a row that is inserted into a table does not seem to change all later ones. */
+/** Items are matched, so that a row that is inserted into a table, or that moves in it, does not seem to change others. */
 function listChanges(path: Path, before: readonly unknown[], after: readonly unknown[]): Change[] {
-  const [old, next] = [before, after].map((list) => list.map((item) => canonical(item))) as [
-    string[],
-    string[],
-  ];
+  const key = keyField(before, after);
+  const [old, next] = [before, after].map((list) =>
+    list.map((item) => canonical(key === undefined ? item : (item as Row)[key])),
+  ) as [string[], string[]];
   const [oldItems, nextItems] = [new Set(old), new Set(next)];
   const changes: Change[] = [];
+  let edits = 0;
   for (let from = 0, to = 0; from < old.length || to < next.length; ) {
     const [item, nextItem, at] = [old[from], next[to], [...path, to]];
     const isKept = item !== undefined && nextItems.has(item);
     const isKnown = nextItem !== undefined && oldItems.has(nextItem);
-    if (item === nextItem) [from, to] = [from + 1, to + 1];
+    if (item !== nextItem) edits++;
+    if (item === nextItem) changes.push(...changesBetween(at, before[from++], after[to++]));
     else if (nextItem === undefined || (item !== undefined && !isKept && isKnown))
       changes.push({ path: at, before: before[from++] });
     else if (item === undefined || (isKept && !isKnown))
       changes.push({ path: at, after: after[to++] });
+    else if (key !== undefined) changes.push({ path: at, before: before[from++] });
     else changes.push(...changesBetween(at, before[from++], after[to++]));
   }
-  return changes;
+  // From `[0, 0]` to `[1, 0]`, no item has been inserted.
+  const isInPlace =
+    key === undefined &&
+    old.length === next.length &&
+    old.filter((item, at) => item !== next[at]).length < edits;
+  return isInPlace
+    ? before.flatMap((item, at) => changesBetween([...path, at], item, after[at]))
+    : changes;
+}
+
+type Row = Readonly<Record<string, unknown>>;
+
+/** The field that tells the rows of both lists apart: `id`, or else the text or name of a key that most rows keep. */
+function keyField(before: readonly unknown[], after: readonly unknown[]): string | undefined {
+  const isRow = (item: unknown): item is Row => isContainer(item) && !Array.isArray(item);
+  if (!before.every(isRow) || !after.every(isRow)) return undefined;
+  const [first = {}] = before;
+  const names = Object.keys(first);
+  const keptBy = (name: string): number => {
+    const [old, next] = [before, after].map((rows) => new Set(rows.map((row) => row[name])));
+    const isPlain = (value: unknown) => ['string', 'number'].includes(typeof value);
+    if (old?.size !== before.length || next?.size !== after.length) return -1;
+    return [...old, ...next].every(isPlain) ? [...old].filter((one) => next.has(one)).length : -1;
+  };
+  if (keptBy('id') >= 0) return 'id';
+  const isName = (name: string) => /^(key|name)$|Id$|_id$/.test(name);
+  return names
+    .filter((name) => names.length > 1 && (isName(name) || typeof first[name] === 'string'))
+    .map((name) => ({ name, kept: keptBy(name) }))
+    .filter(({ kept }) => kept > 0)
+    .sort((a, b) => b.kept - a.kept || Number(isName(b.name)) - Number(isName(a.name)))[0]?.name;
 }
 
 export const pathText = ([root, ...keys]: Path): string =>

@@ -1,0 +1,53 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { changesBetween, changeText, stateAfter } from '../../src/reports/trace/state.ts';
+
+test.each([
+  ['one counter grows', [0, 0], [1, 0], ['t[0]: 0 -> 1']],
+  ['a seat gets the same holder', [null, 'a'], ['a', 'a'], ['t[0]: null -> "a"']],
+  ['a queue moves on', [1, 2, 3], [2, 3, 4], ['t loses 1', 't gains 4']],
+  [
+    'one row is deleted and the next updated',
+    [
+      { id: 1, n: 0 },
+      { id: 2, n: 0 },
+    ],
+    [{ id: 2, n: 1 }],
+    ['t loses { id: 1, n: 0 }', 't[0].n: 0 -> 1'],
+  ],
+  ['a row replaces another', [{ id: 1 }], [{ id: 2 }], ['t loses { id: 1 }', 't gains { id: 2 }']],
+  [
+    'a transfer reorders a sorted table',
+    [
+      { balance: 5, owner: 'a' },
+      { balance: 5, owner: 'b' },
+    ],
+    [
+      { balance: 1, owner: 'b' },
+      { balance: 9, owner: 'a' },
+    ],
+    [
+      't loses { balance: 5, owner: "a" }',
+      't[0].balance: 5 -> 1',
+      't gains { balance: 9, owner: "a" }',
+    ],
+  ],
+])('the changes when %s', (_, before, after, texts) => {
+  expect(changesBetween(['t'], before, after).map(changeText)).toEqual(texts);
+});
+
+test('the changes of a table lead to its new rows, and change no id', () => {
+  const row = fc.record({ id: fc.nat(5), n: fc.nat(2) }, { noNullPrototype: true });
+  const table = fc.uniqueArray(row, { selector: ({ id }) => id, maxLength: 5 });
+  fc.assert(
+    fc.property(table, table, (before, after) => {
+      const changes = changesBetween(['t'], before, after);
+      const steps = [{ kind: 'event', text: '', decisions: 1, changes } as const];
+      expect(stateAfter({ lanes: [], initial: { t: before }, steps, waits: [] }, 1).t).toEqual(
+        after,
+      );
+      expect(changes.filter(({ path }) => path.includes('id'))).toEqual([]);
+    }),
+    { seed: 1, numRuns: 300 },
+  );
+});
