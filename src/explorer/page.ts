@@ -89,7 +89,8 @@ const servedParts: PageParts = {
   end: '',
 };
 
-export const sourceNotice = '<p class="faint" id="notice">This file contains source code.</p>';
+export const sourceNotice =
+  '<p class="faint" id="notice">This file contains source code and the data of the run.</p>';
 
 /** The page as one HTML document. */
 export function pageHtml(

@@ -73,7 +73,7 @@ describe.skipIf(!hasTool('chromium'))('the failure page', () => {
     const { page, html } = await openFailure(runFile);
     expect(html).not.toContain(root);
     expect(await firstScreen(page, '#notice, .violation :is(h2, li), .head')).toEqual([
-      'This file contains source code.',
+      'This file contains source code and the data of the run.',
       'Violated: never oversold',
       'seats.free = -1',
       'book:1',
