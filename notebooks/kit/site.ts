@@ -20,6 +20,7 @@ const redirects = {
   'manual/docs/planted-bugs.html': 'evidence.html#planted-bugs',
   'manual/docs/protocol-table.html': 'report.html#the-protocol-table',
   'manual/docs/public-workflows.html': 'evidence.html#ten-public-workflows',
+  'manual/docs/traces.html': 'failures.html#run-files',
   'manual/docs/workflow-defects.html': 'workflows-in-ci.html#what-counts-as-a-defect',
 };
 
