@@ -7,7 +7,7 @@ import { designModel } from '../../src/designs/calls/design-model.ts';
 import type { Design, Parameters } from '../../src/designs/design.ts';
 import type { Outcome } from '../../src/designs/stepper.ts';
 import type { Request } from '../../src/designs/store.ts';
-import { describeValue } from '../../src/patterns/calls/describe.ts';
+import { describeValue } from '../../src/model/data/call-text.ts';
 import type { Call, CallerModel, CallModel, Position } from '../../src/patterns/calls/model.ts';
 import { CallSpace } from '../../src/patterns/calls/space.ts';
 import type { CallerStep } from '../../src/patterns/calls/step.ts';

@@ -1,11 +1,11 @@
 /** Defines services with typed state and operations. `store.ts` executes them. */
 
+import type { Notation } from '../model/data/call-data.ts';
 import { type Distribution, validateDistribution } from '../model/data/distribution.ts';
 import { suggestion, UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
 import { validateSynchronous } from '../model/data/user-functions.ts';
 import type { Alerts } from '../model/machine/process.ts';
-import type { Notation } from '../patterns/calls/call-data.ts';
 import type { ServiceOptions } from '../patterns/services/options.ts';
 import { snapshotOf } from './data.ts';
 import { noteDefinitions } from './guards/source-lines.ts';

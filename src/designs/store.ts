@@ -1,9 +1,9 @@
 /** The semantics of a service, which both levels share: what one request or one timer does to its durable data. */
 
+import type { Result } from '../model/data/call-data.ts';
 import { constant, type Distribution } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
-import type { Result } from '../patterns/calls/call-data.ts';
 import { copyOf, revisionOf, snapshotOf } from './data.ts';
 import { CallError, unexpected } from './errors.ts';
 import { runUserCode } from './guards/user-code.ts';

@@ -3,9 +3,10 @@
  * many results are kept in sorted chunks that successive stores share. `results` is then built only if something reads
  * it, such as the encoding of a state; its value, and the digest of the store, are those of the plain record.
  */
+
+import type { Result } from '../model/data/call-data.ts';
 import { Digest, hashRecordWith } from '../model/data/digest.ts';
 import { partitionPoint } from '../model/data/sorted.ts';
-import type { Result } from '../patterns/calls/call-data.ts';
 import { isArrayIndex } from './data.ts';
 
 /** The durable data of a service: immutable plain data with sorted keys. */

@@ -23,7 +23,12 @@ const threadEntries = {
   redis: 'real-services/redis/worker.js',
 };
 
-/** The modules that a bundle must keep at their paths. The search of real services requires those of fuzzing when it needs them. */
+/**
+ * The modules that scripts/bundle.mjs must keep at their paths. The search of real services requires those of fuzzing
+ * when it needs them.
+ *
+ * @public
+ */
 export const modulesLoadedByPath = [
   ...Object.values(threadEntries),
   'fuzzing/campaign.js',

@@ -138,6 +138,7 @@ describe('the schemas of files', () => {
       start: 1,
       copies: 2,
       loopsFrom: 0,
+      repeatsFrom: 0,
       module: 'hash',
       release: '0.2.0',
     };

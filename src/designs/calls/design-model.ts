@@ -1,4 +1,6 @@
 /** A design as the call level sees it. Operations and programs run through the same code as at the message level. */
+
+import { describeCall, describeOutcome, describeWritten } from '../../model/data/call-text.ts';
 import { exponential } from '../../model/data/distribution.ts';
 import { internedDataView, withStructuralEquality } from '../../model/system/compared-states.ts';
 import {
@@ -7,7 +9,6 @@ import {
   withPropertyContext,
 } from '../../model/system/predicate-errors.ts';
 import { dataKey } from '../../patterns/calls/caller-state.ts';
-import { describeCall, describeWritten } from '../../patterns/calls/describe.ts';
 import { failuresOf } from '../../patterns/calls/failures.ts';
 import type {
   Call,
@@ -42,7 +43,7 @@ import {
 } from '../store.ts';
 import type { AnyDesignView, Execution } from '../view.ts';
 import { CallGraph } from './call-graph.ts';
-import { describeOutcome, hostModel } from './host-model.ts';
+import { hostModel } from './host-model.ts';
 import { handlerCall, poolModel } from './pool.ts';
 import { Targets } from './targets.ts';
 

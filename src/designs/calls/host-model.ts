@@ -1,6 +1,6 @@
 /** A node with memory, several processes or a handler as one caller, whose position is the state of `../host.ts`. */
+import { describeCall, describeOutcome, describeResult } from '../../model/data/call-text.ts';
 import { dataKey } from '../../patterns/calls/caller-state.ts';
-import { describeCall, describeResult, describeValue } from '../../patterns/calls/describe.ts';
 import type {
   Actor,
   Call,
@@ -21,7 +21,7 @@ import {
   type Task,
   viewOfHost,
 } from '../host.ts';
-import type { Outcome, PendingStep } from '../stepper.ts';
+import type { PendingStep } from '../stepper.ts';
 import type { CallInstruction } from '../steps.ts';
 import type { Result } from '../store.ts';
 import { poolCall } from './pool.ts';
@@ -150,11 +150,4 @@ export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: Ca
       return actor;
     },
   };
-}
-
-export function describeOutcome(outcome: Outcome): string {
-  if (outcome.status === 'failed') return `ends with the error ${outcome.error}`;
-  return outcome.output === undefined
-    ? 'completes'
-    : `completes with ${describeValue(outcome.output)}`;
 }

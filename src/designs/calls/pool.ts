@@ -2,7 +2,7 @@
  * The pool of a handler, as a service of the call level. A caller's request is admitted to a slot, and its response is
  * collected under a ticket. The handler's node takes the request and leaves the response. A queue is the blocked requests.
  */
-import { describeCall } from '../../patterns/calls/describe.ts';
+import { describeCall } from '../../model/data/call-text.ts';
 import { failuresOf } from '../../patterns/calls/failures.ts';
 import type { Call, ServiceModel } from '../../patterns/calls/model.ts';
 import { resolveOptions } from '../../patterns/services/options.ts';

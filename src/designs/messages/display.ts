@@ -13,7 +13,7 @@ import { inputAt } from '../process.ts';
 import { type Program, replay } from '../stepper.ts';
 import type { StoreContext } from './execution.ts';
 import { splitId } from './executions.ts';
-import type { HostContext } from './host-node.ts';
+import type { HostContext } from './host-steps.ts';
 import { type Position, targetOf } from './progress.ts';
 
 type MachineDisplay = NonNullable<Display['machines']>[string];

@@ -2,6 +2,7 @@
  * The node of processes that have memory or share a node, and of a handler. `../host.ts` has its semantics. Its disk
  * holds the number of its restarts, which makes the keys of its calls unique, and the outcomes of its jobs.
  */
+
 import { enqueueActions, setup } from 'xstate';
 import { constant } from '../../model/data/distribution.ts';
 import { type Effect, mark, replaceRecords, send } from '../../model/machine/effects.ts';
@@ -23,22 +24,15 @@ import {
 import type { PendingStep } from '../stepper.ts';
 import type { Result } from '../store.ts';
 import { type Begin, type Done, handlerDesk, type Ping } from './handler-desk.ts';
+import { type Entry, type HostContext, stepsOf } from './host-steps.ts';
 import { policyStacks } from './job-node.ts';
-import { keyOf, targetOf } from './progress.ts';
+import { targetOf } from './progress.ts';
 import { expiredTimer, startTimer, stopTimer, timerFamily } from './timer.ts';
 
 export interface HostRecord {
   readonly restarts: number;
   readonly outcomes: HostState['outcomes'];
 }
-
-export interface HostContext {
-  readonly restarts: number;
-  readonly executions: number;
-  readonly state: HostState;
-}
-
-type Entry = readonly [task: Task, step: PendingStep];
 
 /** How often a call without a time limit asks whether its callee still has it. */
 const pingIntervalMs = 1000;
@@ -56,17 +50,6 @@ export const isUnlimited = ({ processes }: Parts, task: string, step: PendingSte
   step.stack === undefined &&
   slotOf(task) !== undefined &&
   processes[step.service]?.kind === 'handler';
-
-/** The pending steps of all tasks, by their keys. */
-export const stepsOf = ({ restarts, state }: HostContext) =>
-  new Map(
-    state.tasks.flatMap((task) =>
-      task.pending.map((step): [string, Entry] => [
-        keyOf(`${task.id}:${restarts}.${task.round}`, step),
-        [task, step],
-      ]),
-    ),
-  );
 
 export function hostNode(host: Host, parts: Parts, services: Services<string>): Node {
   const stacks = policyStacks(parts, services);

@@ -1,9 +1,9 @@
 /** The timers of services and jobs. Each is a process that ends when its time is over. */
 import { setup } from 'xstate';
 import type { Distribution } from '../../model/data/distribution.ts';
+import { instanceName, keyOfInstance } from '../../model/data/instance-names.ts';
 import { type Finished, start, stop } from '../../model/machine/effects.ts';
 import { defineFamily } from '../../model/machine/process.ts';
-import { instanceName, keyOfInstance } from '../../patterns/composition/flow.ts';
 
 interface TimerInput {
   readonly after: Distribution;

@@ -13,7 +13,8 @@ import type { Outcome } from '../stepper.ts';
 import type { NamedService } from '../store.ts';
 import { type AnyDesignView, deadlineSubjectOf, liftProperty } from '../view.ts';
 import { type Executions, executionsIn, type Outcomes } from './executions.ts';
-import { type HostContext, type HostRecord, isUnlimited, stepsOf } from './host-node.ts';
+import { type HostRecord, isUnlimited } from './host-node.ts';
+import { type HostContext, stepsOf } from './host-steps.ts';
 import type { JobRecord } from './job-node.ts';
 import { stateOf } from './registry.ts';
 

@@ -2,7 +2,7 @@
  * A call with several targets, or several attempts at once. Its own fields describe one attempt and that attempt's
  * target, so the rules for a plain call apply once another attempt or target has been brought there.
  */
-import { fateOf } from './call-data.ts';
+import { fateOf } from '../../model/data/call-data.ts';
 import {
   type LateRequest,
   type OpenCall,

@@ -1,7 +1,7 @@
 /** The state of one caller at the call level: where its program waits, and which of its requests are under way. */
 
+import type { Result } from '../../model/data/call-data.ts';
 import { canonical, withExactKeys } from '../../model/data/plain-data.ts';
-import type { Result } from './call-data.ts';
 import type { Call, Position } from './model.ts';
 import { validatePolicies } from './policies.ts';
 import type { Route } from './routes.ts';

@@ -1,5 +1,6 @@
 /** The transition relation of the call level for one caller. docs/call-level.md states these rules. */
 
+import { fateOf, type Result } from '../../model/data/call-data.ts';
 import type { ResolvedHedgeOptions } from '../resilience/hedge-machine.ts';
 import type { Policy } from '../resilience/policy.ts';
 import {
@@ -17,7 +18,6 @@ import {
   withoutAttempt,
   withoutSiblings,
 } from './attempts.ts';
-import { fateOf, type Result } from './call-data.ts';
 import {
   type CallerState,
   callerKey,

@@ -3,6 +3,7 @@
  * of the services, and nothing else that a property can read.
  */
 import { isSafety } from '../../checker/config.ts';
+import { describeCall } from '../../model/data/call-text.ts';
 import { nodeOfAddress } from '../../model/machine/effects.ts';
 import type { Node, Process } from '../../model/machine/process.ts';
 import { declaredNodes } from '../../model/system/declared-nodes.ts';
@@ -14,7 +15,6 @@ import type { Request } from '../services/client.ts';
 import type { EffectRecord } from '../services/messages.ts';
 import type { ResolvedOptions } from '../services/options.ts';
 import { changeOf, type Origin, originOf } from '../services/origins.ts';
-import { describeCall } from './describe.ts';
 import { failuresOf } from './failures.ts';
 import { flowProgram } from './flow-program.ts';
 import type { Call, CallerModel, CallModel, ServiceModel } from './model.ts';

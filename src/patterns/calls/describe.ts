@@ -1,34 +1,10 @@
 /** The steps of the call level in words. */
-import { fateOf, type Notation, type Result } from './call-data.ts';
+
+import { fateOf, type Result } from '../../model/data/call-data.ts';
+import { describeResult } from '../../model/data/call-text.ts';
 import { actorOf, type CallerModel } from './model.ts';
 import { type CallerStep, unwrapped } from './step.ts';
 import type { CallerEdge, Step } from './tables.ts';
-
-/** Plain data as the user would write it in a program. */
-export function describeValue(value: unknown): string {
-  if (Array.isArray(value)) return `[${value.map(describeValue).join(', ')}]`;
-  if (typeof value !== 'object' || value === null) return JSON.stringify(value) ?? 'undefined';
-  const fields = Object.entries(value).map(
-    ([key, field]) =>
-      `${/^[\p{L}_$][\p{L}\p{N}_$]*$/u.test(key) ? key : JSON.stringify(key)}: ${describeValue(field)}`,
-  );
-  return fields.length === 0 ? '{}' : `{ ${fields.join(', ')} }`;
-}
-
-/** A call without its input if it has none: `bank.charge("a")`, `queue.receive()`. */
-export const describeCall = (name: string, input: unknown): string =>
-  `${name}(${input === undefined || input === null ? '' : describeValue(input)})`;
-
-export const describeWritten = (service: string, { operation, inputs, remark }: Notation): string =>
-  `${service}.${operation}(${inputs.map(describeValue).join(', ')})${remark ? ` ${remark}` : ''}`;
-
-export function describeResult(result: Result): string {
-  if ('error' in result) return `fails with ${result.error}`;
-  if (fateOf(result) === 'admitted') return 'is admitted';
-  if ('waits' in result) return 'must wait for a lock';
-  const { output } = result;
-  return output === undefined || output === null ? 'succeeds' : `returns ${describeValue(output)}`;
-}
 
 export function describeStep(step: Step): string {
   switch (step.of) {

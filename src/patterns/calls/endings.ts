@@ -1,6 +1,7 @@
 /** How an orchestrator reports a failed call: as a definite failure, or as an unknown outcome. */
+
+import type { Result } from '../../model/data/call-data.ts';
 import { reportedError } from '../orchestrators/failures.ts';
-import type { Result } from './call-data.ts';
 import { type OpenCall, withCopies } from './caller-state.ts';
 import { reroutes } from './routes.ts';
 

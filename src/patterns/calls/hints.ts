@@ -1,9 +1,10 @@
 /** Translates a path of the call level into the moves that are expected to reproduce it at the message level. */
+
+import { fateOf, type Result } from '../../model/data/call-data.ts';
 import { isEqualData } from '../../model/data/plain-data.ts';
 import type { Message } from '../../model/machine/effects.ts';
 import type { Decision } from '../../model/relation/decision.ts';
 import type { Failed, Reply } from '../services/messages.ts';
-import { fateOf, type Result } from './call-data.ts';
 import { type Actor, actorOf, type CallerModel } from './model.ts';
 import type { Move, MoveKind } from './moves.ts';
 import type { PathStep } from './space.ts';

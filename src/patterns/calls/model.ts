@@ -1,10 +1,11 @@
 /** What the call level knows about a system: services with atomic operations, and the programs that call them. */
+
+import type { Result } from '../../model/data/call-data.ts';
 import type { Distribution } from '../../model/data/distribution.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
 import type { Policy } from '../resilience/policy.ts';
 import type { ServiceEffects } from '../services/options.ts';
-import type { Result } from './call-data.ts';
 
 export interface Call {
   /** Identifies the call among the open calls and sleeps of its program. */

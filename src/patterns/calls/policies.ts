@@ -4,6 +4,7 @@
  * failover may skip any target, and a cache may hold any response to an equal call.
  */
 
+import type { Result } from '../../model/data/call-data.ts';
 import { isPlainRetry } from '../orchestrators/failures.ts';
 import type { ResolvedFallbackOptions } from '../resilience/fallback-machine.ts';
 import type { ResolvedHedgeOptions } from '../resilience/hedge-machine.ts';
@@ -12,7 +13,6 @@ import { isCalleeFailure, isRejection, type Policy } from '../resilience/policy.
 import type { ResolvedRetryOptions } from '../resilience/retry-machine.ts';
 import type { TimeoutOptions } from '../resilience/timeout.ts';
 import { includesError } from '../resilience/validation.ts';
-import type { Result } from './call-data.ts';
 import type { Call } from './model.ts';
 import {
   byOption,

@@ -1,7 +1,7 @@
 /** The states and steps of the services. They do not depend on the faults, so all searches of a model share them. */
 import { Interner } from '../../checker/rows/interner.ts';
+import type { Result } from '../../model/data/call-data.ts';
 import { deepFreeze } from '../../model/data/plain-data.ts';
-import type { Result } from './call-data.ts';
 import { dataKey, requestKey } from './caller-state.ts';
 import type { Call, CallModel } from './model.ts';
 

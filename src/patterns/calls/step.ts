@@ -1,5 +1,5 @@
 /** A step of one caller at the call level. */
-import type { Result } from './call-data.ts';
+import type { Result } from '../../model/data/call-data.ts';
 import type { CallerState } from './caller-state.ts';
 import type { Call } from './model.ts';
 

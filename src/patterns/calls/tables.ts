@@ -4,7 +4,7 @@
  */
 
 import { Interner } from '../../checker/rows/interner.ts';
-import type { Result } from './call-data.ts';
+import type { Result } from '../../model/data/call-data.ts';
 import { type CallerState, callerKey, requestKey } from './caller-state.ts';
 import { type Arrival, callerRules } from './caller-steps.ts';
 import { CallFairness } from './fairness.ts';

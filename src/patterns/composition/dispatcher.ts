@@ -3,6 +3,7 @@
  * so any number can run concurrently. The flow's outcome is sent as an ordinary response.
  */
 import { emit, enqueueActions, setup } from 'xstate';
+import { instanceName, keyOfInstance } from '../../model/data/instance-names.ts';
 import {
   type Effect,
   type Finished,
@@ -20,7 +21,7 @@ import {
   type ServiceMessage,
 } from '../services/messages.ts';
 import { emptyTable, hasRow, rowOf, type Table, withRow } from '../services/table.ts';
-import { type FlowInput, instanceName, keyOfInstance, type Outcome } from './flow.ts';
+import type { FlowInput, Outcome } from './flow.ts';
 import { type CancelFlow, errorName, type FailedWithAll } from './flow-messages.ts';
 
 /** A call whose flow is running. */

@@ -1,4 +1,3 @@
-/** A flow is one execution of a composition. This file defines its context, positions, call keys and outcomes. */
 import { type Composition, type CompositionError, childrenOf, type WithId } from './plan.ts';
 
 /**
@@ -128,16 +127,6 @@ export function atomicKey(
       return callKey(context, position, parts);
     position = position.slice(0, Math.max(0, position.lastIndexOf('.')));
   }
-}
-
-/** Encodes a key as the name of a process instance, which cannot contain a slash. */
-export function instanceName(key: string): string {
-  return key === '' ? '%' : key.replaceAll('%', '%25').replaceAll('/', '%2F');
-}
-
-/** The key of the instance with that name. */
-export function keyOfInstance(name: string): string {
-  return name === '%' ? '' : name.replaceAll('%2F', '/').replaceAll('%25', '%');
 }
 
 const isInside = (position: Position, outer: Position): boolean =>

@@ -1,5 +1,6 @@
 /** The guards and actions of a forEach, which runs each item as an instance of a family and collects the outputs. */
 import { UserError } from '../../model/data/errors.ts';
+import { instanceName } from '../../model/data/instance-names.ts';
 import { type Finished, type Send, send, start } from '../../model/machine/effects.ts';
 import {
   callKey,
@@ -7,7 +8,6 @@ import {
   type FlowContext,
   type FlowInput,
   type ForEachProgress,
-  instanceName,
   type Outcome,
   type Position,
   suspendThread,

@@ -6,6 +6,7 @@
  */
 
 import { enqueueActions, setup } from 'xstate';
+import { instanceName, keyOfInstance } from '../../model/data/instance-names.ts';
 import { mergeFields } from '../../model/data/merge-fields.ts';
 import {
   type Finished,
@@ -16,7 +17,7 @@ import {
   stop,
 } from '../../model/machine/effects.ts';
 import { responseOf } from '../composition/dispatcher.ts';
-import { instanceName, keyOfInstance, type Outcome } from '../composition/flow.ts';
+import type { Outcome } from '../composition/flow.ts';
 import {
   attemptOf,
   type Call,

@@ -3,9 +3,10 @@
  * step and its requests, so they are the same under every orchestrator, and without one. Their state is in memory.
  */
 import { suggestion, UserError } from '../../model/data/errors.ts';
+import { instanceName } from '../../model/data/instance-names.ts';
 import type { Send } from '../../model/machine/effects.ts';
 import type { Family, Process } from '../../model/machine/process.ts';
-import { instanceName, stepNameOf } from '../composition/flow.ts';
+import { stepNameOf } from '../composition/flow.ts';
 import type { Directory } from '../composition/flow-messages.ts';
 import { type Composition, childrenOf, type Task, task } from '../composition/plan.ts';
 import { stackPolicies } from '../resilience/caller.ts';

@@ -1,7 +1,8 @@
 /** Starts the steps of workflows, and addresses the running ones. */
+
+import { instanceName } from '../../model/data/instance-names.ts';
 import { mergeFields } from '../../model/data/merge-fields.ts';
 import { type Message, send, start, stop } from '../../model/machine/effects.ts';
-import { instanceName } from '../composition/flow.ts';
 import type { Catalog } from './catalog.ts';
 import { anyRemainingDelay, remainingDelay, typicalMs } from './deadlines.ts';
 import type { Transaction } from './event-log.ts';

@@ -1,8 +1,10 @@
 /** The engine's operations on one workflow, from its start to its response. `engine.ts` decides when they run. */
+
+import { instanceName } from '../../model/data/instance-names.ts';
 import { mergeFields } from '../../model/data/merge-fields.ts';
 import { type Received, send, start } from '../../model/machine/effects.ts';
 import { responseOf } from '../composition/dispatcher.ts';
-import { instanceName, type Outcome } from '../composition/flow.ts';
+import type { Outcome } from '../composition/flow.ts';
 import type { Call } from '../services/messages.ts';
 import { entriesOf, rowOf, type Table, withRow } from '../services/table.ts';
 import type { Logged, PendingWrite, Transaction } from './event-log.ts';

@@ -3,8 +3,8 @@
  * restarts the coordinators of unfinished orders. An order that was not logged is lost.
  */
 import { emit, enqueueActions, setup } from 'xstate';
+import { instanceName, keyOfInstance } from '../../model/data/instance-names.ts';
 import { type Effect, type Finished, mark, start, write } from '../../model/machine/effects.ts';
-import { instanceName, keyOfInstance } from '../composition/flow.ts';
 import { emptyTable, hasRow, type Table, tableOf, withRow } from '../services/table.ts';
 import type { Order } from './messages.ts';
 import type { AcknowledgedRecord } from './outbox.ts';

@@ -2,7 +2,7 @@
 import type { Parts } from '../../designs/design.ts';
 import { locating, sourceLineOf } from '../../designs/guards/source-lines.ts';
 import { programOf } from '../../designs/host.ts';
-import { type HostContext, stepsOf } from '../../designs/messages/host-node.ts';
+import { type HostContext, stepsOf } from '../../designs/messages/host-steps.ts';
 import { keyOf, type Position } from '../../designs/messages/progress.ts';
 import {
   type HistoryEvent,

@@ -1,6 +1,6 @@
 /** Follows each call of a design from its request to its response, through resends, timeouts and policies. */
 import type { Result } from '../../designs/store.ts';
-import { describeResult } from '../../patterns/calls/describe.ts';
+import { describeResult } from '../../model/data/call-text.ts';
 import type { Call, Failed, Reply } from '../../patterns/services/messages.ts';
 import type { Callers } from './design-callers.ts';
 import { type Notation, type Request, resultFields, resultOf } from './design-notation.ts';

@@ -7,7 +7,7 @@ import {
   describeResult,
   describeValue,
   describeWritten,
-} from '../../patterns/calls/describe.ts';
+} from '../../model/data/call-text.ts';
 import type { Call, Failed, Reply } from '../../patterns/services/messages.ts';
 import type { Draft } from './drafts.ts';
 

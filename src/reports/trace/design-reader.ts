@@ -1,15 +1,16 @@
 /** Turns the decisions of a design's message level into the steps that its user would name. */
-import { describeOutcome } from '../../designs/calls/host-model.ts';
+
 import type { Parts } from '../../designs/design.ts';
 import type { Begin } from '../../designs/messages/handler-desk.ts';
-import type { HostContext } from '../../designs/messages/host-node.ts';
+import type { HostContext } from '../../designs/messages/host-steps.ts';
 import type { Outcome } from '../../designs/stepper.ts';
+import { describeOutcome } from '../../model/data/call-text.ts';
+import { keyOfInstance } from '../../model/data/instance-names.ts';
 import { type Message, nodeOfAddress } from '../../model/machine/effects.ts';
 import { type Executed, findProcess, type NodeState } from '../../model/node/node.ts';
 import { nodeOfDecision } from '../../model/relation/causality.ts';
 import type { TraceEntry } from '../../model/relation/trace.ts';
 import type { View } from '../../model/system/view.ts';
-import { keyOfInstance } from '../../patterns/composition/flow.ts';
 import type { Call, Failed } from '../../patterns/services/messages.ts';
 import { type Awaited, Callers, laneOf } from './design-callers.ts';
 import { Calls } from './design-calls.ts';

@@ -1,6 +1,7 @@
 /** The state along a trace, as its first value and the changes of each step. */
+
+import { describeValue } from '../../model/data/call-text.ts';
 import { canonical } from '../../model/data/plain-data.ts';
-import { describeValue } from '../../patterns/calls/describe.ts';
 import { childPath, isContainer } from '../explanation/values.ts';
 import type { CallTrace, Change } from './call-trace.ts';
 
