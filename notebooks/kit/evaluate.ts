@@ -89,7 +89,7 @@ interface CellResult {
 
 /** Imports of a cell are relative to the lesson. */
 const load = (from: string): Promise<unknown> =>
-  import(from.startsWith('./') ? new URL(`../${from}`, import.meta.url).href : from);
+  import(from.startsWith('.') ? new URL(`../${from}`, import.meta.url).href : from);
 
 function compile(value: string): CompiledCell {
   const { body, inputs, outputs } = codeOf(value);

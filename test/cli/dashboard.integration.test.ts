@@ -53,7 +53,7 @@ test('the dashboard of an outage names the service, its recovery, the fault and 
 
 test('the intervals add up to the metrics of the run, and an alert is pending before it fires', () => {
   const recording = startRecording();
-  const result = run(failover, { seed: 1, listener: recording.listener });
+  const result = run(failover, { seed: 1, scenario: 'outage', listener: recording.listener });
   const { rows, tracks } = dashboardOf(result, recording);
   expect(rows.map(({ name }) => name)).toEqual(expect.arrayContaining(['End to end', 'primary']));
   for (const { intervals, total, name } of rows)
