@@ -17,8 +17,8 @@ interface PublicWorkflow {
   readonly impact: string;
   readonly source: string;
   readonly file: string;
-  /** The last step of the trace that shows it. */
-  readonly last: string;
+  /** The counterexample that shows it, as a regression pin. */
+  readonly steps: readonly string[];
 }
 
 const workflows: readonly PublicWorkflow[] = [
@@ -29,7 +29,7 @@ const workflows: readonly PublicWorkflow[] = [
     source:
       'aws-samples/aws-step-functions-long-lived-transactions/blob/5ca56b7/statemachine/llt.asl.yaml',
     file: 'public/01-order-saga.asl.yaml',
-    last: 'ReserveInventory fails',
+    steps: ['ProcessOrder succeeds', 'ProcessPayment succeeds', 'ReserveInventory fails'],
   },
   {
     title: 'A travel saga',
@@ -37,75 +37,104 @@ const workflows: readonly PublicWorkflow[] = [
       'If the last text message fails, the trip has failed, and everything is booked and paid.',
     source: folderOf('saga-pattern-sam'),
     file: 'public/02-travel-saga.asl.json',
-    last: 'SendingSMSSuccess fails',
+    steps: [
+      'ReserveFlight succeeds',
+      'ReserveCarRental succeeds',
+      'ProcessPayment succeeds',
+      'ConfirmFlight succeeds',
+      'ConfirmCarRental succeeds',
+      'SendingSMSSuccess fails',
+    ],
   },
   {
     title: 'A semaphore',
     impact: 'If the work fails, its lock stays taken.',
     source: folderOf('app-control-concurrency-with-dynamodb-tf'),
     file: 'public/04-semaphore.asl.json',
-    last: 'Run Lambda Function With Controlled Concurrency fails',
+    steps: [
+      'Acquire Lock succeeds',
+      'Get Lock is complete',
+      'Here is done',
+      'You is done',
+      'Do is done',
+      'Work is done',
+      'Run Lambda Function With Controlled Concurrency fails',
+    ],
   },
   {
     title: 'Power tuning of functions',
     impact: 'If publishing a version fails, the execution cleans up and reports success.',
     source: 'alexcasalboni/aws-lambda-power-tuning/blob/262ecc2/statemachine/statemachine.asl.json',
     file: 'public/07-lambda-power-tuning.asl.json',
-    last: 'CleanUpOnError succeeds',
+    steps: ['Initializer succeeds', 'Publisher fails', 'CleanUpOnError succeeds'],
   },
   {
     title: 'An EMR job',
     impact: 'If a step fails, the cluster keeps running.',
     source: folderOf('manage-emr-job-cdk'),
     file: 'collection/manage-emr-job-cdk__statemachine.asl.json',
-    last: 'Run first step fails, also on its 3 retries',
+    steps: ['Create an EMR cluster succeeds', 'Run first step fails, also on its 3 retries'],
   },
   {
     title: 'A checkout',
     impact: 'If one response of the payment service is lost, the order waits forever.',
     source: folderOf('checkout-processing-workflow'),
     file: 'collection/checkout-processing-workflow__checkout_workflow.asl.json',
-    last: 'Third Party Payment Service HTTPS Endpoint gets no response',
+    steps: [
+      'Set Order, Payment and Shipping Status succeeds',
+      'Third Party Payment Service HTTPS Endpoint gets no response',
+    ],
   },
   {
     title: 'Approvals by two people',
     impact: 'One person who does not respond blocks the workflow forever.',
     source: folderOf('parallel-human-approval'),
     file: 'collection/parallel-human-approval__StateMachine.asl.json',
-    last: 'SNS Publish to Approver 1 gets no response',
+    steps: ['SNS Publish to Approver 1 gets no response'],
   },
   {
     title: 'A catalogue of videos',
     impact: 'If one notification is lost, a video is never catalogued.',
     source: folderOf('sfn-rekognition-video-catalog-workflow'),
     file: 'collection/sfn-rekognition-video-catalog-workflow__statemachine.asl.json',
-    last: 'Wait for ContentModeration Callback gets no response',
+    steps: [
+      'StartContentModeration succeeds',
+      'Wait for ContentModeration Callback gets no response',
+    ],
   },
   {
     title: 'Stock trading with an approval',
     impact: 'If nobody decides about a trade, it stays open forever.',
     source: folderOf('lambda-orchestration-cdk'),
     file: 'collection/lambda-orchestration-cdk__statemachine.asl.json',
-    last: 'Request Human Approval gets no response',
+    steps: [
+      'Check Stock Price succeeds',
+      'Generate Buy/Sell recommendation succeeds',
+      'Request Human Approval gets no response',
+    ],
   },
   {
     title: 'Orders with checkpoints',
     impact: 'If the response about a payment is lost, the order waits forever.',
     source: folderOf('selective-checkpointing'),
     file: 'collection/selective-checkpointing__statemachineParent.asl.json',
-    last: 'Process Payment gets no response',
+    steps: [
+      'Approve Order Request succeeds',
+      'Notify Order Success succeeds',
+      'Process Payment gets no response',
+    ],
   },
 ];
 
 test.runIf(hasSharedData('workflows'))('the findings are those of the page', async () => {
   const rows: string[][] = [];
-  for (const { title, impact, source, file, last } of workflows) {
+  for (const { title, impact, source, file, steps } of workflows) {
     const [report] = await reportsOf(readFileSync(join(shared, file), 'utf8'), file);
     const { findings = [] } = report ?? {};
-    const finding = findings
+    const stories = findings
       .flatMap((merged) => merged.occurrences ?? merged)
-      .find(({ story }) => story.at(-1) === last);
-    if (finding === undefined) throw new Error(`no story of ${file} ends with "${last}"`);
+      .map(({ story }) => story);
+    expect(stories, file).toContainEqual(steps);
     const link = `[${title}](https://github.com/${source})`;
     rows.push([link, impact, String(findings.length)]);
   }
