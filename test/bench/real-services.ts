@@ -1,6 +1,7 @@
 /** Runs of the shop per CPU second in `fuzz` and `check`, with the time of its PostgreSQL server and of repeated runs; and the growth of memory. */
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { fuzz } from '../../src/fuzzing/index.ts';
+import { hasTool } from '../prerequisites.ts';
 import { plantedSystems } from '../real-services/programs/planted-bugs.ts';
 import { explore } from '../real-services/search/outcomes.ts';
 
@@ -24,6 +25,10 @@ function cpuSeconds(): number {
 }
 
 export function realServices(): void {
+  if (!hasTool('postgres') || !hasTool('frameworks')) {
+    console.log('the shop: not measured, it needs PostgreSQL and `npm ci --prefix .ci/frameworks`');
+    return;
+  }
   const { folder, shop } = plantedSystems();
   const start = cpuSeconds();
   const { verdict, schedules } = explore(shop);
