@@ -2,9 +2,9 @@
 import { catalogue, presets, run, type Schedule, swarm } from 'counterpoint';
 import { twoPhaseCommit } from 'counterpoint/protocols';
 import { expect, test } from 'vitest';
-import { counterpoint, runCommand } from '../cli/terminal.ts';
+import { counterpoint } from '../cli/terminal.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
-import { blocksOf, commandsOf } from './pages.ts';
+import { blocksOf, commandsOf, runProgram } from './pages.ts';
 
 const page = 'docs/faults.md';
 
@@ -65,7 +65,7 @@ test('its schedule runs, and the run recovers', () => {
 
 test('two-phase commit is blocked as often under swarms as the page says', async () => {
   const [line = ''] = commandsOf(page).filter((command) => command.includes('--faults swarm'));
-  const { code, printed } = await runCommand(line.split(' '));
+  const { code, printed } = await runProgram(line.split(' '));
   expect(code).toBe(0);
   expect(printed).toContain(blocksOf(page, 'says')[0]);
 });

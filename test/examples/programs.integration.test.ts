@@ -12,17 +12,18 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const folder = join(root, 'docs/examples');
 const start = promisify(execFile);
 
-async function printed(program: string): Promise<string> {
+async function printed(program: string, options?: readonly string[]): Promise<string> {
   const path = join('docs/examples', program);
-  const { stdout, stderr } = await start(process.execPath, [...nodeOptionsFor(path), path], {
-    cwd: root,
-  });
+  const args = [...(options ?? nodeOptionsFor(path)), path];
+  const { stdout, stderr } = await start(process.execPath, args, { cwd: root });
   expect(stderr).toBe('');
   return stdout;
 }
 
 test('define and run: two machines commit in one round of votes', async () => {
-  expect((await printed('1-define-and-run.ts')).split('\n')).toEqual([
+  // The examples' headers give these options, which load the sources. The other tests load `dist`, which is faster.
+  const options = ['--conditions=counterpoint-source', '--import', 'tsx'];
+  expect((await printed('1-define-and-run.ts', options)).split('\n')).toEqual([
     'verdict holds, outcome recovered',
     // 3 messages and 1 forced write for each of two participants, plus 1 forced write by the coordinator.
     '6 messages, 3 forced writes',
