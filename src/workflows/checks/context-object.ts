@@ -29,11 +29,13 @@ export function missingContextFields({ graph }: RuleContext): readonly Candidate
   if (!graph.hasData) return [];
   return [...graph.all.values()].flatMap((node) => {
     const findings = expressionSites(node)
-      .flatMap(({ reads, keys }) => untestedReads(reads).map((read) => ({ ...read, keys })))
-      .flatMap(({ steps: [, ...steps], use, keys }) => {
-        const problem =
-          unknownField(steps) ?? absentToken(node, steps) ?? absentItem(node, steps, keys);
-        if (problem === undefined) return [];
+      .flatMap(({ reads, keys }) => contextReads(reads).map((read) => ({ ...read, keys })))
+      .flatMap(({ steps, use, keys, tests }) => {
+        const problemAt = (at: readonly string[]) =>
+          unknownField(at) ?? absentToken(node, at) ?? absentItem(node, at, keys);
+        const problem = problemAt(steps);
+        // A test of a field that exists, such as `Execution`, guards nothing within it.
+        if (problem === undefined || tests.some(problemAt)) return [];
         const path = [node.isQuery ? '$states.context' : '$$', ...steps].join('.');
         return findingOf('missing-field', {
           states: [node.name],
@@ -47,15 +49,16 @@ export function missingContextFields({ graph }: RuleContext): readonly Candidate
   });
 }
 
-/** An expression's reads of the context object, except within the fields for which it tests. */
-function untestedReads(reads: readonly Read[]): readonly Read[] {
-  const all = reads.filter(
-    ({ variable, steps }) => variable === 'states' && steps[0] === 'context',
-  );
-  const tests = all.filter(({ use }) => use === 'tested');
-  return all.filter(
-    ({ steps }) => !tests.some((test) => test.steps.every((step, index) => step === steps[index])),
-  );
+/** An expression's reads of the context object, each with the fields around it for which the expression tests. */
+function contextReads(reads: readonly Read[]) {
+  const all = reads
+    .filter(({ variable, steps }) => variable === 'states' && steps[0] === 'context')
+    .map(({ steps, use }) => ({ steps: steps.slice(1), use }));
+  const tested = all.filter(({ use }) => use === 'tested').map(({ steps }) => steps);
+  return all.map((read) => ({
+    ...read,
+    tests: tested.filter((test) => test.every((step, index) => step === read.steps[index])),
+  }));
 }
 
 function unknownField(steps: readonly string[]): Problem | undefined {

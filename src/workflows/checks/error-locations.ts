@@ -4,7 +4,7 @@
  */
 import { definiteSteps } from '../analysis/data-flow.ts';
 import { isExpression } from '../data/expressions.ts';
-import { isObject, type Json, type JsonObject } from '../data/json.ts';
+import { isEqual, isObject, type Json, type JsonObject } from '../data/json.ts';
 import { isPath, type Step } from '../data/paths.ts';
 import { partsOf, type StateDefinition } from '../definition/types.ts';
 import { isCallback, resourceOf } from '../semantics/resources.ts';
@@ -14,18 +14,36 @@ export type Locations = readonly (readonly Step[])[];
 /** The location that covers the entire data. */
 const rootLocation: Locations = [[]];
 
-/** The names of the fields that these states fill with a path or an expression in their output. */
-export const computedFields = (states: readonly StateDefinition[]): ReadonlySet<string> =>
-  new Set(
-    states
-      .map(
-        ({ Type, Output, Parameters, ResultSelector }) =>
-          Output ?? (Type === 'Pass' ? Parameters : ResultSelector),
-      )
-      .flatMap((template) => Object.entries(isObject(template) ? template : {}))
-      .filter(([key, value]) => key.endsWith('.$') || isExpression(value))
-      .map(([key]) => fieldName(key)),
-  );
+/** The locations that these states fill with a path or an expression in their output. */
+export const computedFields = (states: readonly StateDefinition[]): Locations =>
+  states.flatMap((state) => {
+    const { Type, Output, Parameters, ResultSelector } = state;
+    const leaves = leavesOf(Output ?? (Type === 'Pass' ? Parameters : ResultSelector));
+    const computed = leaves.filter(({ isComputed }) => isComputed).map(({ steps }) => steps);
+    // An output that is computed as a whole has no known fields.
+    return placed(state, computed).filter((location) => location.length > 0);
+  });
+
+/** The fields of a template, at any depth, that have no fields of their own. */
+function leavesOf(template: Json | undefined): readonly { steps: Step[]; isComputed: boolean }[] {
+  return Object.entries(isObject(template) ? template : {}).flatMap(([key, value]) => {
+    const inner = leavesOf(value);
+    const own = { steps: [], isComputed: key.endsWith('.$') || isExpression(value) };
+    return (inner.length > 0 ? inner : [own]).map((leaf) => ({
+      ...leaf,
+      steps: [fieldName(key), ...leaf.steps],
+    }));
+  });
+}
+
+/** Where these locations of a state's result are in its output. */
+const placed = ({ ResultPath, OutputPath }: StateDefinition, result: Locations): Locations =>
+  ResultPath === null
+    ? []
+    : selectLocations(withResultAt([], ResultPath ?? '$', result), OutputPath);
+
+const overlap = (a: readonly Step[], b: readonly Step[]): boolean =>
+  a.every((step, index) => index >= b.length || isSame(step, b[index]));
 
 const fieldName = (key: string): string => key.replace(/\.\$$/, '');
 
@@ -36,14 +54,24 @@ const fieldName = (key: string): string => key.replace(/\.\$$/, '');
 export function afterCatcher(
   { ResultPath: path, Output: output }: JsonObject,
   state: StateDefinition,
-  usual: ReadonlySet<string>,
+  usual: Locations,
 ): Locations {
-  if (output !== undefined)
-    return [
-      ...inOutput(output, [], rootLocation, rootLocation),
-      ...newFields(output, usual, isObject(state.Output)),
-    ];
-  return path === null ? [] : withResultAt([], path ?? '$', rootLocation);
+  if (output === undefined) return path === null ? [] : withResultAt([], path ?? '$', rootLocation);
+  const changed = differenceOf(output, state.Output);
+  return [
+    ...inOutput(changed, [], rootLocation, rootLocation),
+    ...newFields(changed, state, usual, isObject(state.Output)),
+  ];
+}
+
+/** A Catcher's Output without the parts that the Output of a success has too, which cannot show the error. */
+function differenceOf(output: Json, success: Json | undefined): Json {
+  if (!isObject(output) || !isObject(success))
+    return success !== undefined && isEqual(output, success) ? null : output;
+  const fields = Object.entries(output)
+    .map(([key, value]) => [key, differenceOf(value, success[key])])
+    .filter(([, value]) => value !== null);
+  return fields.length === 0 ? null : Object.fromEntries(fields);
 }
 
 /**
@@ -54,7 +82,7 @@ export function afterState(
   state: StateDefinition,
   raw: Locations,
   isHandler: boolean,
-  usual: ReadonlySet<string>,
+  usual: Locations,
 ): Locations {
   const { InputPath, Parameters, Result, ResultSelector, ResultPath, OutputPath, Output } = state;
   const written = isHandler ? rootLocation : [];
@@ -63,7 +91,7 @@ export function afterState(
   const hasResult = ['Task', 'Map', 'Parallel'].includes(state.Type);
   const response =
     isAcknowledgement(state) || (payload.length === 0 && !isHandler) ? [] : rootLocation;
-  const added = isHandler ? newFields(Output ?? Parameters, usual) : [];
+  const added = isHandler ? newFields(Output ?? Parameters, state, usual) : [];
   const passResult =
     Result === undefined ? [...payload, ...added] : inTemplate(Result, [], written);
   const result = hasResult ? response : passResult;
@@ -85,13 +113,16 @@ export function afterState(
  */
 function newFields(
   template: Json | undefined,
-  usual: ReadonlySet<string>,
+  state: StateDefinition,
+  usual: Locations,
   isSuccessKnown = false,
 ): Locations {
   return Object.entries(isObject(template) ? template : {}).flatMap(([key, value]) => {
     const name = fieldName(key);
     const isRenamed = JSON.stringify(value).match(/\w+/g)?.at(-1) !== name;
-    const isNew = !usual.has(name) && (isSuccessKnown || isRenamed);
+    const leaves = leavesOf({ [key]: value }).map(({ steps }) => steps);
+    const isUsual = placed(state, leaves).every((leaf) => usual.some((at) => overlap(at, leaf)));
+    const isNew = !isUsual && (isSuccessKnown || isRenamed);
     return isNew && value !== null ? [[name]] : [];
   });
 }
@@ -118,12 +149,9 @@ function locationsWithin(locations: Locations, path: string): Locations {
   if (path.startsWith('$$')) return [];
   const steps = definiteSteps(path);
   if (steps === undefined) return /^\$\w/.test(path) || locations.length > 0 ? rootLocation : [];
-  return locations.flatMap((location) => {
-    const isInside = steps.every(
-      (step, index) => index >= location.length || isSame(step, location[index]),
-    );
-    return isInside ? [location.slice(steps.length)] : [];
-  });
+  return locations.flatMap((location) =>
+    overlap(steps, location) ? [location.slice(steps.length)] : [],
+  );
 }
 
 /** Compares two path steps. An array index may be a number or a string. */

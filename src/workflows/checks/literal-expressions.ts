@@ -45,7 +45,9 @@ const isJsonata = (text: string): boolean =>
 /** A path or an intrinsic call, unless it is in a parameter with which a service itself takes a JSONPath. */
 const isJsonPath = (text: string, keys: Keys): boolean =>
   /^(\$\$?\.[A-Za-z_]\S*|States\.\w+\(.*\))$/.test(text) &&
-  !keys.slice(-2).some((key) => /(JsonPath|InputPath|PathsMap|putFilter)s?$/i.test(key));
+  !keys
+    .slice(-2)
+    .some((key) => /(JsonPath|InputPath|PathsMap|putFilter|PropertySelector)s?$/i.test(key));
 
 function fixInJsonPath({ name }: Node, text: string, keys: Keys): string | undefined {
   const [field] = keys;

@@ -119,6 +119,11 @@ describe('the context object', () => {
     ['$states.context.Execution.Initiator', ['warning missing-field']],
     ['$exists($states.context.Task.Token)', []],
     ['$exists($states.context.Task) ? $states.context.Task.Token : 0', []],
+    [
+      '$exists($states.context.Execution) ? $states.context.Execution.Nmae : 0',
+      ['warning missing-field'],
+    ],
+    ['$exists($states.context.Execution.Later) ? $states.context.Execution.Later.Id : 0', []],
     ['$states.context.Map.Item.Index', missing],
   ])('is read by %s', (source, expected) => {
     expect(found({ Step: pass({ Output: `{% ${source} %}` }) }, jsonata)).toEqual(expected);
@@ -173,6 +178,7 @@ test.each([
   [{ InputPathsMap: { id: '$.detail.id' } }],
   [{ DataProcessing: { InputFilter: '$.features' } }],
   [{ JsonPath: '$.id' }],
+  [{ Parameters: { PropertySelector: ['$.Reservations[0].State'] } }],
 ])('the JSONPath in %j is for the service', (Parameters) => {
   expect(found({ Step: task(null, { Parameters }) })).toEqual([]);
 });
@@ -188,6 +194,11 @@ describe('an error is not swallowed if its handler records the failed item', () 
     [{ name }, undefined, swallowed],
     [{ photo: name }, { photo: name }, swallowed],
     [{ blurred: name }, { blurred: null }, []],
+    [{ order: { name } }, { order: { name } }, swallowed],
+    [{ order: { name } }, { order: { name: '{% $states.result.name %}' } }, swallowed],
+    [{ order: { failed: name } }, { order: { name } }, []],
+    [{ status: 200, name }, { status: 200, name }, swallowed],
+    [{ status: 500, name }, { status: 200, name }, []],
     ['{% $states.input %}', {}, swallowed],
   ])('in the Output %j of a Catcher, beside %j for a success', (Output, success, expected) => {
     const Decode = task(null, { Output: success }, caught('Noted', 'States.ALL', { Output }));
@@ -212,6 +223,25 @@ describe('an error is not swallowed if its handler records the failed item', () 
     const states = { Decode: task(null, { Output }, keeping), Noted: pass({ Output }) };
     expect(found(states, jsonata)).toEqual(swallowed);
   });
+
+  test.each([
+    [{ Parameters: { order: { 'id.$': '$.id' } } }],
+    [{ Parameters: { 'orderId.$': '$.id' }, ResultPath: '$.reply' }],
+    [{ Parameters: { 'orderId.$': '$.id' }, ResultPath: '$.reply', OutputPath: '$.reply' }],
+  ])('nor in %j, if a success ends in the same way', (fields) => {
+    const handler = caught('Noted', 'States.ALL', { ResultPath: null });
+    const Decode = task('Reply', { ResultPath: null }, handler);
+    expect(found({ Decode, Reply: pass(fields), Noted: pass(fields) })).toEqual(swallowed);
+  });
+
+  test.each([[{ ResultPath: '$.result' }], [{ OutputPath: '$.failed' }]])(
+    'in a field whose name a success uses only before its %j',
+    (paths) => {
+      const result = { ResultSelector: { 'failed.$': '$.failed' }, ...paths };
+      const Decode = task(null, result, caught('Noted', 'States.ALL', { ResultPath: null }));
+      expect(found({ Decode, Noted: pass({ Parameters: { 'failed.$': '$.name' } }) })).toEqual([]);
+    },
+  );
 
   test('in a field that a state of both paths passes on', () => {
     const handler = caught('Reply', 'States.ALL', { Output: { blurred: name } });
