@@ -3,20 +3,23 @@ import { tmpdir } from 'node:os';
 import { defineConfig } from 'vitest/config';
 import { compiledLibrary, libraryFile } from './test/compiled-library.ts';
 import { LoaderLast } from './test/loader-last.ts';
+import { missingFile, skipReasons } from './test/skip-reasons.ts';
 import { slowestFiles } from './test/slowest-files.ts';
-import { filesOfTier, isIsolated } from './test/tiers.ts';
+import { filesOfTier, isIsolated, type Tier } from './test/tiers.ts';
 
-/** The files of each `--mode`, under the tier that test/sizes.ts reads. */
-function filesOf(mode: string): Record<string, string[]> {
-  if (mode === 'unit' || mode === 'integration' || mode === 'deep')
-    return { [mode]: filesOfTier(mode) };
-  const quick = [...filesOfTier('unit'), ...filesOfTier('slow')];
-  if (mode === 'quick') return { quick };
-  // Without a mode, `npx vitest run FILE` finds integration tests too.
-  return { quick, integration: filesOfTier('integration').filter((file) => !quick.includes(file)) };
+/** Each tier is a `--mode`. Without one, `npx vitest run FILE` finds integration tests too. */
+const tiersOf = (mode: string): Tier[] =>
+  mode === 'quick' || mode === 'integration' || mode === 'deep' ? [mode] : ['quick', 'integration'];
+
+/** The size that test/sizes.ts reads. */
+function sizeOf(tier: Tier): string {
+  const { TEST_SIZE = 'reduced' } = process.env;
+  if (TEST_SIZE !== 'reduced' && TEST_SIZE !== 'full')
+    throw new Error(`TEST_SIZE is "${TEST_SIZE}"; use reduced or full, or run npm run test:deep`);
+  return { quick: TEST_SIZE, integration: 'full', deep: 'deep' }[tier];
 }
 
-const timeoutsMs: Record<string, number> = { integration: 1_800_000, deep: 7_200_000 };
+const timeoutsMs: Record<string, number> = { full: 1_800_000, deep: 7_200_000 };
 
 /** Tests compare paths in it with real paths. It is behind a link on macOS, and can have a short name on Windows. */
 const tempFolder = realpathSync.native(tmpdir());
@@ -29,7 +32,7 @@ function kindOf(file: string): 'shared' | 'isolated' | 'mocking' {
 }
 
 /** V8's compiler and garbage collector work in background threads, but the workers already occupy every core. */
-function engineFlags(tier: string): string[] {
+function engineFlags(size: string): string[] {
   const flags = [
     // Simulations allocate quickly, and a larger young generation is collected less often.
     '--min-semi-space-size=64',
@@ -39,7 +42,7 @@ function engineFlags(tier: string): string[] {
     '--no-flush-bytecode',
   ];
   // Short tests end before optimising their code pays off. Later versions of V8 lack this flag.
-  const optimisesLate = !(tier in timeoutsMs) && process.versions.node.startsWith('20.');
+  const optimisesLate = !(size in timeoutsMs) && process.versions.node.startsWith('20.');
   return optimisesLate ? [...flags, '--interrupt-budget=400000'] : flags;
 }
 
@@ -49,20 +52,25 @@ export default defineConfig(({ mode }) => ({
     sequence: { sequencer: LoaderLast },
     globalSetup: 'scripts/compile-for-tests.mjs',
     forceRerunTriggers: ['**/src/**/*.ts'],
-    ...(process.env.CI === 'true' && { reporters: [slowestFiles, 'default'] }),
-    projects: Object.entries(filesOf(mode)).flatMap(([tier, tierFiles]) =>
+    reporters: [...(process.env.CI === 'true' ? [slowestFiles] : []), 'default', skipReasons],
+    projects: tiersOf(mode).flatMap((tier) =>
       ['shared', 'isolated', 'mocking'].map((kind) => ({
         plugins: [compiledLibrary],
         test: {
           name: kind === 'shared' ? tier : `${tier}, ${kind}`,
-          include: tierFiles.filter((file) => kindOf(file) === kind),
+          include: filesOfTier(tier).filter((file) => kindOf(file) === kind),
           isolate: kind !== 'shared',
           setupFiles: kind === 'shared' ? ['test/shared-process.ts'] : [],
           server: { deps: { [kind === 'mocking' ? 'inline' : 'external']: [libraryFile] } },
-          execArgv: engineFlags(tier),
+          execArgv: engineFlags(sizeOf(tier)),
           pool: 'forks' as const,
-          env: { COUNTERPOINT_TIER: tier, TMPDIR: tempFolder, TEMP: tempFolder },
-          testTimeout: timeoutsMs[tier] ?? 180_000,
+          env: {
+            TEST_SIZE: sizeOf(tier),
+            TEST_MISSING_FILE: missingFile,
+            TMPDIR: tempFolder,
+            TEMP: tempFolder,
+          },
+          testTimeout: timeoutsMs[sizeOf(tier)] ?? 180_000,
           hookTimeout: 180_000,
         },
       })),

@@ -29,7 +29,7 @@ const tests = [
   'test/contract/rejections',
   'test/checker/xstate-agreement',
   'test/simulator/behaviour-changes',
-  'test/fuzzing/fuzz.slow',
+  'test/fuzzing/fuzz.test',
 ];
 
 const root = fileURLToPath(new URL('..', import.meta.url));
@@ -99,7 +99,7 @@ function runTests(versions) {
     root,
     resolve: { conditions, alias: Object.fromEntries(alias) },
     ssr: { resolve: { conditions } },
-    test: { isolate: false, testTimeout: 180_000, env: { COUNTERPOINT_TIER: 'quick' } },
+    test: { isolate: false, testTimeout: 180_000 },
   };
   const configPath = join(folder, 'vitest.config.mjs');
   writeFileSync(configPath, `export default ${JSON.stringify(config)};`);

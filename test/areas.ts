@@ -5,7 +5,7 @@ interface Area {
   readonly names: RegExp;
 }
 
-const mixedFolders = ['bugs', 'calibration', 'cli', 'contract', 'examples'];
+const mixedFolders = ['bench', 'bugs', 'calibration', 'cli', 'contract', 'examples'];
 
 export const areas: Readonly<Record<string, Area>> = {
   engine: {

@@ -3,7 +3,7 @@
  * test is reported as skipped. With CI=true it fails instead, unless it needs `../shared` and that whole folder is absent.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { appendFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findChromium } from '../scripts/find-chromium.mjs';
@@ -59,11 +59,18 @@ export function sharedPath(path: string): string {
 }
 
 export function hasSharedData(path: string): boolean {
+  if (!hasSharedFolder) noteMissing('the third-party data in ../shared');
   return hasSharedFolder && requiredInCi(existsSync(sharedPath(path)), `../shared/${path}`);
 }
 
 function requiredInCi(isPresent: boolean, subject: string): boolean {
   if (!isPresent && process.env.CI === 'true')
     throw new Error(`${subject} is missing, and CI must run the tests that need it`);
+  if (!isPresent) noteMissing(subject);
   return isPresent;
+}
+
+function noteMissing(subject: string): void {
+  const file = process.env.TEST_MISSING_FILE;
+  if (file !== undefined) appendFileSync(file, `${subject}\n`);
 }

@@ -17,6 +17,6 @@ const before = processState();
 afterAll(() => {
   expect(
     processState(),
-    'This file changed the shared process. Restore it, or name the file NAME.isolated.test.ts',
+    'This file changed the shared process. Restore it, or list the file in test/isolated-files.ts',
   ).toEqual(before);
 });

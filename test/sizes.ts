@@ -1,22 +1,33 @@
-/** Sizes of long tests by tier. The name of such a file also lists the tier that uses its full size. */
-const tier = process.env.COUNTERPOINT_TIER;
+/** The sizes of long tests. TEST_SIZE is `reduced` in `npm test`, `full` in CI and `deep` in the deep tier. */
+import { describe, test } from 'vitest';
 
-/** False in `npm test`, true in the integration and deep tiers. */
-export const isFull = tier === 'integration' || tier === 'deep';
+export const isDeep = process.env.TEST_SIZE === 'deep';
 
-/** `full` in the integration and deep tiers, `reduced` in `npm test`. */
+export const isFull = isDeep || process.env.TEST_SIZE === 'full';
+
+/** `reduced` in `npm test`, and `full` elsewhere. */
 export const sized = (full: number, reduced: number): number => (isFull ? full : reduced);
 
-/** The whole table in the integration and deep tiers; in `npm test`, every `stride`-th row from the first. */
+/** In `npm test`, every `stride`-th row from the first; elsewhere the whole table. */
 export const sampled = <T>(table: readonly T[], stride: number): readonly T[] =>
   isFull ? table : table.filter((_, index) => index % stride === 0);
 
 /** `full` in `npm run test:deep` and `reduced` elsewhere, for sizes that take too long for CI. */
-export const deepSized = (full: number, reduced: number): number =>
-  tier === 'deep' ? full : reduced;
+export const deepSized = (full: number, reduced: number): number => (isDeep ? full : reduced);
 
 /** The whole table in `npm run test:deep` and with UPDATE_GOLDEN=1; elsewhere, every `stride`-th row from the first. */
 export const deepSampled = <T>(table: readonly T[], stride: number): readonly T[] =>
   process.env.UPDATE_GOLDEN === '1'
     ? table
     : table.filter((_, index) => index % deepSized(1, stride) === 0);
+
+const vitest = { describe, test };
+
+/** Accepts any chain of calls and declares nothing, so that a skip always means a missing tool or data set. */
+const ignored: unknown = new Proxy(() => ignored, { get: () => ignored });
+
+/** `full.test` and `full.describe` declare tests that the reduced size leaves out. */
+export const full = isFull ? vitest : (ignored as typeof vitest);
+
+/** The same for tests that only the deep tier runs. */
+export const deep = isDeep ? vitest : (ignored as typeof vitest);

@@ -1,31 +1,37 @@
-/** What the name of a test file says: the tiers in which it runs, and whether it gets a process of its own. */
-import { readdirSync } from 'node:fs';
+/** The tier of a test file, which its name gives, and the files that each command runs. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { isolatedFiles } from './isolated-files.ts';
 
-const tiers = ['unit', 'slow', 'integration', 'deep'] as const;
+export type Tier = 'quick' | 'integration' | 'deep';
 
-export type Tier = (typeof tiers)[number];
+/** `NAME.test.ts` is in the quick tier, which `npm test` runs. */
+export const tierOf = (file: string): Tier =>
+  (['integration', 'deep'] as const).find((tier) => file.endsWith(`.${tier}.test.ts`)) ?? 'quick';
 
-const tagsOf = (file: string): string[] =>
-  file.slice(file.lastIndexOf('/')).split('.').slice(1, -2);
-
-/** `NAME.slow.integration.test.ts` runs in two tiers, and `NAME.test.ts` in the unit tier. */
-export function tiersOf(file: string): Tier[] {
-  if (file.startsWith('test/deep/')) return ['deep'];
-  const named = tiers.filter((tier) => tagsOf(file).includes(tier));
-  return named.length > 0 ? named : ['unit'];
-}
-
-/** The test files of a tier, relative to the repository. */
+/** The test files of a tier, relative to the repository. The deep tier also repeats those with a deep size. */
 export const filesOfTier = (tier: Tier): string[] =>
   readdirSync(new URL('.', import.meta.url), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.test.ts'))
     .map((name) => `test/${name.replaceAll('\\', '/')}`)
-    .filter((file) => tiersOf(file).includes(tier));
+    .filter((file) => tierOf(file) === tier || (tier === 'deep' && hasDeepSize(file)));
 
 /** Other files share their worker's modules, which saves a third of the time. */
 export const isIsolated = (file: string): boolean =>
-  file.startsWith('test/deep/') || tagsOf(file).includes('isolated');
+  file.startsWith('test/deep/') || isolatedFiles.includes(file);
 
-/** Parts of the name that mean nothing here, such as a misspelt tier. */
-export const unknownTagsOf = (file: string): string[] =>
-  tagsOf(file).filter((tag) => tag !== 'isolated' && !tiers.some((tier) => tier === tag));
+/** Whether the file, or a test helper that it imports, uses a deep size of sizes.ts. */
+function hasDeepSize(file: string): boolean {
+  const folder = new URL('.', import.meta.url).href;
+  const urls = new Set([new URL(`../${file}`, folder).href]);
+  for (const url of urls) {
+    const imports = readFileSync(new URL(url), 'utf8').matchAll(
+      /^import \{([^}]*)\} from '(\..*)'/gm,
+    );
+    for (const [, names = '', path = ''] of imports) {
+      const target = new URL(path, url);
+      if (target.href === `${folder}sizes.ts` && /deep/i.test(names)) return true;
+      if (target.href.startsWith(folder) && existsSync(target)) urls.add(target.href);
+    }
+  }
+  return false;
+}

@@ -4,7 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
-  # A new release of XState can break the package without any commit.
+  # The deep tier is too long for each commit, and a new release of XState can break the package without any.
   schedule:
     - cron: '17 5 * * 1'
   workflow_dispatch:
@@ -35,6 +35,8 @@ jobs:
       - run: npm ci
       - run: .ci/install-tools
       - run: npm test
+        env:
+          TEST_SIZE: full
 
   platforms:
     name: ${{ matrix.os }}
@@ -95,6 +97,23 @@ jobs:
         run: .ci/install-tools
       - run: npm run ${{ matrix.script }}
 
+  deep:
+    name: Deep ${{ matrix.shard }}/12
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 360
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
+    container: node:22-bookworm
+    steps:
+      - uses: actions/checkout@v4
+      - uses: mamba-org/setup-micromamba@v2
+      - run: npm ci
+      - run: .ci/install-tools
+      - run: npm run test:deep -- --shard ${{ matrix.shard }}/12
+
   newest-xstate:
     name: Newest XState
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
@@ -109,5 +128,5 @@ jobs:
       - run: npm install --no-save xstate@5
       - run: npm ls xstate --depth 0 || true
       - run: npm run test:types
-      - run: npm test
+      - run: TEST_SIZE=full npm test
       - run: npm run test:integration -- test/contract test/code/xstate

@@ -127,7 +127,7 @@ describe.runIf(hasTool('chromium'))('in a browser', () => {
     await page.close();
   }
 
-  // test/notebooks/site.isolated.integration.deep.test.ts opens the other kinds of page.
+  // test/notebooks/site.integration.test.ts opens the other kinds of page.
   test.each([
     '12-your-own-system.html',
     'manual/index.html',

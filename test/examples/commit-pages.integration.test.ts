@@ -29,7 +29,6 @@ import {
   twoPhaseCommit,
 } from 'counterpoint/protocols';
 import { describe, expect, test } from 'vitest';
-import { isFull } from '../sizes.ts';
 import { checksTable, costsTable, scenariosTable } from './commit-page.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { placementsTable, stepsTable } from './paxos-commit-page.ts';
@@ -55,7 +54,7 @@ describe('the page of two-phase commit', () => {
     expectGenerated(page, 'scenarios', scenariosTable(twoPhaseCommit, ['storage-loss']));
   });
 
-  test.skipIf(!isFull)("lists the checker's verdicts", () => {
+  test("lists the checker's verdicts", () => {
     const twoParticipants = { participants: 2 };
     const table = checksTable([
       [
@@ -179,7 +178,7 @@ describe('the page of transactions under locks', () => {
     expectGenerated(page, 'scenarios', markdownTable(head, rows));
   });
 
-  test.skipIf(!isFull)("lists the checker's verdicts", () => {
+  test("lists the checker's verdicts", () => {
     const system: AnySystem = lockedCommit;
     const crashes = (count: number) => ({ crashes: count, loss: false });
     const configs: readonly CheckOptions[] = [
@@ -239,7 +238,7 @@ describe('the page of three-phase commit', () => {
     expectGenerated(page, 'scenarios', scenariosTable(threePhaseCommit, beyondFaultModel));
   });
 
-  test.skipIf(!isFull)("lists the checker's verdicts", () => {
+  test("lists the checker's verdicts", () => {
     const system: AnySystem = threePhaseCommit;
     const allVoteYes = { participants: 2, votes: 'yes' };
     const crashes = (count: number) => ({ crashes: count, duplication: false });
@@ -281,7 +280,7 @@ describe('the page of Paxos Commit', () => {
     expectGenerated(page, 'faster scenarios', scenariosTable(faster, beyondFaultModel));
   });
 
-  test.skipIf(!isFull)("lists the checker's verdicts", () => {
+  test("lists the checker's verdicts", () => {
     const sizeParameters = (participants: number, acceptorFailures: number, leaders: number) => ({
       participants,
       acceptorFailures,

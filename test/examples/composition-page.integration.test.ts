@@ -6,7 +6,6 @@ import { compile, compositionSystem, order } from 'counterpoint/patterns';
 import { afterAll, expect, test } from 'vitest';
 import { runCommand } from '../cli/terminal.ts';
 import { expectPinned } from '../reports/golden.ts';
-import { isFull } from '../sizes.ts';
 import { checksOf } from './check-table.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import {
@@ -64,7 +63,7 @@ test('the diagram matches the machines', () => {
   expectGenerated(readme, 'chart', diagrams.join('\n'));
 });
 
-test.skipIf(!isFull)("the README lists the checker's verdicts", () => {
+test("the README lists the checker's verdicts", () => {
   const table = checksOf(compositionSystem as AnySystem, [
     { parameters: {}, scope: { loss: false, duplication: false } },
     { parameters: { items: 2 }, scope: { loss: false, duplication: false } },

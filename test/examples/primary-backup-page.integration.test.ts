@@ -9,7 +9,6 @@ import {
 } from 'counterpoint/protocols';
 import { expect, test } from 'vitest';
 import { bugs } from '../bugs/primary-backup-bugs.ts';
-import { isFull } from '../sizes.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { stateDiagram } from './state-diagram.ts';
 
@@ -44,7 +43,7 @@ test('lists the outcome of each scenario: only a lost disk is outside the fault 
   expectGenerated(page, 'scenarios', markdownTable(head, rows));
 });
 
-test.skipIf(!isFull)("lists the checker's verdicts", () => {
+test("lists the checker's verdicts", () => {
   const configs: readonly CheckOptions[] = [
     {
       parameters: { servers: 2, clients: 1, operations: 1, paired: true, patience: 1, views: 2 },

@@ -5,7 +5,6 @@ import { extname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { isFull } from '../sizes.ts';
 import { nodeOptionsFor } from './pages.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -32,18 +31,15 @@ test('define and run: two machines commit in one round of votes', async () => {
   ]);
 });
 
-test.skipIf(!isFull)(
-  'check: with restarts every node can still decide, without them a participant waits',
-  async () => {
-    const lines = (await printed('2-check.ts')).split('\n');
-    expect(lines[0]).toMatch(/^with restarts: holds in \d+ states$/);
-    expect(lines[1]).toBe('without: violated');
-    expect(lines[3]).toMatch(/^decided is violated\. /);
-    expect(lines.join('\n')).toMatch(/In the end coordinator is down; p1 is in prepared/);
-  },
-);
+test('check: with restarts every node can still decide, without them a participant waits', async () => {
+  const lines = (await printed('2-check.ts')).split('\n');
+  expect(lines[0]).toMatch(/^with restarts: holds in \d+ states$/);
+  expect(lines[1]).toBe('without: violated');
+  expect(lines[3]).toMatch(/^decided is violated\. /);
+  expect(lines.join('\n')).toMatch(/In the end coordinator is down; p1 is in prepared/);
+});
 
-test.skipIf(!isFull)('swap a rule: a participant that decides alone breaks agreement', async () => {
+test('swap a rule: a participant that decides alone breaks agreement', async () => {
   const text = await printed('4-swap-a-rule.ts');
   expect(text).toMatch(/^my-commit\/impatient: violated\n\nagreement is violated\. /);
   expect(text).toMatch(/In the end coordinator is in committed; p1 is in aborted/);
@@ -54,16 +50,13 @@ test('abstract model: the counts of TCommit are the published ones', async () =>
   expect(await printed('5-abstract-model.ts')).toBe('holds: 34 states, 94 generated, depth 7\n');
 });
 
-test.skipIf(!isFull)(
-  'lease: safe under clock drift exactly when it expires early enough',
-  async () => {
-    expect((await printed('7-lease.ts')).trimEnd().split('\n')).toEqual([
-      'held for 50 of 50 ms, drift 0: holds',
-      'held for 50 of 50 ms, drift 1/5: violated',
-      'held for 40 of 50 ms, drift 1/5: holds',
-    ]);
-  },
-);
+test('lease: safe under clock drift exactly when it expires early enough', async () => {
+  expect((await printed('7-lease.ts')).trimEnd().split('\n')).toEqual([
+    'held for 50 of 50 ms, drift 0: holds',
+    'held for 50 of 50 ms, drift 1/5: violated',
+    'held for 40 of 50 ms, drift 1/5: holds',
+  ]);
+});
 
 test('a full disk stops a participant, unless it handles the failure and votes no', async () => {
   const lines = (await printed('8-full-disk.ts')).trimEnd().split('\n');

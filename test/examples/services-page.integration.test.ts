@@ -3,7 +3,6 @@ import { type CheckOptions, check, describeScope, run } from 'counterpoint';
 import { dispatcherMachine, serviceSystem } from 'counterpoint/patterns';
 import { expect, test } from 'vitest';
 import { resolveOptions } from '../../src/patterns/services/options.ts';
-import { isFull } from '../sizes.ts';
 import { expectGenerated, markdownTable } from './generated.ts';
 import { transitionTable } from './state-diagram.ts';
 
@@ -13,7 +12,7 @@ test("the dispatcher's transition table is up to date", () => {
   expectGenerated(page, 'desk', transitionTable(dispatcherMachine('x', resolveOptions('x', {}))));
 });
 
-test.skipIf(!isFull)("the page lists the checker's verdicts", () => {
+test("the page lists the checker's verdicts", () => {
   const configs: readonly CheckOptions<Record<string, unknown>>[] = [
     { parameters: {}, scope: { crashes: 0, loss: false, duplication: false } },
     { parameters: {}, scope: { crashes: 1 } },

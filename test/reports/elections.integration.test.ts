@@ -25,7 +25,7 @@ import {
   splitPoints,
   splitProbability,
 } from '../../src/studies/raft/split-votes.ts';
-import { isFull, sampled } from '../sizes.ts';
+import { sampled } from '../sizes.ts';
 
 interface Published {
   readonly splitVote: {
@@ -124,7 +124,7 @@ describe('split votes', () => {
   });
 });
 
-describe.skipIf(!isFull)('election times over a wide area', () => {
+describe('election times over a wide area', () => {
   test.each(sampled(wideArea, 3).map((setting) => [setting.says, setting] as const))(
     '%s: mean and percentiles within 3 % of the published ones, p99 within 10 %',
     (_, setting) => {

@@ -82,7 +82,7 @@ describe('the page', () => {
       const reportPage = comparison.pages.find((page) => page.file === name);
       const [drawings = 0] = await inspectPage(reportPage?.html ?? '', [[scheme, width]]);
       if (name === 'index.html') expect(drawings).toBe(4);
-      // Runs are drawn when they are opened; test/reports/packed.test.ts opens one.
+      // Runs are drawn when they are opened; test/reports/packed.integration.test.ts opens one.
       else expect(drawings).toBe(0);
     },
   );

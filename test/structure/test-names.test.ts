@@ -1,8 +1,9 @@
-/** The name of a test file decides its tiers and isolation, so it must fit what the file and its helpers do. */
+/** The tier, the area and the isolation of each test file fit what the file and its helpers do. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { areasOf } from '../areas.ts';
-import { isIsolated, tiersOf, unknownTagsOf } from '../tiers.ts';
+import { isolatedFiles } from '../isolated-files.ts';
+import { filesOfTier, isIsolated, tierOf } from '../tiers.ts';
 import { filesBelow, type Source, sourceOf } from './sources.ts';
 
 const sources = new Map(filesBelow('test').map((file) => [file, sourceOf(file)]));
@@ -17,30 +18,28 @@ function withHelpers(file: string): Source[] {
   return [...found].flatMap((each) => sources.get(each) ?? []);
 }
 
-const importsSize = (file: string, names: RegExp): boolean =>
-  withHelpers(file).some(({ text }) =>
-    names.test(/^import \{([^}]*)\} from '\.[^']*\/sizes\.ts'/m.exec(text)?.[1] ?? ''),
+test('a name has at most one tier', () => {
+  const isValid = (file: string) => /\/[^./]+(\.integration|\.deep)?\.test\.ts$/.test(file);
+  expect(['t/x.intergation.test.ts', 't/x.integration.deep.test.ts'].some(isValid)).toBe(false);
+  expect(testFiles.filter((file) => !isValid(file))).toEqual([]);
+});
+
+test('CI runs each file outside the deep tier once', () => {
+  expect([...filesOfTier('quick'), ...filesOfTier('integration')].sort()).toEqual(
+    testFiles.filter((file) => !file.includes('.deep.')),
   );
-
-test('a name lists its tiers, and one without any is a unit test', () => {
-  expect(tiersOf('test/a.b/x.test.ts')).toEqual(['unit']);
-  expect(tiersOf('test/x.isolated.slow.integration.test.ts')).toEqual(['slow', 'integration']);
-  expect(tiersOf('test/deep/x.test.ts')).toEqual(['deep']);
-  expect(unknownTagsOf('test/x.intergation.test.ts')).toEqual(['intergation']);
-  expect(testFiles.filter((file) => unknownTagsOf(file).length > 0)).toEqual([]);
 });
 
-test('a file with a reduced size is named for the tier that runs its full size', () => {
-  const misnamed = testFiles.filter((file) => {
-    const tiers = tiersOf(file);
-    if (file.startsWith('test/deep/')) return false;
-    if (!tiers.includes('deep') && importsSize(file, /\bdeep(Sized|Sampled)\b/)) return true;
-    return !tiers.includes('integration') && importsSize(file, /\b(isFull|sized|sampled)\b/);
-  });
-  expect(misnamed).toEqual([]);
+test('the deep tier repeats each file that has a deep size', () => {
+  const hasDeepSize = (file: string): boolean =>
+    withHelpers(file).some(({ text }) => /^import \{[^}]*deep[^}]*\} from .*\/sizes/im.test(text));
+  expect(filesOfTier('deep').sort()).toEqual(
+    testFiles.filter((file) => file.includes('.deep.') || hasDeepSize(file)),
+  );
 });
 
-test('a file that changes modules or the process is named isolated', () => {
+test('a file that changes modules or the process is listed as isolated', () => {
+  expect(isolatedFiles.filter((file) => !testFiles.includes(file))).toEqual([]);
   // Temporal's worker installs an `unhandledRejection` listener that throws.
   const changesProcess = /vi\.(mock|stub)|process\.(on\(|env\.\w+ = )|sdk\.Worker\./;
   const misnamed = testFiles.filter(
@@ -52,7 +51,7 @@ test('a file that changes modules or the process is named isolated', () => {
 test('each integration file belongs to an area, by its folder or its name', () => {
   expect(areasOf('test/cli/alerts.integration.test.ts')).toEqual(['interfaces', 'alerts']);
   expect(areasOf('test/protocols/raft/workflow.integration.test.ts')).toEqual(['protocols']);
-  const integration = testFiles.filter((file) => tiersOf(file).includes('integration'));
+  const integration = testFiles.filter((file) => tierOf(file) === 'integration');
   expect(integration.filter((file) => areasOf(file).length === 0)).toEqual([]);
 });
 

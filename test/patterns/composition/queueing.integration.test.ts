@@ -22,7 +22,6 @@ import {
 } from '../../../src/patterns/index.ts';
 import { spansIn } from '../../../src/simulator/metrics/span-recorder.ts';
 import oracle from '../../calibration/composition-times.json' with { type: 'json' };
-import { isFull } from '../../sizes.ts';
 import { estimateOf, isInInterval, rate, unitMs } from '../services/queue.ts';
 
 const workedExample = (id: string) =>
@@ -114,25 +113,17 @@ describe('the duration of a composition of exponential steps', () => {
     expect(isInInterval(measured(plan, {}, { input }).mean, result.mean ?? 0)).toBe(true);
   });
 
-  test.skipIf(!isFull)(
-    'differs for another distribution or another composition (negative controls)',
-    () => {
-      const fixed = measured(parallel(...threeTasks), { time: constant(unitMs) });
-      expect(isInInterval(fixed.mean, workedExample('parallel').result.mean ?? 0)).toBe(false);
-      const twoBranches = measured(parallel(task('one'), task('one')));
-      expect(isInInterval(twoBranches.mean, workedExample('parallel').result.mean ?? 0)).toBe(
-        false,
-      );
-      expect(
-        isInInterval(
-          measured(race(...threeTasks)).mean,
-          workedExample('sequence').result.mean ?? 0,
-        ),
-      ).toBe(false);
-      const steady = measured(sequence(...threeTasks), { time: constant(unitMs) });
-      expect(isInInterval(steady.variance, workedExample('sequence').result.variance ?? 0)).toBe(
-        false,
-      );
-    },
-  );
+  test('differs for another distribution or another composition (negative controls)', () => {
+    const fixed = measured(parallel(...threeTasks), { time: constant(unitMs) });
+    expect(isInInterval(fixed.mean, workedExample('parallel').result.mean ?? 0)).toBe(false);
+    const twoBranches = measured(parallel(task('one'), task('one')));
+    expect(isInInterval(twoBranches.mean, workedExample('parallel').result.mean ?? 0)).toBe(false);
+    expect(
+      isInInterval(measured(race(...threeTasks)).mean, workedExample('sequence').result.mean ?? 0),
+    ).toBe(false);
+    const steady = measured(sequence(...threeTasks), { time: constant(unitMs) });
+    expect(isInInterval(steady.variance, workedExample('sequence').result.variance ?? 0)).toBe(
+      false,
+    );
+  });
 });

@@ -14,7 +14,6 @@ import {
 import { serializability } from '../../../src/protocols/commit/two-phase-commit/locks/properties.ts';
 import { lockedCommit } from '../../../src/protocols/index.ts';
 import { bugs } from '../../bugs/locked-commit-bugs.ts';
-import { isFull } from '../../sizes.ts';
 import { expectLocksExplained } from './locks-explained.ts';
 
 const system = lockedCommit as AnySystem;
@@ -164,7 +163,7 @@ test('without two-phase locking some executions are not serializable: a cycle of
   expect(propertyResult?.verdict).toBe('violated');
 });
 
-test.skipIf(!isFull)('200 swarm profiles: serializable, and never stuck', () => {
+test('200 swarm profiles: serializable, and never stuck', () => {
   const counts = expectLocksExplained(200);
   for (const subject of ['recovered', 'commit', 'abort', 'serializability', 'strictness'])
     expect(counts.get(subject) ?? 0, subject).toBeGreaterThan(20);

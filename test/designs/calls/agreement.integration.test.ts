@@ -1,0 +1,141 @@
+/**
+ * The two levels agree on generated designs: the call level reaches every combination of service states and outcomes
+ * that the real engine reaches, and every step between two, so no safety property holds at the call level and fails at the message level.
+ */
+import { describe, expect, test } from 'vitest';
+import { checkCalls } from '../../../src/designs/calls/index.ts';
+import type { CheckResult } from '../../../src/index.ts';
+import { deepSized, isDeep } from '../../sizes.ts';
+import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
+import { firstReroutingSeed, generatedDesign } from './generated-designs.ts';
+import { nodeShapeOf, nodeShapes } from './generated-nodes.ts';
+import {
+  firstNodeSeed,
+  levelsOf,
+  missedByCalls,
+  missedWhenAlone,
+  withoutDelayedResponses,
+  withoutLateRequests,
+  withoutLateRequestsElsewhere,
+  withoutResolutions,
+} from './levels.ts';
+
+const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
+const maxStates = deepSized(500_000, 40_000);
+
+describe('the call level includes the message level', {
+  timeout: deepSized(7_200_000, 600_000),
+}, () => {
+  test('for one workflow on the central orchestrator, by exhaustive search', () => {
+    // A search that exceeds its budget is compared as far as it got, but does not count.
+    for (let seed = 1, finished = 0; finished < deepSized(500, 6); seed++) {
+      const { missed, isComplete } = missedWhenAlone(seed, maxStates);
+      expect(missed, `design ${seed}`).toEqual([]);
+      if (isComplete) finished++;
+    }
+  });
+
+  test('for competing processes, in walks and runs, with no more timeouts and crashes than they took', () => {
+    for (const seed of seeds(deepSized(400, 8)))
+      expect(missedByCalls(seed, 'central'), `design ${seed}`).toEqual([]);
+  });
+
+  test('on three Raft orchestrators', () => {
+    for (const seed of seeds(deepSized(100, 2)))
+      expect(missedByCalls(seed + 1000, 'raft'), `design ${seed + 1000}`).toEqual([]);
+  });
+
+  const rerouting = (count: number) => seeds(count).map((seed) => firstReroutingSeed + seed);
+
+  test('with failovers, hedges and fallbacks', () => {
+    for (const seed of rerouting(deepSized(300, 10)))
+      expect(missedWhenAlone(seed, deepSized(40_000, 4000)).missed, `design ${seed}`).toEqual([]);
+    for (const seed of rerouting(deepSized(200, 4)))
+      expect(missedByCalls(seed, 'central'), `design ${seed}`).toEqual([]);
+  });
+
+  test('with memory, shared nodes and handlers', () => {
+    const small = [12, 25, 8, 3, 28, 29];
+    expect(small.map((seed) => nodeShapeOf(firstNodeSeed + seed))).toEqual(nodeShapes);
+    for (const seed of isDeep ? seeds(30) : small)
+      expect(missedByCalls(firstNodeSeed + seed, 'central'), `design ${seed}`).toEqual([]);
+  });
+
+  test('with a handler that Raft orchestrators call', () => {
+    const calling = seeds(deepSized(120, 12))
+      .map((seed) => firstNodeSeed + seed)
+      .filter((seed) => nodeShapeOf(seed) === 'a workflow and a handler');
+    expect(calling.length).toBeGreaterThan(1);
+    for (const seed of calling) expect(missedByCalls(seed, 'raft'), `design ${seed}`).toEqual([]);
+  });
+
+  const alerting = (count: number) => seeds(count).map((seed) => firstAlertSeed + seed);
+
+  test('with alerts', () => {
+    for (const seed of alerting(deepSized(200, 2)))
+      expect(missedWhenAlone(seed, deepSized(40_000, 3000)).missed, `design ${seed}`).toEqual([]);
+    for (const seed of alerting(deepSized(200, 2)))
+      expect(missedByCalls(seed, 'central'), `design ${seed}`).toEqual([]);
+  });
+
+  test('but not if alerts never resolve', () => {
+    expect(missedWhenAlone(firstAlertSeed + 1, 500, withoutResolutions).missed).not.toEqual([]);
+  });
+
+  test('but not if the responses to a node are never delayed', () => {
+    const isMissed = (seed: number) =>
+      missedByCalls(firstNodeSeed + seed, 'central', withoutDelayedResponses).length > 0;
+    expect([0, 6, 12].some(isMissed)).toBe(true);
+  });
+
+  test('but not if late requests to other targets are left out', () => {
+    const isMissed = (seed: number) =>
+      missedWhenAlone(seed, 4000, withoutLateRequestsElsewhere).missed.length > 0;
+    expect(rerouting(12).some(isMissed)).toBe(true);
+  });
+
+  test('but not if late requests are left out', () => {
+    const isMissedAlone = (seed: number) =>
+      missedWhenAlone(seed, 5000, withoutLateRequests).missed.length > 0;
+    const isMissed = (seed: number) =>
+      missedByCalls(seed, 'central', withoutLateRequests).length > 0;
+    expect(seeds(12).some(isMissedAlone)).toBe(true);
+    expect(seeds(8).some(isMissed)).toBe(true);
+  });
+});
+
+test('a counterexample replays, unless it needs an over-approximated step', {
+  timeout: deepSized(3_600_000, 600_000),
+}, () => {
+  // The counterexamples of these two send a request through a full bulkhead and through an open breaker.
+  const spurious = [25, 55];
+  for (const seed of new Set([...spurious, ...seeds(deepSized(200, 5))])) {
+    const { views } = levelsOf(generatedDesign(seed, 'competing')).calls(
+      { timeouts: 1, crashes: 1 },
+      { maxStates: 20_000, isExact: true },
+    );
+    const deepest = [...views].findLast((text) => !text.includes('then'));
+    const checked = checkCalls(generatedDesign(seed, 'competing', deepest), {
+      scope: { timeouts: 1 },
+    });
+    expect((checked as { result: CheckResult }).result.properties, `design ${seed}`).toMatchObject([
+      spurious.includes(seed)
+        ? { verdict: 'unknown', reason: 'not replayed' }
+        : { verdict: 'violated' },
+    ]);
+  }
+});
+
+test('a counterexample with alerts replays', { timeout: deepSized(3_600_000, 600_000) }, () => {
+  for (const seed of seeds(deepSized(100, 3)).map((seed) => firstAlertSeed + seed)) {
+    const { views } = levelsOf(generatedAlerts(seed, 'competing')).calls(
+      { timeouts: 0, crashes: 1 },
+      { maxStates: 20_000, isExact: true },
+    );
+    const deepest = [...views].findLast((text) => !text.includes('then'));
+    const checked = checkCalls(generatedAlerts(seed, 'competing', deepest), {
+      scope: { timeouts: 0 },
+    });
+    expect((checked as { result: CheckResult }).result.verdict, `design ${seed}`).toBe('violated');
+  }
+});

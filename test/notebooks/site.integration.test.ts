@@ -1,0 +1,157 @@
+/**
+ * The pages of the site in a browser, opened from disk: their weight, their accessibility, the home page and the search.
+ * test/deep/site.deep.test.ts has the API reference and the links.
+ */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Page } from 'playwright-core';
+import { describe, expect, test } from 'vitest';
+import { coursePages, lessonNames } from '../../notebooks/kit/course.ts';
+import { explored } from '../../notebooks/page/explored.ts';
+import { expectAccessible, seriousFindings } from '../accessibility.ts';
+import { pollOptions } from '../browser.ts';
+import { deepSampled } from '../sizes.ts';
+import { builtSite } from './built-site.ts';
+import { describeLessons, waitUntilIdle } from './lesson-pages.ts';
+
+/** The text of every script that the page has loaded. Workers are made from the same files. */
+async function scriptsOf(page: Page): Promise<Buffer> {
+  const urls: string[] = await page.evaluate('[...document.scripts].map(({ src }) => src)');
+  return Buffer.concat(urls.filter(Boolean).map((url) => readFileSync(fileURLToPath(url))));
+}
+
+/** Skips a prediction that is on the screen, or scrolls down a little. True once a live figure is on the screen. */
+const readOnToFigure = `(() => {
+  const onScreen = (selector) => [...document.querySelectorAll(selector)].find((element) =>
+    element.checkVisibility() && element.getBoundingClientRect().top < innerHeight - 200);
+  if (onScreen('main :is(svg, .cluster-view)')) return true;
+  const skip = onScreen('.prediction button');
+  const isAtEnd = scrollY + innerHeight >= document.documentElement.scrollHeight - 1;
+  if (isAtEnd && !skip) throw new Error('the lesson has no figure');
+  skip ? skip.click() : scrollBy(0, 200);
+  return false;
+})()`;
+
+/** Strings that only CodeMirror and the checker's search contain. */
+const [editorMark, checkerMark] = ['cm-scroller', 'WebAssembly.'];
+
+/** Such a test runs axe-core too, on a page whose experiments it has computed anyway. */
+const hasOwnTest = (name: string): boolean =>
+  existsSync(new URL(`lessons/${name}.integration.test.ts`, import.meta.url));
+
+describeLessons([...coursePages().keys()], (open) => {
+  test.each(lessonNames())(
+    '%s shows its first figure with less than 1.5 MB of script',
+    async (name) => {
+      const { page, close } = await open(name, { width: 1280, isLazy: true, isCovered: true });
+      while (!(await page.evaluate(readOnToFigure))) await waitUntilIdle(page);
+      expect((await scriptsOf(page)).length).toBeLessThan(1_500_000);
+      await close();
+    },
+  );
+
+  test('the editor loads when it comes into view, and the checker when it is used', async () => {
+    const { page, close } = await open('lab-1', { isLazy: true, width: 400 });
+    const loaded = async () => {
+      const scripts = await scriptsOf(page);
+      return [editorMark, checkerMark].filter((mark) => scripts.includes(mark));
+    };
+    expect(await loaded()).toEqual([]);
+    await page.evaluate("document.querySelector('.placeholder').scrollIntoView()");
+    const grade = page.getByRole('button', { name: 'Grade' });
+    await grade.waitFor();
+    expect(await loaded()).toEqual([editorMark]);
+    await grade.click();
+    await expect.poll(loaded, pollOptions).toEqual([editorMark, checkerMark]);
+    await close();
+  });
+
+  describe('axe-core finds nothing serious, in light and dark', () => {
+    test.each([
+      ...[...coursePages().keys()].filter((name) => !hasOwnTest(name)),
+      ...deepSampled(explored, 5).map((system) => `explorer/${system}`),
+      'index',
+      'report',
+      'manual/docs/saga',
+      'manual/docs/verdicts',
+      'source/docs/examples/first.ts',
+    ])('%s', async (name) => {
+      const { page, close } = await open(name, { width: 1280 });
+      await expectAccessible(page);
+      await close();
+    });
+
+    test('unless a slider has no label, or text lacks contrast', async () => {
+      const { page } = await open('report');
+      const faults = '<input type="range"><p style="color:#b86e00">amber</p>';
+      await page.evaluate(`document.querySelector('main').innerHTML += '${faults}'`);
+      const rules = (await seriousFindings(page)).map((finding) => finding.split(' ')[0]);
+      expect(rules.sort()).toEqual(['color-contrast', 'label']);
+      await page.close();
+    });
+  });
+
+  test('the home page plays a cluster until it is paused, and not with reduced motion', async () => {
+    const { page, close } = await open('index', { width: 1280 });
+    const timeMs = "document.querySelector('.cluster-view')?.value";
+    const button = (name: string) => page.getByRole('button', { name, exact: true });
+    await page.waitForFunction(`${timeMs} > 0`);
+    await button('Pause').click();
+    await button('Play').waitFor();
+    await page.emulateMedia({ reducedMotion: 'reduce' });
+    await page.reload();
+    await page.locator('.cluster-view svg').first().waitFor();
+    const start = await page.evaluate(timeMs);
+    for (const _ of [1, 2, 3]) await waitUntilIdle(page);
+    expect(await page.evaluate(timeMs)).toBe(start);
+    expect(await button('Play').count()).toBe(1);
+    await close();
+  });
+
+  test('the search puts lessons and guides first, with excerpts, and Back returns to the results', async () => {
+    const { page, close } = await open('labs', { width: 1280 });
+    await page.keyboard.press('/');
+    await page.waitForURL(/search\.html/);
+    await waitUntilIdle(page);
+    const first = page.locator('#results a').first();
+    for (const [query, url] of [
+      ['split brain', /^(03-|08-)/],
+      ['idempotency key', /^(0\d-|lab-|manual\/docs\/(saga|cookbook|designs))/],
+      ['compensation', /^(07-|08-|lab-4|manual\/docs\/saga)/],
+      ['exit code', /^manual\/docs\/(verdicts|workflows-in-ci)/],
+      ['leader election', /^05-raft/],
+    ] as const) {
+      await page.getByRole('searchbox').fill(query);
+      expect.soft(await first.getAttribute('href'), query).toMatch(url);
+      expect.soft(await first.locator('mark').count(), query).toBeGreaterThan(0);
+    }
+    await expectAccessible(page);
+    await page.keyboard.press('Enter');
+    await page.waitForURL(/05-raft\.html/);
+    await page.goBack();
+    expect(await first.getAttribute('href')).toMatch(/^05-raft/);
+    await close();
+  });
+
+  test('the address of a moved section leads to the section', async () => {
+    const { page, close } = await open('labs', { isLazy: true });
+    const url = new URL('manual/docs/many-runs.html#speed', page.url());
+    await page.goto(url.href, { waitUntil: 'commit' });
+    await page.waitForURL(/evidence\.html#simulator-speed$/);
+    expect(await page.locator('#simulator-speed').textContent()).toBe('Simulator speed');
+    await close();
+  });
+
+  test('a lesson without its number in the address leads to the lesson', async () => {
+    const { page, close } = await open('two-phase-commit', { isLazy: true });
+    expect(page.url()).toMatch(/02-two-phase-commit\.html$/);
+    await close();
+  });
+});
+
+test('a lesson has its text and its values without a script', async () => {
+  const html = readFileSync(join(await builtSite(), '05-raft.html'), 'utf8');
+  expect(html).toMatch(/<strong id="cell-\d+">s\d wins after \d+ ms<\/strong>/);
+  expect(html).toContain('<img src="source/notebooks/figures/05-election.svg"');
+});

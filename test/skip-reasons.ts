@@ -1,0 +1,18 @@
+/** A Vitest reporter that names, in one line, the tools and data sets for which tests were skipped. */
+import { randomUUID } from 'node:crypto';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import type { Reporter } from 'vitest/node';
+
+/** The workers append what is missing to this file; see prerequisites.ts. */
+export const missingFile = join(tmpdir(), `counterpoint-missing-${randomUUID()}`);
+
+export const skipReasons: Reporter = {
+  onTestRunEnd() {
+    if (!existsSync(missingFile)) return;
+    const missing = [...new Set(readFileSync(missingFile, 'utf8').trim().split('\n'))].sort();
+    rmSync(missingFile);
+    console.log(`The skipped tests need ${missing.join(', ')}; see CONTRIBUTING.md.`);
+  },
+};
