@@ -7,7 +7,6 @@ import {
   pureBound,
   withPropertyContext,
 } from '../../model/system/predicate-errors.ts';
-import { dataKey } from '../../patterns/calls/caller-state.ts';
 import type {
   Call,
   CallerModel,
@@ -15,7 +14,8 @@ import type {
   Position,
   ServiceModel,
 } from '../../patterns/calls/model.ts';
-import { hasUnlimitedFallback, Unsupported } from '../../patterns/calls/policies.ts';
+import { dataKey } from '../../patterns/calls/semantics/caller-state.ts';
+import { hasUnlimitedFallback, Unsupported } from '../../patterns/calls/semantics/policies.ts';
 import {
   type DeclaredProgram,
   type Design,

@@ -6,7 +6,7 @@ import { UserError } from '../../model/data/errors.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { withFullCaches } from '../../patterns/calls/caches.ts';
 import { searchEndStates } from '../../patterns/calls/end-states.ts';
-import { Unsupported } from '../../patterns/calls/policies.ts';
+import { Unsupported } from '../../patterns/calls/semantics/policies.ts';
 import { recoverDesign } from '../origin.ts';
 import type { AnyDesignView } from '../view.ts';
 import { prepareCheck } from './prepare.ts';

@@ -1,6 +1,5 @@
 /** A node with memory, several processes or a handler as one caller, whose position is the state of `../host.ts`. */
 import { describeCall, describeOutcome, describeResult } from '../../model/data/call-text.ts';
-import { dataKey } from '../../patterns/calls/caller-state.ts';
 import type {
   Actor,
   Call,
@@ -8,6 +7,7 @@ import type {
   Position,
   ServiceModel,
 } from '../../patterns/calls/model.ts';
+import { dataKey } from '../../patterns/calls/semantics/caller-state.ts';
 import {
   type Host,
   type HostState,

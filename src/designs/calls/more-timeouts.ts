@@ -6,9 +6,9 @@ import type { CheckResult } from '../../checker/check-contract.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import type { Property } from '../../model/system/property.ts';
 import { withFullCaches } from '../../patterns/calls/caches.ts';
-import { Unsupported } from '../../patterns/calls/policies.ts';
+import type { PathStep } from '../../patterns/calls/engines/explicit/space.ts';
 import { searchCalls } from '../../patterns/calls/search.ts';
-import type { PathStep } from '../../patterns/calls/space.ts';
+import { Unsupported } from '../../patterns/calls/semantics/policies.ts';
 import { type CallCheck, decide } from '../../patterns/calls/verdicts.ts';
 import { limited } from './rising-bounds.ts';
 

@@ -3,8 +3,8 @@
  * collected under a ticket. The handler's node takes the request and leaves the response. A queue is the blocked requests.
  */
 import { describeCall } from '../../model/data/call-text.ts';
-import { failuresOf } from '../../patterns/calls/failures.ts';
 import type { Call, ServiceModel } from '../../patterns/calls/model.ts';
+import { failuresOf } from '../../patterns/calls/semantics/failures.ts';
 import { resolveOptions } from '../../patterns/services/options.ts';
 import { snapshotOf } from '../data.ts';
 import type { Handler } from '../process.ts';

@@ -1,7 +1,7 @@
 /** A service of a design as the call level sees it. */
 import { exponential } from '../../model/data/distribution.ts';
-import { failuresOf } from '../../patterns/calls/failures.ts';
 import type { ServiceModel } from '../../patterns/calls/model.ts';
+import { failuresOf } from '../../patterns/calls/semantics/failures.ts';
 import { resolveOptions } from '../../patterns/services/options.ts';
 import { changesAlert, describeAlert, withAlert } from '../alerts.ts';
 import {

@@ -5,7 +5,7 @@ import type { Remark } from '../../checker/remarks.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import { formatRoughly } from '../../model/data/format-duration.ts';
 import { withFullCaches } from '../../patterns/calls/caches.ts';
-import type { Stall } from '../../patterns/calls/timed/stalls.ts';
+import type { Stall } from '../../patterns/calls/engines/zones/stalls.ts';
 import { type CallCheck, type CallResult, decide } from '../../patterns/calls/verdicts.ts';
 import type { Design } from '../design.ts';
 import { durationsOf, slowerThan } from './durations.ts';

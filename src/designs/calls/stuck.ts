@@ -13,7 +13,7 @@ import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import { eventually, infinitelyOften, leadsTo, worseVerdict } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
-import { fairnessDescription } from '../../patterns/calls/fairness.ts';
+import { fairnessDescription } from '../../patterns/calls/semantics/fairness.ts';
 import type { CallCheck, CallResult } from '../../patterns/calls/verdicts.ts';
 import { replay } from '../../simulator/replay/replay.ts';
 import type { Parts } from '../design.ts';

@@ -1,9 +1,9 @@
 /** The operations to which policies can send a call of a design, and the responses that their caches may hold. */
 import { Interner } from '../../checker/rows/interner.ts';
 import { canonical } from '../../model/data/plain-data.ts';
-import { dataKey } from '../../patterns/calls/caller-state.ts';
 import type { Call, Target } from '../../patterns/calls/model.ts';
-import { Unsupported } from '../../patterns/calls/routes.ts';
+import { dataKey } from '../../patterns/calls/semantics/caller-state.ts';
+import { Unsupported } from '../../patterns/calls/semantics/routes.ts';
 import { handlerOperation } from '../clients.ts';
 import { snapshotOf } from '../data.ts';
 import type { Parts } from '../design.ts';

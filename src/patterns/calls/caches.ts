@@ -3,7 +3,7 @@
  * gets anywhere in the search. Those are known only afterwards, so a search is repeated until it adds none.
  */
 import type { CallModel } from './model.ts';
-import { Unsupported } from './routes.ts';
+import { Unsupported } from './semantics/routes.ts';
 
 const maxSearches = 10;
 

@@ -3,7 +3,7 @@
 import { fateOf, type Result } from '../../model/data/call-data.ts';
 import { describeResult } from '../../model/data/call-text.ts';
 import { actorOf, type CallerModel } from './model.ts';
-import { type CallerStep, unwrapped } from './step.ts';
+import { type CallerStep, unwrapped } from './semantics/step.ts';
 import type { CallerEdge, Step } from './tables.ts';
 
 export function describeStep(step: Step): string {

@@ -3,15 +3,15 @@
  * a workflow or job that waits forever. The calls of a program are known only once it has made them.
  */
 import { isUserError } from '../../model/data/errors.ts';
-import { type CallerState, requestKey } from './caller-state.ts';
 import { type Actor, actorOf, type Call, type CallerModel, type Position } from './model.ts';
+import { type CallerState, requestKey } from './semantics/caller-state.ts';
 import {
   hasUnlimitedAttempts,
   hasUnlimitedFallback,
   timeoutsToExhaust,
   timeoutsToReroute,
-} from './policies.ts';
-import { reroutes } from './routes.ts';
+} from './semantics/policies.ts';
+import { reroutes } from './semantics/routes.ts';
 
 /** One outage exhausts at most so many different calls of a process. */
 const maxCallsInOutage = 4;

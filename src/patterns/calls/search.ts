@@ -7,12 +7,12 @@ import { labelShape } from '../../checker/search/shapes.ts';
 import { withPredicates } from '../../model/system/predicates.ts';
 import type { Property } from '../../model/system/property.ts';
 import { describeStep } from './describe.ts';
+import { CallSpace, type PathStep } from './engines/explicit/space.ts';
+import type { Precision } from './engines/zones/automaton.ts';
+import { needsCycles, timedSpace } from './engines/zones/deadlines.ts';
+import type { TimedSpace } from './engines/zones/space.ts';
 import type { CallFaults, CallModel, Visible } from './model.ts';
-import { CallSpace, type PathStep } from './space.ts';
 import { byIndex, createTables, largestPart, type Step, type Tables } from './tables.ts';
-import type { Precision } from './timed/automaton.ts';
-import { needsCycles, timedSpace } from './timed/search.ts';
-import type { TimedSpace } from './timed/space.ts';
 
 export interface CallSearch {
   readonly model: CallModel;

@@ -2,8 +2,8 @@
 import { Interner } from '../../checker/rows/interner.ts';
 import type { Result } from '../../model/data/call-data.ts';
 import { deepFreeze } from '../../model/data/plain-data.ts';
-import { dataKey, requestKey } from './caller-state.ts';
 import type { Call, CallModel } from './model.ts';
+import { dataKey, requestKey } from './semantics/caller-state.ts';
 
 export interface Execution {
   readonly state: number;

@@ -7,7 +7,7 @@ import { keepsDelivered } from '../../model/system/network.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { CallModel } from './model.ts';
-import { Unsupported } from './policies.ts';
+import { Unsupported } from './semantics/policies.ts';
 import type { CallResult } from './verdicts.ts';
 
 /**

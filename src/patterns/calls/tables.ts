@@ -5,14 +5,14 @@
 
 import { Interner } from '../../checker/rows/interner.ts';
 import type { Result } from '../../model/data/call-data.ts';
-import { type CallerState, callerKey, requestKey } from './caller-state.ts';
-import { type Arrival, callerRules } from './caller-steps.ts';
-import { CallFairness } from './fairness.ts';
 import type { Call, CallerModel, CallFaults, CallModel, ServiceModel } from './model.ts';
 import { Needs } from './needs.ts';
+import { type CallerState, callerKey, requestKey } from './semantics/caller-state.ts';
+import { type Arrival, callerRules } from './semantics/caller-steps.ts';
+import { CallFairness } from './semantics/fairness.ts';
+import type { CallerStep } from './semantics/step.ts';
+import { withDurations } from './semantics/timed-steps.ts';
 import { byIndex, dataTable, type Execution, serviceTables } from './service-tables.ts';
-import type { CallerStep } from './step.ts';
-import { withDurations } from './timed/rules.ts';
 
 /** The label of a transition. `kind` is its fairness kind. */
 export type Step = { readonly kind: number } & (

@@ -14,13 +14,13 @@ import type { Witness } from '../../checker/search/paths.ts';
 import type { VerdictWithWitness } from '../../checker/search/verdicts.ts';
 import type { Property } from '../../model/system/property.ts';
 import { describeStep, describeWaits } from './describe.ts';
-import { fairnessDescription } from './fairness.ts';
-import { replayPath } from './replay.ts';
+import { historyPrefix, isApproximate, type PathStep } from './engines/explicit/space.ts';
+import { searchAtAnySize } from './engines/symbolic/search.ts';
+import { needsCycles } from './engines/zones/deadlines.ts';
+import { stallOf } from './engines/zones/stalls.ts';
+import { replayPath } from './replay/replay.ts';
 import type { CallSearch, SearchedCalls } from './search.ts';
-import { historyPrefix, isApproximate, type PathStep } from './space.ts';
-import { searchAtAnySize } from './symbolic/search.ts';
-import { needsCycles } from './timed/search.ts';
-import { stallOf } from './timed/stalls.ts';
+import { fairnessDescription } from './semantics/fairness.ts';
 
 export interface CallCheck extends CallSearch {
   readonly config: CheckConfig;

@@ -4,7 +4,7 @@ import { suggestion, UserError } from '../../model/data/errors.ts';
 import { validateOptions } from '../../model/data/fields.ts';
 import type { Address, NodeId, Send } from '../../model/machine/effects.ts';
 import { defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
-import { searchOfCompositions } from '../calls/compositions.ts';
+import { searchOfCompositions } from '../calls/compositions/compositions.ts';
 import { type Policies, type StepPolicies, stepPolicies } from '../orchestrators/policies.ts';
 import { withOrigin } from '../services/origins.ts';
 import type { NodesById, Services } from '../services/services.ts';

@@ -11,7 +11,7 @@ import { withCurrentNames } from '../../model/data/renamed-options.ts';
 import { type Address, type NodeId, nodeOfAddress } from '../../model/machine/effects.ts';
 import { defineFamily, defineNode, defineProcess, type Node } from '../../model/machine/process.ts';
 import type { View } from '../../model/system/view.ts';
-import { searchOfCompositions } from '../calls/compositions.ts';
+import { searchOfCompositions } from '../calls/compositions/compositions.ts';
 import { registryWith } from '../composition/compositions.ts';
 import type { Directory } from '../composition/flow-messages.ts';
 import { withOrigin } from '../services/origins.ts';

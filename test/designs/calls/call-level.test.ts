@@ -30,10 +30,10 @@ import {
   replay,
 } from '../../../src/index.ts';
 import type { AnySystem } from '../../../src/model/system/system.ts';
-import type { CallerState } from '../../../src/patterns/calls/caller-state.ts';
-import { callerRules } from '../../../src/patterns/calls/caller-steps.ts';
 import type { CallerModel } from '../../../src/patterns/calls/model.ts';
-import type { CallerStep } from '../../../src/patterns/calls/step.ts';
+import type { CallerState } from '../../../src/patterns/calls/semantics/caller-state.ts';
+import { callerRules } from '../../../src/patterns/calls/semantics/caller-steps.ts';
+import type { CallerStep } from '../../../src/patterns/calls/semantics/step.ts';
 import { circuitBreaker, fallback, hedge, retry, timeout } from '../../../src/patterns/index.ts';
 import { blocksOf } from '../../examples/pages.ts';
 

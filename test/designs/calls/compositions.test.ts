@@ -17,7 +17,7 @@ import {
 } from '../../../src/index.ts';
 import { canonical } from '../../../src/model/data/plain-data.ts';
 import type { AnySystem } from '../../../src/model/system/system.ts';
-import { checkCompositions } from '../../../src/patterns/calls/compositions.ts';
+import { checkCompositions } from '../../../src/patterns/calls/compositions/compositions.ts';
 import {
   attempt,
   type Composition,

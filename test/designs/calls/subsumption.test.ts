@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { defineDesign, service, worker } from '../../../src/designs/index.ts';
 import { type AnySystem, verify } from '../../../src/index.ts';
 import { canonical } from '../../../src/model/data/plain-data.ts';
-import { CallSpace } from '../../../src/patterns/calls/space.ts';
+import { CallSpace } from '../../../src/patterns/calls/engines/explicit/space.ts';
 import { createTables } from '../../../src/patterns/calls/tables.ts';
 import { sized } from '../../sizes.ts';
 import { generatedDesign } from './generated-designs.ts';

@@ -15,13 +15,13 @@ import {
   type Property,
   reachable,
 } from '../../../src/model/system/property.ts';
+import { CallSpace } from '../../../src/patterns/calls/engines/explicit/space.ts';
+import { Layout } from '../../../src/patterns/calls/engines/symbolic/layout.ts';
+import { Moves } from '../../../src/patterns/calls/engines/symbolic/moves.ts';
+import { reachableStates } from '../../../src/patterns/calls/engines/symbolic/reachable.ts';
+import { SetVerdicts } from '../../../src/patterns/calls/engines/symbolic/verdicts.ts';
 import type { CallModel } from '../../../src/patterns/calls/model.ts';
 import { searchCalls } from '../../../src/patterns/calls/search.ts';
-import { CallSpace } from '../../../src/patterns/calls/space.ts';
-import { Layout } from '../../../src/patterns/calls/symbolic/layout.ts';
-import { Moves } from '../../../src/patterns/calls/symbolic/moves.ts';
-import { reachableStates } from '../../../src/patterns/calls/symbolic/reachable.ts';
-import { SetVerdicts } from '../../../src/patterns/calls/symbolic/verdicts.ts';
 import { byIndex, createTables, type Tables } from '../../../src/patterns/calls/tables.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
 import { deepSized } from '../../sizes.ts';

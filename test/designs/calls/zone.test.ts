@@ -12,7 +12,7 @@ import {
   remapped,
   widened,
   type Zone,
-} from '../../../src/patterns/calls/timed/zone.ts';
+} from '../../../src/patterns/calls/engines/zones/zone.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
 
 type Point = readonly [zero: 0, number, number];

@@ -1,0 +1,123 @@
+/**
+ * Decides properties on the reachable states, by the rules of `checker/search/verdicts.ts`. The sets only say where a
+ * witness is. The explicit search then has to find it within that corridor, with the exact numbers of faults.
+ */
+import type { Row } from '../../../../checker/diagrams/diagrams.ts';
+import { empty } from '../../../../checker/diagrams/nodes.ts';
+import { withAnyPath } from '../../../../checker/search/search.ts';
+import type { VerdictWithWitness } from '../../../../checker/search/verdicts.ts';
+import { isTemporal, type Property } from '../../../../model/system/property.ts';
+import { type CallSearch, searchCalls } from '../../search.ts';
+import type { PathStep } from '../explicit/space.ts';
+import { analyseLiveness } from './liveness.ts';
+import { nearest, pathTo } from './paths.ts';
+import { type Predicate, PredicateFailed, select } from './predicates.ts';
+import { failingStates, type Reachable } from './reachable.ts';
+
+type Verdict = VerdictWithWitness<PathStep>;
+
+export const isSupported = (property: Property<unknown>): boolean =>
+  property.kind === 'invariant' || property.kind === 'reachable' || isTemporal(property);
+
+export class SetVerdicts {
+  readonly #request: CallSearch;
+  readonly #reachable: Reachable;
+  readonly #fewStates: number;
+  readonly #selected = new Map<Predicate, number>();
+
+  constructor(request: CallSearch, reachable: Reachable, fewStates = 2000) {
+    this.#request = request;
+    this.#reachable = reachable;
+    this.#fewStates = fewStates;
+  }
+
+  /** Undefined if only the explicit search can tell. The livelocks of a `holds` are numbered by the tables of the sets. */
+  of(property: Property<unknown>, isExercised = false): Verdict | undefined {
+    const { name, kind } = property;
+    try {
+      const finding = this.#finding(property);
+      return (
+        finding && { ...finding, name, kind, exercised: isExercised || this.#isExercised(property) }
+      );
+    } catch (error) {
+      if (!(error instanceof PredicateFailed)) throw error;
+      // This throws the same error with its path, unless the explicit search has no need to ask there.
+      this.#search(this.#corridorTo(error.row), [property]);
+      return undefined;
+    }
+  }
+
+  /** Throws the error of an operation, a program or the constraint with its path, if one of these states causes it. */
+  reportFailure(): void {
+    const { layout } = this.#reachable;
+    const { failure } = layout.moves;
+    const failing = failure === undefined ? empty : failingStates(this.#reachable, failure);
+    if (failing === empty) return;
+    this.#search(this.#corridorTo(nearest(layout, failing)), []);
+    // Code that is not deterministic need not fail twice.
+    throw failure?.error;
+  }
+
+  #finding(property: Property<unknown>): Omit<Verdict, 'name' | 'kind' | 'exercised'> | undefined {
+    const { layout, all, beyond } = this.#reachable;
+    const beyondBounds = { verdict: 'unknown', reason: 'bounds' } as const;
+    if (property.kind === 'invariant' || property.kind === 'reachable') {
+      const holds = this.#where(property.holds);
+      const targets = property.kind === 'reachable' ? holds : layout.sets.difference(all, holds);
+      if (targets !== empty)
+        return this.#witness(this.#corridorTo(nearest(layout, targets)), property);
+      if (property.kind === 'invariant') return { verdict: 'holds' };
+      return beyond === empty ? { verdict: 'violated' } : beyondBounds;
+    }
+    if (!isTemporal(property)) return undefined;
+    const limits = { fewStates: this.#fewStates, maxStates: this.#request.options.maxStates };
+    const found = analyseLiveness(this.#reachable, property, this.#where, limits);
+    if (found === undefined) return undefined;
+    if ('corridor' in found) return this.#witness(found.corridor, property);
+    if (found.isCut) return beyondBounds;
+    const kinds = (part: 'taken' | 'enabled') =>
+      new Set(found.livelocks.flatMap((one) => [...one[part]]));
+    return { verdict: 'holds', livelocks: { taken: kinds('taken'), enabled: kinds('enabled') } };
+  }
+
+  #isExercised(property: Property<unknown>): boolean {
+    const { layout, all } = this.#reachable;
+    const { model } = this.#request;
+    const premised = property.premise === undefined ? all : this.#where(property.premise);
+    if (property.kind !== 'leadsTo' || property.from === property.premise)
+      return premised !== empty;
+    return (
+      (premised === all
+        ? this.#where(property.from)
+        : select(model, layout, premised, property.from)) !== empty
+    );
+  }
+
+  readonly #where = (predicate: Predicate): number => {
+    const { layout, all } = this.#reachable;
+    const set =
+      this.#selected.get(predicate) ?? select(this.#request.model, layout, all, predicate);
+    this.#selected.set(predicate, set);
+    return set;
+  };
+
+  #corridorTo(target: Row): number {
+    const { layout, inside } = this.#reachable;
+    return layout.sets.of(pathTo(layout, target, layout.initial, inside));
+  }
+
+  #witness(corridor: number, property: Property<unknown>): Verdict | undefined {
+    const [verdict] = this.#search(corridor, [property]);
+    return verdict?.witness === undefined ? undefined : verdict;
+  }
+
+  #search(set: number, properties: readonly Property<unknown>[]): readonly Verdict[] {
+    const { layout } = this.#reachable;
+    const corridor = {
+      tables: layout.moves.tables,
+      has: (values: Int32Array) => layout.includes(set, values),
+    };
+    const request = { ...this.#request, faults: layout.faults, corridor };
+    return withAnyPath(() => searchCalls(request, properties)).result.verdicts;
+  }
+}

@@ -1,0 +1,253 @@
+/** The zone graph of the timed automaton: a state is a location, the faults so far, and a zone of clock values. */
+import { Interner } from '../../../../checker/rows/interner.ts';
+import {
+  outsideConstraint,
+  type Space,
+  type SuccessorVisitor,
+} from '../../../../checker/search/space.ts';
+import { isUserError } from '../../../../model/data/errors.ts';
+import { StateError } from '../../../../model/data/state-error.ts';
+import type { CallFaults, Visible } from '../../model.ts';
+import type { Step, Tables } from '../../tables.ts';
+import { isApproximate, type PathStep } from '../explicit/space.ts';
+import {
+  Automaton,
+  type AutomatonOptions,
+  type Clock,
+  type Location,
+  type Transition,
+} from './automaton.ts';
+import { earliestTimes } from './schedule.ts';
+import {
+  constrained,
+  delayed,
+  extrapolated,
+  includes,
+  limited,
+  origin,
+  remapped,
+  widened,
+  type Zone,
+} from './zone.ts';
+
+export interface TimedOptions extends AutomatonOptions {
+  readonly hasLiveness: boolean;
+}
+
+interface State {
+  readonly location: Location;
+  readonly faults: readonly number[];
+  readonly zone: Zone;
+  readonly parent?: State;
+  /** The ancestor with which the zone was widened. */
+  readonly repeats?: State | undefined;
+}
+
+export class TimedSpace implements Space<Step, number> {
+  readonly representations = { hasAlternatives: false, isExhaustive: true };
+  /** The worst of the paths that were labelled: it has times, has them only with further idle rounds, or has none. */
+  paths: 'timed' | 'abridged' | 'spurious' = 'timed';
+  readonly #automaton: Automaton;
+  readonly #fairness: Tables['fairness'];
+  readonly #options: TimedOptions;
+  readonly #bounds: readonly number[];
+  readonly #states: State[] = [];
+  /** For each location, its states that no other includes. Without subsumption, the states by all their data. */
+  readonly #maximal: number[][] = [];
+  readonly #exact = new Map<string, number>();
+  readonly #views = new Interner<readonly [view: number, missed: number]>();
+  readonly #viewOfLocation: number[] = [];
+  readonly #labels = new Map<Transition, Step>();
+  readonly #waiting: (readonly Step[])[] = [];
+
+  constructor(tables: Tables, faults: CallFaults, options: TimedOptions) {
+    this.#automaton = new Automaton(tables, faults, options);
+    this.#fairness = tables.fairness;
+    this.#options = options;
+    this.#bounds = [faults.timeouts, faults.crashes, faults.durations?.pauses ?? 0];
+  }
+
+  get size(): number {
+    return this.#states.length;
+  }
+
+  audit(): void {}
+
+  begin(onState: (index: number) => void): number {
+    const { location, sources = [] } = this.#automaton.initial() ?? {};
+    if (location === undefined) return 1;
+    const zone = afterDelay(remapped(origin, sources), location) as Zone;
+    onState(this.#add({ location, faults: [0, 0, 0], zone }));
+    return 1;
+  }
+
+  expand(source: number, visit: SuccessorVisitor<Step>): void {
+    const from = this.#at(source);
+    this.#successors(from, (transition, next) => {
+      const { size } = this;
+      const target = next === undefined ? outsideConstraint : this.#add(next);
+      visit(target, target === size, this.#labelOf(from.location, transition));
+    });
+    if (this.#options.hasLiveness)
+      for (const step of this.#waitingIn(from.location)) visit(source, false, step);
+  }
+
+  readonly again = (source: number, visit: SuccessorVisitor<Step>) => this.expand(source, visit);
+
+  view(state: number): number {
+    const { id, row, missed } = this.#at(state).location;
+    if (this.#viewOfLocation[id] === undefined) {
+      const view = [this.#automaton.rows.view(row), missed] as const;
+      this.#viewOfLocation[id] = this.#views.of(view.join(), view);
+    }
+    return this.#viewOfLocation[id];
+  }
+
+  /** The view of the rows that a view of this space has, and the index of the deadline that it has missed. */
+  partsOf(view: number): readonly [view: number, missed: number] {
+    return this.#views.all[view] as [number, number];
+  }
+
+  visible(viewOfRows: number): Visible {
+    return this.#automaton.rows.visible(viewOfRows);
+  }
+
+  growing(state: number): Readonly<Record<string, unknown>> {
+    return this.#automaton.rows.growing(this.#at(state).location.row);
+  }
+
+  labels(indices: readonly number[]): readonly PathStep[] {
+    const states = indices.map((index) => this.#at(index));
+    const steps = states.slice(1).map((to, at) => {
+      const from = states[at] as State;
+      const found: [Transition, number][] = [];
+      this.#successors(from, (transition, next) => {
+        if (next === undefined || !covers(to, next)) return;
+        found.push([transition, 2 * +!covers(next, to) + +isApproximate(transition.step)]);
+      });
+      const [{ step, guard, target }] = found.sort((a, b) => a[1] - b[1])[0] as [
+        Transition,
+        number,
+      ];
+      const repeatsFrom = to.repeats && to.parent === from ? states.indexOf(to.repeats) : undefined;
+      const { clocks } = from.location;
+      return { step, to, from, clocks, guard, sources: target?.sources ?? [], repeatsFrom };
+    });
+    const times = earliestTimes(steps.map(({ repeatsFrom: _, ...step }) => step));
+    if (times === undefined && this.paths !== 'spurious')
+      this.paths = earliestTimes(steps) === undefined ? 'spurious' : 'abridged';
+    return steps.map(({ step, from, to, repeatsFrom }, at) => ({
+      ...step,
+      after: this.visible(this.#automaton.rows.view(to.location.row)),
+      isIdle: to === from,
+      ...(times && { atMs: (times[at] as number) / 1000 }),
+      ...(times === undefined && repeatsFrom !== undefined && { isRepeated: true }),
+    }));
+  }
+
+  #at(state: number): State {
+    return this.#states[state] as State;
+  }
+
+  #successors(from: State, emit: (transition: Transition, next: State | undefined) => void): void {
+    const { guards, limits } = from.location;
+    const within = limited(from.zone, limits) as Zone;
+    try {
+      for (const transition of this.#automaton.transitionsOf(from.location)) {
+        const { cost, guard, resolve } = transition;
+        const faults = from.faults.map((count, at) => count + (cost[at] as number));
+        if (faults.some((count, at) => count > (this.#bounds[at] as number))) continue;
+        const due = constrained(within, 0, guard, -(guards[guard - 1] ?? 0));
+        if (due === undefined) continue;
+        if (resolve === undefined) {
+          emit(transition, undefined);
+          continue;
+        }
+        transition.target ??= resolve();
+        const { location, sources } = transition.target;
+        const zone = afterDelay(remapped(due, sources), location);
+        if (zone !== undefined)
+          emit(transition, this.#widened({ location, faults, zone, parent: from }));
+      }
+    } catch (error) {
+      // The search adds the path to the state to this kind of error.
+      throw isUserError(error) ? new StateError(error.message) : error;
+    }
+  }
+
+  #widened(state: State): State {
+    const { location, zone } = state;
+    if (this.#options.precision === 'exact' || this.#maximal[location.id] === undefined)
+      return state;
+    for (let at = state.parent; at !== undefined && hasSameFaults(at, state); at = at.parent) {
+      if (at.location !== location) continue;
+      if (includes(at.zone, zone)) return state;
+      return { ...state, zone: afterDelay(widened(at.zone, zone), location) as Zone, repeats: at };
+    }
+    return state;
+  }
+
+  #add(state: State): number {
+    const { location, faults, zone } = state;
+    if (this.#options.subsumes) {
+      const others = this.#maximal[location.id] ?? [];
+      // A return to a state with fewer faults would close a cycle of faults, which only the exact search could refute.
+      const keepsCounts = this.#options.hasLiveness && this.#options.precision === 'widened';
+      const subsumes = (outer: State, inner: State) =>
+        covers(outer, inner) && (!keepsCounts || hasSameFaults(outer, inner));
+      const known = others.find((other) => subsumes(this.#at(other), state));
+      if (known !== undefined) return known;
+      const kept = others.filter((other) => !subsumes(state, this.#at(other)));
+      this.#maximal[location.id] = [...kept, this.size];
+    } else {
+      const key = `${location.id} ${faults} ${zone}`;
+      const known = this.#exact.get(key);
+      if (known !== undefined) return known;
+      this.#exact.set(key, this.size);
+    }
+    return this.#states.push(state) - 1;
+  }
+
+  /**
+   * Time can pass without limit in a cycle exactly if each wait in it ends or starts again, since no wait has to end at
+   * once (Herbreteau, Srivathsan and Walukiewicz 2012). So each wait is a weakly fair class, which an idle step enables.
+   */
+  #waitingIn({ id, clocks, missed }: Location): readonly Step[] {
+    const names = missed >= 0 ? ['missed'] : clocks.filter(({ isAge }) => !isAge).map(nameOf);
+    this.#waiting[id] ??= names.map((name) => ({
+      of: 'nobody',
+      kind: this.#fairness.ofWait(name),
+    }));
+    return this.#waiting[id];
+  }
+
+  #labelOf(from: Location, transition: Transition): Step {
+    const { step, target } = transition;
+    if (!this.#options.hasLiveness || target === undefined) return step;
+    if (!this.#labels.has(transition)) {
+      const restarted = target.location.clocks.filter((clock, at) => {
+        const source = from.clocks[(target.sources[at] as number) - 1];
+        return source === undefined || nameOf(source) !== nameOf(clock);
+      });
+      const kind = this.#fairness.restarting(step.kind, restarted.map(nameOf));
+      this.#labels.set(transition, { ...step, kind });
+    }
+    return this.#labels.get(transition) as Step;
+  }
+}
+
+const nameOf = ({ owner, name }: Clock): string => `${owner} ${name}`;
+
+/** The values that a location can have if it is entered with these. */
+function afterDelay(entered: Zone, { guards, limits }: Location): Zone | undefined {
+  const within = limited(entered, limits);
+  return within && extrapolated(limited(delayed(within), limits) as Zone, guards, limits);
+}
+
+const covers = (outer: State, inner: State): boolean =>
+  outer.location === inner.location &&
+  outer.faults.every((count, at) => count <= (inner.faults[at] as number)) &&
+  includes(outer.zone, inner.zone);
+
+const hasSameFaults = (one: State, other: State): boolean =>
+  one.faults.every((count, at) => count === other.faults[at]);

@@ -1,0 +1,147 @@
+/** Translates a path of the call level into the moves that are expected to reproduce it at the message level. */
+
+import { fateOf, type Result } from '../../../model/data/call-data.ts';
+import { isEqualData } from '../../../model/data/plain-data.ts';
+import type { Message } from '../../../model/machine/effects.ts';
+import type { Decision } from '../../../model/relation/decision.ts';
+import type { Failed, Reply } from '../../services/messages.ts';
+import type { PathStep } from '../engines/explicit/space.ts';
+import { type Actor, actorOf, type CallerModel } from '../model.ts';
+import type { CallerEdge } from '../tables.ts';
+import type { Move, MoveKind } from './moves.ts';
+
+export interface Hint {
+  readonly kind: MoveKind;
+  readonly caller?: Actor;
+  readonly service?: string | undefined;
+  /** The response that the service sends, or that the caller receives. */
+  readonly result?: Result | undefined;
+  readonly isResend?: boolean;
+  /** The states of the services afterwards, if the move can change them. */
+  readonly states?: readonly unknown[];
+  /** With declared durations: the time of the step, and for a crash that of the restart. */
+  readonly atMs?: number | undefined;
+  readonly restartAtMs?: number | undefined;
+}
+
+export function hintsFor(path: readonly PathStep[]): readonly Hint[] {
+  /** The move that ends a program makes its outcome visible, so it waits for the step `end`. */
+  const endings = new Map<CallerModel, Hint>();
+  return path.flatMap((step, at) =>
+    hintsOfStep(step, endings).map((hint) => ({
+      ...hint,
+      atMs: step.atMs,
+      restartAtMs: hint.kind === 'crash' ? restartAfter(step, path.slice(at))?.atMs : undefined,
+    })),
+  );
+}
+
+function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly Hint[] {
+  const { states } = step.after;
+  if (step.of === 'service')
+    return [{ kind: step.isAlert ? 'alert' : 'service timer', service: step.service.id, states }];
+  if (step.of === 'orchestrator') return [{ kind: step.cost === 'crashes' ? 'crash' : 'timer' }];
+  if (step.of !== 'caller') return [];
+  const { type, call, key, result, isExpired, sequel, next } = step.step;
+  const caller = actorOf(step.caller, key);
+  if (call?.isLocal === true)
+    return [{ kind: 'timer', caller, service: call.service.id, isResend: false }];
+  const hints: Hint[] = [];
+  const service = call?.service.id;
+  if (isExpired === true) hints.push({ kind: 'service timer', service });
+  if (type === 'call' || type === 'execute' || type === 'late')
+    hints.push({ kind: 'request', caller, service, result, states });
+  const own = type === 'end' ? endings.get(step.caller) : hintAtCaller(step);
+  const isEnding = type !== 'end' && next.position.outcome !== undefined;
+  if (own !== undefined && isEnding) endings.set(step.caller, own);
+  else if (own !== undefined) hints.push(own);
+  // With declared durations, the end of a backoff is a step of its own.
+  const isIdle = next.open.some((one) => one.call.key === key && one.idle !== undefined);
+  if ((sequel === 'retry' && !isIdle) || (type === 'ready' && key !== undefined))
+    hints.push({ kind: 'backoff', caller, isResend: false });
+  return hints;
+}
+
+/** The step in which the crashed process goes on, or else the last one. */
+const restartAfter = (crash: PathStep, rest: readonly PathStep[]): PathStep | undefined =>
+  rest.find(
+    (step) =>
+      step.of === 'caller' &&
+      step.from.delay === 'restart' &&
+      step.step.type !== 'late' &&
+      (crash.of === 'caller' ? step.caller === crash.caller : step.caller.kind === 'workflow'),
+  ) ?? rest.at(-1);
+
+function hintAtCaller(edge: CallerEdge): Hint | undefined {
+  const { type, call, key, result } = edge.step;
+  const caller = actorOf(edge.caller, key);
+  if (fateOf(result) === 'admitted') return undefined;
+  switch (type) {
+    case 'call':
+    case 'respond':
+      return { kind: 'response', caller, service: call?.service.id, result };
+    case 'timeout':
+    case 'hedge':
+    case 'wake':
+    case 'resend':
+      return { kind: 'timer', caller, isResend: type === 'resend' };
+    case 'cancel':
+      return { kind: 'choice', caller };
+    case 'crash':
+      return { kind: 'crash', caller };
+    default:
+      return undefined;
+  }
+}
+
+/** Whether a move that begins with this decision, of the hint's kind, can be the one that the hint means. */
+export function mayOpen({ caller, service, result }: Hint, decision: Decision): boolean {
+  const isAt = (address: string) => service === undefined || address.split('/')[0] === service;
+  if (decision.type === 'crash') return caller?.owns(decision.node, undefined) ?? true;
+  if (decision.type === 'fire' || decision.type === 'invoke') return isAt(decision.process);
+  if (decision.type === 'choose')
+    return decision.event.type === 'CANCEL' && decision.process.endsWith(`/${caller?.id}`);
+  if (decision.type !== 'deliver') return false;
+  const { from, to, message } = decision;
+  const [atCaller, atService] = message.type === 'call' ? [from, to] : [to, from];
+  return (
+    isAt(atService) &&
+    caller?.owns(atCaller, keyOf(message)) === true &&
+    (message.type === 'call' || isResponse(message, result))
+  );
+}
+
+/** Whether the move has done what the hint expects, apart from the states of the services. */
+export function fulfils({ kind, caller, result, isResend }: Hint, { effects }: Move): boolean {
+  if (kind === 'request' && fateOf(result) === 'admitted')
+    return effects.some((effect) => effect.type === 'step' && effect.process.includes('/work/'));
+  if (kind === 'request')
+    return effects.some(
+      (effect) => effect.type === 'send' && isResponse(effect.envelope.message, result),
+    );
+  if ((kind !== 'timer' && kind !== 'backoff') || caller === undefined) return true;
+  const hasResent = effects.some(
+    (effect) => effect.type === 'mark' && effect.name === 'asked-again',
+  );
+  return (
+    hasResent === isResend &&
+    effects.some(
+      (effect) => effect.type === 'step' && caller.owns(effect.process, keyOf(effect.event)),
+    )
+  );
+}
+
+const keyOf = (message: Message): string | undefined => {
+  const { key } = message as { readonly key?: unknown };
+  return typeof key === 'string' ? key : undefined;
+};
+
+function isResponse(message: Message, result: Result | undefined): boolean {
+  if (result === undefined) return false;
+  if ('error' in result)
+    return message.type === 'failed' && (message as Failed).error === result.error;
+  return (
+    message.type === 'reply' &&
+    isEqualData((message as Reply).output ?? null, result.output ?? null)
+  );
+}

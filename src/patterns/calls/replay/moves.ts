@@ -1,0 +1,134 @@
+/**
+ * The message level in moves of about the size of a call-level step. A move is one decision that the call level also
+ * has, such as the arrival of a request, followed by all the internal decisions that it enables.
+ */
+import { findTimer } from '../../../model/machine/timers.ts';
+import { type Executed, findProcess } from '../../../model/node/node.ts';
+import { openImmediateChoices } from '../../../model/relation/choices.ts';
+import { type Decision, isActing } from '../../../model/relation/decision.ts';
+import { type DecisionLimits, enabledDecisions } from '../../../model/relation/enabled.ts';
+import { apply } from '../../../model/relation/relation.ts';
+import type { Instance } from '../../../model/system/instance.ts';
+import { isQueue } from '../../../model/system/network.ts';
+import type { FullScope } from '../../../model/system/scope.ts';
+import { nodeAt, type State } from '../../../model/system/state.ts';
+import type { ServiceModel } from '../model.ts';
+
+export type MoveKind =
+  | 'request'
+  | 'response'
+  | 'timer'
+  | 'backoff'
+  | 'service timer'
+  | 'alert'
+  | 'choice'
+  | 'crash'
+  | 'drop';
+
+/** The decisions of a move, the state before each and after the last, and their effects. */
+export interface Move {
+  readonly decisions: readonly Decision[];
+  readonly states: readonly State[];
+  readonly effects: readonly Executed[];
+}
+
+/** The delays that stand for work, and decide nothing. */
+const internalDelays = ['service', 'replay'];
+
+/** A limit for internal decisions that never end, such as the messages of an election that no node wins. */
+const maxInternalDecisions = 500;
+
+export function messageMoves(
+  instance: Instance,
+  scope: FullScope,
+  models: readonly ServiceModel[],
+) {
+  const { copies } = scope;
+  // Only a queue needs losses. Elsewhere a lost message can just stay in flight.
+  const loss = scope.loss && isQueue(instance.network);
+  const limits: DecisionLimits = {
+    scope: { ...scope, loss, partitions: 0 },
+    timing: 'asynchronous',
+  };
+  const nodeOf = (address: string): number => instance.placeOf(address).node;
+  const serviceAt = (address: string) =>
+    models.find(({ id }) => id === instance.nodes[nodeOf(address)]?.id);
+  const isService = (address: string): boolean => serviceAt(address) !== undefined;
+  const isPool = (address: string): boolean => serviceAt(address)?.isPool === true;
+
+  const isImmediate = (state: State): boolean => openImmediateChoices(instance, state).length > 0;
+
+  /** Undefined for an internal decision. */
+  function kindOf(state: State, decision: Decision): MoveKind | undefined {
+    switch (decision.type) {
+      case 'deliver':
+        if (isService(decision.from) && ['reply', 'failed'].includes(decision.message.type))
+          return 'response';
+        return isService(decision.to) && decision.message.type === 'call' ? 'request' : undefined;
+      case 'fire': {
+        const running = findProcess(nodeAt(state, nodeOf(decision.process)), decision.process);
+        const delay = findTimer(running?.state.timers ?? [], decision.timer)?.delay as string;
+        // The node of a handler is a caller too, and the end of a service time starts a body there.
+        if (isPool(decision.process) && delay !== 'backoff') return 'timer';
+        if (internalDelays.includes(delay) || decision.process.endsWith('/timer/pause'))
+          return undefined;
+        if (delay === 'backoff') return 'backoff';
+        return isService(decision.process) ? 'service timer' : 'timer';
+      }
+      case 'choose':
+        return isService(decision.process) || isImmediate(state) ? undefined : 'choice';
+      case 'invoke':
+        return isService(decision.process) ? 'alert' : undefined;
+      case 'crash':
+      case 'drop':
+        return decision.type;
+      default:
+        return undefined;
+    }
+  }
+
+  function extend(move: Move, decision: Decision): Move {
+    const { state, effects } = apply(instance, lastState(move), decision, { copies });
+    return {
+      decisions: [...move.decisions, decision],
+      states: [...move.states, state],
+      effects: [...move.effects, ...effects],
+    };
+  }
+
+  /** Takes internal decisions until none is left. A choice of a service gives one move for each alternative. */
+  function settle(start: Move): readonly Move[] {
+    for (let move = start; move.decisions.length < maxInternalDecisions; ) {
+      const state = lastState(move);
+      const internal = enabledDecisions(instance, state, limits).filter(
+        (decision) =>
+          isActing(decision) && !isDuplicate(decision) && kindOf(state, decision) === undefined,
+      );
+      const before = move;
+      const choices = internal.filter(({ type }) => type === 'choose');
+      if (choices.length > 0) return choices.flatMap((choice) => settle(extend(before, choice)));
+      // The last restart keeps the whole log.
+      const next = internal.findLast(({ type }) => type === 'restart') ?? internal[0];
+      if (next === undefined) return [move];
+      move = extend(move, next);
+    }
+    return [];
+  }
+
+  const empty = (state: State): Move => ({ decisions: [], states: [state], effects: [] });
+  return {
+    start: (state: State) => settle(empty(state)),
+    /** The decisions with which a move can begin. */
+    openings: (state: State) =>
+      enabledDecisions(instance, state, limits).flatMap((decision) => {
+        const kind = kindOf(state, decision);
+        return kind === undefined ? [] : [{ kind, decision }];
+      }),
+    take: (state: State, decision: Decision) => settle(extend(empty(state), decision)),
+  };
+}
+
+export const lastState = ({ states }: Move): State => states.at(-1) as State;
+
+const isDuplicate = (decision: Decision): boolean =>
+  decision.type === 'deliver' && decision.duplicate === true;

@@ -1,0 +1,126 @@
+/** The state of one caller at the call level: where its program waits, and which of its requests are under way. */
+
+import type { Result } from '../../../model/data/call-data.ts';
+import { canonical, withExactKeys } from '../../../model/data/plain-data.ts';
+import type { Call, Position } from '../model.ts';
+import { validatePolicies } from './policies.ts';
+import type { Route } from './routes.ts';
+
+/** A call that the program waits for. Its current attempt is on its way to the service, unless it has a response. */
+export interface OpenCall {
+  /** The call as the program has made it, and as its current attempt is sent. */
+  readonly written: Call;
+  readonly call: Call;
+  readonly route: Route;
+  /** The number of further copies that a hedge has sent, and the other attempts that it still waits for. */
+  readonly hedges: number;
+  readonly siblings: readonly Sibling[];
+  /** `copies` and `stored` for the other targets of the call. */
+  readonly elsewhere: readonly Pick<OpenCall, 'call' | 'copies' | 'stored'>[];
+  /** The response to the current attempt, on its way to the caller. */
+  readonly response?: Result | undefined;
+  /** The responses that were under way when the orchestrator restarted. The call may still accept them. */
+  readonly earlier: readonly Result[];
+  /** The response that the service has stored under the call's key. */
+  readonly stored?: Result | undefined;
+  /** The number of earlier requests of this call that can still arrive. */
+  readonly copies: number;
+  /** Whether some request of the call has succeeded. */
+  readonly hasSucceeded: boolean;
+  /** What the caller knows about earlier requests: one timed out, was resent, or may precede a crash. */
+  readonly hasTimedOut: boolean;
+  readonly isRepeated: boolean;
+  readonly isResumed: boolean;
+  /** With declared durations: why nothing is under way for the attempt. A number is the layer of a retry that backs off. */
+  readonly idle?: 'lost' | 'unsent' | number | undefined;
+}
+
+export type Sibling = Pick<OpenCall, 'route' | 'response'>;
+
+/** The requests of a call that nobody waits for any longer. Each can take effect at any later time, or never. */
+export interface LateRequest {
+  readonly call: Call;
+  readonly copies: number;
+}
+
+export interface CallerState {
+  readonly position: Position;
+  /** Whether the outcome of the program has become visible. */
+  readonly hasEnded: boolean;
+  readonly open: readonly OpenCall[];
+  readonly late: readonly LateRequest[];
+  readonly delay?: Delay | undefined;
+}
+
+/** With declared durations: the caller has yet to be started or restarted, or waits after a round that has failed. */
+export type Delay = 'start' | 'restart' | 'failure';
+
+/** Encodes plain data. The order of keys counts, since an operation or a program can depend on it. */
+export const dataKey = (data: unknown): string => withExactKeys(() => canonical(data));
+
+const requestKeys = new WeakMap<Call, string>();
+
+export function requestKey(call: Call): string {
+  const key = requestKeys.get(call) ?? `${call.service.id} ${dataKey(call.request)}`;
+  requestKeys.set(call, key);
+  return key;
+}
+
+/** Equal for two states of a caller that behave alike. A caller that has ended forgets how it got there. */
+export function callerKey({ position, hasEnded, open, late, delay }: CallerState): string {
+  return dataKey([
+    delay ?? hasEnded,
+    position.outcome === undefined ? position.key : [position.outcome.data],
+    open.map(({ call: _, written: __, copies, elsewhere, ...progress }) => [
+      String(copies),
+      progress,
+      ...elsewhere.map((other) => [String(other.copies), requestKey(other.call), other.stored]),
+    ]),
+    late.map(({ call, copies }) => [String(copies), requestKey(call)]),
+  ]);
+}
+
+/** The call with this many earlier requests. Those that cannot have an effect are left out. */
+export function withCopies(open: OpenCall, copies: number): OpenCall {
+  const { call, stored } = open;
+  const isKept = call.keys === 'kept';
+  const limit = call.isReadOnly || (isKept && stored !== undefined) ? 0 : isKept ? 1 : Infinity;
+  return { ...open, copies: Math.min(copies, limit) };
+}
+
+export function openCall(call: Call): OpenCall {
+  validatePolicies(call);
+  return {
+    written: call,
+    call,
+    route: call.policies.map(() => 0),
+    hedges: 0,
+    siblings: [],
+    elsewhere: [],
+    response: undefined,
+    earlier: [],
+    stored: undefined,
+    copies: 0,
+    hasSucceeded: false,
+    hasTimedOut: false,
+    isRepeated: false,
+    isResumed: false,
+    idle: undefined,
+  };
+}
+
+/** Adds requests to a list of late ones, or removes them if `copies` is negative. The list stays sorted. */
+export function withLate(
+  late: readonly LateRequest[],
+  { call, copies }: LateRequest,
+): readonly LateRequest[] {
+  if (copies === 0) return late;
+  const key = requestKey(call);
+  const same = late.find((other) => requestKey(other.call) === key);
+  const total = (same?.copies ?? 0) + copies;
+  const others = late.filter((other) => other !== same);
+  if (total === 0) return others;
+  return [...others, { call, copies: total }].sort((a, b) =>
+    requestKey(a.call) < requestKey(b.call) ? -1 : 1,
+  );
+}

@@ -1,0 +1,20 @@
+/** The errors with which a dispatcher can fail a request without executing it. */
+import type { ResolvedOptions } from '../../services/options.ts';
+import type { Failure } from '../model.ts';
+
+export function failuresOf(options: ResolvedOptions): readonly Failure[] {
+  const { errorRate, script, queue, priority, breakdowns, queueTimeout, loadShedding } = options;
+  const dependOnState = {
+    error: errorRate === 0 && script?.includes('fail') === true,
+    full: queue !== null,
+    shed: loadShedding !== undefined || (queue !== null && priority !== undefined),
+    waited: queueTimeout !== undefined,
+    unavailable: breakdowns !== undefined,
+  };
+  return [
+    ...(errorRate > 0 ? [{ error: 'error', isApproximate: false }] : []),
+    ...Object.entries(dependOnState).flatMap(([error, isPossible]) =>
+      isPossible ? [{ error, isApproximate: true }] : [],
+    ),
+  ];
+}

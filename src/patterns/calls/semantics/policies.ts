@@ -1,0 +1,228 @@
+/**
+ * Resilience policies at the call level. What depends only on the call itself is exact. State that is shared by calls is
+ * over-approximated: a breaker, bulkhead or rate limit may reject any call, a budget may end any retry or hedge, a
+ * failover may skip any target, and a cache may hold any response to an equal call.
+ */
+
+import type { Result } from '../../../model/data/call-data.ts';
+import { isPlainRetry } from '../../orchestrators/failures.ts';
+import type { ResolvedFallbackOptions } from '../../resilience/fallback-machine.ts';
+import type { ResolvedHedgeOptions } from '../../resilience/hedge-machine.ts';
+import type { ResolvedFailoverOptions } from '../../resilience/placements.ts';
+import { isCalleeFailure, isRejection, type Policy } from '../../resilience/policy.ts';
+import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
+import type { TimeoutOptions } from '../../resilience/timeout.ts';
+import { includesError } from '../../resilience/validation.ts';
+import type { Call } from '../model.ts';
+import {
+  byOption,
+  callAt,
+  choicesAt,
+  nextCopy,
+  type Route,
+  replacementOf,
+  reroutes,
+  routeWith,
+  targetOf,
+  Unsupported,
+  unchosen,
+} from './routes.ts';
+
+export { Unsupported };
+
+/** An attempt as its policies see it. */
+export interface Attempt {
+  /** The call as the program has made it. */
+  readonly written: Call;
+  readonly route: Route;
+  /** The number of further copies that a hedge has sent, and the other copies that it still waits for. */
+  readonly hedges: number;
+  readonly siblings: readonly unknown[];
+}
+
+/** What the policies do with a result: one of them starts another attempt, a hedge waits for its other copies, or the call ends. */
+export type Continuation = (
+  | { readonly route: Route; readonly layer: number }
+  | { readonly isDropped: true }
+  | { readonly result: Result }
+) & { readonly isApproximate?: boolean; readonly isCached?: boolean };
+
+const limiterErrors: Readonly<Record<string, readonly [full: string, waited: string]>> = {
+  bulkhead: ['bulkhead-full', 'bulkhead-waited'],
+  'rate-limit': ['rate-limited', 'rate-waited'],
+};
+
+const knownKinds = ['retry', 'timeout', 'circuit-breaker', 'failover', 'hedge', 'fallback'];
+
+/** Throws {@link Unsupported} for a policy that awaits a cancellation, or that goes on with a call that was abandoned. */
+export function validatePolicies({ policies, service, target }: Call): void {
+  const unsupported = (what: string) => new Unsupported(`a call of ${service.id} has ${what}`);
+  const needsTarget = (policy: Policy) =>
+    reroutes(policy) || (replacementOf(policy)?.kind ?? 'value') !== 'value';
+  for (const [layer, policy] of policies.entries()) {
+    const { kind } = policy;
+    const { mode, cancelLosers } = policy.options as TimeoutOptions;
+    if (kind === 'timeout' && mode === 'cooperate')
+      throw unsupported('a timeout with the mode "cooperate"');
+    if (!knownKinds.includes(kind) && !(kind in limiterErrors))
+      throw unsupported(`the policy ${kind}`);
+    if (target === undefined && needsTarget(policy)) {
+      const replacement = replacementOf(policy);
+      throw unsupported(
+        `the policy ${replacement ? `${kind} of the kind "${replacement.kind}"` : kind}`,
+      );
+    }
+    const below = policies.slice(layer + 1);
+    if (kind === 'hedge' && below.some((other) => other.kind === kind))
+      throw unsupported('two hedges');
+    const goesOn = below.find(
+      (other) => needsTarget(other) || (kind === 'hedge' && other.kind === 'retry'),
+    );
+    if (cancelLosers === false && goesOn !== undefined)
+      throw unsupported(`a ${kind} with cancelLosers: false around a ${goesOn.kind}`);
+  }
+}
+
+/** The errors with which a policy can reject a call without passing it on. */
+export function rejectionsOf({ kind, options }: Policy): readonly string[] {
+  if (kind === 'circuit-breaker') return ['breaker-open'];
+  if (kind === 'failover')
+    return (options as ResolvedFailoverOptions).panic === 'reject' ? ['all-ejected'] : [];
+  const errors = limiterErrors[kind];
+  if (errors === undefined) return [];
+  return (options as { readonly queue: number | null }).queue === 0 ? [errors[0]] : errors;
+}
+
+/** Passes a result up through the policies, starting with the one above `layer`. */
+export function passUp(attempt: Attempt, layer: number, result: Result): readonly Continuation[] {
+  const policy = attempt.written.policies[layer - 1];
+  if (policy === undefined) return [{ result }];
+  const above = (passed = result) => passUp(attempt, layer - 1, passed);
+  if ('error' in result)
+    return onFailure[policy.kind]?.(attempt, layer - 1, result.error, above) ?? above();
+  cacheAt(attempt, layer - 1)?.add(result.output ?? null);
+  return above();
+}
+
+type FailureRule = (
+  attempt: Attempt,
+  layer: number,
+  error: string,
+  above: (result?: Result) => readonly Continuation[],
+) => readonly Continuation[];
+
+const policyAt = ({ written }: Attempt, layer: number) => written.policies[layer] as Policy;
+
+const approximate = (continuations: readonly Continuation[]): readonly Continuation[] =>
+  continuations.map((next) => ({ ...next, isApproximate: true }));
+
+const onFailure: Readonly<Record<string, FailureRule>> = {
+  retry(attempt, layer, error, above) {
+    const policy = policyAt(attempt, layer);
+    const { attempts, on, onRejection } = policy.options as ResolvedRetryOptions;
+    const made = attempt.route[layer] as number;
+    const isFinal = ['breaker-open', 'cancelled'].includes(error) || !includesError(on, error);
+    if (isFinal || (isRejection(error) && !onRejection) || made + 1 >= (attempts ?? Infinity))
+      return above();
+    const route = routeWith(attempt.route, layer, attempts === null ? 0 : made + 1);
+    const mayGiveUp = !isPlainRetry({
+      ...policy,
+      options: { ...policy.options, onRejection: false },
+    });
+    return [{ route, layer }, ...(mayGiveUp ? approximate(above()) : [])];
+  },
+
+  failover(attempt, layer, error, above) {
+    const { on } = policyAt(attempt, layer).options as ResolvedFailoverOptions;
+    const tried = attempt.route[layer] as 0 | readonly string[];
+    if (tried === 0 || !includesError(on, error)) return above();
+    const [first, second] = choicesAt(attempt.written, attempt.route, layer);
+    if (first === undefined) return above();
+    const route = second ? routeWith(attempt.route, layer, [...tried, unchosen]) : first;
+    return [{ route, layer }, ...approximate(above())];
+  },
+
+  hedge(attempt, layer, error, above) {
+    const { on, budget } = policyAt(attempt, layer).options as ResolvedHedgeOptions;
+    if (!includesError(on, error)) return above();
+    const withoutCopy = () =>
+      attempt.siblings.length > 0 ? [{ isDropped: true } as const] : above();
+    const route = nextCopy(attempt.written, attempt.route, attempt.hedges);
+    if (route === undefined) return withoutCopy();
+    return [{ route, layer }, ...(budget === undefined ? [] : approximate(withoutCopy()))];
+  },
+
+  fallback(attempt, layer, error, above) {
+    const { on, onRejection, value } = policyAt(attempt, layer).options as ResolvedFallbackOptions;
+    const replaced = attempt.route[layer];
+    if (typeof replaced === 'string') return above({ error: replaced });
+    const isHandled = includesError(on, error) && (onRejection || isCalleeFailure(error));
+    if (!isHandled || error === 'cancelled') return above();
+    const reply = (output: unknown) => ({ result: { output: output ?? null } });
+    switch (value.kind) {
+      case 'value':
+        return [reply(value.value)];
+      case 'computed':
+        return [reply(byOption(() => value.of(failureAt(attempt, layer, error))))];
+      case 'cached': {
+        const cached = cacheAt(attempt, layer)?.all ?? [];
+        return [
+          ...above(),
+          ...approximate(cached.map((one) => ({ ...reply(one), isCached: true }))),
+        ];
+      }
+      case 'service':
+        return [{ route: routeWith(attempt.route, layer, error), layer }];
+    }
+  },
+};
+
+function failureAt({ written, route }: Attempt, layer: number, error: string) {
+  const { id, input = null } = targetOf(callAt(written, route, layer));
+  return {
+    error,
+    service: id,
+    input,
+    get key(): string {
+      throw new Unsupported(`the fallback of ${id} reads the key of its call`);
+    },
+  };
+}
+
+function cacheAt(attempt: Attempt, layer: number) {
+  const replacement = replacementOf(policyAt(attempt, layer));
+  if (replacement?.kind !== 'cached') return undefined;
+  const { id, input = null, cache } = targetOf(callAt(attempt.written, attempt.route, layer));
+  return cache(layer, byOption(() => replacement.by(id, input)) ?? null);
+}
+
+/** The number of timeouts that exhausts the attempts of a call. Two attempts stand for an unlimited number. */
+export function timeoutsToExhaust(policies: readonly Policy[]): number {
+  return policies.reduceRight((below, policy) => {
+    const { kind, options } = policy;
+    if (kind === 'timeout') return Math.max(below, 1);
+    if (kind === 'retry') return below * ((options as ResolvedRetryOptions).attempts ?? 2);
+    if (kind === 'hedge') return below * (options as ResolvedHedgeOptions).copies;
+    if (kind !== 'failover') return below > 0 && reroutes(policy) ? below + 1 : below;
+    const { attempts, targets } = options as ResolvedFailoverOptions;
+    return below * Math.min(attempts, targets.length);
+  }, 0);
+}
+
+/** The number of timeouts with which a call reaches each of its other targets, even if it has no limit. */
+export const timeoutsToReroute = (policies: readonly Policy[]): number =>
+  Math.max(
+    0,
+    ...policies
+      .filter(reroutes)
+      .map(({ options }) => ((options as Partial<ResolvedHedgeOptions>).copies ?? 2) - 1),
+  );
+
+export const hasUnlimitedAttempts = (policies: readonly Policy[]): boolean =>
+  policies.some(
+    ({ kind, options }) => kind === 'retry' && (options as ResolvedRetryOptions).attempts === null,
+  );
+
+/** Whether a fallback waits for its service without a limit. */
+export const hasUnlimitedFallback = (policies: readonly Policy[]): boolean =>
+  policies.map(replacementOf).some((value) => value?.kind === 'service' && value.within === null);

@@ -1,0 +1,133 @@
+/**
+ * The steps of a caller that matter only with declared durations. A request or response is lost before anyone notices,
+ * and a start, a restart and a backoff take time. `clocks.ts` says when each step may and must happen.
+ */
+import { UserError } from '../../../model/data/errors.ts';
+import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
+import type { Call, CallerModel } from '../model.ts';
+import type { CallerState, Delay, OpenCall } from './caller-state.ts';
+import { rejectionsOf } from './policies.ts';
+import { choosingLayer } from './routes.ts';
+import type { CallerStep } from './step.ts';
+
+interface Rules {
+  readonly initial: CallerState;
+  localSteps(state: CallerState): Iterable<CallerStep>;
+  arrivals(state: CallerState): readonly { steps(result: never): readonly CallerStep[] }[];
+  afterRestart(state: CallerState): CallerState;
+}
+
+export function withDurations<R extends Rules>(caller: CallerModel, rules: R): R {
+  const isDurable = caller.kind === 'workflow';
+
+  /** The step with the wait that follows it. */
+  function withWait(from: CallerState, step: CallerStep): CallerStep {
+    const { type, key, sequel, attemptLayer, next } = step;
+    if (type === 'crash') return { ...step, next: withDelay(next, 'restart') };
+    if (endedRound(caller, from, step)?.isFailure === true)
+      return { ...step, next: withDelay(next, 'failure') };
+    // A durable timer that expires during a restart takes effect after it.
+    if (type === 'wake' && from.delay !== undefined)
+      return { ...step, next: withDelay(next, from.delay) };
+    if (sequel !== 'retry') return step;
+    return { ...step, next: withCall(next, key, { idle: attemptLayer as number }) };
+  }
+
+  function* localSteps(state: CallerState): Generator<CallerStep> {
+    const { open, delay } = state;
+    for (const { written } of open) validateTimed(written);
+    if (delay !== undefined) yield { type: 'ready', next: withDelay(state, undefined) };
+    for (const step of rules.localSteps(state)) {
+      const { idle } = open.find(({ call }) => call.key === step.call?.key) ?? {};
+      if (step.type === 'crash') {
+        if (delay !== 'restart') yield withWait(state, step);
+      } else if (delay !== undefined) {
+        if (step.type === 'wake' && isDurable && delay === 'restart') yield withWait(state, step);
+      } else if (idle === undefined) yield withWait(state, step);
+      else if (isTimeoutWhile(idle, step)) {
+        // The loss has been counted, and the end of a backoff is no fault.
+        const { cost: _, ...free } = step;
+        yield withWait(state, free);
+      }
+    }
+    if (delay === undefined) for (const one of open) yield* stepsOfCall(state, one);
+  }
+
+  function* stepsOfCall(state: CallerState, open: OpenCall): Generator<CallerStep> {
+    const { call, written, route, idle } = open;
+    const { key } = call;
+    if (typeof idle === 'number')
+      yield { type: 'ready', call, key, next: withCall(state, key, { idle: undefined }) };
+    if (idle === undefined && call.isLocal !== true && choosingLayer(written, route) < 0) {
+      const next = withCall(state, key, { idle: 'lost', response: undefined });
+      yield { type: 'lose', call, key, cost: 'timeouts', next };
+    }
+    if (idle !== 'lost' || !isDurable) return;
+    const isRepeated = open.isRepeated || call.executesDuplicates;
+    yield {
+      type: 'resend',
+      call,
+      key,
+      next: withCall(state, key, { idle: undefined, isRepeated }),
+    };
+  }
+
+  return {
+    ...rules,
+    // A workflow can be requested at any time.
+    initial: isDurable ? withDelay(rules.initial, 'start') : rules.initial,
+    localSteps,
+    // The loss of any request costs time.
+    mayRepeat: () => true,
+    arrivals: (state: CallerState) =>
+      rules.arrivals(state).map((arrival) => ({
+        ...arrival,
+        steps: (result: never) => arrival.steps(result).map((step) => withWait(state, step)),
+      })),
+    afterRestart: (state: CallerState) =>
+      isDurable && !state.hasEnded && state.delay === undefined
+        ? withDelay(rules.afterRestart(state), 'restart')
+        : state,
+  };
+}
+
+/** The outcome of the round of a worker, if the step ends it. */
+export function endedRound({ kind }: CallerModel, from: CallerState, step: CallerStep) {
+  const result = step.type === 'wake' ? { output: null } : step.sequel;
+  if (kind !== 'worker' || typeof result !== 'object') return undefined;
+  return from.position.resume(step.key as string, result).outcome;
+}
+
+const isTimeoutWhile = (idle: OpenCall['idle'], step: CallerStep): boolean =>
+  step.type === 'timeout' &&
+  step.whileBlocked !== true &&
+  (idle === 'lost' || (step.timeoutLayer as number) < (idle as number));
+
+const withDelay = (state: CallerState, delay: Delay | undefined): CallerState => ({
+  ...state,
+  delay,
+  open: state.open.map((one) => ({ ...one, idle: delay && 'unsent' })),
+});
+
+const withCall = (state: CallerState, key: string | undefined, change: Partial<OpenCall>) => ({
+  ...state,
+  open: state.open.map((one) => (one.call.key === key ? { ...one, ...change } : one)),
+});
+
+/** These policies wait for a time that has no clock here. */
+function validateTimed({ policies, text }: Call): void {
+  for (const policy of policies) {
+    const { kind, options } = policy;
+    const what =
+      kind === 'hedge'
+        ? 'a hedge'
+        : kind === 'retry' && (options as ResolvedRetryOptions).totalTime !== undefined
+          ? 'a retry with totalTime'
+          : rejectionsOf(policy).length > 1 && `a ${kind} with a queue`;
+    if (what !== false)
+      throw new UserError(
+        `${text} has ${what}, whose waits a check with callsWithinMs does not cover; leave out one of the two`,
+        'invalid-scope',
+      );
+  }
+}
