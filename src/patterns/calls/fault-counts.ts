@@ -1,0 +1,21 @@
+/** The numbers of faults on a path, and their partial order. */
+
+export interface FaultCounts {
+  readonly timeouts: number;
+  readonly crashes: number;
+  /** Only a design with declared durations has pauses. Absent means none. */
+  readonly pauses?: number | undefined;
+}
+
+/** Whether no kind of fault exceeds its bound. */
+export const isWithin = (counts: FaultCounts, bounds: FaultCounts): boolean =>
+  isPairWithin(counts.timeouts, counts.crashes, bounds.timeouts, bounds.crashes) &&
+  (counts.pauses ?? 0) <= (bounds.pauses ?? 0);
+
+/** {@link isWithin} without pauses and without objects, for the explicit search's inner loop. */
+export const isPairWithin = (
+  timeouts: number,
+  crashes: number,
+  maxTimeouts: number,
+  maxCrashes: number,
+): boolean => timeouts <= maxTimeouts && crashes <= maxCrashes;
