@@ -88,12 +88,12 @@ function nameOf({ service, request }: Call): string {
 function labelOf({
   type,
   call,
-  sequel,
+  continuation,
   result,
 }: CallerStep): Required<Pick<ChartWay, 'label' | 'isError'>> {
   if (type === 'cancel') return { label: 'cancelled', isError: true };
   if (call?.isLocal) return { label: '', isError: false };
-  const received = typeof sequel === 'object' ? sequel : result;
+  const received = typeof continuation === 'object' ? continuation : result;
   const output = received !== undefined && 'output' in received ? received.output : undefined;
   // Within a transaction, a database wraps its result in an ordinary response.
   const inner = Object(output);

@@ -1,6 +1,6 @@
 /** The steps of the call level in words. */
 
-import { fateOf, type Result } from '../../model/data/call-data.ts';
+import { fateOf } from '../../model/data/call-data.ts';
 import { describeResult } from '../../model/data/call-text.ts';
 import { actorOf, type CallerModel } from './model.ts';
 import { type CallerStep, unwrapped } from './semantics/step.ts';
@@ -9,13 +9,13 @@ import type { CallerEdge, Step } from './tables.ts';
 export function describeStep(step: Step): string {
   switch (step.of) {
     case 'caller':
-      return `${actorOf(step.caller, step.step.key).id}: ${describeCallerStep(step)}`;
+      return `${actorOf(step.caller, step.step.key).id}: ${describeNodeStep(step) ?? describeCallerStep(step)}`;
     case 'service':
       return `${step.service.id}: ${step.name}`;
     case 'orchestrator':
       return `${step.cost === 'crashes' ? 'the orchestrator crashes and restarts' : 'another orchestrator takes over'}, and sends the open calls again`;
     case 'nobody':
-      return 'text' in step ? (step.text as string) : 'nothing changes';
+      return step.text ?? 'nothing changes';
   }
 }
 
@@ -40,7 +40,8 @@ export function describeWaits(
 
 const afterDelay = { start: 'starts', restart: 'is up again', failure: 'starts its next round' };
 
-function describeCallerStep({ from: { position, delay, open }, step }: CallerEdge): string {
+/** The steps of tasks and of calls to handlers that have a wording of their own. */
+function describeNodeStep({ from: { position }, step }: CallerEdge): string | undefined {
   const call = step.call?.text;
   const isOwnStep = step.type === 'wake' || step.call?.isLocal === true;
   const ofTask = isOwnStep ? position.describe?.(step.key as string, step.result) : undefined;
@@ -49,22 +50,27 @@ function describeCallerStep({ from: { position, delay, open }, step }: CallerEdg
     return `${call} was lost in the crash${step.type === 'resend' ? ', and is sent again' : ''}`;
   if (fateOf(step.result) === 'admitted' && step.type !== 'late')
     return step.isStale ? `waits for the earlier execution of ${call}` : `${call} is admitted`;
-  if (step.type === 'respond' && step.call?.halves !== undefined)
-    return `${call} ${describeResult(step.result as Result)}${describeSequel(step)}`;
+  if (step.type === 'respond' && step.call.halves !== undefined)
+    return `${call} ${describeResult(step.result)}${describeContinuation(step)}`;
+  return undefined;
+}
+
+function describeKey({ isExpired, isStored }: CallerStep): string {
+  if (isExpired === true) return ', after its key has expired,';
+  return isStored === true ? ' is deduplicated, and' : '';
+}
+
+function describeCallerStep({ from: { position, delay, open }, step }: CallerEdge): string {
+  const call = step.call?.text;
   const result = step.result === undefined ? '' : describeResult(unwrapped(step.result, step));
-  const aboutKey =
-    step.isExpired === true
-      ? ', after its key has expired,'
-      : step.isStored === true
-        ? ' is deduplicated, and'
-        : '';
+  const aboutKey = describeKey(step);
   switch (step.type) {
     case 'call':
-      return `${call}${aboutKey} ${result}${describeSequel(step)}`;
+      return `${call}${aboutKey} ${result}${describeContinuation(step)}`;
     case 'execute':
       return `${call}${aboutKey} ${result}, but the response is delayed`;
     case 'respond':
-      return `the ${step.isStale === true ? 'earlier ' : ''}response to ${call} arrives${describeSequel(step)}`;
+      return `the ${step.isStale === true ? 'earlier ' : ''}response to ${call} arrives${describeContinuation(step)}`;
     case 'late':
       return `the late request ${call} arrives${aboutKey} and ${result}`;
     case 'lose': {
@@ -75,9 +81,9 @@ function describeCallerStep({ from: { position, delay, open }, step }: CallerEdg
     case 'ready':
       return delay === undefined ? `the backoff of ${call} ends` : afterDelay[delay];
     case 'timeout':
-      return `${call} times out${step.whileBlocked === true ? ' while it waits' : ''}${describeSequel(step)}`;
+      return `${call} times out${step.whileBlocked === true ? ' while it waits' : ''}${describeContinuation(step)}`;
     case 'reject':
-      return `a policy rejects ${call} with ${(step.result as { readonly error: string }).error}${describeSequel(step)}`;
+      return `a policy rejects ${call} with ${step.result.error}${describeContinuation(step)}`;
     case 'resend':
       return `${call} has no response yet, and is sent again`;
     case 'route':
@@ -96,11 +102,11 @@ function describeCallerStep({ from: { position, delay, open }, step }: CallerEdg
 }
 
 /** What the policies and the orchestrator make of the result, if they do not simply pass it on. */
-function describeSequel({ result, sequel }: CallerStep): string {
-  if (sequel === 'retry') return ', and is retried';
-  if (sequel === 'reroute') return ', and the next target is tried';
-  if (sequel === 'wait') return ', and the hedge waits for another copy';
-  if (sequel === undefined || result === undefined || 'output' in result) return '';
-  if ('output' in sequel) return `; its fallback ${describeResult(sequel)}`;
-  return sequel.error === result.error ? '' : `, which is reported as ${sequel.error}`;
+function describeContinuation({ result, continuation }: CallerStep): string {
+  if (continuation === 'retry') return ', and is retried';
+  if (continuation === 'reroute') return ', and the next target is tried';
+  if (continuation === 'wait') return ', and the hedge waits for another copy';
+  if (continuation === undefined || result === undefined || 'output' in result) return '';
+  if ('output' in continuation) return `; its fallback ${describeResult(continuation)}`;
+  return continuation.error === result.error ? '' : `, which is reported as ${continuation.error}`;
 }

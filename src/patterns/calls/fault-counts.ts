@@ -7,6 +7,8 @@ export interface FaultCounts {
   readonly pauses?: number | undefined;
 }
 
+export const noFaults: FaultCounts = { timeouts: 0, crashes: 0, pauses: 0 };
+
 /** Whether no kind of fault exceeds its bound. */
 export const isWithin = (counts: FaultCounts, bounds: FaultCounts): boolean =>
   isPairWithin(counts.timeouts, counts.crashes, bounds.timeouts, bounds.crashes) &&
@@ -19,3 +21,15 @@ export const isPairWithin = (
   maxTimeouts: number,
   maxCrashes: number,
 ): boolean => timeouts <= maxTimeouts && crashes <= maxCrashes;
+
+export const isSameCounts = (one: FaultCounts, other: FaultCounts): boolean =>
+  isWithin(one, other) && isWithin(other, one);
+
+export const sumOfCounts = (one: FaultCounts, other: FaultCounts): FaultCounts => ({
+  timeouts: one.timeouts + other.timeouts,
+  crashes: one.crashes + other.crashes,
+  pauses: (one.pauses ?? 0) + (other.pauses ?? 0),
+});
+
+export const countsKey = ({ timeouts, crashes, pauses = 0 }: FaultCounts): string =>
+  `${timeouts},${crashes},${pauses}`;

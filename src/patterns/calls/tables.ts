@@ -7,8 +7,9 @@ import { Interner } from '../../checker/rows/interner.ts';
 import type { Result } from '../../model/data/call-data.ts';
 import type { Call, CallerModel, CallFaults, CallModel, ServiceModel } from './model.ts';
 import { Needs } from './needs.ts';
+import type { Arrival } from './semantics/arrivals.ts';
 import { type CallerState, callerKey, requestKey } from './semantics/caller-state.ts';
-import { type Arrival, callerRules } from './semantics/caller-steps.ts';
+import { callerRules } from './semantics/caller-steps.ts';
 import { CallFairness } from './semantics/fairness.ts';
 import type { CallerStep } from './semantics/step.ts';
 import { withDurations } from './semantics/timed-steps.ts';
@@ -25,7 +26,7 @@ export type Step = { readonly kind: number } & (
       readonly isAlert?: true | undefined;
     }
   | { readonly of: 'orchestrator'; readonly cost: 'timeouts' | 'crashes' }
-  | { readonly of: 'nobody' }
+  | { readonly of: 'nobody'; readonly text?: string }
 );
 
 export interface CallerEdge {
@@ -143,8 +144,7 @@ export function createTables(
           target: idOf(step.next),
           timeouts: step.cost === 'timeouts' ? 1 : 0,
           crashes: step.cost === 'crashes' ? 1 : 0,
-          blocked:
-            step.whileBlocked === true ? requestOf(step.awaited ?? (step.call as Call)) : undefined,
+          blocked: step.whileBlocked === true ? requestOf(step.awaited ?? step.call) : undefined,
         }));
     };
     const moves = byIndex((id): CallerMoves => {

@@ -259,8 +259,8 @@ describe('the attempts of a call', () => {
     const timeOut = (state: CallerState) =>
       [...rules.localSteps(state)].find(({ cost }) => cost === 'timeouts') as CallerStep;
     const { next } = timeOut(rules.initial);
-    expect(timeOut(next).sequel).toEqual({ error: 'timeout' });
-    expect(timeOut(rules.afterRestart(next)).sequel).toBe('retry');
+    expect(timeOut(next).continuation).toEqual({ error: 'timeout' });
+    expect(timeOut(rules.afterRestart(next)).continuation).toBe('retry');
   });
 
   test('leave the outcome unknown if a crash may have hidden one', () => {

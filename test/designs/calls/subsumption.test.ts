@@ -1,6 +1,6 @@
 /** Subsumption drops a state only for an equal one with no more faults behind it, so it loses nothing reachable. */
 import { expect, test } from 'vitest';
-import { defineDesign, service, worker } from '../../../src/designs/index.ts';
+import { defineDesign, job, service, sleep, worker } from '../../../src/designs/index.ts';
 import { type AnySystem, verify } from '../../../src/index.ts';
 import { canonical } from '../../../src/model/data/plain-data.ts';
 import { CallSpace } from '../../../src/patterns/calls/engines/explicit/space.ts';
@@ -73,7 +73,28 @@ const crashShortcut = defineDesign({
   properties: ({ invariant }) => [invariant('never fails', ({ log }) => !log.hasFailed)],
 });
 
-test.each([shortcut, crashShortcut] as AnySystem[])(
+/** The same with zones: a timeout lets `first` end in fewer steps, but `second` needs it. */
+const timedShortcut = defineDesign({
+  name: 'timed-shortcut',
+  services: { gate },
+  processes: ({ gate }) => ({
+    first: job(function* () {
+      try {
+        for (let reads = 0; reads < 6; reads++) yield* gate.phase();
+      } catch {}
+    }),
+    second: job(function* () {
+      yield* sleep(10_000);
+      yield* gate.phase();
+    }),
+  }),
+  scope: { timeouts: 1, crashes: 0, callsWithinMs: 50 },
+  properties: ({ invariant }) => [
+    invariant('second never fails', ({ second }) => second.status !== 'failed'),
+  ],
+});
+
+test.each([shortcut, crashShortcut, timedShortcut] as AnySystem[])(
   'a fault that $name can use early is still available later',
   (system) => expect(verify(system).verdict).toBe('violated'),
 );

@@ -7,6 +7,7 @@ import type { Decision } from '../../../model/relation/decision.ts';
 import type { Failed, Reply } from '../../services/messages.ts';
 import type { PathStep } from '../engines/explicit/space.ts';
 import { type Actor, actorOf, type CallerModel } from '../model.ts';
+import { reachesService } from '../semantics/step.ts';
 import type { CallerEdge } from '../tables.ts';
 import type { Move, MoveKind } from './moves.ts';
 
@@ -42,22 +43,21 @@ function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly 
     return [{ kind: step.isAlert ? 'alert' : 'service timer', service: step.service.id, states }];
   if (step.of === 'orchestrator') return [{ kind: step.cost === 'crashes' ? 'crash' : 'timer' }];
   if (step.of !== 'caller') return [];
-  const { type, call, key, result, isExpired, sequel, next } = step.step;
+  const { type, call, key, result, isExpired, continuation, next } = step.step;
   const caller = actorOf(step.caller, key);
   if (call?.isLocal === true)
     return [{ kind: 'timer', caller, service: call.service.id, isResend: false }];
   const hints: Hint[] = [];
   const service = call?.service.id;
   if (isExpired === true) hints.push({ kind: 'service timer', service });
-  if (type === 'call' || type === 'execute' || type === 'late')
-    hints.push({ kind: 'request', caller, service, result, states });
+  if (reachesService(step.step)) hints.push({ kind: 'request', caller, service, result, states });
   const own = type === 'end' ? endings.get(step.caller) : hintAtCaller(step);
   const isEnding = type !== 'end' && next.position.outcome !== undefined;
   if (own !== undefined && isEnding) endings.set(step.caller, own);
   else if (own !== undefined) hints.push(own);
   // With declared durations, the end of a backoff is a step of its own.
   const isIdle = next.open.some((one) => one.call.key === key && one.idle !== undefined);
-  if ((sequel === 'retry' && !isIdle) || (type === 'ready' && key !== undefined))
+  if ((continuation === 'retry' && !isIdle) || (type === 'ready' && key !== undefined))
     hints.push({ kind: 'backoff', caller, isResend: false });
   return hints;
 }

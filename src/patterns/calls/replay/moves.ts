@@ -65,16 +65,8 @@ export function messageMoves(
         if (isService(decision.from) && ['reply', 'failed'].includes(decision.message.type))
           return 'response';
         return isService(decision.to) && decision.message.type === 'call' ? 'request' : undefined;
-      case 'fire': {
-        const running = findProcess(nodeAt(state, nodeOf(decision.process)), decision.process);
-        const delay = findTimer(running?.state.timers ?? [], decision.timer)?.delay as string;
-        // The node of a handler is a caller too, and the end of a service time starts a body there.
-        if (isPool(decision.process) && delay !== 'backoff') return 'timer';
-        if (internalDelays.includes(delay) || decision.process.endsWith('/timer/pause'))
-          return undefined;
-        if (delay === 'backoff') return 'backoff';
-        return isService(decision.process) ? 'service timer' : 'timer';
-      }
+      case 'fire':
+        return kindOfTimer(state, decision);
       case 'choose':
         return isService(decision.process) || isImmediate(state) ? undefined : 'choice';
       case 'invoke':
@@ -85,6 +77,20 @@ export function messageMoves(
       default:
         return undefined;
     }
+  }
+
+  function kindOfTimer(
+    state: State,
+    decision: Extract<Decision, { type: 'fire' }>,
+  ): MoveKind | undefined {
+    const running = findProcess(nodeAt(state, nodeOf(decision.process)), decision.process);
+    const delay = findTimer(running?.state.timers ?? [], decision.timer)?.delay as string;
+    // The node of a handler is a caller too, and the end of a service time starts a body there.
+    if (isPool(decision.process) && delay !== 'backoff') return 'timer';
+    if (internalDelays.includes(delay) || decision.process.endsWith('/timer/pause'))
+      return undefined;
+    if (delay === 'backoff') return 'backoff';
+    return isService(decision.process) ? 'service timer' : 'timer';
   }
 
   function extend(move: Move, decision: Decision): Move {

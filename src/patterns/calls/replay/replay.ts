@@ -12,7 +12,7 @@ import type { Property } from '../../../model/system/property.ts';
 import type { FullScope } from '../../../model/system/scope.ts';
 import type { State } from '../../../model/system/state.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
-import type { CallModel } from '../model.ts';
+import type { CallModel, Visible } from '../model.ts';
 import { fulfils, type Hint, hintsFor, mayOpen } from './hints.ts';
 import { lastState, type Move, messageMoves } from './moves.ts';
 import { type RunTimes, runTimes } from './run-times.ts';
@@ -99,40 +99,59 @@ export function replayPath(
   };
   const seen = new Set<string>();
   let budget = maxMoves + 4 * hints.length;
-  for (let at = queue.pop(); at !== undefined && budget > 0; at = queue.pop()) {
-    const { progress, deviations, isTried = false } = at;
-    const state = lastState(at.move);
-    const hint = hints[progress];
-    const visible = project(state);
-    if (!isTried) {
-      const index = decidingIndex?.(at.move.states) ?? -1;
-      if (index >= 0) return replayed(at, index, isEnd(at.move.states[index] as State));
-      if (!maySkip && hint === undefined && isEqualData(visible, end))
-        return replayed(at, at.move.decisions.length, true);
-      const key = `${progress} ${stateKey(instance, state)}`;
-      if (seen.has(key)) continue;
-      seen.add(key);
-      push({ ...at, isTried: true }, 1);
+  /** The candidates after each move that begins with the decision, with their services' states. */
+  const successors = (parent: Candidate, decision: Decision) => {
+    budget--;
+    const { progress, deviations } = parent;
+    return moves.take(lastState(parent.move), decision).map((move) => ({
+      next: { move, parent, progress, deviations },
+      states: project(lastState(move)).states,
+    }));
+  };
+
+  /** Queues the moves that do what the hint expects. */
+  function follow(from: Candidate, hint: Hint, visible: Visible): void {
+    const expected = hint.states ?? visible.states;
+    for (const { kind, decision } of moves.openings(lastState(from.move))) {
+      if (kind !== hint.kind || !mayOpen(hint, decision)) continue;
+      for (const { next, states } of successors(from, decision))
+        if (isEqualData(states, expected) && fulfils(hint, next.move))
+          push({ ...next, hint, progress: from.progress + 1 });
     }
+  }
+
+  /** Queues the deviations: to skip the hint, to change no service, or to get its effect otherwise. */
+  function deviate(from: Candidate, hint: Hint | undefined, visible: Visible): void {
     const expected = hint?.states ?? visible.states;
-    if (isTried && maySkip && hint !== undefined && isEqualData(expected, visible.states))
-      push({ ...at, progress: progress + 1, deviations: deviations + 1, isTried: false });
-    for (const { kind, decision } of moves.openings(state)) {
-      if (!isTried && !(kind === hint?.kind && mayOpen(hint, decision))) continue;
-      budget--;
-      for (const move of moves.take(state, decision)) {
-        const { states } = project(lastState(move));
-        const isExpected = isEqualData(states, expected);
-        const next = { move, parent: at, progress, deviations };
-        if (!isTried) {
-          if (isExpected && hint !== undefined && fulfils(hint, move))
-            push({ ...next, hint, progress: progress + 1 });
-        } else if (isEqualData(states, visible.states))
-          push({ ...next, deviations: deviations + 1 });
-        else if (isExpected && maySkip)
-          push({ ...next, hint, progress: progress + 1, deviations: deviations + 1 });
+    const progress = from.progress + 1;
+    const deviations = from.deviations + 1;
+    if (maySkip && hint !== undefined && isEqualData(expected, visible.states))
+      push({ ...from, progress, deviations, isTried: false });
+    for (const { decision } of moves.openings(lastState(from.move)))
+      for (const { next, states } of successors(from, decision)) {
+        if (isEqualData(states, visible.states)) push({ ...next, deviations });
+        else if (maySkip && isEqualData(states, expected))
+          push({ ...next, hint, progress, deviations });
       }
+  }
+
+  for (let at = queue.pop(); at !== undefined && budget > 0; at = queue.pop()) {
+    const state = lastState(at.move);
+    const hint = hints[at.progress];
+    const visible = project(state);
+    if (at.isTried === true) {
+      deviate(at, hint, visible);
+      continue;
     }
+    const index = decidingIndex?.(at.move.states) ?? -1;
+    if (index >= 0) return replayed(at, index, isEnd(at.move.states[index] as State));
+    if (!maySkip && hint === undefined && isEqualData(visible, end))
+      return replayed(at, at.move.decisions.length, true);
+    const key = `${at.progress} ${stateKey(instance, state)}`;
+    if (seen.has(key)) continue;
+    seen.add(key);
+    push({ ...at, isTried: true }, 1);
+    if (hint !== undefined) follow(at, hint, visible);
   }
   return undefined;
 }

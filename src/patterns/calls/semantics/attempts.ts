@@ -5,6 +5,7 @@
 import { fateOf } from '../../../model/data/call-data.ts';
 import type { Call } from '../model.ts';
 import {
+  type CallerState,
   type LateRequest,
   type OpenCall,
   requestKey,
@@ -52,7 +53,7 @@ export const eachLateTarget = (open: OpenCall): readonly OpenCall[] =>
     .map(({ call }) => atTarget(open, call));
 
 /** The canonical form of a call: its oldest attempt is the current one. */
-export function ordered(open: OpenCall): OpenCall {
+function ordered(open: OpenCall): OpenCall {
   if (open.siblings.length === 0) return open;
   const layer = hedgeLayer(open.written);
   const [first, ...siblings] = [currentAttempt(open), ...open.siblings].sort(
@@ -104,3 +105,9 @@ export function withNextAttempt(
 /** Adds the earlier requests of a call to the late ones. */
 export const withEarlierRequests = (late: readonly LateRequest[], open: OpenCall) =>
   [open, ...open.elsewhere].reduce(withLate, late);
+
+/** The state with this call in place of the open call with the same key. */
+export const withOpen = (state: CallerState, call: OpenCall): CallerState => ({
+  ...state,
+  open: state.open.map((one) => (one.call.key === call.call.key ? ordered(call) : one)),
+});

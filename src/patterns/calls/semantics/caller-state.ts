@@ -80,13 +80,24 @@ export function callerKey({ position, hasEnded, open, late, delay }: CallerState
   ]);
 }
 
-/** The call with this many earlier requests. Those that cannot have an effect are left out. */
+/**
+ * The call with this many earlier requests.
+ *
+ * Reduction: late requests that cannot have an effect are omitted. Nobody waits for their
+ * responses, so only their effect matters. A read-only request has none, and of the requests with
+ * a kept key only the first to arrive is executed. `agreement.integration.test.ts` compares with
+ * the message level, and its control "but not if late requests are left out" omits too many.
+ */
 export function withCopies(open: OpenCall, copies: number): OpenCall {
   const { call, stored } = open;
   const isKept = call.keys === 'kept';
   const limit = call.isReadOnly || (isKept && stored !== undefined) ? 0 : isKept ? 1 : Infinity;
   return { ...open, copies: Math.min(copies, limit) };
 }
+
+/** Whether the service answers every further request of the call with its stored response. */
+export const hasKeptResponse = ({ call, stored }: OpenCall): boolean =>
+  stored !== undefined && call.keys === 'kept';
 
 export function openCall(call: Call): OpenCall {
   validatePolicies(call);

@@ -124,7 +124,7 @@ export class CallFairness implements FairnessClasses<Labelled> {
     hasEffect: boolean,
   ): number {
     const after = step.next.position;
-    const hasAdvanced = step.type === 'wake' || typeof step.sequel === 'object';
+    const hasAdvanced = step.type === 'wake' || typeof step.continuation === 'object';
     // A node with several tasks can return to its start while one of them has yet to begin.
     const isNewRound = after === caller.start && caller.actorOf === undefined;
     const remaining = isNewRound ? [] : [...after.calls, ...after.sleeps];

@@ -41,7 +41,7 @@ export interface Attempt {
 }
 
 /** What the policies do with a result: one of them starts another attempt, a hedge waits for its other copies, or the call ends. */
-export type Continuation = (
+export type PolicyDecision = (
   | { readonly route: Route; readonly layer: number }
   | { readonly isDropped: true }
   | { readonly result: Result }
@@ -94,7 +94,7 @@ export function rejectionsOf({ kind, options }: Policy): readonly string[] {
 }
 
 /** Passes a result up through the policies, starting with the one above `layer`. */
-export function passUp(attempt: Attempt, layer: number, result: Result): readonly Continuation[] {
+export function passUp(attempt: Attempt, layer: number, result: Result): readonly PolicyDecision[] {
   const policy = attempt.written.policies[layer - 1];
   if (policy === undefined) return [{ result }];
   const above = (passed = result) => passUp(attempt, layer - 1, passed);
@@ -108,13 +108,13 @@ type FailureRule = (
   attempt: Attempt,
   layer: number,
   error: string,
-  above: (result?: Result) => readonly Continuation[],
-) => readonly Continuation[];
+  above: (result?: Result) => readonly PolicyDecision[],
+) => readonly PolicyDecision[];
 
 const policyAt = ({ written }: Attempt, layer: number) => written.policies[layer] as Policy;
 
-const approximate = (continuations: readonly Continuation[]): readonly Continuation[] =>
-  continuations.map((next) => ({ ...next, isApproximate: true }));
+const approximate = (decisions: readonly PolicyDecision[]): readonly PolicyDecision[] =>
+  decisions.map((next) => ({ ...next, isApproximate: true }));
 
 const onFailure: Readonly<Record<string, FailureRule>> = {
   retry(attempt, layer, error, above) {

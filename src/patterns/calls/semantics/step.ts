@@ -3,58 +3,111 @@ import type { Result } from '../../../model/data/call-data.ts';
 import type { Call } from '../model.ts';
 import type { CallerState } from './caller-state.ts';
 
-/** What happens in a step. `call` is a request, its execution and its response at once; the next two are its halves. */
-type StepType =
-  | 'call'
-  | 'execute'
-  | 'respond'
-  | 'late'
-  | 'lose'
-  | 'timeout'
-  | 'reject'
-  | 'resend'
-  | 'route'
-  | 'hedge'
-  | 'wake'
-  | 'ready'
-  | 'cancel'
-  | 'end'
-  | 'crash';
+/** A step, discriminated by `type`. A field that its type does not have reads as undefined. */
+export type CallerStep = Exclusive<Action> & Successor & Approximation;
 
-export interface CallerStep {
-  readonly type: StepType;
+export type TimeoutStep = Extract<CallerStep, { readonly type: 'timeout' }>;
+
+type Action =
+  | (AttemptEnd & Conclusion)
+  // The first half of `call`: the service executes the request, and the response is delayed.
+  | ({ readonly type: 'execute' } & OfOpenCall & ServiceResponse)
+  // After a restart, the orchestrator waits for an execution that a handler had admitted before.
+  | ({ readonly type: 'respond'; readonly result: Result; readonly isStale: true } & OfOpenCall)
+  // The service executes a request that no attempt waits for.
+  | ({ readonly type: 'late'; readonly call: Call } & Pick<ServiceResponse, 'result' | 'isExpired'>)
+  // Without a key, the step removes or adds a late request, and the current attempt goes on.
+  | ({ readonly type: 'lose' | 'resend'; readonly call: Call; readonly key?: string } & Loss)
+  // A failover chooses a target.
+  | ({ readonly type: 'route' } & OfOpenCall)
+  | ({ readonly type: 'hedge' } & OfOpenCall & Blocking)
+  // A sleep ends.
+  | { readonly type: 'wake'; readonly key: string }
+  // With declared durations: the backoff of a call ends, or else the caller's delay.
+  | ({ readonly type: 'ready' } & Partial<OfOpenCall>)
+  | { readonly type: 'crash'; readonly call?: Call }
+  | { readonly type: 'cancel' | 'end' };
+
+/** The ways in which an attempt ends. `call` is a request, its execution and its response at once. */
+export type AttemptEnd = Approximation &
+  Pick<Successor, 'cost'> &
+  (
+    | ({ readonly type: 'call' } & ServiceResponse)
+    // The second half of `call`. A stale response was sent before a restart of the orchestrator.
+    | { readonly type: 'respond'; readonly result: Result; readonly isStale?: boolean }
+    | { readonly type: 'reject'; readonly result: { readonly error: string } }
+    | ({
+        readonly type: 'timeout';
+        readonly result: Result;
+        readonly timeoutLayer: number;
+      } & Blocking &
+        Loss)
+  );
+
+export interface Successor {
   readonly next: CallerState;
-  readonly call?: Call;
-  /** The key of the call or sleep, if the program waits for it. */
-  readonly key?: string;
-  /** The result from the service, or from the policy that failed the attempt. */
-  readonly result?: Result;
-  /** What the program gets, or that the call is retried, goes to another target, or waits for its other copies. */
-  readonly sequel?: Result | 'retry' | 'reroute' | 'wait';
-  /** The layer of the policy whose time is over, and of the one that starts another attempt. */
-  readonly timeoutLayer?: number;
-  readonly attemptLayer?: number;
   /** The bound that the step counts against. */
-  readonly cost?: 'timeouts' | 'crashes';
+  readonly cost?: 'timeouts' | 'crashes' | undefined;
+}
+
+interface Approximation {
+  /** Whether the real system may be unable to take the step. */
+  readonly isApproximate?: boolean;
+}
+
+interface OfOpenCall {
+  readonly call: Call;
+  /** The key under which the program waits for the call. */
+  readonly key: string;
+}
+
+export interface ServiceResponse extends Approximation {
+  readonly result: Result;
   /** Whether the service fails the attempt without executing it. */
   readonly isFailure?: boolean;
   /** Whether the service repeats the response that it has stored for the key. */
   readonly isStored?: boolean;
-  /** Whether the response was sent before a restart of the orchestrator. */
-  readonly isStale?: boolean;
   /** Whether the service executes a request again because it has forgotten its key. */
   readonly isExpired?: boolean;
+}
+
+/** What the policies and the orchestrator do with the result of an attempt. */
+export interface Conclusion extends OfOpenCall {
+  /** What the program gets, or that the call is retried, rerouted, or waits for its other copies. */
+  readonly continuation: Result | 'retry' | 'reroute' | 'wait';
+  /** The layer of the policy that starts another attempt. */
+  readonly attemptLayer?: number;
+  /** Whether a cached response replaces the failure. It can do so every time. */
+  readonly isCached: boolean;
+}
+
+interface Blocking {
   /** Whether the step is possible only while its request has to wait at the service. */
   readonly whileBlocked?: boolean;
   /** The request that has to wait for that, if it is not the call itself. */
   readonly awaited?: Call;
+}
+
+interface Loss {
   /** Whether the caller notices that a handler has lost its request in a crash. */
   readonly isLost?: boolean;
-  /** Whether the real system may be unable to take the step. */
-  readonly isApproximate?: boolean;
-  /** Whether a cached response replaces the failure. It can do so every time. */
-  readonly isCached?: boolean;
 }
+
+type KeyOfAny<Union> = Union extends unknown ? keyof Union : never;
+
+/** Forbids each member of a union the fields that only other members have. */
+type Exclusive<Member, Union = Member> = Member extends unknown
+  ? Member & {
+      readonly [Key in Exclude<
+        KeyOfAny<Union>,
+        keyof Member | keyof Successor | keyof Approximation
+      >]?: never;
+    }
+  : never;
+
+/** Whether a request reaches its service in the step. */
+export const reachesService = ({ type }: CallerStep): boolean =>
+  type === 'call' || type === 'execute' || type === 'late';
 
 /** The result as the client of a component passes it on. */
 export const unwrapped = (result: Result, { call }: CallerStep): Result =>

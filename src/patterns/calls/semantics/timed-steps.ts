@@ -6,30 +6,24 @@ import { UserError } from '../../../model/data/errors.ts';
 import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
 import type { Call, CallerModel } from '../model.ts';
 import type { CallerState, Delay, OpenCall } from './caller-state.ts';
+import type { CallerRules } from './caller-steps.ts';
 import { rejectionsOf } from './policies.ts';
 import { choosingLayer } from './routes.ts';
 import type { CallerStep } from './step.ts';
 
-interface Rules {
-  readonly initial: CallerState;
-  localSteps(state: CallerState): Iterable<CallerStep>;
-  arrivals(state: CallerState): readonly { steps(result: never): readonly CallerStep[] }[];
-  afterRestart(state: CallerState): CallerState;
-}
-
-export function withDurations<R extends Rules>(caller: CallerModel, rules: R): R {
+export function withDurations(caller: CallerModel, rules: CallerRules): CallerRules {
   const isDurable = caller.kind === 'workflow';
 
   /** The step with the wait that follows it. */
   function withWait(from: CallerState, step: CallerStep): CallerStep {
-    const { type, key, sequel, attemptLayer, next } = step;
+    const { type, key, continuation, attemptLayer, next } = step;
     if (type === 'crash') return { ...step, next: withDelay(next, 'restart') };
     if (endedRound(caller, from, step)?.isFailure === true)
       return { ...step, next: withDelay(next, 'failure') };
     // A durable timer that expires during a restart takes effect after it.
     if (type === 'wake' && from.delay !== undefined)
       return { ...step, next: withDelay(next, from.delay) };
-    if (sequel !== 'retry') return step;
+    if (continuation !== 'retry') return step;
     return { ...step, next: withCall(next, key, { idle: attemptLayer as number }) };
   }
 
@@ -38,19 +32,21 @@ export function withDurations<R extends Rules>(caller: CallerModel, rules: R): R
     for (const { written } of open) validateTimed(written);
     if (delay !== undefined) yield { type: 'ready', next: withDelay(state, undefined) };
     for (const step of rules.localSteps(state)) {
-      const { idle } = open.find(({ call }) => call.key === step.call?.key) ?? {};
-      if (step.type === 'crash') {
-        if (delay !== 'restart') yield withWait(state, step);
-      } else if (delay !== undefined) {
-        if (step.type === 'wake' && isDurable && delay === 'restart') yield withWait(state, step);
-      } else if (idle === undefined) yield withWait(state, step);
-      else if (isTimeoutWhile(idle, step)) {
-        // The loss has been counted, and the end of a backoff is no fault.
-        const { cost: _, ...free } = step;
-        yield withWait(state, free);
-      }
+      const enabled = ifEnabled(state, step);
+      if (enabled !== undefined) yield withWait(state, enabled);
     }
     if (delay === undefined) for (const one of open) yield* stepsOfCall(state, one);
+  }
+
+  /** A step of the untimed rules, unless its caller is delayed or its call is idle. */
+  function ifEnabled({ open, delay }: CallerState, step: CallerStep): CallerStep | undefined {
+    if (step.type === 'crash') return delay === 'restart' ? undefined : step;
+    if (delay !== undefined)
+      return step.type === 'wake' && isDurable && delay === 'restart' ? step : undefined;
+    const idle = open.find(({ call }) => call.key === step.call?.key)?.idle;
+    if (idle === undefined) return step;
+    // The loss has been counted, and the end of a backoff is no fault.
+    return isTimeoutWhile(idle, step) ? { ...step, cost: undefined } : undefined;
   }
 
   function* stepsOfCall(state: CallerState, open: OpenCall): Generator<CallerStep> {
@@ -79,12 +75,12 @@ export function withDurations<R extends Rules>(caller: CallerModel, rules: R): R
     localSteps,
     // The loss of any request costs time.
     mayRepeat: () => true,
-    arrivals: (state: CallerState) =>
+    arrivals: (state) =>
       rules.arrivals(state).map((arrival) => ({
         ...arrival,
-        steps: (result: never) => arrival.steps(result).map((step) => withWait(state, step)),
+        steps: (result) => arrival.steps(result).map((step) => withWait(state, step)),
       })),
-    afterRestart: (state: CallerState) =>
+    afterRestart: (state) =>
       isDurable && !state.hasEnded && state.delay === undefined
         ? withDelay(rules.afterRestart(state), 'restart')
         : state,
@@ -93,7 +89,7 @@ export function withDurations<R extends Rules>(caller: CallerModel, rules: R): R
 
 /** The outcome of the round of a worker, if the step ends it. */
 export function endedRound({ kind }: CallerModel, from: CallerState, step: CallerStep) {
-  const result = step.type === 'wake' ? { output: null } : step.sequel;
+  const result = step.type === 'wake' ? { output: null } : step.continuation;
   if (kind !== 'worker' || typeof result !== 'object') return undefined;
   return from.position.resume(step.key as string, result).outcome;
 }
@@ -101,7 +97,7 @@ export function endedRound({ kind }: CallerModel, from: CallerState, step: Calle
 const isTimeoutWhile = (idle: OpenCall['idle'], step: CallerStep): boolean =>
   step.type === 'timeout' &&
   step.whileBlocked !== true &&
-  (idle === 'lost' || (step.timeoutLayer as number) < (idle as number));
+  (idle === 'lost' || step.timeoutLayer < (idle as number));
 
 const withDelay = (state: CallerState, delay: Delay | undefined): CallerState => ({
   ...state,

@@ -12,6 +12,7 @@ import {
 } from '../../../../checker/search/space.ts';
 import { isUserError } from '../../../../model/data/errors.ts';
 import { StateError } from '../../../../model/data/state-error.ts';
+import { isPairWithin } from '../../fault-counts.ts';
 import type { CallFaults, Visible } from '../../model.ts';
 import { beyondConstraint } from '../../semantics/fairness.ts';
 import type { CallerEdge, Step, Tables } from '../../tables.ts';
@@ -29,10 +30,7 @@ export type PathStep = Step & {
 };
 
 export interface SpaceOptions {
-  /**
-   * Whether a state stands for the equal states with more faults behind them, whose executions it includes. That
-   * preserves what is reachable, but not what stays possible.
-   */
+  /** Whether a state subsumes the equal states that were reached with more faults. */
   readonly subsumes: boolean;
   /** Whether each state has a step that changes nothing, as most steps of the message level appear here. */
   readonly stutters: boolean;
@@ -74,12 +72,16 @@ export class CallSpace implements Space<Step, number> {
   readonly #timeouts = new Int32List();
   readonly #crashes = new Int32List();
   readonly #previous = new Int32List();
+  /** The row of the state that is being expanded. */
   readonly #source: Int32Array;
+  /** What a timeout adds to the count: 0 without a bound, so that the space stays finite. */
+  readonly #perTimeout: number;
 
   constructor(tables: Tables, faults: CallFaults, options: SpaceOptions) {
     this.#tables = tables;
     this.#faults = faults;
     this.#options = options;
+    this.#perTimeout = faults.timeouts === Infinity ? 0 : 1;
     const columns = tables.services.length + tables.callers.length;
     this.#rows = new PackedRows(columns);
     this.#views = new PackedRows(columns);
@@ -107,7 +109,7 @@ export class CallSpace implements Space<Step, number> {
         const { size } = this;
         const isLeftOut = this.#faults.nothingExpires === true && isExpiry(step);
         const target =
-          !isLeftOut && this.#isWithin() ? this.#add(timeouts, crashes) : outsideConstraint;
+          !isLeftOut && this.#isInCorridor() ? this.#add(timeouts, crashes) : outsideConstraint;
         visit(target, target === size, step);
       });
     } catch (error) {
@@ -172,8 +174,11 @@ export class CallSpace implements Space<Step, number> {
           subsumed ??= step;
         else exact = step;
       });
+      const step = exact ?? subsumed;
+      if (step === undefined)
+        throw new Error(`invariant broken: no step leads from state ${states[at]} to ${target}`);
       return {
-        ...((exact ?? subsumed) as Step),
+        ...step,
         after: this.visible(this.view(target)),
         stores: this.#tables.services.map(
           ({ states }, column) => states.all[row[column] as number],
@@ -183,7 +188,7 @@ export class CallSpace implements Space<Step, number> {
     });
   }
 
-  #isWithin(): boolean {
+  #isInCorridor(): boolean {
     return this.#options.within?.(this.#source.map((_, column) => this.#rows.get(column))) ?? true;
   }
 
@@ -195,24 +200,33 @@ export class CallSpace implements Space<Step, number> {
       this.#newest.push(-1);
       this.#viewOfRow.push(this.#addView());
     }
-    const { subsumes } = this.#options;
     const newest = this.#newest.at(row);
-    for (let state = newest; state >= 0; state = this.#previous.at(state)) {
-      const fewerTimeouts = timeouts - this.#timeouts.at(state);
-      const fewerCrashes = crashes - this.#crashes.at(state);
-      if (
-        subsumes
-          ? fewerTimeouts >= 0 && fewerCrashes >= 0
-          : fewerTimeouts === 0 && fewerCrashes === 0
-      )
-        return state;
-    }
+    for (let state = newest; state >= 0; state = this.#previous.at(state))
+      if (this.#represents(state, timeouts, crashes)) return state;
     this.#newest.set(row, this.size);
     this.#previous.push(newest);
     this.#timeouts.push(timeouts);
     this.#crashes.push(crashes);
     this.#rowOf.push(row);
     return this.size - 1;
+  }
+
+  /**
+   * Whether a stored state represents its row when that is reached with these faults.
+   *
+   * Reduction (fault subsumption): a state is omitted if its row is stored with no more faults of
+   * any kind. The counts only disable steps, and no predicate reads them, so the stored state has
+   * every execution of the omitted one, and the same rows are reachable. The redirected edge does
+   * add paths with too many faults. So a lasso must be confirmed without subsumption, and
+   * `alwaysPossible` cannot use it. `subsumption.test.ts` compares the reachable views with and
+   * without it, and has a design for each kind of fault that needs the comparison.
+   */
+  #represents(state: number, timeouts: number, crashes: number): boolean {
+    const storedTimeouts = this.#timeouts.at(state);
+    const storedCrashes = this.#crashes.at(state);
+    return this.#options.subsumes
+      ? isPairWithin(storedTimeouts, storedCrashes, timeouts, crashes)
+      : storedTimeouts === timeouts && storedCrashes === crashes;
   }
 
   #addView(): number {
@@ -233,44 +247,11 @@ export class CallSpace implements Space<Step, number> {
     const { services, callers } = this.#tables;
     const rows = this.#rows;
     const source = this.#source;
-    const faults = this.#faults;
     const timeouts = this.#timeouts.at(state);
     const crashes = this.#crashes.at(state);
-    const perTimeout = faults.timeouts === Infinity ? 0 : 1;
     rows.load(this.#rowOf.at(state));
     rows.unpack(this.#rowOf.at(state), source);
-    const isAllowed = (edge: CallerEdge): boolean =>
-      timeouts + edge.timeouts <= faults.timeouts && crashes + edge.crashes <= faults.crashes;
-    const take = (edge: CallerEdge, column: number): void => {
-      rows.set(column, edge.target);
-      emit(edge, timeouts + perTimeout * edge.timeouts, crashes + edge.crashes);
-      rows.reset();
-    };
-    for (let at = 0; at < callers.length; at++) {
-      const column = services.length + at;
-      const moves = (callers[at] as Tables['callers'][number]).moves(source[column] as number);
-      for (const { request, isAbandoned, edgesFor } of moves.arrivals) {
-        const before = source[request.service] as number;
-        for (const { state: after, outcome } of request.executionsIn(before)) {
-          // An abandoned request without an effect might as well never arrive.
-          if (isAbandoned && after === before) continue;
-          for (const edge of edgesFor(outcome)) {
-            if (!isAllowed(edge)) continue;
-            rows.set(request.service, after);
-            take(edge, column);
-          }
-        }
-      }
-      for (const edge of moves.local) {
-        if (!isAllowed(edge)) continue;
-        const { blocked } = edge;
-        if (
-          blocked === undefined ||
-          blocked.executionsIn(source[blocked.service] as number).length === 0
-        )
-          take(edge, column);
-      }
-    }
+    for (let at = 0; at < callers.length; at++) this.#callerSteps(at, timeouts, crashes, emit);
     for (let at = 0; at < services.length; at++)
       for (const timer of (services[at] as Tables['services'][number]).timers(
         source[at] as number,
@@ -280,8 +261,54 @@ export class CallSpace implements Space<Step, number> {
         rows.reset();
       }
     if (this.#options.stutters) emit(stutter, timeouts, crashes);
-    const mayCrash = crashes < faults.crashes;
-    const mayFailOver = faults.failover && timeouts < faults.timeouts;
+    this.#restarts(timeouts, crashes, emit);
+  }
+
+  #callerSteps(at: number, timeouts: number, crashes: number, emit: Emit): void {
+    const { services, callers } = this.#tables;
+    const source = this.#source;
+    const column = services.length + at;
+    const moves = (callers[at] as Tables['callers'][number]).moves(source[column] as number);
+    for (const { request, isAbandoned, edgesFor } of moves.arrivals) {
+      const before = source[request.service] as number;
+      for (const { state: after, outcome } of request.executionsIn(before)) {
+        // An abandoned request without an effect might as well never arrive.
+        if (isAbandoned && after === before) continue;
+        for (const edge of edgesFor(outcome)) {
+          if (!this.#allows(timeouts + edge.timeouts, crashes + edge.crashes)) continue;
+          this.#rows.set(request.service, after);
+          this.#take(edge, column, timeouts, crashes, emit);
+        }
+      }
+    }
+    for (const edge of moves.local) {
+      if (!this.#allows(timeouts + edge.timeouts, crashes + edge.crashes)) continue;
+      const { blocked } = edge;
+      if (
+        blocked === undefined ||
+        blocked.executionsIn(source[blocked.service] as number).length === 0
+      )
+        this.#take(edge, column, timeouts, crashes, emit);
+    }
+  }
+
+  #allows(timeouts: number, crashes: number): boolean {
+    return isPairWithin(timeouts, crashes, this.#faults.timeouts, this.#faults.crashes);
+  }
+
+  #take(edge: CallerEdge, column: number, timeouts: number, crashes: number, emit: Emit): void {
+    this.#rows.set(column, edge.target);
+    emit(edge, timeouts + this.#perTimeout * edge.timeouts, crashes + edge.crashes);
+    this.#rows.reset();
+  }
+
+  /** The crash and the failover of the orchestrator. One that changes no caller only wastes a fault. */
+  #restarts(timeouts: number, crashes: number, emit: Emit): void {
+    const { services, callers } = this.#tables;
+    const rows = this.#rows;
+    const source = this.#source;
+    const mayCrash = this.#allows(timeouts, crashes + 1);
+    const mayFailOver = this.#faults.failover && this.#allows(timeouts + 1, crashes);
     if (!mayCrash && !mayFailOver) return;
     for (let at = 0; at < callers.length; at++) {
       const column = services.length + at;
@@ -292,6 +319,6 @@ export class CallSpace implements Space<Step, number> {
     }
     if (!rows.changed) return;
     if (mayCrash) emit(crash, timeouts, crashes + 1);
-    if (mayFailOver) emit(failover, timeouts + perTimeout, crashes);
+    if (mayFailOver) emit(failover, timeouts + this.#perTimeout, crashes);
   }
 }

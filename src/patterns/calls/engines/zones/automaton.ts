@@ -4,11 +4,13 @@
  */
 import { formatDuration } from '../../../../model/data/format-duration.ts';
 import { boundsOf } from '../../../../model/system/ticks.ts';
+import { type FaultCounts, noFaults } from '../../fault-counts.ts';
 import type { Call, CallFaults, Durations } from '../../model.ts';
 import { type CallerState, requestKey } from '../../semantics/caller-state.ts';
 import { byIndex, type Step, type Tables } from '../../tables.ts';
 import { CallSpace, type SpaceOptions } from '../explicit/space.ts';
-import { guardOf, isIdleSleep, type Start, startsOf, type Wait, waitsOf } from './clocks.ts';
+import { type Start, startsOf } from './clock-starts.ts';
+import { type ClockKind, guardOf, isAge, isIdleSleep, type Wait, waitsOf } from './clocks.ts';
 import { fromAny, fromZero } from './zone.ts';
 
 /** A property that limits how long its obligations stay open. */
@@ -33,11 +35,11 @@ export interface AutomatonOptions extends SpaceOptions {
 export interface Clock {
   /** The column of the service or caller, or for a deadline -1 minus its index. */
   readonly owner: number;
+  readonly kind: ClockKind;
   readonly name: string;
   readonly min: number;
   /** Infinity while the clock is paused. */
   readonly max: number;
-  readonly isAge: boolean;
   readonly isPaused: boolean;
 }
 
@@ -55,9 +57,8 @@ export interface Location {
 }
 
 export interface Transition {
-  readonly step: Step & { readonly text?: string };
-  /** The timeouts, crashes and pauses that it takes. */
-  readonly cost: readonly number[];
+  readonly step: Step;
+  readonly cost: FaultCounts;
   /** The number of the clock that must have reached its minimum, or 0. */
   readonly guard: number;
   /** Absent for a step out of bounds. It runs the user's code, so it waits until the step is possible. */
@@ -86,8 +87,10 @@ export class Automaton {
     faults: CallFaults,
     { deadlines, precision, ...options }: AutomatonOptions,
   ) {
-    const unbounded = { ...faults, timeouts: Infinity, crashes: faults.crashes && Infinity };
-    const durations = faults.durations as Durations;
+    const { durations } = faults;
+    if (durations === undefined)
+      throw new Error('invariant broken: a timed automaton needs declared durations');
+    const unbounded = { ...faults, timeouts: Infinity, crashes: faults.crashes > 0 ? Infinity : 0 };
     this.rows = new CallSpace(tables, unbounded, { ...options, subsumes: true });
     this.#tables = tables;
     this.#durations = durations;
@@ -98,7 +101,7 @@ export class Automaton {
         byIndex((state) =>
           (service.timerDurations?.(states.all[state]) ?? []).map(({ name, after }): Wait => {
             const [minMs, maxMs] = boundsOf(after);
-            return { name, minMs, maxMs };
+            return { kind: 'timer', name, minMs, maxMs };
           }),
         ),
       ),
@@ -127,15 +130,7 @@ export class Automaton {
     const found: Transition[] = [];
     this.rows.expand(row, (to, _, step) => {
       const cost = costOf(step);
-      const [owner, name] =
-        step.of === 'service'
-          ? [
-              services.findIndex(({ service }) => service === step.service),
-              step.isAlert ? undefined : step.name,
-            ]
-          : step.of === 'caller'
-            ? [this.#columnOf(step.caller.id), guardOf(step.from, step.step)]
-            : [];
+      const { owner, name } = this.#guardOf(step);
       const guard = 1 + clocks.findIndex((one) => one.owner === owner && one.name === name);
       if (name !== undefined && guard === 0) return;
       const resolve = () => this.#target(from, to, owner, this.#startsIn(step, owner, row, to));
@@ -145,7 +140,7 @@ export class Automaton {
     const add = (text: string, pauses: number, guard: number, next: Clock[], missed = -1) =>
       found.push({
         step: { of: 'nobody', kind: 0, text },
-        cost: [0, 0, pauses],
+        cost: { ...noFaults, pauses },
         guard,
         resolve: () => ({ location: this.#location(row, next, missed), sources }),
       });
@@ -168,6 +163,15 @@ export class Automaton {
         add(`${id}: ${column < services.length ? 'its timers pause' : 'pauses'}`, 1, 0, paused);
     }
     return found;
+  }
+
+  /** The column that takes a step, and the name of the clock that must be due, if there is one. */
+  #guardOf(step: Step): { readonly owner?: number; readonly name?: string | undefined } {
+    if (step.of === 'caller')
+      return { owner: this.#columnOf(step.caller.id), name: guardOf(step.from, step.step) };
+    if (step.of !== 'service') return {};
+    const owner = this.#tables.services.findIndex(({ service }) => service === step.service);
+    return { owner, name: step.isAlert ? undefined : step.name };
   }
 
   #columnOf(id: string): number {
@@ -200,26 +204,25 @@ export class Automaton {
   ): Target {
     const values = this.rows.values(row);
     const running = from?.clocks ?? [];
-    const [clocks, sources]: [Clock[], number[]] = [[], []];
-    const add = (owner: number, { name, minMs, maxMs, isKeptOnly, isAge = false }: Wait): void => {
+    const clocks: Clock[] = [];
+    const sources: number[] = [];
+    const add = (owner: number, { kind, name, minMs, maxMs, isKeptOnly }: Wait): void => {
       const numberOf = (wanted?: string) =>
         1 + running.findIndex((one) => one.owner === owner && one.name === wanted);
       const start = startOf(owner, name);
       const kept = start === undefined ? running[numberOf(name) - 1] : undefined;
       if (kept === undefined && isKeptOnly === true) return;
       // A process that is still paused does not react when another one unblocks its call.
-      const isUnblocked = owner !== actor && name.startsWith('call ');
+      const isUnblocked = owner !== actor && kind === 'call';
       const isPaused = isUnblocked
-        ? running.some(
-            (one) => one.owner === owner && one.isPaused && !one.name.startsWith('late '),
-          )
+        ? running.some((one) => one.owner === owner && one.isPaused && one.kind !== 'late')
         : start?.pausedWith?.some((one) => running[numberOf(one) - 1]?.isPaused);
       // A wait of no time may take as long as a call. So no loop of such waits can stop the time.
       const max = isPaused
         ? Infinity
         : toMicroseconds(maxMs) || toMicroseconds(this.#durations.callsWithinMs);
       const min = toMicroseconds(minMs);
-      clocks.push(kept ?? { owner, name, min, max, isAge, isPaused: isPaused === true });
+      clocks.push(kept ?? { owner, kind, name, min, max, isPaused: isPaused === true });
       const source = numberOf(kept === undefined ? start?.from : name);
       sources.push(source || (start?.isUnknown === true ? fromAny : fromZero));
     };
@@ -231,7 +234,7 @@ export class Automaton {
       const before = from && running.flatMap((one) => (one.owner === owner ? one.name : []));
       for (const name of openIn(this.rows.view(row), before))
         if (!this.#hasYetToStart(name, values))
-          add(owner, { name, minMs: withinMs + 0.001, maxMs: Infinity, isAge: true });
+          add(owner, { kind: 'deadline', name, minMs: withinMs + 0.001, maxMs: Infinity });
     }
     return { location: this.#location(row, clocks, -1), sources };
   }
@@ -259,12 +262,20 @@ export class Automaton {
     return this.#blocked.get(key) as boolean;
   }
 
-  #mayEndEarly({ owner, name, isAge }: Clock, values: Int32Array): boolean {
+  /**
+   * Reduction (coarse guards): the lower bounds of a caller's timeouts, backoffs, delays and idle
+   * sleeps are omitted, so extrapolation forgets the order of these clocks. A weaker guard only
+   * adds executions, so what holds for all of them holds for the design. A witness may be spurious,
+   * and counts only if `earliestTimes` fits it to the true bounds. "zones reach exactly what a
+   * search in discrete time reaches" in `timed-agreement.integration.test.ts` checks both
+   * directions.
+   */
+  #mayEndEarly({ owner, kind, name }: Clock, values: Int32Array): boolean {
     const { services, callers } = this.#tables;
     const { caller, states } = callers[owner - services.length] ?? {};
-    if (!this.#isCoarse || isAge || caller === undefined) return false;
+    if (!this.#isCoarse || isAge(kind) || caller === undefined) return false;
     const state = states?.[values[owner] as number] as CallerState;
-    return !name.startsWith('sleep ') || isIdleSleep(caller, state, name);
+    return kind !== 'sleep' || isIdleSleep(caller, state, name);
   }
 
   #location(row: number, clocks: readonly Clock[], missed: number): Location {
@@ -273,18 +284,15 @@ export class Automaton {
     const key = `${values.join()} ${missed} ${names.join('\n')}`;
     const known = this.#locations.get(key);
     if (known !== undefined) return known;
-    const [guards, limits] = [
-      clocks.map((one) => (this.#mayEndEarly(one, values) ? 0 : one.min)),
-      clocks.map(({ max }) => max),
-    ];
+    const guards = clocks.map((one) => (this.#mayEndEarly(one, values) ? 0 : one.min));
+    const limits = clocks.map(({ max }) => max);
     const location = { id: this.#locations.size, row, clocks, guards, limits, missed };
     this.#locations.set(key, location);
     return location;
   }
 }
 
-function costOf(step: Step): readonly number[] {
-  if (step.of === 'caller') return [step.timeouts, step.crashes, 0];
-  const cost = 'cost' in step ? step.cost : undefined;
-  return [Number(cost === 'timeouts'), Number(cost === 'crashes'), 0];
+function costOf(step: Step): FaultCounts {
+  if (step.of === 'caller') return { timeouts: step.timeouts, crashes: step.crashes, pauses: 0 };
+  return step.of === 'orchestrator' ? { ...noFaults, [step.cost]: 1 } : noFaults;
 }

@@ -7,6 +7,14 @@ import {
 } from '../../../../checker/search/space.ts';
 import { isUserError } from '../../../../model/data/errors.ts';
 import { StateError } from '../../../../model/data/state-error.ts';
+import {
+  countsKey,
+  type FaultCounts,
+  isSameCounts,
+  isWithin,
+  noFaults,
+  sumOfCounts,
+} from '../../fault-counts.ts';
 import type { CallFaults, Visible } from '../../model.ts';
 import type { Step, Tables } from '../../tables.ts';
 import { isApproximate, type PathStep } from '../explicit/space.ts';
@@ -17,6 +25,7 @@ import {
   type Location,
   type Transition,
 } from './automaton.ts';
+import { isAge } from './clocks.ts';
 import { earliestTimes } from './schedule.ts';
 import {
   constrained,
@@ -36,7 +45,7 @@ export interface TimedOptions extends AutomatonOptions {
 
 interface State {
   readonly location: Location;
-  readonly faults: readonly number[];
+  readonly faults: FaultCounts;
   readonly zone: Zone;
   readonly parent?: State;
   /** The ancestor with which the zone was widened. */
@@ -50,7 +59,7 @@ export class TimedSpace implements Space<Step, number> {
   readonly #automaton: Automaton;
   readonly #fairness: Tables['fairness'];
   readonly #options: TimedOptions;
-  readonly #bounds: readonly number[];
+  readonly #bounds: FaultCounts;
   readonly #states: State[] = [];
   /** For each location, its states that no other includes. Without subsumption, the states by all their data. */
   readonly #maximal: number[][] = [];
@@ -64,7 +73,8 @@ export class TimedSpace implements Space<Step, number> {
     this.#automaton = new Automaton(tables, faults, options);
     this.#fairness = tables.fairness;
     this.#options = options;
-    this.#bounds = [faults.timeouts, faults.crashes, faults.durations?.pauses ?? 0];
+    const { timeouts, crashes, durations } = faults;
+    this.#bounds = { timeouts, crashes, pauses: durations?.pauses ?? 0 };
   }
 
   get size(): number {
@@ -76,8 +86,8 @@ export class TimedSpace implements Space<Step, number> {
   begin(onState: (index: number) => void): number {
     const { location, sources = [] } = this.#automaton.initial() ?? {};
     if (location === undefined) return 1;
-    const zone = afterDelay(remapped(origin, sources), location) as Zone;
-    onState(this.#add({ location, faults: [0, 0, 0], zone }));
+    const zone = nonEmpty(afterDelay(remapped(origin, sources), location));
+    onState(this.#add({ location, faults: noFaults, zone }));
     return 1;
   }
 
@@ -120,15 +130,7 @@ export class TimedSpace implements Space<Step, number> {
     const states = indices.map((index) => this.#at(index));
     const steps = states.slice(1).map((to, at) => {
       const from = states[at] as State;
-      const found: [Transition, number][] = [];
-      this.#successors(from, (transition, next) => {
-        if (next === undefined || !covers(to, next)) return;
-        found.push([transition, 2 * +!covers(next, to) + +isApproximate(transition.step)]);
-      });
-      const [{ step, guard, target }] = found.sort((a, b) => a[1] - b[1])[0] as [
-        Transition,
-        number,
-      ];
+      const { step, guard, target } = this.#transitionBetween(from, to);
       const repeatsFrom = to.repeats && to.parent === from ? states.indexOf(to.repeats) : undefined;
       const { clocks } = from.location;
       return { step, to, from, clocks, guard, sources: target?.sources ?? [], repeatsFrom };
@@ -145,18 +147,34 @@ export class TimedSpace implements Space<Step, number> {
     }));
   }
 
+  /** Prefers a transition whose successor was not subsumed, and then one that is not approximate. */
+  #transitionBetween(from: State, to: State): Transition {
+    const equal: Transition[] = [];
+    const subsumed: Transition[] = [];
+    this.#successors(from, (transition, next) => {
+      if (next === undefined || !covers(to, next)) return;
+      if (covers(next, to)) equal.push(transition);
+      else subsumed.push(transition);
+    });
+    const candidates = equal.length > 0 ? equal : subsumed;
+    const best = candidates.find(({ step }) => !isApproximate(step)) ?? candidates[0];
+    if (best === undefined)
+      throw new Error('invariant broken: no transition connects two successive zones of a path');
+    return best;
+  }
+
   #at(state: number): State {
     return this.#states[state] as State;
   }
 
   #successors(from: State, emit: (transition: Transition, next: State | undefined) => void): void {
     const { guards, limits } = from.location;
-    const within = limited(from.zone, limits) as Zone;
+    const within = nonEmpty(limited(from.zone, limits));
     try {
       for (const transition of this.#automaton.transitionsOf(from.location)) {
         const { cost, guard, resolve } = transition;
-        const faults = from.faults.map((count, at) => count + (cost[at] as number));
-        if (faults.some((count, at) => count > (this.#bounds[at] as number))) continue;
+        const faults = sumOfCounts(from.faults, cost);
+        if (!isWithin(faults, this.#bounds)) continue;
         const due = constrained(within, 0, guard, -(guards[guard - 1] ?? 0));
         if (due === undefined) continue;
         if (resolve === undefined) {
@@ -175,6 +193,14 @@ export class TimedSpace implements Space<Step, number> {
     }
   }
 
+  /**
+   * Reduction (widening): if a path returns to a location without a further fault, the bounds that
+   * have grown since are dropped, which omits the zones of all later rounds of that cycle. The
+   * result includes the true zone, so no execution is lost. It can add some, so `labels` tests
+   * whether times fit each witness. See "inclusion is that of the points, and widening loses none"
+   * in `zone.test.ts`. In `durations.test.ts`, "a violation is found behind them" looks past the
+   * omitted rounds.
+   */
   #widened(state: State): State {
     const { location, zone } = state;
     if (this.#options.precision === 'exact' || this.#maximal[location.id] === undefined)
@@ -182,7 +208,11 @@ export class TimedSpace implements Space<Step, number> {
     for (let at = state.parent; at !== undefined && hasSameFaults(at, state); at = at.parent) {
       if (at.location !== location) continue;
       if (includes(at.zone, zone)) return state;
-      return { ...state, zone: afterDelay(widened(at.zone, zone), location) as Zone, repeats: at };
+      return {
+        ...state,
+        zone: nonEmpty(afterDelay(widened(at.zone, zone), location)),
+        repeats: at,
+      };
     }
     return state;
   }
@@ -200,7 +230,7 @@ export class TimedSpace implements Space<Step, number> {
       const kept = others.filter((other) => !subsumes(state, this.#at(other)));
       this.#maximal[location.id] = [...kept, this.size];
     } else {
-      const key = `${location.id} ${faults} ${zone}`;
+      const key = `${location.id} ${countsKey(faults)} ${zone}`;
       const known = this.#exact.get(key);
       if (known !== undefined) return known;
       this.#exact.set(key, this.size);
@@ -213,7 +243,7 @@ export class TimedSpace implements Space<Step, number> {
    * once (Herbreteau, Srivathsan and Walukiewicz 2012). So each wait is a weakly fair class, which an idle step enables.
    */
   #waitingIn({ id, clocks, missed }: Location): readonly Step[] {
-    const names = missed >= 0 ? ['missed'] : clocks.filter(({ isAge }) => !isAge).map(nameOf);
+    const names = missed >= 0 ? ['missed'] : clocks.filter(({ kind }) => !isAge(kind)).map(nameOf);
     this.#waiting[id] ??= names.map((name) => ({
       of: 'nobody',
       kind: this.#fairness.ofWait(name),
@@ -241,13 +271,28 @@ const nameOf = ({ owner, name }: Clock): string => `${owner} ${name}`;
 /** The values that a location can have if it is entered with these. */
 function afterDelay(entered: Zone, { guards, limits }: Location): Zone | undefined {
   const within = limited(entered, limits);
-  return within && extrapolated(limited(delayed(within), limits) as Zone, guards, limits);
+  return within && extrapolated(nonEmpty(limited(delayed(within), limits)), guards, limits);
 }
 
+/**
+ * Reduction (zone inclusion and fault subsumption): a state is omitted if a stored one has the
+ * same location, no more faults of any kind, and all of its clock values. Successors are monotone
+ * in the zone and in the faults that are left, so the stored state has every execution of the
+ * omitted one. The redirected edge can close a cycle that no execution follows, so a lasso must
+ * be confirmed without subsumption. `zone.test.ts` tests inclusion against sets of points, and
+ * `timed-agreement.integration.test.ts` the search against discrete time. The design
+ * `timed-shortcut` in `subsumption.test.ts` needs the comparison of faults.
+ */
 const covers = (outer: State, inner: State): boolean =>
   outer.location === inner.location &&
-  outer.faults.every((count, at) => count <= (inner.faults[at] as number)) &&
+  isWithin(outer.faults, inner.faults) &&
   includes(outer.zone, inner.zone);
 
-const hasSameFaults = (one: State, other: State): boolean =>
-  one.faults.every((count, at) => count === other.faults[at]);
+const hasSameFaults = (one: State, other: State): boolean => isSameCounts(one.faults, other.faults);
+
+/** For a zone that includes values within its location's limits by construction. */
+function nonEmpty(zone: Zone | undefined): Zone {
+  if (zone === undefined)
+    throw new Error('invariant broken: a zone has no value within the limits of its location');
+  return zone;
+}

@@ -4,6 +4,7 @@ import { boundsOf } from '../../../../model/system/ticks.ts';
 import { type Actor, actorOf, type Call, type CallerModel, type CallModel } from '../../model.ts';
 import { awaitedOf, isUnderWay } from '../../semantics/attempts.ts';
 import { type CallerState, type OpenCall, requestKey } from '../../semantics/caller-state.ts';
+import { type CallerStep, reachesService } from '../../semantics/step.ts';
 import type { CallerEdge } from '../../tables.ts';
 import type { PathStep } from '../explicit/space.ts';
 import { backoffOf, limitsOf } from './clocks.ts';
@@ -114,8 +115,8 @@ function spanOfCaller(path: readonly PathStep[], edge: CallerEdge, to: number): 
   const { caller, from, step } = edge;
   const earlier = stepsOf(path.slice(0, to - 1), caller);
   if (step.isExpired === true && step.call?.retention !== undefined) {
-    const isExecution = ({ type, call, isStored, result }: CallerEdge['step']) =>
-      call === step.call && !isStored && result && ['call', 'execute', 'late'].includes(type);
+    const isExecution = (other: CallerStep) =>
+      other.call === step.call && reachesService(other) && !other.isStored;
     const stored = earlier.findLast((other) => isExecution(other.step));
     return stored ? [{ from: stored.at, to, ms: boundsOf(step.call.retention)[0] }] : [];
   }
@@ -136,7 +137,8 @@ function policyWaits(own: readonly (CallerEdge & { readonly at: number })[]): Sp
     const callIn = ({ open }: CallerState) => open.find(({ call }) => call.key === step.key);
     const [before, after] = [callIn(from), callIn(step.next)];
     const limit = before && limitsOf(before).find(({ layer }) => layer === step.timeoutLayer);
-    const backoff = step.sequel === 'retry' && after && backoffOf(after, step.attemptLayer ?? 0);
+    const backoff =
+      step.continuation === 'retry' && after && backoffOf(after, step.attemptLayer ?? 0);
     return [
       ...(limit ? [{ from: own[index - 1]?.at ?? 0, to: at, ms: boundsOf(limit.after)[1] }] : []),
       ...(backoff ? [{ from: at, to: own[index + 1]?.at ?? Infinity, ms: backoff[1] }] : []),

@@ -62,9 +62,15 @@ export function remapped(zone: Zone, sources: readonly number[]): Zone {
 }
 
 /**
- * Forgets what no guard or invariant can tell, so that there are finitely many zones: Extra+ LU of Behrmann, Bouyer,
- * Larsen and Pelánek (2006). `guards` has the value that a step needs each clock to reach, and `limits` the value that it
- * may not pass. The zone must be within its limits.
+ * Extra+ LU of Behrmann, Bouyer, Larsen and Pelánek (2006). `guards` has the value that a step
+ * needs each clock to reach, and `limits` the value that the clock may not pass. The zone must be
+ * within its limits.
+ *
+ * Reduction (extrapolation): the bounds that no guard or limit can distinguish are omitted, so
+ * there are finitely many zones. The zone only grows, so no execution is lost. Each added point
+ * is simulated by a point of the zone, which can take the same steps under these guards and
+ * limits. "extrapolation adds only points that one of the zone simulates" in `zone.test.ts`
+ * checks this point by point.
  */
 export function extrapolated(
   zone: Zone,

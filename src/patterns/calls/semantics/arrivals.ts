@@ -1,0 +1,119 @@
+/** The steps in which a service executes a request of a caller. */
+
+import { fateOf, type Result } from '../../../model/data/call-data.ts';
+import type { Call } from '../model.ts';
+import {
+  atTarget,
+  eachAttempt,
+  eachLateTarget,
+  halvesOf,
+  isUnderWay,
+  withOpen,
+} from './attempts.ts';
+import type { CallerContext } from './caller-context.ts';
+import {
+  type CallerState,
+  hasKeptResponse,
+  type OpenCall,
+  withCopies,
+  withLate,
+} from './caller-state.ts';
+import { conclude } from './conclusions.ts';
+import { crash } from './crashes.ts';
+import { allTimeouts } from './policy-steps.ts';
+import { respond } from './responses.ts';
+import { depthOf } from './routes.ts';
+import type { CallerStep } from './step.ts';
+
+/** A request that its service can execute now, and the steps for each result. */
+export interface Arrival {
+  readonly call: Call;
+  /** Whether the step matters only if it changes the state of the service. */
+  readonly isAbandoned?: boolean;
+  steps(result: Result): readonly CallerStep[];
+}
+
+export function arrivals(context: CallerContext, state: CallerState): readonly Arrival[] {
+  const found: Arrival[] = [];
+  for (const open of state.open) {
+    for (const attempt of eachAttempt(open)) {
+      const halves = halvesOf(attempt, context.isDurable);
+      if (halves !== undefined && fateOf(attempt.response) === 'admitted')
+        found.push(
+          { call: halves.response, steps: (result) => collect(context, state, attempt, result) },
+          {
+            call: halves.withdrawal,
+            steps: () => withdraw(context, state, attempt, halves.response),
+          },
+        );
+      if (hasKeptResponse(attempt) || !isUnderWay(attempt)) continue;
+      const isExpired = attempt.stored !== undefined;
+      const steps = (result: Result) =>
+        respond(context, state, executed(attempt, result), { result, isExpired });
+      found.push({ call: halves?.request ?? attempt.call, steps });
+    }
+    for (const target of eachLateTarget(open)) {
+      const { call, copies, stored } = target;
+      const steps = (result: Result): readonly CallerStep[] => {
+        const after = atTarget(executed({ ...target, copies: copies - 1 }, result), open.call);
+        const isExpired = stored !== undefined;
+        return [{ type: 'late', call, result, isExpired, next: withOpen(state, after) }];
+      };
+      found.push({ call, steps });
+    }
+  }
+  for (const { call } of state.late) {
+    const next = { ...state, late: withLate(state.late, { call, copies: -1 }) };
+    found.push({
+      call,
+      isAbandoned: true,
+      steps: (result) => [{ type: 'late', call, result, next }],
+    });
+  }
+  const reset = context.faults.crashes > 0 ? state.position.crash?.().reset : undefined;
+  if (reset !== undefined) found.push({ call: reset, steps: () => [crash(context, state)] });
+  return found;
+}
+
+/** The steps in which the response of a handler arrives, or turns out to be lost. The crash was the fault then. */
+function collect(
+  context: CallerContext,
+  state: CallerState,
+  open: OpenCall,
+  result: Result,
+): readonly CallerStep[] {
+  const { call, route } = open;
+  const unanswered = { ...open, response: undefined };
+  const expired = allTimeouts(context, state, open);
+  if (fateOf(result) !== 'lost')
+    return [
+      ...conclude(context, state, unanswered, depthOf(route), { type: 'respond', result }),
+      ...expired,
+    ];
+  const step = { call, key: call.key, isLost: true };
+  if (context.isTimed)
+    return [{ ...step, type: 'lose', next: withOpen(state, { ...unanswered, idle: 'lost' }) }];
+  const resent = withOpen(state, { ...unanswered, isRepeated: true });
+  return [
+    ...(context.isDurable ? [{ ...step, type: 'resend', next: resent } as const] : []),
+    ...expired.map((timeout) => ({ ...timeout, cost: undefined, isLost: true })),
+  ];
+}
+
+/** A call times out without any fault while its handler is at work, and the handler goes on. */
+function withdraw(
+  context: CallerContext,
+  state: CallerState,
+  open: OpenCall,
+  awaited: Call,
+): readonly CallerStep[] {
+  const expired = allTimeouts(context, state, open);
+  if (open.call.isUnlimited === true) return expired;
+  return expired.map((timeout) => ({ ...timeout, cost: undefined, whileBlocked: true, awaited }));
+}
+
+function executed(open: OpenCall, result: Result): OpenCall {
+  const stored = open.call.keys === 'none' ? undefined : result;
+  const hasSucceeded = open.hasSucceeded || 'output' in result;
+  return withCopies({ ...open, stored, hasSucceeded }, open.copies);
+}
