@@ -120,9 +120,8 @@ function* resends(
  * Reduction: an orchestrator's resends are omitted if the service keeps the call's key. The
  * service executes the first copy that arrives and gives the others the same response, so the
  * copies act as one request, which can already arrive at any time. In `call-level.test.ts`,
- * "comes from a resend to a service that is not idempotent" and "comes from a key that expires"
- * fail if other resends are omitted. `agreement.integration.test.ts` compares with the message
- * level, which has all resends.
+ * "comes from a resend to a service that is not idempotent" fails if all resends are omitted.
+ * `agreement.integration.test.ts` compares with the message level, which has all resends.
  */
 export function mayRepeat({ isDurable, faults }: CallerContext, { keys, isLocal }: Call): boolean {
   if (isLocal === true) return false;
