@@ -188,6 +188,20 @@ export interface CheckedProperty extends PropertyVerdict {
   readonly anyTimeouts?: true;
 }
 
+/** One search of a design. If it resumes a paused one, its counts include that one's. */
+export interface SearchReport {
+  readonly purpose: string;
+  readonly engine: 'explicit' | 'zones' | 'symbolic';
+  readonly precision: string;
+  readonly timeouts: number | 'any' | 'default';
+  readonly crashes: number;
+  readonly nothingExpires?: true;
+  readonly states?: number;
+  /** The transitions, or the operations on sets. */
+  readonly work: number;
+  readonly ending: string;
+}
+
 export interface CheckResult {
   readonly system: string;
   readonly parameters: Readonly<Record<string, string | number | boolean>>;
@@ -285,7 +299,11 @@ export interface CheckResult {
     };
     /** If the search of a design did not finish: the service or process with the most states of its own. */
     readonly largest?: { readonly kind: string; readonly name: string; readonly states: number };
+    /** If it did not finish: what kept it from storing its states as sets, as a clause after "because". */
+    readonly whyNoSets?: string;
   };
+  /** @internal For a design: its searches, in their order. */
+  readonly searches?: readonly SearchReport[];
   /** For a design: the calls that the search has come to, by process. A call of a handler has no operation. */
   readonly callGraph?: readonly {
     readonly caller: string;

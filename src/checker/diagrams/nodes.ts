@@ -37,7 +37,7 @@ export class Nodes {
   readonly #poll: () => void;
   readonly #maxWords: number;
 
-  /** `poll` is called at regular amounts of work. If it throws, the diagrams must not be used any longer. */
+  /** `poll` is called at regular amounts of work. If it throws, the nodes and the cache stay valid, and `top` can be reset to 0. */
   constructor(poll: () => void = () => {}, maxWords = defaultMaxWords) {
     this.#poll = poll;
     this.#maxWords = maxWords;

@@ -108,7 +108,16 @@ export function search<L, V>(
   properties: readonly Property<V>[],
   options: SearchOptions<L, V>,
 ): SearchResult<L> {
-  const { fairness, pulse, stopAtViolation, maxStates, checkpoint } = options;
+  return resumableSearch(space, properties, options)(options.maxStates);
+}
+
+/** The same search as a function of its budget of states. If that has ended it, a call with a larger one continues it. */
+export function resumableSearch<L, V>(
+  space: Space<L, V>,
+  properties: readonly Property<V>[],
+  options: SearchOptions<L, V>,
+): (maxStates: number) => SearchResult<L> {
+  const { fairness, pulse, stopAtViolation, checkpoint } = options;
   const timed = properties.find(hasDeadline);
   if (timed !== undefined)
     throw new UserError(
@@ -244,10 +253,15 @@ export function search<L, V>(
     if (stoppedAtGrowth) return true;
     return mayBeViolated && verdictsSoFar(false).some(({ verdict }) => verdict === 'violated');
   };
-  const explore = (): boolean => {
+  let hasStarted = false;
+  const start = (): void => {
+    hasStarted = true;
     if (checkpoint?.from === undefined) begin();
     else frontier = resumeSearch(parts, checkpoint.from, forbiddenBits);
     if (evaluator.hasFastPath && frontier instanceof Queue) reader = space.reader?.(callbacks);
+  };
+  const explore = (maxStates: number): boolean => {
+    if (!hasStarted) start();
     while (frontier.queued > 0) {
       if (isOutOfBudget || shouldStop() || space.size > maxStates || isUnbounded()) return false;
       if (reader !== undefined && frontier instanceof Queue) {
@@ -267,44 +281,49 @@ export function search<L, V>(
   };
   // If the system fails during startup, there is no state to build a path to.
   const stepsTo = (state: number) => (parents.length === 0 ? [] : paths.path(state).path);
-  let explored: boolean | undefined;
-  try {
-    explored = withBudget(checkpoint === undefined ? mayContinue : pollWithoutAborting, explore);
-  } catch (error) {
-    const subject = reader?.subject ?? currentState;
-    throw withPathToState(error, () => describePath(stepsTo(subject).map(options.describeLabel)));
-  }
-  const audit = (): boolean => {
-    space.audit(findings.generated);
-    return true;
+  return (maxStates) => {
+    let explored: boolean | undefined;
+    try {
+      explored = withBudget(checkpoint === undefined ? mayContinue : pollWithoutAborting, () =>
+        explore(maxStates),
+      );
+    } catch (error) {
+      const subject = reader?.subject ?? currentState;
+      throw withPathToState(error, () => describePath(stepsTo(subject).map(options.describeLabel)));
+    }
+    const audit = (): boolean => {
+      space.audit(findings.generated);
+      return true;
+    };
+    const { representations } = space;
+    // A search that stopped at a violation needs no audit: it reports only its counterexample, which is verified by
+    // replay.
+    const needsAudit =
+      representations.hasAlternatives &&
+      options.needsRestart?.() !== true &&
+      (explored === true || (explored === false && !isOutOfBudget && !shouldStop()));
+    const mayAudit = pulse && (() => pulse({ ...progress(), phase: 'key order' }));
+    const isAudited = needsAudit && withBudget(mayAudit, audit) === true;
+    if (needsAudit && !isAudited) isOutOfBudget = true;
+    const complete = explored === true && isAudited === needsAudit && space.isPartial !== true;
+    const isProved =
+      !representations.hasAlternatives || (isAudited && representations.isExhaustive);
+    const keyOrder = hasExactKeys() ? 'exact' : isProved ? undefined : 'sampled';
+    const verdicts = verdictsSoFar(complete);
+    // The time budget can also run out after the last state, while the verdicts are computed.
+    const isUnfinished = !complete || verdicts.some(({ reason }) => reason === 'unfinished');
+    if (isUnfinished && !shouldStop() && frontier instanceof Queue) {
+      const to = checkpoint?.to(complete || isOutOfBudget ? 'pulse' : 'states');
+      if (to !== undefined) saveSearch(parts, frontier, to);
+    }
+    const { depth, levels } = frontier;
+    const { generated, outside, bounds } = findings;
+    const counts = { distinct: space.size, generated, depth, levels, outside };
+    const trail = complete ? [] : samplePath(parents);
+    const keyOrdersTested = representations.testCount ?? 0;
+    const end = { complete, ...(stoppedAtGrowth && { stoppedAtGrowth }) };
+    return { ...end, ...counts, bounds: [...bounds], trail, keyOrder, keyOrdersTested, verdicts };
   };
-  const { representations } = space;
-  // A search that stopped at a violation needs no audit: it reports only its counterexample, which is verified by
-  // replay.
-  const needsAudit =
-    representations.hasAlternatives &&
-    options.needsRestart?.() !== true &&
-    (explored === true || (explored === false && !isOutOfBudget && !shouldStop()));
-  const mayAudit = pulse && (() => pulse({ ...progress(), phase: 'key order' }));
-  const isAudited = needsAudit && withBudget(mayAudit, audit) === true;
-  if (needsAudit && !isAudited) isOutOfBudget = true;
-  const complete = explored === true && isAudited === needsAudit && space.isPartial !== true;
-  const isProved = !representations.hasAlternatives || (isAudited && representations.isExhaustive);
-  const keyOrder = hasExactKeys() ? 'exact' : isProved ? undefined : 'sampled';
-  const verdicts = verdictsSoFar(complete);
-  // The time budget can also run out after the last state, while the verdicts are computed.
-  const isUnfinished = !complete || verdicts.some(({ reason }) => reason === 'unfinished');
-  if (isUnfinished && !shouldStop() && frontier instanceof Queue) {
-    const to = checkpoint?.to(complete || isOutOfBudget ? 'pulse' : 'states');
-    if (to !== undefined) saveSearch(parts, frontier, to);
-  }
-  const { depth, levels } = frontier;
-  const { generated, outside, bounds } = findings;
-  const counts = { distinct: space.size, generated, depth, levels, outside };
-  const trail = complete ? [] : samplePath(parents);
-  const keyOrdersTested = representations.testCount ?? 0;
-  const end = { complete, ...(stoppedAtGrowth && { stoppedAtGrowth }) };
-  return { ...end, ...counts, bounds: [...bounds], trail, keyOrder, keyOrdersTested, verdicts };
 }
 
 /**

@@ -25,6 +25,7 @@ import {
 } from './formatting.ts';
 import { wrapText } from './layout.ts';
 import { propertyTable } from './property-table.ts';
+import { searchTable } from './search-table.ts';
 import { ranOutOfBudget, smallerScopeHint } from './smaller-scope.ts';
 import { stagesText } from './stages-output.ts';
 import { sections } from './summary.ts';
@@ -130,6 +131,7 @@ export function checkText(response: CheckResponse, details: CheckDetails): strin
     counterexample,
     otherCounterexamples(result, details).join(''),
     searchText(response, details),
+    isVerbose && result.searches !== undefined && searchTable(result.searches, io),
     showsProperties && propertyTable(withConstantData(result), io),
     showsFairness && wrapText(`Fairness: ${result.fairness}.`, width),
     isVerbose && verboseNotes.join(''),

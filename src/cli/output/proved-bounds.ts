@@ -34,5 +34,6 @@ export function describeProved({ verdict, properties, calls }: CheckResult): str
 export function describeLargest({ verdict, calls }: CheckResult): string {
   if (verdict !== 'unknown' || calls?.largest === undefined) return '';
   const { kind, name, states } = calls.largest;
-  return `the ${kind} ${name} grows most, with ${formatCount(states)} states of its own`;
+  const sets = calls.whyNoSets ? `; sets of states do not apply, because ${calls.whyNoSets}` : '';
+  return `the ${kind} ${name} grows most, with ${formatCount(states)} states of its own${sets}`;
 }

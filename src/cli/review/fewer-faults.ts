@@ -1,7 +1,8 @@
 /** The columns with fewer faults that a design gets beside its own bounds, and what one column implies for another. */
 import type { FaultBounds } from '../../checker/check-contract.ts';
-import { includes, isLasting } from '../../designs/calls/rising-bounds.ts';
 import { stuck } from '../../designs/calls/stuck.ts';
+import { isWithin } from '../../patterns/calls/fault-counts.ts';
+import { carriesOverToMoreFaults } from '../../patterns/calls/plan/stages.ts';
 import type { CheckArguments } from '../arguments/check-arguments.ts';
 import type { Column, Guarantee } from './column.ts';
 
@@ -29,7 +30,7 @@ export function implied(known: Guarantee, faults: FaultBounds): Guarantee | unde
   const { scope, calls } = bounds;
   const own = faultsOf(known);
   if (own === undefined || scope === undefined || calls === undefined) return undefined;
-  if (includes(own, faults) && includes(faults, own)) return known;
+  if (isWithin(faults, own) && isWithin(own, faults)) return known;
   const { crashes, timeouts } = faults;
   const restarts = scope.restarts === scope.crashes ? crashes : scope.restarts;
   const moved = {
@@ -39,14 +40,14 @@ export function implied(known: Guarantee, faults: FaultBounds): Guarantee | unde
   };
   const as = (verdict: Guarantee['verdict']) =>
     ({ ...known, verdict, bounds: moved, isImplied: true }) as const;
-  if (isLasting(property)) return includes(faults, own) ? as(verdict) : undefined;
-  if (!includes(own, faults)) return undefined;
+  if (carriesOverToMoreFaults(property)) return isWithin(own, faults) ? as(verdict) : undefined;
+  if (!isWithin(faults, own)) return undefined;
   if (property.kind === 'reachable' && property.verdict === 'violated') return as('out-of-reach');
   if (property.kind === 'alwaysPossible') return undefined;
   const { provedWithin = [], reason } = property;
   if (
     verdict === 'holds' ||
-    provedWithin.some((one) => !one.nothingExpires && includes(one, faults))
+    provedWithin.some((one) => !one.nothingExpires && isWithin(faults, one))
   )
     return as('holds');
   // The search of a design has tried these bounds by itself, with the same budget.
@@ -67,8 +68,8 @@ export async function columnWithin(
     if ((follows.get(one.property.name)?.verdict ?? 'unknown') === 'unknown')
       follows.set(one.property.name, one);
   const open = all.filter(({ property }) => !follows.has(property.name));
-  const isWithin = all.map(faultsOf).some((own) => own !== undefined && includes(own, faults));
-  if (open.length === 0 || !isWithin) return { guarantees: follows, searches: [] };
+  const isCovered = all.map(faultsOf).some((own) => own !== undefined && isWithin(faults, own));
+  if (open.length === 0 || !isCovered) return { guarantees: follows, searches: [] };
   // A search for a stuck execution needs some property beside it.
   const needsProperty = open.every(({ property }) => property.name === stuck);
   const skip = [...follows].filter(([, { verdict }]) => !needsProperty || verdict !== 'holds');
@@ -84,7 +85,7 @@ export async function columnWithin(
   const found = [...guarantees].map(([name, guarantee]): [string, Guarantee] => [
     name,
     guarantee.verdict === 'violated' &&
-    !isLasting(guarantee.property) &&
+    !carriesOverToMoreFaults(guarantee.property) &&
     !isTrap(guarantee.property)
       ? { ...guarantee, verdict: 'out-of-reach' }
       : guarantee,
@@ -98,7 +99,8 @@ export function withFindingsOf(smaller: readonly Column[], column: Column): Colu
   const faults = [...column.guarantees.values()].flatMap((one) => faultsOf(one) ?? []).at(-1);
   const guarantees = new Map(column.guarantees);
   for (const [name, known] of smaller.flatMap(({ guarantees }) => [...guarantees])) {
-    const follows = faults && isLasting(known.property) ? implied(known, faults) : undefined;
+    const follows =
+      faults && carriesOverToMoreFaults(known.property) ? implied(known, faults) : undefined;
     if (follows !== undefined && guarantees.get(name)?.verdict !== follows.verdict)
       guarantees.set(name, follows);
   }

@@ -1,9 +1,11 @@
 /** The table of guarantees: the verdict on each property, for each variant and within each scope. */
-import { includes, isLasting } from '../../designs/calls/rising-bounds.ts';
+
 import { stuck } from '../../designs/calls/stuck.ts';
 import { instantiate, isUserError, UserError, type Verdict } from '../../index.ts';
 import { parameterValues } from '../../model/data/parameters.ts';
 import { worseVerdict } from '../../model/system/property.ts';
+import { isWithin } from '../../patterns/calls/fault-counts.ts';
+import { carriesOverToMoreFaults } from '../../patterns/calls/plan/stages.ts';
 import { type CheckArguments, checkRequestOf } from '../arguments/check-arguments.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import { asUserError, type NamedSystem } from '../arguments/system-argument.ts';
@@ -126,7 +128,7 @@ function withOneBoundOnTimeouts(variants: readonly (readonly Column[])[]): reado
   const all = variants.flatMap((columns) => [...(columns.at(-1)?.guarantees.values() ?? [])]);
   const timeouts = Math.max(...all.map((guarantee) => faultsOf(guarantee)?.timeouts ?? 0));
   const widened = ([name, known]: [string, Guarantee]): [string, Guarantee] => {
-    const faults = isLasting(known.property) ? faultsOf(known) : undefined;
+    const faults = carriesOverToMoreFaults(known.property) ? faultsOf(known) : undefined;
     return [name, (faults && implied(known, { ...faults, timeouts })) ?? known];
   };
   return variants.map((columns) =>
@@ -144,7 +146,7 @@ function addsBounds(variants: readonly (readonly Column[])[], at: number): boole
   return variants.some((columns) =>
     [...(columns.at(-1)?.guarantees.values() ?? [])].some((guarantee) => {
       const full = faultsOf(guarantee);
-      return faults && full && includes(full, faults) && !includes(faults, full);
+      return faults && full && isWithin(faults, full) && !isWithin(full, faults);
     }),
   );
 }

@@ -4,6 +4,8 @@ import type { CheckOptions, CheckResult, ValidatedOptions } from '../../checker/
 import type { Search } from '../../checker/own-search.ts';
 import type { HasCallReader } from '../../model/calls/reader.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import { reportOf, runSearches } from '../../patterns/calls/plan/run.ts';
+import { verdictOf, withFindingsBeyondBounds } from '../../patterns/calls/plan/verdict.ts';
 import {
   asksForMessages,
   type CallOutcome,
@@ -19,11 +21,7 @@ import { crossChecked } from './cross-check.ts';
 import { withDurationsStated, withoutDurations } from './durations.ts';
 import { endStates, type HasEndStates } from './end-states.ts';
 import { checkMessages } from './message-level.ts';
-import { withMoreTimeouts } from './more-timeouts.ts';
 import { prepareCheck } from './prepare.ts';
-import { decideWithRisingBounds } from './rising-bounds.ts';
-import { withStallsExplained } from './stalls.ts';
-import { withStuckCalls } from './stuck.ts';
 
 /** The search that `original`, the message level of the design, carries. */
 export function searchOfDesign(
@@ -60,16 +58,11 @@ const callAssumption =
   'call level: each operation is atomic and durable, and a crashed process restarts';
 
 function checkDesign(system: AnySystem, design: Design, options: ValidatedOptions): CheckResult {
-  const prepared = prepareCheck(system, design, options);
-  const { request, properties, coverage, graph, hasWorkflows } = prepared;
-  const { model, faults, config } = request;
+  const { request: goal, coverage, graph, hasWorkflows } = prepareCheck(system, design, options);
+  const { model, faults, config } = goal;
   const [{ durations }, { parameters }] = [faults, config.instance];
-  const found = withStuckCalls(
-    request,
-    design.build(parameters),
-    decideWithRisingBounds(request, properties),
-  );
-  const decided = withStallsExplained(request, design, found);
+  const attempts = runSearches(goal);
+  const decided = { ...verdictOf(goal, attempts), searches: attempts.map(reportOf) };
   const assumption = hasWorkflows ? orchestratorAssumption : callAssumption;
   const ofComponents = model.services.flatMap(({ id, assumptions = [] }) =>
     Array.from(assumptions, (text) => `${id}: ${text}`).sort(),
@@ -85,7 +78,8 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
     result,
     options.onProgress,
   );
-  return tested.verdict === 'holds' && faults.timeouts === undefined && durations === undefined
-    ? withMoreTimeouts(request, properties, tested)
-    : tested;
+  if (tested.verdict !== 'holds') return tested;
+  // These searches come last, since coverage and the call graph describe only what is within the bounds.
+  const all = runSearches({ ...goal, looksBeyondBounds: true }, attempts);
+  return { ...withFindingsBeyondBounds(tested, goal, all), searches: all.map(reportOf) };
 }

@@ -1,9 +1,9 @@
 import type { ValidatedOptions } from '../../checker/check-contract.ts';
 import { UserError } from '../../model/data/errors.ts';
 import { initialState } from '../../model/relation/relation.ts';
-import { hasDeadline } from '../../model/system/deadlines.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { CallModel } from '../../patterns/calls/model.ts';
+import type { Goal } from '../../patterns/calls/plan/task.ts';
 import { Unsupported } from '../../patterns/calls/semantics/policies.ts';
 import { replacementOf } from '../../patterns/calls/semantics/routes.ts';
 import { applicable, configOf, copiesOf, mayDuplicate } from '../../patterns/calls/setup.ts';
@@ -13,10 +13,12 @@ import { CallGraph } from './call-graph.ts';
 import { designModel } from './design-model.ts';
 import {
   durationsOf,
+  slowerThan,
   validateServiceTimes,
   validateTimedProperties,
   withoutDurations,
 } from './durations.ts';
+import { asStuck, terminationProperties } from './stuck.ts';
 
 /** The model of the design, with the bounds and the properties that the options select. */
 export function prepareCheck(system: AnySystem, design: Design, options: ValidatedOptions) {
@@ -28,6 +30,7 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
   // This reports the mistakes that only the start of the real processes shows.
   initialState(config.instance);
   const { parameters } = config.instance;
+  const parts = design.build(parameters);
   const graph = new CallGraph();
   const coverage = new Coverage(design, parameters, designModel(design, parameters, graph));
   const model = coverage.model as CallModel;
@@ -43,7 +46,7 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
   const properties = applicable(config, model);
   if (durations !== undefined) {
     validateTimedProperties(properties);
-    validateServiceTimes(design.build(parameters), durations);
+    validateServiceTimes(parts, durations);
   }
   const restricted = properties.find(
     (property) => property.kind === 'alwaysPossible' && property.without,
@@ -53,21 +56,27 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
       `"${restricted.name}" selects decisions of the message level with its option without`,
     );
   const possible = properties.find(({ kind }) => kind === 'alwaysPossible');
-  if (possible !== undefined && hasFreeChoices(design.build(parameters)))
+  if (possible !== undefined && hasFreeChoices(parts))
     throw new Unsupported(
       `"${possible.name}" depends on what a failover or a cached fallback really does`,
     );
-  // Sets of states have no clocks, and would ignore a deadline.
-  const isExplicit = durations !== undefined || properties.some(hasDeadline);
-  const request = {
+  const request: Goal = {
+    properties,
     model,
     faults,
     options,
     config,
     copies: copiesOf(system, options),
-    ...(isExplicit && { maxWork: 0 }),
+    design: {
+      termination: terminationProperties(model, parts),
+      asStuck: (property) => asStuck(config.instance.system, property),
+      durationsWithin: (callsWithinMs) =>
+        slowerThan(parts, callsWithinMs)
+          ? undefined
+          : durationsOf({ ...design, scope: { crashes: 0, callsWithinMs } }),
+    },
   };
-  return { request, properties, coverage, graph, hasWorkflows };
+  return { request, coverage, graph, hasWorkflows };
 }
 
 /** The call level lets these policies choose freely, which can make a goal seem possible that is not. */

@@ -11,44 +11,26 @@ import {
 } from '../../checker/check-contract.ts';
 import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
-import { eventually, infinitelyOften, leadsTo, worseVerdict } from '../../model/system/property.ts';
+import { eventually, infinitelyOften, leadsTo } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
-import { fairnessDescription } from '../../patterns/calls/semantics/fairness.ts';
-import type { CallCheck, CallResult } from '../../patterns/calls/verdicts.ts';
+import type { CallModel } from '../../patterns/calls/model.ts';
+import { mayBeStuck } from '../../patterns/calls/plan/verdict.ts';
 import { replay } from '../../simulator/replay/replay.ts';
 import type { Parts } from '../design.ts';
 import type { HostView } from '../host.ts';
 import { waitsForHandlers } from '../messages/view.ts';
 import type { AnyDesignView } from '../view.ts';
-import { decideWithRisingBounds, violatedWithFewFaults } from './rising-bounds.ts';
 
 export const stuck = 'stuck';
 
-/** Adds the verdict on waiting to a result of the call level, unless it holds. */
-export function withStuckCalls(given: CallCheck, parts: Parts, result: CallResult): CallResult {
-  const { model, faults, options, config } = given;
-  if (!result.mayWaitForever || result.verdict === 'violated' || options.safetyOnly) return result;
+/** The properties of the call level that hold if nothing is stuck. */
+export function terminationProperties(model: CallModel, parts: Parts) {
   const isSettled = (view: unknown) => model.isSettled?.(view) !== false;
   // A handler can start after everything else has ended.
   const ends = model.services.some(({ isPool }) => isPool)
     ? leadsTo<unknown>(stuck, (view) => !isSettled(view), isSettled)
     : eventually<unknown>(stuck, isSettled);
-  const goals = [ends, ...freePools(parts)];
-  const ofOutcomes = { ...model, properties: goals };
-  const check = { ...given, model: ofOutcomes, faults: { ...faults, timeouts: result.timeouts } };
-  const { system } = config.instance;
-  if (!result.complete) return withWaiting(system, result, violatedWithFewFaults(check, goals)[0]);
-  const { properties, complete, assumptions = [] } = decideWithRisingBounds(check, goals);
-  const found =
-    properties.find(({ verdict }) => verdict === 'violated') ?? properties.find(mayWait);
-  // The result is complete, but a lasso from a search that is not need not be the shortest.
-  const foundWithin = { timeouts: result.timeouts, crashes: faults.crashes };
-  const isPartial = !complete && found?.verdict === 'violated';
-  return {
-    ...withWaiting(system, result, found && isPartial ? { foundWithin, ...found } : found),
-    fairness: fairnessDescription,
-    assumptions: [...new Set([...(result.assumptions ?? []), ...assumptions])],
-  };
+  return [ends, ...freePools(parts)];
 }
 
 /**
@@ -66,7 +48,7 @@ function freePools({ processes, hosts }: Parts) {
   });
 }
 
-/** The same for a result of the message level. A node that is down excuses waiting there, so no fault is allowed. */
+/** Adds the verdict to a result of the message level. A node that is down excuses waiting there, so no fault is allowed. */
 export function withStuckMessages(system: AnySystem, options: CheckOptions, result: CheckResult) {
   const { settled } = system;
   const { safetyOnly, after, operations, workload } = options;
@@ -78,35 +60,27 @@ export function withStuckMessages(system: AnySystem, options: CheckOptions, resu
     { ...system, properties: [leadsTo(stuck, (view) => !settled(view), settled)] },
     { ...others, scope, symmetry: false, randomWalks: false },
   );
-  return withWaiting(system, result, properties[0]);
+  const found = properties.find(mayBeStuck);
+  if (found === undefined) return result;
+  return {
+    ...result,
+    verdict: found.verdict,
+    properties: [...result.properties, asStuck(system, found)],
+  };
 }
 
-/** An execution that a bound cuts off, or whose timers are held back, has not been shown to wait. */
-const mayWait = ({ verdict, reason }: CheckedProperty): boolean =>
-  verdict !== 'holds' && reason !== 'bounds' && reason !== 'late timers';
-
-function withWaiting<R extends Pick<CheckResult, 'verdict' | 'properties'>>(
-  system: AnySystem,
-  result: R,
-  found: CheckedProperty | undefined,
-): R {
-  if (found === undefined || !mayWait(found)) return result;
+export function asStuck(system: AnySystem, found: CheckedProperty): CheckedProperty {
   const { counterexample: file, counterexamples: _, ...verdict } = found;
-  const property = {
+  return {
     ...verdict,
     name: stuck,
     kind: 'eventually',
-    ...(file && { counterexample: asStuck(system, file as RunFile) }),
-  };
-  return {
-    ...result,
-    verdict: worseVerdict(result.verdict, found.verdict),
-    properties: [...result.properties, property],
+    ...(file && { counterexample: asStuckRun(system, file as RunFile) }),
   };
 }
 
 /** The file of a stuck run names no property, since the system has none for it. */
-function asStuck(system: AnySystem, file: RunFile): RunFile {
+function asStuckRun(system: AnySystem, file: RunFile): RunFile {
   const { property: _, loopsFrom: __, ...header } = file.header;
   const reason = 'a workflow or job waits forever';
   return sealRunFile(

@@ -1,23 +1,27 @@
 /**
- * The responses that a cached fallback may hold. Calls share a cache, so it may return any response that an equal call
- * gets anywhere in the search. Those are known only afterwards, so a search is repeated until it adds none.
+ * The responses that a cached fallback may hold. Calls share a cache, so it may return any response
+ * that an equal call gets anywhere in the search. Those are known only afterwards, so a search
+ * counts only if it has added none.
  */
 import type { CallModel } from './model.ts';
 import { Unsupported } from './semantics/routes.ts';
 
-const maxSearches = 10;
+const maxOutdatedSearches = 10;
 
-/** What is memoised for a model is valid only until its caches grow, so each size gets a copy of the model. */
-const copies = new WeakMap<CallModel, { readonly size: number; readonly model: CallModel }>();
+export const cacheSize = (model: CallModel): number => model.cachedResponses?.() ?? 0;
 
+/** Throws if so many searches in a row have added responses that the caches seem unbounded. */
+export function validateCacheGrowth(outdatedSearches: number): void {
+  if (outdatedSearches >= maxOutdatedSearches)
+    throw new Unsupported('a cached fallback gets ever new responses');
+}
+
+/** For a search outside the planner: repeats it until it counts. */
 export function withFullCaches<T>(model: CallModel, search: (model: CallModel) => T): T {
-  const sizeOf = () => model.cachedResponses?.() ?? 0;
-  for (let count = 0; count < maxSearches; count++) {
-    const size = sizeOf();
-    if (size > 0 && copies.get(model)?.size !== size)
-      copies.set(model, { size, model: { ...model } });
-    const result = search(copies.get(model)?.model ?? model);
-    if (sizeOf() === size) return result;
+  for (let count = 1; ; count++) {
+    const size = cacheSize(model);
+    const result = search(model);
+    if (cacheSize(model) === size) return result;
+    validateCacheGrowth(count);
   }
-  throw new Unsupported('a cached fallback gets ever new responses');
 }

@@ -5,13 +5,18 @@
  */
 import { stronglyConnectedComponents } from '../../checker/search/components.ts';
 import { Steps } from '../../checker/search/steps.ts';
-import { type CallGraph, type CallSearch, exploreCalls, type SearchedCalls } from './search.ts';
+import type { CallSearch } from './engines/engine.ts';
+import { type CallGraph, enumerate } from './engines/enumerate.ts';
 import { byIndex, type Step } from './tables.ts';
 
 /** `views` has what properties see of the end states. It is empty unless the search is complete. */
-export function searchEndStates(request: CallSearch): SearchedCalls & { views: unknown[] } {
-  const { graph, ...searched } = exploreCalls(request);
-  return { ...searched, views: searched.result.complete ? endViews(request, graph) : [] };
+export function searchEndStates(request: CallSearch) {
+  // Subsumption of fault counts adds no reachable state, but a lower precision of zones would.
+  const precision = request.faults.durations === undefined ? 'coarse' : 'exact';
+  const { search, graph } = enumerate({ ...request, properties: [] }, precision);
+  const result = search({ states: request.options.maxStates }).summary;
+  const { timeouts, growth } = result;
+  return { result, timeouts, growth, views: result.complete ? endViews(request, graph()) : [] };
 }
 
 function endViews({ model, faults }: CallSearch, { space, fairness, visibleOf }: CallGraph) {

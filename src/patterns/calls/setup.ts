@@ -7,8 +7,8 @@ import { keepsDelivered } from '../../model/system/network.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { CallModel } from './model.ts';
+import type { CallResult } from './plan/verdict.ts';
 import { Unsupported } from './semantics/policies.ts';
-import type { CallResult } from './verdicts.ts';
 
 /**
  * The result has the properties that the call level can decide, and names the others as skipped. `whyNot` completes the
@@ -71,7 +71,7 @@ export const copiesOf = (system: AnySystem, { scope }: ValidatedOptions): number
   Number(scope?.copies ?? system.scope?.copies ?? 64);
 
 export function published(
-  { timeouts, largest, mayWaitForever: _, assumptions = [], ...result }: CallResult,
+  { timeouts, largest, whyNoSets, assumptions = [], ...result }: CallResult,
   config: CheckConfig,
   isDesign: boolean,
   assumption: string,
@@ -87,6 +87,7 @@ export function published(
     isDesign,
     ...(timeouts !== Infinity && { timeouts }),
     ...(isTooLarge && largest && { largest }),
+    ...(isTooLarge && whyNoSets && { whyNoSets }),
   };
   return {
     ...result,

@@ -69,10 +69,19 @@ export function cyclicDesign(seed: number): AnySystem {
   return system;
 }
 
+type Dial = { n: number; isLit?: true };
+
+/** The key comes and goes, so that `in` and `Object.keys` tell states apart. */
+function light(state: Dial, isLit: boolean): boolean {
+  if (isLit) state.isLit = true;
+  else delete state.isLit;
+  return isLit;
+}
+
 function dial(draw: (bound: number) => number) {
   const [limit, home] = [draw(4), draw(3)];
   return service({
-    state: { n: 0, isLit: false },
+    state: { n: 0 } as Dial,
     operations: {
       turn: (state) => (state.n = (state.n + 1) % 3),
       set: (state, n: number) => void Object.assign(state, { n }),
@@ -84,7 +93,7 @@ function dial(draw: (bound: number) => number) {
         if (state.n !== n) block();
         state.isLit = true;
       },
-      toss: (state) => (state.isLit = choose([false, true])),
+      toss: (state) => light(state, choose([false, true])),
       get: (state) => state.n,
     },
     readOnly: ['get'],
@@ -95,7 +104,7 @@ function dial(draw: (bound: number) => number) {
             {
               name: 'reset',
               afterMs: 9,
-              fire: (state) => void Object.assign(state, { n: home, isLit: home === 1 }),
+              fire: (state) => void light(Object.assign(state, { n: home }), home === 1),
             },
           ]
         : [],

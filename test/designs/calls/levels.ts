@@ -17,11 +17,11 @@ import type { AnySystem } from '../../../src/model/system/system.ts';
 import type { View } from '../../../src/model/system/view.ts';
 import { withFullCaches } from '../../../src/patterns/calls/caches.ts';
 import type { Call, CallModel, Position } from '../../../src/patterns/calls/model.ts';
-import { searchCalls } from '../../../src/patterns/calls/search.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
 import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
 import { generatedDesign, textOf } from './generated-designs.ts';
 import { generatedNodes } from './generated-nodes.ts';
+import { searchWith } from './single-search.ts';
 
 /** A combination, and the faults of an execution that reaches it. */
 interface Sighting {
@@ -160,8 +160,14 @@ export function levelsOf(system: AnySystem, parameters: Record<string, unknown> 
       missing?.delete(text);
       return missing?.size !== 0;
     }, textOf);
-    const { result } = withFullCaches(given.model ?? model, (model) =>
-      searchCalls({ model, faults, options }, [...properties, ...collect], given.isExact),
+    const result = withFullCaches(given.model ?? model, (model) =>
+      searchWith({
+        model,
+        faults,
+        options,
+        properties: [...properties, ...collect],
+        isExact: given.isExact,
+      }),
     );
     return { views, verdicts: result.verdicts };
   }

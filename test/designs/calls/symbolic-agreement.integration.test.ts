@@ -15,13 +15,14 @@ import {
   type Property,
   reachable,
 } from '../../../src/model/system/property.ts';
+import type { CallSearch } from '../../../src/patterns/calls/engines/engine.ts';
+import { enumerate } from '../../../src/patterns/calls/engines/enumerate.ts';
 import { CallSpace } from '../../../src/patterns/calls/engines/explicit/space.ts';
 import { Layout } from '../../../src/patterns/calls/engines/symbolic/layout.ts';
 import { Moves } from '../../../src/patterns/calls/engines/symbolic/moves.ts';
-import { reachableStates } from '../../../src/patterns/calls/engines/symbolic/reachable.ts';
+import { reachability } from '../../../src/patterns/calls/engines/symbolic/reachable.ts';
 import { SetVerdicts } from '../../../src/patterns/calls/engines/symbolic/verdicts.ts';
 import type { CallModel } from '../../../src/patterns/calls/model.ts';
-import { searchCalls } from '../../../src/patterns/calls/search.ts';
 import { byIndex, createTables, type Tables } from '../../../src/patterns/calls/tables.ts';
 import { seededRandom } from '../../histories/simulated-histories.ts';
 import { deepSized } from '../../sizes.ts';
@@ -96,7 +97,7 @@ function compare(seed: number, mistake?: Mistake) {
     order.splice(draw(column + 1), 0, column);
   const layout = new Layout(new Diagrams(), moves, faults, order);
   mistake?.(layout);
-  const found = reachableStates(model, layout);
+  const found = reachability(model, layout)();
   const isEqual =
     layout.count(found.all) === new Set(states.map(String)).size &&
     states.every((values) => layout.includes(found.all, values));
@@ -111,16 +112,14 @@ function compare(seed: number, mistake?: Mistake) {
   };
 }
 
-/** An `alwaysPossible` property turns subsumption off, which can only name more assumptions and more bounds. */
+/** Without subsumption, which can only name more assumptions and more bounds. */
 function explicitVerdicts(
-  request: Parameters<typeof searchCalls>[0],
+  request: CallSearch,
   properties: readonly Property<unknown>[],
   tables: Tables,
 ) {
-  const exact = { kind: 'alwaysPossible', name: 'exact', goal: () => true } as const;
-  const corridor = { tables, has: () => true };
-  const { verdicts } = searchCalls({ ...request, corridor }, [...properties, exact]).result;
-  return verdicts.slice(0, -1).map((verdict) => summary(verdict, tables));
+  const { search } = enumerate({ ...request, properties }, 'exact', { tables, has: () => true });
+  return search({ states: Infinity }).verdicts.map((verdict) => summary(verdict, tables));
 }
 
 function summary(found: VerdictWithWitness<unknown> | undefined, { fairness }: Tables): string {
@@ -141,12 +140,20 @@ function summary(found: VerdictWithWitness<unknown> | undefined, { fairness }: T
 
 function randomProperties(draw: Draw, sample: () => View): Property<unknown>[] {
   const pick = pickWith(draw);
-  /** Compares a field with its value in some state. A comparison that looks constant is drawn again. */
-  function atom(tries = 8): (view: unknown) => boolean {
+  /** Compares a field or some keys with those of some state. A comparison that looks constant is drawn again. */
+  function atom(tries = 16): (view: unknown) => boolean {
     const view = sample();
     const name = pick(...Object.keys(view).slice(1));
     const field = pick(...Object.keys(view[name] as object));
-    const textOf = (other: unknown) => JSON.stringify((other as View)[name]?.[field]);
+    const read = pick<(other: View) => unknown>(
+      (other) => other[name]?.[field],
+      (other) => ({ ...other[name] })[field],
+      (other) => ({ ...other })[name]?.[field],
+      (other) => field in Object(other[name]),
+      (other) => Object.keys(Object(other[name])),
+      (other) => Object.keys(Object(other[name]?.[field])),
+    );
+    const textOf = (other: unknown) => JSON.stringify(read(other as View));
     const [text, sign] = [textOf(view), draw(2) === 0];
     const isConstant = [1, 2, 3].every(() => textOf(sample()) === text);
     return isConstant && tries > 0 ? atom(tries - 1) : (other) => (textOf(other) === text) === sign;

@@ -13,11 +13,11 @@ import type { Schedule } from '../../../src/model/situation/faults.ts';
 import type { Property } from '../../../src/model/system/property.ts';
 import type { AnySystem } from '../../../src/model/system/system.ts';
 import type { CallModel } from '../../../src/patterns/calls/model.ts';
-import { searchCalls } from '../../../src/patterns/calls/search.ts';
 import { deepSized } from '../../sizes.ts';
 import { designOfCase, generatedCase, logsInDiscreteTime } from './discrete-time.ts';
 import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
 import { generatedDesign, textOf } from './generated-designs.ts';
+import { searchWith } from './single-search.ts';
 
 type Scope = { timeouts: number; crashes: number; callsWithinMs?: number };
 
@@ -37,7 +37,7 @@ function search(
     store: 'exact',
     order: 'breadth-first',
   } as const;
-  return searchCalls({ model, faults, options }, properties as Property<unknown>[]).result;
+  return searchWith({ model, faults, options, properties: properties as Property<unknown>[] });
 }
 
 const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);

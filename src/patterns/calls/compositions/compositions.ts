@@ -10,6 +10,8 @@ import { isUserError } from '../../../model/data/errors.ts';
 import { joinWithAnd } from '../../../model/data/join-with-and.ts';
 import { type Verdict, worseVerdict } from '../../../model/system/property.ts';
 import type { AnySystem } from '../../../model/system/system.ts';
+import { runSearches } from '../plan/run.ts';
+import { verdictOf } from '../plan/verdict.ts';
 import { Unsupported } from '../semantics/policies.ts';
 import {
   applicable,
@@ -24,7 +26,6 @@ import {
   withoutCallLevel,
   withRemark,
 } from '../setup.ts';
-import { decide } from '../verdicts.ts';
 import { compositionModel } from './composition-model.ts';
 import { NotPreserved } from './records-view.ts';
 
@@ -116,7 +117,8 @@ function decideCompositions(system: AnySystem, given: ValidatedOptions): CheckRe
     'it decides only invariants, transition properties and reachable properties of such a system';
   for (let properties = applicable(config, model); properties.length > 0; ) {
     try {
-      return published(decide(check, properties), config, false, orchestratorAssumption);
+      const goal = { ...check, properties };
+      return published(verdictOf(goal, runSearches(goal)), config, false, orchestratorAssumption);
     } catch (error) {
       // The message level shows whether the real system can reach a state in which the user's code throws.
       if (isUserError(error)) throw new Unsupported(error.message);

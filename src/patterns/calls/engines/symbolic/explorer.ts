@@ -1,21 +1,21 @@
-/** Computes the reachable states of one model for any bounds, and keeps the tables and the order of the columns between them. */
+/** Computes the reachable states of one model for any bounds, and keeps what later searches can use. */
 import { Diagrams } from '../../../../checker/diagrams/diagrams.ts';
 import type { CallFaults, CallModel } from '../../model.ts';
-import type { CallSearch } from '../../search.ts';
 import { createTables } from '../../tables.ts';
+import type { Problem } from '../engine.ts';
 import { Layout } from './layout.ts';
 import { Moves } from './moves.ts';
 import { firstOrder, type Groups, improvedOrder } from './order.ts';
-import { type Reachable, reachableStates } from './reachable.ts';
+import { type Reachable, reachability } from './reachable.ts';
 
-/** Called at regular amounts of work. It ends the search by throwing. */
-export type Poll = (moves: Moves) => void;
+/** Called at regular amounts of work. If it throws, the next `explore` goes on from there. */
+type Poll = (moves: Moves) => void;
 
 class TrialTooCostly extends Error {}
 
 /**
- * The searches that choose the order. They are far cheaper than one with more faults, so each may try other orders for
- * `factor` times its own cost, up to `maxWork`.
+ * The trials that choose the order of the columns. They are far cheaper than a search with more
+ * faults, so each may try other orders for `factor` times its own cost, up to `maxWork`.
  */
 const trials = [
   { timeouts: 0, crashes: 0, factor: 40, maxWork: 1.5e7 },
@@ -27,72 +27,87 @@ const minTunedCost = 5000;
 
 export class Explorer {
   readonly #moves = new Map<string, Moves>();
+  readonly #reachable = new Map<string, () => Reachable>();
+  readonly #trialCosts = new Map<string, number>();
+  #poll: Poll = () => {};
   #groups: Groups | undefined;
   #trialsDone = 0;
   #cachedResponses = 0;
 
   /** As in the explicit search, the default bound on timeouts can grow with the calls that are seen. */
-  explore({ model, faults: given }: CallSearch, isExact: boolean, poll: Poll): Reachable {
+  explore({ model, faults: given, isExact = false }: Problem, poll: Poll): Reachable {
+    this.#poll = poll;
     const faults = { ...given, timeouts: given.timeouts ?? 0 };
-    const moves = this.#movesFor(model, faults, isExact);
+    // The rules of a caller depend on which kinds of faults there are, but not on their finite numbers.
+    const rules = [faults.crashes > 0, faults.duplication, faults.failover, isExact].join();
+    const moves = this.#movesFor(rules, model, faults, isExact);
+    const { needs } = moves.tables;
+    const bound = () => given.timeouts ?? needs.timeouts;
+    const order = this.#tunedOrder(model, moves, faults, bound);
+    for (;;) {
+      const timeouts = bound();
+      const key = [rules, timeouts, faults.crashes].join();
+      let resume = this.#reachable.get(key);
+      if (resume === undefined) {
+        // Only the search for stuck calls returns to earlier bounds.
+        if (!needs.mayWaitForever) this.#reachable.clear();
+        const sets = new Diagrams(() => this.#poll(moves));
+        resume = reachability(model, new Layout(sets, moves, { ...faults, timeouts }, order));
+        this.#reachable.set(key, resume);
+      }
+      const reachable = resume();
+      if (bound() === timeouts) return reachable;
+      this.#reachable.delete(key);
+    }
+  }
+
+  /** Frees the tables and the diagrams, so that the explicit search has the memory. */
+  forget(): void {
+    this.#moves.clear();
+    this.#reachable.clear();
+  }
+
+  #movesFor(rules: string, model: CallModel, faults: CallFaults, isExact: boolean): Moves {
+    // The steps of a cached fallback are valid only until its cache grows; see caches.ts.
+    const cachedResponses = model.cachedResponses?.() ?? 0;
+    if (cachedResponses !== this.#cachedResponses) this.forget();
+    this.#cachedResponses = cachedResponses;
+    const moves =
+      this.#moves.get(rules) ??
+      new Moves(createTables(model, faults, { hasLosses: false, isExact }));
+    this.#moves.set(rules, moves);
+    return moves;
+  }
+
+  #tunedOrder(model: CallModel, moves: Moves, faults: CallFaults, bound: () => number): number[] {
     this.#groups ??= firstOrder(model, moves.tables, faults);
-    const bound = () => given.timeouts ?? moves.tables.needs.timeouts;
     for (const { timeouts, crashes, factor, maxWork } of trials.slice(this.#trialsDone)) {
       if (faults.crashes < crashes || bound() + faults.crashes <= crashes) break;
       const costOf = (groups: Groups, limit: number) =>
-        trialCost(model, moves, { ...faults, timeouts, crashes }, groups, limit, poll);
+        this.#trialCost(model, moves, { ...faults, timeouts, crashes }, groups.flat(), limit);
       const start = { groups: this.#groups, cost: costOf(this.#groups, maxWork) };
       if (start.cost > minTunedCost)
         this.#groups = improvedOrder(start, Math.min(factor * start.cost, maxWork), costOf);
       this.#trialsDone++;
     }
-    for (;;) {
-      const timeouts = bound();
-      const sets = new Diagrams(() => poll(moves));
-      const reachable = reachableStates(
-        model,
-        new Layout(sets, moves, { ...faults, timeouts }, this.#groups.flat()),
-      );
-      if (bound() === timeouts) return reachable;
+    return this.#groups.flat();
+  }
+
+  #trialCost(model: CallModel, moves: Moves, faults: CallFaults, order: number[], limit: number) {
+    const key = [this.#trialsDone, limit, order].join();
+    const known = this.#trialCosts.get(key);
+    if (known !== undefined) return known;
+    const cost = () => sets.work + sets.usedWords / 16;
+    const sets: Diagrams = new Diagrams(() => {
+      this.#poll(moves);
+      if (cost() >= limit) throw new TrialTooCostly();
+    });
+    try {
+      reachability(model, new Layout(sets, moves, faults, order))();
+    } catch (error) {
+      if (!(error instanceof TrialTooCostly)) throw error;
     }
+    this.#trialCosts.set(key, cost());
+    return cost();
   }
-
-  /** Frees the tables, so that the explicit search has the memory. */
-  forget(): void {
-    this.#moves.clear();
-  }
-
-  #movesFor(model: CallModel, faults: CallFaults, isExact: boolean): Moves {
-    // The steps of a cached fallback are valid only until its cache grows; see caches.ts.
-    const cachedResponses = model.cachedResponses?.() ?? 0;
-    if (cachedResponses !== this.#cachedResponses) this.forget();
-    this.#cachedResponses = cachedResponses;
-    // The rules of a caller depend on which kinds of faults there are, but not on their finite numbers.
-    const key = [faults.crashes > 0, faults.duplication, faults.failover, isExact].join();
-    const moves =
-      this.#moves.get(key) ?? new Moves(createTables(model, faults, { hasLosses: false, isExact }));
-    this.#moves.set(key, moves);
-    return moves;
-  }
-}
-
-function trialCost(
-  model: CallModel,
-  moves: Moves,
-  faults: CallFaults,
-  groups: Groups,
-  limit: number,
-  poll: Poll,
-): number {
-  const cost = () => sets.work + sets.usedWords / 16;
-  const sets: Diagrams = new Diagrams(() => {
-    poll(moves);
-    if (cost() >= limit) throw new TrialTooCostly();
-  });
-  try {
-    reachableStates(model, new Layout(sets, moves, faults, groups.flat()));
-  } catch (error) {
-    if (!(error instanceof TrialTooCostly)) throw error;
-  }
-  return cost();
 }

@@ -20,17 +20,25 @@ export interface Reachable {
   readonly all: number;
 }
 
-export function reachableStates(model: CallModel, layout: Layout): Reachable {
+/**
+ * Returns the computation of the reachable states. If a poll interrupts it, the next call reuses the
+ * nodes that have been saturated and the cached operations.
+ */
+export function reachability(model: CallModel, layout: Layout): () => Reachable {
   const { sets } = layout;
   const { selection, hasRejected } = constraintOf(model, layout.moves);
-  const inside = new Saturation(new Relation(layout, selection)).withRestarts(
-    layout.initial,
-    anywhere,
-  );
-  const beyond = hasRejected()
-    ? sets.difference(new Relation(layout).image(inside), inside)
-    : empty;
-  return { layout, inside, beyond, all: sets.union(inside, beyond) };
+  const relation = new Relation(layout, selection);
+  let reachable: Reachable | undefined;
+  return () => {
+    sets.top = 0;
+    if (reachable !== undefined) return reachable;
+    const inside = new Saturation(relation).withRestarts(layout.initial, anywhere);
+    const beyond = hasRejected()
+      ? sets.difference(new Relation(layout).image(inside), inside)
+      : empty;
+    reachable = { layout, inside, beyond, all: sets.union(inside, beyond) };
+    return reachable;
+  };
 }
 
 /** Shows the model a state with each value of each column, as the explicit search does. Coverage needs that. */
@@ -97,7 +105,7 @@ function constraintOf(
       if (!isUserError(error)) throw error;
       if (isLocal) moves.failure ??= { column: service ?? 0, from, error };
     }
-    if (!isLocal) throw new NotLocal();
+    if (!isLocal) throw new NotLocal('the constraint reads something other than a single service');
     hasRejected ||= !isWithin;
     return isWithin;
   });

@@ -7,7 +7,8 @@ import { empty } from '../../../../checker/diagrams/nodes.ts';
 import { withAnyPath } from '../../../../checker/search/search.ts';
 import type { VerdictWithWitness } from '../../../../checker/search/verdicts.ts';
 import { isTemporal, type Property } from '../../../../model/system/property.ts';
-import { type CallSearch, searchCalls } from '../../search.ts';
+import type { CallSearch } from '../engine.ts';
+import { enumerate } from '../enumerate.ts';
 import type { PathStep } from '../explicit/space.ts';
 import { analyseLiveness } from './liveness.ts';
 import { nearest, pathTo } from './paths.ts';
@@ -117,7 +118,13 @@ export class SetVerdicts {
       tables: layout.moves.tables,
       has: (values: Int32Array) => layout.includes(set, values),
     };
-    const request = { ...this.#request, faults: layout.faults, corridor };
-    return withAnyPath(() => searchCalls(request, properties)).result.verdicts;
+    const problem = { ...this.#request, faults: layout.faults, properties };
+    // Only a cycle needs the exact numbers of faults.
+    const { search } = enumerate(
+      problem,
+      properties.some(isTemporal) ? 'exact' : 'coarse',
+      corridor,
+    );
+    return withAnyPath(() => search({ states: problem.options.maxStates })).verdicts;
   }
 }

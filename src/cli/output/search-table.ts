@@ -1,0 +1,18 @@
+/** The searches of a design's check with their cost, for `--verbose`. */
+import type { SearchReport } from '../../checker/check-contract.ts';
+import { formatCount } from './formatting.ts';
+import { table } from './layout.ts';
+import type { Terminal } from './summary.ts';
+
+export function searchTable(searches: readonly SearchReport[], io: Terminal): string {
+  const rows = searches.map((search) => [
+    search.nothingExpires ? `${search.purpose}, no expiry` : search.purpose,
+    search.engine === 'zones' ? `${search.precision} zones` : search.engine,
+    String(search.timeouts),
+    String(search.crashes),
+    search.states === undefined ? 'no data' : formatCount(search.states),
+    formatCount(search.work),
+    search.ending,
+  ]);
+  return table(['search for', 'engine', 'timeouts', 'crashes', 'states', 'work', 'end'], rows, io);
+}

@@ -1,0 +1,75 @@
+/** What the planner asks of an engine, and what it gets back. */
+import type { ValidatedOptions } from '../../../checker/check-contract.ts';
+import type { Growth } from '../../../checker/growth.ts';
+import type { SearchResult } from '../../../checker/search/search.ts';
+import type { VerdictWithWitness } from '../../../checker/search/verdicts.ts';
+import type { Property } from '../../../model/system/property.ts';
+import type { CallFaults, CallModel } from '../model.ts';
+import type { largestPart } from '../tables.ts';
+import type { PathStep } from './explicit/space.ts';
+import type { Precision } from './zones/automaton.ts';
+
+export interface Engine {
+  /** Why the engine cannot decide the problem soundly, as a clause after "because". */
+  whyNot(problem: Problem): string | undefined;
+  /** The precisions for the problem, cheapest first. All but the last add executions. */
+  precisions(problem: Problem): readonly Precision[];
+  /** `previous` is the outcome of the last search of the same problem, by any engine. */
+  start(problem: Problem, precision: Precision, previous?: Outcome): ResumableSearch;
+}
+
+/** After a `paused` outcome, a call with a larger budget continues the same search. */
+export type ResumableSearch = (budget: Budget) => Outcome;
+
+export interface CallSearch {
+  readonly model: CallModel;
+  /** Without `timeouts`, the bound is that of needs.ts. */
+  readonly faults: Omit<CallFaults, 'timeouts'> & { readonly timeouts: number | undefined };
+  readonly options: ValidatedOptions;
+}
+
+export interface Problem extends CallSearch {
+  readonly properties: readonly Property<unknown>[];
+  /** Leaves out the steps that over-approximate, so that a search can refute but not prove. */
+  readonly isExact?: boolean | undefined;
+}
+
+export interface Budget {
+  /** The search pauses at this many states in all, or at an equal amount of work on sets. */
+  readonly states: number;
+  /** The symbolic engine gives up at this many local states, or at a chain of this length. */
+  readonly localStates?: { readonly count: number; readonly depth: number };
+}
+
+export interface Outcome {
+  /** `finished`: a larger budget would change nothing. The search may have stopped at a violation. */
+  readonly ending: 'finished' | 'paused' | 'gave up';
+  /** Why the engine gave up, as a clause after "because". */
+  readonly whyNot?: string;
+  readonly verdicts: readonly VerdictWithWitness<PathStep>[];
+  /** `spurious`: a witness may be due to the precision. `abridged`: it leaves out idle rounds. */
+  readonly witnesses: 'real' | 'abridged' | 'spurious';
+  /** Absent until the symbolic engine has the reachable states. */
+  readonly summary: Summary | undefined;
+  readonly largest: ReturnType<typeof largestPart> | undefined;
+  /** What the liveness properties that hold assume beyond fair scheduling. */
+  readonly assumptions: readonly string[];
+  /** The transitions, or the operations on sets, since the start of the search. */
+  readonly work: number;
+}
+
+/** What a search has learnt about the state space. */
+export interface Summary extends Omit<SearchResult<PathStep>, 'verdicts' | 'trail'> {
+  readonly timeouts: number;
+  readonly mayWaitForever: boolean;
+  readonly growth: Growth | undefined;
+}
+
+export const stopsAtViolation = ({ stopAtViolation, counterexamples }: ValidatedOptions): boolean =>
+  stopAtViolation ?? counterexamples === 1;
+
+export const isUnfinished = ({ reason }: { readonly reason?: string }): boolean =>
+  reason === 'unfinished';
+
+export const isViolated = ({ verdict }: { readonly verdict: string }): boolean =>
+  verdict === 'violated';

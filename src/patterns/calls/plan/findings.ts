@@ -1,0 +1,103 @@
+/** Turns the verdict of an engine into a finding, whose witness can be replayed at the message level. */
+import type { CheckedProperty } from '../../../checker/check-contract.ts';
+import { isSafety } from '../../../checker/config.ts';
+import { toRunFile } from '../../../checker/counterexample.ts';
+import type { Witness } from '../../../checker/search/paths.ts';
+import type { VerdictWithWitness } from '../../../checker/search/verdicts.ts';
+import type { Property } from '../../../model/system/property.ts';
+import { cacheSize } from '../caches.ts';
+import { describeStep, describeWaits } from '../describe.ts';
+import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
+import { stallOf } from '../engines/zones/stalls.ts';
+import { replayPath } from '../replay/replay.ts';
+import type { Counterexample, Finding, Goal, Task } from './task.ts';
+
+export function findingOf(goal: Goal, task: Task, found: VerdictWithWitness<PathStep>): Finding {
+  const { witness: whole, others = [], livelocks: _, ...property } = found;
+  if (whole === undefined) return { property };
+  const witness = withoutIdling(whole);
+  // A cycle may be fair only through an idle step with a cached response, which the replay would not test.
+  const mayNeedCache = !task.isExact && !isSafety(property.kind) && cacheSize(goal.model) > 0;
+  const replay = (path: Witness<PathStep>) => replayed(goal, task, property, path);
+  return {
+    property,
+    witness: {
+      length: witness.path.length,
+      timeouts: witness.path.filter(isTimeout).length,
+      isApproximate: mayNeedCache || witness.path.some(isApproximate),
+      calls: lazy(() => callsOf(goal, task, witness)),
+      replay: lazy(() => (mayNeedCache ? undefined : replay(witness))),
+      otherCounterexamples: lazy(() =>
+        others.flatMap((other) => replay(other)?.counterexample ?? []),
+      ),
+    },
+  };
+}
+
+function lazy<T>(compute: () => T): () => T {
+  let known: { readonly value: T } | undefined;
+  return () => {
+    known ??= { value: compute() };
+    return known.value;
+  };
+}
+
+const isTimeout = (step: PathStep): boolean =>
+  step.of === 'caller' ? step.timeouts > 0 : step.of === 'orchestrator' && step.cost === 'timeouts';
+
+/** Leaves out the steps of a cycle that are there only for fairness, such as those of a worker that finds no work. */
+function withoutIdling(witness: Witness<PathStep>): Witness<PathStep> {
+  const { path, loopsFrom = path.length } = witness;
+  return { ...witness, path: path.filter(({ isIdle }, at) => at < loopsFrom || !isIdle) };
+}
+
+function replayed(
+  goal: Goal,
+  task: Task,
+  { name, kind }: CheckedProperty,
+  witness: Witness<PathStep>,
+): Counterexample | undefined {
+  const { config, model, copies } = goal;
+  const { instance } = config;
+  const scope = { ...config.scope, copies };
+  // The replay evaluates only a property that a finite execution decides.
+  const { properties } = isSafety(kind) ? instance : task;
+  const property = properties.find((candidate) => candidate.name === name) as Property;
+  const replay = replayPath({ instance, scope, model }, property, witness.path, witness.loopsFrom);
+  if (replay === undefined) return undefined;
+  // Keys and logs grow at the message level, so only a lasso that stands still is a lasso there too.
+  const standsStill = witness.loopsFrom === witness.path.length;
+  const hasCycle = witness.loopsFrom !== undefined && !standsStill;
+  const { times, repeatsFrom } = replay;
+  const settings = {
+    scope,
+    reduced: false,
+    tickMs: undefined,
+    before: [],
+    times,
+    ...(hasCycle && { repeatsFrom }),
+  };
+  const path = { path: [replay.decisions], from: 0, ...(standsStill && { loopsFrom: 1 }) };
+  const counterexample = toRunFile(instance, name, settings, path);
+  return { counterexample, ...(replay.isFaithful && { calls: callsOf(goal, task, witness) }) };
+}
+
+function callsOf(
+  { model }: Goal,
+  { faults }: Task,
+  { path, loopsFrom }: Witness<PathStep>,
+): NonNullable<CheckedProperty['calls']> {
+  const steps = path.map(
+    (step) => describeStep(step) + (step.isRepeated ? ', and so on while time passes' : ''),
+  );
+  const timesMs = path.flatMap(({ atMs }) => atMs ?? []);
+  // A cycle takes the sleeps of idle workers in any order, and by fairness it does not depend on a timer that is early.
+  const stall = faults.durations ? undefined : stallOf(model, path.slice(0, loopsFrom));
+  const times = { ...(timesMs.length > 0 && { timesMs }), ...(stall && { stall }) };
+  if (loopsFrom === undefined) return { steps, ...times };
+  return {
+    steps: [...steps, ...describeWaits(model.callers, path, loopsFrom)],
+    loopsFrom,
+    ...times,
+  };
+}

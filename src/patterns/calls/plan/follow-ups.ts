@@ -1,0 +1,71 @@
+/** The tasks that follow from the result on a design's own properties. */
+import type { CheckedProperty } from '../../../checker/check-contract.ts';
+import { isSafety } from '../../../checker/config.ts';
+import { isViolated } from '../engines/engine.ts';
+import { noFault } from './stages.ts';
+import {
+  type Attempt,
+  type Goal,
+  mainTask,
+  type Properties,
+  type Task,
+  withFaults,
+} from './task.ts';
+import { resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
+
+/** Looks for a workflow or job that waits forever, unless each call is known to end. */
+export function stuckTask(goal: Goal, main: TaskResult): Task | undefined {
+  const { design, options } = goal;
+  if (design === undefined || options.safetyOnly || main.properties.some(isViolated))
+    return undefined;
+  return main.summary?.mayWaitForever
+    ? followUp(goal, 'stuck', design.termination, { timeouts: timeoutsOf(main) })
+    : undefined;
+}
+
+/** If a counterexample needs a process to stall: the tasks that look for one that does not. */
+export function tasksWithoutStall(
+  goal: Goal,
+  main: TaskResult,
+  property: CheckedProperty,
+): readonly Task[] {
+  const { name, kind, calls } = property;
+  if (!isViolated(property) || kind === 'alwaysPossible' || goal.options.counterexamples > 1)
+    return [];
+  const durations = calls?.stall && goal.design?.durationsWithin(calls.stall.callsWithinMs);
+  if (durations === undefined) return [];
+  const properties = goal.properties.filter((one) => one.name === name);
+  const full = { timeouts: timeoutsOf(main), crashes: goal.faults.crashes };
+  // A cycle takes up to three searches, which is too much for a note if they have faults.
+  return (isSafety(kind) ? [noFault, full] : [noFault]).map((bounds) =>
+    followUp(goal, 'no stall', properties, { ...bounds, durations }),
+  );
+}
+
+/** Timeouts are then not counted, so the states of a complete search are closed under them. */
+export function anyTimeoutsTask(goal: Goal): Task {
+  const invariants = goal.properties.filter(({ kind }) => kind === 'invariant');
+  return followUp(goal, 'more timeouts', invariants, { timeouts: Infinity });
+}
+
+/** A search that the constraint has cut is not closed: more timeouts may be what leaves it. */
+export function provedForAnyTimeouts(goal: Goal, attempts: readonly Attempt[]): Properties {
+  const task = anyTimeoutsTask(goal);
+  const { summary, properties } = resultOf(goal, task, attempts);
+  const isClosed = summary?.complete === true && summary.outside === 0;
+  return isClosed && properties.every(({ verdict }) => verdict === 'holds') ? task.properties : [];
+}
+
+/** Looks for a violation just beyond the default bound. A goal that was reached stays reachable. */
+export function moreTimeoutsTask(goal: Goal, main: TaskResult, attempts: readonly Attempt[]): Task {
+  const proved = provedForAnyTimeouts(goal, attempts);
+  const open = goal.properties.filter((one) => one.kind !== 'reachable' && !proved.includes(one));
+  return followUp(goal, 'more timeouts', open, { timeouts: 2 * timeoutsOf(main) + 2 });
+}
+
+const followUp = (
+  goal: Goal,
+  purpose: Task['purpose'],
+  properties: Properties,
+  faults: Partial<Task['faults']>,
+): Task => ({ ...withFaults(mainTask(goal), faults), purpose, properties });

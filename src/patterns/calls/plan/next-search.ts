@@ -1,0 +1,166 @@
+/** Chooses the next search of a check, from its goal and the attempts so far. */
+import type { FaultBounds } from '../../../checker/check-contract.ts';
+import { isUnfinished, isViolated, stopsAtViolation } from '../engines/engine.ts';
+import { isWithin } from '../fault-counts.ts';
+import { searchInTurn, type Turn, whyNoSets } from './engine-choice.ts';
+import { anyTimeoutsTask, moreTimeoutsTask, stuckTask, tasksWithoutStall } from './follow-ups.ts';
+import { boundsBelow, carriesOverToMoreFaults, noFault, resultWithStages } from './stages.ts';
+import {
+  type Attempt,
+  type Goal,
+  isSameStage,
+  mainTask,
+  type Search,
+  stagesOf,
+  type Task,
+  withFaults,
+} from './task.ts';
+import { resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
+import { thresholds } from './thresholds.ts';
+
+/** A pure function. Undefined if the check is over. */
+export function nextSearch(goal: Goal, attempts: readonly Attempt[]): Search | undefined {
+  if (attempts.some(({ isInterrupted }) => isInterrupted)) return undefined;
+  for (const turn of turnsOfCheck(goal, attempts)) {
+    const search = searchInTurn(goal, turn, attempts);
+    if (search !== undefined) return search;
+  }
+  return undefined;
+}
+
+/** The code after a `yield` runs only if that turn has been used, so it can read the result. */
+type Turns = Generator<Turn, void>;
+
+function* turnsOfCheck(goal: Goal, attempts: readonly Attempt[]): Turns {
+  const task = mainTask(goal);
+  if (goal.design === undefined) return yield { task, states: Infinity };
+  yield* new Schedule(goal, task, attempts).toFullBounds();
+  const main = resultWithStages(goal, task, attempts);
+  const stuck = stuckTask(goal, main);
+  if (stuck !== undefined) {
+    const schedule = new Schedule(goal, stuck, attempts);
+    yield* main.summary?.complete ? schedule.toFullBounds() : schedule.withFewFaults();
+  }
+  for (const property of main.properties)
+    for (const timed of tasksWithoutStall(goal, main, property)) {
+      yield { task: timed, states: thresholds.withoutStall };
+      const { properties, summary } = resultOf(goal, timed, attempts);
+      if (summary === undefined || properties.some(isViolated)) break;
+    }
+  if (goal.looksBeyondBounds) yield* turnsBeyondBounds(goal, main, attempts);
+}
+
+function* turnsBeyondBounds(goal: Goal, main: TaskResult, attempts: readonly Attempt[]): Turns {
+  const { distinct = Infinity, timeouts } = main.summary ?? {};
+  const isDefault = goal.faults.timeouts === undefined && goal.faults.durations === undefined;
+  if (!isDefault || timeouts === 0 || distinct > thresholds.quickProof) return;
+  const unbounded = anyTimeoutsTask(goal);
+  if (unbounded.properties.length > 0) yield { task: unbounded, states: 2 * distinct };
+  const task = moreTimeoutsTask(goal, main, attempts);
+  if (task.properties.length > 0)
+    yield { task, states: 2 * distinct + thresholds.extraBeyondBounds };
+}
+
+/** Expiries are no faults, but with transactions or leases they account for nearly all states. */
+const noExpiry: FaultBounds = { ...noFault, nothingExpires: true };
+
+const hasFewFaults = ({ timeouts, crashes }: FaultBounds): boolean => timeouts + crashes <= 1;
+
+/** The turns of one task and its stages. It lives for one call of `nextSearch`. */
+class Schedule {
+  readonly #goal: Goal;
+  readonly #full: Task;
+  readonly #attempts: readonly Attempt[];
+  /** The properties that the turns so far have decided for the full bounds. */
+  readonly #decided = new Set<string>();
+  #hasEnded = false;
+
+  constructor(goal: Goal, full: Task, attempts: readonly Attempt[]) {
+    this.#goal = goal;
+    this.#full = full;
+    this.#attempts = attempts;
+  }
+
+  *toFullBounds(): Turns {
+    const first = yield* this.#turn(this.#full, thresholds.smallSearch);
+    const tooLarge: FaultBounds[] = [];
+    if (first?.properties.some(isUnfinished)) {
+      yield* this.#turn(this.#stage(noExpiry), thresholds.smallSearch);
+      const stages = this.#boundsOfStages();
+      for (const [at, bounds] of stages.entries()) {
+        if (tooLarge.some((smaller) => isWithin(smaller, bounds))) continue;
+        const result = yield* this.#turnsOfStage(bounds, stages.slice(at + 1));
+        if (result?.properties.some(isUnfinished)) tooLarge.push(bounds);
+      }
+    }
+    // Even if no verdict is open, the other states can have an exception or a stuck call. Where smaller
+    // bounds were too large, only a short counterexample can still be found.
+    const allowsSets = tooLarge.length === 0;
+    if (allowsSets && whyNoSets(this.#goal, this.#full, this.#attempts) === undefined)
+      for (const states of this.#budgets()) yield* this.#turn(this.#full, states, true);
+    yield* this.#turn(this.#full, Infinity, allowsSets);
+  }
+
+  /** Only small searches for a violation. */
+  *withFewFaults(): Turns {
+    for (const bounds of [noExpiry, ...this.#boundsOfStages().filter(hasFewFaults)])
+      yield* this.#turn(this.#stage(bounds), thresholds.smallSearch);
+  }
+
+  *#turnsOfStage(bounds: FaultBounds, later: readonly FaultBounds[]) {
+    for (const states of this.#budgets()) {
+      const result = yield* this.#turn(this.#stage(bounds), states, true);
+      if (!result?.isPaused) continue;
+      for (const other of later.filter(hasFewFaults))
+        yield* this.#turn(this.#stage(other), states / 2);
+      yield* this.#turn(this.#full, states / 2);
+    }
+    return yield* this.#turn(this.#stage(bounds), Infinity, true);
+  }
+
+  /** Returns the result after the turn, unless the turn is not needed. */
+  *#turn(
+    task: Task | undefined,
+    states: number,
+    allowsSets = false,
+  ): Generator<Turn, TaskResult | undefined> {
+    if (task === undefined || this.#hasEnded) return undefined;
+    yield { task, states, allowsSets };
+    const result = resultOf(this.#goal, task, this.#attempts);
+    const final = result.properties.filter((one) =>
+      task === this.#full ? one.verdict !== 'unknown' : carriesOverToMoreFaults(one),
+    );
+    for (const { name } of final) this.#decided.add(name);
+    this.#hasEnded = stopsAtViolation(this.#goal.options) && final.some(isViolated);
+    return result;
+  }
+
+  /** Undefined if it has nothing left to decide. A stage keeps the properties with which it has started. */
+  #stage(bounds: FaultBounds): Task | undefined {
+    const properties = this.#full.properties.filter(
+      ({ name, kind }) =>
+        !this.#decided.has(name) &&
+        (!bounds.nothingExpires || carriesOverToMoreFaults({ kind, verdict: 'violated' })),
+    );
+    if (properties.length === 0) return undefined;
+    const started = stagesOf(this.#full, this.#attempts).find(({ stage }) =>
+      isSameStage(stage, bounds),
+    );
+    return started ?? { ...withFaults(this.#full, bounds), properties, stage: bounds };
+  }
+
+  /** The default bound on timeouts can still grow. The stages follow its value before the first of them. */
+  #boundsOfStages(): readonly FaultBounds[] {
+    const { timeouts, crashes } = this.#full.faults;
+    const firstStage = this.#attempts.findIndex(({ task }) => task.stage !== undefined);
+    const before = firstStage < 0 ? this.#attempts : this.#attempts.slice(0, firstStage);
+    return boundsBelow({
+      timeouts: timeouts ?? timeoutsOf(resultOf(this.#goal, this.#full, before)),
+      crashes,
+    });
+  }
+
+  #budgets(): readonly number[] {
+    return thresholds.turns.filter((states) => states <= this.#goal.options.maxStates);
+  }
+}

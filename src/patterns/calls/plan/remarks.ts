@@ -1,0 +1,54 @@
+/** The sentences of the remarks that the planner adds to a result. */
+import type { Growth } from '../../../checker/growth.ts';
+import type { Remark } from '../../../checker/remarks.ts';
+import { formatRoughly } from '../../../model/data/format-duration.ts';
+import { historyPrefix } from '../engines/explicit/space.ts';
+import type { Stall } from '../engines/zones/stalls.ts';
+
+const remark = (message: string, scope?: Remark['scope']): Remark => ({
+  kind: 'call-level',
+  processes: [],
+  message,
+  ...(scope && { scope }),
+});
+
+/** Undefined unless the value that grows is the history of a process. */
+export function loopRemark({ value, to }: Growth): Remark | undefined {
+  const [, caller] = value.split(historyPrefix);
+  if (caller === undefined) return undefined;
+  return remark(
+    `${caller} has taken ${to} steps, and a loop inside one body never returns to a known state. Wait with block() instead of polling, limit the loop, or make its body a worker.`,
+  );
+}
+
+/** `isNeeded`: the property holds without a stall. */
+export function stallRemark(
+  name: string,
+  stall: Stall,
+  steps: readonly string[],
+  isNeeded: boolean,
+): Remark {
+  const { process, request, ms, fromStep, toStep, callsWithinMs } = stall;
+  const subject = request
+    ? `the request ${request} of ${process} must be delayed`
+    : `${process} must stall`;
+  // A printed trace has other numbers than the path of the call level.
+  const [from, to] = [fromStep, toStep].map((step) => `“${steps[step - 1]}”`);
+  const when = fromStep === 0 ? `before ${to}` : `between ${from} and ${to}`;
+  const others = isNeeded ? '' : ' (another way may need no stall)';
+  return remark(
+    `To violate "${name}" in this way, ${subject} for ${formatRoughly(ms)} ${when}${others}. If that cannot happen, declare how long a call takes at most, as in scope: { callsWithinMs: ${callsWithinMs} }, or:`,
+    { callsWithinMs },
+  );
+}
+
+export const violationBeyondBounds = (name: string, timeouts: number): Remark =>
+  remark(`"${name}" is violated with ${timeouts} timeouts, which is beyond the bounds.`, {
+    timeouts,
+  });
+
+export const errorBeyondBounds = (timeouts: number): Remark =>
+  remark(
+    `The code of the design throws an error with up to ${timeouts} timeouts, which is beyond the bounds.`,
+    { timeouts },
+  );

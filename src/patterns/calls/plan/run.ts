@@ -1,0 +1,110 @@
+/** Runs the searches that the planner chooses, one after the other. */
+import type { SearchReport } from '../../../checker/check-contract.ts';
+import { type Progress, withAnyPath } from '../../../checker/search/search.ts';
+import { isUserError } from '../../../model/data/errors.ts';
+import { cacheSize } from '../caches.ts';
+import type { Outcome, ResumableSearch } from '../engines/engine.ts';
+import { engines } from '../engines/index.ts';
+import { Unsupported } from '../semantics/routes.ts';
+import { findingOf } from './findings.ts';
+import { nextSearch } from './next-search.ts';
+import { type Attempt, type Goal, keyOf, problemOf, type Search } from './task.ts';
+
+/** All attempts of the check, beginning with the `earlier` ones. */
+export function runSearches(goal: Goal, earlier: readonly Attempt[] = []): readonly Attempt[] {
+  const runner = new Runner(goal);
+  const attempts = [...earlier];
+  for (let next = nextSearch(goal, attempts); next; next = nextSearch(goal, attempts))
+    attempts.push(runner.attempt(next));
+  return attempts;
+}
+
+/** What `--verbose` lists for an attempt. */
+export function reportOf(attempt: Attempt): SearchReport {
+  const { task, engine, precision, summary, work, witnesses, isInterrupted } = attempt;
+  const { timeouts = summary?.timeouts, crashes, nothingExpires } = task.faults;
+  const ending = witnesses === 'spurious' ? 'too coarse' : attempt.ending;
+  return {
+    purpose: task.isExact ? 'better witness' : task.purpose,
+    engine,
+    precision,
+    timeouts: timeouts === Infinity ? 'any' : (timeouts ?? 'default'),
+    crashes,
+    ...(nothingExpires && { nothingExpires }),
+    ...(summary && { states: summary.distinct }),
+    work,
+    ending: isInterrupted ? 'interrupted' : ending,
+  };
+}
+
+class Runner {
+  readonly #goal: Goal;
+  /** By task, engine and precision. */
+  readonly #paused = new Map<string, ResumableSearch>();
+  readonly #finished = new Set<string>();
+  /** By task. */
+  readonly #outcomes = new Map<string, Outcome>();
+  #isInterrupted = false;
+
+  constructor(goal: Goal) {
+    this.#goal = goal;
+  }
+
+  attempt(search: Search): Attempt {
+    const { stage, purpose } = search.task;
+    try {
+      const outcome = stage ? withAnyPath(() => this.#run(search)) : this.#run(search);
+      return { ...search, ...outcome, isInterrupted: this.#isInterrupted };
+    } catch (error) {
+      const isOptional = purpose === 'no stall' || purpose === 'more timeouts';
+      if (!isOptional || !(isUserError(error) || error instanceof Unsupported)) throw error;
+      const ending = isUserError(error) ? 'failed' : 'unsupported';
+      return { ...search, ...nothingFound, ending, isInterrupted: this.#isInterrupted };
+    }
+  }
+
+  #run(search: Search): Omit<Attempt, keyof Search | 'isInterrupted'> {
+    const { task, engine, precision, budget } = search;
+    const { model, options } = this.#goal;
+    const key = [engine, precision, keyOf(task)].join();
+    if (this.#finished.has(key))
+      throw new Error(`invariant broken: the search ${key} has finished`);
+    const cached = cacheSize(model);
+    const resume = this.#paused.get(key) ?? this.#start(search);
+    this.#paused.delete(key);
+    const outcome = resume(budget);
+    const { verdicts, ...facts } = outcome;
+    const isOutdated = cacheSize(model) > cached;
+    // Paused searches hold tables that are then invalid, or that the symbolic engine has filled.
+    if (isOutdated || outcome.ending === 'gave up') this.#paused.clear();
+    if (isOutdated) return { ...facts, ending: 'outdated', findings: [] };
+    const hasBudgetLeft = engine === 'symbolic' || budget.states < options.maxStates;
+    if (outcome.ending !== 'paused') this.#finished.add(key);
+    else if (hasBudgetLeft && outcome.witnesses !== 'spurious') this.#paused.set(key, resume);
+    if (engine !== 'symbolic') this.#outcomes.set(keyOf(task), outcome);
+    return { ...facts, findings: verdicts.map((verdict) => findingOf(this.#goal, task, verdict)) };
+  }
+
+  #start({ task, engine, precision }: Search): ResumableSearch {
+    const { options } = this.#goal;
+    const onProgress = (progress: Progress): boolean => {
+      const shown = task.stage ? { ...progress, bounds: task.stage } : progress;
+      this.#isInterrupted ||= options.onProgress?.(shown) === false;
+      return !this.#isInterrupted;
+    };
+    const problem = { ...problemOf(this.#goal, task), options: { ...options, onProgress } };
+    const whyNot = engines[engine].whyNot(problem);
+    if (whyNot !== undefined)
+      throw new Error(`invariant broken: ${engine} was chosen, but ${whyNot}`);
+    return engines[engine].start(problem, precision, this.#outcomes.get(keyOf(task)));
+  }
+}
+
+const nothingFound = {
+  findings: [],
+  witnesses: 'real',
+  summary: undefined,
+  largest: undefined,
+  assumptions: [],
+  work: 0,
+} as const;

@@ -1,0 +1,166 @@
+/**
+ * What the attempts on one task show. The call level has more executions than the real system, so its
+ * `holds` carries over, while a counterexample or a witness counts only once it has been replayed.
+ */
+import type { CheckedProperty } from '../../../checker/check-contract.ts';
+import type { Property } from '../../../model/system/property.ts';
+import { isUnfinished, isViolated, type Summary } from '../engines/engine.ts';
+import {
+  type Attempt,
+  attemptsOn,
+  type Finding,
+  type Goal,
+  type Task,
+  withFaults,
+} from './task.ts';
+
+export interface TaskResult extends Pick<Attempt, 'largest' | 'assumptions'> {
+  readonly properties: readonly CheckedProperty[];
+  /** Absent if no search has run. */
+  readonly summary: (Summary & { readonly symbolic?: true }) | undefined;
+  /** Whether a larger budget would continue the search. */
+  readonly isPaused: boolean;
+}
+
+export function resultOf(goal: Goal, task: Task, attempts: readonly Attempt[]): TaskResult {
+  const properties = task.properties.map((one) => confirmed(goal, task, one, attempts));
+  const remainder = remainderOf(goal, task, attempts);
+  if (remainder !== undefined && attemptsOn(remainder, attempts).length > 0) {
+    const rest = resultOf(goal, remainder, attempts);
+    const updated = (one: CheckedProperty) => rest.properties.find(({ name }) => name === one.name);
+    return { ...rest, properties: properties.map((one) => updated(one) ?? one) };
+  }
+  const own = standingAttempts(task, attempts);
+  const deciding = task.properties.flatMap(({ name }) => findingOn(name, own)?.attempt ?? []);
+  const last = own.at(-1);
+  return {
+    properties,
+    summary: summaryOf(own),
+    largest: last?.largest ?? own.at(-2)?.largest,
+    assumptions: [...new Set(deciding.flatMap(({ assumptions }) => assumptions))],
+    isPaused: last?.ending === 'paused',
+  };
+}
+
+/** The attempts on a task, without an exact search that was too short to replace an abridged witness. */
+export function standingAttempts(task: Task, attempts: readonly Attempt[]): readonly Attempt[] {
+  const own = attemptsOn(task, attempts);
+  const isAbridged =
+    own.findLast(({ precision }) => precision !== 'exact')?.witnesses === 'abridged';
+  const isTooShort = own.findLast(({ precision }) => precision === 'exact')?.ending === 'paused';
+  return isAbridged && isTooShort ? own.filter(({ precision }) => precision !== 'exact') : own;
+}
+
+/** The counts of a complete search, or else those of the sets, which have every reachable state. */
+function summaryOf(own: readonly Attempt[]): TaskResult['summary'] {
+  const counted = own.filter(({ summary }) => summary !== undefined);
+  const last = counted.at(-1);
+  const ofSets = counted.findLast(({ engine }) => engine === 'symbolic');
+  const { summary, engine, ending, witnesses } =
+    (last?.summary?.complete ? last : (ofSets ?? last)) ?? {};
+  if (summary === undefined) return undefined;
+  const complete = summary.complete && ending !== 'outdated' && witnesses !== 'spurious';
+  return { ...summary, complete, ...(engine === 'symbolic' && { symbolic: true }) };
+}
+
+type Evidence = Finding & { readonly attempt: Attempt };
+
+/** The latest finding that decides the property, among attempts on one task. */
+function findingOn(name: string, own: readonly Attempt[]): Evidence | undefined {
+  for (const attempt of own.toReversed()) {
+    const finding = attempt.findings.find(({ property }) => property.name === name);
+    const isValid = attempt.ending !== 'outdated' && attempt.witnesses !== 'spurious';
+    if (isValid && finding && !isUnfinished(finding.property)) return { ...finding, attempt };
+  }
+  return undefined;
+}
+
+/**
+ * The task that looks for a better witness, if one is needed. The shortest path may rely on an
+ * over-approximation although a longer one does not, and a path from sets may not replay although
+ * the shortest does.
+ */
+export function witnessTaskOf(
+  task: Task,
+  property: Property<unknown>,
+  attempts: readonly Attempt[],
+): Task | undefined {
+  // Fewer steps make more goals impossible, so a search without some cannot refute `alwaysPossible`.
+  if (task.isExact || property.kind === 'alwaysPossible') return undefined;
+  const { witness, attempt } = findingOn(property.name, standingAttempts(task, attempts)) ?? {};
+  if (witness === undefined || attempt === undefined) return undefined;
+  if (!witness.isApproximate && (attempt.engine !== 'symbolic' || witness.replay()))
+    return undefined;
+  const timeouts = timeoutsOf(attempt);
+  return { ...withFaults(task, { timeouts }), properties: [property], isExact: true };
+}
+
+/** The finding on a property whose witness replays, if there is one. */
+export function replayedFinding(
+  task: Task,
+  property: Property<unknown>,
+  attempts: readonly Attempt[],
+): Evidence | undefined {
+  return [witnessTaskOf(task, property, attempts), task]
+    .map((one) => one && findingOn(property.name, standingAttempts(one, attempts)))
+    .find((finding) => finding?.witness?.replay());
+}
+
+/** The other properties, if a counterexample that does not replay has ended the search too early for them. */
+export function remainderOf(
+  goal: Goal,
+  task: Task,
+  attempts: readonly Attempt[],
+): Task | undefined {
+  const last = standingAttempts(task, attempts).at(-1);
+  if (last?.ending !== 'finished' || last.summary?.complete) return undefined;
+  const verdicts = task.properties.map((property) => confirmed(goal, task, property, attempts));
+  const isCutShort = verdicts.some(
+    (one) => one.reason === 'not replayed' && one.kind !== 'reachable',
+  );
+  const properties = task.properties.filter((_, at) => verdicts[at]?.reason !== 'not replayed');
+  const isNeeded = isCutShort && properties.length > 0 && !verdicts.some(isViolated);
+  return isNeeded ? { ...task, properties } : undefined;
+}
+
+function confirmed(
+  goal: Goal,
+  task: Task,
+  wanted: Property<unknown>,
+  attempts: readonly Attempt[],
+): CheckedProperty {
+  const { name, kind } = wanted;
+  const own = standingAttempts(task, attempts);
+  const found = findingOn(name, own);
+  if (found === undefined) {
+    const seen = own.flatMap(({ findings }) => findings.map(({ property }) => property));
+    const exercised = seen.findLast((one) => one.name === name)?.exercised ?? false;
+    return { name, kind, exercised, verdict: 'unknown', reason: 'unfinished' };
+  }
+  const { property, witness, attempt } = found;
+  if (witness === undefined) return property;
+  const shown = replayedFinding(task, wanted, attempts);
+  const replay = shown?.witness?.replay();
+  if (shown?.witness === undefined || replay === undefined)
+    return { ...property, verdict: 'unknown', reason: 'not replayed', calls: witness.calls() };
+  const isSymbolic = attempt.engine === 'symbolic' || shown.attempt.engine === 'symbolic';
+  const replayed = { ...property, ...(isSymbolic && { symbolic: true as const }), ...replay };
+  if (!isViolated(property)) return replayed;
+  // A step that over-approximates can be real too, so a longer path is not known to be the shortest.
+  const isDetour = replay.calls === undefined || shown.witness.length > witness.length;
+  return {
+    ...replayed,
+    ...(isDetour && {
+      foundWithin: { timeouts: timeoutsOf(attempt), crashes: task.faults.crashes },
+    }),
+    ...(goal.options.counterexamples > 1 && {
+      counterexamples: [replay.counterexample, ...witness.otherCounterexamples()],
+    }),
+  };
+}
+
+/** The bound on timeouts of a search that has run. The default is known only then. */
+export function timeoutsOf({ summary }: Pick<Attempt, 'summary'>): number {
+  if (summary === undefined) throw new Error('invariant broken: the task has not been searched');
+  return summary.timeouts;
+}

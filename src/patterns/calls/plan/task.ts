@@ -1,0 +1,123 @@
+/** The planner's data: the goal of a check, its tasks, their searches, and the attempts so far. */
+import type { CheckedProperty, FaultBounds } from '../../../checker/check-contract.ts';
+import type { CheckConfig } from '../../../checker/config.ts';
+import type { Property } from '../../../model/system/property.ts';
+import type { Budget, CallSearch, Outcome, Problem } from '../engines/engine.ts';
+import type { EngineName } from '../engines/index.ts';
+import type { Precision } from '../engines/zones/automaton.ts';
+import type { Durations } from '../model.ts';
+
+export type Properties = readonly Property<unknown>[];
+
+export interface Goal extends CallSearch {
+  readonly properties: Properties;
+  readonly config: CheckConfig;
+  /** The limit on equal messages in flight during a replay. */
+  readonly copies: number;
+  /** Absent for compositions, which get only the task on their properties. */
+  readonly design?: {
+    /** The liveness properties which say that nothing waits forever. */
+    readonly termination: Properties;
+    /** Turns the verdict on one of those into the verdict `stuck`. */
+    asStuck(property: CheckedProperty): CheckedProperty;
+    /** The durations for this bound on calls. Undefined if the design contradicts it. */
+    durationsWithin(callsWithinMs: number): Durations | undefined;
+  };
+  /** Whether a `holds` is followed by searches with more than the default number of timeouts. */
+  readonly looksBeyondBounds?: boolean;
+}
+
+/** Some properties, to be decided within some bounds. */
+export interface Task {
+  /** The last two only add remarks or replace a counterexample, so their errors end no check. */
+  readonly purpose: 'properties' | 'stuck' | 'no stall' | 'more timeouts';
+  readonly properties: Properties;
+  readonly faults: CallSearch['faults'];
+  /** Present if the task has fewer faults than the goal: its bounds. */
+  readonly stage?: FaultBounds;
+  /** See {@link Problem.isExact}. */
+  readonly isExact?: true;
+}
+
+export interface Search {
+  readonly task: Task;
+  readonly engine: EngineName;
+  readonly precision: Precision;
+  readonly budget: Budget;
+}
+
+export interface Attempt extends Search, Omit<Outcome, 'ending' | 'verdicts'> {
+  /** `outdated`: a cache has grown; see caches.ts. `failed`: the user's code has thrown. */
+  readonly ending: Outcome['ending'] | 'outdated' | 'failed' | 'unsupported';
+  readonly findings: readonly Finding[];
+  /** Whether `onProgress` has returned false. */
+  readonly isInterrupted: boolean;
+}
+
+/** What one attempt says about a property. With a witness, it counts only once that has been replayed. */
+export interface Finding {
+  readonly property: CheckedProperty;
+  readonly witness?: {
+    readonly length: number;
+    readonly timeouts: number;
+    /** Whether it relies on a step that over-approximates. */
+    readonly isApproximate: boolean;
+    /** A replay is costly and often not needed, so these three are computed on first use. */
+    calls(): NonNullable<CheckedProperty['calls']>;
+    replay(): Counterexample | undefined;
+    otherCounterexamples(): readonly Counterexample['counterexample'][];
+  };
+}
+
+/** `calls` is absent if the replay has left the path. */
+export type Counterexample = Required<Pick<CheckedProperty, 'counterexample'>> &
+  Pick<CheckedProperty, 'calls'>;
+
+export const mainTask = ({ properties, faults }: Goal): Task => ({
+  purpose: 'properties',
+  properties,
+  faults,
+});
+
+export const withFaults = (task: Task, faults: Partial<Task['faults']>): Task => ({
+  ...task,
+  faults: { ...task.faults, ...faults },
+});
+
+export const problemOf = (
+  { model, options }: Goal,
+  { properties, faults, isExact }: Task,
+): Problem => ({ model, options, properties, faults, isExact });
+
+const keys = new WeakMap<Task, string>();
+
+/** Equal for equal tasks of one goal. */
+export function keyOf(task: Task): string {
+  const known = keys.get(task);
+  if (known !== undefined) return known;
+  const { timeouts, crashes, nothingExpires, durations } = task.faults;
+  const bounds = [timeouts, crashes, nothingExpires, durations?.callsWithinMs].join();
+  const names = task.properties.map(({ name }) => name);
+  const key = JSON.stringify([task.purpose, bounds, task.isExact, names]);
+  keys.set(task, key);
+  return key;
+}
+
+export function attemptsOn(task: Task, attempts: readonly Attempt[]): readonly Attempt[] {
+  const key = keyOf(task);
+  return attempts.filter((attempt) => keyOf(attempt.task) === key);
+}
+
+/** The stages that have been started for a task. Later tasks with the same bounds derive from these. */
+export function stagesOf({ purpose }: Task, attempts: readonly Attempt[]) {
+  const stages: (Task & { readonly stage: FaultBounds })[] = [];
+  for (const { task } of attempts) {
+    const { stage } = task;
+    if (stage && task.purpose === purpose && !stages.some((one) => isSameStage(one.stage, stage)))
+      stages.push({ ...task, stage });
+  }
+  return stages;
+}
+
+export const isSameStage = (a: FaultBounds, b: FaultBounds): boolean =>
+  a.timeouts === b.timeouts && a.crashes === b.crashes && a.nothingExpires === b.nothingExpires;

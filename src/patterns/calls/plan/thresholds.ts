@@ -1,0 +1,24 @@
+/** Every number that decides which search comes next. All are counts, so a plan is the same on every machine. */
+export const thresholds = {
+  /** A design that is decided within this many states is searched only with its full bounds. */
+  smallSearch: 20_000,
+  /** Sets take over after this many states. Until then, counterexamples are shortest. */
+  beforeSets: 50_000,
+  /** The same, if smaller bounds have needed sets already. */
+  beforeSetsIfLarge: 2000,
+  /**
+   * Any search may never end. So at each of these budgets the sets pause for the explicit search, and
+   * a stage pauses for the larger bounds, which get half as much.
+   */
+  turns: [80_000, 320_000, 1_280_000],
+  /** Sets give up at this many states of single services and callers, about a gigabyte. */
+  localStates: { count: 300_000, depth: 300 },
+  /** The budget of exact zones for a witness that has times only with further idle rounds. */
+  unabridged: 20_000,
+  /** The budget of each search for a counterexample without a stall. */
+  withoutStall: 3000,
+  /** Only a `holds` in at most this many states is followed by searches with more timeouts. */
+  quickProof: 5000,
+  /** Those get twice its states, and the search for a violation this many more. */
+  extraBeyondBounds: 1000,
+} as const;

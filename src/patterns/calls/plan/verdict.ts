@@ -1,0 +1,142 @@
+/** Combines the attempts of a check into its result. */
+import {
+  type CheckedProperty,
+  type CheckResult,
+  summarizeSearch,
+} from '../../../checker/check-contract.ts';
+import type { Remark } from '../../../checker/remarks.ts';
+import { isViolated } from '../engines/engine.ts';
+import { needsCycles } from '../engines/zones/deadlines.ts';
+import { fairnessDescription } from '../semantics/fairness.ts';
+import { whyNoSets } from './engine-choice.ts';
+import {
+  moreTimeoutsTask,
+  provedForAnyTimeouts,
+  stuckTask,
+  tasksWithoutStall,
+} from './follow-ups.ts';
+import { errorBeyondBounds, loopRemark, stallRemark, violationBeyondBounds } from './remarks.ts';
+import { resultWithStages } from './stages.ts';
+import { type Attempt, attemptsOn, type Goal, mainTask } from './task.ts';
+import { replayedFinding, resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
+
+export type CallResult = Omit<CheckResult, 'calls' | 'skipped' | 'notAsked'> & {
+  readonly timeouts: number;
+  readonly largest: TaskResult['largest'];
+  readonly whyNoSets: string | undefined;
+};
+
+/** A pure function. It accepts the attempts of an interrupted check too. */
+export function verdictOf(goal: Goal, attempts: readonly Attempt[]): CallResult {
+  const { config, options } = goal;
+  const main = resultWithStages(goal, mainTask(goal), attempts);
+  if (main.summary === undefined) throw new Error('invariant broken: the check has no search');
+  const { timeouts, growth, symbolic } = main.summary;
+  const stuck = verdictOnStuck(goal, main, attempts);
+  const explained = [...main.properties, ...(stuck?.properties ?? [])].map((property) =>
+    withStallExplained(goal, main, property, attempts),
+  );
+  const properties = explained.map(({ property }) => property);
+  const loop = growth && loopRemark(growth);
+  const remarks = [loop, ...explained.map(({ remark }) => remark)].flatMap((one) => one ?? []);
+  const summary = summarizeSearch({ ...main.summary, trail: [], verdicts: properties });
+  const hasLiveness = goal.properties.some(needsCycles) || stuck !== undefined;
+  return {
+    system: config.instance.system.name,
+    parameters: config.instance.parameters,
+    timing: config.timing,
+    scope: config.scope,
+    ...summary,
+    ...(properties.length === 0 && { verdict: 'unknown' }),
+    merged: false,
+    reduced: false,
+    order: options.order,
+    properties,
+    timeouts,
+    largest: main.largest,
+    whyNoSets: whyNoSets(goal, mainTask(goal), attempts),
+    assumptions: [...new Set([...main.assumptions, ...(stuck?.assumptions ?? [])])],
+    ...(symbolic && { symbolic }),
+    ...(options.safetyOnly === true && { safetyOnly: true }),
+    ...(growth && !loop && { growth }),
+    ...(remarks.length > 0 && { remarks }),
+    ...(hasLiveness && { fairness: fairnessDescription }),
+  };
+}
+
+/** An execution that a bound cuts off, or whose timers are held back, has not been shown to wait. */
+export const mayBeStuck = ({ verdict, reason }: CheckedProperty): boolean =>
+  verdict !== 'holds' && reason !== 'bounds' && reason !== 'late timers';
+
+/** `stuck` is listed only if it does not hold, and in an unfinished check only if it is violated. */
+function verdictOnStuck(goal: Goal, main: TaskResult, attempts: readonly Attempt[]) {
+  const task = stuckTask(goal, main);
+  if (task === undefined || goal.design === undefined) return undefined;
+  const { properties, summary, assumptions } = resultWithStages(goal, task, attempts);
+  const violated = properties.find(isViolated);
+  if (violated === undefined && !main.summary?.complete) return undefined;
+  // A lasso from an unfinished search need not be the shortest.
+  const foundWithin = { timeouts: timeoutsOf(main), crashes: task.faults.crashes };
+  const found =
+    violated && !summary?.complete
+      ? { foundWithin, ...violated }
+      : (violated ?? properties.find(mayBeStuck));
+  return { properties: found ? [goal.design.asStuck(found)] : [], assumptions };
+}
+
+/** Prefers a counterexample in which no process stalls, and otherwise says how to exclude the stall. */
+function withStallExplained(
+  goal: Goal,
+  main: TaskResult,
+  property: CheckedProperty,
+  attempts: readonly Attempt[],
+): { readonly property: CheckedProperty; readonly remark?: Remark } {
+  const { stall, steps = [] } = property.calls ?? {};
+  // The stall can be the work of a slow service, which no declaration may exclude.
+  if (!isViolated(property) || !stall || !goal.design?.durationsWithin(stall.callsWithinMs))
+    return { property };
+  let isNeeded = false;
+  for (const task of tasksWithoutStall(goal, main, property)) {
+    const { timeouts = 0, crashes } = task.faults;
+    const [found] = resultOf(goal, task, attempts).properties;
+    if (found && isViolated(found))
+      return { property: { ...found, foundWithin: { timeouts, crashes } } };
+    isNeeded =
+      found?.verdict === 'holds' &&
+      timeouts === timeoutsOf(main) &&
+      crashes === goal.faults.crashes;
+  }
+  return { property, remark: stallRemark(property.name, stall, steps, isNeeded) };
+}
+
+/** Adds what the searches with more timeouts have shown. It changes no verdict. */
+export function withFindingsBeyondBounds(
+  result: CheckResult,
+  goal: Goal,
+  attempts: readonly Attempt[],
+): CheckResult {
+  const proved = provedForAnyTimeouts(goal, attempts);
+  const remark = remarkBeyondBounds(goal, attempts);
+  return {
+    ...result,
+    properties: result.properties.map((property) =>
+      proved.some(({ name }) => name === property.name)
+        ? { ...property, anyTimeouts: true }
+        : property,
+    ),
+    ...(remark && { remarks: [...(result.remarks ?? []), remark] }),
+  };
+}
+
+function remarkBeyondBounds(goal: Goal, attempts: readonly Attempt[]): Remark | undefined {
+  const main = resultOf(goal, mainTask(goal), attempts);
+  const task = moreTimeoutsTask(goal, main, attempts);
+  if (attemptsOn(task, attempts).some(({ ending }) => ending === 'failed'))
+    return errorBeyondBounds(task.faults.timeouts as number);
+  for (const property of task.properties) {
+    const { witness } = replayedFinding(task, property, attempts) ?? {};
+    if (witness)
+      return violationBeyondBounds(property.name, Math.max(timeoutsOf(main) + 1, witness.timeouts));
+  }
+  return undefined;
+}

@@ -1,0 +1,129 @@
+/** The contract of the call level's engines: each gives the right verdict on every problem that it accepts. */
+import { describe, expect, test } from 'vitest';
+import { durationsOf } from '../../src/designs/calls/durations.ts';
+import { type AnySystem, constant, infinitelyOften, invariant } from '../../src/index.ts';
+import { withFullCaches } from '../../src/patterns/calls/caches.ts';
+import type { Engine, Outcome, Problem } from '../../src/patterns/calls/engines/engine.ts';
+import { engines } from '../../src/patterns/calls/engines/index.ts';
+import { cyclicDesign } from '../designs/calls/cyclic-designs.ts';
+import { generatedDesign } from '../designs/calls/generated-designs.ts';
+import { goalOf, searchWith } from '../designs/calls/single-search.ts';
+import { deepSized, sized } from '../sizes.ts';
+import { timedDesign, untimedDesigns } from './small-designs.ts';
+
+const durations = durationsOf({
+  scope: { crashes: 0, callsWithinMs: 50 },
+  resendAfter: constant(100),
+});
+
+const timed = (problem: Problem): Problem => ({
+  ...problem,
+  faults: { ...problem.faults, durations },
+});
+
+/** One problem for each property, since an engine may accept only some kinds. */
+function problemsOf(system: AnySystem): Problem[] {
+  const goal = goalOf(system);
+  return goal.properties.map((property) => ({ ...goal, properties: [property] }));
+}
+
+const verdictsOf = ({ verdicts }: Outcome) =>
+  verdicts.map(({ name, verdict }) => `${name} ${verdict}`).sort();
+
+describe.each(Object.entries(engines))('the engine %s', (_, engine) => {
+  test('gives the known verdicts', () => {
+    const untimed = untimedDesigns.flatMap(problemsOf);
+    const accepted = [...untimed, ...untimed.map(timed), ...problemsOf(timedDesign)].filter(
+      (problem) => engine.whyNot(problem) === undefined,
+    );
+    expect(accepted.length).toBeGreaterThan(20);
+    for (const problem of accepted)
+      expect(verdictsOf(searchWith(problem, engine))).toEqual(
+        problem.properties.map(({ name }) => `${name} ${name.split(':')[0]}`),
+      );
+  });
+
+  test('ends alike however often it is paused', () => {
+    let pauses = 0;
+    for (const seed of seeds(deepSized(60, engine === engines.symbolic ? 8 : 3))) {
+      const problemOf = () => {
+        const goal = goalOf(cyclicDesign(seed), {
+          scope: { timeouts: 1, crashes: 1 },
+          stopAtViolation: false,
+        });
+        const isHome = (view: unknown) => (view as { a: { n: number } }).a.n === 0;
+        const properties = [infinitelyOften('home', isHome), invariant('any', () => true)];
+        const problem = { ...goal, properties };
+        return engine === engines.zones ? timed(problem) : problem;
+      };
+      const whole = start(engine, problemOf())({ states: 3000 });
+      if (whole.ending !== 'finished') continue;
+      const resume = start(engine, problemOf());
+      let outcome = resume({ states: 1 });
+      for (let states = 2; outcome.ending === 'paused'; states *= 1.5, pauses++)
+        outcome = resume({ states });
+      expect(outcome.summary, `design ${seed}`).toEqual(whole.summary);
+      expect(verdictsOf(outcome), `design ${seed}`).toEqual(verdictsOf(whole));
+    }
+    expect(pauses).toBeGreaterThan(3);
+  });
+});
+
+test('no engine without clocks accepts durations, and sets accept no deadline', () => {
+  const [ordered, deadline] = problemsOf(timedDesign) as [Problem, Problem];
+  expect(Object.values(engines).filter((engine) => !engine.whyNot(ordered))).toEqual([
+    engines.zones,
+  ]);
+  const untimed = { ...deadline, faults: { ...deadline.faults, durations: undefined } };
+  expect(engines.symbolic.whyNot(untimed)).toContain('deadline');
+});
+
+test('on generated designs, sets agree with the explicit engine, and zones reach nothing more', () => {
+  const compared = { symbolic: 0, zones: 0 };
+  for (const seed of seeds(deepSized(300, sized(30, 10)))) {
+    const scope = { timeouts: seed % 2, crashes: Number(seed % 3 === 0) };
+    const goal = goalOf(generatedDesign(seed, 'alone'), {
+      scope,
+      maxStates: 5000,
+      stopAtViolation: false,
+    });
+    const properties = goal.properties.filter(
+      (one) => !engines.symbolic.whyNot({ ...goal, properties: [one] }),
+    );
+    const problem = { ...goal, properties };
+    const expected = withFullCaches(goal.model, () => searchWith(problem));
+    if (!expected.summary?.complete) continue;
+    const sets = start(engines.symbolic, problem)({ states: Infinity });
+    expect(verdictsOf(sets), `design ${seed}`).toEqual(verdictsOf(expected));
+    compared.symbolic += sets.verdicts.length;
+    const [untimedViews, timedViews] = [problem, timed(problem)].map(viewsOf);
+    expect(
+      [...(timedViews ?? [])].filter((view) => !untimedViews?.has(view)),
+      `design ${seed}`,
+    ).toEqual([]);
+    compared.zones += timedViews?.size ?? 0;
+  }
+  expect(Math.min(compared.symbolic, compared.zones)).toBeGreaterThan(5);
+});
+
+const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
+
+const start = (engine: Engine, problem: Problem) =>
+  engine.start(problem, engine.precisions(problem)[0] ?? 'exact');
+
+/** Undefined if durations do not cover a policy of the design. */
+function viewsOf(problem: Problem): Set<string> | undefined {
+  const views = new Set<string>();
+  const collect = invariant<unknown>('views', (view) => views.add(JSON.stringify(view)).size > 0);
+  const engine = problem.faults.durations ? engines.zones : engines.explicit;
+  try {
+    engine.start(
+      { ...problem, properties: [collect] },
+      'exact',
+    )({ states: problem.faults.durations ? 2000 : Infinity });
+  } catch (error) {
+    expect(String(error)).toContain('does not cover');
+    return undefined;
+  }
+  return views;
+}

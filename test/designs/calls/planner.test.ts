@@ -1,0 +1,259 @@
+/** The order of the searches and their combined verdict, with scripted outcomes in place of the engines. */
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { defineDesign, job, service } from '../../../src/designs/index.ts';
+import type { CheckOptions, RunFile, Verdict } from '../../../src/index.ts';
+import { nextSearch } from '../../../src/patterns/calls/plan/next-search.ts';
+import {
+  type Attempt,
+  type Finding,
+  keyOf,
+  type Search,
+} from '../../../src/patterns/calls/plan/task.ts';
+import { verdictOf, withFindingsBeyondBounds } from '../../../src/patterns/calls/plan/verdict.ts';
+import { deepSized } from '../../sizes.ts';
+import { goalOf } from './single-search.ts';
+
+const system = defineDesign({
+  name: 'scripted',
+  services: { data: service({ state: {}, operations: { read: () => 0 } }) },
+  processes: ({ data }) => ({ reader: job(() => data.read()) }),
+  properties: ({ invariant, reachable, eventually, alwaysPossible, transition }) => [
+    invariant('safe', () => true),
+    reachable('goal', () => true),
+    eventually('live', () => true),
+    alwaysPossible('possible', () => true),
+    transition('step', () => true),
+  ],
+});
+
+/** By default, a search completes in 100 states, and all its properties hold. */
+interface Script extends Partial<Pick<Attempt, 'ending' | 'witnesses' | 'isInterrupted'>> {
+  readonly states?: number;
+  readonly violates?: string | false;
+  readonly witness?: 'replays' | 'approximate';
+  readonly outside?: number;
+  readonly mayWaitForever?: boolean;
+}
+
+type Scripted = (search: Search, bounds: string, index: number) => Script;
+
+const defaultTimeouts = 1;
+
+function attemptOf(search: Search, script: Script): Attempt {
+  const { states = 100, violates, outside = 0, mayWaitForever = false } = script;
+  const { task, budget } = search;
+  const violated = task.properties.find(({ name }) => name === violates);
+  const { ending = violated || states <= budget.states ? 'finished' : 'paused' } = script;
+  const complete = ending === 'finished' && violated?.kind !== 'invariant';
+  const isApproximate = script.witness === 'approximate';
+  const witness: Finding['witness'] = {
+    ...{ length: 1, timeouts: 3, isApproximate, otherCounterexamples: () => [] },
+    calls: () => ({ steps: [] }),
+    replay: () =>
+      isApproximate ? undefined : { counterexample: {} as RunFile, calls: { steps: [] } },
+  };
+  const findings = task.properties.map(({ name, kind }): Finding => {
+    const as = (verdict: Verdict) => ({ name, kind, verdict, exercised: true });
+    if (name === violates)
+      return { property: as('violated'), ...(kind !== 'reachable' && { witness }) };
+    return { property: complete ? as('holds') : { ...as('unknown'), reason: 'unfinished' } };
+  });
+  const summary = {
+    ...{ complete, outside, mayWaitForever, generated: 0, depth: 0, levels: [], bounds: [] },
+    ...{ keyOrder: undefined, keyOrdersTested: 0, growth: undefined },
+    distinct: Math.min(states, budget.states),
+    timeouts: task.faults.timeouts ?? defaultTimeouts,
+  };
+  const { witnesses = 'real', isInterrupted = false } = script;
+  const unused = { largest: undefined, assumptions: [], work: 0, whyNot: 'of the script' };
+  return { ...search, ...unused, ending, witnesses, isInterrupted, findings, summary };
+}
+
+/** Timeouts and crashes. */
+function boundsOf({ task: { stage, faults } }: Search): string {
+  return stage?.nothingExpires
+    ? 'no-expiry'
+    : faults.timeouts === undefined
+      ? 'full'
+      : `${faults.timeouts}/${faults.crashes}`;
+}
+
+function planned(script: Scripted, options: CheckOptions = {}, looksBeyondBounds = false) {
+  const goal = { ...goalOf(system, { properties: ['safe'], ...options }), looksBeyondBounds };
+  const attempts: Attempt[] = [];
+  for (let next = nextSearch(goal, attempts); next; next = nextSearch(goal, attempts)) {
+    attempts.push(attemptOf(next, script(next, boundsOf(next), attempts.length)));
+    expect(attempts.length).toBeLessThan(300);
+  }
+  const result = { ...verdictOf(goal, attempts), skipped: [], notAsked: [] };
+  const searches = attempts.map((one) => {
+    const method = one.engine === 'symbolic' ? 'sets' : one.precision;
+    return `${boundsOf(one)} ${one.task.isExact ? 'witness ' : ''}${method} ${one.budget.states / 1000}k`;
+  });
+  return { ...result, ...withFindingsBeyondBounds(result, goal, attempts), attempts, searches };
+}
+
+const huge = { states: 1e9 };
+const stages = ['no-expiry exact 20k', '0/0 exact 50k', '0/1 coarse 50k', '1/0 coarse 50k'];
+const isFullExplicit = ({ engine }: Search, bounds: string) =>
+  bounds === 'full' && engine !== 'symbolic';
+
+test.each<[string, Scripted, string[], Verdict, CheckOptions?]>([
+  ['a small design is searched once', () => ({}), [], 'holds'],
+  [
+    'a large design gets its stages, and then sets',
+    (search, bounds) => (isFullExplicit(search, bounds) ? huge : {}),
+    [...stages, 'full coarse 50k', 'full sets 80k'],
+    'holds',
+  ],
+  [
+    'a violation in a stage ends the check',
+    (_, bounds) => (bounds === 'full' ? huge : { violates: bounds === '0/1' && 'safe' }),
+    stages.slice(0, 3),
+    'violated',
+  ],
+  [
+    'sets and single states take turns',
+    (search, bounds) =>
+      isFullExplicit(search, bounds) ? huge : bounds === 'full' ? { states: 1e5 } : {},
+    [...stages, 'full coarse 50k', 'full sets 80k', 'full coarse 80k', 'full sets 320k'],
+    'holds',
+  ],
+  [
+    'sets that give up leave the rest to the explicit engine',
+    ({ engine }, bounds) =>
+      engine === 'symbolic' ? { ending: 'gave up' } : bounds === 'full' ? huge : {},
+    [...stages, 'full coarse 50k', 'full sets 80k', 'full coarse 5000k'],
+    'unknown',
+  ],
+  [
+    'a stage that does not end gives the larger bounds a turn',
+    (_, bounds) => ({ ...huge, violates: bounds === '1/0' && 'step' }),
+    ['no-expiry exact 20k', '0/0 exact 80k', '0/1 coarse 40k', '1/0 coarse 40k'],
+    'violated',
+    { properties: ['step'] },
+  ],
+  [
+    'a spurious witness is refined away',
+    ({ precision }) => (precision === 'exact' ? {} : { violates: 'safe', witnesses: 'spurious' }),
+    ['full widened 20k', 'full exact 20k'],
+    'holds',
+    { scope: { callsWithinMs: 10 } },
+  ],
+  [
+    'an interruption leaves a spurious witness unknown',
+    () => ({ violates: 'safe', witnesses: 'spurious', isInterrupted: true }),
+    [],
+    'unknown',
+  ],
+  [
+    'a witness that over-approximates is replaced',
+    ({ task }) => ({ violates: 'safe', witness: task.isExact ? 'replays' : 'approximate' }),
+    ['1/1 witness coarse 20k'],
+    'violated',
+  ],
+  [
+    'the search for a better witness proves nothing',
+    ({ task }) => (task.isExact ? {} : { violates: 'safe', witness: 'approximate' }),
+    ['1/1 witness coarse 20k', 'full coarse 20k'],
+    'unknown',
+    { properties: ['safe', 'live'] },
+  ],
+  [
+    'a search during which a cache grows does not count',
+    (_, __, index) => (index === 0 ? { ending: 'outdated' } : { violates: 'safe' }),
+    ['full coarse 20k'],
+    'violated',
+  ],
+  [
+    'a call that may wait forever needs a search of its own',
+    (_, __, index) => (index === 0 ? { mayWaitForever: true } : {}),
+    ['1/1 coarse 20k'],
+    'holds',
+  ],
+  [
+    'without that search nothing is proved',
+    () => ({ mayWaitForever: true, isInterrupted: true }),
+    [],
+    'unknown',
+  ],
+])('%s', (_, script, later, verdict, options = {}) => {
+  expect(planned(script, options)).toMatchObject({
+    searches: ['full coarse 20k', ...later],
+    verdict,
+  });
+});
+
+test.each([
+  ['safe', 'violated'],
+  ['live', 'violated'],
+  ['possible', 'unknown'],
+  ['goal', 'unknown'],
+])('if only the stages finish and violate "%s", the verdict is %s', (name, verdict) => {
+  const script: Scripted = (_, bounds) => (bounds === 'full' ? huge : { violates: name });
+  expect(planned(script, { properties: [name], maxStates: 1000 }).verdict).toBe(verdict);
+});
+
+test.each<[CheckOptions, string]>([
+  [{ properties: ['step'] }, '"step"'],
+  [{ scope: { callsWithinMs: 10 } }, 'durations'],
+  [{ maxStates: 50_000 }, 'budget'],
+  [{ counterexamples: 2 }, 'counterexamples'],
+  [{}, 'of the script'],
+])('with %j, an unfinished check says what kept it from the sets', (options, reason) => {
+  const script: Scripted = ({ engine }) => (engine === 'symbolic' ? { ending: 'gave up' } : huge);
+  expect(planned(script, options).whyNoSets).toContain(reason);
+});
+
+describe('beyond the default bound on timeouts', () => {
+  test.each<[Script, true | undefined]>([
+    [{}, true],
+    [{ outside: 1 }, undefined],
+    [huge, undefined],
+    [{ ending: 'failed' }, undefined],
+  ])('after %j, anyTimeouts is %s', (script, expected) => {
+    const { verdict, properties } = planned(
+      (_, bounds) => (bounds === 'full' ? {} : script),
+      {},
+      true,
+    );
+    expect([verdict, properties[0]?.anyTimeouts]).toEqual(['holds', expected]);
+  });
+
+  test('a violation is only a remark', () => {
+    expect(
+      planned((_, bounds) => ({ violates: bounds !== 'full' && 'safe' }), {}, true),
+    ).toMatchObject({
+      verdict: 'holds',
+      remarks: [{ scope: { timeouts: 3 } }],
+    });
+  });
+});
+
+test('whatever the outcomes, a plan ends, repeats no finished search, and holds only after a complete one', () => {
+  const scripts = fc.record({
+    states: fc.constantFrom(100, 1e5, 1e9, 1e9),
+    violates: fc.constantFrom<string | false>(false, false, false, 'safe', 'live'),
+    witness: fc.constantFrom('replays', 'approximate', 'approximate'),
+    witnesses: fc.constantFrom('real', 'real', 'spurious'),
+    mayWaitForever: fc.boolean(),
+  });
+  fc.assert(
+    fc.property(fc.array(scripts, { minLength: 20 }), fc.boolean(), (all, isTimed) => {
+      const { attempts, verdict } = planned(
+        ({ precision }, _, index) => ({
+          ...all[index % all.length],
+          ...(precision === 'exact' && { witnesses: 'real' }),
+        }),
+        { properties: ['safe', 'live', 'goal'], scope: isTimed ? { callsWithinMs: 10 } : {} },
+      );
+      const keys = attempts.map(({ engine, precision, task }) => engine + precision + keyOf(task));
+      for (const [at, { ending }] of attempts.entries())
+        if (ending === 'finished') expect(keys.slice(at + 1)).not.toContain(keys[at]);
+      const isProved = attempts.some((one) => boundsOf(one) === 'full' && one.summary?.complete);
+      expect(verdict !== 'holds' || isProved).toBe(true);
+    }),
+    { seed: 1, numRuns: deepSized(5000, 50) },
+  );
+});
