@@ -2,7 +2,13 @@
 import { isDeepStrictEqual } from 'node:util';
 
 /** The checks in `../shared/cases`, oldest first. Each opens the files that users stored with one earlier version. */
-export const checks = ['released', 'released-87417fa', 'released-cfda6005', 'released-66b024bf'];
+export const checks = [
+  'released',
+  'released-87417fa',
+  'released-cfda6005',
+  'released-66b024bf',
+  'released-a1e2f886',
+];
 
 export interface AlteredRow {
   readonly check: string;
