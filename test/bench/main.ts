@@ -271,6 +271,8 @@ const comparisons: Readonly<Record<string, () => void | Promise<void>>> = {
     ]),
   ),
   outbox: async () => (await import('./outbox.ts')).outboxBesideSpin(process.argv.slice(3)),
+  'public-bugs': async () =>
+    (await import('./public-bugs/main.ts')).checkPublicBugs(process.argv.slice(3)),
   threads: twoThreads,
   regressions: () => regressions(...process.argv.slice(3)),
   throughput: () => throughput(...process.argv.slice(3)),
