@@ -56,6 +56,8 @@ export interface CheckOptions<TParameters = Readonly<Record<string, unknown>>> {
    * it unless a budget is given.
    */
   readonly stopAtGrowth?: boolean;
+  /** @internal Whether a small check that holds tries higher `copies` limits regardless of `maxStates`. */
+  readonly finishesCopies?: boolean;
   /** A progress callback, called often. Returning false ends the check as if its budget were exhausted. */
   readonly onProgress?: (progress: Progress) => unknown;
   /** @deprecated Use {@link CheckOptions.onProgress}. */
@@ -123,6 +125,7 @@ export const checkOptionFields: FieldsOf<CheckOptions> = {
   safetyOnly: true,
   maxStates: true,
   stopAtGrowth: true,
+  finishesCopies: true,
   onProgress: true,
   pulse: true,
   stopAtViolation: true,

@@ -55,7 +55,8 @@ export function checkSystem(system: AnySystem, options: ValidatedOptions): Check
   const { stopAtViolation = options.counterexamples === 1 } = options;
   const isLarge = baseline.distinct > smallCheckStates;
   if (isLarge && baseline.verdict === 'unknown') return baseline;
-  let budget = Math.min(options.maxStates, copiesBudgetOf(baseline));
+  const hasOwnBudget = options.finishesCopies === true && !isLarge && baseline.verdict === 'holds';
+  let budget = Math.min(hasOwnBudget ? Infinity : options.maxStates, copiesBudgetOf(baseline));
   const isBudgetLow = budget < copiesBudgetOf(baseline);
   for (const copies of isLarge ? [2, 64] : [2, 3, 4, 16, 64]) {
     const scope = { ...options.scope, copies };

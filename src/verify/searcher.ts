@@ -3,6 +3,7 @@ import { check } from '../checker/check.ts';
 import type { CheckOptions, CheckResult } from '../checker/check-contract.ts';
 import { searchOf } from '../checker/own-search.ts';
 import type { Progress } from '../checker/search/search.ts';
+import { canCopyStates } from '../model/system/opaque-execution.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import type { AnyTransitionSystem } from '../model/system/transition-system.ts';
 import type { StageResult, Verification, VerifyOptions } from './verification.ts';
@@ -39,13 +40,21 @@ export class Searcher {
 
   /** One search. If it evaluates no property it has only counted states, so its verdict is unknown. */
   search(system: AnySystem | AnyTransitionSystem, options: CheckOptions): CheckResult {
-    const polled = { ...options, onProgress: this.mayContinue };
+    const isCallersBudget =
+      options.maxStates !== undefined && options.maxStates === this.options.maxStates;
+    // More copies of a message can show a violation, so those searches cannot be left out. A saved
+    // check resumes them instead.
+    const finishesCopies =
+      isCallersBudget && canCopyStates(system) && options.checkpoint === undefined;
+    const polled = {
+      ...options,
+      ...(finishesCopies && { finishesCopies }),
+      onProgress: this.mayContinue,
+    };
     const result =
       system.kind === 'system'
         ? searchOf(system, polled).run(system, polled, () => this.#stop !== undefined)
         : check(system, polled);
-    const isCallersBudget =
-      options.maxStates !== undefined && options.maxStates === this.options.maxStates;
     if (result.verdict === 'holds' && result.needsBudgetForCopies === true && isCallersBudget)
       return { ...result, verdict: 'unknown', complete: false };
     return result.properties.length === 0 ? { ...result, verdict: 'unknown' } : result;

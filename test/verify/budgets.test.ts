@@ -1,6 +1,7 @@
 /** A budget can make a verdict unknown, and do nothing else. */
 import { describe, expect, test } from 'vitest';
 import { createMachine, emit } from 'xstate';
+import { system as composition } from '../../docs/examples/patterns/own-service.ts';
 import { checkSummary } from '../../src/cli/output/check-summary.ts';
 import { defineDesign, job, service } from '../../src/designs/index.ts';
 import { defineProcess, defineSystem, integer, send, variant, verify } from '../../src/index.ts';
@@ -75,6 +76,15 @@ describe.each([
       expect(verdict).not.toBe('holds');
       isStopped = stop !== undefined;
     }
+  });
+});
+
+test('a budget that suffices for a small search does not end those with more copies', () => {
+  const options = { timing: 'synchronous', maxStates: 100 } as const;
+  expect(verify(composition, options).result).toMatchObject({
+    verdict: 'holds',
+    complete: true,
+    merged: true,
   });
 });
 
