@@ -2,7 +2,7 @@
 // files. All entry points share those chunks, so each module has one instance. A checkout undoes this when it next compiles.
 
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join, posix, relative } from 'node:path';
+import { basename, dirname, join, posix, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 
@@ -44,11 +44,34 @@ export async function bundle() {
   for (const name of readdirSync(dist, { recursive: true, encoding: 'utf8' }))
     if (/\.(js|js\.map|d\.ts)$/.test(name) && !declarations.has(join(dist, name)))
       rmSync(join(dist, name));
-  for (const { path, contents } of outputFiles) write(path, contents);
+  for (const [path, text] of withoutImpliedImports(outputFiles)) write(path, text);
   for (const name of entries) {
     const chunk = posix.relative(posix.dirname(name), `chunks/${chunkOf(name)}.js`);
     write(join(dist, `${name}.js`), `export * from './${chunk}';\n`);
   }
+}
+
+/**
+ * An entry point imports every chunk that it depends on, even indirectly, and Node resolves each of
+ * these imports. This blanks those that name nothing and that another import implies. The same
+ * chunks are evaluated, each after its dependencies, and the lines stay valid for the source maps.
+ */
+function withoutImpliedImports(outputFiles) {
+  const texts = new Map(outputFiles.map(({ path, text }) => [basename(path), text]));
+  const importsOf = (name) =>
+    Array.from(
+      texts.get(name).matchAll(/^(?:import|\} from) "\.\/(.*)";$/gm),
+      ([, chunk]) => chunk,
+    ).filter((chunk) => texts.has(chunk));
+  const imports = new Map([...texts.keys()].map((name) => [name, importsOf(name)]));
+  return outputFiles.map(({ path, text }) => {
+    const implied = new Set(imports.get(basename(path)).flatMap((chunk) => imports.get(chunk)));
+    for (const chunk of implied) for (const next of imports.get(chunk)) implied.add(next);
+    return [
+      path,
+      text.replaceAll(/^import "\.\/(.*)";$/gm, (line, chunk) => (implied.has(chunk) ? '' : line)),
+    ];
+  });
 }
 
 const withoutExtension = (path) => path.replace(/\.[jt]s$/, '');

@@ -9,7 +9,7 @@ import { recordLoadedFiles } from './loaded-files.ts';
 import { describeLoadError, ModuleLoadError } from './module-errors.ts';
 import { addModuleInputs, moduleHash } from './module-files.ts';
 import { isModule, typeScriptExtensions } from './specifier.ts';
-import { importTypeScript } from './typescript.ts';
+import { importStandalone, importTypeScript } from './typescript.ts';
 
 /** With this condition, which threads inherit, even a JavaScript module gets TypeScript when it imports `counterpoint`. */
 const importsSources = process.execArgv.includes('--conditions=counterpoint-source');
@@ -38,13 +38,17 @@ export async function loadModule(path: string, typed: string, hash: string): Pro
   const url = pathToFileURL(path).href;
   addModuleInputs(path, typed);
   try {
+    const version = `v=${hash.slice(0, 8)}`;
+    const standalone = await importStandalone(url, version);
+    if (standalone !== undefined) return standalone;
     return await recordLoadedFiles(`${url} ${hash}`, async (): Promise<unknown> => {
       if (!typeScriptExtensions.includes(extname(path)) && !importsSources)
         return import(`${url}?${hash.slice(0, 8)}`);
       // Once tsx is registered, every module passes through its thread, and these take four times as long to load.
-      if ((await readFile(path, 'utf8')).includes('counterpoint/designs'))
-        await import('../../designs/index.ts');
-      return importTypeScript(url, `v=${hash.slice(0, 8)}`);
+      const source = await readFile(path, 'utf8');
+      if (source.includes('counterpoint/designs')) await import('../../designs/index.ts');
+      if (source.includes('counterpoint/patterns')) await import('../../patterns/index.ts');
+      return importTypeScript(url, version);
     });
   } catch (error) {
     if (isUserError(error))

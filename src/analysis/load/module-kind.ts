@@ -4,6 +4,7 @@ import type { AssignmentExpression } from 'acorn';
 import { descendantsOf, isFunction, nameOf, propertyOf } from '../../code/syntax.ts';
 import type { Inspection } from './inspect.ts';
 import { pathOf } from './specifier.ts';
+import { compileStandalone } from './standalone.ts';
 
 /**
  * Whether the argument names production code, which a front end must load. `defaultKind` is the kind of export that the
@@ -17,6 +18,9 @@ export async function isUserCode(
   const path = pathOf(specifier);
   if (!/\.(?:[cm]?[jt]s|[jt]sx)$/.test(path)) return false;
   if (path.endsWith('x') || (path !== specifier && defaultKind === 'system')) return true;
+  const standalone =
+    defaultKind === 'system' ? await compileStandalone(resolve(cwd, path)) : undefined;
+  if (standalone?.exports.includes('system')) return false;
   const { inspectModule } = await import('./inspect.ts');
   // The loader reports why a file cannot be read or compiled.
   const module = await inspectModule(resolve(cwd, path), path).catch(() => undefined);

@@ -2,8 +2,7 @@
 import { realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
-
-const ownFolder = fileURLToPath(new URL('../../../dist/', import.meta.url));
+import { compileStandalone, evaluateStandalone, ownFolder } from './standalone.ts';
 
 let tsxRegistration: Promise<void> | undefined;
 /** The URL under which each version of each module was imported. */
@@ -14,6 +13,18 @@ export async function importTypeScript(url: string, version = ''): Promise<unkno
   tsxRegistration ??= registerTsx();
   await tsxRegistration;
   return exportsOf(await import(urlOfVersion(url, version)));
+}
+
+const standaloneExports = new Map<string, Promise<unknown>>();
+
+/** Imports the first version of a standalone module without tsx. Undefined if tsx is needed, or already runs. */
+export async function importStandalone(url: string, version: string): Promise<unknown> {
+  if (!url.endsWith('ts') || urlOfVersion(url, version) !== url) return undefined;
+  const module =
+    tsxRegistration === undefined ? await compileStandalone(fileURLToPath(url)) : undefined;
+  if (module !== undefined && !standaloneExports.has(url))
+    standaloneExports.set(url, evaluateStandalone(module));
+  return standaloneExports.get(url);
 }
 
 /** The first version has the plain URL, so that it is the instance that the user's other modules import. */
