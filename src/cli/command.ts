@@ -3,7 +3,7 @@ import { type Command, CommanderError } from 'commander';
 import { trackInputs } from '../files/inputs.ts';
 import { isUserError, UserError } from '../model/data/errors.ts';
 import type { ExitCode, Io } from './io.ts';
-import { notes } from './output/formatting.ts';
+import { notes } from './output/endings.ts';
 import { createProgram } from './program.ts';
 import { usageError } from './usage-errors.ts';
 

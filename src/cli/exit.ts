@@ -1,7 +1,7 @@
 /** Makes exit codes reliable: 1 means `violated`, but Node also exits with 1 for many other reasons. */
 import { fileReason } from '../files/reading.ts';
 import type { ExitCode } from './io.ts';
-import { notes } from './output/formatting.ts';
+import { notes } from './output/endings.ts';
 
 type GuardedProcess = Pick<NodeJS.Process, 'stdout' | 'stderr' | 'on' | 'exit' | 'exitCode'>;
 

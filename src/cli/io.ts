@@ -26,6 +26,19 @@ export interface Io {
   readonly hasThreads: boolean;
   /** Calls `stop` on Ctrl-C or SIGTERM, until the returned function is called. */
   onInterrupt(stop: () => void): () => void;
+  /** Present if the command runs in a worker thread that is replaced when it runs out of memory. */
+  readonly supervisor?: Supervisor;
+}
+
+export interface Supervisor {
+  /** Whether Ctrl-C was pressed, for work that does not return to the event loop. */
+  isInterrupted(): boolean;
+  /** Leaves the outcome of a search for the worker that may replace this one. */
+  record(key: string, outcome: unknown): void;
+  /** What the earlier workers have recorded last under each key. */
+  readonly outcomes: ReadonlyMap<string, unknown>;
+  /** The time that they have taken. */
+  readonly spentMs: number;
 }
 
 /** 0 holds, 1 violated, 2 invalid input or usage, 3 unknown, 70 internal error (EX_SOFTWARE). */

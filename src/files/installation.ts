@@ -10,13 +10,14 @@ export const isCheckout = existsSync(new URL('tsconfig.json', root));
 
 /** Every module that a worker thread starts with, relative to `dist`. */
 const threadEntries = {
-  check: 'cli/threads/check-worker.js',
   command: 'cli/threads/command-worker.js',
+  explorer: 'cli/threads/explorer-worker.js',
   fuzz: 'cli/threads/fuzz-worker.js',
   grade: 'cli/threads/grade-worker.js',
   run: 'cli/threads/run-worker.js',
   search: 'cli/threads/search-worker.js',
   study: 'cli/threads/study-worker.js',
+  supervisedCheck: 'cli/threads/supervised-check-worker.js',
   supervisor: 'real-services/node/supervisor-worker.js',
   program: 'real-services/program/worker.js',
   postgres: 'real-services/postgres/worker.js',

@@ -24,6 +24,15 @@ test('no charts and no built-in systems are loaded before they are needed', () =
   expect([...loaded].filter((item) => /^vega|^src\/(protocols|patterns)\//.test(item))).toEqual([]);
 });
 
+test('the main thread of a check leaves the library to its worker', () => {
+  const loaded = new Set<string>();
+  loadedBy('src/cli/main.ts', loaded);
+  loadedBy('src/cli/threads/supervised-check.ts', loaded);
+  expect(
+    [...loaded].filter((item) => /^xstate|^src\/(checker|simulator|model\/system)\//.test(item)),
+  ).toEqual([]);
+});
+
 test('each built-in system is found without the others', async () => {
   for (const system of builtInSystems()) expect(await loadSingleSystem(system.name)).toBe(system);
 });

@@ -1,7 +1,7 @@
 /** A user error has a code that survives added context and other threads. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { deserializeError, serializeError } from '../../src/cli/threads/check-thread.ts';
+import { deserializeError, serializeError } from '../../src/cli/threads/serialized-error.ts';
 import { errorCodes } from '../../src/model/data/error-codes.ts';
 import { UserError } from '../../src/model/data/errors.ts';
 

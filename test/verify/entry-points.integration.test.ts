@@ -1,8 +1,9 @@
 /** The same system gets the same verdict from the library, the command, the matcher, `compare`, the explorer and the playground. */
-import { afterAll, describe, expect, test } from 'vitest';
+import { readFileSync } from 'node:fs';
+import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
 import { analyse } from '../../notebooks/editor/analyses.ts';
 import { namedSystem } from '../../src/cli/arguments/system-argument.ts';
-import { searcherOf } from '../../src/cli/threads/explorer-search.ts';
+import { startSearcher } from '../../src/cli/threads/explorer-search.ts';
 import { openSession } from '../../src/explorer/session.ts';
 import { StageTask } from '../../src/explorer/stage-task.ts';
 import { type AnySystem, verify } from '../../src/index.ts';
@@ -37,8 +38,9 @@ const entryPoints: Readonly<Record<string, EntryPoint>> = {
   },
   compare: (system, typed) => checkUserSystem({ typed, system }, 20_000, () => {}).verdict,
   async explorer(system, file) {
-    const searcher = searcherOf(await namedSystem(file, folder.path), folder.path);
-    const task = new StageTask(openSession(system), searcher);
+    const searcher = startSearcher(await namedSystem(file, folder.path), folder.path);
+    onTestFinished(async () => void (await searcher.close()));
+    const task = new StageTask(openSession(system), searcher.search);
     while (task.toView().status === 'running') await new Promise(setImmediate);
     const statuses = task.toView().results.map(({ status }) => status);
     if (statuses.includes('violated')) return 'violated';
@@ -51,11 +53,20 @@ const entryPoints: Readonly<Record<string, EntryPoint>> = {
   },
 };
 
-const source = JSON.stringify(new URL('./systems.ts', import.meta.url).href);
+// Each thread of the explorer would otherwise compile the library from its sources.
+folder.write(
+  'systems.mts',
+  readFileSync(new URL('./systems.ts', import.meta.url), 'utf8')
+    .replace('../../src/index.ts', new URL('../../dist/index.js', import.meta.url).href)
+    .replace("'xstate'", JSON.stringify(import.meta.resolve('xstate'))),
+);
 
 describe.each(Object.entries(cases))('a system that is %s', (name, [system, verdict]) => {
-  const file = `${name.replaceAll(' ', '-')}.ts`;
-  folder.write(file, `import { cases } from ${source};\nexport const [system] = cases['${name}'];`);
+  const file = `${name.replaceAll(' ', '-')}.mts`;
+  folder.write(
+    file,
+    `import { cases } from './systems.mts';\nexport const [system] = cases['${name}'];`,
+  );
 
   test.each(Object.entries(entryPoints))(`is ${verdict} in the %s`, async (_, verdictOf) => {
     expect(await verdictOf(system, folder.file(file))).toBe(verdict);

@@ -74,7 +74,6 @@ export async function checkRequestOf(
   return {
     typed: subject.typed,
     cwd: io.cwd,
-    undo: flags.undo,
     options: {
       parameters: withEngine(subject, flags.set ?? {}, flags.scope ?? {}),
       scope: flags.scope ?? {},

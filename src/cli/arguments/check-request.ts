@@ -1,4 +1,5 @@
 /** A check request as plain data, so that it can be sent to a worker thread, and its result. */
+import { availableParallelism } from 'node:os';
 import { type DividedSearch, searchOf } from '../../checker/own-search.ts';
 import {
   type CheckOptions,
@@ -11,11 +12,9 @@ import {
   verify,
 } from '../../index.ts';
 import { openSavedCheck } from './saved-check.ts';
-import { asUserError, type NamedSystem, namedSystem } from './system-argument.ts';
+import { asUserError, type NamedSystem } from './system-argument.ts';
 
 export interface CheckRequest {
-  /** For a workflow file: the compensation of each task. */
-  readonly undo: Readonly<Record<string, string>> | undefined;
   /** A built-in name, or a path relative to `cwd`. */
   readonly typed: string;
   readonly cwd: string;
@@ -40,22 +39,18 @@ export interface CheckResponse extends Omit<Verification, 'stop'> {
 }
 
 interface CheckContext {
-  readonly named?: NamedSystem;
+  readonly subject: NamedSystem;
   readonly threads?: number;
   readonly onStage?: (stage: StageResult) => void;
 }
 
-/**
- * Runs the check in this thread, with helper threads, until `shouldStop` returns true. Loads the system by name unless
- * the caller passes it.
- */
+/** Runs the check in this thread, with helper threads, until `shouldStop` returns true. */
 export async function executeCheck(
   request: CheckRequest,
   shouldStop: (progress: Progress) => boolean,
-  { named, threads = 1, onStage = () => {} }: CheckContext = {},
+  { subject, threads = 1, onStage = () => {} }: CheckContext,
 ): Promise<CheckResponse> {
   const { options, save, isToBeConfirmed = false } = request;
-  const subject = named ?? (await namedSystem(request.typed, request.cwd, request.undo));
   const saved = save === undefined ? undefined : await openSavedCheck(save, request, subject);
   const startedAt = performance.now();
   const seconds = (): number => Math.round(performance.now() - startedAt) / 1000;
@@ -82,6 +77,15 @@ export async function executeCheck(
     throw asUserError(subject, error);
   }
 }
+
+/**
+ * The default limit on search threads. A single thread inserts all visited states, so further threads would only wait
+ * for it and use memory.
+ */
+const maxDefaultThreads = 8;
+
+export const threadsFor = ({ workers }: CheckRequest): number =>
+  workers ?? Math.min(availableParallelism(), maxDefaultThreads);
 
 /** The search of the system as tasks for a pool of threads, if it has that form. */
 export function dividedSearchOf(

@@ -31,7 +31,7 @@ import {
 import { isWorkflowFile, workflowModule } from '../arguments/workflow-argument.ts';
 import type { ExitCode, Io } from '../io.ts';
 import { withSources } from '../output/trace-sources.ts';
-import { searcherOf } from '../threads/explorer-search.ts';
+import { startSearcher } from '../threads/explorer-search.ts';
 
 export interface ExploreArguments {
   readonly set?: Readonly<Record<string, string>>;
@@ -66,16 +66,21 @@ export async function exploreCommand(
     flags.other,
     io,
   );
-  const server = await serve(session, port, searcherOf(named, io.cwd), (trace) =>
-    withSources(trace, named, io.cwd),
-  );
-  io.out(`${specifier} is at ${server.url}\n`);
-  io.err('Ctrl-C ends it.\n');
-  await new Promise<void>((resolve) => {
-    io.onInterrupt(resolve);
-  });
-  await server.close();
-  return 0;
+  const searcher = startSearcher(named, io.cwd);
+  try {
+    const server = await serve(session, port, searcher.search, (trace) =>
+      withSources(trace, named, io.cwd),
+    );
+    io.out(`${specifier} is at ${server.url}\n`);
+    io.err('Ctrl-C ends it.\n');
+    await new Promise<void>((resolve) => {
+      io.onInterrupt(resolve);
+    });
+    await server.close();
+    return 0;
+  } finally {
+    await searcher.close();
+  }
 }
 
 /** The whole explorer, or the trace viewer alone if a browser cannot execute the run. */

@@ -6,22 +6,20 @@ import {
   type Progress,
   scopeUnder,
 } from '../../index.ts';
-import { stagesOf } from '../../model/system/stage.ts';
-import { choosesBounds } from '../../verify/verify.ts';
 import {
   type CheckRequest,
   type CheckResponse,
   dividedSearchOf,
   executeCheck,
+  threadsFor,
 } from '../arguments/check-request.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
 import type { Io } from '../io.ts';
 import { formatCount, pluralize } from '../output/formatting.ts';
 import { checkProgress, statusLine } from '../output/progress.ts';
 import { stageSummary } from '../output/stages-output.ts';
-import { checkIfSmall, checkInThread } from '../threads/check-thread.ts';
 
-/** Runs a small check in this thread, and a larger one in a worker thread. `label` tells its progress from that of others. */
+/** Runs the check in this thread. `label` tells its progress from that of others. */
 export async function runCheck(
   request: CheckRequest,
   subject: NamedSystem,
@@ -47,50 +45,65 @@ export async function runCheck(
       const elapsed = Math.round(seconds() * 1000) / 1000;
       return { verdict: result.verdict, result, seconds: elapsed, ...(stop && { stop }) };
     }
-    if (!io.hasThreads) return await checkInMainThread(request, show, io);
-    // A check with `--save` starts in a worker thread: a check that outgrows this thread is aborted and restarted in a
-    // worker, which must not happen to a checkpointed check.
-    const { system } = subject;
-    const isStaged =
-      system.kind === 'system' && stagesOf(system).length > 0 && choosesBounds(request.options);
-    const mayBeSmall = request.save === undefined && !isStaged;
-    const quickResult = mayBeSmall ? await checkIfSmall(request, subject) : undefined;
-    if (quickResult !== undefined) return quickResult;
-    const response = await checkInThread(request, {
-      progress: show,
-      stage: (stage) => line.show(() => stageSummary(stage), true),
-      onInterrupt: (stop) => io.onInterrupt(stop),
+    return await supervised(request, subject, io, async (report) => {
+      let isStopped = false;
+      const unsubscribe = io.onInterrupt(() => {
+        isStopped = true;
+      });
+      const shouldStop = (progress: Progress): boolean => {
+        show(progress);
+        report(progress);
+        return isStopped || io.supervisor?.isInterrupted() === true;
+      };
+      return executeCheck(request, shouldStop, {
+        subject,
+        ...(io.hasThreads && {
+          threads: threadsFor(request),
+          onStage: (stage) => line.show(() => stageSummary(stage), true),
+        }),
+      }).finally(unsubscribe);
     });
-    if (!('memorySpentAt' in response)) return response;
-    const result = outOfMemoryResult(request.options, subject, response.memorySpentAt);
-    return {
-      verdict: result.verdict,
-      result,
-      seconds: Math.round(seconds() * 1000) / 1000,
-      stop: 'memory',
-    };
   } finally {
     line.end();
   }
 }
 
-async function checkInMainThread(
+/** A search that has left only its progress has run out of memory. */
+type Outcome = CheckResponse | { readonly progress: Progress; readonly seconds: number };
+
+const recordIntervalMs = 200;
+
+/** Runs the search and records how far it gets, unless an earlier worker has done so. */
+async function supervised(
   request: CheckRequest,
-  show: (progress: Progress) => void,
-  io: Io,
+  subject: NamedSystem,
+  { supervisor }: Io,
+  search: (report: (progress: Progress) => void) => Promise<CheckResponse>,
 ): Promise<CheckResponse> {
-  let isStopped = false;
-  const unsubscribe = io.onInterrupt(() => {
-    isStopped = true;
-  });
-  try {
-    return await executeCheck(request, (progress) => {
-      show(progress);
-      return isStopped;
-    });
-  } finally {
-    unsubscribe();
+  if (supervisor === undefined) return search(() => {});
+  // In a table, the time limit of a search depends on when it starts.
+  const key = JSON.stringify({ ...request.options, maxSeconds: undefined });
+  const earlier = supervisor.outcomes.get(key) as Outcome | undefined;
+  if (earlier !== undefined) {
+    if ('result' in earlier) return earlier;
+    const result = outOfMemoryResult(request.options, subject, earlier.progress);
+    return { verdict: result.verdict, result, seconds: earlier.seconds, stop: 'memory' };
   }
+  const startedAt = performance.now();
+  let recordedAt = Number.NEGATIVE_INFINITY;
+  const report = (progress: Progress): void => {
+    const now = performance.now();
+    if (now - recordedAt < recordIntervalMs) return;
+    recordedAt = now;
+    supervisor.record(key, {
+      progress,
+      seconds: Math.round(now - startedAt) / 1000,
+    } satisfies Outcome);
+  };
+  report({ distinct: 0, generated: 0, depth: 0, queued: 0 });
+  const response = await search(report);
+  supervisor.record(key, response);
+  return response;
 }
 
 /** The result of a check that ran out of memory: its last counts, and no verdicts. */

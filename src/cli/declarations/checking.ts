@@ -106,7 +106,11 @@ export function declareChecking({ add, io, finish }: Declarations): void {
     .addOption(jsonOption)
     .action((system: string, flags: CheckArguments) =>
       finish(
-        import('../commands/check.ts').then((loaded) => loaded.checkCommand(system, flags, io)),
+        io.hasThreads
+          ? import('../threads/supervised-check.ts').then((loaded) =>
+              loaded.supervisedCheck(system, flags, io),
+            )
+          : import('../commands/check.ts').then((loaded) => loaded.checkCommand(system, flags, io)),
       ),
     );
 

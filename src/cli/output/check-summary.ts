@@ -3,6 +3,7 @@ import type { Remark } from '../../checker/remarks.ts';
 import type { AnySystem, AnyTransitionSystem, CheckResult, Property } from '../../index.ts';
 import { joinWithAnd } from '../../model/data/join-with-and.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
+import { stopReasonText } from './endings.ts';
 import {
   describeAssumptions,
   describeBounds,
@@ -11,7 +12,6 @@ import {
   describeUnknown,
   formatSettings,
   pluralize,
-  stopReasonText,
 } from './formatting.ts';
 import { wrapText } from './layout.ts';
 import { describeLargest, describeProved } from './proved-bounds.ts';

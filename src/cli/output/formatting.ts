@@ -239,18 +239,7 @@ export const exitCodeByVerdict = { holds: 0, violated: 1, unknown: 3 } as const 
   number
 >;
 
-export const notes = {
-  bug: 'this is a bug in counterpoint, please report it with the command that you ran:',
-} as const;
-
 /** Formats a count with its noun: `1 decision`, `7 decisions`. */
 export function pluralize(count: number, noun: string): string {
   return `${formatCount(count)} ${noun}${count === 1 ? '' : 's'}`;
 }
-
-/** The reason why a check ended early. */
-export const stopReasonText = {
-  interrupt: 'it was interrupted',
-  seconds: 'the time limit was reached',
-  memory: 'it ran out of memory',
-} as const;

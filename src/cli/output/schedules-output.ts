@@ -3,7 +3,8 @@ import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
 import type { ScheduleReport, ScheduleStage } from '../../model/system/schedule-report.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
 import { describeLimits } from './activity-text.ts';
-import { formatCount, pluralize, stopReasonText } from './formatting.ts';
+import { stopReasonText } from './endings.ts';
+import { formatCount, pluralize } from './formatting.ts';
 import { table } from './layout.ts';
 import { sections, summaryText, type Terminal } from './summary.ts';
 

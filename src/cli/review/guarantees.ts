@@ -47,7 +47,8 @@ export async function checkGuarantees(
   for (const settings of lists.variants) validate(subject, { ...flags.set, ...settings });
   const declared = (subject.system.properties ?? []) as readonly { readonly name: string }[];
   const names = declared.map(({ name }) => name);
-  const budget = new Budget(flags.maxSeconds, lists.variants.length * lists.scopes.length);
+  const leftSeconds = (flags.maxSeconds ?? Infinity) - (io.supervisor?.spentMs ?? 0) / 1000;
+  const budget = new Budget(leftSeconds, lists.variants.length * lists.scopes.length);
   const isListed = lists.scopes.length > 1;
   const checked: Column[][] = [];
   for (const settings of lists.variants) {
@@ -158,7 +159,7 @@ class Budget {
   #shareEndMs = Number.POSITIVE_INFINITY;
   #isInterrupted = false;
 
-  constructor(maxSeconds = Number.POSITIVE_INFINITY, checks: number) {
+  constructor(maxSeconds: number, checks: number) {
     this.#endMs = performance.now() + 1000 * maxSeconds;
     this.#checksLeft = checks;
   }

@@ -3,13 +3,13 @@ import { stuck } from '../../designs/calls/stuck.ts';
 import type { Verdict } from '../../index.ts';
 import { describeScope } from '../../model/system/scope.ts';
 import { withConstantData } from '../output/check-output.ts';
+import { stopReasonText } from '../output/endings.ts';
 import {
   describeBounds,
   describeTiming,
   describeUnknown,
   formatSettings,
   propertyNote,
-  stopReasonText,
 } from '../output/formatting.ts';
 import { describeFaults } from '../output/proved-bounds.ts';
 import type { Guarantee } from './column.ts';

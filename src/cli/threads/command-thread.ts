@@ -5,7 +5,7 @@
 import { Worker } from 'node:worker_threads';
 import { threadEntry } from '../../files/installation.ts';
 import type { ExitCode, Io } from '../io.ts';
-import { stopReasonText } from '../output/formatting.ts';
+import { stopReasonText } from '../output/endings.ts';
 import { isOutOfMemory } from './out-of-memory.ts';
 
 type TerminalSettings = Pick<Io, 'cwd' | 'width' | 'hasColour' | 'isLive' | 'commandName'>;

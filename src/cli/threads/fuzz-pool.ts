@@ -12,8 +12,8 @@ import {
 import type { Batch } from '../../fuzzing/portfolio.ts';
 import type { AnySystem } from '../../index.ts';
 import type { Io } from '../io.ts';
-import { deserializeError, type SerializedError } from './check-thread.ts';
 import type { BatchRequest } from './fuzz-worker.ts';
+import { deserializeError, type SerializedError } from './serialized-error.ts';
 
 export interface CampaignRequest {
   readonly system: AnySystem;

@@ -3,7 +3,7 @@
 import { type BatchResult, type BatchRunner, batchRunner } from '../../fuzzing/batch-runner.ts';
 import type { Batch, PortfolioOptions } from '../../fuzzing/portfolio.ts';
 import { namedSystem, requireMachines } from '../arguments/system-argument.ts';
-import { type SerializedError, serializeError } from './check-thread.ts';
+import { type SerializedError, serializeError } from './serialized-error.ts';
 
 export interface BatchRequest {
   /** The system argument from the command line, from which the worker loads the system. */

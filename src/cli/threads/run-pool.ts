@@ -5,8 +5,8 @@ import { threadEntry } from '../../files/installation.ts';
 import type { AnySystem } from '../../index.ts';
 import { type ManyOptions, runSlice, type Slice } from '../../statistics/index.ts';
 import type { Io } from '../io.ts';
-import { deserializeError } from './check-thread.ts';
 import type { SliceRequest, SliceResponse } from './run-worker.ts';
+import { deserializeError } from './serialized-error.ts';
 
 export interface PoolRequest {
   readonly system: AnySystem;

@@ -3,7 +3,7 @@ import type { AnySystem } from '../../index.ts';
 import { type ManyOptions, runSlice, type Slice } from '../../statistics/index.ts';
 import { type RunSample, sampleRuns } from '../../statistics/sweep/samples.ts';
 import { namedSystem, requireMachines } from '../arguments/system-argument.ts';
-import { type SerializedError, serializeError } from './check-thread.ts';
+import { type SerializedError, serializeError } from './serialized-error.ts';
 
 /** The system and the runs to execute, as plain data. */
 export interface SliceRequest {

@@ -5,8 +5,8 @@ import type { DividedSearch } from '../../checker/own-search.ts';
 import { threadEntry } from '../../files/installation.ts';
 import type { CheckRequest, CheckResponse } from '../arguments/check-request.ts';
 import type { Io } from '../io.ts';
-import { deserializeError, type SerializedError } from './check-thread.ts';
 import type { TaskRequest } from './search-worker.ts';
+import { deserializeError, type SerializedError } from './serialized-error.ts';
 
 /** Each thread starts its own servers and programs, which pays only after this much CPU time, and if that much seems left. */
 const leastMs = { spent: 12_000, left: 30_000 };

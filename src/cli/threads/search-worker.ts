@@ -2,7 +2,7 @@
 import type { DividedSearch } from '../../checker/own-search.ts';
 import { type CheckRequest, dividedSearchOf } from '../arguments/check-request.ts';
 import { asUserError, type NamedSystem, namedSystem } from '../arguments/system-argument.ts';
-import { type SerializedError, serializeError } from './check-thread.ts';
+import { type SerializedError, serializeError } from './serialized-error.ts';
 
 export interface TaskRequest extends Pick<CheckRequest, 'typed' | 'cwd' | 'options'> {
   readonly task: unknown;

@@ -1,6 +1,6 @@
 /** A queue of studies that several threads share. Each thread takes the next study when it is free. */
 import { type Comparison, compare, type PlainOptions } from '../../studies/index.ts';
-import { type SerializedError, serializeError } from './check-thread.ts';
+import { type SerializedError, serializeError } from './serialized-error.ts';
 
 export interface StudyQueue {
   readonly studies: readonly PlainOptions[];

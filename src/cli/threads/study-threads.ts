@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import { Worker } from 'node:worker_threads';
 import { threadEntry } from '../../files/installation.ts';
 import type { Comparison, PlainOptions } from '../../studies/index.ts';
-import { deserializeError, serializeError } from './check-thread.ts';
+import { deserializeError, serializeError } from './serialized-error.ts';
 import { createStudyQueue, drainStudyQueue, type StudyResult } from './study-queue.ts';
 
 export interface StudyThreads {

@@ -5,8 +5,8 @@ import { threadEntry } from '../../files/installation.ts';
 import type { AnySystem } from '../../index.ts';
 import type { ManyOptions } from '../../statistics/index.ts';
 import { type RunSample, sampleRuns } from '../../statistics/sweep/samples.ts';
-import { deserializeError } from './check-thread.ts';
 import type { SamplesResponse, SliceRequest } from './run-worker.ts';
+import { deserializeError } from './serialized-error.ts';
 
 export interface SweepPool {
   /** How many batches it can execute at once. */

@@ -1,0 +1,77 @@
+/** The worker that supervised-check.ts starts. It runs the whole command. */
+import { accessSync, constants } from 'node:fs';
+import module from 'node:module';
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { trackInputs } from '../../files/inputs.ts';
+import { validateFileArguments } from '../arguments/file-arguments.ts';
+import type { Io } from '../io.ts';
+import { serializeError } from './serialized-error.ts';
+import type { SupervisedCheckData, SupervisedCheckMessage } from './supervised-check.ts';
+
+const { specifier, flags, input, screen, interrupt, outcomes, spentMs } =
+  workerData as SupervisedCheckData;
+const port = parentPort as MessagePort;
+const post = (message: SupervisedCheckMessage): void => port.postMessage(message);
+const isInterrupted = (): boolean => Atomics.load(interrupt, 0) === 1;
+
+const io: Io = {
+  ...screen,
+  out: (text) => post({ kind: 'out', text }),
+  err: (text) => post({ kind: 'err', text }),
+  readInput: async () => input,
+  hasThreads: true,
+  onInterrupt(stop) {
+    post({ kind: 'interruptible', isInterruptible: true });
+    port.once('message', stop);
+    return () => {
+      port.off('message', stop);
+      post({ kind: 'interruptible', isInterruptible: port.listenerCount('message') > 0 });
+    };
+  },
+  supervisor: {
+    isInterrupted,
+    outcomes,
+    spentMs,
+    record(key, outcome) {
+      try {
+        post({ kind: 'outcome', key, outcome });
+      } catch {
+        // A counterexample holds a value of the user's that cannot be sent. This worker can still
+        // print it, and another would report the search as out of memory.
+      }
+    },
+  },
+};
+
+forward(process.stdout, io.out);
+forward(process.stderr, io.err);
+process.chdir = changeFolder;
+
+// From Node 22.8 on, compiled code is kept. A thread does not inherit that setting.
+Reflect.get(module, 'enableCompileCache')?.();
+
+trackInputs(async () => {
+  const { checkCommand } = await import('../commands/check.ts');
+  // This also registers the files that no output may overwrite.
+  await validateFileArguments([specifier], { ...flags }, io.cwd);
+  return checkCommand(specifier, flags, io);
+}).then(
+  (code) => post({ kind: 'done', code }),
+  (error: unknown) => post(serializeError(error)),
+);
+
+/** Node holds back the output of a busy worker, so a `console.log` would come after the verdict. */
+function forward(stream: NodeJS.WriteStream, write: (text: string) => void): void {
+  stream._writev = (chunks, done) => {
+    for (const { chunk } of chunks) write(String(chunk));
+    done();
+  };
+}
+
+/** The user's module may change the working directory, which Node allows only in the main thread. */
+function changeFolder(folder: string): void {
+  accessSync(`${folder}/`, constants.X_OK);
+  const done = new Int32Array(new SharedArrayBuffer(4));
+  post({ kind: 'chdir', folder, done });
+  Atomics.wait(done, 0, 0);
+}

@@ -1,0 +1,98 @@
+/**
+ * Runs the command `check` in a worker thread, which alone loads the library and the user's module.
+ * A search is one long synchronous call and can fill the heap, so the main thread stays free to
+ * print, to receive Ctrl-C, and to replace a worker that has run out of memory.
+ */
+import { Worker } from 'node:worker_threads';
+import { threadEntry } from '../../files/installation.ts';
+import { UserError } from '../../model/data/errors.ts';
+import type { CheckArguments } from '../arguments/check-arguments.ts';
+import type { ExitCode, Io } from '../io.ts';
+import { stopReasonText } from '../output/endings.ts';
+import { isOutOfMemory } from './out-of-memory.ts';
+import { deserializeError, type SerializedError } from './serialized-error.ts';
+
+export interface SupervisedCheckData {
+  readonly specifier: string;
+  readonly flags: CheckArguments;
+  /** Standard input, if an argument names it. */
+  readonly input: string | Uint8Array;
+  readonly screen: Pick<Io, 'cwd' | 'width' | 'hasColour' | 'isLive' | 'commandName'>;
+  /** Element 0 becomes 1 on Ctrl-C. A search polls it, since it cannot receive a message. */
+  readonly interrupt: Int32Array;
+  /** The outcomes of the searches of earlier workers, by their keys, and the time that they took. */
+  readonly outcomes: Map<string, unknown>;
+  readonly spentMs: number;
+}
+
+/** The messages from the worker. */
+export type SupervisedCheckMessage =
+  | { readonly kind: 'out' | 'err'; readonly text: string }
+  | { readonly kind: 'interruptible'; readonly isInterruptible: boolean }
+  | { readonly kind: 'outcome'; readonly key: string; readonly outcome: unknown }
+  | { readonly kind: 'chdir'; readonly folder: string; readonly done: Int32Array }
+  | { readonly kind: 'done'; readonly code: ExitCode }
+  | SerializedError;
+
+export async function supervisedCheck(
+  specifier: string,
+  flags: CheckArguments,
+  io: Io,
+): Promise<ExitCode> {
+  const { cwd, width, hasColour, isLive, commandName } = io;
+  const screen = { cwd, width, hasColour, isLive, commandName };
+  const interrupt = new Int32Array(new SharedArrayBuffer(4));
+  const outcomes = new Map<string, unknown>();
+  const input = flags.workload === '-' ? await io.readInput() : '';
+  const startedAt = performance.now();
+  // A new worker repeats no search. It prints the result, or goes on with the next cell of a table.
+  for (let known = -1; known < outcomes.size; ) {
+    known = outcomes.size;
+    const spentMs = performance.now() - startedAt;
+    try {
+      return await runWorker({ specifier, flags, input, screen, interrupt, outcomes, spentMs }, io);
+    } catch (error) {
+      if (!(error instanceof Error && isOutOfMemory(error))) throw error;
+      // Erases an unfinished progress line.
+      if (isLive) io.err('\r\u001b[K');
+    }
+  }
+  io.err(`no result: ${stopReasonText.memory}\n`);
+  return 3;
+}
+
+function runWorker(workerData: SupervisedCheckData, io: Io): Promise<ExitCode> {
+  const worker = new Worker(threadEntry('supervisedCheck'), {
+    workerData,
+    argv: process.argv.slice(2),
+  });
+  const interrupt = (): void => {
+    Atomics.store(workerData.interrupt, 0, 1);
+    worker.postMessage('interrupt');
+  };
+  let unsubscribe: (() => void) | undefined;
+  return new Promise<ExitCode>((resolve, reject) => {
+    worker.on('message', (message: SupervisedCheckMessage) => {
+      if (message.kind === 'done') resolve(message.code);
+      else if (message.kind === 'failed') reject(deserializeError(message));
+      else if (message.kind === 'outcome') workerData.outcomes.set(message.key, message.outcome);
+      else if (message.kind === 'interruptible') {
+        unsubscribe?.();
+        unsubscribe = message.isInterruptible ? io.onInterrupt(interrupt) : undefined;
+      } else if (message.kind === 'chdir') {
+        process.chdir(message.folder);
+        Atomics.store(message.done, 0, 1);
+        Atomics.notify(message.done, 0);
+      } else io[message.kind](message.text);
+    });
+    worker.on('error', reject);
+    worker.on('exit', () =>
+      reject(
+        new UserError(
+          `${workerData.specifier} ends the check before its verdict; look for process.exit(), or an await that never ends`,
+          'user-code-failed',
+        ),
+      ),
+    );
+  }).finally(() => unsubscribe?.());
+}
