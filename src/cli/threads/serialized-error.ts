@@ -1,5 +1,6 @@
 /** Sends errors between threads. */
-import { type ErrorCode, isUserError, UserError } from '../../model/data/errors.ts';
+import type { ErrorCode } from '../../model/data/error-codes.ts';
+import { isUserError, UserError } from '../../model/data/errors.ts';
 
 /** A serialized error, since errors lose their class when they are sent between threads. */
 export interface SerializedError {
