@@ -15,12 +15,12 @@ const plainCommands = names(`
   append decr decrby get getdel getrange getset incr incrby incrbyfloat lcs mget mset msetnx setnx setrange strlen substr
   bitcount bitfield bitfield_ro bitop bitpos getbit setbit pfadd pfcount pfmerge
   copy dbsize del exists flushall flushdb move persist rename renamenx touch type unlink
-  hdel hexists hget hgetall hincrby hincrbyfloat hkeys hlen hmget hmset hscan hset hsetnx hstrlen hvals
+  hdel hexists hget hgetall hincrby hincrbyfloat hkeys hlen hmget hmset hset hsetnx hstrlen hvals
   lindex linsert llen lmove lmpop lpop lpos lpush lpushx lrange lrem lset ltrim rpop rpoplpush rpush rpushx
   sadd scard sdiffstore sintercard sinterstore sismember smismember smove srem sunionstore
   zadd zcard zcount zdiff zdiffstore zincrby zinter zintercard zinterstore zlexcount zmpop zmscore zpopmax zpopmin zrange
   zrangebylex zrangebyscore zrangestore zrank zrem zremrangebylex zremrangebyrank zremrangebyscore zrevrange zrevrangebylex
-  zrevrangebyscore zrevrank zscan zscore zunion zunionstore
+  zrevrangebyscore zrevrank zscore zunion zunionstore
   geoadd geodist geohash geopos georadius georadius_ro georadiusbymember georadiusbymember_ro geosearch geosearchstore
   xack xdel xlen xrange xrevrange xsetid xtrim xinfo|groups
   xgroup|create xgroup|createconsumer xgroup|delconsumer xgroup|destroy xgroup|setid
@@ -30,7 +30,7 @@ const plainCommands = names(`
 export const shimmedCommands = names(`
   set setex psetex getex expire pexpire expireat pexpireat ttl pttl expiretime pexpiretime time info
   keys scan randomkey smembers sinter sunion sdiff sscan spop srandmember sort sort_ro pubsub|channels pubsub|shardchannels
-  xadd xpending xclaim xautoclaim xinfo|stream`);
+  hscan zscan xadd xpending xclaim xautoclaim xinfo|stream`);
 
 /** Where each has its timeout in seconds. `XREAD` and `XREADGROUP` have one in ms, after `BLOCK`. */
 export const timeoutPositions: Readonly<Record<string, number>> = {

@@ -1,6 +1,7 @@
 /** The data of a Redis node: which keys change, when they expire in virtual time, and the reset before each run. */
 import { epochMs } from '../node/protocol.ts';
 import { Connection } from './connection.ts';
+import { type OptionsByCommand, uncontrolledOptions } from './options.ts';
 import { type Command, isError, itemsOf, type Reply, textOf } from './resp.ts';
 import { type Server, startServer } from './server.ts';
 import { expiryOffsetMs } from './shim.ts';
@@ -48,6 +49,7 @@ export class Keyspace {
   readonly server: Server;
   /** The connection for the simulator's own commands. */
   readonly control: Connection;
+  readonly uncontrolledOptions: OptionsByCommand;
   /** Is told of every changed key. Unlike keyspace notifications, programs cannot see that. */
   readonly #tracker: Connection;
   /** By key, with an element for each database in which the key expires. */
@@ -55,7 +57,13 @@ export class Keyspace {
   #initial: (readonly string[])[] = [];
   #changeCount = '';
 
-  private constructor(server: Server, control: Connection, tracker: Connection) {
+  private constructor(
+    server: Server,
+    control: Connection,
+    tracker: Connection,
+    uncontrolled: OptionsByCommand,
+  ) {
+    this.uncontrolledOptions = uncontrolled;
     this.server = server;
     this.control = control;
     this.#tracker = tracker;
@@ -66,7 +74,7 @@ export class Keyspace {
     const [control, tracker] = [await Connection.open(server), await Connection.open(server)];
     await tracker.call('HELLO', '3');
     await tracker.call('CLIENT', 'TRACKING', 'ON', 'BCAST');
-    return new Keyspace(server, control, tracker);
+    return new Keyspace(server, control, tracker, await uncontrolledOptions(control));
   }
 
   get expiries(): Expiry[] {
@@ -119,13 +127,18 @@ export class Keyspace {
     return { keys, hasChanged };
   }
 
+  /** Which keyspace notifications the programs have turned on. */
+  async eventFlags(): Promise<string> {
+    return textOf(itemsOf(await this.control.call('CONFIG', 'GET', notifySetting))[1]);
+  }
+
   /** Deletes the keys that are due, oldest first, and notifies subscribers as the server would. */
   async expire(now: number): Promise<readonly Expiry[]> {
     const due = this.expiries
       .filter(({ dueAt }) => dueAt <= now)
       .sort((a, b) => a.dueAt - b.dueAt || (a.key < b.key ? -1 : Number(a.key > b.key)));
     if (due.length === 0) return due;
-    const flags = textOf(itemsOf(await this.control.call('CONFIG', 'GET', notifySetting))[1]);
+    const flags = await this.eventFlags();
     const notifies = (flag: string): boolean => /[xA]/.test(flags) && flags.includes(flag);
     await this.#run([
       notifyOf(''),

@@ -1,6 +1,7 @@
 /** The scripts that programs have loaded. The server holds them with the shim, and keeps them from run to run. */
 import { createHash } from 'node:crypto';
 import type { Connection } from './connection.ts';
+import type { OptionsByCommand } from './options.ts';
 import { isError, type Reply, textOf } from './resp.ts';
 import { shimmed } from './shim.ts';
 
@@ -16,10 +17,12 @@ export const digestOf = (text: string): string =>
 
 export class Scripts {
   readonly #control: Connection;
+  readonly #uncontrolled: OptionsByCommand;
   readonly #compiled = new Map<string, Script>();
   readonly #loaded = new Set<string>();
 
-  constructor(control: Connection) {
+  constructor(control: Connection, uncontrolled: OptionsByCommand) {
+    this.#uncontrolled = uncontrolled;
     this.#control = control;
   }
 
@@ -29,7 +32,7 @@ export class Scripts {
     const known = this.#compiled.get(digest);
     if (known !== undefined) return known;
     const replies = await this.#control.exchange(
-      [text, shimmed(text)].map((source) => ['SCRIPT', 'LOAD', source]),
+      [text, shimmed(text, this.#uncontrolled)].map((source) => ['SCRIPT', 'LOAD', source]),
     );
     const failure = replies.find(isError);
     if (failure !== undefined) return failure;

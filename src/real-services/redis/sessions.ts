@@ -6,6 +6,7 @@ import type { NodeId } from '../../model/machine/effects.ts';
 import { nameOf, subscriptionCommands, unsupportedIn } from './commands.ts';
 import { Connection } from './connection.ts';
 import type { Keyspace } from './keyspace.ts';
+import { validateCommand } from './options.ts';
 import { type Command, isError, itemsOf, type Reply, status, textOf } from './resp.ts';
 import { type Script, Scripts } from './scripts.ts';
 import { type Blocked, Session } from './session.ts';
@@ -44,7 +45,7 @@ export class Sessions {
 
   constructor(keyspace: Keyspace) {
     this.#keyspace = keyspace;
-    this.#scripts = new Scripts(keyspace.control);
+    this.#scripts = new Scripts(keyspace.control, keyspace.uncontrolledOptions);
   }
 
   async accept(socket: string, client: NodeId): Promise<void> {
@@ -72,6 +73,7 @@ export class Sessions {
     const { transaction, backend } = session;
     const unsupported =
       unsupportedIn(command) ??
+      (await this.#unsupportedOption(session, command)) ??
       (transaction && subscriptionCommands.includes(name)
         ? `${name.toUpperCase()} in a Redis transaction`
         : undefined);
@@ -120,7 +122,7 @@ export class Sessions {
     if (nameOf(command) !== 'xreadgroup' || itemsOf(replies[0]).length === 0) return;
     const stamp = await throughShim(
       [stampCommand, ...command.slice(1)],
-      this.#around(session, now),
+      await this.#around(session, now),
     );
     await this.#keyspace.control.exchange([['SELECT', session.database], stamp.command]);
   }
@@ -163,12 +165,28 @@ export class Sessions {
 
   async #translate(session: Session, command: Command, now: number): Promise<Translation> {
     if (isError(await this.#verdictOn(command))) return { command };
-    return translate(command, this.#around(session, now));
+    return translate(command, await this.#around(session, now));
   }
 
-  #around(session: Session, now: number): Surroundings {
-    const count = ++this.#counts.commands;
-    return { session, sessions: this.open, scripts: this.#scripts, now, count };
+  async #around(
+    session: Session,
+    now: number,
+    count = ++this.#counts.commands,
+  ): Promise<Surroundings> {
+    const hasSubscriber = [...this.open.values()].some(({ isSubscribed }) => isSubscribed);
+    const eventFlags = hasSubscriber ? await this.#keyspace.eventFlags() : '';
+    return { session, sessions: this.open, scripts: this.#scripts, eventFlags, now, count };
+  }
+
+  /** The shim decides, as it does for the commands of scripts. */
+  async #unsupportedOption(session: Session, command: Command): Promise<string | undefined> {
+    const name = nameOf(command);
+    const options = this.#keyspace.uncontrolledOptions.get(name);
+    if (!options || !command.some((word) => options.includes(word.toLowerCase()))) return undefined;
+    const around = await this.#around(session, 0, 0);
+    const validation = await throughShim([validateCommand, name, ...command], around);
+    const [reply] = await this.#keyspace.control.exchange([validation.command]);
+    return rejection.exec(textOf(reply))?.[1];
   }
 
   /** What the server replies to the command after MULTI: QUEUED, or an error, as for a wrong number of arguments. */

@@ -11,15 +11,18 @@ const firstStampMs = 1e12;
 const yearMs = 365 * 86_400_000;
 
 export const streams = `
-function handlers.xadd(call, a)
+local function idIndexOf(a)
   local i = 3
   while true do
     local option = lower(a[i])
     if option == 'maxlen' or option == 'minid' then i = i + ((a[i + 1] == '~' or a[i + 1] == '=') and 3 or 2)
     elseif option == 'limit' then i = i + 2
     elseif option == 'nomkstream' or option == 'keepref' or option == 'delref' or option == 'acked' then i = i + 1
-    else break end
+    else return i end
   end
+end
+function handlers.xadd(call, a)
+  local i = idIndexOf(a)
   if a[i] ~= '*' then return call(unpack(a)) end
   a[i] = digits(now) .. '-*'
   local reply = real.pcall(unpack(a))
@@ -122,6 +125,8 @@ function handlers.xautoclaim(call, a)
   end
   local pending = least and count and count > 0 and real.pcall('XPENDING', a[2], a[3], a[6], '+', digits(10 * count + 1))
   if not pending or isFailure(pending) then return call(unpack(a)) end
+  -- This claims nothing. Whether it creates the consumer depends on the version of the server.
+  call('XAUTOCLAIM', a[2], a[3], a[4], '${Number.MAX_SAFE_INTEGER}', '+')
   local times, claimed, deleted, next = idleTimes(a[2], a[3]), {}, {}, 1
   while pending[next] and next <= 10 * count and #claimed + #deleted < count do
     local id = pending[next][1]

@@ -5,6 +5,8 @@
  */
 import { epochMs } from '../node/protocol.ts';
 import { commandGroups, dataCommands } from './commands.ts';
+import { type OptionsByCommand, optionsShim } from './options.ts';
+import { scans } from './shim-scans.ts';
 import { streams } from './shim-streams.ts';
 
 /**
@@ -15,6 +17,9 @@ export const expiryOffsetMs = 4e12;
 
 /** Starts the error of a script that has used what is not simulated. */
 export const unsupportedPrefix = 'NOTSIMULATED ';
+
+/** A message that withdraws the one before it on its channel. Neither reaches a program. */
+export const retraction = 'counterpoint:retract-notification';
 
 const expiry = `
 local function deadline(amount, unitMs, isRelative) return amount * unitMs + (isRelative and now or 0) end
@@ -78,21 +83,24 @@ for _, name in ipairs({ 'keys', 'smembers', 'sinter', 'sunion', 'sdiff', 'pubsub
   handlers[name] = function(call, a) return sorted(call(unpack(a))) end
 end
 
--- A scan returns everything at once, as it may.
-for name, cursor in pairs({ scan = 2, sscan = 3 }) do
-  handlers[name] = function(call, a)
-    local items, isSeen = {}, {}
-    if whole(a[cursor]) then a[cursor] = '0' end
-    repeat
-      local page = call(unpack(a))
-      if isFailure(page) then return page end
-      for _, item in ipairs(page[2]) do
-        if not isSeen[item] then isSeen[item], items[#items + 1] = true, item end
-      end
-      a[cursor] = page[1]
-    until page[1] == '0'
-    return { '0', sorted(items) }
+-- The server would choose other members, so SREM removes them, and its notifications are replaced.
+local function pop(key, members)
+  if #members == real.call('SCARD', key) then return real.call('SPOP', key, #members) end
+  local function notify(event, message)
+    if not string.find(eventFlags, '[sA]') then return end
+    if string.find(eventFlags, 'K') then real.call('PUBLISH', '__keyspace@' .. database .. '__:' .. key, message or event) end
+    if string.find(eventFlags, 'E') then real.call('PUBLISH', '__keyevent@' .. database .. '__:' .. event, message or key) end
   end
+  for _, member in ipairs(members) do
+    real.call('SREM', key, member)
+    notify('srem', '${retraction}')
+  end
+  notify('spop')
+end
+function handlers.select(call, a)
+  local reply = call(unpack(a))
+  if not isFailure(reply) then database = a[2] end
+  return reply
 end
 
 local function draw(list, count)
@@ -112,7 +120,7 @@ for name, removes in pairs({ spop = true, srandmember = false }) do
     local members = sorted(call('SMEMBERS', a[2]))
     if isFailure(members) then return members end
     local drawn = draw(members, count)
-    for _, member in ipairs(removes and drawn or {}) do real.call('SREM', a[2], member) end
+    if removes and #drawn > 0 then pop(a[2], drawn) end
     return a[3] and drawn or drawn[1] or false
   end
 end
@@ -127,11 +135,13 @@ function handlers.info(call, a)
   return table.concat(lines, '\\r\\n') .. '\\r\\n'
 end`;
 
-/** The last two arguments of a script are the time in µs since the start of the run, and the seed. */
-const shim = `
+/** The last arguments of a script are those of `shimArguments`. */
+const shimOf = (uncontrolled: OptionsByCommand): string => `
 local real, handlers, rejected = redis, {}
 math.randomseed(tonumber(table.remove(ARGV)))
 local nowUs = ${epochMs * 1000} + tonumber(table.remove(ARGV))
+local eventFlags = table.remove(ARGV)
+local database = table.remove(ARGV)
 local now, offset = math.floor(nowUs / 1000), ${expiryOffsetMs}
 
 local function lower(word) return string.lower(tostring(word)) end
@@ -147,12 +157,15 @@ local function reject(facility)
 end
 ${expiry}
 ${order}
+${scans}
 ${streams}
+${optionsShim(uncontrolled)}
 
 local function dispatch(call, ...)
   local first, second = ...
   local name = lower(first)
   if string.find(',${commandGroups.join()},', ',' .. name .. ',', 1, true) then name = name .. ' ' .. lower(second) end
+  if uncontrolled[name] then validateOptions(name, { ... }) end
   if handlers[name] then return handlers[name](call, { ... }) end
   if string.find(',${dataCommands.join()},', ',' .. name .. ',', 1, true) then return call(...) end
   reject('the Redis command ' .. string.upper(name) .. ' in a script')
@@ -172,9 +185,9 @@ local result = script(api, api, globals, globals.pcall, globals.xpcall, escape, 
 return rejected or result`;
 
 /** The script with the shim. It keeps its line numbers, and the line of its flags stays first. */
-export function shimmed(script: string): string {
+export function shimmed(script: string, uncontrolled: OptionsByCommand): string {
   const flags = /^#!.*\n/.exec(script)?.[0] ?? '';
   const head =
     'local function script(redis, server, _G, pcall, xpcall, load, loadstring, getfenv, os, ...)';
-  return `${flags}${head} ${script.slice(flags.length)}\nend${shim}`;
+  return `${flags}${head} ${script.slice(flags.length)}\nend${shimOf(uncontrolled)}`;
 }

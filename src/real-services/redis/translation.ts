@@ -16,6 +16,7 @@ import {
 } from './resp.ts';
 import type { Script, Scripts } from './scripts.ts';
 import type { Session } from './session.ts';
+import { retraction } from './shim.ts';
 
 export interface Translation {
   readonly command: Command;
@@ -29,6 +30,8 @@ export interface Surroundings {
   readonly session: Session;
   readonly sessions: ReadonlyMap<string, Session>;
   readonly scripts: Scripts;
+  /** The setting `notify-keyspace-events`, if any session has subscribed. */
+  readonly eventFlags: string;
   readonly now: number;
   /** The number of this command since the start. With the time, it decides random choices. */
   readonly count: number;
@@ -74,10 +77,10 @@ export async function translate(command: Command, around: Surroundings): Promise
 /** A PING keeps the place of the reply in a transaction. */
 const constant = (reply: Reply): Translation => ({ command: ['PING'], adapt: () => reply });
 
-function shimArguments({ now, count }: Surroundings): string[] {
+function shimArguments({ session, eventFlags, now, count }: Surroundings): string[] {
   const nowUs = Math.floor(now * 1000);
   const seed = createHash('sha1').update(`${nowUs} ${count}`).digest().readUInt32BE() >>> 1;
-  return [String(nowUs), String(seed)];
+  return [session.database, eventFlags, String(nowUs), String(seed)];
 }
 
 /** A script would return these as arrays. */
@@ -166,7 +169,7 @@ function hello(command: Command, session: Session): Translation {
 /** A message that matches several patterns of one client would arrive in the order of a hash table. */
 export function inPatternOrder(replies: readonly Reply[]): Reply[] {
   const runs: { readonly message: string | undefined; readonly replies: Reply[] }[] = [];
-  for (const reply of replies) {
+  for (const reply of withoutRetracted(replies)) {
     const items = itemsOf(reply);
     const message = textOf(items[0]) === 'pmessage' ? encode(array(items.slice(2))) : undefined;
     const last = runs.at(-1);
@@ -174,4 +177,18 @@ export function inPatternOrder(replies: readonly Reply[]): Reply[] {
     else runs.push({ message, replies: [reply] });
   }
   return runs.flatMap((run) => run.replies.sort((a, b) => (encode(a) < encode(b) ? -1 : 1)));
+}
+
+function withoutRetracted(replies: readonly Reply[]): Reply[] {
+  const subscriptionOf = (reply: Reply) => encode(array(itemsOf(reply).slice(0, -1)));
+  const kept: Reply[] = [];
+  for (const reply of replies) {
+    if (textOf(itemsOf(reply).at(-1)) !== retraction) {
+      kept.push(reply);
+      continue;
+    }
+    const at = kept.findLastIndex((other) => subscriptionOf(other) === subscriptionOf(reply));
+    if (at >= 0) kept.splice(at, 1);
+  }
+  return kept;
 }

@@ -47,6 +47,15 @@ const comparisons: Record<string, string> = {
   'a subscriber that sends commands': 'a: subscribe x; get k; set k 1; publish x 1; reset; get k',
   'keyspace notifications': `a: config set notify-keyspace-events KEA; subscribe __keyspace@0__:k __keyevent@0__:expired
     | b: set k 1 px 20 | 60 | b: set k 1; expire k 0`,
+  'notifications of SPOP': `a: config set notify-keyspace-events KEA; psubscribe __key*
+    | b: select 1; sadd s 1 2 3 4 5; eval "return #redis.call('spop', 's', 2)" 0; spop s 0; sadd s x; srem s x; select 0;
+    eval "redis.call('select', 1) redis.call('spop', 's') redis.call('spop', 's', 9)" 0`,
+  'a claim of nothing':
+    'a: xgroup create s g 0 mkstream; xautoclaim s g c 60000 0; xinfo groups s; xclaim s g d 0 1; xinfo groups s',
+  'names that are spelled like options':
+    'a: xadd claim 1 idmp idmpauto; xgroup create claim claim 0; xreadgroup group claim claim streams claim >',
+  'scans of small collections': `a: hset h b 1 a 2; zadd z 2 a 1.5 b; sadd s 10 9; hscan h 0 count 1; hscan h 0 novalues match a; zscan z 0 count 1;
+    zscan z 0 noscores; sscan s 0 count 1; hscan none 0 count x; hscan h 0 count 0; hscan z 0; scan 0 type hash`,
   scripts: `a: evalsha ${sha('return ARGV')} 0 1; script load "return ARGV"; evalsha ${sha('return ARGV')} 1 k 1 2;
     script exists ${sha('return ARGV')} ${sha('x')}; script flush; evalsha ${sha('return ARGV')} 0; eval "return (" 0;
     eval "\n\nreturn x.y" 0; eval "return redis.pcall('incr', 'a', 'b')" 0; eval "#!lua flags=no-writes\nreturn 1 -- c" 0;
@@ -133,6 +142,45 @@ describe.runIf(hasTool('redis'))('the Redis node', () => {
       ),
       { seed: 1, numRuns: 40 },
     );
+  });
+
+  test.each([
+    ["'scan'", "'set', 'm' .. n, 1", "'del'", 60],
+    ["'sscan', 'k'", "'sadd', 'k', 'm' .. n", "'srem', 'k'", 200],
+    ["'hscan', 'k'", "'hset', 'k', 'm' .. n, 1", "'hdel', 'k'", 512],
+    ["'hscan', 'k'", "'hset', 'k', 'm' .. n, 1", "'hdel', 'k'", 513],
+    ["'hscan', 'k'", "'hset', 'k', 'm' .. n, string.rep('v', 65)", "'hdel', 'k'", 60],
+    ["'zscan', 'k'", "'zadd', 'k', n, 'm' .. n", "'zrem', 'k'", 128],
+    ["'zscan', 'k'", "'zadd', 'k', n, 'm' .. n", "'zrem', 'k'", 129],
+  ])(
+    '%s has pages if a plain server has, and deletions hide nothing: %#',
+    async (scan, add, remove, size) => {
+      const steps = stepsOf(`a: eval "for n = 1, ${size} do redis.call(${add}) end
+      local function scan(pattern)
+        local cursor, pages, removed = '0', 0, 0
+        repeat
+          local page = redis.call(${scan}, cursor, 'match', pattern)
+          cursor, pages = page[1], pages + 1
+          for _, name in ipairs(page[2]) do removed = removed + redis.call(${remove}, name) end
+        until cursor == '0'
+        return { pages > 1, removed }
+      end
+      return { scan('none'), scan('m*'), redis.call('dbsize') }" 0`);
+      expect(comparable((await play(steps)).received)).toEqual(comparable(await plain.play(steps)));
+    },
+  );
+
+  test.each([
+    ['xreadgroup group g c claim 60000 streams s >', 'CLAIM of the Redis command XREADGROUP'],
+    ['xadd s idmp producer 1 * f 1', 'IDMP of the Redis command XADD'],
+  ])('rejects the option of %s by name, if the server has it', async (command, option) => {
+    for (const prefix of ['', 'eval "return redis.pcall(unpack(ARGV))" 0']) {
+      const steps = stepsOf(`a: xgroup create s g 0 mkstream; ${prefix} ${command}`);
+      const isKnown = (await plain.play(steps)).a?.[1]?.type !== '-';
+      expect((await play(steps)).marks('unsupported')).toEqual(
+        isKnown ? [{ facility: `the option ${option}` }] : [],
+      );
+    }
   });
 
   test('a key lives through its last virtual millisecond, however long the real time', async () => {
