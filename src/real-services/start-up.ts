@@ -11,6 +11,7 @@ import { settingsOf } from '../simulator/run-settings.ts';
 import type { Deployment } from './deployment.ts';
 import { type Environment, isStore, realProcess } from './node/machine.ts';
 import type { Action } from './node/protocol.ts';
+import type { DatabaseSettings } from './postgres/lockstep.ts';
 import type { RedisSettings } from './redis/lockstep.ts';
 
 /** In virtual time. A set-up program that has said nothing for `silentMs` only has timers or connections left. */
@@ -65,7 +66,7 @@ function runPrograms({ setUp: { programs }, real }: Deployment): number {
     .map((node) =>
       node.kind === 'redis'
         ? { ...node, settings: { ...(node.settings as RedisSettings), isSetUp: true } }
-        : node,
+        : { ...node, settings: { queries: [] } satisfies DatabaseSettings },
     );
   let startMs = 0;
   for (const program of programs) {

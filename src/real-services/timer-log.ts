@@ -45,8 +45,8 @@ export class TimerLog {
     }
     this.#pending.set(node, timers);
     const inLife = this.#lives.get(node)?.firstArmedAt;
-    for (const { ms, dueAt, isFault, isKeepAlive } of timers) {
-      if (isFault) continue;
+    for (const { ms, dueAt, isFault, isKeepAlive, isCondition } of timers) {
+      if (isFault || isCondition) continue;
       if (!isKeepAlive) this.lengths.add(ms);
       const key = keyOf(node, ms);
       if (inLife?.has(key) === false) inLife.set(key, dueAt - ms);

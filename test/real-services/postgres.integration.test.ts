@@ -25,12 +25,8 @@ const schema = `create extension pgcrypto; create extension "uuid-ossp";
   create procedure add(int) language sql as 'insert into log default values';
   insert into t values (1, 0), (2, 0)`;
 
-function simulate(
-  input: Script,
-  options: Partial<RunOptions> = {},
-  invariant?: Condition<unknown>,
-) {
-  const system = defineRealServices({
+const sessions = (input: Script, conditions: object) =>
+  defineRealServices({
     name: 'sessions',
     nodes: {
       db: postgres(schema),
@@ -38,8 +34,15 @@ function simulate(
         operations: [{ type: 'simulate', input }],
       }),
     },
-    ...(invariant && { invariants: { invariant } }),
+    ...conditions,
   });
+
+function simulate(
+  input: Script,
+  options: Partial<RunOptions> = {},
+  invariant?: Condition<unknown>,
+) {
+  const system = sessions(input, { invariants: invariant ? { invariant } : {} });
   return run(system, { seed: 1, trace: true, ...options });
 }
 
@@ -314,12 +317,104 @@ describe.runIf(hasTool('postgres'))('a PostgreSQL node', () => {
       );
   });
 
+  const negative = 'select from t where v < 0';
+  const handOver = (value: number) =>
+    `a begin | a lock t | b begin | b lock t | ${set('a', 1, value)} | a commit | ${set('b', 1)} | b commit`;
+  const append = 'b insert into log default values';
+  test.each([
+    ['passes to a waiter', handOver(2), negative, 'holds'],
+    ['passes to a waiter that repairs the row', handOver(-1), negative, 'violated'],
+    [
+      'hides an uncommitted row',
+      `a begin | a lock t | ${set('a', 1, -1)} | b truncate log | a rollback`,
+      negative,
+      'holds',
+    ],
+    [
+      'is only awaited',
+      `a begin | a table log | c truncate log | ${set('b', 1, -1)} | ${set('b', 1)} | a commit`,
+      `${negative} and not exists (table log)`,
+      'violated',
+    ],
+    [
+      'belongs to a TRUNCATE',
+      `${append} | a begin | a truncate log | ${set('b', 1)} | ${set('b', 1, -1)} | a commit`,
+      `${negative} and exists (table log)`,
+      'violated',
+    ],
+    [
+      'outlasts commits to other tables',
+      `a begin | a lock log | ${set('b', 1)} | ${set('b', 2)} | a commit`,
+      'table log',
+      'holds',
+    ],
+  ])('evaluates an invariant if the lock of its table %s', (_, script, invariant, verdict) => {
+    const result = simulate(steps(script), {}, invariant);
+    expect(result.verdict).toBe(verdict);
+  });
+
+  test('a program does not notice that a condition has met its lock', () => {
+    const script = steps(
+      `c listen news | a begin | a lock log | a insert into log default values returning id, random()
+      | ${append} returning id | c notify news, 'x'; update t set v = 5 | a commit | ${read('b')}`,
+    );
+    expect(resultsOf(simulate(script, {}, 'select from log where id > 2'))[0]).toEqual(
+      linesOf(script),
+    );
+  });
+
+  const overdue = "select from log where at < now() - interval '15 s'";
+  test.each<[string, Condition<unknown>, string, number]>([
+    ['directly', overdue, 'a select', 15_000],
+    ['in a view', 'table late', `a create view late as ${overdue}`, 15_000],
+    ['as a literal', overdue.replace('now()', "timestamptz 'now'"), 'a select', 15_000],
+    ['for a while', `${overdue} and at > now() - interval '19 s'`, 'a select', 30_000],
+    ['behind a lock', overdue, 'b begin; lock log', 15_000],
+    [
+      'as an age',
+      {
+        sql: 'select extract(epoch from now() - at) as age from log',
+        holds: (rows) => rows.every(({ age }) => age < 15),
+      },
+      'a select',
+      18_000,
+    ],
+  ])('evaluates an invariant that reads the clock %s', (_, invariant, statement, lateMs) => {
+    const verdictAfter = (ms: number) =>
+      simulate([append, statement, ms, 'b delete from log; commit'], {}, invariant).verdict;
+    expect([verdictAfter(14_500), verdictAfter(lateMs)]).toEqual(['holds', 'violated']);
+  });
+
+  test.each([
+    ["at > now() - interval '5 s'", 'holds'],
+    ["at < now() - interval '15 s'", 'violated'],
+  ])('the end condition that no row has %s is decided after that time', (where, verdict) => {
+    const system = sessions([append], {
+      endConditions: { ends: `select from log where ${where}` },
+    });
+    expect(run(system, { seed: 1 }).verdict).toBe(verdict);
+  });
+
+  test('uuidv7 follows the clock and ascends, where the server has it', () => {
+    const [version] = linesOf(['a show server_version_num']) as string[];
+    const lines = linesOf([
+      'a select',
+      `a select array_agg(n order by id) = array_agg(n order by n), min(uuid_extract_version(id))
+        from (select n, uuidv7() as id from generate_series(1, 2000) n) ids`,
+      "a select uuid_extract_timestamp(uuidv7('1 day'))::date::text",
+    ]);
+    expect(lines).toEqual(
+      Number(version?.slice(3)) < 180_000
+        ? ['a: 42883', 'a: 42883']
+        : ['a: true 7', 'a: 2030-01-02'],
+    );
+  });
+
   test.each<[string, Script, string | undefined]>([
     ['txid_current', ['a select txid_current()'], undefined],
     ['pg_sleep', ['a select pg_sleep(100)'], undefined],
     ['COPY', ['a copy t to stdout'], undefined],
     ['"orders" does not exist', [read('a')], 'select from orders'],
-    ['exclusive lock', ['a begin', 'a lock table log', set('b', 1), 'a commit'], 'select from log'],
     ['every statement failed', ['a select from orders'], undefined],
   ])('is unknown because of %s', (reason, script, invariant) => {
     expect(simulate(script, {}, invariant)).toMatchObject({

@@ -33,6 +33,8 @@ export type SocketAction =
       label: string;
       /** Whether it is known to belong to an operation of a client that expects no rejection. */
       readonly expectsSuccess?: true;
+      /** The operation to which it belongs, counted from 0 in the order in which they began. */
+      readonly operation?: number;
       /** The line of the user's code that has caused it, if the step was asked for that. */
       readonly source?: SourceLine;
     };
@@ -116,6 +118,8 @@ export interface PendingTimer {
   readonly isRestart?: boolean;
   /** Whether all timers of this length only close connections that are idle. */
   readonly isKeepAlive?: boolean;
+  /** Whether it is not the node's own, but the time at which the clock changes a condition. */
+  readonly isCondition?: boolean;
 }
 
 /** What a worker thread hosts. Its outputs must depend only on the inputs since `reset`. */

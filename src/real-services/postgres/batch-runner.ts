@@ -72,6 +72,7 @@ export class BatchRunner {
     const proceed: Continuation = (response) =>
       this.#proceed(session, batch, response, { parts: rest, earlier });
     const send = (next: Continuation): Promise<void> => {
+      this.#database.beginTurn(this.#host.output().now);
       session.send(backend, batch, this.#host.output().now, this.#database.usesTimeouts);
       this.#continuations.set(session, next);
       return this.follow(session);

@@ -27,6 +27,8 @@ export const serverSettings = {
 export interface SharedState {
   /** When a lock wait last ended. */
   readonly resumedAt: string;
+  /** How often a backend has run before at this time. Only `uuidv7` reads it. */
+  readonly turn: number;
   /** The number of the session that each backend serves. */
   readonly sessions: Readonly<Record<number, number>>;
 }

@@ -26,7 +26,9 @@ const preparedSql = `prepare shared_version as ${sharedVersionSql};
     (select json_agg(entry order by setdatabase) from pg_db_role_setting, unnest(setconfig) entry where setrole = r.oid)
   from pg_authid r where rolname = $1`;
 
-const firstState: SharedState = { resumedAt: timestampAt(0), sessions: {} };
+const schemaChangeSql = 'select is_called from counterpoint.schema_changes';
+
+const firstState: SharedState = { resumedAt: timestampAt(0), sessions: {}, turn: 0 };
 const maxIdleBackends = 100;
 const tooManyConnections = '53300';
 
@@ -40,6 +42,8 @@ export class Database {
   usesTimeouts = false;
   /** A backend cannot forget a setting such as `app.tenant`: it would read as empty instead of missing. */
   #reusesBackends = true;
+  #usesOrderedIds = false;
+  #turnAt = -1;
   readonly #admin: Connection;
   readonly #statePath: string;
   #state = firstState;
@@ -78,6 +82,7 @@ export class Database {
   /** Notes what a text that the server has been given may do to its sessions. */
   notice(sql: string): void {
     this.usesTimeouts ||= /_timeout\b/i.test(sql);
+    this.#usesOrderedIds ||= /\buuidv7\b/i.test(sql);
     this.#reusesBackends &&= !mayDefineSetting(sql);
   }
 
@@ -95,8 +100,9 @@ export class Database {
   /** Returns to the schema, rows, roles and settings of the start. Every session must have been released. */
   async reset(): Promise<void> {
     this.share(firstState);
+    this.#turnAt = -1;
     const [isChanged, sharedVersion] = await this.control.column(
-      'select is_called from counterpoint.schema_changes; execute shared_version',
+      `${schemaChangeSql}; execute shared_version`,
     );
     if (isChanged === 't' || sharedVersion !== this.#sharedVersion || !this.#restoreSql) {
       await this.#disconnect();
@@ -104,6 +110,19 @@ export class Database {
       await this.#connect();
     }
     if (this.#restoreSql) await this.control.query(this.#restoreSql);
+  }
+
+  /** Whether any session has executed DDL in this run. */
+  async hasChangedSchema(): Promise<boolean> {
+    return String(await this.control.column(schemaChangeSql)) === 't';
+  }
+
+  /** Call it before a backend runs. Turns order the ids that sessions generate in one instant. */
+  beginTurn(now: number): void {
+    const turn = now === this.#turnAt ? this.#state.turn + 1 : 0;
+    this.#turnAt = now;
+    this.#state = { ...this.#state, turn };
+    if (this.#usesOrderedIds) this.share({});
   }
 
   share(changes: Partial<SharedState>): void {

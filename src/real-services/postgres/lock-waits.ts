@@ -55,6 +55,7 @@ export class LockWaits {
   async resumeNext(now: number): Promise<Session | undefined> {
     for (const session of this.#waiters)
       if ((await this.#blockers(partsOf(session)[0].pid)).length === 0) {
+        this.#database.beginTurn(now);
         this.#database.share({ resumedAt: timestampAt(now) });
         return this.#resume(session);
       }

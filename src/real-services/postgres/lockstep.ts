@@ -6,9 +6,10 @@ import type { Engine, Input, NodeEvent, Output, PendingTimer } from '../node/pro
 import { BatchRunner } from './batch-runner.ts';
 import { SqlError } from './connection.ts';
 import type { Database } from './database.ts';
+import { Evaluator } from './evaluator.ts';
 import type { Batch, ClientRequest, Login } from './frontend.ts';
 import { LockWaits } from './lock-waits.ts';
-import { type ConditionQuery, Queries } from './queries.ts';
+import { type ConditionQuery, TableLocked } from './queries.ts';
 import { signalCodes } from './replacements.ts';
 import { normalise } from './responses.ts';
 import { Session } from './session.ts';
@@ -34,13 +35,16 @@ export class Lockstep implements Engine<DatabaseSettings> {
   readonly #runner: BatchRunner;
   readonly #sessions = new Map<string, Session>();
   readonly #suspects = new Set<string>();
-  #queries = new Queries([]);
+  readonly #evaluator: Evaluator;
+  /** The inputs of the completed steps of this run. */
+  #inputs: Input<DatabaseSettings>[] = [];
   #output = new StepOutput(0);
   #sessionCount = 0;
   #snapshot = '';
 
   constructor(database: Database) {
     this.#database = database;
+    this.#evaluator = new Evaluator(database);
     this.#waits = new LockWaits(database);
     this.#runner = new BatchRunner(database, this.#waits, {
       output: () => this.#output,
@@ -59,23 +63,48 @@ export class Lockstep implements Engine<DatabaseSettings> {
     await this.#crash();
     await this.#database.reset();
     this.#suspects.clear();
+    this.#evaluator.prune(false);
+    this.#inputs = [];
   }
 
   async keep(): Promise<void> {
     await this.#crash();
     await this.#database.keep();
+    this.#evaluator.prune(true);
   }
 
   suspects(): readonly string[] {
     return [...this.#suspects];
   }
 
-  async step({ now, events }: Input<DatabaseSettings>): Promise<Output> {
+  /** A condition that meets a locked table makes the run begin again, as `evaluator.ts` explains. */
+  async step(input: Input<DatabaseSettings>): Promise<Output> {
+    try {
+      this.#evaluator.beginStep(input, this.#inputs.length === 0);
+      const output = await this.#step(input);
+      this.#inputs.push(input);
+      return output;
+    } catch (error) {
+      if (!(error instanceof TableLocked)) throw error;
+      await this.#crash();
+      await this.#evaluator.evaluateUnlocked(input.now);
+      await this.#database.reset();
+      for (const earlier of this.#inputs.splice(0)) await this.step(earlier);
+      return this.step(input);
+    }
+  }
+
+  async #step({ now, events }: Input<DatabaseSettings>): Promise<Output> {
     this.#output = new StepOutput(now);
+    if (events[0]?.type !== 'start') await this.#evaluator.passTime(this.#output);
     for (const event of events) await this.#handle(event);
     // The last step has freed every waiter that it could, and bytes that only arrive release no lock.
     await this.#settle(events.some(({ type }) => type !== 'data' && type !== 'incoming'));
-    const timers = [...this.#waits.timers, ...[...this.#sessions.values()].flatMap(idleTimersOf)];
+    const timers = [
+      ...this.#waits.timers,
+      ...[...this.#sessions.values()].flatMap(idleTimersOf),
+      ...this.#evaluator.timers,
+    ];
     const wakeAt = timers.length === 0 ? null : Math.min(...timers.map(({ dueAt }) => dueAt));
     const { actions, writes, reads, lockWaits } = this.#output;
     return {
@@ -112,9 +141,8 @@ export class Lockstep implements Engine<DatabaseSettings> {
   async #start({ queries }: DatabaseSettings): Promise<void> {
     await this.#crash();
     this.#sessionCount = 0;
-    this.#queries = new Queries(queries);
     await this.#hasCommitted();
-    await this.#evaluate();
+    await this.#evaluator.start(queries, this.#output);
   }
 
   /** Open transactions are rolled back, and committed rows stay. */
@@ -188,7 +216,7 @@ export class Lockstep implements Engine<DatabaseSettings> {
   async #afterTransaction(respond: () => Promise<void>): Promise<void> {
     if (!(await this.#hasCommitted())) return respond();
     this.#output.actions.push({ type: 'sync' });
-    await this.#evaluate();
+    await this.#evaluator.afterCommit(this.#output);
     await respond();
     for (const other of this.#sessions.values())
       if (other.listens && other.backend?.status === 'I' && !other.running && !other.isInPipeline)
@@ -216,12 +244,6 @@ export class Lockstep implements Engine<DatabaseSettings> {
     const before = this.#snapshot;
     this.#snapshot = String(await this.#database.control.column('select pg_current_snapshot()'));
     return this.#snapshot !== before;
-  }
-
-  async #evaluate(): Promise<void> {
-    const [output, { control }] = [this.#output, this.#database];
-    output.actions.push(...(await this.#queries.evaluate(control, output.now)));
-    output.reads = { ...output.reads, ...(await this.#queries.newReads(control, output.now)) };
   }
 
   async #expire(): Promise<void> {

@@ -12,10 +12,9 @@ export const signalCodes = { cancel: 'CP001', terminate: 'CP002' } as const;
 const timeOf = (text: string): string => `timestamptz_in(textout(${text}), 0, -1)`;
 const transactionTime = timeOf("current_setting('counterpoint.transaction_time')");
 const statementTime = timeOf("current_setting('counterpoint.statement_time')");
-const uuidFrom = (hex: string, version: number): string =>
-  `overlay(overlay(${hex} placing '${version}' from 13) placing '8' from 17)::uuid`;
-const randomUuid = uuidFrom('md5(random()::text)', 4);
-const timeInHex = `lpad(to_hex((extract(epoch from ${statementTime}) * 1000)::bigint), 12, '0')`;
+const resumeTime = timeOf("counterpoint.state() ->> 'resumedAt'");
+const randomUuid =
+  "overlay(overlay(md5(random()::text) placing '4' from 13) placing '8' from 17)::uuid";
 const timeoutNames = Object.keys(virtualTimeouts);
 
 export const procedural = (signature: string, result: string, body: string): string =>
@@ -29,7 +28,7 @@ const clocks = [
   procedural(
     'read_clock()',
     'timestamptz',
-    `declare reading timestamptz := greatest(${statementTime}, ${timeOf("counterpoint.state() ->> 'resumedAt'")},
+    `declare reading timestamptz := greatest(${statementTime}, ${resumeTime},
       ${timeOf("current_setting('counterpoint.last_reading')")} + interval '1 microsecond');
     begin
       perform real_set_config('counterpoint.last_reading', to_json(reading) #>> '{}', false);
@@ -78,7 +77,6 @@ const replacements: readonly (readonly [signature: string, result: string, body:
   ['age(timestamp)', 'interval stable', `age(${transactionTime}::date::timestamp, $1)`],
   ['gen_random_uuid()', 'uuid', randomUuid],
   ['uuidv4()', 'uuid', randomUuid],
-  ['uuidv7()', 'uuid', uuidFrom(`${timeInHex} || left(md5(random()::text), 20)`, 7)],
   ['pg_backend_pid()', 'int stable', "current_setting('counterpoint.pid')::int"],
   [
     'pg_blocking_pids(int)',
@@ -102,6 +100,26 @@ export const extensionReplacements = {
   gen_random_bytes: `decode(left(string_agg(md5(random()::text), ''), 2 * $1), 'hex') from generate_series(0, $1 / 16)`,
 };
 
+/**
+ * As in PostgreSQL 18, the time has 12 bits below the millisecond. Real ids ascend because the clock
+ * moves on, while virtual time stands still. So the turn and a count within it follow the time.
+ */
+const uuidv7 = `do $do$ begin
+  if to_regprocedure('pg_catalog.uuidv7()') is null then return; end if;
+  alter function pg_catalog.uuidv7() rename to real_uuidv7;
+  alter function pg_catalog.uuidv7(interval) rename to real_uuidv7;
+  create function pg_catalog.uuidv7(shift interval default '0') returns uuid strict language plpgsql as $$
+    declare began timestamptz := greatest(${statementTime}, ${resumeTime});
+      us bigint := extract(epoch from began + shift) * 1e6;
+      readings bigint := extract(epoch from counterpoint.read_clock() - began) * 1e6;
+      turn int := counterpoint.state() ->> 'turn';
+    begin
+      return lpad(to_hex(us / 1000), 12, '0') || '7' || lpad(to_hex(us % 1000 * 4096 / 1000), 3, '0')
+        || to_hex(32768 + least(turn, 16383)) || lpad(to_hex(least(readings, 1048575)), 5, '0')
+        || left(md5(random()::text), 7);
+    end $$;
+end $do$`;
+
 const replacedFunctions = [
   ...replacements.map(
     ([signature, result, body]) => `do $do$ begin
@@ -110,6 +128,7 @@ const replacedFunctions = [
       create function pg_catalog.${signature} returns ${result} language sql as $$select ${body}$$;
     end $do$`,
   ),
+  uuidv7,
   // Its arguments depend on the version.
   'alter function pg_terminate_backend rename to real_pg_terminate_backend',
   `create function pg_catalog.pg_terminate_backend(pid int, timeout bigint default 0) returns bool
