@@ -86,6 +86,26 @@ describe.runIf(hasTool('frameworks'))('libraries', () => {
     expect(first).toMatchObject({ verdict: 'holds', digest: second.digest });
   });
 
+  test('fetch retries through a dispatcher of undici, as in Node', () => {
+    const entry = project({
+      'main.mjs': `import { once } from 'node:events'; import http from 'node:http';
+        import { Agent, RetryAgent, setGlobalDispatcher } from 'undici';
+        export async function main() {
+          let requests = 0;
+          const server = http.createServer((_, response) => response.writeHead(++requests % 2 ? 503 : 200).end(String(requests)));
+          await once(server.listen(0, '127.0.0.1'), 'listening');
+          const get = async (init) => (await fetch('http://127.0.0.1:' + server.address().port, init)).text();
+          const dispatcher = new RetryAgent(new Agent(), { minTimeout: 10 });
+          const bodies = [await get({ dispatcher }), await get(), await get()];
+          setGlobalDispatcher(dispatcher);
+          bodies.push(await get());
+          server.close();
+          return bodies.join();
+        }`,
+    }).file('main.mjs');
+    expect([...simulate(entry), inNode(entry)]).toEqual(['2,3,4,6', '2,3,4,6']);
+  });
+
   test('pino writes to a file, and only its transports that print are accepted', () => {
     const entry = project({
       'main.mjs': `import { readFileSync } from 'node:fs'; import { once } from 'node:events'; import pino from 'pino';

@@ -35,7 +35,9 @@ test.each([
   ['application/x-www-form-urlencoded', 'null', 'null'],
   ['text/plain', 'a=1', '{"a":"1"}'],
   ['text/plain', 'good day', 'good day'],
-  ['application/xml', '<a b="1"/>', 'the type application/xml'],
+  ['application/xml', '<a b="1"/>', '"<a b=\\"1\\"/>"'],
+  ['multipart/form-data; boundary=x', '--x a=1 --x--', '"--x a=1 --x--"'],
+  ['text/csv', '"a",1', '"\\"a\\",1"'],
 ])('a modelled service reads the %s body %s as %s', (type, body, expected) => {
   const nodes = {
     user: client(new URL('./programs/poster.ts', import.meta.url), {

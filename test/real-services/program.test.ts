@@ -62,7 +62,6 @@ describe('controlled sources', () => {
 });
 
 test.each<[Probe, string]>([
-  ['intl', 'Intl.DateTimeFormat'],
   ['event', 'Event.timeStamp'],
   ['keys', 'crypto.generateKeyPairSync'],
   ['memory', 'process.memoryUsage'],

@@ -28,6 +28,74 @@ export function installClocks(): void {
     uptime: () => uptimeMs() / 1000,
     hrtime: Object.assign(hrtime, { bigint: () => BigInt(uptimeNs()) }),
   });
+  installDateFormats();
+  installUserTiming();
+  installTemporal();
+}
+
+/** Without a date, they format the present time. */
+function installDateFormats(): void {
+  const { prototype } = Intl.DateTimeFormat;
+  const { formatToParts } = prototype;
+  const format = Object.getOwnPropertyDescriptor(prototype, 'format')?.get;
+  Object.defineProperty(prototype, 'format', {
+    get() {
+      return (date: unknown = wallClock()) => format?.call(this)(date);
+    },
+  });
+  prototype.formatToParts = function (date = wallClock()) {
+    return formatToParts.call(this, date);
+  };
+}
+
+type Interval = { readonly start?: unknown; readonly end?: unknown; readonly duration?: unknown };
+
+/** Node's own marks and measures, with the virtual time wherever they would read the clock. */
+function installUserTiming(): void {
+  const mark = performance.mark.bind(performance);
+  const measure = performance.measure.bind(performance) as (...args: unknown[]) => unknown;
+  replace(performance, {
+    mark: (name: string, options?: { readonly startTime?: number }) =>
+      mark(name, { ...options, startTime: options?.startTime ?? uptimeMs() }),
+    measure(name: string, from?: string | Interval, endMark?: string) {
+      const interval = typeof from === 'string' ? { start: from } : (from ?? {});
+      const { start, end = endMark, duration } = interval;
+      const hasEnd = end !== undefined || (start !== undefined && duration !== undefined);
+      if (hasEnd) return measure(name, from, endMark);
+      return measure(name, { ...interval, duration: undefined, end: uptimeMs() });
+    },
+  });
+}
+
+/** Node keeps them for the life of the thread. */
+export function clearUserTiming(): void {
+  performance.clearMarks();
+  performance.clearMeasures();
+}
+
+interface TemporalApi {
+  readonly Now: { timeZoneId(): string };
+  readonly Instant: new (
+    nanoseconds: bigint,
+  ) => {
+    toZonedDateTimeISO(
+      zone: unknown,
+    ): Record<`toPlain${'DateTime' | 'Date' | 'Time'}`, () => unknown>;
+  };
+}
+
+function installTemporal(): void {
+  const { Temporal } = globalThis as { Temporal?: TemporalApi };
+  if (Temporal === undefined) return;
+  const instant = () => new Temporal.Instant(BigInt(wallClock()) * 1_000_000n);
+  const zoned = (zone: unknown = Temporal.Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  replace(Temporal.Now, {
+    instant,
+    zonedDateTimeISO: zoned,
+    plainDateTimeISO: (zone: unknown) => zoned(zone).toPlainDateTime(),
+    plainDateISO: (zone: unknown) => zoned(zone).toPlainDate(),
+    plainTimeISO: (zone: unknown) => zoned(zone).toPlainTime(),
+  });
 }
 
 function fill<T extends ArrayBufferView>(view: T, offset = 0, size?: number): T {
@@ -46,6 +114,11 @@ const randomUUID = (): string =>
     .toString('hex')
     .replace(/(.{8})(.{4}).(.{3}).(.{3})/, '$1-$2-4$3-8$4-');
 
+function randomUUIDv7(): string {
+  const time = wallClock().toString(16).padStart(12, '0');
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${randomUUID().slice(15)}`;
+}
+
 /** Gives a function the optional callback of its original. */
 const withCallback =
   <TArguments extends unknown[]>(compute: (...args: TArguments) => unknown) =>
@@ -63,6 +136,7 @@ export function installRandomNumbers(): void {
   });
   replace(crypto, {
     randomUUID,
+    ...('randomUUIDv7' in crypto && { randomUUIDv7 }),
     randomFillSync: fill,
     randomFill: withCallback(fill),
     randomBytes: withCallback((size: number) => fill(Buffer.alloc(size))),

@@ -57,16 +57,6 @@ export function rejectFacilities(): void {
   reject(v8, /^writeHeapSnapshot$/, () => 'writing a heap snapshot');
   reject(process.report, /^writeReport$/, () => 'writing a diagnostic report');
   reject(globalThis, /^(WebSocket|EventSource)$/, (name) => `Node’s ${name}`);
-  const format = Object.getOwnPropertyDescriptor(Intl.DateTimeFormat.prototype, 'format')?.get;
-  Object.defineProperty(Intl.DateTimeFormat.prototype, 'format', {
-    get() {
-      return (date: unknown) => {
-        if (date === undefined)
-          throw unsupported('Intl.DateTimeFormat without a date (pass new Date())');
-        return format?.call(this)(date);
-      };
-    },
-  });
 }
 
 /** These modules open real files by themselves. Not every Node has them, so each is treated when a program asks for it. */

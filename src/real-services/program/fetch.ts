@@ -6,7 +6,7 @@ import { replace } from './incarnation.ts';
 import { immediately } from './timers.ts';
 
 // A program may replace the globals, as Hono does.
-const { Request, Response, Headers, ReadableStream } = globalThis;
+const { Request, Response, Headers, ReadableStream, fetch: nodeFetch } = globalThis;
 const maxRedirects = 20;
 
 /** The headers that a redirect drops if it leads to another origin, and if it drops the body. */
@@ -27,11 +27,12 @@ interface Outgoing {
   readonly body: Buffer | undefined;
 }
 
-/** Node's own `fetch` keeps connections and real timers of its own. */
+/** Node's own `fetch` keeps connections and real timers, unless the program brings the dispatcher. */
 export async function fetch(
   input: string | URL | Request,
-  init: RequestInit = {},
+  init: RequestInit & { readonly dispatcher?: unknown } = {},
 ): Promise<Response> {
+  if (init.dispatcher !== undefined || hasGlobalDispatcher()) return nodeFetch(input, init);
   const { signal: initSignal, ...options } = init;
   const request = new Request(input, options);
   const signal = initSignal ?? (input instanceof Request ? input.signal : undefined);
@@ -62,6 +63,18 @@ export async function fetch(
     const headers = Object.fromEntries(kept);
     outgoing = { ...outgoing, url, headers, ...(becomesGet && { method: 'GET', body: undefined }) };
   }
+}
+
+/** Loading the package undici installs an Agent without options, which changes nothing. */
+function hasGlobalDispatcher(): boolean {
+  const [dispatcher] = [2, 1].flatMap(
+    (version) => Reflect.get(globalThis, Symbol.for(`undici.globalDispatcher.${version}`)) ?? [],
+  );
+  if (dispatcher === undefined) return false;
+  const { name, prototype } = dispatcher.constructor;
+  const key = Object.getOwnPropertySymbols(dispatcher).find((one) => one.description === 'options');
+  if (name !== 'Agent' || dispatcher.dispatch !== prototype.dispatch || !key) return true;
+  return Object.values(dispatcher[key]).some((value) => value !== undefined && value !== Infinity);
 }
 
 function send({ url, method, headers, body }: Outgoing, signal: AbortSignal | undefined) {

@@ -37,17 +37,14 @@ export function startGateway(routes: Readonly<Record<string, string>>) {
       /json/.test(type) || /^(\s*[{["]|\s*(-?\d[\d.e+-]*|true|false|null)\s*$)/i.test(body);
     const isText = /^text\/plain/.test(type);
     const isForm = body === '' || /urlencoded/.test(type) || (isText && /^[^\s=]+=/.test(body));
-    if (!isJson && !isForm && !isText) {
-      const facility = `a body of the type ${type} (send JSON, a form or plain text)`;
-      owner.mark('unsupported', { facility });
-      return respond(response, 415, { error: 'unsupported media type' });
-    }
     let input: unknown = body;
     try {
       if (isJson) input = JSON.parse(body);
       else if (isForm) input = Object.fromEntries(new URLSearchParams(body || url.search));
     } catch {
-      return respond(response, 400, { error: 'invalid JSON' });
+      // Other text can begin as JSON does, such as CSV with a quoted field.
+      if (isText || /json|urlencoded/.test(type))
+        return respond(response, 400, { error: 'invalid JSON' });
     }
     const attempt = `${owner.startedAt}#${++requestCount}`;
     waiting.set(attempt, response);

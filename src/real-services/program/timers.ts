@@ -43,6 +43,10 @@ class Pending {
     this.isClosed = true;
     return this;
   }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
 }
 
 /** The timeouts that the program has converted to numbers, by which it may clear them. */

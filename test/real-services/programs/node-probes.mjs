@@ -1,4 +1,5 @@
 /** Each probe opens its own server on loopback, and returns what a program can observe. It runs on Node and in the simulator. */
+import crypto from 'node:crypto';
 import { once } from 'node:events';
 import http from 'node:http';
 import net from 'node:net';
@@ -318,3 +319,56 @@ export async function fetchEmptyBodies() {
   const responses = await Promise.all([200, 204].map((status) => fetch(url + status)));
   return responses.map(({ body }) => body === null);
 }
+export const disposedTimers = async () => {
+  const fired = [];
+  for (const arm of [setTimeout, setInterval, setImmediate])
+    arm(() => fired.push(arm.name))[Symbol.dispose]();
+  return sleep(20, fired);
+};
+/** The readings that disagree with Date. Not every Node has the last two. */
+export const otherClocks = () => {
+  const format = new Intl.DateTimeFormat('en', {
+    dateStyle: 'long',
+    timeStyle: 'short',
+    hour12: false,
+  });
+  const parse = (text) => Date.parse(text.replace(' at 24', ' 00').replace(' at ', ' '));
+  const uuid = crypto.randomUUIDv7?.().match(/^(\w{8})-(\w{4})-7\w{3}-[89ab]\w{3}-\w{12}$/);
+  return Object.entries({
+    format: parse(format.format()),
+    formatToParts: parse(
+      format
+        .formatToParts()
+        .map(({ value }) => value)
+        .join(''),
+    ),
+    mark: performance.timeOrigin + performance.mark('now').startTime,
+    uuid: uuid === undefined ? Date.now() : Number.parseInt(uuid[1] + uuid[2], 16),
+    temporal: globalThis.Temporal?.Now.zonedDateTimeISO().epochMilliseconds ?? Date.now(),
+  }).filter(([, ms]) => !(Math.abs(ms - Date.now()) < 100_000));
+};
+export const userTiming = async () => {
+  performance.mark('a');
+  await sleep(1000);
+  performance.mark('b');
+  await sleep(1000);
+  const intervals = [['a'], ['a', 'b'], [{ start: 'b' }], [{ start: 'a', duration: 5000 }]];
+  return [
+    ...intervals.map((args) => Math.round(performance.measure('m', ...args).duration / 1000)),
+    performance.getEntriesByName('a').length,
+  ];
+};
+export const fetchDispatcher = async () => {
+  const dispatcher = {
+    dispatch({ method }) {
+      throw Object.assign(new Error(), { code: `dispatched ${method}` });
+    },
+  };
+  return phases(fetch((await web((_, r) => r.end('ok'))).url, { dispatcher }));
+};
+export const fetchMultipart = async () => {
+  const body = new FormData();
+  body.set('invoice', new Blob(['<invoice/>']), 'a.xml');
+  const { url } = await web((q, r) => q.pipe(r));
+  return (await (await fetch(url, { method: 'POST', body })).text()).includes('<invoice/>');
+};

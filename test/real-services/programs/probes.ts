@@ -36,7 +36,6 @@ const probes = {
   ],
   file: async () => (await readFile(new URL(import.meta.url), 'utf8')).slice(0, 14),
   environment: () => ({ ...process.env }),
-  intl: () => new Intl.DateTimeFormat('en', { second: 'numeric' }).format(),
   event: () => new Event('x').timeStamp,
   keys: () => crypto.generateKeyPairSync('ed25519').publicKey.export({ format: 'jwk' }).x,
   memory: () => process.memoryUsage().heapUsed,
