@@ -64,7 +64,8 @@ function makeSurvey(system: AnySystem, execution: OpaqueExecution, options: Surv
       return { ...parts, activity, vacuity: undefined, failing: optionsOf(seed) };
     const vacuity = execution.vacuityOf(activity);
     const isFinal = vacuity === undefined || seed === maxRuns || last.audit?.doubt !== undefined;
-    if (isFinal) return { ...parts, activity, vacuity };
+    // A facility that is not simulated makes requests fail, so it is named in place of their errors.
+    if (isFinal) return { ...parts, activity, vacuity: vacuity && (last.audit?.doubt ?? vacuity) };
     last = runOf(++seed);
     activity = mergeActivities(activity, (last.audit as AuditResult).activity);
   }

@@ -7,6 +7,7 @@ import { AttemptLog, type StoreCall } from './attempt-log.ts';
 import { HttpExchanges, procedureOf, routeOf } from './http-exchanges.ts';
 import type { RealNode } from './node/machine.ts';
 import type { ClientOperation, Input, Output } from './node/protocol.ts';
+import { OverlapLog } from './overlap-log.ts';
 import { TimerLog } from './timer-log.ts';
 
 interface Tally {
@@ -36,6 +37,7 @@ export class RunLog {
   readonly #routes = new Map<string, { statuses: Record<string, number>; failure?: string }>();
   /** The routes and procedures that a client has requested for an operation that expects no rejection. */
   readonly #needed = new Set<string | undefined>();
+  readonly #overlaps = new OverlapLog();
   readonly #writes = new Map<string, number>();
   /** The tables that were written since the first operation. What a program writes at its start tests nothing. */
   readonly #changed = new Map<string, Set<string>>();
@@ -61,7 +63,8 @@ export class RunLog {
     this.#startMs = startMs;
   }
 
-  record({ name, kind }: RealNode, history: string, input: Input, output: Output): void {
+  record(node: RealNode, history: string, input: Input, output: Output): void {
+    const { name, kind } = node;
     const step = `${name} ${history}`;
     if (this.#steps.has(step)) return;
     this.#steps.add(step);
@@ -78,6 +81,7 @@ export class RunLog {
     if (kind !== 'gateway')
       this.timers.record(name, now, events[0]?.type === 'start', output.timers ?? []);
     if (kind === 'program' || kind === 'gateway') this.#recordExchanges(name, kind, input, output);
+    if (kind === 'client') this.#overlaps.record(node, input, output);
     if (kind === 'program') this.#attempts.recordProgram(name);
     for (const port of output.ports ?? []) this.#attempts.recordPort(name, port, true);
     if (events[0]?.type === 'start') this.#started.delete(name);
@@ -123,6 +127,7 @@ export class RunLog {
   activity(unchanged: readonly string[]): Activity {
     return structuredClone({
       routes: Object.fromEntries(this.#routes),
+      overlaps: this.#overlaps.activity(),
       writes: Object.fromEntries(this.#writes),
       timers: this.timers.activity(),
       operations: Object.fromEntries(this.#operations),

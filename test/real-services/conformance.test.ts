@@ -17,6 +17,7 @@ import {
   program,
   type RealServicesView,
 } from '../../src/real-services/index.ts';
+import type { RealServicesSearch } from '../../src/real-services/search/capability.ts';
 import { explain } from '../../src/reports/explanation/explain.ts';
 import { full, isFull } from '../sizes.ts';
 import { programFile } from './programs/checkout-system.ts';
@@ -99,19 +100,64 @@ test('an end state that the design cannot reach is shown beside the nearest one,
   ]);
 });
 
-describe('a run that decides nothing', () => {
-  test('is one beyond the bounds, whose end state is reported apart', () => {
-    const faults = [stall(1), stall(2)];
-    const { verdict, properties, audit } = run(billing({ env: newKey }), { seed: 1, faults });
-    expect([verdict, audit?.doubt]).toEqual(['unknown', undefined]);
-    expect(properties.map(({ name }) => name)).not.toContain('conforms');
-    expect(audit && activityText(audit.activity, { width: 200 } as Io)).toMatch(
-      /decide nothing:\n.*"a", "a", "a".* in 1 run, the mildest with timeouts=2 crashes=0/,
-    );
-    const wider = billing({ env: newKey, scope: { timeouts: 2 } });
-    expect(run(wider, { seed: 1, faults }).verdict).toBe('violated');
+/** Charges once more for each timeout, which its own bounds exclude. */
+const careless = defineDesign({
+  name: 'careless',
+  parameters: { orders: 1 },
+  services: { bank: bankWith({ idempotent: false }) },
+  processes: ({ bank }) => ({
+    bill: workflow(['a'], (order) => bank.charge(order)),
+  }),
+  properties: ({ invariant }) => [invariant('once', ({ bank }) => bank.charges.length <= 1)],
+  scope: { timeouts: 0, crashes: 0 },
+});
+
+describe('a run beyond the bounds of the design', () => {
+  const runTwiceLate = (variant: Variant) =>
+    run(billing({ env: newKey, ...variant }), { seed: 1, faults: [stall(1), stall(2)] });
+  const textOf = ({ audit }: ReturnType<typeof runTwiceLate>) =>
+    audit && activityText(audit.activity, { width: 200 } as Io);
+
+  test('is violated if no number of faults explains its end', () => {
+    expect(runTwiceLate({}).verdict).toBe('violated');
   });
 
+  full.test('conforms if its own faults explain its end, though the design is wrong there', () => {
+    const result = runTwiceLate({ conformsTo: careless, maxStates: 2000 });
+    expect(result.verdict).toBe('holds');
+    expect(textOf(result)).toMatch(
+      /not proved:\n.*"a", "a", "a".* in 1 run, the mildest with timeouts=2 crashes=0/,
+    );
+  });
+
+  full.test('is violated if only more faults explain its end', () => {
+    const abstraction = () => ({ bank: { charges: ['a', 'a', 'a', 'a'] } });
+    expect(runTwiceLate({ conformsTo: careless, maxStates: 2000, abstraction }).verdict).toBe(
+      'violated',
+    );
+  });
+
+  full.test('is undecided if the search with its faults does not finish', () => {
+    const result = runTwiceLate({ conformsTo: careless, maxStates: 4 });
+    expect([result.verdict, result.reason]).toEqual([
+      'unknown',
+      expect.stringMatching(/had 2 timeouts.*raise maxStates/),
+    ]);
+    expect(result.properties.map(({ name }) => name)).not.toContain('conforms');
+    expect(textOf(result)).toMatch(/Undecided.*\n.*"a", "a", "a"/);
+  });
+
+  full.test('is compared with the untimed design if it breaks the durations', () => {
+    const system = billing({
+      bankMs: 150,
+      scope: { callsWithinMs: 100 },
+      abstraction: () => ({ bank: {} }),
+    });
+    expect(run(system, { seed: 1 }).verdict).toBe('violated');
+  });
+});
+
+describe('a run that decides nothing', () => {
   test('is one with other operations than the declared ones', () => {
     const operations = [{ process: 'buyer', operation: { type: 'insist', input: 'z' } }];
     expect(run(billing(), { seed: 1, operations })).toMatchObject({
@@ -123,21 +169,14 @@ describe('a run that decides nothing', () => {
   full.test('makes fuzzing unknown if every run without faults is one', () => {
     const system = billing({
       bankMs: 300,
-      scope: { timeouts: 0 },
+      conformsTo: careless,
+      maxStates: 4,
       abstraction: () => ({ bank: {} }),
     });
     expect(fuzz(system, { runs: 2 })).toMatchObject({
       verdict: 'unknown',
-      reason: expect.stringContaining('decided by no run'),
+      reason: expect.stringContaining('is not decided'),
     });
-  });
-
-  full.test('is one that may have broken the durations of the design', () => {
-    const verdictWith = (bankMs: number) =>
-      run(billing({ bankMs, scope: { callsWithinMs: 100 }, abstraction: () => ({ bank: {} }) }), {
-        seed: 1,
-      }).verdict;
-    expect([verdictWith(10), verdictWith(150)]).toEqual(['violated', 'unknown']);
   });
 });
 
@@ -257,15 +296,22 @@ full.test('fuzzing finds the bug with all operations, and accepts the fix', () =
   );
 });
 
-full.test('check finds the bug, or lists it apart if the bounds exclude its runs', () => {
-  expect(verify(billing({ env: newKey })).result.properties).toContainEqual(
+full.test('check finds the bug, even if the bounds of the design exclude its runs', () => {
+  const { result } = verify(billing({ env: newKey, scope: { timeouts: 0, crashes: 0 } }));
+  expect(result.properties).toContainEqual(
     expect.objectContaining({ name: 'conforms', verdict: 'violated' }),
   );
-  const { verdict, result } = verify(billing({ env: newKey, scope: { timeouts: 0, crashes: 0 } }), {
-    maxStates: 20,
-  });
-  expect(verdict).toBe('unknown');
-  expect(Object.keys(result.schedules?.activity?.conformance?.conforms?.beyond ?? {})).toContain(
-    '{ "bank": { "charges": [ "a", "a" ] } }',
+});
+
+full.test('check is unknown if a run of an exhausted stage stays undecided', () => {
+  const system = billing({ env: newKey, conformsTo: careless, maxStates: 4 });
+  const search = (system.search as RealServicesSearch).divide(
+    system,
+    {},
+    { pairs: 0, randomBatches: 0 },
   );
+  while (search.tasks[0] !== undefined) search.add(search.execute(search.tasks[0]));
+  const { verdict, schedules } = search.result();
+  expect(schedules?.stages.map(({ status }) => status)).not.toContain('unfinished');
+  expect([verdict, schedules?.reason]).toEqual(['unknown', expect.stringContaining('not decided')]);
 });

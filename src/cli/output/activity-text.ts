@@ -10,7 +10,8 @@ const maxRows = 20;
 const maxTimers = 5;
 const maxOutcomes = 5;
 
-export function activityText({ routes, writes, conformance = {} }: Activity, io: Io): string {
+export function activityText(activity: Activity, io: Io): string {
+  const { routes, overlaps = {}, writes, conformance = {} } = activity;
   const tableOf = (heading: string[], rows: string[][]): string | false => {
     const omitted =
       rows.length > maxRows ? [[`and ${rows.length - maxRows} more`, 'see --json']] : [];
@@ -24,9 +25,17 @@ export function activityText({ routes, writes, conformance = {} }: Activity, io:
       .map(([status, count]) => `${status} (${formatCount(count)})`)
       .join(', '),
   ]);
+  const overlapRows = byName(overlaps).map(([route, { routes: others }]) => [
+    route,
+    others
+      .map((other) => (other === route ? 'itself' : other))
+      .sort()
+      .join(', ') || 'nothing',
+  ]);
   const writeRows = byName(writes).map(([name, count]) => [name, formatCount(count)]);
   return sections(
     tableOf(['route', 'statuses (responses)'], statusRows),
+    haveOverlapped(activity) && tableOf(['requested by clients', 'overlapped with'], overlapRows),
     tableOf(['written', 'commits'], writeRows),
     ...Object.entries(conformance).map(([name, compared]) => conformanceText(name, compared, io)),
   );
@@ -34,7 +43,7 @@ export function activityText({ routes, writes, conformance = {} }: Activity, io:
 
 /** What the runs leave open: the outcomes of the design that none reached, and those of runs beyond its bounds. */
 function conformanceText(name: string, compared: ConformanceActivity, { width }: Io): string {
-  const { design, bounds, reached, unreached = [], beyond, skipped } = compared;
+  const { design, bounds, reached, unreached = [], unproved = {}, beyond, skipped } = compared;
   const counts = Object.values(reached);
   const runs = pluralize(
     counts.reduce((sum, count) => sum + count, 0),
@@ -60,13 +69,45 @@ function conformanceText(name: string, compared: ConformanceActivity, { width }:
     wrapText(`${name}: ${sentences.filter(Boolean).join(' ')}`, width) +
     list('No run reached:', unreached) +
     list(
-      'The design cannot reach these end states, but their runs are beyond its bounds and decide nothing:',
-      Object.entries(beyond).map(
-        ([outcome, { runs, timeouts, crashes }]) =>
-          `${outcome} in ${pluralize(runs, 'run')}, the mildest with timeouts=${timeouts} crashes=${crashes}`,
-      ),
+      'The design reaches these only beyond its bounds, where it is not proved:',
+      describeRuns(unproved),
+    ) +
+    list(
+      'Undecided, since the search of the design with so many faults did not finish:',
+      describeRuns(beyond),
     )
   );
+}
+
+const describeRuns = (byOutcome: ConformanceActivity['beyond']): string[] =>
+  Object.entries(byOutcome).map(
+    ([outcome, { runs, timeouts, crashes }]) =>
+      `${outcome} in ${pluralize(runs, 'run')}, the mildest with timeouts=${timeouts} crashes=${crashes}`,
+  );
+
+const haveOverlapped = ({ overlaps = {} }: Activity): boolean =>
+  Object.values(overlaps).some(({ routes }) => routes.length > 0);
+
+/** What the declaration asks for and the runs of a `holds` have not tested. */
+export function describeGaps(activity: Activity | undefined): string | undefined {
+  if (activity === undefined) return undefined;
+  const undecided = Object.entries(activity.conformance ?? {}).flatMap(([name, { beyond }]) => {
+    const runs = Object.values(beyond).reduce((sum, outcome) => sum + outcome.runs, 0);
+    return runs > 0 ? `"${name}" is undecided in ${pluralize(runs, 'sampled run')}.` : [];
+  });
+  return [describeUntestedRaces(activity) ?? [], undecided].flat().join(' ');
+}
+
+function describeUntestedRaces(activity: Activity): string | undefined {
+  const overlaps = Object.entries(activity.overlaps ?? {});
+  const operations = new Set(overlaps.flatMap(([, { requestedBy }]) => requestedBy));
+  if (operations.size > 1 && !haveOverlapped(activity))
+    return 'No run had requests of two operations at once, so no race between them was tested.';
+  const serial = overlaps
+    .filter(([route, { routes, requestedBy }]) => requestedBy.length > 1 && !routes.includes(route))
+    .map(([route]) => route);
+  if (serial.length === 0) return undefined;
+  return `No run had two requests to ${serial.join(' or to ')} at once, so no race between them was tested. Look for an operation that fails or waits before that request.`;
 }
 
 /** What a `holds` leaves open, including data that never changed and the code behind the timers that never fired. */

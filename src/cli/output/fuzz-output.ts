@@ -8,7 +8,7 @@ import type { ExplainedReplay } from '../../reports/story/causes.ts';
 import { faultClause } from '../../reports/story/fault-text.ts';
 import { shellCommand } from '../arguments/arguments.ts';
 import type { Io } from '../io.ts';
-import { activityText, describeLimits } from './activity-text.ts';
+import { activityText, describeGaps, describeLimits } from './activity-text.ts';
 import { formatCount, formatSettings, notEvaluatedNote, pluralize } from './formatting.ts';
 import { table, wrapText } from './layout.ts';
 import { propertyTable } from './property-table.ts';
@@ -118,6 +118,7 @@ export function fuzzText(
       verdict,
       describeVerdict(result),
       [
+        ['Warning', verdict === 'holds' && describeGaps(result.activity)],
         ['Bounds', `${pluralize(runs, 'run')} from seed ${seed}`],
         others.length === 0 && early.length > 0
           ? ['Start', result.reason ?? 'Only faults during start-up violated a property.']

@@ -2,7 +2,7 @@
 import type { AnySystem, AnyTransitionSystem } from '../../index.ts';
 import type { ScheduleReport, ScheduleStage } from '../../model/system/schedule-report.ts';
 import type { CheckResponse } from '../arguments/check-request.ts';
-import { describeLimits } from './activity-text.ts';
+import { describeGaps, describeLimits } from './activity-text.ts';
 import { stopReasonText } from './endings.ts';
 import { formatCount, pluralize } from './formatting.ts';
 import { table } from './layout.ts';
@@ -31,12 +31,8 @@ export function schedulesSummary(
   const execution = system.kind === 'system' ? system.execution : undefined;
   const runsOf = (name: string) => stages.find((stage) => stage.name === name)?.runs ?? 0;
   const violated = properties.find((property) => property.verdict === 'violated');
-  const exception =
-    report.undecidedRuns > 0
-      ? `, except that ${formatCount(report.undecidedRuns)} of those schedules are beyond the design's bounds and decide nothing about conformance`
-      : '';
   const sentence = {
-    holds: `holds in every schedule with one disturbance within these bounds${exception}, and in ${pluralize(runsOf('pairs'), 'pair')} and ${pluralize(runsOf('random'), 'random schedule')} (${pluralize(runs, 'run')})`,
+    holds: `holds in every schedule with one disturbance within these bounds, and in ${pluralize(runsOf('pairs'), 'pair')} and ${pluralize(runsOf('random'), 'random schedule')} (${pluralize(runs, 'run')})`,
     violated: `violated: ${violated?.name} (in run ${formatCount(runs)}, ${stageTitles[foundIn]})`,
     unknown: `unknown: ${reason ?? `${stopReasonText[stop ?? 'interrupt']} after ${pluralize(runs, 'run')}`}`,
   }[verdict];
@@ -53,6 +49,7 @@ export function schedulesSummary(
       verdict,
       sentence,
       [
+        ['Warning', verdict === 'holds' && describeGaps(activity)],
         ['Bounds', isClaim && bounds.join('; ')],
         ['Assumes', isClaim && assumptions.join('; ')],
         [

@@ -45,11 +45,11 @@ export function commandsText(commands: readonly Entry[], { hasColour }: Terminal
     .join('');
 }
 
-/** The last lines of the output: the verdict, and up to four entries on its bounds and assumptions. */
+/** The last lines of the output: the verdict, and up to five entries on its bounds and assumptions. */
 export function summaryText(
   verdict: Verdict,
   sentence: string,
-  entries: readonly [Entry?, Entry?, Entry?, Entry?],
+  entries: readonly [Entry?, Entry?, Entry?, Entry?, Entry?],
   { width, hasColour }: Terminal,
 ): string {
   const all: readonly Entry[] = [

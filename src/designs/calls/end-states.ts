@@ -2,7 +2,7 @@
 import { validateCheckOptions } from '../../checker/check.ts';
 import type { CheckOptions } from '../../checker/check-contract.ts';
 import type { Search } from '../../checker/own-search.ts';
-import { UserError } from '../../model/data/errors.ts';
+import { isUserError, UserError } from '../../model/data/errors.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { withFullCaches } from '../../patterns/calls/caches.ts';
 import { searchEndStates } from '../../patterns/calls/end-states.ts';
@@ -13,13 +13,23 @@ import { prepareCheck } from './prepare.ts';
 
 export interface EndStates {
   readonly views: readonly AnyDesignView[];
-  readonly bounds: {
-    readonly timeouts: number;
-    readonly crashes: number;
-    readonly callsWithinMs?: number;
-  };
+  readonly bounds: FaultBounds & { readonly callsWithinMs?: number };
   /** The services that are a `database`, whose tables have no order. */
   readonly databases: readonly string[];
+  /**
+   * The end states of the untimed design with other bounds. Only reachability is asked, so the
+   * design may violate its properties there. `maxStates` can only lower the budget.
+   */
+  withBounds(bounds: FaultBounds, maxStates?: number): EndStates | Unknown;
+}
+
+export interface FaultBounds {
+  readonly timeouts: number;
+  readonly crashes: number;
+}
+
+interface Unknown {
+  readonly whyUnknown: string;
 }
 
 /** What the field `search` of a design's system offers, so that its callers need not import the checker. */
@@ -28,7 +38,7 @@ export interface HasEndStates {
   endStates(
     system: AnySystem,
     options: Pick<CheckOptions, 'parameters' | 'scope' | 'maxStates'>,
-  ): EndStates | { readonly whyUnknown: string };
+  ): EndStates | Unknown;
 }
 
 export const endStates: HasEndStates['endStates'] = (system, options) => {
@@ -40,23 +50,15 @@ export const endStates: HasEndStates['endStates'] = (system, options) => {
   }
 };
 
-function provedEndStates(system: AnySystem, options: CheckOptions) {
+function provedEndStates(system: AnySystem, options: CheckOptions): EndStates | Unknown {
   const design = recoverDesign(system);
   if (design === undefined || 'whyNot' in design) throw new Unsupported(design?.whyNot ?? '');
   // This search comes first, since only its number of states is limited. The proof may use sets.
   const validated = validateCheckOptions({ ...options, stopAtGrowth: true });
   const { request } = prepareCheck(system, design, validated);
-  const { views, timeouts, result, growth } = withFullCaches(request.model, (model) =>
-    searchEndStates({ ...request, model }),
-  );
-  const { crashes, durations } = request.faults;
-  if (!result.complete) {
-    const hint = growth ? `${growth.value} keeps growing` : 'lower its scope, or raise maxStates';
-    const states = Math.min(result.distinct, validated.maxStates).toLocaleString('en');
-    return { whyUnknown: `has more than ${states} states, so its search is unfinished; ${hint}` };
-  }
-  if (result.outside > 0)
-    return { whyUnknown: 'has executions that its constraint cuts off before their end' };
+  const found = reachableEndStates(request);
+  if ('whyUnknown' in found) return found;
+  const { timeouts } = found.bounds;
   const { maxStates: _, scope, ...others } = options;
   const proof = { ...others, scope: { ...scope, timeouts }, randomWalks: true };
   const { properties, parameters } = (system.search as Search).run(system, proof, () => false);
@@ -69,14 +71,42 @@ function provedEndStates(system: AnySystem, options: CheckOptions) {
       'invalid-system',
     );
   if (open !== undefined) return { whyUnknown: `is not proved: "${open.name}" is unknown` };
-  if (views.length === 0) return { whyUnknown: 'has no end state' };
+  if (found.views.length === 0) return { whyUnknown: 'has no end state' };
   const databases = Object.values(design.build(parameters).services)
     .filter(({ isComponent, state }) => isComponent && 'openTransactions' in (state as object))
     .map(({ name }) => name);
-  const bounds = {
-    timeouts,
-    crashes,
-    ...(durations && { callsWithinMs: durations.callsWithinMs }),
+  const withBounds: EndStates['withBounds'] = (bounds, maxStates = Infinity) => {
+    try {
+      const other = reachableEndStates({
+        ...request,
+        faults: { ...request.faults, ...bounds, durations: undefined },
+        options: { ...validated, maxStates: Math.min(maxStates, validated.maxStates) },
+      });
+      return 'whyUnknown' in other ? other : { ...other, databases, withBounds };
+    } catch (error) {
+      if (!(isUserError(error) || error instanceof Unsupported)) throw error;
+      return { whyUnknown: `cannot be searched: ${error.message.split('\n')[0]}` };
+    }
   };
-  return { views: views as AnyDesignView[], bounds, databases };
+  return { ...found, databases, withBounds };
+}
+
+function reachableEndStates(
+  request: Parameters<typeof searchEndStates>[0],
+): Pick<EndStates, 'views' | 'bounds'> | Unknown {
+  const { views, timeouts, result, growth } = withFullCaches(request.model, (model) =>
+    searchEndStates({ ...request, model }),
+  );
+  if (!result.complete) {
+    const hint = growth ? `${growth.value} keeps growing` : 'make it smaller, or raise maxStates';
+    const states = Math.min(result.distinct, request.options.maxStates).toLocaleString('en');
+    return { whyUnknown: `has more than ${states} states, so its search is unfinished; ${hint}` };
+  }
+  if (result.outside > 0)
+    return { whyUnknown: 'has executions that its constraint cuts off before their end' };
+  const { crashes, durations } = request.faults;
+  return {
+    views: views as AnyDesignView[],
+    bounds: { timeouts, crashes, ...(durations && { callsWithinMs: durations.callsWithinMs }) },
+  };
 }

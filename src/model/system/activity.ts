@@ -24,6 +24,19 @@ export interface TimerActivity {
   readonly isRepeating?: boolean;
 }
 
+/** By outcome: the number of runs that have ended in it, and the faults of the mildest. */
+type RunsByOutcome = Readonly<
+  Record<string, { readonly runs: number; readonly timeouts: number; readonly crashes: number }>
+>;
+
+/** Which requests of clients were under way at the same time as a request for one route. */
+export interface RouteOverlaps {
+  /** The routes of those requests, each of which belonged to another operation. */
+  readonly routes: readonly string[];
+  /** The declared operations that have requested the route, each as its client and its index. */
+  readonly requestedBy: readonly string[];
+}
+
 /** How the end states of some runs compare with those of a design. Each outcome is written as JSON. */
 export interface ConformanceActivity {
   readonly design: string;
@@ -32,10 +45,12 @@ export interface ConformanceActivity {
   readonly reached: Readonly<Record<string, number>>;
   /** Its other outcomes. Absent if no run was compared. */
   readonly unreached?: readonly string[];
-  /** The outcomes that the design cannot reach, of runs beyond its bounds, with the faults of the mildest such run. */
-  readonly beyond: Readonly<
-    Record<string, { readonly runs: number; readonly timeouts: number; readonly crashes: number }>
-  >;
+  /** The outcomes that the design reaches only beyond the bounds for which it is proved. */
+  readonly unproved?: RunsByOutcome;
+  /** The outcomes of undecided runs, with whose faults the search of the design has not finished. */
+  readonly beyond: RunsByOutcome;
+  /** The reason for the first of those runs. */
+  readonly whyUndecided?: string;
   /** The runs that were not compared, since their operations were not the declared ones. */
   readonly skipped: number;
 }
@@ -43,6 +58,8 @@ export interface ConformanceActivity {
 export interface Activity {
   /** By node, method and path, as in `shop POST /orders/:id`. */
   readonly routes: Readonly<Record<string, RouteActivity>>;
+  /** For the routes that clients request. */
+  readonly overlaps?: Readonly<Record<string, RouteOverlaps>>;
   /** The number of commits that changed a table or key, by node and name, as in `db orders`. */
   readonly writes: Readonly<Record<string, number>>;
   readonly timers: Readonly<Record<string, TimerActivity>>;
@@ -67,6 +84,7 @@ export interface Activity {
 }
 
 const sum = (a: number, b: number): number => a + b;
+const union = (a: readonly string[], b: readonly string[]) => [...new Set([...a, ...b])];
 
 export function mergeActivities(first: Activity, second: Activity): Activity {
   const successes = (a: Successes, b: Successes) => ({ ...b, ...a, count: a.count + b.count });
@@ -75,6 +93,10 @@ export function mergeActivities(first: Activity, second: Activity): Activity {
       ...b,
       ...a,
       statuses: mergeRecords(a.statuses, b.statuses, sum),
+    })),
+    overlaps: mergeRecords(first.overlaps ?? {}, second.overlaps ?? {}, (a, b) => ({
+      routes: union(a.routes, b.routes),
+      requestedBy: union(a.requestedBy, b.requestedBy),
     })),
     writes: mergeRecords(first.writes, second.writes, sum),
     timers: mergeRecords(first.timers, second.timers, (a, b) => ({
@@ -89,7 +111,7 @@ export function mergeActivities(first: Activity, second: Activity): Activity {
     hasTraffic: first.hasTraffic || second.hasTraffic,
     unchanged: first.unchanged.filter((name) => second.unchanged.includes(name)),
     listensAtMs: mergeRecords(first.listensAtMs, second.listensAtMs, Math.min),
-    failedStarts: [...new Set([...first.failedStarts, ...second.failedStarts])],
+    failedStarts: union(first.failedStarts, second.failedStarts),
     ...((first.conformance ?? second.conformance) && {
       conformance: mergeRecords(
         first.conformance ?? {},
@@ -104,16 +126,21 @@ function mergeConformance(a: ConformanceActivity, b: ConformanceActivity): Confo
   const reached = mergeRecords(a.reached, b.reached, sum);
   const unreached = (a.unreached ?? b.unreached)?.filter((one) => !Object.hasOwn(reached, one));
   return {
+    ...b,
     ...a,
     reached,
     ...(unreached && { unreached }),
-    beyond: mergeRecords(a.beyond, b.beyond, (one, other) => ({
-      ...((one.crashes - other.crashes || one.timeouts - other.timeouts) <= 0 ? one : other),
-      runs: one.runs + other.runs,
-    })),
+    ...((a.unproved ?? b.unproved) && { unproved: mergeRuns(a.unproved, b.unproved) }),
+    beyond: mergeRuns(a.beyond, b.beyond),
     skipped: a.skipped + b.skipped,
   };
 }
+
+const mergeRuns = (a: RunsByOutcome = {}, b: RunsByOutcome = {}): RunsByOutcome =>
+  mergeRecords(a, b, (one, other) => ({
+    ...((one.crashes - other.crashes || one.timeouts - other.timeouts) <= 0 ? one : other),
+    runs: one.runs + other.runs,
+  }));
 
 function mergeRecords<T>(
   first: Readonly<Record<string, T>>,

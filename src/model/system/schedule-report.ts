@@ -14,7 +14,7 @@ export interface ScheduleReport {
   readonly stages: readonly ScheduleStage[];
   /** The runs of all stages. */
   readonly runs: number;
-  /** The runs with at most one disturbance that are beyond the bounds of a design, and decide nothing about conformance. */
+  /** The runs with at most one disturbance whose conformance is undecided. Any makes the verdict unknown. */
   readonly undecidedRuns: number;
   /** The orders, faults and delays that the stages try, in words. Empty if the search ended before it knew them. */
   readonly bounds: readonly string[];

@@ -36,11 +36,13 @@ export function auditConformance<V extends Readable>(
 
 /** Why runs without faults have not tested conformance, if none of them has ended as the design can. */
 export function nothingConforms({ conformance = {} }: Activity): string | undefined {
-  const [name, { beyond = {}, bounds = '' } = {}] =
-    Object.entries(conformance).find(([, { reached }]) => Object.keys(reached).length === 0) ?? [];
-  if (name === undefined) return undefined;
-  const [outcome, { timeouts = 0, crashes = 0 } = {}] = Object.entries(beyond)[0] ?? [];
-  return outcome === undefined
-    ? `"${name}" is decided by no run, since the operations are not those that the clients declare`
-    : `"${name}" is decided by no run without faults: one ends in ${outcome} with timeouts=${timeouts} crashes=${crashes}, which is beyond the design's ${bounds}; raise its scope`;
+  const [name, compared] =
+    Object.entries(conformance).find(
+      ([, { reached, unproved }]) => Object.keys({ ...reached, ...unproved }).length === 0,
+    ) ?? [];
+  if (compared === undefined) return undefined;
+  return (
+    compared.whyUndecided ??
+    `"${name}" is decided by no run, since the operations are not those that the clients declare`
+  );
 }

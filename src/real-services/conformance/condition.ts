@@ -1,5 +1,5 @@
 /** The end condition that real services end in a state in which a proved design can end. */
-import type { EndStates, HasEndStates } from '../../designs/calls/end-states.ts';
+import type { HasEndStates } from '../../designs/calls/end-states.ts';
 import { copyOf, mapValues } from '../../designs/data.ts';
 import type { ConformanceActivity } from '../../model/system/activity.ts';
 import {
@@ -11,18 +11,15 @@ import {
 } from '../conditions.ts';
 import { type Disturbances, undisturbed } from '../node/disturbances.ts';
 import { type Conformance, type Readable, validateConformance } from './declaration.ts';
-import { type Comparison, NotComparable, Outcomes } from './outcomes.ts';
+import { NotComparable } from './outcomes.ts';
+import { DesignOutcomes, type Reachability } from './reachability.ts';
 import { besideNearest, describeBounds, describeDisturbances } from './report.ts';
 
 /** `unknown`: no run can be trusted. `skipped`: the design does not describe the operations of this run. */
 type Judgement =
   | { readonly kind: 'unknown'; readonly reason: string }
   | { readonly kind: 'skipped' }
-  | (Comparison & {
-      readonly kind: 'conforms' | 'violated' | 'beyond';
-      readonly bounds: EndStates['bounds'];
-      readonly disturbances: Disturbances;
-    });
+  | (Reachability & { readonly disturbances: Disturbances });
 
 export interface ConformanceAudit {
   readonly doubt?: string;
@@ -45,7 +42,7 @@ export class ConformanceCondition<V extends Readable> implements ResolvedConditi
   readonly #options: Conformance<V>;
   readonly #operationsOf: OperationsOf;
   /** By the parameters of the system. A reason stands for a design that is not proved. */
-  readonly #outcomes = new Map<string, Outcomes | string>();
+  readonly #outcomes = new Map<string, DesignOutcomes | string>();
   #last: { readonly inputs: readonly unknown[]; readonly judgement: Judgement } | undefined;
 
   constructor(name: string, options: Conformance<V>, operationsOf: OperationsOf) {
@@ -60,7 +57,7 @@ export class ConformanceCondition<V extends Readable> implements ResolvedConditi
   }
 
   /** Searches the design, unless that has been done. Throws a UserError if the design is wrong. */
-  prepare(parameters: unknown): Outcomes | string {
+  prepare(parameters: unknown): DesignOutcomes | string {
     const key = JSON.stringify(parameters);
     if (!this.#outcomes.has(key)) {
       const { conformsTo: design, projection, scope = {}, maxStates = 1_000_000 } = this.#options;
@@ -73,20 +70,20 @@ export class ConformanceCondition<V extends Readable> implements ResolvedConditi
       this.#outcomes.set(
         key,
         'views' in found
-          ? new Outcomes(found, projection)
+          ? new DesignOutcomes(found, projection)
           : `the design "${design.name}" ${found.whyUnknown}`,
       );
     }
-    return this.#outcomes.get(key) as Outcomes | string;
+    return this.#outcomes.get(key) as DesignOutcomes | string;
   }
 
   readonly holds = (observed: Observed, view: () => V): boolean =>
-    this.#judge(observed, view()).kind !== 'violated';
+    this.#judge(observed, view()).kind !== 'unreachable';
 
   /** Empty unless the state violates the condition. */
   facts(observed: Observed, view: V): readonly string[] {
     const judgement = this.#judge(observed, view);
-    if (judgement.kind !== 'violated') return [];
+    if (judgement.kind !== 'unreachable') return [];
     const { allowed, bounds, disturbances } = judgement;
     return [
       ...besideNearest(judgement),
@@ -100,8 +97,9 @@ export class ConformanceCondition<V extends Readable> implements ResolvedConditi
     if (judgement.kind === 'unknown')
       return { doubt: `"${this.name}" could not be evaluated: ${judgement.reason}` };
     // The run was cut off before it could settle, which its own verdict says.
-    if (judgement.kind === 'violated') return {};
-    const { bounds } = (this.prepare(view.parameters) as Outcomes).endStates;
+    if (judgement.kind === 'unreachable') return {};
+    const { proved } = this.prepare(view.parameters) as DesignOutcomes;
+    const { bounds } = proved.endStates;
     const design = this.#options.conformsTo.name;
     const none = { design, bounds: describeBounds(bounds), reached: {}, beyond: {}, skipped: 0 };
     if (judgement.kind === 'skipped')
@@ -109,15 +107,16 @@ export class ConformanceCondition<V extends Readable> implements ResolvedConditi
         undecided: `"${this.name}" is not decided, since the operations are not those that the clients declare`,
         activity: { ...none, skipped: 1 },
       };
-    const { outcome, allowed, disturbances } = judgement;
+    const { outcome, disturbances } = judgement;
+    const { allowed } = proved.compare(() => JSON.parse(outcome));
     const unreached = [...allowed].filter((other) => other !== outcome);
-    if (judgement.kind === 'conforms')
+    if (allowed.has(outcome))
       return { activity: { ...none, reached: { [outcome]: 1 }, unreached } };
     const { timeouts, crashes } = disturbances;
-    return {
-      undecided: `"${this.name}" is not decided: the design cannot end in ${outcome} with ${none.bounds}, but the run ${describeDisturbances(disturbances, bounds)}`,
-      activity: { ...none, unreached, beyond: { [outcome]: { runs: 1, timeouts, crashes } } },
-    };
+    const runs = { [outcome]: { runs: 1, timeouts, crashes } };
+    if (judgement.kind !== 'undecided') return { activity: { ...none, unreached, unproved: runs } };
+    const undecided = `"${this.name}" is not decided: a run ${describeDisturbances(disturbances, bounds)}, and ends in ${outcome}, which the design cannot with ${none.bounds}; ${judgement.whyUnknown}`;
+    return { undecided, activity: { ...none, unreached, beyond: runs, whyUndecided: undecided } };
   }
 
   /** A run asks after each of its steps, most of which change nothing that matters here. */
@@ -142,13 +141,9 @@ export class ConformanceCondition<V extends Readable> implements ResolvedConditi
       return { kind: 'unknown', reason: 'a query has no result' };
     try {
       // The function may sort what it gets, and it may throw in a state that is not the last.
-      const comparison = outcomes.compare(() =>
-        this.#options.abstraction(structuredClone(rows), structuredClone(view)),
-      );
-      const { bounds } = outcomes.endStates;
-      const conforms = comparison.allowed.has(comparison.outcome);
-      const kind = conforms ? 'conforms' : isWithin(disturbances, bounds) ? 'violated' : 'beyond';
-      return { kind, ...comparison, bounds, disturbances };
+      const abstraction = () =>
+        this.#options.abstraction(structuredClone(rows), structuredClone(view));
+      return { ...outcomes.decide(abstraction, disturbances), disturbances };
     } catch (error) {
       if (error instanceof NotComparable) return { kind: 'unknown', reason: error.message };
       throw error;
@@ -170,11 +165,4 @@ function areDeclared(
       return at >= 0 && open.splice(at, 1).length > 0;
     })
   );
-}
-
-/** Nothing measures how long a process is down or a request under way, so with durations either may have broken them. */
-function isWithin({ timeouts, crashes, slowestMs }: Disturbances, bounds: EndStates['bounds']) {
-  if (bounds.callsWithinMs === undefined)
-    return timeouts <= bounds.timeouts && crashes <= bounds.crashes;
-  return timeouts + crashes === 0 && slowestMs <= bounds.callsWithinMs;
 }

@@ -11,7 +11,7 @@ const counted = (count: number, one: string, many = `${one}s`): string =>
 
 export function describeBounds({ timeouts, crashes, callsWithinMs }: EndStates['bounds']): string {
   return joinWithAnd([
-    counted(timeouts, 'timeout'),
+    timeouts === Infinity ? 'any number of timeouts' : counted(timeouts, 'timeout'),
     counted(crashes, 'crash', 'crashes'),
     ...(callsWithinMs === undefined ? [] : [`calls within ${callsWithinMs} ms`]),
   ]);

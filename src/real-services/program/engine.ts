@@ -11,7 +11,7 @@ import type {
 } from '../node/protocol.ts';
 import { installAddons } from './addons.ts';
 import { trackCallSites } from './call-sites.ts';
-import { installClocks, installRandomNumbers } from './clocks.ts';
+import { clearUserTiming, installClocks, installRandomNumbers } from './clocks.ts';
 import { eraseDisk } from './disk/disk.ts';
 import { installDns } from './dns.ts';
 import { rejectFacilities, watchSuspects } from './facilities.ts';
@@ -51,7 +51,10 @@ export class ProgramEngine implements Engine<ProgramSettings> {
   #restart: PendingTimer | undefined;
   /** The number of starts in this run. */
   #starts = 0;
-  #isClient = false;
+  /** The number of operations that have begun in this run. Only a client has any. */
+  #operations = 0;
+  /** Whether anything from outside has reached the program in this run, as a fault would have to. */
+  #hasHadInput = false;
   #mistake: UserError | undefined;
 
   /** Replaces the globals of this thread. Without a loader, the node is the gateway of a modelled service. */
@@ -78,7 +81,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
 
   reset(): void {
     eraseDisk();
-    [this.#starts, this.#isClient] = [0, false];
+    [this.#starts, this.#operations, this.#hasHadInput] = [0, 0, false];
   }
 
   suspects(): readonly string[] {
@@ -91,6 +94,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     // Timers need a monotonic clock.
     current().now = Math.max(now, current().now);
     for (const event of events) {
+      this.#hasHadInput ||= 'socket' in event || event.type === 'terminate';
       if (event.type === 'start') setCurrent(new Incarnation(event.settings, now));
       if (event.type === 'wake') await this.#wake();
       else await this.#run(() => this.#handle(event));
@@ -143,6 +147,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     this.#process.renew(env, args);
     discardSockets();
     renewAgent();
+    clearUserTiming();
     if (this.#loader === undefined) this.#gateway = startGateway(routes);
     else
       this.#exports = this.#loader.start().catch((error) => {
@@ -185,7 +190,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
   async #perform(started: ClientOperation): Promise<void> {
     const { type, input, call } = started;
     const owner = current();
-    this.#isClient = true;
+    const index = this.#operations++;
     const exports = await this.#exports;
     if (exports === undefined) return;
     const perform = exports[type];
@@ -199,7 +204,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     }
     const operation = { type, input, call };
     try {
-      const output = await openOperation.run(started, () => perform(input));
+      const output = await openOperation.run({ ...started, index }, () => perform(input));
       owner.mark('returned', {
         ...operation,
         output: JSON.parse(JSON.stringify(output) ?? 'null'),
@@ -256,7 +261,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     const { termination, settings } = owner;
     const shows = termination ?? settings.restartAfterMs ?? (Number(process.exitCode) || undefined);
     const isIdle = (): boolean => !owner.hasExited && owner.isIdle;
-    if (shows === undefined || this.#isClient || !isIdle()) return;
+    if (shows === undefined || this.#operations > 0 || !isIdle()) return;
     await this.#run(() => process.emit('beforeExit', Number(process.exitCode ?? 0)));
     if (!isIdle()) return;
     const code = this.#process.announceExit(Number(process.exitCode ?? 0));
@@ -268,7 +273,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     const owner = current();
     if (owner.hasExited) return;
     // Nothing has reached the program yet, so no fault is to blame. A later start may find the files of an earlier one.
-    const isLoading = owner.now === owner.startedAt && owner.termination === undefined;
+    const isLoading = owner.now === owner.startedAt && !this.#hasHadInput;
     const isMistake = isLoading && !hasLoaded && this.#starts === 1;
     if (reason !== undefined && isMistake && !owner.actions.some(isRejection))
       this.#mistake = new UserError(

@@ -95,8 +95,11 @@ let running = new Incarnation({ node: '', env: {}, hosts: {}, databases: [] }, 0
 /** A thread hosts one node, so the replaced globals need to know only its present life. */
 export const current = (): Incarnation => running;
 
+/** `index` counts the operations that the client has begun before it. */
+export type OpenOperation = ClientOperation & { readonly index: number };
+
 /** The operation of a client on whose behalf the present code runs. */
-export const openOperation = new AsyncLocalStorage<ClientOperation>();
+export const openOperation = new AsyncLocalStorage<OpenOperation>();
 
 export function setCurrent(incarnation: Incarnation): void {
   running = incarnation;

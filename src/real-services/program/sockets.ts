@@ -2,10 +2,17 @@
 import net from 'node:net';
 import type { SourceLine } from '../../model/data/source-line.ts';
 import type { NodeId } from '../../model/machine/effects.ts';
-import type { ClientOperation, SocketEvent } from '../node/protocol.ts';
+import type { SocketEvent } from '../node/protocol.ts';
 import { callSite } from './call-sites.ts';
 import { hostAt } from './dns.ts';
-import { current, type Incarnation, openOperation, replace, unsupported } from './incarnation.ts';
+import {
+  current,
+  type Incarnation,
+  type OpenOperation,
+  openOperation,
+  replace,
+  unsupported,
+} from './incarnation.ts';
 import { labelOf } from './labels.ts';
 import { immediately, Timeout } from './timers.ts';
 
@@ -99,7 +106,7 @@ function handle(socket: Socket, event: SocketEvent): void {
 
 /** On whose behalf a write is made. It is read at once, since the write can have to wait for the connection. */
 interface Origin {
-  readonly operation: ClientOperation | undefined;
+  readonly operation: OpenOperation | undefined;
   readonly source: SourceLine | undefined;
 }
 
@@ -124,6 +131,7 @@ function write(socket: Socket, { chunk, encoding }: Chunk, { operation, source }
       data,
       label,
       ...(expectsSuccess && { expectsSuccess }),
+      ...(operation && { operation: operation.index }),
       ...(source && { source }),
     });
   }

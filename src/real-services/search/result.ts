@@ -40,7 +40,8 @@ export const newFindings = (): Findings => ({
 });
 
 export function resultOf(subject: Subject, findings: Findings): CheckResult {
-  const { runs, timing, activity, reason, violation } = findings;
+  const { runs, timing, activity, violation } = findings;
+  const reason = findings.reason ?? (violation ? undefined : whyUndecided(findings));
   const stages = stageNames.map((name): ScheduleStage => {
     const { open, ...counts } = findings.stages[name];
     const isSample = name === 'pairs' || name === 'random';
@@ -85,6 +86,15 @@ export function resultOf(subject: Subject, findings: Findings): CheckResult {
     },
     ...withoutStates,
   };
+}
+
+/** An undecided run does not end the search, since a later one may violate a property. */
+function whyUndecided({ undecidedRuns, activity }: Findings): string | undefined {
+  if (undecidedRuns === 0) return undefined;
+  return (
+    Object.values(activity?.conformance ?? {}).find((one) => one.whyUndecided)?.whyUndecided ??
+    'a run was not compared with the design, since its operations were not the declared ones'
+  );
 }
 
 /** The search stores no states, and so never knows that it has seen all. */

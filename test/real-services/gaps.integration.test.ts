@@ -1,0 +1,77 @@
+/** A verdict on real services names what the runs have not tested, and blames the right cause. */
+import { expect, test } from 'vitest';
+import { describeGaps } from '../../src/cli/output/activity-text.ts';
+import { fuzz } from '../../src/fuzzing/index.ts';
+import { constant, run, verify } from '../../src/index.ts';
+import { type Activity, mergeActivities } from '../../src/model/system/activity.ts';
+import { client, defineRealServices, program } from '../../src/real-services/index.ts';
+import { projects } from './projects.ts';
+import { marksOf } from './results.ts';
+
+const folder = projects()({
+  'api.mjs': `import { execSync } from 'node:child_process'; import http from 'node:http';
+    let users = 0;
+    const statusOf = async (url) => url === '/spawn' ? execSync('true') : url === '/sign-up' && users++ ? 409 : 200;
+    http.createServer(({ url }, response) => setTimeout(async () => response.writeHead(await statusOf(url).catch(() => 503)).end(), 500)).listen(80);`,
+  'user.mjs': `export async function visit({ paths, afterMs }) {
+      await new Promise((resolve) => setTimeout(resolve, afterMs));
+      for (const path of paths) if (!(await fetch('http://api/' + path)).ok) throw new Error(path);
+    }`,
+  'worker.mjs': "await fetch('http://api/config'); setInterval(() => {}, 60_000);",
+});
+const api = program(folder.url('api.mjs'));
+
+function visits(paths: readonly string[], ...delaysMs: number[]) {
+  const operations = delaysMs.map((afterMs) => ({ type: 'visit', input: { paths, afterMs } }));
+  const user = client(folder.url('user.mjs'), { operations });
+  return defineRealServices({ name: 'visits', nodes: { api, user } });
+}
+
+const activityOf = (...args: Parameters<typeof visits>) =>
+  run(visits(...args), { seed: 1 }).audit?.activity as Activity;
+
+test('requests that overlap are listed, also on connections that are used again', () => {
+  const activity = activityOf(['a', 'b'], 0, 200);
+  expect(activity.overlaps?.['api GET /b']).toEqual({
+    routes: ['api GET /a', 'api GET /b'],
+    requestedBy: ['user 0', 'user 1'],
+  });
+  expect(describeGaps(activity)).toBe('');
+});
+
+test('operations that never meet get a warning, unless there is only one', () => {
+  expect(describeGaps(activityOf(['a'], 0, 2000))).toMatch(/two operations at once/);
+  expect(describeGaps(activityOf(['a', 'a'], 0))).toBe('');
+});
+
+test('a route that only the faster of two operations reaches gets a warning', () => {
+  const paths = ['sign-up', 'withdraw'];
+  const activity = mergeActivities(activityOf(paths, 0, 200), activityOf(paths, 200, 0));
+  expect(describeGaps(activity)).toMatch(/^No run had two requests to api GET \/withdraw at once/);
+});
+
+test('what is not simulated is named in place of the errors that it causes', () => {
+  const system = visits(['spawn'], 0);
+  const reason = 'api uses what is not simulated: a child process';
+  expect([verify(system).result.schedules?.reason, fuzz(system, { runs: 1 }).reason]).toEqual([
+    reason,
+    reason,
+  ]);
+});
+
+test.each([
+  [{ restartAfterMs: 500 }, 'holds'],
+  [{}, 'violated'],
+])(
+  'a fault that ends a program while it loads is no error of the set-up: %j',
+  (options, verdict) => {
+    const worker = program(folder.url('worker.mjs'), options);
+    const result = run(defineRealServices({ name: 'start', nodes: { api, worker } }), {
+      seed: 1,
+      trace: true,
+      latency: constant(0),
+      faults: [{ fault: 'kill', node: 'api', atMs: 0, forMs: 100 }],
+    });
+    expect([result.verdict, marksOf(result, 'exited').length]).toEqual([verdict, 1]);
+  },
+);
