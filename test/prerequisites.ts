@@ -29,6 +29,9 @@ export const mermaidPackage = fileURLToPath(
   new URL('../.ci/mermaid/node_modules/mermaid', import.meta.url),
 );
 
+/** Where .ci/install-newest installs the newest PostgreSQL, Redis and Node of conda-forge. */
+export const newestPrograms = fileURLToPath(new URL('../.ci/newest/bin', import.meta.url));
+
 const succeeds = (command: string, option: string): boolean =>
   spawnSync(command, [option]).status === 0;
 
@@ -38,6 +41,10 @@ const probes = {
   etcd: () => succeeds('etcd', '--version'),
   frameworks: () => existsSync(`${frameworkPackages}/fastify`),
   mermaid: () => existsSync(mermaidPackage),
+  'newest-versions': () =>
+    ['node', 'postgres', 'redis-server'].every((name) =>
+      succeeds(join(newestPrograms, name), '--version'),
+    ),
   pg_dump: () => succeeds('pg_dump', '--version'),
   postgres: () => findBinaries() !== undefined,
   prometheus: () => succeeds('prometheus', '--version'),

@@ -112,6 +112,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       - run: npm ci
       - run: .ci/install-tools
+      - run: .ci/install-newest
       - run: npm run test:deep -- --shard ${{ matrix.shard }}/12
 
   newest-xstate:
