@@ -5,20 +5,11 @@ import { fuzz } from '../../src/fuzzing/index.ts';
 import { constant, run, verify } from '../../src/index.ts';
 import { type Activity, mergeActivities } from '../../src/model/system/activity.ts';
 import { client, defineRealServices, program } from '../../src/real-services/index.ts';
+import { signUpPrograms } from './programs/sign-up.ts';
 import { projects } from './projects.ts';
 import { marksOf } from './results.ts';
 
-const folder = projects()({
-  'api.mjs': `import { execSync } from 'node:child_process'; import http from 'node:http';
-    let users = 0;
-    const statusOf = async (url) => url === '/spawn' ? execSync('true') : url === '/sign-up' && users++ ? 409 : 200;
-    http.createServer(({ url }, response) => setTimeout(async () => response.writeHead(await statusOf(url).catch(() => 503)).end(), 500)).listen(80);`,
-  'user.mjs': `export async function visit({ paths, afterMs }) {
-      await new Promise((resolve) => setTimeout(resolve, afterMs));
-      for (const path of paths) if (!(await fetch('http://api/' + path)).ok) throw new Error(path);
-    }`,
-  'worker.mjs': "await fetch('http://api/config'); setInterval(() => {}, 60_000);",
-});
+const folder = projects()(signUpPrograms);
 const api = program(folder.url('api.mjs'));
 
 function visits(paths: readonly string[], ...delaysMs: number[]) {

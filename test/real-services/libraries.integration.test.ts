@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import { root } from '../cli/terminal.ts';
 import { commandProcess } from '../command-process.ts';
 import { frameworkPackages, hasTool } from '../prerequisites.ts';
-import { stripeCheckout, undiciClient } from './programs/http-clients.ts';
+import { retryingDispatcher, stripeCheckout, undiciClient } from './programs/http-clients.ts';
 import { nestShop } from './programs/nest-shop.ts';
 import { type Files, inNode, projects, runMain, simulate } from './projects.ts';
 
@@ -87,22 +87,7 @@ describe.runIf(hasTool('frameworks'))('libraries', () => {
   });
 
   test('fetch retries through a dispatcher of undici, as in Node', () => {
-    const entry = project({
-      'main.mjs': `import { once } from 'node:events'; import http from 'node:http';
-        import { Agent, RetryAgent, setGlobalDispatcher } from 'undici';
-        export async function main() {
-          let requests = 0;
-          const server = http.createServer((_, response) => response.writeHead(++requests % 2 ? 503 : 200).end(String(requests)));
-          await once(server.listen(0, '127.0.0.1'), 'listening');
-          const get = async (init) => (await fetch('http://127.0.0.1:' + server.address().port, init)).text();
-          const dispatcher = new RetryAgent(new Agent(), { minTimeout: 10 });
-          const bodies = [await get({ dispatcher }), await get(), await get()];
-          setGlobalDispatcher(dispatcher);
-          bodies.push(await get());
-          server.close();
-          return bodies.join();
-        }`,
-    }).file('main.mjs');
+    const entry = project(retryingDispatcher).file('main.mjs');
     expect([...simulate(entry), inNode(entry)]).toEqual(['2,3,4,6', '2,3,4,6']);
   });
 

@@ -50,3 +50,20 @@ export const undiciClient = {
           invariants: { answered: ({ results }) => results.every(({ output }) => output === 'ab') },
         });`,
 };
+
+export const retryingDispatcher = {
+  'main.mjs': `import { once } from 'node:events'; import http from 'node:http';
+        import { Agent, RetryAgent, setGlobalDispatcher } from 'undici';
+        export async function main() {
+          let requests = 0;
+          const server = http.createServer((_, response) => response.writeHead(++requests % 2 ? 503 : 200).end(String(requests)));
+          await once(server.listen(0, '127.0.0.1'), 'listening');
+          const get = async (init) => (await fetch('http://127.0.0.1:' + server.address().port, init)).text();
+          const dispatcher = new RetryAgent(new Agent(), { minTimeout: 10 });
+          const bodies = [await get({ dispatcher }), await get(), await get()];
+          setGlobalDispatcher(dispatcher);
+          bodies.push(await get());
+          server.close();
+          return bodies.join();
+        }`,
+};
