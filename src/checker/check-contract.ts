@@ -168,7 +168,7 @@ export interface CheckedProperty extends PropertyVerdict {
   readonly calls?: {
     readonly steps: readonly string[];
     readonly loopsFrom?: number;
-    /** With declared durations: the earliest time of each step. Absent if idle rounds are left out. */
+    /** With declared durations: the earliest time of each step. */
     readonly timesMs?: readonly number[];
     /** Without them: the longest stall that the steps need, and a bound on calls that excludes it. Steps count from 1. */
     readonly stall?: {

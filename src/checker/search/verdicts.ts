@@ -21,9 +21,16 @@ import type { Steps } from './steps.ts';
 /**
  * Why a verdict is unknown. `unfinished`: the search or the analysis did not finish; `bounds`: it depends on states
  * beyond the system's constraint or boundary; `history`: the budget for one history ran out; `late timers`: a timer can
- * starve under synchronous timing; `not replayed`: the system does not reproduce a counterexample of the call level.
+ * starve under synchronous timing; `not replayed`: the system does not reproduce a counterexample of the call level;
+ * `approximation`: a goal stays possible only through a failure that the call level allows at any time.
  */
-export type UnknownReason = 'unfinished' | 'bounds' | 'history' | 'late timers' | 'not replayed';
+export type UnknownReason =
+  | 'unfinished'
+  | 'bounds'
+  | 'history'
+  | 'late timers'
+  | 'not replayed'
+  | 'approximation';
 
 export type VerdictWithWitness<L> = PropertyVerdict & {
   readonly reason?: UnknownReason;

@@ -123,8 +123,12 @@ function describeUnknownReason(result: CheckResult): string {
     .map(({ name }) => name);
   if (hasReason('not replayed'))
     return 'a counterexample at the call level could not be reproduced with messages';
+  if (hasReason('approximation'))
+    return 'a goal stays possible only if a policy or a full queue rejects a call, which the call level allows at any time; use --timing asynchronous';
   if (hasReason('late timers'))
     return 'a timer fires only when no message or choice is pending, and here one can always be pending; use --timing asynchronous or timed';
+  if (result.calls !== undefined && boundedNames.join() === 'stuck')
+    return `a call may wait forever beyond ${describeBounds(bounds)}`;
   return boundedNames.length === 0
     ? 'the budget for checking a history was exhausted'
     : `whether ${boundedNames.join(' and ')} ${boundedNames.length === 1 ? 'holds' : 'hold'} depends on states beyond ${describeBounds(bounds)}`;
@@ -166,6 +170,7 @@ export function propertyNote({
   anyTimeouts,
 }: PropertyVerdict & { readonly reason?: string; readonly anyTimeouts?: true }): string {
   if (reason === 'not replayed') return 'a counterexample of calls did not replay with messages';
+  if (reason === 'approximation') return 'depends on a rejection that may be impossible';
   if (reason === 'bounds') return 'depends on states beyond the bounds';
   if (reason === 'late timers') return 'depends on a timer that may never fire';
   if (reason === 'constant data') return 'untested: what it reads never changes';

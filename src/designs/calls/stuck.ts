@@ -14,7 +14,6 @@ import type { RunFile } from '../../model/relation/trace.ts';
 import { eventually, infinitelyOften, leadsTo } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { CallModel } from '../../patterns/calls/model.ts';
-import { mayBeStuck } from '../../patterns/calls/plan/verdict.ts';
 import { replay } from '../../simulator/replay/replay.ts';
 import type { Parts } from '../design.ts';
 import type { HostView } from '../host.ts';
@@ -68,6 +67,10 @@ export function withStuckMessages(system: AnySystem, options: CheckOptions, resu
     properties: [...result.properties, asStuck(system, found)],
   };
 }
+
+/** An execution that a bound cuts off, or whose timers are held back, has not been shown to wait. */
+const mayBeStuck = ({ verdict, reason }: CheckedProperty): boolean =>
+  verdict !== 'holds' && reason !== 'bounds' && reason !== 'late timers';
 
 export function asStuck(system: AnySystem, found: CheckedProperty): CheckedProperty {
   const { counterexample: file, counterexamples: _, ...verdict } = found;

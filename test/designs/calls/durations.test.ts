@@ -303,7 +303,7 @@ describe('under a long timer, with a worker that polls', () => {
 
   full.test('a violation is found behind them', () => {
     expect(checked(polled(3.6e6, 30, 'never')).properties[0]?.calls?.steps.join()).toContain(
-      'and so on',
+      'idle rounds of poller',
     );
   });
 

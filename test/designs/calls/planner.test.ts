@@ -28,7 +28,7 @@ const system = defineDesign({
 });
 
 /** By default, a search completes in 100 states, and all its properties hold. */
-interface Script extends Partial<Pick<Attempt, 'ending' | 'witnesses' | 'isInterrupted'>> {
+interface Script extends Partial<Pick<Attempt, 'ending' | 'isInterrupted'>> {
   readonly states?: number;
   readonly violates?: string | false;
   readonly witness?: 'replays' | 'approximate';
@@ -65,9 +65,9 @@ function attemptOf(search: Search, script: Script): Attempt {
     distinct: Math.min(states, budget.states),
     timeouts: task.faults.timeouts ?? defaultTimeouts,
   };
-  const { witnesses = 'real', isInterrupted = false } = script;
+  const { isInterrupted = false } = script;
   const unused = { largest: undefined, assumptions: [], work: 0, whyNot: 'of the script' };
-  return { ...search, ...unused, ending, witnesses, isInterrupted, findings, summary };
+  return { ...search, ...unused, ending, isInterrupted, findings, summary };
 }
 
 /** Timeouts and crashes. */
@@ -136,14 +136,21 @@ test.each<[string, Scripted, string[], Verdict, CheckOptions?]>([
   ],
   [
     'a spurious witness is refined away',
-    ({ precision }) => (precision === 'exact' ? {} : { violates: 'safe', witnesses: 'spurious' }),
+    ({ precision }) => (precision === 'exact' ? {} : { ending: 'too coarse' }),
     ['full widened 20k', 'full exact 20k'],
     'holds',
     { scope: { callsWithinMs: 10 } },
   ],
   [
+    'coarse zones that do not end give the exact ones a turn',
+    ({ precision }) => (precision === 'exact' ? {} : huge),
+    ['full widened 2.5k', 'full exact 2.5k'],
+    'holds',
+    { scope: { callsWithinMs: 10 } },
+  ],
+  [
     'an interruption leaves a spurious witness unknown',
-    () => ({ violates: 'safe', witnesses: 'spurious', isInterrupted: true }),
+    () => ({ ending: 'too coarse', isInterrupted: true }),
     [],
     'unknown',
   ],
@@ -236,7 +243,7 @@ test('whatever the outcomes, a plan ends, repeats no finished search, and holds 
     states: fc.constantFrom(100, 1e5, 1e9, 1e9),
     violates: fc.constantFrom<string | false>(false, false, false, 'safe', 'live'),
     witness: fc.constantFrom('replays', 'approximate', 'approximate'),
-    witnesses: fc.constantFrom('real', 'real', 'spurious'),
+    isTooCoarse: fc.constantFrom(false, false, true),
     mayWaitForever: fc.boolean(),
   });
   fc.assert(
@@ -244,7 +251,8 @@ test('whatever the outcomes, a plan ends, repeats no finished search, and holds 
       const { attempts, verdict } = planned(
         ({ precision }, _, index) => ({
           ...all[index % all.length],
-          ...(precision === 'exact' && { witnesses: 'real' }),
+          ...(precision !== 'exact' &&
+            all[index % all.length]?.isTooCoarse && { ending: 'too coarse', violates: false }),
         }),
         { properties: ['safe', 'live', 'goal'], scope: isTimed ? { callsWithinMs: 10 } : {} },
       );

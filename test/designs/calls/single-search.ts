@@ -12,14 +12,14 @@ import type { Goal } from '../../../src/patterns/calls/plan/task.ts';
 export const goalOf = (system: AnySystem, options: CheckOptions = {}): Goal =>
   prepareCheck(system, designOf(system) as Design, validateCheckOptions(options)).request;
 
-/** The outcome at the first precision whose witnesses are real. */
+/** The outcome at the first precision that is not too coarse. */
 export function searchWith(
   problem: Problem,
   engine: Engine = problem.faults.durations ? engines.zones : engines.explicit,
 ): Outcome {
   for (const precision of engine.precisions(problem)) {
     const outcome = engine.start(problem, precision)({ states: problem.options.maxStates });
-    if (outcome.witnesses === 'real') return outcome;
+    if (outcome.ending !== 'too coarse') return outcome;
   }
   throw new Error('the last precision is exact');
 }

@@ -32,6 +32,8 @@ export interface Problem extends CallSearch {
   readonly properties: readonly Property<unknown>[];
   /** Leaves out the steps that over-approximate, so that a search can refute but not prove. */
   readonly isExact?: boolean | undefined;
+  /** Whether the properties say that no call waits forever; see cut-waits.ts. */
+  readonly isTermination?: boolean;
 }
 
 export interface Budget {
@@ -42,13 +44,15 @@ export interface Budget {
 }
 
 export interface Outcome {
-  /** `finished`: a larger budget would change nothing. The search may have stopped at a violation. */
-  readonly ending: 'finished' | 'paused' | 'gave up';
+  /**
+   * `finished`: a larger budget would change nothing. The search may have stopped at a violation.
+   * `too coarse`: only a higher precision can decide what is left.
+   */
+  readonly ending: 'finished' | 'paused' | 'too coarse' | 'gave up';
   /** Why the engine gave up, as a clause after "because". */
   readonly whyNot?: string;
-  readonly verdicts: readonly VerdictWithWitness<PathStep>[];
-  /** `spurious`: a witness may be due to the precision. `abridged`: it leaves out idle rounds. */
-  readonly witnesses: 'real' | 'abridged' | 'spurious';
+  /** Each is sound at any precision; see approximation.ts. */
+  readonly verdicts: readonly EngineVerdict[];
   /** Absent until the symbolic engine has the reachable states. */
   readonly summary: Summary | undefined;
   readonly largest: ReturnType<typeof largestPart> | undefined;
@@ -57,6 +61,9 @@ export interface Outcome {
   /** The transitions, or the operations on sets, since the start of the search. */
   readonly work: number;
 }
+
+/** `cutWait` describes a call that may wait forever where the constraint ends the search. */
+export type EngineVerdict = VerdictWithWitness<PathStep> & { readonly cutWait?: string };
 
 /** What a search has learnt about the state space. */
 export interface Summary extends Omit<SearchResult<PathStep>, 'verdicts' | 'trail'> {

@@ -1,25 +1,39 @@
 /** Runs the checker's search on the states or zones of a model, which it stores one by one. */
 import { searchOptions } from '../../../checker/check-contract.ts';
 import { growthAlong } from '../../../checker/growth.ts';
-import { resumableSearch, type SearchResult } from '../../../checker/search/search.ts';
+import { withBudget } from '../../../checker/search/budget.ts';
+import {
+  type Progress,
+  resumableSearch,
+  type SearchResult,
+} from '../../../checker/search/search.ts';
 import { labelShape } from '../../../checker/search/shapes.ts';
+import { isUserError } from '../../../model/data/errors.ts';
 import { withPredicates } from '../../../model/system/predicates.ts';
 import type { Property } from '../../../model/system/property.ts';
 import { describeStep } from '../describe.ts';
 import type { Visible } from '../model.ts';
 import { byIndex, createTables, largestPart, type Step, type Tables } from '../tables.ts';
 import {
+  isSoundAtLowerPrecision,
+  undecided,
+  withoutStrictTwins,
+  withStrictTwins,
+} from './approximation.ts';
+import { withCutWaitsFollowed } from './cut-waits.ts';
+import {
   type Budget,
+  type EngineVerdict,
   isViolated,
   type Outcome,
   type Problem,
   type Summary,
   stopsAtViolation,
 } from './engine.ts';
-import { CallSpace, type PathStep } from './explicit/space.ts';
+import { CallSpace, isApproximate, type PathStep } from './explicit/space.ts';
 import type { Precision } from './zones/automaton.ts';
 import { needsCycles, timedSpace } from './zones/deadlines.ts';
-import { TimedSpace } from './zones/space.ts';
+import type { TimedSpace } from './zones/space.ts';
 
 /** The states that a search has found. */
 export interface CallGraph {
@@ -44,47 +58,92 @@ export function enumerate(problem: Problem, precision: Precision, corridor?: Cor
   const start = () => startWithCurrentBound(problem, precision, tables, corridor);
   let current = start();
 
-  function search({ states }: Budget): Outcome & { readonly summary: Summary } {
-    let result = current.resume(states);
-    // A program's calls are known only once it has made them, so the default bound can grow.
-    while (current.needsRestart()) {
-      current = start();
-      result = current.resume(states);
+  const isTimed = faults.durations !== undefined;
+  /** Unlike the subsumption of fault counts, coarse zones reach states that the design does not. */
+  const addsStates = isTimed && precision !== 'exact';
+
+  /** Undefined if the user's code throws in a state that may be one of those. */
+  function resume(states: number): SearchResult<PathStep> | undefined {
+    try {
+      for (; ; current = start()) {
+        const result = current.resume(states) as SearchResult<PathStep>;
+        // A program's calls are known only once it has made them, so the default bound can grow.
+        if (!current.needsRestart()) return result;
+      }
+    } catch (error) {
+      if (!addsStates || !isUserError(error)) throw error;
+      return undefined;
     }
-    const { verdicts, trail, ...counts } = result as SearchResult<PathStep>;
-    const isOver = counts.complete || (stopsAtViolation(options) && verdicts.some(isViolated));
-    return {
-      ending: isOver || counts.distinct <= states ? 'finished' : 'paused',
+  }
+
+  function withCutWaits(verdict: EngineVerdict, progress: Progress): EngineVerdict {
+    if (!problem.isTermination || verdict.reason !== 'bounds' || faults.nothingExpires)
+      return verdict;
+    const follow = () =>
+      withCutWaitsFollowed(
+        verdict,
+        tables,
+        { ...faults, timeouts: 0 },
+        current.graph.space.cutRows(),
+      );
+    return (
+      withBudget(() => options.onProgress?.(progress) !== false, follow) ??
+      undecided(verdict, 'unfinished')
+    );
+  }
+
+  function search({ states }: Budget): Outcome & { readonly summary: Summary } {
+    const result = resume(states);
+    const {
+      verdicts: all,
+      trail,
+      ...counts
+    } = result ?? { ...noResult, distinct: current.graph.space.size };
+    const { distinct, generated, depth, complete } = counts;
+    const found = withoutStrictTwins(all, properties.length)
       // A deadline was searched as an invariant.
-      verdicts: verdicts.map((one, at) => ({ ...one, kind: (properties[at] as Property).kind })),
-      witnesses: witnessesOf(verdicts, current.graph, precision),
+      .map((one, at) => ({ ...one, kind: (properties[at] as Property).kind }))
+      .map((one) => withCutWaits(one, { distinct, generated, depth, queued: 0 }));
+    const isSound = (one: EngineVerdict) =>
+      precision === 'exact' || isSoundAtLowerPrecision(one, isTimed);
+    const verdicts = found.map((one) => (isSound(one) ? one : undecided(one, 'unfinished')));
+    const isRefuted = !complete && stopsAtViolation(options) && verdicts.some(isViolated);
+    const isTooCoarse =
+      !isRefuted &&
+      (result === undefined || !found.every(isSound) || (addsStates && counts.stoppedAtGrowth));
+    const isOver = complete || isRefuted || distinct <= states;
+    return {
+      ending: isTooCoarse ? 'too coarse' : isOver ? 'finished' : 'paused',
+      verdicts,
       summary: {
         ...counts,
         levels: [...counts.levels],
         timeouts: current.timeouts,
         mayWaitForever: tables.needs.mayWaitForever,
-        growth: current.growthOf(trail),
+        growth: result && current.growthOf(trail),
       },
-      largest: counts.complete ? undefined : largestPart(tables),
+      largest: complete ? undefined : largestPart(tables),
       assumptions: tables.fairness.assumptionsAbout(verdicts.flatMap((one) => one.livelocks ?? [])),
-      work: counts.generated,
+      work: generated,
     };
   }
 
   return { search, graph: () => current.graph };
 }
 
-/** A lower precision adds executions. A finite path is real if times fit it, but a cycle may not repeat. */
-function witnessesOf(
-  verdicts: Outcome['verdicts'],
-  { space }: CallGraph,
-  precision: Precision,
-): Outcome['witnesses'] {
-  if (precision === 'exact') return 'real';
-  if (verdicts.some(({ witness }) => witness?.loopsFrom !== undefined)) return 'spurious';
-  if (!(space instanceof TimedSpace) || space.paths === 'timed') return 'real';
-  return precision === 'widened' ? space.paths : 'spurious';
-}
+const noResult: SearchResult<PathStep> = {
+  complete: false,
+  distinct: 0,
+  generated: 0,
+  depth: 0,
+  levels: [],
+  outside: 0,
+  bounds: [],
+  trail: [],
+  keyOrder: undefined,
+  keyOrdersTested: 0,
+  verdicts: [],
+};
 
 function startWithCurrentBound(
   { model, faults, options, properties }: Problem,
@@ -116,11 +175,11 @@ function startWithCurrentBound(
   const growthOf = (trail: readonly number[]) =>
     growthAlong(trail.map((state) => space.growing(state)));
   const shapeOf = (step: Step) => labelShape({ label: describeStep(step) });
-  const resume = resumableSearch(space, timed?.properties ?? ofViews, {
+  const resume = resumableSearch(space, timed?.properties ?? withStrictTwins(ofViews), {
     ...searchOptions<Step>(options, shapeOf, describeStep),
     needsRestart,
     growthAlong: growthOf,
-    forbids: () => false,
+    forbids: (_, step) => isApproximate(step),
     fairness,
   });
   const visibleOf = (view: number) => space.visible(timed?.space.partsOf(view)[0] ?? view);

@@ -2,8 +2,16 @@
 import { validateCacheGrowth } from '../caches.ts';
 import { engines } from '../engines/index.ts';
 import { isWithin } from '../fault-counts.ts';
-import { type Attempt, attemptsOn, type Goal, problemOf, type Search, type Task } from './task.ts';
-import { remainderOf, standingAttempts, witnessTaskOf } from './task-result.ts';
+import {
+  type Attempt,
+  attemptsOn,
+  type Goal,
+  isOptional,
+  problemOf,
+  type Search,
+  type Task,
+} from './task.ts';
+import { remainderOf, witnessTaskOf } from './task-result.ts';
 import { thresholds } from './thresholds.ts';
 
 /** A task's turn: each of its searches may go on until it has used this budget in all. */
@@ -20,14 +28,14 @@ export function searchInTurn(
   attempts: readonly Attempt[],
 ): Search | undefined {
   const { task } = turn;
-  const own = standingAttempts(task, attempts);
+  const own = attemptsOn(task, attempts);
   const last = own.at(-1);
   if (last?.ending === 'failed' || last?.ending === 'unsupported') return undefined;
   if (last?.ending === 'outdated') {
     validateCacheGrowth(own.length - 1 - own.findLastIndex(({ ending }) => ending !== 'outdated'));
     return { task, engine: last.engine, precision: last.precision, budget: last.budget };
   }
-  const next = (last && refinement(goal, last, attempts)) ?? continuation(goal, turn, attempts);
+  const next = continuation(goal, turn, attempts);
   if (next !== undefined) return next;
   for (const property of task.properties) {
     const witnessTask = witnessTaskOf(task, property, attempts);
@@ -38,36 +46,14 @@ export function searchInTurn(
   return remainder && searchInTurn(goal, { ...turn, task: remainder }, attempts);
 }
 
-/** The same search with the next precision, if a witness may be due to the last. */
-function refinement(goal: Goal, last: Attempt, attempts: readonly Attempt[]): Search | undefined {
-  const { task, engine, witnesses, budget } = last;
-  if (witnesses === 'real') return undefined;
-  const precisions = engines[engine].precisions(problemOf(goal, task));
-  const precision = precisions[precisions.indexOf(last.precision) + 1];
-  if (precision === undefined) throw new Error('invariant broken: an exact witness is spurious');
-  if (witnesses === 'spurious') return { task, engine, precision, budget };
-  if (attemptsOn(task, attempts).some((one) => one.precision === precision)) return undefined;
-  return {
-    task,
-    engine,
-    precision,
-    budget: { states: Math.min(budget.states, thresholds.unabridged) },
-  };
-}
-
 /** States are stored one by one first, which gives shortest paths. Then sets and single states take turns. */
 function continuation(goal: Goal, turn: Turn, attempts: readonly Attempt[]): Search | undefined {
   const { task } = turn;
-  const own = standingAttempts(task, attempts);
-  const enumerated = own.findLast(({ engine }) => engine !== 'symbolic');
+  const own = attemptsOn(task, attempts);
   const sets = own.findLast(({ engine }) => engine === 'symbolic');
-  if (enumerated?.ending === 'finished' || (sets && hasDecided(sets))) return undefined;
-  const { engine, precision } = enumerated ?? firstMethod(goal, task);
-  const enumerateUpTo = (limit: number): Search | undefined => {
-    const states = Math.min(limit, turn.states, goal.options.maxStates);
-    const isUsed = enumerated !== undefined && enumerated.budget.states >= states;
-    return isUsed ? undefined : { task, engine, precision, budget: { states } };
-  };
+  if (own.some(hasDecided)) return undefined;
+  const enumerateUpTo = (limit: number) =>
+    enumeration(goal, task, Math.min(limit, turn.states, goal.options.maxStates), own);
   const isDue =
     sets === undefined || (sets.ending === 'paused' && sets.budget.states < turn.states);
   if (!turn.allowsSets || !isDue || whyNoSets(goal, task, attempts) !== undefined)
@@ -84,18 +70,40 @@ function continuation(goal: Goal, turn: Turn, attempts: readonly Attempt[]): Sea
   );
 }
 
-/** A search for a better witness needs one that replays. */
-const hasDecided = ({ ending, task, findings }: Attempt): boolean =>
+/** In the search for a better witness, a path from sets counts only if it replays. */
+const hasDecided = ({ engine, ending, task, findings }: Attempt): boolean =>
   ending === 'finished' &&
-  !(task.isExact && findings.some(({ witness }) => witness && !witness.replay()));
+  !(
+    engine === 'symbolic' &&
+    task.isExact &&
+    findings.some(({ witness }) => witness && !witness.replay())
+  );
 
-function firstMethod(goal: Goal, task: Task): Pick<Search, 'engine' | 'precision'> {
+/** The lowest precision that has not proved too coarse gets the budget, and with zones the others get a share. */
+function enumeration(
+  goal: Goal,
+  task: Task,
+  budget: number,
+  own: readonly Attempt[],
+): Search | undefined {
   const problem = problemOf(goal, task);
-  for (const engine of ['explicit', 'zones'] as const) {
-    const [precision] = engines[engine].precisions(problem);
-    if (precision && engines[engine].whyNot(problem) === undefined) return { engine, precision };
+  const engine = (['explicit', 'zones'] as const).find((name) => !engines[name].whyNot(problem));
+  if (engine === undefined) throw new Error('invariant broken: no engine accepts the task');
+  const lastAt = (precision: string) =>
+    own.findLast((one) => one.engine === engine && one.precision === precision);
+  const precisions = engines[engine]
+    .precisions(problem)
+    .filter((one) => lastAt(one)?.ending !== 'too coarse');
+  if (precisions.length === 0) throw new Error('invariant broken: the exact search is too coarse');
+  const isLastTurn = budget === goal.options.maxStates;
+  const share =
+    engine !== 'zones' || isOptional(task) ? 0 : isLastTurn ? 1 : thresholds.shareOfFinerZones;
+  for (const [rank, precision] of precisions.entries()) {
+    const states = rank === 0 ? budget : Math.floor(share * budget);
+    if (states > (lastAt(precision)?.budget.states ?? 0))
+      return { task, engine, precision, budget: { states } };
   }
-  throw new Error('invariant broken: no engine accepts the task');
+  return undefined;
 }
 
 /** What keeps a task from the symbolic engine, as a clause after "because". */

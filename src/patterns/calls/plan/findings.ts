@@ -3,18 +3,18 @@ import type { CheckedProperty } from '../../../checker/check-contract.ts';
 import { isSafety } from '../../../checker/config.ts';
 import { toRunFile } from '../../../checker/counterexample.ts';
 import type { Witness } from '../../../checker/search/paths.ts';
-import type { VerdictWithWitness } from '../../../checker/search/verdicts.ts';
 import type { Property } from '../../../model/system/property.ts';
 import { cacheSize } from '../caches.ts';
 import { describeStep, describeWaits } from '../describe.ts';
+import type { EngineVerdict } from '../engines/engine.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import { stallOf } from '../engines/zones/stalls.ts';
 import { replayPath } from '../replay/replay.ts';
 import type { Counterexample, Finding, Goal, Task } from './task.ts';
 
-export function findingOf(goal: Goal, task: Task, found: VerdictWithWitness<PathStep>): Finding {
-  const { witness: whole, others = [], livelocks: _, ...property } = found;
-  if (whole === undefined) return { property };
+export function findingOf(goal: Goal, task: Task, found: EngineVerdict): Finding {
+  const { witness: whole, others = [], livelocks: _, cutWait, ...property } = found;
+  if (whole === undefined) return { property, cutWait };
   const witness = withoutIdling(whole);
   // A cycle may be fair only through an idle step with a cached response, which the replay would not test.
   const mayNeedCache = !task.isExact && !isSafety(property.kind) && cacheSize(goal.model) > 0;
@@ -22,6 +22,7 @@ export function findingOf(goal: Goal, task: Task, found: VerdictWithWitness<Path
   return {
     property,
     witness: {
+      hasAddedRounds: witness.path.some(({ idleRounds }) => idleRounds !== undefined),
       length: witness.path.length,
       timeouts: witness.path.filter(isTimeout).length,
       isApproximate: mayNeedCache || witness.path.some(isApproximate),
@@ -82,14 +83,21 @@ function replayed(
   return { counterexample, ...(replay.isFaithful && { calls: callsOf(goal, task, witness) }) };
 }
 
+const describeUnlistedRounds = ({ idleRounds = [] }: PathStep): string =>
+  idleRounds
+    .filter(({ isListed }) => !isListed)
+    .map(
+      ({ process, count }) =>
+        `, after ${count.toLocaleString('en')} more idle round${count === 1 ? '' : 's'} of ${process}`,
+    )
+    .join('');
+
 function callsOf(
   { model }: Goal,
   { faults }: Task,
   { path, loopsFrom }: Witness<PathStep>,
 ): NonNullable<CheckedProperty['calls']> {
-  const steps = path.map(
-    (step) => describeStep(step) + (step.isRepeated ? ', and so on while time passes' : ''),
-  );
+  const steps = path.map((step) => describeStep(step) + describeUnlistedRounds(step));
   const timesMs = path.flatMap(({ atMs }) => atMs ?? []);
   // A cycle takes the sleeps of idle workers in any order, and by fairness it does not depend on a timer that is early.
   const stall = faults.durations ? undefined : stallOf(model, path.slice(0, loopsFrom));

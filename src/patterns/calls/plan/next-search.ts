@@ -96,8 +96,9 @@ class Schedule {
     // Even if no verdict is open, the other states can have an exception or a stuck call. Where smaller
     // bounds were too large, only a short counterexample can still be found.
     const allowsSets = tooLarge.length === 0;
-    if (allowsSets && whyNoSets(this.#goal, this.#full, this.#attempts) === undefined)
-      for (const states of this.#budgets()) yield* this.#turn(this.#full, states, true);
+    const hasSets = allowsSets && whyNoSets(this.#goal, this.#full, this.#attempts) === undefined;
+    if (hasSets || this.#full.faults.durations !== undefined)
+      for (const states of this.#budgets()) yield* this.#turn(this.#full, states, allowsSets);
     yield* this.#turn(this.#full, Infinity, allowsSets);
   }
 

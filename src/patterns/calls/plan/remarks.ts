@@ -42,6 +42,11 @@ export function stallRemark(
   );
 }
 
+export const cutWaitRemark = (wait: string): Remark =>
+  remark(
+    `Where the constraint ends the search, ${wait}, and no continuation was found that ends this wait. It may be a deadlock: check without the process that the constraint bounds.`,
+  );
+
 export const violationBeyondBounds = (name: string, timeouts: number): Remark =>
   remark(`"${name}" is violated with ${timeouts} timeouts, which is beyond the bounds.`, {
     timeouts,

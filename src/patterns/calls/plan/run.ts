@@ -8,7 +8,7 @@ import { engines } from '../engines/index.ts';
 import { Unsupported } from '../semantics/routes.ts';
 import { findingOf } from './findings.ts';
 import { nextSearch } from './next-search.ts';
-import { type Attempt, type Goal, keyOf, problemOf, type Search } from './task.ts';
+import { type Attempt, type Goal, isOptional, keyOf, problemOf, type Search } from './task.ts';
 
 /** All attempts of the check, beginning with the `earlier` ones. */
 export function runSearches(goal: Goal, earlier: readonly Attempt[] = []): readonly Attempt[] {
@@ -21,9 +21,8 @@ export function runSearches(goal: Goal, earlier: readonly Attempt[] = []): reado
 
 /** What `--verbose` lists for an attempt. */
 export function reportOf(attempt: Attempt): SearchReport {
-  const { task, engine, precision, summary, work, witnesses, isInterrupted } = attempt;
+  const { task, engine, precision, summary, work, ending, isInterrupted } = attempt;
   const { timeouts = summary?.timeouts, crashes, nothingExpires } = task.faults;
-  const ending = witnesses === 'spurious' ? 'too coarse' : attempt.ending;
   return {
     purpose: task.isExact ? 'better witness' : task.purpose,
     engine,
@@ -51,13 +50,13 @@ class Runner {
   }
 
   attempt(search: Search): Attempt {
-    const { stage, purpose } = search.task;
+    const { stage } = search.task;
     try {
       const outcome = stage ? withAnyPath(() => this.#run(search)) : this.#run(search);
       return { ...search, ...outcome, isInterrupted: this.#isInterrupted };
     } catch (error) {
-      const isOptional = purpose === 'no stall' || purpose === 'more timeouts';
-      if (!isOptional || !(isUserError(error) || error instanceof Unsupported)) throw error;
+      if (!isOptional(search.task) || !(isUserError(error) || error instanceof Unsupported))
+        throw error;
       const ending = isUserError(error) ? 'failed' : 'unsupported';
       return { ...search, ...nothingFound, ending, isInterrupted: this.#isInterrupted };
     }
@@ -80,7 +79,7 @@ class Runner {
     if (isOutdated) return { ...facts, ending: 'outdated', findings: [] };
     const hasBudgetLeft = engine === 'symbolic' || budget.states < options.maxStates;
     if (outcome.ending !== 'paused') this.#finished.add(key);
-    else if (hasBudgetLeft && outcome.witnesses !== 'spurious') this.#paused.set(key, resume);
+    else if (hasBudgetLeft) this.#paused.set(key, resume);
     if (engine !== 'symbolic') this.#outcomes.set(keyOf(task), outcome);
     return { ...facts, findings: verdicts.map((verdict) => findingOf(this.#goal, task, verdict)) };
   }
@@ -102,7 +101,6 @@ class Runner {
 
 const nothingFound = {
   findings: [],
-  witnesses: 'real',
   summary: undefined,
   largest: undefined,
   assumptions: [],

@@ -30,36 +30,35 @@ export function resultOf(goal: Goal, task: Task, attempts: readonly Attempt[]): 
     const updated = (one: CheckedProperty) => rest.properties.find(({ name }) => name === one.name);
     return { ...rest, properties: properties.map((one) => updated(one) ?? one) };
   }
-  const own = standingAttempts(task, attempts);
+  const own = attemptsOn(task, attempts);
   const deciding = task.properties.flatMap(({ name }) => findingOn(name, own)?.attempt ?? []);
   const last = own.at(-1);
   return {
     properties,
     summary: summaryOf(own),
-    largest: last?.largest ?? own.at(-2)?.largest,
+    largest: (last?.engine === 'symbolic' && last.largest) || furthest(own)?.largest,
     assumptions: [...new Set(deciding.flatMap(({ assumptions }) => assumptions))],
-    isPaused: last?.ending === 'paused',
+    isPaused: own.some(({ ending }) => ending === 'paused') && last?.ending !== 'finished',
   };
 }
 
-/** The attempts on a task, without an exact search that was too short to replace an abridged witness. */
-export function standingAttempts(task: Task, attempts: readonly Attempt[]): readonly Attempt[] {
-  const own = attemptsOn(task, attempts);
-  const isAbridged =
-    own.findLast(({ precision }) => precision !== 'exact')?.witnesses === 'abridged';
-  const isTooShort = own.findLast(({ precision }) => precision === 'exact')?.ending === 'paused';
-  return isAbridged && isTooShort ? own.filter(({ precision }) => precision !== 'exact') : own;
+/** The attempt that has got furthest. Sets that have a count have every reachable state. */
+function furthest(own: readonly Attempt[]): Attempt | undefined {
+  const counted = own.filter(({ summary }) => summary !== undefined);
+  const paused = counted.filter(({ ending }) => ending === 'paused');
+  return (
+    counted.findLast(({ ending, summary }) => ending === 'finished' && summary?.complete) ??
+    counted.findLast(({ engine }) => engine === 'symbolic') ??
+    counted.findLast(({ ending }) => ending === 'finished') ??
+    paused.sort((a, b) => a.budget.states - b.budget.states).at(-1) ??
+    counted.at(-1)
+  );
 }
 
-/** The counts of a complete search, or else those of the sets, which have every reachable state. */
 function summaryOf(own: readonly Attempt[]): TaskResult['summary'] {
-  const counted = own.filter(({ summary }) => summary !== undefined);
-  const last = counted.at(-1);
-  const ofSets = counted.findLast(({ engine }) => engine === 'symbolic');
-  const { summary, engine, ending, witnesses } =
-    (last?.summary?.complete ? last : (ofSets ?? last)) ?? {};
+  const { summary, engine, ending } = furthest(own) ?? {};
   if (summary === undefined) return undefined;
-  const complete = summary.complete && ending !== 'outdated' && witnesses !== 'spurious';
+  const complete = summary.complete && ending === 'finished';
   return { ...summary, complete, ...(engine === 'symbolic' && { symbolic: true }) };
 }
 
@@ -69,7 +68,7 @@ type Evidence = Finding & { readonly attempt: Attempt };
 function findingOn(name: string, own: readonly Attempt[]): Evidence | undefined {
   for (const attempt of own.toReversed()) {
     const finding = attempt.findings.find(({ property }) => property.name === name);
-    const isValid = attempt.ending !== 'outdated' && attempt.witnesses !== 'spurious';
+    const isValid = attempt.ending !== 'outdated';
     if (isValid && finding && !isUnfinished(finding.property)) return { ...finding, attempt };
   }
   return undefined;
@@ -87,7 +86,7 @@ export function witnessTaskOf(
 ): Task | undefined {
   // Fewer steps make more goals impossible, so a search without some cannot refute `alwaysPossible`.
   if (task.isExact || property.kind === 'alwaysPossible') return undefined;
-  const { witness, attempt } = findingOn(property.name, standingAttempts(task, attempts)) ?? {};
+  const { witness, attempt } = findingOn(property.name, attemptsOn(task, attempts)) ?? {};
   if (witness === undefined || attempt === undefined) return undefined;
   if (!witness.isApproximate && (attempt.engine !== 'symbolic' || witness.replay()))
     return undefined;
@@ -102,7 +101,7 @@ export function replayedFinding(
   attempts: readonly Attempt[],
 ): Evidence | undefined {
   return [witnessTaskOf(task, property, attempts), task]
-    .map((one) => one && findingOn(property.name, standingAttempts(one, attempts)))
+    .map((one) => one && findingOn(property.name, attemptsOn(one, attempts)))
     .find((finding) => finding?.witness?.replay());
 }
 
@@ -112,7 +111,7 @@ export function remainderOf(
   task: Task,
   attempts: readonly Attempt[],
 ): Task | undefined {
-  const last = standingAttempts(task, attempts).at(-1);
+  const last = attemptsOn(task, attempts).at(-1);
   if (last?.ending !== 'finished' || last.summary?.complete) return undefined;
   const verdicts = task.properties.map((property) => confirmed(goal, task, property, attempts));
   const isCutShort = verdicts.some(
@@ -130,7 +129,7 @@ function confirmed(
   attempts: readonly Attempt[],
 ): CheckedProperty {
   const { name, kind } = wanted;
-  const own = standingAttempts(task, attempts);
+  const own = attemptsOn(task, attempts);
   const found = findingOn(name, own);
   if (found === undefined) {
     const seen = own.flatMap(({ findings }) => findings.map(({ property }) => property));
@@ -147,7 +146,10 @@ function confirmed(
   const replayed = { ...property, ...(isSymbolic && { symbolic: true as const }), ...replay };
   if (!isViolated(property)) return replayed;
   // A step that over-approximates can be real too, so a longer path is not known to be the shortest.
-  const isDetour = replay.calls === undefined || shown.witness.length > witness.length;
+  const isDetour =
+    replay.calls === undefined ||
+    shown.witness.hasAddedRounds ||
+    shown.witness.length > witness.length;
   return {
     ...replayed,
     ...(isDetour && {

@@ -57,7 +57,11 @@ export interface Attempt extends Search, Omit<Outcome, 'ending' | 'verdicts'> {
 /** What one attempt says about a property. With a witness, it counts only once that has been replayed. */
 export interface Finding {
   readonly property: CheckedProperty;
+  /** See {@link EngineVerdict}. */
+  readonly cutWait?: string | undefined;
   readonly witness?: {
+    /** Present if idle rounds were added to the path that the search found. */
+    readonly hasAddedRounds?: boolean;
     readonly length: number;
     readonly timeouts: number;
     /** Whether it relies on a step that over-approximates. */
@@ -73,6 +77,9 @@ export interface Finding {
 export type Counterexample = Required<Pick<CheckedProperty, 'counterexample'>> &
   Pick<CheckedProperty, 'calls'>;
 
+export const isOptional = ({ purpose }: Task): boolean =>
+  purpose === 'no stall' || purpose === 'more timeouts';
+
 export const mainTask = ({ properties, faults }: Goal): Task => ({
   purpose: 'properties',
   properties,
@@ -86,8 +93,8 @@ export const withFaults = (task: Task, faults: Partial<Task['faults']>): Task =>
 
 export const problemOf = (
   { model, options }: Goal,
-  { properties, faults, isExact }: Task,
-): Problem => ({ model, options, properties, faults, isExact });
+  { purpose, properties, faults, isExact }: Task,
+): Problem => ({ model, options, properties, faults, isExact, isTermination: purpose === 'stuck' });
 
 const keys = new WeakMap<Task, string>();
 

@@ -13,8 +13,8 @@ export const thresholds = {
   turns: [80_000, 320_000, 1_280_000],
   /** Sets give up at this many states of single services and callers, about a gigabyte. */
   localStates: { count: 300_000, depth: 300 },
-  /** The budget of exact zones for a witness that has times only with further idle rounds. */
-  unabridged: 20_000,
+  /** Coarse zones can be infinite where exact ones are few, so each higher precision gets this share of a turn. */
+  shareOfFinerZones: 1 / 8,
   /** The budget of each search for a counterexample without a stall. */
   withoutStall: 3000,
   /** Only a `holds` in at most this many states is followed by searches with more timeouts. */

@@ -15,7 +15,13 @@ import {
   stuckTask,
   tasksWithoutStall,
 } from './follow-ups.ts';
-import { errorBeyondBounds, loopRemark, stallRemark, violationBeyondBounds } from './remarks.ts';
+import {
+  cutWaitRemark,
+  errorBeyondBounds,
+  loopRemark,
+  stallRemark,
+  violationBeyondBounds,
+} from './remarks.ts';
 import { resultWithStages } from './stages.ts';
 import { type Attempt, attemptsOn, type Goal, mainTask } from './task.ts';
 import { replayedFinding, resultOf, type TaskResult, timeoutsOf } from './task-result.ts';
@@ -38,7 +44,9 @@ export function verdictOf(goal: Goal, attempts: readonly Attempt[]): CallResult 
   );
   const properties = explained.map(({ property }) => property);
   const loop = growth && loopRemark(growth);
-  const remarks = [loop, ...explained.map(({ remark }) => remark)].flatMap((one) => one ?? []);
+  const remarks = [loop, stuck?.remark, ...explained.map(({ remark }) => remark)].flatMap(
+    (one) => one ?? [],
+  );
   const summary = summarizeSearch({ ...main.summary, trail: [], verdicts: properties });
   const hasLiveness = goal.properties.some(needsCycles) || stuck !== undefined;
   return {
@@ -64,10 +72,6 @@ export function verdictOf(goal: Goal, attempts: readonly Attempt[]): CallResult 
   };
 }
 
-/** An execution that a bound cuts off, or whose timers are held back, has not been shown to wait. */
-export const mayBeStuck = ({ verdict, reason }: CheckedProperty): boolean =>
-  verdict !== 'holds' && reason !== 'bounds' && reason !== 'late timers';
-
 /** `stuck` is listed only if it does not hold, and in an unfinished check only if it is violated. */
 function verdictOnStuck(goal: Goal, main: TaskResult, attempts: readonly Attempt[]) {
   const task = stuckTask(goal, main);
@@ -80,8 +84,12 @@ function verdictOnStuck(goal: Goal, main: TaskResult, attempts: readonly Attempt
   const found =
     violated && !summary?.complete
       ? { foundWithin, ...violated }
-      : (violated ?? properties.find(mayBeStuck));
-  return { properties: found ? [goal.design.asStuck(found)] : [], assumptions };
+      : (violated ?? properties.find(({ verdict }) => verdict === 'unknown'));
+  const cutWait = attemptsOn(task, attempts)
+    .at(-1)
+    ?.findings.find((one) => one.cutWait)?.cutWait;
+  const remark = cutWait === undefined || violated ? undefined : cutWaitRemark(cutWait);
+  return { properties: found ? [goal.design.asStuck(found)] : [], assumptions, remark };
 }
 
 /** Prefers a counterexample in which no process stalls, and otherwise says how to exclude the stall. */

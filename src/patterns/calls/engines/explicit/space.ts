@@ -24,9 +24,14 @@ export type PathStep = Step & {
   readonly stores?: readonly unknown[];
   /** Whether the step leads back to the same state. */
   readonly isIdle: boolean;
-  /** With declared durations: the earliest time of the step, or that idle steps like it repeat while time passes. */
+  /** With declared durations: the earliest time of the step. */
   readonly atMs?: number;
-  readonly isRepeated?: boolean;
+  /** The idle rounds that these times need before the step, and whether the path lists their steps. */
+  readonly idleRounds?: readonly {
+    readonly process: string;
+    readonly count: number;
+    readonly isListed: boolean;
+  }[];
 };
 
 export interface SpaceOptions {
@@ -43,7 +48,7 @@ export interface SpaceOptions {
 type Emit = (step: Step, timeouts: number, crashes: number) => void;
 
 const stutter: Step = { of: 'nobody', kind: 0 };
-const beyond: Step = { of: 'nobody', kind: beyondConstraint };
+export const beyond: Step = { of: 'nobody', kind: beyondConstraint };
 const crash: Step = { of: 'orchestrator', kind: 0, cost: 'crashes' };
 const failover: Step = { of: 'orchestrator', kind: 0, cost: 'timeouts' };
 
@@ -121,9 +126,15 @@ export class CallSpace implements Space<Step, number> {
   readonly again = (source: number, visit: SuccessorVisitor<Step>) => this.expand(source, visit);
 
   /** Adds a state with these values of the columns, and no fault behind it. */
-  addState(values: readonly number[]): void {
+  addState(values: readonly number[]): number {
     for (const [column, value] of values.entries()) this.#rows.set(column, value);
-    this.#add(0, 0);
+    return this.#add(0, 0);
+  }
+
+  /** The values of the states beyond the constraint. */
+  *cutRows(): Generator<Int32Array> {
+    for (let state = 0; state < this.size; state++)
+      if (!this.#options.admits(this.view(state))) yield this.values(state);
   }
 
   values(state: number): Int32Array {

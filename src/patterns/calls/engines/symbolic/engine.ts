@@ -9,6 +9,7 @@ import { largestPart } from '../../tables.ts';
 import {
   type Budget,
   type Engine,
+  type EngineVerdict,
   isUnfinished,
   isViolated,
   type Outcome,
@@ -16,6 +17,7 @@ import {
   type Summary,
   stopsAtViolation,
 } from '../engine.ts';
+import { withCutWaitsOfSets } from './cut-waits.ts';
 import { Explorer } from './explorer.ts';
 import type { Moves } from './moves.ts';
 import { NotLocal, type Reachable, showValues } from './reachable.ts';
@@ -53,7 +55,7 @@ class SymbolicSearch {
   readonly #problem: Problem;
   readonly #previous: Outcome | undefined;
   readonly #explorer: Explorer;
-  readonly #verdicts: Outcome['verdicts'][number][] = [];
+  readonly #verdicts: EngineVerdict[] = [];
   #work = 0;
   #moves: Moves | undefined;
   #summary: Summary | undefined;
@@ -77,7 +79,6 @@ class SymbolicSearch {
     return {
       ...end,
       verdicts: [...this.#verdicts],
-      witnesses: 'real',
       summary: this.#summary && { ...this.#summary, complete },
       largest: complete ? undefined : tables && largestPart(tables),
       assumptions: tables?.fairness.assumptionsAbout(livelocks) ?? [],
@@ -141,7 +142,10 @@ class SymbolicSearch {
       const known = this.#previous?.verdicts.find(({ name }) => name === property.name);
       const verdict = decider.of(property, known?.exercised);
       if (verdict === undefined) continue;
-      this.#verdicts.push(verdict);
+      const isCut = this.#problem.isTermination && verdict.reason === 'bounds';
+      this.#verdicts.push(
+        isCut ? withCutWaitsOfSets(verdict, reachable, options.maxStates) : verdict,
+      );
       if (stopsAtViolation(options) && property.kind === 'invariant' && isViolated(verdict)) return;
     }
     const [left] = this.#undecided();

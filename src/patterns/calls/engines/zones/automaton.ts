@@ -8,7 +8,7 @@ import { type FaultCounts, noFaults } from '../../fault-counts.ts';
 import type { Call, CallFaults, Durations } from '../../model.ts';
 import { type CallerState, requestKey } from '../../semantics/caller-state.ts';
 import { byIndex, type Step, type Tables } from '../../tables.ts';
-import { CallSpace, type SpaceOptions } from '../explicit/space.ts';
+import { beyond, CallSpace, type SpaceOptions } from '../explicit/space.ts';
 import { type Start, startsOf } from './clock-starts.ts';
 import { type ClockKind, guardOf, isAge, isIdleSleep, type Wait, waitsOf } from './clocks.ts';
 import { fromAny, fromZero } from './zone.ts';
@@ -53,6 +53,11 @@ export interface Location {
   readonly limits: readonly number[];
   /** The index of the deadline that has passed, or -1. Such a location has no transitions. */
   readonly missed: number;
+  /**
+   * Beyond the constraint: the view of the first row that has left it, which properties keep seeing.
+   * Steps go on from there only until the deadlines that were open in it are met or missed.
+   */
+  readonly cutView: number | undefined;
   transitions?: readonly Transition[];
 }
 
@@ -77,6 +82,7 @@ export class Automaton {
   readonly #tables: Tables;
   readonly #durations: Durations;
   readonly #deadlines: readonly Deadline[];
+  readonly #admits: SpaceOptions['admits'];
   readonly #isCoarse: boolean;
   readonly #locations = new Map<string, Location>();
   readonly #blocked = new Map<string, boolean>();
@@ -91,7 +97,12 @@ export class Automaton {
     if (durations === undefined)
       throw new Error('invariant broken: a timed automaton needs declared durations');
     const unbounded = { ...faults, timeouts: Infinity, crashes: faults.crashes > 0 ? Infinity : 0 };
-    this.rows = new CallSpace(tables, unbounded, { ...options, subsumes: true });
+    this.rows = new CallSpace(tables, unbounded, {
+      ...options,
+      subsumes: true,
+      admits: () => true,
+    });
+    this.#admits = options.admits;
     this.#tables = tables;
     this.#durations = durations;
     this.#deadlines = deadlines;
@@ -114,7 +125,7 @@ export class Automaton {
   /** Undefined if the initial state is beyond the constraint. */
   initial(): Target | undefined {
     this.rows.begin(() => {});
-    return this.rows.size === 0
+    return !this.#admits(this.rows.view(0))
       ? undefined
       : this.#target(undefined, 0, undefined, () => undefined);
   }
@@ -126,8 +137,12 @@ export class Automaton {
 
   #transitions(from: Location): readonly Transition[] {
     const { services, callers } = this.#tables;
-    const { row, clocks } = from;
+    const { row, clocks, cutView } = from;
     const found: Transition[] = [];
+    if (cutView !== undefined) {
+      found.push({ step: beyond, cost: noFaults, guard: 0 });
+      if (!clocks.some(({ kind }) => kind === 'deadline')) return found;
+    }
     this.rows.expand(row, (to, _, step) => {
       const cost = costOf(step);
       const { owner, name } = this.#guardOf(step);
@@ -142,7 +157,7 @@ export class Automaton {
         step: { of: 'nobody', kind: 0, text },
         cost: { ...noFaults, pauses },
         guard,
-        resolve: () => ({ location: this.#location(row, next, missed), sources }),
+        resolve: () => ({ location: this.#location(row, next, missed, cutView), sources }),
       });
     for (const [at, { owner, name }] of clocks.entries()) {
       const { withinMs } = this.#deadlines[-1 - owner] ?? {};
@@ -203,6 +218,7 @@ export class Automaton {
     startOf: (owner: number, name: string) => Start | undefined,
   ): Target {
     const values = this.rows.values(row);
+    const view = this.rows.view(row);
     const running = from?.clocks ?? [];
     const clocks: Clock[] = [];
     const sources: number[] = [];
@@ -232,11 +248,14 @@ export class Automaton {
     for (const [index, { withinMs, openIn }] of this.#deadlines.entries()) {
       const owner = -1 - index;
       const before = from && running.flatMap((one) => (one.owner === owner ? one.name : []));
-      for (const name of openIn(this.rows.view(row), before))
-        if (!this.#hasYetToStart(name, values))
+      for (const name of openIn(view, before))
+        if (
+          from?.cutView === undefined ? !this.#hasYetToStart(name, values) : before?.includes(name)
+        )
           add(owner, { kind: 'deadline', name, minMs: withinMs + 0.001, maxMs: Infinity });
     }
-    return { location: this.#location(row, clocks, -1), sources };
+    const cutView = from?.cutView ?? (this.#admits(view) ? undefined : view);
+    return { location: this.#location(row, clocks, -1, cutView), sources };
   }
 
   #describeMiss(withinMs: number, name: string, row: number): string {
@@ -278,15 +297,23 @@ export class Automaton {
     return kind !== 'sleep' || isIdleSleep(caller, state, name);
   }
 
-  #location(row: number, clocks: readonly Clock[], missed: number): Location {
+  #location(
+    row: number,
+    clocks: readonly Clock[],
+    missed: number,
+    cutView: number | undefined,
+  ): Location {
     const names = clocks.map(({ owner, name, min, max }) => `${owner} ${min} ${max} ${name}`);
     const values = this.rows.values(row);
-    const key = `${values.join()} ${missed} ${names.join('\n')}`;
+    const key = `${values.join()} ${missed} ${cutView} ${names.join('\n')}`;
     const known = this.#locations.get(key);
     if (known !== undefined) return known;
-    const guards = clocks.map((one) => (this.#mayEndEarly(one, values) ? 0 : one.min));
+    // Beyond the constraint, only time bounds the rounds of a worker.
+    const guards = clocks.map((one) =>
+      cutView === undefined && this.#mayEndEarly(one, values) ? 0 : one.min,
+    );
     const limits = clocks.map(({ max }) => max);
-    const location = { id: this.#locations.size, row, clocks, guards, limits, missed };
+    const location = { id: this.#locations.size, row, clocks, guards, limits, missed, cutView };
     this.#locations.set(key, location);
     return location;
   }

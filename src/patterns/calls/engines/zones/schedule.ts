@@ -2,21 +2,100 @@
 import type { Clock } from './automaton.ts';
 import { fromAny, fromZero } from './zone.ts';
 
+/** Step i is event i + 1, and the start is event 0. */
 export interface TimedStep {
   /** The clocks before the step, and the number of the one that must have reached its minimum, or 0. */
-  readonly clocks: readonly Clock[];
+  readonly clocks: readonly Pick<Clock, 'min' | 'max'>[];
   readonly guard: number;
   readonly sources: readonly number[];
-  /** If the step closes a cycle that may be repeated any number of times: the number of steps before that cycle. */
-  readonly repeatsFrom?: number | undefined;
 }
 
-/** The earliest time of each step in microseconds, or undefined if no times fit. All clocks start at zero. */
-export function earliestTimes(steps: readonly TimedStep[]): readonly number[] | undefined {
-  /** Event `later` comes at least `gap` after event `earlier`. Event 0 is the start. */
-  const constraints: [earlier: number, later: number, gap: number][] = [];
-  let startedAt: readonly (number | undefined)[] = steps[0]?.clocks.map(() => 0) ?? [];
-  for (const [index, { clocks, guard, sources, repeatsFrom = Infinity }] of steps.entries()) {
+/** A cycle that can be inserted any number of times between two events, and only restarts some clocks. */
+export interface Repetition {
+  readonly after: number;
+  readonly before: number;
+  /** The indices of those clocks, among the clocks after the first event, which has started them. */
+  readonly clocks: readonly number[];
+  /** The duration of one cycle. */
+  readonly min: number;
+  readonly max: number;
+}
+
+/** Event `later` comes at least `gap` after event `earlier`. */
+type Constraint = readonly [earlier: number, later: number, gap: number];
+
+/** The search for numbers of repetitions gives up after solving this many systems. */
+const maxSystems = 40;
+
+/**
+ * The earliest time of each event in microseconds, followed by the end of each repetition. Undefined
+ * if none were found. n cycles take from n × min to n × max, and the search branches at the gaps
+ * between those intervals.
+ */
+export function earliestTimes(
+  steps: readonly TimedStep[],
+  repetitions: readonly Repetition[] = [],
+  cost = { systems: 0 },
+): readonly number[] | undefined {
+  const firstEnd = steps.length + 1;
+  const pending = [constraintsOf(steps, repetitions)];
+  for (let solved = 0; solved < maxSystems && pending.length > 0; solved++) {
+    cost.systems++;
+    const constraints = pending.pop() as Constraint[];
+    const times = longestPaths(constraints, firstEnd + repetitions.length, 0);
+    if (times === undefined) continue;
+    const [branches] = repetitions.flatMap(({ after, min, max }, at): Constraint[][] => {
+      const end = firstEnd + at;
+      const duration = (times[end] as number) - (times[after] as number);
+      const count = Math.ceil(duration / max);
+      if (count * min <= duration) return [];
+      return [
+        [
+          [end, after, -(count - 1) * max],
+          [after, end, count * min],
+        ],
+      ];
+    });
+    if (branches === undefined) return times;
+    for (const branch of branches) pending.push([...constraints, branch]);
+  }
+  return undefined;
+}
+
+/** The least and the greatest time that the steps can take. Any between them is possible too. */
+export function durationOf(steps: readonly TimedStep[]): { min: number; max: number } | undefined {
+  const [constraints, last] = [constraintsOf(steps, []), steps.length];
+  const min = longestPaths(constraints, last + 1, 0)?.[last];
+  const back = longestPaths(constraints, last + 1, last)?.[0];
+  return min === undefined || back === undefined ? undefined : { min, max: -back };
+}
+
+/** The earliest time of each event, if the steps take this long in all. */
+export function timesWithDuration(
+  steps: readonly TimedStep[],
+  duration: number,
+): readonly number[] {
+  const last = steps.length;
+  const times = longestPaths([...constraintsOf(steps, []), [0, last, duration]], last + 1, 0);
+  if (times?.[last] !== duration)
+    throw new Error(`invariant broken: a cycle cannot take ${duration} µs`);
+  return times;
+}
+
+/** All clocks start at zero. */
+function constraintsOf(
+  steps: readonly TimedStep[],
+  repetitions: readonly Repetition[],
+): Constraint[] {
+  const constraints: Constraint[] = [];
+  let startedAt: (number | undefined)[] = steps[0]?.clocks.map(() => 0) ?? [];
+  for (const [index, { clocks, guard, sources }] of steps.entries()) {
+    for (const [at, repetition] of repetitions.entries()) {
+      if (repetition.after !== index) continue;
+      const end = steps.length + 1 + at;
+      constraints.push([index, end, 0], [end, repetition.before, 0]);
+      for (const clock of repetition.clocks) startedAt[clock] = end;
+    }
     const event = index + 1;
     constraints.push([index, event, 0]);
     for (const [at, { min, max }] of clocks.entries()) {
@@ -25,15 +104,23 @@ export function earliestTimes(steps: readonly TimedStep[]): readonly number[] | 
       if (guard === at + 1) constraints.push([start, event, min]);
       if (max < Infinity) constraints.push([event, start, -max]);
     }
-    startedAt = sources
-      .map((source) =>
-        source === fromZero ? event : source === fromAny ? undefined : startedAt[source - 1],
-      )
-      .map((start) => (start !== undefined && start > repeatsFrom ? undefined : start));
+    startedAt = sources.map((source) =>
+      source === fromZero ? event : source === fromAny ? undefined : startedAt[source - 1],
+    );
   }
-  // The longest paths, by Bellman and Ford. If they never settle, a cycle of constraints contradicts itself.
-  const times = Array.from({ length: steps.length + 1 }, () => 0);
-  for (let round = 0; round <= times.length && times[0] === 0; round++) {
+  return constraints;
+}
+
+/** By Bellman and Ford. If the paths never settle, a cycle of constraints contradicts itself. */
+function longestPaths(
+  constraints: readonly Constraint[],
+  count: number,
+  source: number,
+): number[] | undefined {
+  const times = Array.from({ length: count }, (_, event): number =>
+    event === source ? 0 : -Infinity,
+  );
+  for (let round = 0; round <= count && times[source] === 0; round++) {
     let isSettled = true;
     for (const [earlier, later, gap] of constraints) {
       const time = (times[earlier] as number) + gap;
@@ -41,7 +128,9 @@ export function earliestTimes(steps: readonly TimedStep[]): readonly number[] | 
       times[later] = time;
       isSettled = false;
     }
-    if (isSettled) return times.slice(1);
+    if (isSettled) return times;
+    // Upper bounds push earlier events, which a pass in the other direction settles at once.
+    constraints = constraints.toReversed();
   }
   return undefined;
 }

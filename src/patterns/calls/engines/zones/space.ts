@@ -15,7 +15,7 @@ import {
   noFaults,
   sumOfCounts,
 } from '../../fault-counts.ts';
-import type { CallFaults, Visible } from '../../model.ts';
+import type { CallerModel, CallFaults, Visible } from '../../model.ts';
 import type { Step, Tables } from '../../tables.ts';
 import { isApproximate, type PathStep } from '../explicit/space.ts';
 import {
@@ -26,7 +26,10 @@ import {
   type Transition,
 } from './automaton.ts';
 import { isAge } from './clocks.ts';
+import { concretized } from './concretize.ts';
+import { type Edge, edgeOf } from './idle-rounds.ts';
 import { earliestTimes } from './schedule.ts';
+import { withTimes } from './timed-path.ts';
 import {
   constrained,
   delayed,
@@ -48,14 +51,11 @@ interface State {
   readonly faults: FaultCounts;
   readonly zone: Zone;
   readonly parent?: State;
-  /** The ancestor with which the zone was widened. */
-  readonly repeats?: State | undefined;
 }
 
 export class TimedSpace implements Space<Step, number> {
   readonly representations = { hasAlternatives: false, isExhaustive: true };
-  /** The worst of the paths that were labelled: it has times, has them only with further idle rounds, or has none. */
-  paths: 'timed' | 'abridged' | 'spurious' = 'timed';
+  readonly #callers: readonly CallerModel[];
   readonly #automaton: Automaton;
   readonly #fairness: Tables['fairness'];
   readonly #options: TimedOptions;
@@ -71,6 +71,7 @@ export class TimedSpace implements Space<Step, number> {
 
   constructor(tables: Tables, faults: CallFaults, options: TimedOptions) {
     this.#automaton = new Automaton(tables, faults, options);
+    this.#callers = tables.callers.map(({ caller }) => caller);
     this.#fairness = tables.fairness;
     this.#options = options;
     const { timeouts, crashes, durations } = faults;
@@ -105,9 +106,9 @@ export class TimedSpace implements Space<Step, number> {
   readonly again = (source: number, visit: SuccessorVisitor<Step>) => this.expand(source, visit);
 
   view(state: number): number {
-    const { id, row, missed } = this.#at(state).location;
+    const { id, row, missed, cutView } = this.#at(state).location;
     if (this.#viewOfLocation[id] === undefined) {
-      const view = [this.#automaton.rows.view(row), missed] as const;
+      const view = [cutView ?? this.#automaton.rows.view(row), missed] as const;
       this.#viewOfLocation[id] = this.#views.of(view.join(), view);
     }
     return this.#viewOfLocation[id];
@@ -126,25 +127,35 @@ export class TimedSpace implements Space<Step, number> {
     return this.#automaton.rows.growing(this.#at(state).location.row);
   }
 
+  /** The values of the rows beyond the constraint. */
+  *cutRows(): Generator<Int32Array> {
+    for (const { row, cutView } of new Set(this.#states.map(({ location }) => location)))
+      if (cutView !== undefined) yield this.#automaton.rows.values(row);
+  }
+
+  /** The steps have no times if none were found to fit them. */
   labels(indices: readonly number[]): readonly PathStep[] {
     const states = indices.map((index) => this.#at(index));
-    const steps = states.slice(1).map((to, at) => {
+    const edges = states.slice(1).map((to, at) => {
       const from = states[at] as State;
-      const { step, guard, target } = this.#transitionBetween(from, to);
-      const repeatsFrom = to.repeats && to.parent === from ? states.indexOf(to.repeats) : undefined;
-      const { clocks } = from.location;
-      return { step, to, from, clocks, guard, sources: target?.sources ?? [], repeatsFrom };
+      return edgeOf(from.location, this.#transitionBetween(from, to));
     });
-    const times = earliestTimes(steps.map(({ repeatsFrom: _, ...step }) => step));
-    if (times === undefined && this.paths !== 'spurious')
-      this.paths = earliestTimes(steps) === undefined ? 'spurious' : 'abridged';
-    return steps.map(({ step, from, to, repeatsFrom }, at) => ({
+    const visibleAt = ({ row }: Location) => this.visible(this.#automaton.rows.view(row));
+    const stepOf = ({ step, to }: Edge, isIdle: boolean) => ({
       ...step,
-      after: this.visible(this.#automaton.rows.view(to.location.row)),
-      isIdle: to === from,
-      ...(times && { atMs: (times[at] as number) / 1000 }),
-      ...(times === undefined && repeatsFrom !== undefined && { isRepeated: true }),
-    }));
+      after: visibleAt(to),
+      isIdle,
+    });
+    const steps = edges.map((edge, at) => stepOf(edge, indices[at] === indices[at + 1]));
+    const initial = visibleAt(this.#at(0).location);
+    const times = earliestTimes(edges);
+    if (times !== undefined) return withTimes(steps, { edges, rounds: [], times }, initial);
+    const isLasso = new Set(indices).size < indices.length;
+    if (isLasso || this.#options.precision !== 'widened') return steps;
+    const path = concretized(this.#automaton, this.#callers, edges);
+    if (path === undefined) return steps;
+    const ownSteps = path.edges.map((edge) => ({ ...stepOf(edge, false), idleRounds: [] }));
+    return withTimes(ownSteps, path, initial);
   }
 
   /** Prefers a transition whose successor was not subsumed, and then one that is not approximate. */
@@ -211,7 +222,6 @@ export class TimedSpace implements Space<Step, number> {
       return {
         ...state,
         zone: nonEmpty(afterDelay(widened(at.zone, zone), location)),
-        repeats: at,
       };
     }
     return state;
@@ -227,8 +237,10 @@ export class TimedSpace implements Space<Step, number> {
         covers(outer, inner) && (!keepsCounts || hasSameFaults(outer, inner));
       const known = others.find((other) => subsumes(this.#at(other), state));
       if (known !== undefined) return known;
-      const kept = others.filter((other) => !subsumes(state, this.#at(other)));
-      this.#maximal[location.id] = [...kept, this.size];
+      let kept = 0;
+      for (const other of others) if (!subsumes(state, this.#at(other))) others[kept++] = other;
+      others.splice(kept, others.length, this.size);
+      this.#maximal[location.id] = others;
     } else {
       const key = `${location.id} ${countsKey(faults)} ${zone}`;
       const known = this.#exact.get(key);
@@ -251,6 +263,11 @@ export class TimedSpace implements Space<Step, number> {
     return this.#waiting[id];
   }
 
+  /**
+   * A lower precision enables steps that a real cycle does not, and fairness must not exclude that cycle
+   * for ignoring them. Only a step with a guard can be one. If it is weakly fair, its wait is running,
+   * which no real cycle ignores either. If it is strongly fair, it has no fairness at such a precision.
+   */
   #labelOf(from: Location, transition: Transition): Step {
     const { step, target } = transition;
     if (!this.#options.hasLiveness || target === undefined) return step;
@@ -259,7 +276,9 @@ export class TimedSpace implements Space<Step, number> {
         const source = from.clocks[(target.sources[at] as number) - 1];
         return source === undefined || nameOf(source) !== nameOf(clock);
       });
-      const kind = this.#fairness.restarting(step.kind, restarted.map(nameOf));
+      const mayBeDisabled = transition.guard > 0 && this.#options.precision !== 'exact';
+      const own = mayBeDisabled ? this.#fairness.withoutStrongClass(step.kind) : step.kind;
+      const kind = this.#fairness.restarting(own, restarted.map(nameOf));
       this.#labels.set(transition, { ...step, kind });
     }
     return this.#labels.get(transition) as Step;
