@@ -1,6 +1,6 @@
 /** The same system gets the same verdict from the library, the command, the matcher, `compare`, the explorer and the playground. */
 import { readFileSync } from 'node:fs';
-import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { analyse } from '../../notebooks/editor/analyses.ts';
 import { namedSystem } from '../../src/cli/arguments/system-argument.ts';
 import { startSearcher } from '../../src/cli/threads/explorer-search.ts';
@@ -41,7 +41,7 @@ const entryPoints: Readonly<Record<string, EntryPoint>> = {
     const searcher = startSearcher(await namedSystem(file, folder.path), folder.path);
     onTestFinished(async () => void (await searcher.close()));
     const task = new StageTask(openSession(system), searcher.search);
-    while (task.toView().status === 'running') await new Promise(setImmediate);
+    await vi.waitUntil(() => task.toView().status !== 'running', { timeout: 600_000 });
     const statuses = task.toView().results.map(({ status }) => status);
     if (statuses.includes('violated')) return 'violated';
     return statuses.includes('open') ? 'unknown' : statuses[0];
