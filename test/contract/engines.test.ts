@@ -52,7 +52,7 @@ describe.each(Object.entries(engines))('the engine %s', (_, engine) => {
           stopAtViolation: false,
         });
         const isHome = (view: unknown) => (view as { a: { n: number } }).a.n === 0;
-        const properties = [infinitelyOften('home', isHome), invariant('any', () => true)];
+        const properties = [infinitelyOften('home', isHome), invariant<unknown>('any', () => true)];
         const problem = { ...goal, properties };
         return engine === engines.zones ? timed(problem) : problem;
       };

@@ -48,7 +48,10 @@ function attemptOf(search: Search, script: Script): Attempt {
   const complete = ending === 'finished' && violated?.kind !== 'invariant';
   const isApproximate = script.witness === 'approximate';
   const witness: Finding['witness'] = {
-    ...{ length: 1, timeouts: 3, isApproximate, otherCounterexamples: () => [] },
+    length: 1,
+    timeouts: 3,
+    isApproximate,
+    otherCounterexamples: () => [],
     calls: () => ({ steps: [] }),
     replay: () =>
       isApproximate ? undefined : { counterexample: {} as RunFile, calls: { steps: [] } },
@@ -60,8 +63,16 @@ function attemptOf(search: Search, script: Script): Attempt {
     return { property: complete ? as('holds') : { ...as('unknown'), reason: 'unfinished' } };
   });
   const summary = {
-    ...{ complete, outside, mayWaitForever, generated: 0, depth: 0, levels: [], bounds: [] },
-    ...{ keyOrder: undefined, keyOrdersTested: 0, growth: undefined },
+    complete,
+    outside,
+    mayWaitForever,
+    generated: 0,
+    depth: 0,
+    levels: [],
+    bounds: [],
+    keyOrder: undefined,
+    keyOrdersTested: 0,
+    growth: undefined,
     distinct: Math.min(states, budget.states),
     timeouts: task.faults.timeouts ?? defaultTimeouts,
   };

@@ -93,7 +93,12 @@ function summaryOf(
   const { symbolic: _, ...others } = base;
   return {
     ...others,
-    ...{ distinct, generated, depth, levels, complete: false, timeouts: timeoutsOf(full) },
+    distinct,
+    generated,
+    depth,
+    levels,
+    complete: false,
+    timeouts: timeoutsOf(full),
     ...(symbolic && { symbolic }),
     ...(ending && { growth: undefined }),
     // That search counts the expiries that it leaves out as steps beyond a constraint.
