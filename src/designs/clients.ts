@@ -4,9 +4,10 @@ import { formatValue } from '../model/data/fields.ts';
 import type { Policy } from '../patterns/resilience/policy.ts';
 import { calleeIds } from '../patterns/resilience/validation.ts';
 import { mapValues, snapshotOf } from './data.ts';
-import { mistake } from './guards/user-code.ts';
+import { callSitesOf } from './guards/call-sites.ts';
+import { mistake, runningDefinition } from './guards/user-code.ts';
 import type { Service } from './service.ts';
-import { type Steps, stepOf, tracked } from './steps.ts';
+import { isGenerator, stepOf, track } from './steps.ts';
 import type { NamedService } from './store.ts';
 
 export type ServicesByName = Readonly<Record<string, Service>>;
@@ -85,10 +86,11 @@ export function withClients<T>(
 
   /** The name of a handler is known only later, so the callee is an object. */
   const operationOf = (callee: { name: string }, operation: string, stack: string | undefined) => {
+    const hasFurtherArguments = argumentCheck();
     const call = (input: unknown, ...others: unknown[]) => {
       const service = callee.name;
       const label = `the input of ${service}.${operation}`;
-      if (hasFurtherArguments(input, others))
+      if (others.length > 0 && hasFurtherArguments(`${service}.${operation}`, input, others))
         throw mistake(
           `${service}.${operation} is called with ${others.length + 1} arguments, but an operation receives only the first; put them into one object`,
         );
@@ -162,11 +164,24 @@ function nameOfHandler(handler: object, processes: unknown): string {
   );
 }
 
-/** The index and the list that `map` passes, as in `all(ids.map(bank.charge))`, are not meant as inputs. */
-function hasFurtherArguments(input: unknown, others: readonly unknown[]): boolean {
-  const [index, list] = others;
-  const isMapped = others.length === 2 && Array.isArray(list) && list[index as number] === input;
-  return !isMapped && others.some((argument) => argument !== undefined);
+/**
+ * The index and the list that `map` passes, as in `all(ids.map(bank.charge))`, are not meant as inputs. `Array.from`
+ * passes only an index, which is known by counting up from 0 in calls that the source text does not have.
+ */
+function argumentCheck() {
+  const indexes = new Set<unknown>([0]);
+  return (name: string, input: unknown, others: readonly unknown[]): boolean => {
+    const [index, list] = others;
+    if (others.length === 2 && Array.isArray(list) && list[index as number] === input) return false;
+    if (others.length > 1 || !indexes.has(index))
+      return others.some((argument) => argument !== undefined);
+    indexes.add((index as number) + 1);
+    const body = runningDefinition();
+    const sites = body === undefined ? [] : callSitesOf(body, name);
+    return sites.some(
+      ({ callee, argumentCount }) => `.${name}`.endsWith(`.${callee}`) && argumentCount > 1,
+    );
+  };
 }
 
 /** A generator does nothing until it is started, so the helpers of a client are tracked as its calls are. */
@@ -181,15 +196,13 @@ export function withTrackedGenerators<T>(name: string, client: T): T {
       if (!methods.has(method))
         methods.set(method, (...inputs: unknown[]) => {
           const result: unknown = method.apply(target, inputs);
-          return isGenerator(result) ? tracked(`${name}.${String(key)}`, result) : result;
+          if (isGenerator(result)) track(`${name}.${String(key)}`, result);
+          return result;
         });
       return methods.get(method);
     },
   });
 }
-
-const isGenerator = (value: unknown): value is Steps<unknown> =>
-  Object.prototype.toString.call(value) === '[object Generator]';
 
 /**
  * Rejects an unknown name. The command does not type-check a design, and a `catch` in the design would take the

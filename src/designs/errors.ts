@@ -1,6 +1,7 @@
 /** The error of a failed call, and how any other exception in a design is reported. */
 import { isUserError, UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
+import { messageWithoutProbes } from './guards/markers.ts';
 
 /**
  * What a failed call throws. `code` is the reason that the operation gave to {@link reject}, or an error of the service
@@ -35,7 +36,10 @@ export function reject(code: string): never {
 /** An exception other than a {@link CallError} is a mistake in the design, not one of its behaviours. */
 export function unexpected(owner: string, error: unknown): UserError {
   if (isUserError(error)) return error;
-  const text = error instanceof Error ? `${error.name}: ${error.message}` : formatValue(error);
+  const text =
+    error instanceof Error
+      ? `${error.name}: ${messageWithoutProbes(error.message)}`
+      : formatValue(error);
   return new UserError(`${owner} throws ${text}; to fail on purpose, call reject('some-code')`, {
     cause: error,
   });

@@ -56,6 +56,9 @@ export interface Handler<M = unknown> {
   body(input: unknown, memory: M): Steps<unknown>;
 }
 
+/** The memory. Without one, a body can have an optional parameter `P` of its own. */
+type SecondParameter<M, P> = undefined extends P ? (object extends M ? P : M) : M;
+
 export type DesignProcess = Workflow | Job | Worker | Handler;
 
 /**
@@ -128,10 +131,11 @@ export const inputAt = ({ inputs, generate }: Workflow, number: number): unknown
  *
  *     job(function* () { const token = yield* lock.acquire(); yield* storage.write({ token, value: 1 }); })
  */
-export function job<R, M extends object = object>(
-  body: (name: string, memory: NoInfer<M>) => Steps<R>,
-  options: NodeOptions<M> & { readonly restarts?: boolean } = {},
+export function job<R, M extends object = object, P = never>(
+  body: (name: string, memory: SecondParameter<NoInfer<M>, P>) => Steps<R>,
+  ...inputs: OptionsOrIndex<NodeOptions<M> & { readonly restarts?: boolean }>
 ): NoInfer<Job<R, M>> {
+  const options = optionsAmong(inputs);
   validateBody('job', body);
   validateOptions('job', options, { memory: true, node: true, restarts: true });
   const { restarts = true } = options;
@@ -140,7 +144,12 @@ export function job<R, M extends object = object>(
       `job: restarts is ${formatValue(restarts)}; it must be true or false`,
       'invalid-system',
     );
-  return { kind: 'job', body, ...placeOf('job', options), ...(!restarts && { restarts }) };
+  return {
+    kind: 'job',
+    body: body as Job<R, M>['body'],
+    ...placeOf('job', options),
+    ...(!restarts && { restarts }),
+  };
 }
 
 /**
@@ -148,14 +157,15 @@ export function job<R, M extends object = object>(
  *
  *     worker(function* () { const order = yield* inbox.take(); yield* warehouse.ship(order); })
  */
-export function worker<R, M extends object = object>(
+export function worker<R, M extends object = object, P = never>(
   // With the type parameters of `job`, `(isOnce ? job : worker)(body)` compiles.
-  body: (name: string, memory: NoInfer<M>) => Steps<R>,
-  options: NodeOptions<M> = {},
+  body: (name: string, memory: SecondParameter<NoInfer<M>, P>) => Steps<R>,
+  ...inputs: OptionsOrIndex<NodeOptions<M>>
 ): NoInfer<Worker<M>> {
+  const options = optionsAmong(inputs);
   validateBody('worker', body);
   validateOptions('worker', options, { memory: true, node: true });
-  return { kind: 'worker', body, ...placeOf('worker', options) };
+  return { kind: 'worker', body: body as Worker<M>['body'], ...placeOf('worker', options) };
 }
 
 /**
@@ -175,6 +185,12 @@ export function handler<R, I = void, M extends object = object>(
   const fields = { kind: 'handler', body, capacity, ...placeOf('handler', options) };
   return Object.assign(handlerClient(), fields) as never;
 }
+
+/** `bodies.map(job)` passes an index and the list. */
+type OptionsOrIndex<O> = [options?: O | number | undefined, list?: readonly unknown[]];
+
+const optionsAmong = <O>([options, list]: OptionsOrIndex<O>): O =>
+  (options === undefined || Array.isArray(list) ? {} : options) as O;
 
 function placeOf<M>(kind: string, { memory, node }: NodeOptions<M>): NodeOptions<M> {
   if (memory !== undefined && (typeof memory !== 'object' || !memory || Array.isArray(memory)))

@@ -6,6 +6,7 @@ import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import { copyOf, snapshotOf } from './data.ts';
 import { CallError, unexpected } from './errors.ts';
+import { callSitesOf } from './guards/call-sites.ts';
 import { lineOf, locating } from './guards/source-lines.ts';
 import { dependsOnOutside, mistake, mistakeInDefinition, runUserCode } from './guards/user-code.ts';
 import { type FoundMemory, MemoryCell, withClonableMemory } from './memory.ts';
@@ -16,9 +17,11 @@ import {
   type CreatedStep,
   type GroupInstruction,
   type Instruction,
+  isStep,
   isSteps,
   type SleepInstruction,
   type Steps,
+  type UnusedSteps,
 } from './steps.ts';
 import type { Result } from './store.ts';
 
@@ -84,21 +87,26 @@ const hasMemory = ({ process, memory }: Program): boolean =>
   'memory' in process || 'node' in process || Object.keys(memory ?? {}).length > 0;
 
 function interpret(owner: string, program: Program, history: readonly HistoryEvent[]): Progress {
+  const advance = (interpreter: Interpreter, code: () => void): CreatedStep | undefined => {
+    activate(interpreter.unused, code);
+    return forgottenStep(interpreter, program.process.body);
+  };
   const feed = (interpreter: Interpreter): CreatedStep | undefined => {
     const { memory } = interpreter;
     memory.load(program);
     // A body can be an operation itself, which rejects a second argument.
     const inputs = [copyOf(program.input), ...(hasMemory(program) ? [memory.object] : [])];
-    let forgotten = activate(() =>
+    let forgotten = advance(interpreter, () =>
       interpreter.start(() => program.process.body(...(inputs as [never, unknown]))),
     );
-    for (const event of history) forgotten ??= activate(() => interpreter.receive(event));
+    for (const event of history)
+      forgotten ??= advance(interpreter, () => interpreter.receive(event));
     return forgotten;
   };
   const last = history.at(-1);
   const kept = takeInterpreter(program, history);
   const interpreter = kept ?? new Interpreter(owner);
-  const forgotten = kept && last ? activate(() => kept.receive(last)) : feed(interpreter);
+  const forgotten = kept && last ? advance(kept, () => kept.receive(last)) : feed(interpreter);
   if (forgotten !== undefined)
     throw mistake(
       `${owner} never runs ${forgotten.name}(...); write yield* before it, put it into all([...]), or keep it for later as () => ${forgotten.name}(...)`,
@@ -111,6 +119,25 @@ function interpret(owner: string, program: Program, history: readonly HistoryEve
     keptInterpreters.set(last, { program, history, interpreter });
   const pending = Array.from(waiting.values(), ({ step }) => step);
   return { pending: pending.sort((a, b) => (a.id < b.id ? -1 : 1)), ...used };
+}
+
+/**
+ * A call must start before its execution waits. The generator of a client has until the end, unless
+ * the source text shows that it is dropped or stored. With probes, those have decided already.
+ */
+function forgottenStep({ unused, outcome }: Interpreter, body: object): CreatedStep | undefined {
+  for (const [steps, created] of unused) {
+    if (isStep(steps)) return created;
+    const sites = callSitesOf(body, created.name);
+    const isDropped = sites.some(
+      ({ callee, usage }) => callee === created.name && usage === 'dropped',
+    );
+    const isKept = sites.some(({ usage }) => usage === 'kept');
+    // A failure or a race can end the code that was going to run it.
+    const isDue = outcome !== undefined && !created.isInterrupted;
+    if (isKept ? isDropped && isDue : isDropped || isDue) return created;
+  }
+  return undefined;
 }
 
 /** After a long history the interpreter is kept under the last event, so that the next event needs no replay. */
@@ -147,6 +174,7 @@ interface Thread {
 
 class Interpreter {
   readonly waiting = new Map<string, { readonly step: PendingStep; readonly thread: Thread }>();
+  readonly unused: UnusedSteps = new Map();
   outcome: Outcome | undefined;
   readonly memory: MemoryCell;
   readonly #owner: string;
@@ -195,6 +223,10 @@ class Interpreter {
     this.#resume(waiter.thread, { value });
   }
 
+  #interrupt(): void {
+    for (const created of this.unused.values()) created.isInterrupted = true;
+  }
+
   #attempt<T>(userCode: () => T): { readonly value: T } | { readonly thrown: CallError } {
     try {
       return { value: userCode() };
@@ -206,6 +238,7 @@ class Interpreter {
 
   #resume(thread: Thread, completion: Completion): void {
     const { iterator } = thread;
+    if ('thrown' in completion) this.#interrupt();
     const next = this.#attempt(() => {
       if ('value' in completion) return iterator.next(completion.value);
       if (iterator.throw === undefined) throw completion.thrown;
@@ -240,6 +273,7 @@ class Interpreter {
         if ('value' in completion) values[index] = completion.value;
         openCount = isDecisive ? 0 : openCount - 1;
         if (openCount > 0) return;
+        if (isDecisive) this.#interrupt();
         for (const step of this.waiting.keys())
           if (step.startsWith(`${id}.`)) this.waiting.delete(step);
         this.#resume(parent, isDecisive ? completion : { value: values });

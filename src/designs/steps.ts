@@ -90,39 +90,81 @@ export function isSteps(value: unknown): value is Steps<unknown> {
   );
 }
 
-/** The steps that the running code has created and not started, because it may have forgotten `yield*`. */
-let unused: Map<Steps<unknown>, CreatedStep> | undefined;
+export const isGenerator = (value: unknown): value is Generator<Instruction, unknown, unknown> =>
+  (value as Record<symbol, unknown> | undefined)?.[Symbol.toStringTag] === 'Generator';
+
+/** The steps that an execution has created and not started, because it may have forgotten `yield*`. */
+export type UnusedSteps = Map<object, CreatedStep>;
 
 export interface CreatedStep {
   readonly name: string;
   readonly stack: Error | undefined;
+  /** Whether a step has failed or a branch was abandoned since. */
+  isInterrupted?: boolean;
 }
+
+/** Those of the running execution. */
+let unused: UnusedSteps | undefined;
+let startedCount = 0;
+let activationCount = 0;
+
+export const isRunningBody = (): boolean => unused !== undefined;
+
+class Step<T> implements Steps<T> {
+  readonly #instruction: Instruction & Located;
+
+  constructor(instruction: Instruction & Located) {
+    this.#instruction = instruction;
+  }
+
+  *[Symbol.iterator](): Iterator<Instruction, T, unknown> {
+    const [created, startedIn] = [unused?.get(this), activationCount];
+    unused?.delete(this);
+    startedCount++;
+    try {
+      return (yield this.#instruction) as T;
+    } finally {
+      // The execution has not waited, so its code took the steps for a list: `const [row] = db.select(...)`.
+      const isSkipped = startedIn === activationCount && !('branches' in this.#instruction);
+      if (isSkipped && created !== undefined) unused?.set(this, created);
+    }
+  }
+}
+
+export const isStep = (value: unknown): boolean => value instanceof Step;
 
 export function stepOf<T>(instruction: Instruction): Steps<T> {
   const name =
     instruction.kind === 'call'
       ? `${instruction.service}.${instruction.operation}`
       : instruction.kind;
-  return tracked(name, {
-    *[Symbol.iterator]() {
-      return (yield instruction) as T;
-    },
-  });
+  const stack = stackIfLocating();
+  const step = new Step<T>(stack ? { ...instruction, createdAt: [stack] } : instruction);
+  unused?.set(step, { name, stack });
+  return step;
 }
 
-/** The same steps, which are reported under this name if the code that has created them does not run them. */
-export function tracked<T>(name: string, steps: Steps<T>): Steps<T> {
+/** Also returns whether `resume` has reached a step, which a generator of data never does. */
+export function observeCalls<T>(resume: () => T): { result: T; hasCalled: boolean } {
+  const before = startedCount;
+  return { result: resume(), hasCalled: startedCount > before };
+}
+
+/** Notes the generator under this name until it is started. */
+export function track(name: string, generator: Generator<Instruction, unknown, unknown>): void {
   const stack = stackIfLocating();
-  const result: Steps<T> = {
-    [Symbol.iterator]() {
-      unused?.delete(result);
-      const iterator = steps[Symbol.iterator]();
-      return stack === undefined ? iterator : withStack(iterator, stack);
-    },
+  unused?.set(generator, { name, stack });
+  const { next } = generator;
+  generator.next = (value) => {
+    unused?.delete(generator);
+    return next.call(generator, value);
   };
-  unused?.delete(steps);
-  unused?.set(result, { name, stack });
-  return result;
+  if (stack !== undefined) addStack(generator, stack);
+}
+
+/** A generator that is stored, as a compensation can be, need not ever run. */
+export function keepForLater(steps: object): void {
+  if (isGenerator(steps)) unused?.delete(steps);
 }
 
 /** While lines are located, an instruction has the stacks at which it and the helpers around it were created. */
@@ -130,26 +172,26 @@ export interface Located {
   readonly createdAt?: readonly Error[];
 }
 
-function withStack<T>(iterator: Iterator<Instruction, T, unknown>, stack: Error): typeof iterator {
-  const located = (next: IteratorResult<Instruction & Located, T>): typeof next =>
-    next.done === true
-      ? next
-      : { value: { ...next.value, createdAt: [...(next.value?.createdAt ?? []), stack] } };
-  return {
-    next: (value) => located(iterator.next(value)),
-    throw(error) {
-      if (iterator.throw === undefined) throw error;
-      return located(iterator.throw(error));
-    },
-  };
+function addStack(
+  generator: Generator<Instruction & Located, unknown, unknown>,
+  stack: Error,
+): void {
+  for (const method of ['next', 'throw'] as const) {
+    const resume = generator[method].bind(generator);
+    generator[method] = (input?: unknown) => {
+      const { result, hasCalled } = observeCalls(() => resume(input));
+      if (result.done === true || !hasCalled) return result;
+      return { value: { ...result.value, createdAt: [...(result.value.createdAt ?? []), stack] } };
+    };
+  }
 }
 
-/** Runs sequential code until it waits. Returns the first step that it has created and not started, if there is one. */
-export function activate(code: () => void): CreatedStep | undefined {
-  unused = new Map();
+/** Runs sequential code until it waits, and updates its unused steps. */
+export function activate(steps: UnusedSteps, code: () => void): void {
+  unused = steps;
+  activationCount++;
   try {
     code();
-    return unused.values().next().value;
   } finally {
     unused = undefined;
   }

@@ -7,9 +7,9 @@ import { assertUtf8Module } from '../../files/text.ts';
 import { isUserError, UserError } from '../../index.ts';
 import { recordLoadedFiles } from './loaded-files.ts';
 import { describeLoadError, ModuleLoadError } from './module-errors.ts';
-import { addModuleInputs, moduleHash } from './module-files.ts';
+import { addModuleInputs, hasDesign, moduleHash } from './module-files.ts';
 import { isModule, typeScriptExtensions } from './specifier.ts';
-import { importStandalone, importTypeScript } from './typescript.ts';
+import { enableTsx, importStandalone, importTypeScript } from './typescript.ts';
 
 /** With this condition, which threads inherit, even a JavaScript module gets TypeScript when it imports `counterpoint`. */
 const importsSources = process.execArgv.includes('--conditions=counterpoint-source');
@@ -35,21 +35,11 @@ export async function loadExports(
 
 /** Node loads JavaScript itself. The hash in the URL bypasses the module cache after an edit. */
 export async function loadModule(path: string, typed: string, hash: string): Promise<unknown> {
-  const url = pathToFileURL(path).href;
   addModuleInputs(path, typed);
   try {
-    const version = `v=${hash.slice(0, 8)}`;
-    const standalone = await importStandalone(url, version);
-    if (standalone !== undefined) return standalone;
-    return await recordLoadedFiles(`${url} ${hash}`, async (): Promise<unknown> => {
-      if (!typeScriptExtensions.includes(extname(path)) && !importsSources)
-        return import(`${url}?${hash.slice(0, 8)}`);
-      // Once tsx is registered, every module passes through its thread, and these take four times as long to load.
-      const source = await readFile(path, 'utf8');
-      if (source.includes('counterpoint/designs')) await import('../../designs/index.ts');
-      if (source.includes('counterpoint/patterns')) await import('../../patterns/index.ts');
-      return importTypeScript(url, version);
-    });
+    if (!(await hasDesign(path))) return await importModule(path, hash);
+    const { instrumenting, hookImports } = await import('./instrumenting.ts');
+    return await instrumenting(() => importModule(path, hash, hookImports));
   } catch (error) {
     if (isUserError(error))
       throw new UserError(`${typed}: ${error.message}`, {
@@ -61,4 +51,25 @@ export async function loadModule(path: string, typed: string, hash: string): Pro
       `${typed} cannot be loaded: ${describeLoadError(error, path, source)}`,
     );
   }
+}
+
+async function importModule(
+  path: string,
+  hash: string,
+  hookImports?: (loader: 'node' | 'tsx') => void,
+): Promise<unknown> {
+  const url = pathToFileURL(path).href;
+  const version = `v=${hash.slice(0, 8)}`;
+  const standalone = await importStandalone(url, version);
+  if (standalone !== undefined) return standalone;
+  return recordLoadedFiles(`${url} ${hash}`, async (): Promise<unknown> => {
+    // Once a hook is registered, every module passes through its thread, and these take four times as long to load.
+    const source = await readFile(path, 'utf8');
+    if (source.includes('counterpoint/designs')) await import('../../designs/index.ts');
+    if (source.includes('counterpoint/patterns')) await import('../../patterns/index.ts');
+    const needsTsx = typeScriptExtensions.includes(extname(path)) || importsSources;
+    if (needsTsx) await enableTsx();
+    hookImports?.(needsTsx ? 'tsx' : 'node');
+    return needsTsx ? importTypeScript(url, version) : import(`${url}?${hash.slice(0, 8)}`);
+  });
 }

@@ -56,6 +56,12 @@ export async function moduleFiles(
   return files;
 }
 
+/** Whether the module or one of its local imports has a part of a design. */
+export async function hasDesign(path: string): Promise<boolean> {
+  const texts = [...(await moduleFiles(path, relativeImport)).values()];
+  return texts.some((text) => /\bdefineDesign\b|counterpoint\/designs/.test(text));
+}
+
 /** The SHA-256 of the module, followed by `+` and a hash of its local imports if it has any. */
 export async function moduleHash(path: string, source: Uint8Array): Promise<string> {
   const moduleDigest = createHash('sha256').update(source).digest('hex');

@@ -10,9 +10,13 @@ const importedUrls = new Map<string, Map<string, string>>();
 
 /** Imports a TypeScript module. Another `version` loads an edited file again. */
 export async function importTypeScript(url: string, version = ''): Promise<unknown> {
-  tsxRegistration ??= registerTsx();
-  await tsxRegistration;
+  await enableTsx();
   return exportsOf(await import(urlOfVersion(url, version)));
+}
+
+export function enableTsx(): Promise<void> {
+  tsxRegistration ??= registerTsx();
+  return tsxRegistration;
 }
 
 const standaloneExports = new Map<string, Promise<unknown>>();

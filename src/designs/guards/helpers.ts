@@ -1,12 +1,16 @@
 /** Finds the helpers that a function such as `processes` declares for the bodies, and that no definition receives. */
 import type { AnyNode } from 'acorn';
 import { fullAncestor } from 'acorn-walk';
+import { isMapping } from './escapes.ts';
 import { outerNamesOf, parseFunction } from './outer-names.ts';
+import { isNameKeeper, Scopes } from './scopes.ts';
 
 interface Declared {
   readonly name: string;
   readonly source: string;
   readonly isMethod: boolean;
+  /** The outer names that belong to one call of another helper. */
+  readonly locals: readonly string[];
 }
 
 export interface Helper extends Declared {
@@ -48,9 +52,12 @@ function functionsIn(source: string): Declared[] {
   const { tree, text } = parseFunction(source) ?? {};
   const declared: Declared[] = [];
   if (tree === undefined || text === undefined) return declared;
+  let scopes: Scopes | undefined;
   fullAncestor(tree, (visited, _, path) => {
     const [node, ancestors] = [visited as AnyNode, path as AnyNode[]];
-    if (!('params' in node) || ancestors.filter((one) => 'params' in one).length < 2) return;
+    if (!('params' in node)) return;
+    const functions = ancestors.filter((one) => 'params' in one);
+    if (functions.length < 2) return;
     // To keep a function's name, a compiler wraps it in a call of `__name`.
     const parent = ancestors.slice(0, -1).findLast((one) => !isNameKeeper(one));
     const isShorthand = parent?.type === 'Property' && (parent.method || parent.kind !== 'init');
@@ -64,12 +71,34 @@ function functionsIn(source: string): Declared[] {
           : node.id;
     if (id?.type !== 'Identifier') return;
     const isMethod = parent?.type === 'Property';
-    declared.push({ name: id.name, source: text.slice(start, end), isMethod });
+    if (functions.length > 2) scopes ??= new Scopes(tree);
+    const locals = scopes ? localsOf(node, functions[0] as AnyNode, scopes) : [];
+    declared.push({ name: id.name, source: text.slice(start, end), isMethod, locals });
   });
   return declared;
 }
 
-const isNameKeeper = (node: AnyNode): boolean =>
-  node.type === 'CallExpression' &&
-  node.callee.type === 'Identifier' &&
-  node.callee.name === '__name';
+/**
+ * The variables that a helper shares with a function around it, if the bodies call that function.
+ * Each call then has its own. One that the factory calls has lasting variables, as the factory has.
+ */
+function localsOf(helper: AnyNode, factory: AnyNode, scopes: Scopes): string[] {
+  const runsInFactory = (code: AnyNode | undefined): boolean =>
+    code === undefined ||
+    code === factory ||
+    (!Object(code).generator &&
+      scopes.nodes.some(
+        (call) =>
+          call.type === 'CallExpression' &&
+          [call.callee, ...(isMapping(call) ? call.arguments : [])].some(
+            (used) => scopes.functionNamedBy(used) === code,
+          ) &&
+          scopes.functionOf(call) === factory,
+      ));
+  return scopes.nodes.flatMap((node) => {
+    if (node.type !== 'Identifier' || node.start < helper.start || node.end > helper.end) return [];
+    const scope = scopes.variableOf(node)?.scope;
+    const isOuter = scope !== undefined && scope.start < helper.start;
+    return isOuter && !runsInFactory(scopes.functionOf(scope)) ? node.name : [];
+  });
+}

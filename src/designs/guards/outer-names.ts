@@ -1,6 +1,7 @@
 /** Reads the source text of a function for its uses of names that it does not declare. */
 import { type AnyNode, parse } from 'acorn';
 import { ancestor, full } from 'acorn-walk';
+import { withoutProbes } from './markers.ts';
 
 export interface Use {
   /** A name and its fixed fields: `seen`, `totals.charged`. */
@@ -36,7 +37,7 @@ export function outerNamesOf(code: object | string): OuterNames {
 
 /** The text is an expression or a method. That of a bound or native function is neither. */
 export function parseFunction(source: string): { tree: AnyNode; text: string } | undefined {
-  for (const text of [`(${source})`, `({${source}})`])
+  for (const text of [`(${source})`, `({${source}})`].map(withoutProbes))
     try {
       const tree = parse(text, { ecmaVersion: 'latest', allowImportExportEverywhere: true });
       return { tree, text };
@@ -58,7 +59,7 @@ function analyse(tree: AnyNode | undefined): OuterNames {
   const declared = declarationsIn(tree);
   const visit = (node: AnyNode, _: unknown, ancestors: readonly AnyNode[]): void => {
     if (node.type !== 'Identifier') return;
-    const { path, isWrite, isDiscarded, isCall, use } = useOf(node.name, ancestors);
+    const { path, read, written, isDiscarded, isCall, use } = accessOf(node.name, ancestors);
     const isSwitch = (name: string): boolean => !declared.has(name) && name !== node.name;
     const add = (list: Use[], used = path) =>
       list.push({
@@ -69,17 +70,26 @@ function analyse(tree: AnyNode | undefined): OuterNames {
     if (isCall && isDiscarded) add(discardedCalls);
     if (declared.has(node.name)) return;
     if (isCall) add(calls);
-    if (isCall && isDiscarded && mutators.test(path)) add(writes, path.replace(mutators, ''));
-    else {
-      if (isWrite) add(writes);
-      const isRead = !(isWrite && isDiscarded) && !ancestors.some(isLogging);
-      if (isRead) add(reads, isCall ? path.replace(/\.[^.]*$/, '') : path);
-    }
+    if (written !== undefined) add(writes, written);
+    if (read !== undefined) add(reads, read);
   };
   ancestor(tree, { Identifier: visit, VariablePattern: visit } as never);
   const generators = [...declared].flatMap(([name, isGenerator]) => (isGenerator ? name : []));
   return { ...uses, generators };
 }
+
+/** Adds the paths that a use of a name reads and changes. */
+export function accessOf(name: string, ancestors: readonly AnyNode[]) {
+  const use = useOf(name, ancestors);
+  const { path, isWrite, isCall, isDiscarded } = use;
+  const object = isCall ? path.replace(/\.[^.]*$/, '') : path;
+  const isChanged = isWrite || (isCall && isDiscarded && mutators.test(path));
+  const isRead = !(isChanged && isDiscarded) && !ancestors.some(isLogging);
+  return { ...use, read: isRead ? object : undefined, written: isChanged ? object : undefined };
+}
+
+export const overlap = (a: string, b: string): boolean =>
+  `${a}.`.startsWith(`${b}.`) || `${b}.`.startsWith(`${a}.`);
 
 /** How the last of `ancestors`, a name, is used. */
 function useOf(name: string, ancestors: readonly AnyNode[]) {
@@ -194,7 +204,7 @@ function isGeneratorFunction(node: AnyNode | null | undefined): boolean {
   return node?.type === 'FunctionExpression' && node.generator;
 }
 
-function namesIn(pattern: AnyNode | null | undefined): string[] {
+export function namesIn(pattern: AnyNode | null | undefined): string[] {
   switch (pattern?.type) {
     case 'Identifier':
       return [pattern.name];

@@ -5,8 +5,11 @@
 import type { Impurity } from '../../model/machine/purity.ts';
 import type { DesignProcess } from '../process.ts';
 import type { NamedService } from '../store.ts';
+import { noteFactory } from './call-sites.ts';
 import { type Helper, helpersIn } from './helpers.ts';
-import { outerNamesOf, type Use } from './outer-names.ts';
+import { isInstrumented, withoutProbes } from './markers.ts';
+import { outerNamesOf, overlap, type Use } from './outer-names.ts';
+import { installProbes } from './probes.ts';
 import { definitionLine } from './source-lines.ts';
 import { alternatives, mistake, outerVariableAdvice } from './user-code.ts';
 
@@ -34,6 +37,10 @@ export function checkSource(
   const bodies = Object.entries(processes).map(
     ([name, { kind, body }]): Owned => [`the ${kind} ${name}`, body],
   );
+  for (const [, body] of bodies) noteFactory(body, definition.processes);
+  const hasProbes = isInstrumented(definition.processes);
+  // The design can import another copy of this package than its loader.
+  if (hasProbes) installProbes();
   const predicates = owned([
     ['a property', definition.properties],
     ['the constraint', definition.constraint],
@@ -58,7 +65,9 @@ export function checkSource(
   );
   const functions = [...bodies, ...inputs, ...operations, ...predicates, ...helpers, ...ofClients];
   const findings = [
-    ...[...bodies, ...helpers].flatMap((body) => unstartedGenerators(body, generators)),
+    ...(hasProbes ? [] : [...bodies, ...helpers]).flatMap((body) =>
+      unstartedGenerators(body, generators),
+    ),
     ...sharedVariables(functions, Object.keys(services)),
     ...predicates.flatMap(impureGlobals),
   ];
@@ -99,19 +108,20 @@ function sharedVariables(functions: readonly Owned[], clients: readonly string[]
   const readsOf = (written: string) =>
     functions.flatMap(([reader, code, helper]) =>
       outerNamesOf(helper?.source ?? code)
-        .reads.filter(({ path }) => overlap(path, written))
+        .reads.filter(({ path }) => overlap(path, written) && !isLocal(path, helper))
         .map(({ isSwitched }) => ({
           reader,
           isSwitched: isSwitched || helper?.isSwitched === true,
-          text: helper?.source ?? String(code),
+          text: helper?.source ?? withoutProbes(code),
         })),
     );
   return functions.flatMap(([writer, code, helper]) =>
     outerNamesOf(helper?.source ?? code)
       .writes.filter(({ path }) => !clients.includes(path.split('.').at(-1) ?? ''))
+      .filter(({ path }) => !isLocal(path, helper))
       .flatMap((write) =>
         readsOf(write.path)
-          .filter(({ text }) => !(write.isMemo && text === (helper?.source ?? String(code))))
+          .filter(({ text }) => !(write.isMemo && text === (helper?.source ?? withoutProbes(code))))
           .map(({ reader, isSwitched }) => ({
             code,
             isSwitched: isSwitched || write.isSwitched || helper?.isSwitched === true,
@@ -121,8 +131,8 @@ function sharedVariables(functions: readonly Owned[], clients: readonly string[]
   );
 }
 
-const overlap = (a: string, b: string): boolean =>
-  `${a}.`.startsWith(`${b}.`) || `${b}.`.startsWith(`${a}.`);
+const isLocal = (path: string, helper: Helper | undefined): boolean =>
+  helper?.locals.some((name) => overlap(name, path)) === true;
 
 const impurities = new Map<string, Impurity>([
   ['Date.now', 'clock'],

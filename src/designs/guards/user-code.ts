@@ -29,7 +29,12 @@ export const outerVariableAdvice =
   'keep data that lasts in the state of a service, and other variables inside the body or operation';
 
 /** The running code, and its first mistake, which is kept because a `catch` that compensates would swallow it. */
-let running: { readonly definition: object; mistake?: UserError } | undefined;
+let running:
+  | { readonly owner: string; readonly definition: object; mistake?: UserError }
+  | undefined;
+
+export const runningOwner = (): string | undefined => running?.owner;
+export const runningDefinition = (): object | undefined => running?.definition;
 
 /** An error to throw into the user's code, which is reported even if that code catches it. */
 export function mistake(message: string, line = currentLine()): UserError {
@@ -92,7 +97,7 @@ export function runUserCode<T>(
 
 function reportingMistakes<T>(owner: string, definition: object, evaluate: () => T): T {
   const outer = running;
-  const current: typeof running = { definition };
+  const current: typeof running = { owner, definition };
   running = current;
   try {
     const result = withImpurityError(

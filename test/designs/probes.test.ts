@@ -1,0 +1,165 @@
+/** Instrumented code is rejected if it drops steps or shares a variable, and otherwise behaves as written. */
+import { SourceMap } from 'node:module';
+import { transformSync } from 'esbuild';
+import { describe, expect, test } from 'vitest';
+import { instrumentFile } from '../../src/analysis/load/instrument-file.ts';
+import { withoutProbes } from '../../src/designs/guards/markers.ts';
+import { installProbes } from '../../src/designs/guards/probes.ts';
+import * as designs from '../../src/designs/index.ts';
+import { run } from '../../src/index.ts';
+
+function evaluate(code: string, hasProbes = true) {
+  installProbes();
+  const text = hasProbes ? instrumentFile(code, 'design.js') : code;
+  expect(withoutProbes(text)).toBe(code);
+  return new Function('designs', text)(designs);
+}
+
+function verdictOf(body: string, { hasProbes = true, outside = '', other = '' } = {}) {
+  const code = `
+    const { all, race, sleep, job, service, database, defineDesign } = designs;
+    function* pay() { yield* sleep(1); return { ok: true }; }
+    function* checkout() { return pay(); }
+    function* numbers() { yield 1; }
+    function* insertAll(db) { for (const step of [1, 2].map((id) => db.insert('items', { id }))) yield* step; }
+    function* forgetful(db) { db.insert('items', { id: 1 }); yield* sleep(1); }
+    class Billing { *pay() { yield* pay(); } *forEach(body) { yield* body(); } }
+    ${outside}
+    const log = service({
+      operations: { write: (_, row) => row },
+      client: ({ write }) => ({
+        write,
+        *shards() { yield* ['a', 'b']; },
+        batch() { const rows = []; return { add(row) { rows.push(row); }, flush: () => write(rows) }; },
+      }),
+    });
+    return defineDesign({
+      name: 'probed',
+      services: { log, db: database({ items: {} }) },
+      processes: ({ log, db }) => ({
+        main: job(function* () { ${body} }),
+        other: job(function* () { yield* sleep(5); ${other} }),
+      }),
+      properties: ({ invariant }) => [invariant('no failure', ({ main }) => main.status !== 'failed')],
+    });`;
+  return run(evaluate(code, hasProbes), { seed: 1 }).verdict;
+}
+
+test.each([
+  'pay();',
+  'try { pay(); } catch {}',
+  '[1].forEach(pay);',
+  'new Set([1]).forEach(() => pay());',
+  'return [1].filter(pay);',
+  'yield* checkout();',
+  'yield* all([checkout()]);',
+  'if (!pay()) return;',
+  'const receipt = pay(); if (!receipt) return;',
+  'let receipt; receipt = pay(); console.log(receipt); return receipt.ok;',
+  'const { ok } = pay();',
+  'const isOk = (receipt) => receipt.ok; return isOk(pay());',
+  'const receipts = []; receipts.push(pay()); return receipts.length;',
+  '[1].map(() => pay());',
+  'for (const step of [pay]) step();',
+  'new Billing()?.pay();',
+  '(yield* pay()) ? pay() : pay();',
+])('a forgotten yield* is rejected: %s', (body) => {
+  expect(() => verdictOf(body)).toThrow('the job main never runs');
+});
+
+describe.each([true, false])('with probes: %s', (hasProbes) => {
+  test.each([
+    "db.delete('items', {}); while (true) yield* sleep(1);",
+    "const [row] = db.select('items');",
+    'for (const row of pay()) {}',
+    'yield* forgetful(db);',
+  ])('rejects %s', (body) => {
+    expect(() => verdictOf(body, { hasProbes })).toThrow('the job main never runs');
+  });
+
+  test('rejects a second argument that could be an index', () => {
+    expect(() => verdictOf("yield* log.write('a', 0);", { hasProbes })).toThrow('2 arguments');
+  });
+
+  test.each([
+    "const batch = log.batch(); batch.add('a'); yield* batch.flush();",
+    'yield* db.transaction(insertAll);',
+    "for (const step of [1, 2].map((id) => db.delete('items', { id }))) { yield* step; break; }",
+    'yield* race([insertAll(db), sleep(0)]);',
+    "yield* all(Array.from(new Set('abc'), log.write));",
+    'yield* log.write(log.shards().next().value);',
+    "const undo = [pay()]; undo.push(db.delete('items', {})); try { yield* pay(); undo.pop(); } catch { yield* all(undo); }",
+    'const later = pay(); yield* sleep(1); if (later) yield* later;',
+    'const later = pay(), get = () => later; if (get()) yield* get();',
+    'function* when(is, steps) { if (is) yield* steps; } yield* when(false, pay());',
+    'yield* { card: pay(), cash: pay() }.card;',
+    'yield* all([1].map(pay).filter(Boolean));',
+    'yield* yield* checkout();',
+    'yield* new Billing().forEach(pay);',
+    'const unused = numbers(); return [...numbers()];',
+  ])('accepts %s', (body) => {
+    expect(verdictOf(body, { hasProbes })).toBe('holds');
+  });
+});
+
+test.each([
+  'let is = false; const [set, get] = [() => void (is = true), () => ({ is })];',
+  'const seen = new Set(); function set() { seen.add(1); } const get = () => seen.has(1);',
+  'const { set, get } = (() => { const a = {}; return { set() { a.is = true; }, get: () => a.is }; })();',
+])('a variable between two jobs is rejected: %s', (outside) => {
+  expect(() => verdictOf('set();', { outside, other: 'get();' })).toThrow(
+    /the job main changes the outer variable .*, which the job other reads/,
+  );
+});
+
+test.each([
+  'let table; const fill = () => { table = [1]; }; function use() { if (!table) fill(); return table[0]; }',
+  'let table; const fill = () => { table ??= [1]; }, get = () => table[0], use = () => (fill(), get());',
+  'let table; function fill() { if (table) return; table = [1]; } const get = () => table[0], use = () => (fill(), get());',
+  'const known = new Map(), get = (n) => known.get(n), put = (n) => { known.set(n, 2 * n); }; function use() { if (!get(1)) put(1); }',
+  'const a = { calls: 0, limit: 1 }, count = () => { a.calls++; }, use = () => (count(), a.limit);',
+  'function use() { let n = 0; const add = () => { n++; }, get = () => n; add(); return get(); }',
+])('a cache, a counter or a local variable is accepted: %s', (outside) => {
+  expect(verdictOf('use();', { outside, other: 'use();' })).toBe('holds');
+});
+
+test.each([
+  'return [null?.f().g(), null?.rows.some(f), 4/f(2), (0,[1]).some(f)]',
+  'const a = f(1)\nf(2)\nreturn[a].map(f).length',
+  'class A extends Array { constructor() { super(); super.forEach(f); } } return new (f(A))().length',
+  'let n = 0, B = Map; const set = () => { n++; B = Set; }, get = () => { [n] = [3]; ({ n } = { n }); for (n of [4]); return [{ n }, new B()]; }; set(); return get()',
+])('probes do not change the result of %s', (body) => {
+  const code = `const f = (x) => x; return (() => {${body}})()`;
+  expect(evaluate(code)).toEqual(evaluate(code, false));
+});
+
+test.each([true, false])('a source map keeps its lines (minified: %s)', (minifyWhitespace) => {
+  const calls = Array.from({ length: 40 }, (_, line) => `f(g('é'), line${line});`);
+  const source = `function main() { ${calls.join('\n')} }`;
+  const { code } = transformSync(source, { minifyWhitespace, sourcemap: 'inline' });
+  const [text = '', encoded = ''] = instrumentFile(code, 'design.ts').split('base64,');
+  const map = new SourceMap(JSON.parse(Buffer.from(encoded, 'base64').toString()));
+  const found = text
+    .split('\n')
+    .flatMap((row, at) =>
+      Array.from(row.matchAll(/line\d/g), ({ index }) => map.findEntry(at, index)),
+    );
+  expect(text).toContain('dropped');
+  expect(found).toMatchObject(calls.map((_, originalLine) => ({ originalLine })));
+});
+
+test.each(['pay().then();', 'for (const row of Math.abs(1));'])(
+  'the error of %s names no probe',
+  (body) => {
+    expect(() => verdictOf(body)).toThrow('TypeError: (intermediate value)');
+  },
+);
+
+test('jobs and workers can be mapped from bodies with an optional parameter', () => {
+  const poll = (_name: string, everyMs = 100) => designs.sleep(everyMs);
+  expect([poll, poll].map(designs.job)[1]).toEqual(designs.job(poll));
+  expect([poll].map(designs.worker)).toEqual([designs.worker(poll)]);
+  // @ts-expect-error The memory would take the place of the parameter.
+  designs.job(poll, { memory: { count: 0 } });
+  expect(() => designs.job(poll, 3)).toThrow('options');
+});
