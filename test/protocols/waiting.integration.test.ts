@@ -13,7 +13,14 @@ import {
   run,
   variant,
 } from '../../src/index.ts';
-import { kvMultiPaxos, kvRaft, multiPaxos, raft, raftMembers } from '../../src/protocols/index.ts';
+import {
+  kvMultiPaxos,
+  kvRaft,
+  multiPaxos,
+  raft,
+  raftMembers,
+  replicatedCommit,
+} from '../../src/protocols/index.ts';
 import { deepSized } from '../sizes.ts';
 
 type Links = readonly (readonly [string, string])[];
@@ -207,6 +214,20 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
     );
   });
 
+  test.each([
+    ['raft-members', raftMembers, ['s1', 's2', 's3', 's4', 's5', 'c1', 'a1'], 1500],
+    ['replicated two-phase commit', replicatedCommit, ['s1', 's2', 's3', 'p1', 'p2'], 30],
+  ] as const)('%s', (_, system, nodes, latestMs) => {
+    fc.assert(
+      fc.property(topologiesOf(nodes), fc.nat(latestMs), (links, atMs) => {
+        const options = { think: constant(0), horizonMs: 2500 };
+        const faults = [{ fault: 'partition', links, atMs } as const];
+        expect(outcomeOf(system as AnySystem, {}, faults, options)[0]).not.toBe('stuck');
+      }),
+      { seed: 1, numRuns: deepSized(300, 30) },
+    );
+  });
+
   // Without CheckQuorum a client can really be stuck, between a stale leader and its follower (the README of Raft).
   test('five Raft servers with CheckQuorum whose clocks drift by more than their timeouts vary', () => {
     const servers = ['s1', 's2', 's3', 's4', 's5'];
@@ -305,6 +326,20 @@ describe('a partition is no excuse for an election that needs too many votes', (
   ])('%s', (_, faults) => {
     expect(outcomeOf(raft as AnySystem, { servers: 5 }, faults)[0]).not.toBe('stuck');
     expect(outcomeOf(withLargeQuorum(raft), { servers: 5 }, faults)[0]).toBe('stuck');
+    const members = { servers: 5, members: 5, orders: '' };
+    expect(outcomeOf(raftMembers as AnySystem, members, faults)[0]).not.toBe('stuck');
+    expect(outcomeOf(withLargeQuorum(raftMembers), members, faults)[0]).toBe('stuck');
+  });
+
+  test('a replica of a coordinator that receives nothing', () => {
+    const faults: readonly Fault[] = [
+      { fault: 'crash', node: 's1', atMs: 8 },
+      ...fromStart(cut(others.map((id) => [id, 's5']))),
+    ];
+    const outcome = (system: AnySystem) =>
+      outcomeOf(system, { replicas: 5 }, faults, { think: constant(0) })[0];
+    expect(outcome(replicatedCommit as AnySystem)).toBe('recovered');
+    expect(outcome(withLargeQuorum(replicatedCommit))).toBe('stuck');
   });
 
   test('an isolated server, with membership changes', () => {

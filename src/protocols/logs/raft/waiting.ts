@@ -7,7 +7,10 @@ import type { Address } from '../../../model/machine/effects.ts';
 import { exhaustedBound } from './bounds.ts';
 import { electionGuards } from './core/election.ts';
 import { isAtLeastAsUpToDate, lastPosition } from './core/log.ts';
+import { configurationOf } from './core/state.ts';
 import { type ClockRates, isOutpaced } from './election-race.ts';
+import { isQuorum } from './membership/configuration.ts';
+import { membershipGuards } from './membership/single-server.ts';
 import { type LiveServer, liveServers, type RaftView, serversOf } from './observer.ts';
 import { isClient, quorumOf, reaches } from './quorum.ts';
 
@@ -95,11 +98,15 @@ export const stableLeaders = (view: RaftView, clockRateOf?: ClockRates): readonl
 /** Leaders that reach a majority, and electable servers whose elections are not suppressed by a leader's heartbeats. */
 function serversThatCanProgress(view: RaftView): readonly Address[] {
   const live = liveServers(view);
-  const quorumSize = Math.floor(serversOf(view).length / 2) + 1;
+  const isMajorityFor = ({ context }: LiveServer, supporters: readonly LiveServer[]): boolean =>
+    isQuorum(
+      configurationOf(context).voters,
+      supporters.map((one) => one.context.self),
+    );
   const leaders = live.filter((server) => server.in('leader'));
   const reachableFrom = (server: LiveServer): readonly LiveServer[] =>
     live.filter(({ address }) => reaches(view, server.address, address));
-  const hasMajority = (server: LiveServer): boolean => reachableFrom(server).length >= quorumSize;
+  const hasMajority = (server: LiveServer): boolean => isMajorityFor(server, reachableFrom(server));
   const keepsLeading = (leader: LiveServer): boolean =>
     hasMajority(leader) || !leader.context.checkQuorum;
   /**
@@ -107,15 +114,19 @@ function serversThatCanProgress(view: RaftView): readonly Address[] {
    * (5.4.1).
    */
   const isElectable = (server: LiveServer): boolean =>
+    membershipGuards.isElectable(server) &&
     server.context.term < server.context.lastTerm &&
     // With PreVote a failed election does not raise the term, so a server that is not allowed to be a candidate in the
     // next term never becomes one.
     (!server.context.preVote || electionGuards.mayStand(server)) &&
-    reachableFrom(server).filter(
-      (voter) =>
-        !isLoyal(voter) &&
-        isAtLeastAsUpToDate(lastPosition(server.context.log), lastPosition(voter.context.log)),
-    ).length >= quorumSize;
+    isMajorityFor(
+      server,
+      reachableFrom(server).filter(
+        (voter) =>
+          !isLoyal(voter) &&
+          isAtLeastAsUpToDate(lastPosition(server.context.log), lastPosition(voter.context.log)),
+      ),
+    );
   /** Heartbeats suppress elections even if the leader gets no responses, unless it uses CheckQuorum (6.2). */
   const isSuppressed = (server: LiveServer): boolean =>
     leaders.some(
@@ -163,7 +174,7 @@ function disruptionOf(
   const spoiler = rivals.find(
     (rival) =>
       rival.in('candidate') &&
-      voters.some((voter) => voter !== rival && voter.context.votedFor === rival.address),
+      voters.some((voter) => voter !== rival && voter.context.votedFor === rival.context.self),
   );
   return (
     spoiler &&
@@ -178,6 +189,7 @@ function rivalsOf(view: RaftView, voters: readonly LiveServer[]): readonly LiveS
   return live.filter(
     ({ address, context }) =>
       !context.preVote &&
+      membershipGuards.isElectable({ context }) &&
       !progressing.includes(address) &&
       voters.some(
         (voter) => voter.address !== address && view.isConnected(address, voter.address),
@@ -207,6 +219,7 @@ function disruptiveServer(view: RaftView, leader: Address): Address | undefined 
     !context.preVote &&
     !context.checkQuorum &&
     context.leaseMs === 0 &&
+    membershipGuards.isElectable({ context }) &&
     !canSend(leader, address) &&
     live.some((relay) => canSend(address, relay.address) && reaches(view, relay.address, leader));
   return live.find(isDisruptive)?.address;

@@ -5,6 +5,7 @@ import type { Observer } from '../../../../model/system/system.ts';
 import type { ProcessView } from '../../../../model/system/view.ts';
 import { exhaustedBound } from '../../../logs/raft/bounds.ts';
 import { serverNames } from '../../../logs/raft/cluster.ts';
+import { lastPosition } from '../../../logs/raft/core/log.ts';
 import { recoverState } from '../../../logs/raft/core/persistence.ts';
 import type { ClockRates } from '../../../logs/raft/election-race.ts';
 import type { ServerRecord } from '../../../logs/raft/messages.ts';
@@ -166,9 +167,10 @@ export function blocked(view: ReplicatedView, clockRateOf?: ClockRates): string 
     (process) => process.up && !process.in('idle') && !hasClientWaiting(process),
   );
   if (informed.some(({ node }) => isReached(node))) return undefined;
-  // The observer records candidates and not leaders, so the last term is assumed to have had one.
-  const { term } = view.observed;
-  const observed = { leaders: { [term]: '' } } as RaftView['observed'];
+  // Each elected leader appends a no-op, so the logs show the terms that had one. Term 1 had no election.
+  const terms = liveServers(clusterView(view)).map(({ context }) => lastPosition(context.log).term);
+  const leaders = Object.fromEntries(terms.filter((term) => term > 1).map((term) => [term, '']));
+  const observed = { leaders } as RaftView['observed'];
   const cluster = { ...clusterView(view), parameters: view.parameters, observed };
   const bound = exhaustedBound(liveServers(cluster));
   if (bound !== undefined || stableLeaders(cluster, clockRateOf).some(isReached)) return bound;

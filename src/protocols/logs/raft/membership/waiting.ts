@@ -1,9 +1,10 @@
 /** When a run with membership changes has settled, and when it is legitimately blocked. */
 import type { Address } from '../../../../model/machine/effects.ts';
 import { exhaustedBound } from '../bounds.ts';
+import type { ClockRates } from '../election-race.ts';
 import { liveServers, type RaftView, serversOf } from '../observer.ts';
 import { isRequester, reaches } from '../quorum.ts';
-import { laggards } from '../waiting.ts';
+import { laggards, stableLeaders } from '../waiting.ts';
 import { isVoter } from './configuration.ts';
 import { appliedConfiguration, quorumOfAll } from './properties.ts';
 import { membershipGuards } from './single-server.ts';
@@ -17,45 +18,53 @@ export function settled(view: RaftView): boolean {
   const requesters = all.filter(({ address }) => isRequester(address));
   if (requesters.length === 0) return Object.keys(observed.entries).length > 0;
   if (requesters.some((requester) => requester.up && !requester.in('idle'))) return false;
-  const { voters } = appliedConfiguration(view);
-  return !laggards(view).some((server) => isVoter(voters, server));
+  return laggingVoters(view).length === 0;
 }
 
-/** Why the run is blocked: no quorum of the configurations in force, or a node partitioned from a server. */
-export function blocked(view: RaftView): string | undefined {
-  const down = serversOf(view).filter(({ up }) => !up);
-  const live = liveServers(view).map(({ address }) => address);
-  const quorum = quorumOfAll(view);
-  if (quorum === undefined) {
-    const names = down.map(({ address }) => address).join(', ');
-    const reason = down.length === 0 ? '' : `; ${names} ${down.length === 1 ? 'is' : 'are'} down`;
-    return `no quorum of the configurations in force is up and connected${reason}`;
-  }
-  const up = view.all.filter((process) => process.up);
-  // To a waiting client, a server without any link is the same as one that is down.
-  const isRequesterWaiting = up.some((one) => isRequester(one.address) && !one.in('idle'));
-  const isIsolated = (server: Address): boolean =>
-    up.every(
-      ({ address }) =>
-        address === server ||
-        !(view.isConnected(address, server) || view.isConnected(server, address)),
-    );
-  const isolated = live.filter(isIsolated);
-  // A lone server can be a quorum, and then the client is the one that is cut off.
-  const hasQuorum = !quorum.some((server) => isolated.includes(server));
-  const absent = isRequesterWaiting && hasQuorum ? isolated : [];
-  const present = live.filter((server) => !absent.includes(server));
-  const cutOff = up.find(
-    ({ address }) =>
-      !absent.includes(address) && !present.every((server) => reaches(view, address, server)),
-  );
-  if (cutOff !== undefined) return `${cutOff.address} does not reach every server`;
+/** Why the run is blocked: those who wait reach no stable leader, or a bound or a removed server is in the way. */
+export function blocked(view: RaftView, clockRateOf?: ClockRates): string | undefined {
+  const fault = blockingFault(view, clockRateOf);
+  if (fault !== undefined) return fault;
   const bound = exhaustedBound(liveServers(view));
   if (bound !== undefined) return bound;
   const removed = disruptiveServer(view);
   return removed === undefined
     ? undefined
     : `${removed} does not know that it was removed and forces out leaders by ever higher terms`;
+}
+
+function blockingFault(view: RaftView, clockRateOf?: ClockRates): string | undefined {
+  const waiting = waitingProcesses(view);
+  const canHelp = (leader: Address) =>
+    waiting.length === 0 || waiting.some((waiter) => reaches(view, waiter, leader));
+  if (stableLeaders(view, clockRateOf).some(canHelp)) return undefined;
+  if (quorumOfAll(view) === undefined) {
+    const down = serversOf(view).filter(({ up }) => !up);
+    const names = down.map(({ address }) => address).join(', ');
+    const reason = down.length === 0 ? '' : `; ${names} ${down.length === 1 ? 'is' : 'are'} down`;
+    return `no quorum of the configurations in force is up and connected${reason}`;
+  }
+  const live = liveServers(view);
+  const cutOff = view.all.find(
+    ({ up, address }) => up && !live.every((server) => reaches(view, address, server.address)),
+  );
+  return cutOff && `${cutOff.address} does not reach every server`;
+}
+
+/** Lagging voters count only if no request is retried, since each retry can append another entry. */
+function waitingProcesses(view: RaftView): readonly Address[] {
+  const requesters = view.all
+    .filter((one) => isRequester(one.address) && one.up && !one.in('idle'))
+    .map(({ address }) => address);
+  const isRetrying = liveServers(view).some(({ address }) =>
+    requesters.some((requester) => view.isConnected(requester, address)),
+  );
+  return isRetrying ? requesters : [...requesters, ...laggingVoters(view)];
+}
+
+function laggingVoters(view: RaftView): readonly Address[] {
+  const { voters } = appliedConfiguration(view);
+  return laggards(view).filter((server) => isVoter(voters, server));
 }
 
 /**
