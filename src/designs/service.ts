@@ -118,6 +118,8 @@ export interface Service<S = unknown, C = unknown, TOperation = string> {
 export interface FromCaller<I> {
   /** The id of the calling program. It stays the same when a job or worker starts again. */
   readonly caller: string;
+  /** Its branch of `all` or `race`, for a service with `readsBranch`. */
+  readonly branch?: string;
   readonly input: I;
 }
 

@@ -22,6 +22,8 @@ export interface NamedService extends Service {
   readonly name: string;
   /** Set by a component whose operations need only part of the state copied, since they replace the rest. */
   readonly draftOf?: (state: never) => unknown;
+  /** Whether the operations of `readsCaller` also tell the parallel branches of a program apart. */
+  readonly readsBranch?: boolean;
 }
 
 export type { Result, Store };
@@ -33,11 +35,17 @@ export interface Request {
   readonly key: string;
   /** The id of the calling program. Default: the one with which the key begins. */
   readonly caller?: string;
+  /** Default: that of the step with which the key ends. */
+  readonly branch?: string;
 }
 
 /** The keys of a job or worker are `name:restarts.round:step`, and those of a workflow `name:input:step`. */
 const callerOf = ({ caller, key }: Request): string =>
   caller ?? /^[^:]+(?=:\d+\.\d+:)|^[^:]+:\d+(?=:)/.exec(key)?.[0] ?? '';
+
+/** The id of a key's step without its last number. The name of a policy stack can follow the id. */
+export const branchOf = (key: string): string =>
+  /(?:^|:)(\d+\.\d+(?:\.\d+\.\d+)*)\.\d+[^:]*$/.exec(key)?.[1] ?? '';
 
 /** An executed request. `store` is the same object as before if nothing has changed. */
 export interface Applied {
@@ -162,13 +170,16 @@ export function attemptRequest(
 }
 
 function runOperation(
-  { name, handlers, readsCaller }: NamedService,
+  { name, handlers, readsCaller, readsBranch }: NamedService,
   draft: unknown,
   request: Request,
   choices: readonly number[],
 ): Result | Exclude<Attempt, Applied> {
   const { operation, input } = request;
-  const given = readsCaller?.includes(operation) ? { caller: callerOf(request), input } : input;
+  const branch = readsBranch && { branch: request.branch ?? branchOf(request.key) };
+  const given = readsCaller?.includes(operation)
+    ? { caller: callerOf(request), ...branch, input }
+    : input;
   const label = `${name}.${operation}`;
   const current: typeof running = { choices: [...choices] };
   running = current;

@@ -8,6 +8,7 @@ import { builtInSystem } from '../../src/patterns/registry.ts';
 import { behaviourChanges, declaredChange } from '../../src/simulator/replay/behaviour-changes.ts';
 import { openRun } from '../../src/simulator/replay/open-run.ts';
 import { lateAck, lockWait } from '../cli/stored/components.ts';
+import { slowHandler } from '../cli/stored/slow-handler.ts';
 
 function open(name: string, plant = (system: AnySystem): AnySystem => system) {
   const text = readFileSync(new URL(`../cli/stored/${name}.jsonl`, import.meta.url), 'utf8');
@@ -100,9 +101,21 @@ test.each([
   expect(change !== undefined).toBe(isCorrected);
 });
 
+test('a run of 0.4.0 in which a resend executed a slow handler again is corrected', () => {
+  const url = new URL('../cli/stored/run-slow-handler-0.4.0.jsonl', import.meta.url);
+  const file = parseRunFile(readFileSync(url, 'utf8'), 'slow-handler');
+  const source = { named: 'slow.ts', module: file.header.module as string };
+  expect(openRun(slowHandler, file, source).mismatch).toMatchObject({
+    isCorrected: true,
+    reason: expect.stringContaining('a resend joins'),
+  });
+});
+
 test('no change names a release beyond the changelog', () => {
   const changelog = readFileSync(new URL('../../CHANGELOG.md', import.meta.url), 'utf8');
-  const release = /^## ([\d.]+)/m.exec(changelog)?.[1] ?? '';
+  const latest = /^## ([\d.]+)/m.exec(changelog)?.[1] ?? '';
+  const next = latest.replace(/(\d+)\.\d+$/, (_, minor) => `${Number(minor) + 1}.0`);
+  const release = changelog.includes('## Unreleased') ? next : latest;
   for (const change of behaviourChanges)
     expect(change.release.localeCompare(release, 'en', { numeric: true })).toBeLessThanOrEqual(0);
 });

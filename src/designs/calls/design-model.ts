@@ -29,7 +29,7 @@ import { defaultTimeout } from '../messages/job-node.ts';
 import { designView, hostView, waitsForHandlers } from '../messages/view.ts';
 import { type HistoryEvent, type Outcome, replay } from '../stepper.ts';
 import type { CallInstruction } from '../steps.ts';
-import type { NamedService, Request } from '../store.ts';
+import { branchOf, type NamedService, type Request } from '../store.ts';
 import type { AnyDesignView, Execution } from '../view.ts';
 import { CallGraph } from './call-graph.ts';
 import { hostModel } from './host-model.ts';
@@ -152,9 +152,9 @@ function callBuilder(
     const policies = needsTimeout ? [...own, defaultTimeout] : own;
     if (service.isPool === true) {
       graph.add(id, name);
-      return { ...handlerCall(service, id, key, input), policies };
+      return handlerCall(service, { id, isDurable }, { key, input, policies });
     }
-    const { idempotent, retention, readOnly, notation, readsCaller } = parts.services[
+    const { idempotent, retention, readOnly, notation, readsCaller, readsBranch } = parts.services[
       name
     ] as NamedService;
     const written = notation?.(operation, input);
@@ -170,7 +170,10 @@ function callBuilder(
         operation,
         input,
         key: 'call',
-        ...(readsCaller?.includes(operation) && { caller: id }),
+        ...(readsCaller?.includes(operation) && {
+          caller: id,
+          ...(readsBranch && { branch: branchOf(key) }),
+        }),
       } satisfies Request,
       text: written ? describeWritten(name, written) : describeCall(`${name}.${operation}`, input),
       isWrapped: written?.isWrapped === true,

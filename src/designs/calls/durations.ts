@@ -120,6 +120,8 @@ const timedFairness =
   'strong for calls (one that can succeed again and again eventually does); time passes, and a pause ends; ' +
   'no policy blocks a call forever; none for faults and late requests';
 
+const servicesStayUp = 'services stay up: only a job, worker, handler or orchestrator can crash';
+
 /** The result with its durations among the bounds and the assumptions. */
 export function withDurationsStated(
   result: CheckResult,
@@ -128,11 +130,11 @@ export function withDurationsStated(
   const bound = formatDuration(callsWithinMs);
   const assumption =
     `${pauses > 0 ? 'outside a pause, ' : ''}a request takes effect within ${bound} of being sent or unblocked, or never, ` +
-    'even after its timeout; all clocks run at one rate, and the timers of services fire on time, even after a crash; jobs and workers start together';
+    'even after its timeout; all clocks run at one rate, and the timers of services fire on time; jobs and workers start together';
   return {
     ...result,
     ...(result.fairness && { fairness: timedFairness }),
-    assumptions: [...(result.assumptions ?? []), assumption],
+    assumptions: [...(result.assumptions ?? []), assumption, servicesStayUp],
     calls: {
       isDesign: true,
       ...result.calls,

@@ -47,7 +47,10 @@ export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: Ca
   const positions = new Map<string, Position>();
   const local = (...call: [key: string, request: Parameters<typeof poolCall>[2]]): Call[] =>
     pool === undefined ? [] : [{ ...poolCall(pool, ...call, ''), isLocal: true }];
-  const [reset] = local('reset', { action: 'reset' });
+  const [reset, stop, start] = (['reset', 'stop', 'start'] as const).flatMap((action) =>
+    local(action, { action }),
+  );
+  const poolCrash = reset && stop && start && { reset, stop, start };
   const length = Math.min(host.handler?.capacity.concurrency ?? 1, lastOwnSlot);
   const taking = Array.from({ length }, (_, at) => at + 1).flatMap((from) =>
     local(`${take}:${from}`, { action: 'take', from, ...(from < lastOwnSlot && { to: from }) }),
@@ -116,7 +119,7 @@ export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: Ca
         // The memory is the same object only if the task has not used it.
         return !result || next(key, result).memory === state.memory;
       },
-      crash: () => ({ position: positionOf(startHost(host, state.outcomes), []), reset }),
+      crash: () => ({ position: positionOf(startHost(host, state.outcomes), []), pool: poolCrash }),
       describe(key, result) {
         if (taking.some((call) => call.key === key)) {
           const { slot, input } = (result as { output: { slot: string; input: unknown } }).output;

@@ -4,6 +4,7 @@ import { reject } from '../errors.ts';
 import { type Capacity, type FromCaller, service } from '../service.ts';
 import type { Steps } from '../steps.ts';
 import { block, choose } from '../store.ts';
+import { isSuperseded, noteDeletion, noteDelivery } from './queue-branches.ts';
 
 export interface QueueOptions<M> extends Capacity {
   /** How long a received message stays hidden. Unless it is acknowledged by then, it is delivered again. Default 500. */
@@ -37,6 +38,8 @@ type QueueState<M> = {
   deadLetters: M[];
   /** In a FIFO queue: the receipts that have expired, sorted. */
   expiredReceipts?: string[];
+  /** In a FIFO queue: the branches of `all` and `race` that have got each receipt. */
+  branches?: Record<string, string[]>;
 };
 
 type QueueClient<M> = {
@@ -80,7 +83,7 @@ export function queue<M>(options: QueueOptions<M> = {}) {
       send(state, body: M) {
         state.messages.push(messageOf(body, ++state.sent));
       },
-      receive(state, { caller }: FromCaller<undefined>) {
+      receive(state, { caller, branch = '' }: FromCaller<undefined>) {
         const seenKeys = new Set<string>();
         const ready = state.messages.filter(({ body, isHidden }) => {
           const key = fifoKey?.(body);
@@ -93,14 +96,18 @@ export function queue<M>(options: QueueOptions<M> = {}) {
         if (state.expiredReceipts !== undefined) {
           message.receiver = caller;
           const receipt = receiptOf(message.id, caller);
+          noteDelivery(state, receipt, branch, state.expiredReceipts.includes(receipt));
           state.expiredReceipts = state.expiredReceipts.filter((other) => other !== receipt);
         }
         return { id: message.id, body: message.body };
       },
-      ack(state, { caller, input: id }: FromCaller<number>) {
+      ack(state, { caller, branch = '', input: id }: FromCaller<number>) {
         const isVisible = state.messages.some((message) => message.id === id && !message.isHidden);
-        if (isFifo && (isVisible || state.expiredReceipts?.includes(receiptOf(id, caller))))
-          reject('receipt-expired');
+        const receipt = receiptOf(id, caller);
+        const isExpired =
+          state.expiredReceipts?.includes(receipt) || isSuperseded(state, receipt, branch);
+        if (isFifo && (isVisible || isExpired)) reject('receipt-expired');
+        noteDeletion(state, receipt);
         state.messages = state.messages.filter((message) => message.id !== id);
       },
     },
@@ -137,6 +144,7 @@ export function queue<M>(options: QueueOptions<M> = {}) {
     ...server,
     isComponent: true,
     readsCaller: ['receive', 'ack'],
+    readsBranch: isFifo,
     assumptions,
     allAssumptions: ['send', 'ack'].flatMap(assumptions),
   } as typeof server;

@@ -3,31 +3,32 @@
  * time, until the process `main` has run the handler's body.
  */
 import { type AnyStateMachine, enqueueActions, setup } from 'xstate';
-import { type Received, send } from '../../model/machine/effects.ts';
+import { send } from '../../model/machine/effects.ts';
 import type { Node, Process } from '../../model/machine/process.ts';
-import {
-  callAtSlot,
-  type DispatcherContext,
-  hasCallWithKey,
-} from '../../patterns/services/dispatcher-context.ts';
+import { callAtSlot, type DispatcherContext } from '../../patterns/services/dispatcher-context.ts';
+import { callersOf } from '../../patterns/services/held.ts';
 import { defineService, type Services } from '../../patterns/services/services.ts';
 import { handlerOperation } from '../clients.ts';
 import type { Parts } from '../design.ts';
 import type { Handler } from '../process.ts';
 import type { Result } from '../store.ts';
 import { responseOf } from './execution.ts';
+import { mayAskAgain, resendRules } from './handler-resends.ts';
 
 export type Begin = { readonly type: 'BEGIN'; readonly slot: string; readonly input: unknown };
 /** `key` is the slot. */
 export type Done = { readonly type: 'DONE'; readonly key: string; readonly result: Result };
-/** A keepalive. If the dispatcher does not have the call, that fails, as when a connection is reset. */
-export type Ping = { readonly type: 'ping'; readonly key: string };
 
-export function handlerDesk(name: string, { capacity }: Handler): Node {
+export function handlerDesk(
+  name: string,
+  { capacity }: Handler,
+  parts: Parts,
+  graceMs: number,
+): Node {
   const node = defineService(name, capacity);
   const desk = node.processes.desk as Process;
   const { config, implementations } = desk.machine;
-  const { on } = (config.states as { open: { on: Record<string, unknown> } }).open;
+  const { on } = (config.states as { open: { on: Record<string, unknown[]> } }).open;
   const actions = {
     begin: enqueueActions(({ context, event, enqueue }) => {
       const { place: slot, input } = callAtSlot((context as DispatcherContext).working, event);
@@ -35,18 +36,14 @@ export function handlerDesk(name: string, { capacity }: Handler): Node {
     }),
     respond: enqueueActions(({ context, event, enqueue }) => {
       const held = callAtSlot((context as DispatcherContext).working, event);
-      enqueue.emit(send(held.from, responseOf(held.key, held, (event as Done).result)));
-    }),
-    answerPing: enqueueActions(({ context, event, enqueue }) => {
-      const { waiting, working } = context as DispatcherContext;
-      const { from, key } = event as Received<Ping>;
-      if (hasCallWithKey(waiting, event) || hasCallWithKey(working, event)) return;
-      enqueue.emit(send(from, { type: 'failed', key, error: 'timeout', isLost: true }));
+      for (const { from } of callersOf(held))
+        enqueue.emit(send(from, responseOf(held.key, held, (event as Done).result)));
     }),
   };
+  const resends = resendRules(parts, graceMs);
   const machine = setup({
-    guards: implementations.guards,
-    actions: { ...implementations.actions, ...actions },
+    guards: { ...implementations.guards, ...resends.guards },
+    actions: { ...implementations.actions, ...resends.actions, ...actions },
   } as never).createMachine({
     ...config,
     id: 'handler-desk',
@@ -54,14 +51,20 @@ export function handlerDesk(name: string, { capacity }: Handler): Node {
       open: {
         on: {
           ...on,
+          call: [{ guard: 'isResend', actions: 'joinOriginal' }, ...(on.call ?? [])],
           FINISHED: { actions: 'begin' },
-          DONE: { actions: ['respond', 'release', 'serveNext'] },
+          DONE: { actions: ['respond', 'rememberResponse', 'release', 'serveNext'] },
           ping: { actions: 'answerPing' },
         },
       },
     },
   } as never) as unknown as AnyStateMachine;
-  return { kind: 'node', processes: { desk: { ...desk, machine } }, families: node.families };
+  const clock = mayAskAgain(parts) && 'in-runs';
+  return {
+    kind: 'node',
+    processes: { desk: { ...desk, machine, clock } },
+    families: node.families,
+  };
 }
 
 /** The registry with the handlers of the design. Their nodes are built apart, since they call the registry. */

@@ -23,7 +23,8 @@ import {
 } from '../host.ts';
 import type { PendingStep } from '../stepper.ts';
 import type { Result } from '../store.ts';
-import { type Begin, type Done, handlerDesk, type Ping } from './handler-desk.ts';
+import { type Begin, type Done, handlerDesk } from './handler-desk.ts';
+import type { Ping } from './handler-resends.ts';
 import { type Entry, type HostContext, stepsOf } from './host-steps.ts';
 import { policyStacks } from './job-node.ts';
 import { targetOf } from './progress.ts';
@@ -51,9 +52,14 @@ export const isUnlimited = ({ processes }: Parts, task: string, step: PendingSte
   slotOf(task) !== undefined &&
   processes[step.service]?.kind === 'handler';
 
-export function hostNode(host: Host, parts: Parts, services: Services<string>): Node {
+export function hostNode(
+  host: Host,
+  parts: Parts,
+  services: Services<string>,
+  graceMs: number,
+): Node {
   const stacks = policyStacks(parts, services);
-  const desk = host.handler && handlerDesk(host.name, host.handler);
+  const desk = host.handler && handlerDesk(host.name, host.handler, parts, graceMs);
   const main = defineProcess({
     machine: hostMachine(host, parts, stacks.addressOf),
     isMain: desk === undefined,

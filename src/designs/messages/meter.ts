@@ -126,7 +126,7 @@ export class DesignMeter implements Meter {
       if (message.type === 'call') this.#begin(from, to, message as Call);
     } else if (isResponse(message)) {
       attempt.stage = 'answered';
-      attempt.nested = this.#done;
+      attempt.nested = this.#done ?? attempt.nested;
     } else if (message.type === 'cancel') {
       if ((message as Cancel).answered) attempt.isTimedOut = true;
       else this.#end(attempt, 'cancelled', 'cancelled');

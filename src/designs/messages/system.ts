@@ -4,6 +4,7 @@ import type { ParameterSpecs } from '../../model/data/parameters.ts';
 import { needsAllNodes } from '../../model/system/needs-all-nodes.ts';
 import { type AnySystem, defineSystem } from '../../model/system/system.ts';
 import type { Nodes, View } from '../../model/system/view.ts';
+import { graceMsOf } from '../../patterns/calls/model.ts';
 import { withOrchestrator } from '../../patterns/orchestrators/central.ts';
 import {
   type OrchestratorsOptions,
@@ -67,7 +68,10 @@ function nodesOf(parts: Parts, resendAfter: Distribution): Nodes {
     ...parts.programs
       .filter(({ process }) => process.kind !== 'workflow')
       .map((program) => [program.name, jobNode(program, parts, services)]),
-    ...parts.hosts.map((host) => [host.name, hostNode(host, parts, services)]),
+    ...parts.hosts.map((host) => [
+      host.name,
+      hostNode(host, parts, services, graceMsOf(resendAfter)),
+    ]),
   ]);
   const workflows = Object.fromEntries(
     Object.entries(parts.processes).flatMap(([name, process]) =>

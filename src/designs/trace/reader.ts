@@ -80,7 +80,8 @@ export class DesignReader {
     if (decision.type === 'fire') own = this.#wake(decision.process, memory.length > 0);
     if (Object.hasOwn(services, node))
       this.services.read(services[node] as never, effects, state, view());
-    else for (const effect of effects) this.#readEffect(effect);
+    else if (!effects.some((effect) => effect.type === 'mark' && effect.name === 'joined'))
+      for (const effect of effects) this.#readEffect(effect);
     const before = [...callers.awaited.values()].filter((awaited) => awaited.node === node);
     callers.update(node, state);
     if (!state.up && (wasUp || decision.type === 'restart'))

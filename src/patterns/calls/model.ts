@@ -3,6 +3,7 @@
 import type { Result } from '../../model/data/call-data.ts';
 import type { Distribution } from '../../model/data/distribution.ts';
 import type { Property } from '../../model/system/property.ts';
+import { boundsOf } from '../../model/system/ticks.ts';
 import type { View } from '../../model/system/view.ts';
 import type { Policy } from '../resilience/policy.ts';
 import type { ServiceEffects } from '../services/options.ts';
@@ -31,9 +32,11 @@ export interface Call {
   readonly target?: Target;
   /**
    * For a handler: the request of an attempt. Once that is admitted, `response` collects the result, and `withdrawal`
-   * stops the wait while the handler is at work.
+   * stops the wait while the handler is at work. `probe` is blocked while the handler is down.
    */
-  halves?(attempt: string): Readonly<Record<'request' | 'response' | 'withdrawal', Call>>;
+  halves?(attempt: string): Readonly<Record<'request' | 'response' | 'withdrawal' | 'probe', Call>>;
+  /** The request of an attempt, if its copies join each other at a handler. `request` is that of the first. */
+  requestOfAttempt?(attempt: string): unknown;
   /** Whether the call stays within a node, so that it is never lost, late or repeated. */
   readonly isLocal?: boolean;
   /** Whether its timeout only stands for the detection of a loss, so that it waits as long as its service has it. */
@@ -110,11 +113,14 @@ export interface Position {
   readonly visible?: unknown;
   /** Whether the time of this result matters to no other call or sleep. Default: if there is no other. */
   isIndependent?(key: string, result: Result | undefined): boolean;
-  /** The position after a crash, if that is not the start, and the local call that takes effect with the crash. */
-  crash?(): { readonly position: Position; readonly reset: Call | undefined };
+  /** The position after a crash, if that is not the start, and what the crash does to its handler. */
+  crash?(): { readonly position: Position; readonly pool: PoolCrash | undefined };
   /** The end of a sleep or of a local call in words, if it is the start or the end of a task. */
   describe?(key: string, result: Result | undefined): string | undefined;
 }
+
+/** The local calls that take effect with a crash: `reset`, or `stop` and later `start` if a restart takes time. */
+export type PoolCrash = Readonly<Record<'reset' | 'stop' | 'start', Call>>;
 
 export interface CallerModel extends Actor {
   readonly start: Position;
@@ -186,3 +192,7 @@ export interface Durations {
   readonly resendAfter: Distribution;
   readonly pauseAfterFailureMs: number;
 }
+
+/** How long a handler remembers a response, for a resend or a keepalive that has crossed it. */
+export const graceMsOf = (resendAfter: Distribution): number =>
+  Math.min(boundsOf(resendAfter)[0] / 2, 500);

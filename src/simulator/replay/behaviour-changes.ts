@@ -24,22 +24,33 @@ export interface BehaviourChange {
 
 const groupOfOrchestrators = /^(distributed-orchestrator|orchestrated-order)(\/|$)/;
 
-/** The components of designs, by a request that only they get. */
+/** The components and handlers of designs, by a request that only they get. */
 const changedComponents = [
   {
+    release: '0.4.0',
     decision:
       /"service":"[^"]+\.(statement|execute|query)".*"table":|"table":.*"service":"[^"]+\.(statement|execute|query)"/,
     change:
       'a database treats waits, nulls and isolation as PostgreSQL does, and keeps its transactions in another form',
   },
   {
+    release: '0.4.0',
     decision: /"service":"[^"]+\.receive"/,
     change: 'a FIFO queue keeps track of its receipts, and rejects an expired one',
+  },
+  {
+    release: '0.5.0',
+    decision: /^(?=.*"from":"orchestrator).*"service":"[^"]+\.handle"/,
+    change: 'a resend joins the request that a handler still has',
+  },
+  {
+    release: '0.5.0',
+    decision: /^(?=.*"key":"[^"]*:\d+\.\d+\.\d+).*"service":"[^"]+\.receive"/,
+    change: 'parallel branches have their own receipts of a FIFO queue',
   },
 ].flatMap((change) =>
   (['step', 'states', 'data', 'verdict'] as const).map((field) => ({
     ...change,
-    release: '0.4.0',
     system: /\.[cm]?[jt]s(#|$)/,
     field,
   })),

@@ -243,6 +243,37 @@ test.each([
   expect(run(system, { seed: 1 }).verdict).toBe(verdict);
 });
 
+test.each([
+  ['first', 'violated'],
+  ['second', 'holds'],
+  ['body', 'holds'],
+])('two branches get a FIFO message in turn, and the %s acknowledges it: %s', (who, verdict) => {
+  const system = defineDesign({
+    name: 'branches',
+    services: { inbox: queue<string>({ messages: ['a'], fifoKey: () => 'all' }) },
+    processes({ inbox }) {
+      function* branch(name: string, beforeMs: number, afterMs: number) {
+        yield* sleep(beforeMs);
+        const { id } = yield* inbox.receive();
+        yield* sleep(afterMs);
+        if (who === name) yield* inbox.ack(id);
+        return id;
+      }
+      const consumer = job(function* () {
+        const [, id] = yield* all([branch('first', 1, 800), branch('second', 600, 1)]);
+        if (who === 'body') yield* inbox.ack(id);
+      });
+      return { consumer };
+    },
+    scope: { crashes: 0, timeouts: 0, callsWithinMs: 40 },
+    properties: ({ invariant }) => [
+      invariant('valid', ({ consumer }) => consumer.status !== 'failed'),
+    ],
+  });
+  expect(run(system, { seed: 1 }).verdict).toBe(verdict);
+  expect(verify(system, { randomWalks: false }).verdict).toBe(verdict);
+});
+
 describe('the cache', () => {
   const guarded = (options: { evictAfterMs?: number }) =>
     defineDesign({

@@ -114,17 +114,23 @@ export function mayOpen({ caller, service, result }: Hint, decision: Decision): 
 /** Whether the move has done what the hint expects, apart from the states of the services. */
 export function fulfils({ kind, caller, result, isResend }: Hint, { effects }: Move): boolean {
   if (kind === 'request' && fateOf(result) === 'admitted')
-    return effects.some((effect) => effect.type === 'step' && effect.process.includes('/work/'));
+    return effects.some(
+      (effect) =>
+        (effect.type === 'step' && effect.process.includes('/work/')) ||
+        (effect.type === 'mark' && effect.name === 'joined'),
+    );
   if (kind === 'request')
     return effects.some(
       (effect) => effect.type === 'send' && isResponse(effect.envelope.message, result),
     );
   if ((kind !== 'timer' && kind !== 'backoff') || caller === undefined) return true;
-  const hasResent = effects.some(
-    (effect) => effect.type === 'mark' && effect.name === 'asked-again',
+  const resends = effects.flatMap((effect) =>
+    effect.type === 'mark' && effect.name === 'asked-again' ? effect : [],
   );
+  if (isResend)
+    return resends.some(({ process, data }) => caller.owns(process, keyOf(data as Message)));
   return (
-    hasResent === isResend &&
+    resends.length === 0 &&
     effects.some(
       (effect) => effect.type === 'step' && caller.owns(effect.process, keyOf(effect.event)),
     )

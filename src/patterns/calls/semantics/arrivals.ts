@@ -1,6 +1,7 @@
 /** The steps in which a service executes a request of a caller. */
 
 import { fateOf, type Result } from '../../../model/data/call-data.ts';
+import { reportedError } from '../../orchestrators/failures.ts';
 import type { Call } from '../model.ts';
 import {
   atTarget,
@@ -20,6 +21,7 @@ import {
 } from './caller-state.ts';
 import { conclude } from './conclusions.ts';
 import { crash } from './crashes.ts';
+import { passUp } from './policies.ts';
 import { allTimeouts } from './policy-steps.ts';
 import { respond } from './responses.ts';
 import { depthOf } from './routes.ts';
@@ -49,12 +51,15 @@ export function arrivals(context: CallerContext, state: CallerState): readonly A
       if (hasKeptResponse(attempt) || !isUnderWay(attempt)) continue;
       const isExpired = attempt.stored !== undefined;
       const steps = (result: Result) =>
-        respond(context, state, executed(attempt, result), { result, isExpired });
+        fateOf(result) === 'lost'
+          ? [dropped(state, attempt)]
+          : respond(context, state, executed(attempt, result), { result, isExpired });
       found.push({ call: halves?.request ?? attempt.call, steps });
     }
     for (const target of eachLateTarget(open)) {
       const { call, copies, stored } = target;
       const steps = (result: Result): readonly CallerStep[] => {
+        if (fateOf(result) === 'lost') return [];
         const after = atTarget(executed({ ...target, copies: copies - 1 }, result), open.call);
         const isExpired = stored !== undefined;
         return [{ type: 'late', call, result, isExpired, next: withOpen(state, after) }];
@@ -67,11 +72,16 @@ export function arrivals(context: CallerContext, state: CallerState): readonly A
     found.push({
       call,
       isAbandoned: true,
-      steps: (result) => [{ type: 'late', call, result, next }],
+      steps: (result) => (fateOf(result) === 'lost' ? [] : [{ type: 'late', call, result, next }]),
     });
   }
-  const reset = context.faults.crashes > 0 ? state.position.crash?.().reset : undefined;
-  if (reset !== undefined) found.push({ call: reset, steps: () => [crash(context, state)] });
+  const mayCrash = context.faults.crashes > 0 && state.delay !== 'restart';
+  const pool = mayCrash ? state.position.crash?.().pool : undefined;
+  if (pool !== undefined)
+    found.push({
+      call: context.isTimed ? pool.stop : pool.reset,
+      steps: () => [crash(context, state)],
+    });
   return found;
 }
 
@@ -89,15 +99,47 @@ function collect(
     return [
       ...conclude(context, state, unanswered, depthOf(route), { type: 'respond', result }),
       ...expired,
+      ...joinedResends(context, state, open, result),
     ];
+  if (context.isTimed) return [dropped(state, open)];
   const step = { call, key: call.key, isLost: true };
-  if (context.isTimed)
-    return [{ ...step, type: 'lose', next: withOpen(state, { ...unanswered, idle: 'lost' }) }];
   const resent = withOpen(state, { ...unanswered, isRepeated: true });
   return [
     ...(context.isDurable ? [{ ...step, type: 'resend', next: resent } as const] : []),
     ...expired.map((timeout) => ({ ...timeout, cost: undefined, isLost: true })),
   ];
+}
+
+/** With declared durations: a handler that has crashed or is down loses the current attempt. */
+function dropped(state: CallerState, open: OpenCall): CallerStep {
+  const next = withOpen(state, { ...open, response: undefined, idle: 'dropped' });
+  return { type: 'lose', call: open.call, key: open.call.key, isLost: true, next };
+}
+
+/**
+ * An orchestrator resends while a slow handler works, which is no fault. The copy joins its
+ * original, but the orchestrator cannot know that, and no longer takes every failure as definite.
+ *
+ * Reduction: that is its only consequence, so the step is taken only before such a failure.
+ */
+function joinedResends(
+  { isDurable }: CallerContext,
+  state: CallerState,
+  open: OpenCall,
+  result: Result,
+): readonly CallerStep[] {
+  if (!isDurable || open.isRepeated || 'output' in result) return [];
+  const { call, route } = open;
+  const history = {
+    policies: call.policies,
+    isAnyOpen: false,
+    isResumed: false,
+    isAnyDuplicated: true,
+  };
+  const goesOn = passUp(open, depthOf(route), result).some((next) => !('result' in next));
+  if (!goesOn && reportedError(result.error, history) === result.error) return [];
+  const next = withOpen(state, { ...open, response: result, isRepeated: true });
+  return [{ type: 'resend', call, key: call.key, isJoined: true, next }];
 }
 
 /** A call times out without any fault while its handler is at work, and the handler goes on. */

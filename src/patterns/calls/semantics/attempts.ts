@@ -28,9 +28,21 @@ export function atTarget(open: OpenCall, call: Call): OpenCall {
   return { ...open, call, copies, stored, elsewhere };
 }
 
+const laterAttempts = new WeakMap<Call, Map<string, Call>>();
+
+/** Each attempt that a handler tells apart is a target of its own, with its own late copies. */
+function callOfAttempt(written: Call, route: Route): Call {
+  const call = callAt(written, route);
+  if (call.requestOfAttempt === undefined || route.every((progress) => progress === 0)) return call;
+  const [attempts, name] = [laterAttempts.get(call) ?? new Map<string, Call>(), route.join()];
+  const attempt = attempts.get(name) ?? { ...call, request: call.requestOfAttempt(name) };
+  laterAttempts.set(call, attempts.set(name, attempt));
+  return attempt;
+}
+
 /** The call with this attempt in place of the current one. */
 export const withAttempt = (open: OpenCall, { route, response }: Sibling): OpenCall => ({
-  ...atTarget(open, callAt(open.written, route)),
+  ...atTarget(open, callOfAttempt(open.written, route)),
   route,
   response,
   idle: undefined,

@@ -32,8 +32,17 @@ export interface OpenCall {
   readonly isRepeated: boolean;
   readonly isResumed: boolean;
   /** With declared durations: why nothing is under way for the attempt. A number is the layer of a retry that backs off. */
-  readonly idle?: 'lost' | 'unsent' | number | undefined;
+  readonly idle?: Loss | 'unsent' | number | undefined;
 }
+
+/**
+ * `unanswered`: a handler has admitted the request, and the network has lost the response.
+ * `dropped`: the handler has crashed, or is down. `lost`: any other loss.
+ */
+type Loss = 'lost' | 'unanswered' | 'dropped';
+
+export const isLoss = (idle: OpenCall['idle']): idle is Loss =>
+  typeof idle === 'string' && idle !== 'unsent';
 
 export type Sibling = Pick<OpenCall, 'route' | 'response'>;
 

@@ -33,7 +33,7 @@ export function* localSteps(context: CallerContext, state: CallerState): Generat
   if (position.cancel !== undefined)
     yield { type: 'cancel', next: enter(context, position.cancel(), open, late) };
   if (context.isDurable || context.caller.kind === 'flow' || context.faults.crashes === 0) return;
-  if (position.crash?.().reset === undefined) yield crash(context, state);
+  if (position.crash?.().pool === undefined) yield crash(context, state);
 }
 
 /** The losses of late requests. Only a property that asks what is still possible needs them. */

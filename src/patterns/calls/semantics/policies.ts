@@ -75,9 +75,7 @@ export function validatePolicies({ policies, service, target }: Call): void {
     const below = policies.slice(layer + 1);
     if (kind === 'hedge' && below.some((other) => other.kind === kind))
       throw unsupported('two hedges');
-    const goesOn = below.find(
-      (other) => needsTarget(other) || (kind === 'hedge' && other.kind === 'retry'),
-    );
+    const goesOn = below.find((other) => needsTarget(other) || other.kind === 'retry');
     if (cancelLosers === false && goesOn !== undefined)
       throw unsupported(`a ${kind} with cancelLosers: false around a ${goesOn.kind}`);
   }

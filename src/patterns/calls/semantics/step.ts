@@ -18,6 +18,8 @@ type Action =
   | ({ readonly type: 'late'; readonly call: Call } & Pick<ServiceResponse, 'result' | 'isExpired'>)
   // Without a key, the step removes or adds a late request, and the current attempt goes on.
   | ({ readonly type: 'lose' | 'resend'; readonly call: Call; readonly key?: string } & Loss)
+  // The resend only joins a request that a handler has had for longer than `resendAfter`.
+  | ({ readonly type: 'resend'; readonly isJoined: true } & OfOpenCall)
   // A failover chooses a target.
   | ({ readonly type: 'route' } & OfOpenCall)
   | ({ readonly type: 'hedge' } & OfOpenCall & Blocking)

@@ -2,10 +2,12 @@
  * The steps of a caller that matter only with declared durations. A request or response is lost before anyone notices,
  * and a start, a restart and a backoff take time. `clocks.ts` says when each step may and must happen.
  */
+import { fateOf } from '../../../model/data/call-data.ts';
 import { UserError } from '../../../model/data/errors.ts';
 import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
 import type { Call, CallerModel } from '../model.ts';
-import type { CallerState, Delay, OpenCall } from './caller-state.ts';
+import type { Arrival } from './arrivals.ts';
+import { type CallerState, type Delay, isLoss, type OpenCall } from './caller-state.ts';
 import type { CallerRules } from './caller-steps.ts';
 import { rejectionsOf } from './policies.ts';
 import { choosingLayer } from './routes.ts';
@@ -30,7 +32,7 @@ export function withDurations(caller: CallerModel, rules: CallerRules): CallerRu
   function* localSteps(state: CallerState): Generator<CallerStep> {
     const { open, delay } = state;
     for (const { written } of open) validateTimed(written);
-    if (delay !== undefined) yield { type: 'ready', next: withDelay(state, undefined) };
+    if (delay !== undefined && restartOfHandler(state).length === 0) yield ready(state);
     for (const step of rules.localSteps(state)) {
       const enabled = ifEnabled(state, step);
       if (enabled !== undefined) yield withWait(state, enabled);
@@ -55,10 +57,12 @@ export function withDurations(caller: CallerModel, rules: CallerRules): CallerRu
     if (typeof idle === 'number')
       yield { type: 'ready', call, key, next: withCall(state, key, { idle: undefined }) };
     if (idle === undefined && call.isLocal !== true && choosingLayer(written, route) < 0) {
-      const next = withCall(state, key, { idle: 'lost', response: undefined });
+      const asksAgain = isDurable || call.isUnlimited === true;
+      const loss = asksAgain && fateOf(open.response) === 'admitted' ? 'unanswered' : 'lost';
+      const next = withCall(state, key, { idle: loss, response: undefined });
       yield { type: 'lose', call, key, cost: 'timeouts', next };
     }
-    if (idle !== 'lost' || !isDurable) return;
+    if (!isLoss(idle) || !isDurable) return;
     const isRepeated = open.isRepeated || call.executesDuplicates;
     yield {
       type: 'resend',
@@ -66,6 +70,11 @@ export function withDurations(caller: CallerModel, rules: CallerRules): CallerRu
       key,
       next: withCall(state, key, { idle: undefined, isRepeated }),
     };
+    if (idle !== 'unanswered') return;
+    // Within its grace period, the handler repeats the response and not the work.
+    const response = { output: null, fate: 'admitted' } as const;
+    const next = withCall(state, key, { idle: undefined, isRepeated, response });
+    yield { type: 'resend', call, key, isApproximate: true, next };
   }
 
   return {
@@ -76,7 +85,7 @@ export function withDurations(caller: CallerModel, rules: CallerRules): CallerRu
     // The loss of any request costs time.
     mayRepeat: () => true,
     arrivals: (state) =>
-      rules.arrivals(state).map((arrival) => ({
+      [...rules.arrivals(state), ...restartOfHandler(state)].map((arrival) => ({
         ...arrival,
         steps: (result) => arrival.steps(result).map((step) => withWait(state, step)),
       })),
@@ -85,6 +94,17 @@ export function withDurations(caller: CallerModel, rules: CallerRules): CallerRu
         ? withDelay(rules.afterRestart(state), 'restart')
         : state,
   };
+}
+
+const ready = (state: CallerState): CallerStep => ({
+  type: 'ready',
+  next: withDelay(state, undefined),
+});
+
+/** The pool of a handler admits requests again in the step in which its node is up. */
+function restartOfHandler(state: CallerState): readonly Arrival[] {
+  const pool = state.delay === 'restart' ? state.position.crash?.().pool : undefined;
+  return pool === undefined ? [] : [{ call: pool.start, steps: () => [ready(state)] }];
 }
 
 /** The outcome of the round of a worker, if the step ends it. */
@@ -97,7 +117,7 @@ export function endedRound({ kind }: CallerModel, from: CallerState, step: Calle
 const isTimeoutWhile = (idle: OpenCall['idle'], step: CallerStep): boolean =>
   step.type === 'timeout' &&
   step.whileBlocked !== true &&
-  (idle === 'lost' || step.timeoutLayer < (idle as number));
+  (isLoss(idle) || step.timeoutLayer < (idle as number));
 
 const withDelay = (state: CallerState, delay: Delay | undefined): CallerState => ({
   ...state,

@@ -33,6 +33,7 @@ export function startsOf(
     const layer = isNewRound ? 0 : call.key === own ? step?.attemptLayer : undefined;
     if (layer === undefined) continue;
     starts.set(clockName('call', call.key), {});
+    starts.set(clockName('attempt', call.key), {});
     for (let at = layer; at < route.length; at++)
       starts.set(clockName('timeout', timeoutKey(call.key, at)), {});
   }
@@ -62,7 +63,7 @@ function startLateRequests(
     const isOver = after === undefined || after.idle !== undefined || starts.has(attempt);
     const isConsumed = type === 'call' || type === 'execute' || type === 'lose';
     const isAbandoned = isUnderWay(open) && isOver && !isConsumed;
-    const isResent = type === 'resend' && open.idle === undefined;
+    const isResent = type === 'resend' && open.idle === undefined && step?.isJoined !== true;
     if (!isResent && !isAbandoned) continue;
     const request = requestKey(call);
     const late = clockName('late', request);

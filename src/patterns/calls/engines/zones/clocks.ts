@@ -5,11 +5,12 @@ import { delayAt } from '../../../resilience/backoff.ts';
 import type { Policy } from '../../../resilience/policy.ts';
 import type { ResolvedRetryOptions } from '../../../resilience/retry-machine.ts';
 import type { TimeoutOptions } from '../../../resilience/timeout.ts';
-import { actorOf, type Call, type CallerModel, type Durations } from '../../model.ts';
-import { awaitedOf, isUnderWay } from '../../semantics/attempts.ts';
+import { actorOf, type Call, type CallerModel, type Durations, graceMsOf } from '../../model.ts';
+import { awaitedOf, halvesOf, isUnderWay } from '../../semantics/attempts.ts';
 import {
   type CallerState,
   hasKeptResponse,
+  isLoss,
   type LateRequest,
   type OpenCall,
   requestKey,
@@ -28,6 +29,7 @@ export type ClockKind =
   | 'resend' // The wait until a lost request is sent again.
   | 'backoff'
   | 'late' // A late request that is under way.
+  | 'attempt' // The age of a workflow's request to a handler, which decides whether it was resent.
   | 'key' // The age of an open call's idempotency key.
   | 'late key' // The same for an abandoned call.
   | 'timer' // A timer of a service.
@@ -35,7 +37,7 @@ export type ClockKind =
 
 /** Whether the clock only measures an age, so that no step has to end it. */
 export const isAge = (kind: ClockKind): boolean =>
-  kind === 'key' || kind === 'late key' || kind === 'deadline';
+  kind === 'attempt' || kind === 'key' || kind === 'late key' || kind === 'deadline';
 
 /** The name of a caller's clock, given the key of its call, sleep or request. */
 export const clockName = (kind: ClockKind, key = ''): string => `${kind} ${key}`;
@@ -104,6 +106,7 @@ function waitsOfCall(caller: CallerModel, open: OpenCall, durations: Durations):
   const isDurable = caller.kind === 'workflow';
   const waits: Wait[] = [];
   const limits = limitsOf(open);
+  const graceMs = idle === 'unanswered' ? graceMsOf(resendAfter) : 0;
   for (const { layer, after } of limits) {
     const key = timeoutKey(call.key, layer);
     const [minMs, maxMs] = boundsOf(after);
@@ -111,18 +114,28 @@ function waitsOfCall(caller: CallerModel, open: OpenCall, durations: Durations):
     const logMs = isDurable && mayEndCall(open, layer) ? callsWithinMs : 0;
     if (call.isUnlimited !== true) waits.push(wait('timeout', key, minMs, maxMs + logMs));
     // The next keepalive reveals a loss.
-    else if (idle === 'lost')
-      waits.push(wait('timeout', key, 0, maxMs + callsWithinMs + restartsWithinMs));
+    else if (isLoss(idle))
+      waits.push(wait('timeout', key, 0, maxMs + graceMs + callsWithinMs + restartsWithinMs));
   }
   const mayBlock = isUnderWay(open) && !hasKeptResponse(open);
   const unlessBlocked = mayBlock ? call : awaitedOf(open, isDurable);
   if (idle === undefined)
     waits.push({ ...wait('call', call.key, 0, callsWithinMs), unlessBlocked });
-  // One timeout stands for the loss of all resends before it.
-  if (idle === 'lost' && limits.length === 0)
-    waits.push(wait('resend', call.key, 0, boundsOf(resendAfter)[1]));
+  if (isDurable) waits.push(...waitsForResend(open, resendAfter));
   if (typeof idle === 'number') waits.push(wait('backoff', call.key, ...backoffOf(open, idle)));
   return waits;
+}
+
+function waitsForResend(open: OpenCall, resendAfter: Distribution): Wait[] {
+  const { call, idle, isRepeated } = open;
+  const [minMs, maxMs] = boundsOf(resendAfter);
+  const resend = wait('resend', call.key, 0, maxMs);
+  // The resends to a handler that is down change nothing, so only the first after its restart is due.
+  if (idle === 'dropped') return [{ ...resend, unlessBlocked: halvesOf(open, true)?.probe }];
+  // One timeout stands for the loss of all resends before it.
+  if (isLoss(idle)) return limitsOf(open).length === 0 ? [resend] : [];
+  const mayJoin = call.halves !== undefined && idle === undefined && !isRepeated;
+  return mayJoin ? [wait('attempt', call.key, minMs, Infinity)] : [];
 }
 
 /**
@@ -145,6 +158,7 @@ export function guardOf(from: CallerState, step: CallerStep): string | undefined
   const { type, key, call } = step;
   if (type === 'wake') return clockName('sleep', key);
   if (step.type === 'timeout') return clockName('timeout', timeoutKey(step.key, step.timeoutLayer));
+  if (step.isJoined === true) return clockName('attempt', key);
   if (type === 'ready') return key === undefined ? clockName('delay') : clockName('backoff', key);
   // A call has only one clock for its key, so with several targets a key may expire at any time.
   if (call?.keys !== 'expiring' || call.policies.some(reroutes)) return undefined;
