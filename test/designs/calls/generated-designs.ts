@@ -87,7 +87,8 @@ export function generatedService(draw: Draw) {
 }
 
 export function generatedPolicies(draw: Draw) {
-  const limit = () => timeout({ after: constant(60), cancelLosers: draw(3) < 2 });
+  const limit = ({ mustCancel = false } = {}) =>
+    timeout({ after: constant(60), cancelLosers: draw(3) < 2 || mustCancel });
   const twice = () => retry({ attempts: 2, backoff: { kind: 'constant', ms: 10 } });
   const breaker = () =>
     circuitBreaker({ window: { kind: 'consecutive', failures: 1 }, open: constant(50) });
@@ -100,7 +101,8 @@ export function generatedPolicies(draw: Draw) {
     () => [twice()],
     () => [twice(), limit()],
     () => [twice(), limit()],
-    () => [limit(), twice()],
+    // A retry that outlives its timeout has no call level.
+    () => [limit({ mustCancel: true }), twice()],
     () => [retry({ attempts: 2, on: ['timeout'] }), limit()],
     () => [fallback({ value: { kind: 'value', value: 9 } }), limit()],
     () => [twice(), breaker(), limit()],
