@@ -74,7 +74,7 @@ export function clearUserTiming(): void {
 }
 
 interface TemporalApi {
-  readonly Now: { timeZoneId(): string };
+  readonly Now: { zonedDateTimeISO(): unknown };
   readonly Instant: new (
     nanoseconds: bigint,
   ) => {
@@ -88,7 +88,9 @@ function installTemporal(): void {
   const { Temporal } = globalThis as { Temporal?: TemporalApi };
   if (Temporal === undefined) return;
   const instant = () => new Temporal.Instant(BigInt(wallClock()) * 1_000_000n);
-  const zoned = (zone: unknown = Temporal.Now.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  // A zoned time stands for its zone.
+  const localZone = Temporal.Now.zonedDateTimeISO();
+  const zoned = (zone = localZone) => instant().toZonedDateTimeISO(zone);
   replace(Temporal.Now, {
     instant,
     zonedDateTimeISO: zoned,

@@ -39,6 +39,10 @@ const isRejection = (action: Action): boolean =>
   action.type === 'mark' && action.name === 'unsupported';
 
 const realSetImmediate = setImmediate;
+const { getActiveResourcesInfo } = process;
+
+/** Node's own modules keep the real `setImmediate`. Node 26 reads the stream of a Blob with it. */
+const hasRealImmediate = (): boolean => getActiveResourcesInfo().includes('Immediate');
 
 /** More callbacks of `setImmediate` in one step mean a loop in which virtual time would never advance. */
 const maxImmediates = 100_000;
@@ -235,7 +239,8 @@ export class ProgramEngine implements Engine<ProgramSettings> {
           this.#onUncaught(error);
         }
       }, callback);
-      await new Promise((resolve) => realSetImmediate(resolve));
+      do await new Promise((resolve) => realSetImmediate(resolve));
+      while (hasRealImmediate() && ++count < maxImmediates);
       callback = owner.hasExited ? undefined : owner.immediates.shift();
     }
   }

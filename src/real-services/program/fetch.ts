@@ -1,12 +1,13 @@
 /** `fetch` on the `http` module, with the results and errors of Node's own. */
+import crypto from 'node:crypto';
 import http from 'node:http';
 import https from 'node:https';
 import { brotliDecompressSync, unzipSync } from 'node:zlib';
-import { replace } from './incarnation.ts';
+import { replace, unobserved } from './incarnation.ts';
 import { immediately } from './timers.ts';
 
 // A program may replace the globals, as Hono does.
-const { Request, Response, Headers, ReadableStream, fetch: nodeFetch } = globalThis;
+const { Request, Response, Headers, FormData, ReadableStream, fetch: nodeFetch } = globalThis;
 const maxRedirects = 20;
 
 /** The headers that a redirect drops if it leads to another origin, and if it drops the body. */
@@ -36,12 +37,12 @@ export async function fetch(
   const { signal: initSignal, ...options } = init;
   const request = new Request(input, options);
   const signal = initSignal ?? (input instanceof Request ? input.signal : undefined);
-  let outgoing: Outgoing = {
+  let outgoing = withSeededBoundary({
     url: new URL(request.url),
     method: request.method,
     headers: { accept: '*/*', ...Object.fromEntries(request.headers) },
     body: request.body === null ? undefined : Buffer.from(await request.arrayBuffer()),
-  };
+  });
   for (let redirects = 0; ; redirects++) {
     const response = await send(outgoing, signal);
     const location = response.headers.get('location');
@@ -63,6 +64,22 @@ export async function fetch(
     const headers = Object.fromEntries(kept);
     outgoing = { ...outgoing, url, headers, ...(becomesGet && { method: 'GET', body: undefined }) };
   }
+}
+
+/** Node 26 draws the boundary of a form with a `randomInt` that it took before ours was installed. */
+function withSeededBoundary(outgoing: Outgoing): Outgoing {
+  const type = outgoing.headers['content-type'] ?? '';
+  const [boundary] = /formdata-undici-\d{12}/.exec(type) ?? [];
+  if (boundary === undefined || outgoing.body === undefined) return outgoing;
+  const drawType = () => new Response(new FormData()).headers.get('content-type');
+  const [first, second] = [unobserved(drawType), unobserved(drawType)];
+  if (first === second) return outgoing;
+  const seeded = `formdata-undici-${String(crypto.randomInt(1e11)).padStart(12, '0')}`;
+  return {
+    ...outgoing,
+    headers: { ...outgoing.headers, 'content-type': type.replace(boundary, seeded) },
+    body: Buffer.from(outgoing.body.toString('latin1').replaceAll(boundary, seeded), 'latin1'),
+  };
 }
 
 /** Loading the package undici installs an Agent without options, which changes nothing. */
