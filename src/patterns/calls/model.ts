@@ -120,7 +120,7 @@ export interface Position {
 }
 
 /** The local calls that take effect with a crash: `reset`, or `stop` and later `start` if a restart takes time. */
-export type PoolCrash = Readonly<Record<'reset' | 'stop' | 'start', Call>>;
+type PoolCrash = Readonly<Record<'reset' | 'stop' | 'start', Call>>;
 
 export interface CallerModel extends Actor {
   readonly start: Position;
