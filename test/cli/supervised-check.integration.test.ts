@@ -44,6 +44,12 @@ test('a long check loads its module once, and what that prints comes first', () 
   expect(stdout.match(/^one$/gm)).toHaveLength(1);
 });
 
+test('a module can set its time zone and its file mode mask', () => {
+  const source = `Object.assign(process.env, { TZ: 'Asia/Tokyo' }); process.umask(0o27);
+    console.log(new Date(0).getHours(), process.umask().toString(8), process.stdout.fd); ${counter()}`;
+  expect(check({ 'mine.ts': source }).stdout).toMatch(/^9 27 1\n/);
+});
+
 test('a module can change the working directory', () => {
   const source = `process.chdir('node_modules'); console.log(process.cwd()); ${counter()}`;
   expect(check({ 'mine.ts': source })).toMatchObject({

@@ -128,7 +128,7 @@ function describeUnknownReason(result: CheckResult): string {
   if (hasReason('late timers'))
     return 'a timer fires only when no message or choice is pending, and here one can always be pending; use --timing asynchronous or timed';
   if (result.calls !== undefined && boundedNames.join() === 'stuck')
-    return `a call may wait forever beyond ${describeBounds(bounds)}`;
+    return `a workflow or job may be stuck beyond ${describeBounds(bounds)}`;
   return boundedNames.length === 0
     ? 'the budget for checking a history was exhausted'
     : `whether ${boundedNames.join(' and ')} ${boundedNames.length === 1 ? 'holds' : 'hold'} depends on states beyond ${describeBounds(bounds)}`;

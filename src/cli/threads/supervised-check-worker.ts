@@ -6,7 +6,11 @@ import { trackInputs } from '../../files/inputs.ts';
 import { validateFileArguments } from '../arguments/file-arguments.ts';
 import type { Io } from '../io.ts';
 import { serializeError } from './serialized-error.ts';
-import type { SupervisedCheckData, SupervisedCheckMessage } from './supervised-check.ts';
+import type {
+  ProcessChange,
+  SupervisedCheckData,
+  SupervisedCheckMessage,
+} from './supervised-check.ts';
 
 const { specifier, flags, input, screen, interrupt, outcomes, spentMs } =
   workerData as SupervisedCheckData;
@@ -45,7 +49,18 @@ const io: Io = {
 
 forward(process.stdout, io.out);
 forward(process.stderr, io.err);
-process.chdir = changeFolder;
+Object.assign(process.stdout, { fd: 1 });
+Object.assign(process.stderr, { fd: 2 });
+process.chdir = (folder) => {
+  accessSync(`${folder}/`, constants.X_OK);
+  inMainThread({ kind: 'chdir', folder });
+};
+const readMask: () => number = process.umask;
+process.umask = (mask?: string | number) => {
+  const before = readMask();
+  if (mask !== undefined) inMainThread({ kind: 'umask', mask });
+  return before;
+};
 
 // From Node 22.8 on, compiled code is kept. A thread does not inherit that setting.
 Reflect.get(module, 'enableCompileCache')?.();
@@ -68,10 +83,8 @@ function forward(stream: NodeJS.WriteStream, write: (text: string) => void): voi
   };
 }
 
-/** The user's module may change the working directory, which Node allows only in the main thread. */
-function changeFolder(folder: string): void {
-  accessSync(`${folder}/`, constants.X_OK);
+function inMainThread(change: ProcessChange): void {
   const done = new Int32Array(new SharedArrayBuffer(4));
-  post({ kind: 'chdir', folder, done });
+  post({ ...change, done });
   Atomics.wait(done, 0, 0);
 }

@@ -3,7 +3,7 @@
  * A search is one long synchronous call and can fill the heap, so the main thread stays free to
  * print, to receive Ctrl-C, and to replace a worker that has run out of memory.
  */
-import { Worker } from 'node:worker_threads';
+import { SHARE_ENV, Worker } from 'node:worker_threads';
 import { threadEntry } from '../../files/installation.ts';
 import { UserError } from '../../model/data/errors.ts';
 import type { CheckArguments } from '../arguments/check-arguments.ts';
@@ -25,12 +25,17 @@ export interface SupervisedCheckData {
   readonly spentMs: number;
 }
 
+/** What a user's module may do, and Node allows only in the main thread. */
+export type ProcessChange =
+  | { readonly kind: 'chdir'; readonly folder: string }
+  | { readonly kind: 'umask'; readonly mask: string | number };
+
 /** The messages from the worker. */
 export type SupervisedCheckMessage =
   | { readonly kind: 'out' | 'err'; readonly text: string }
   | { readonly kind: 'interruptible'; readonly isInterruptible: boolean }
   | { readonly kind: 'outcome'; readonly key: string; readonly outcome: unknown }
-  | { readonly kind: 'chdir'; readonly folder: string; readonly done: Int32Array }
+  | ({ readonly done: Int32Array } & ProcessChange)
   | { readonly kind: 'done'; readonly code: ExitCode }
   | SerializedError;
 
@@ -64,6 +69,8 @@ export async function supervisedCheck(
 function runWorker(workerData: SupervisedCheckData, io: Io): Promise<ExitCode> {
   const worker = new Worker(threadEntry('supervisedCheck'), {
     workerData,
+    // In a copy of the environment, a module that sets TZ would not change the time zone.
+    env: SHARE_ENV,
     argv: process.argv.slice(2),
   });
   const interrupt = (): void => {
@@ -79,8 +86,9 @@ function runWorker(workerData: SupervisedCheckData, io: Io): Promise<ExitCode> {
       else if (message.kind === 'interruptible') {
         unsubscribe?.();
         unsubscribe = message.isInterruptible ? io.onInterrupt(interrupt) : undefined;
-      } else if (message.kind === 'chdir') {
-        process.chdir(message.folder);
+      } else if ('done' in message) {
+        if (message.kind === 'chdir') process.chdir(message.folder);
+        else process.umask(message.mask);
         Atomics.store(message.done, 0, 1);
         Atomics.notify(message.done, 0);
       } else io[message.kind](message.text);

@@ -7,6 +7,7 @@ import { withPredicates } from '../../model/system/predicates.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { CallModel, ServiceModel } from '../../patterns/calls/model.ts';
 import type { PoolRequest } from '../calls/pool.ts';
+import { stuck } from '../calls/stuck.ts';
 import type { Design, Parameters, Parts } from '../design.ts';
 import type { Request } from '../store.ts';
 import type { AnyDesignView, Execution } from '../view.ts';
@@ -72,7 +73,35 @@ export class Coverage {
         ? { ...property, exercised: false }
         : property,
     );
-    return { ...result, properties, ...(remarks.length > 0 && { remarks }) };
+    return this.#withCutOffWork({ ...result, properties, ...(remarks.length > 0 && { remarks }) });
+  }
+
+  /** With durations, a constraint on a periodic worker ends the time, and can do so before the real work. */
+  #withCutOffWork(result: CheckResult): CheckResult {
+    if (result.calls?.durations === undefined || result.outside === 0 || result.safetyOnly)
+      return result;
+    const [name] = Object.entries(this.#parts.processes).flatMap(([name, { kind }]) => {
+      if (kind === 'worker' || kind === 'handler') return [];
+      const byView = this.#views.map((view) => [view[name] as Execution | Execution[]].flat());
+      return byView[0]?.some((_, at) => byView.every((all) => all[at]?.status === 'running'))
+        ? name
+        : [];
+    });
+    if (name === undefined) return result;
+    const message = `The constraint ends every execution before ${name} has ended. Loosen it, or check without the process that it bounds.`;
+    const open = {
+      name: stuck,
+      kind: 'eventually',
+      verdict: 'unknown',
+      reason: 'bounds',
+      exercised: true,
+    } as const;
+    return {
+      ...result,
+      verdict: 'unknown',
+      properties: [...result.properties, open],
+      remarks: [...(result.remarks ?? []), { kind: 'call-level', processes: [], message }],
+    };
   }
 
   /** Calls refer to the service's own object, so that is changed in place. */

@@ -6,7 +6,7 @@
 import type { CallModel } from './model.ts';
 import { Unsupported } from './semantics/routes.ts';
 
-const maxOutdatedSearches = 10;
+export const maxOutdatedSearches = 10;
 
 export const cacheSize = (model: CallModel): number => model.cachedResponses?.() ?? 0;
 

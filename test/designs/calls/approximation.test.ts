@@ -188,6 +188,46 @@ describe('idle rounds', () => {
   });
 });
 
+describe('after a day beside a worker', () => {
+  const day = (work: 'renews' | 'reads' | 'counts', throws = false) =>
+    defineDesign({
+      name: 'day',
+      scope,
+      services: { cell, other: cell },
+      processes: ({ cell, other }) => ({
+        beat: every(1000, function* () {
+          yield* work === 'reads' ? other.get() : other.add();
+          if (work === 'renews') yield* other.set(0);
+        }),
+        order: job(function* () {
+          yield* sleep(86_400_000);
+          if ((yield* cell.get()) === 0 && throws) throw new TypeError('too late');
+          yield* cell.add();
+        }),
+      }),
+      constraint: ({ other }) => other.n < 3,
+      properties: ({ invariant }) => [invariant('zero', ({ cell }) => cell.n === 0)],
+    });
+
+  test('that writes and restores, a violation has times', () => {
+    expect(checked(day('renews')).properties[0]?.calls?.timesMs?.at(-1)).toBeGreaterThanOrEqual(
+      86_400_000,
+    );
+  });
+
+  test('that reads, an exception is reported', () => {
+    expect(() => checked(day('reads', true))).toThrow('too late');
+  });
+
+  test('that the constraint stops within seconds, nothing is proved', () => {
+    const { verdict, remarks = [] } = checked(day('counts'));
+    expect([verdict, remarks.at(-1)?.message]).toEqual([
+      'unknown',
+      expect.stringContaining('before order'),
+    ]);
+  });
+});
+
 test('a rejection that may be impossible keeps no goal possible', () => {
   const system = defineDesign({
     name: 'breaker',

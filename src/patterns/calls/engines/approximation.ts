@@ -7,14 +7,14 @@ import type { EngineVerdict } from './engine.ts';
 
 /** Whether a verdict of a lower precision is also that of the exact one. */
 export function isSoundAtLowerPrecision(
-  { witness, others = [], reason }: EngineVerdict,
+  { witness, reason }: EngineVerdict,
   isTimed: boolean,
 ): boolean {
   // The execution that has left the bounds may be one that the durations exclude.
   if (witness === undefined) return !(isTimed && reason === 'bounds');
   // A finite path is real if times fit it, but a cycle may not repeat.
   if (witness.loopsFrom !== undefined) return false;
-  return !isTimed || (others.length === 0 && witness.path.every(({ atMs }) => atMs !== undefined));
+  return !isTimed || witness.path.every(({ atMs }) => atMs !== undefined);
 }
 
 export const undecided = (

@@ -12,7 +12,8 @@ import type { Step, Tables } from '../tables.ts';
 import type { EngineVerdict } from './engine.ts';
 import { CallSpace, isApproximate } from './explicit/space.ts';
 
-const [walks, walkLength] = [5, 400];
+/** The length of each walk. The last can follow a worker through thousands of rounds. */
+const walks = [400, 400, 400, 400, 10_000];
 
 /** The open calls that have to end, and that no timeout ends. */
 export const unlimitedWaits = (caller: CallerModel, { position }: CallerState): readonly Call[] =>
@@ -71,15 +72,16 @@ class Walker {
     const known = this.#canEnd.get(call) ?? new Set();
     this.#canEnd.set(call, known);
     const isEnd = (target: number, step: Step) => known.has(target) || endsWait(step, caller, call);
-    for (let walk = 0; walk < walks && !known.has(start); walk++)
-      for (const state of this.#pathTo(isEnd, start, walk % 2 === 0)) known.add(state);
+    for (let walk = 0; walk < walks.length && !known.has(start); walk++)
+      for (const state of this.#pathTo(isEnd, start, walk)) known.add(state);
     return known.has(start);
   }
 
   /** Empty if the walk finds no such step. Timers that fire early can keep all work from ending. */
-  #pathTo(isEnd: (target: number, step: Step) => boolean, start: number, delaysTimers: boolean) {
+  #pathTo(isEnd: (target: number, step: Step) => boolean, start: number, walk: number) {
+    const delaysTimers = walk % 2 === 0;
     const path = [start];
-    while (path.length < walkLength) {
+    while (path.length < (walks[walk] as number)) {
       const steps = this.#stepsOf(path.at(-1) as number);
       if (steps.some(({ target, step }) => isEnd(target, step))) return path;
       const work = steps.filter(({ step }) => step.of === 'caller' && step.blocked === undefined);

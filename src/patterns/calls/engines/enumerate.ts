@@ -71,7 +71,7 @@ export function enumerate(problem: Problem, precision: Precision, corridor?: Cor
         if (!current.needsRestart()) return result;
       }
     } catch (error) {
-      if (!addsStates || !isUserError(error)) throw error;
+      if (!addsStates || !isUserError(error) || current.timed?.space.isErrorReal) throw error;
       return undefined;
     }
   }
@@ -103,6 +103,11 @@ export function enumerate(problem: Problem, precision: Precision, corridor?: Cor
     const found = withoutStrictTwins(all, properties.length)
       // A deadline was searched as an invariant.
       .map((one, at) => ({ ...one, kind: (properties[at] as Property).kind }))
+      .map((one) =>
+        one.verdict === 'holds' && current.timed?.isCut(one.name) ? undecided(one, 'bounds') : one,
+      )
+      // The last step of a further counterexample has no time, so it may be impossible.
+      .map((one) => (addsStates ? { ...one, others: [] } : one))
       .map((one) => withCutWaits(one, { distinct, generated, depth, queued: 0 }));
     const isSound = (one: EngineVerdict) =>
       precision === 'exact' || isSoundAtLowerPrecision(one, isTimed);
@@ -184,7 +189,7 @@ function startWithCurrentBound(
   });
   const visibleOf = (view: number) => space.visible(timed?.space.partsOf(view)[0] ?? view);
   const graph: CallGraph = { space, fairness, visibleOf };
-  return { timeouts, resume, needsRestart, growthOf, graph };
+  return { timeouts, resume, needsRestart, growthOf, graph, timed };
 }
 
 /** The property with predicates that take the index of a view, and run once for each. */

@@ -1,5 +1,5 @@
 /** Chooses the engine, the precision and the budget of the next search for one task. */
-import { validateCacheGrowth } from '../caches.ts';
+import { maxOutdatedSearches, validateCacheGrowth } from '../caches.ts';
 import { engines } from '../engines/index.ts';
 import { isWithin } from '../fault-counts.ts';
 import {
@@ -32,7 +32,9 @@ export function searchInTurn(
   const last = own.at(-1);
   if (last?.ending === 'failed' || last?.ending === 'unsupported') return undefined;
   if (last?.ending === 'outdated') {
-    validateCacheGrowth(own.length - 1 - own.findLastIndex(({ ending }) => ending !== 'outdated'));
+    const inARow = own.length - 1 - own.findLastIndex(({ ending }) => ending !== 'outdated');
+    if (isOptional(task) && inARow >= maxOutdatedSearches) return undefined;
+    validateCacheGrowth(inARow);
     return { task, engine: last.engine, precision: last.precision, budget: last.budget };
   }
   const next = continuation(goal, turn, attempts);

@@ -77,6 +77,9 @@ class Runner {
     // Paused searches hold tables that are then invalid, or that the symbolic engine has filled.
     if (isOutdated || outcome.ending === 'gave up') this.#paused.clear();
     if (isOutdated) return { ...facts, ending: 'outdated', findings: [] };
+    if (outcome.ending === 'finished')
+      for (const other of this.#paused.keys())
+        if (other.endsWith(keyOf(task))) this.#paused.delete(other);
     const hasBudgetLeft = engine === 'symbolic' || budget.states < options.maxStates;
     if (outcome.ending !== 'paused') this.#finished.add(key);
     else if (hasBudgetLeft) this.#paused.set(key, resume);

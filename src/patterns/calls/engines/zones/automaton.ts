@@ -74,6 +74,9 @@ export interface Transition {
 /** A location, and for each of its clocks the source of its value. */
 type Target = { readonly location: Location; readonly sources: readonly number[] };
 
+/** The step out of the bounds. */
+export const exit: Transition = { step: beyond, cost: noFaults, guard: 0 };
+
 const toMicroseconds = (ms: number): number => Math.round(ms * 1000);
 
 export class Automaton {
@@ -140,7 +143,7 @@ export class Automaton {
     const { row, clocks, cutView } = from;
     const found: Transition[] = [];
     if (cutView !== undefined) {
-      found.push({ step: beyond, cost: noFaults, guard: 0 });
+      found.push(exit);
       if (!clocks.some(({ kind }) => kind === 'deadline')) return found;
     }
     this.rows.expand(row, (to, _, step) => {

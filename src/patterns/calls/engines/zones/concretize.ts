@@ -13,19 +13,20 @@ import type { TimedPath } from './timed-path.ts';
 /** The systems of constraints that are solved in all, and the orders of idle steps that are tried before one step. */
 const [maxSystems, maxOrders] = [5000, 100];
 
-/** Undefined if no such path was found. The result has the same faults and the same visible states. */
+/** Undefined if no such path was found. The result has the same faults and the same end. */
 export function concretized(
   automaton: Automaton,
   callers: readonly CallerModel[],
   path: readonly Edge[],
+  mayWrite: boolean,
 ): TimedPath | undefined {
-  const idleRounds = new IdleRounds(automaton, callers);
+  const idleRounds = new IdleRounds(automaton, callers, mayWrite);
   const allRounds = path.flatMap(({ from }) => [...idleRounds.at(from).values()]);
   /** The least duration of the round of each idle step. */
   const periods = new Map<Step, number>(
     allRounds.flatMap(({ edges, min }) => edges.map(({ step }) => [step, min] as const)),
   );
-  if (periods.size === 0) return undefined;
+  if (!allRounds.some(({ writes }) => writes === mayWrite)) return undefined;
   const essential = path.filter(({ step }, at) => !periods.has(step) || at === path.length - 1);
   const viewAfter = ({ to }: Edge) => `${automaton.rows.view(to.row)} ${to.missed}`;
   const cost = { systems: 0 };

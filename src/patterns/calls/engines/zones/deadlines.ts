@@ -15,7 +15,7 @@ export function timedSpace(
   faults: CallFaults,
   options: SpaceOptions & { readonly precision: Precision },
   properties: readonly Property<number>[],
-): { readonly space: TimedSpace; readonly properties: readonly Property<number>[] } {
+) {
   const timed = properties.filter(hasDeadline);
   const space = new TimedSpace(tables, faults, {
     ...options,
@@ -35,7 +35,9 @@ export function timedSpace(
     const [{ name, premise }, index] = [lifted, timed.indexOf(property)];
     return invariant(name, (view) => space.partsOf(view)[1] !== index, premise && { premise });
   };
-  return { space, properties: properties.map(lift) };
+  const isCut = (name: string): boolean =>
+    timed.some((one, at) => one.name === name && space.cutDeadlines.has(at));
+  return { space, properties: properties.map(lift), isCut };
 }
 
 export const needsCycles = <V>(property: Property<V>): boolean =>

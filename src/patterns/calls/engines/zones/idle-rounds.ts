@@ -3,6 +3,8 @@
  * cycle of one caller, without a fault, in which no service and nothing visible changes. No other step
  * depends on where the caller is within it. So while the same round stays possible, any number of them
  * can be interleaved with the path, and all they do is to restart the caller's clocks later.
+ *
+ * The same holds for a cycle that writes and restores, such as a heartbeat, while nobody else uses its services.
  */
 import { isUserError } from '../../../../model/data/errors.ts';
 import { isSameCounts, noFaults } from '../../fault-counts.ts';
@@ -21,6 +23,7 @@ export interface Edge extends TimedStep {
 }
 
 export interface IdleRound extends Repetition {
+  readonly writes: boolean;
   /** Only the clocks that the round restarts have bounds here. */
   readonly edges: readonly (Edge & { readonly step: CallerEdge })[];
 }
@@ -41,23 +44,33 @@ type Round = Omit<IdleRound, 'after' | 'before'>;
 export class IdleRounds {
   readonly #automaton: Automaton;
   readonly #callers: readonly CallerModel[];
+  readonly #mayWrite: boolean;
   readonly #known = new Map<Location, ReadonlyMap<CallerModel, Round>>();
 
-  constructor(automaton: Automaton, callers: readonly CallerModel[]) {
+  constructor(automaton: Automaton, callers: readonly CallerModel[], mayWrite: boolean) {
+    this.#mayWrite = mayWrite;
     this.#automaton = automaton;
     this.#callers = callers;
   }
 
   /** The round of each caller that is idle in a location. */
   at(location: Location): ReadonlyMap<CallerModel, Round> {
-    const rounds =
-      this.#known.get(location) ??
-      new Map(
-        this.#callers.flatMap((caller) => {
-          const round = roundAt(this.#automaton, caller, location);
-          return round ? [[caller, round] as const] : [];
-        }),
-      );
+    const known = this.#known.get(location);
+    if (known !== undefined) return known;
+    const all = this.#callers.flatMap((caller) => {
+      const round = roundAt(this.#automaton, caller, location, this.#mayWrite);
+      return round ? [[caller, round] as const] : [];
+    });
+    // Two rounds that write could meet a deadline together.
+    const hasDeadline = location.clocks.some(({ kind }) => kind === 'deadline');
+    const disturbs = (other: Round, round: Round) =>
+      (hasDeadline && other.writes && round.writes) ||
+      other.edges.some((edge) => conflicts(edge, round));
+    const rounds = new Map(
+      all.filter(
+        ([, round]) => !all.some(([, other]) => other !== round && disturbs(other, round)),
+      ),
+    );
     this.#known.set(location, rounds);
     return rounds;
   }
@@ -82,7 +95,8 @@ export class IdleRounds {
     for (let index = after; index < path.length - 1; index++) {
       const { step, sources, to } = path[index] as Edge;
       const isOwn = step.of === 'caller' && step.caller === caller;
-      const next = isOwn ? undefined : this.at(to).get(caller);
+      const next =
+        isOwn || conflicts(path[index] as Edge, round) ? undefined : this.at(to).get(caller);
       clocks = clocks.map((at) => sources.indexOf(at + 1));
       const isSame =
         next?.min === round.min &&
@@ -95,13 +109,35 @@ export class IdleRounds {
   }
 }
 
+/** Whether a step uses a service of a round that writes. The crash of a handler does so without a call. */
+function conflicts({ step }: Edge, { writes, edges }: Round): boolean {
+  if (!writes || (step.of !== 'service' && step.of !== 'caller')) return false;
+  const ids =
+    step.of === 'service' ? [step.service.id] : [step.caller.id, step.step.call?.service.id];
+  return edges.some(
+    ({
+      step: {
+        step: { call },
+      },
+    }) => call !== undefined && ids.includes(call.service.id),
+  );
+}
+
 /** A shortest idle round of the caller from this location. */
-function roundAt(automaton: Automaton, caller: CallerModel, start: Location): Round | undefined {
+function roundAt(
+  automaton: Automaton,
+  caller: CallerModel,
+  start: Location,
+  mayWrite: boolean,
+): Round | undefined {
+  const { rows } = automaton;
+  const isChanged = ({ to }: Edge) => rows.view(to.row) !== rows.view(start.row);
   const paths: Round['edges'][] = [[]];
   for (const edges of paths) {
-    for (const edge of idleEdges(automaton, caller, edges.at(-1)?.to ?? start)) {
+    for (const edge of ownEdges(automaton, caller, edges.at(-1)?.to ?? start)) {
+      if (!mayWrite && isChanged(edge)) continue;
       const round = edge.to === start ? asRound([...edges, edge]) : undefined;
-      if (round !== undefined) return round;
+      if (round !== undefined) return { ...round, writes: edges.some(isChanged) };
       const isNew = edge.to !== start && !edges.some(({ to }) => to === edge.to);
       if (isNew && paths.length < maxSteps) paths.push([...edges, edge]);
     }
@@ -109,15 +145,13 @@ function roundAt(automaton: Automaton, caller: CallerModel, start: Location): Ro
   return undefined;
 }
 
-function idleEdges(automaton: Automaton, caller: CallerModel, from: Location): Round['edges'] {
-  const { rows } = automaton;
+function ownEdges(automaton: Automaton, caller: CallerModel, from: Location): Round['edges'] {
   const isOwn = ({ step, cost }: Transition) =>
     step.of === 'caller' &&
     step.caller === caller &&
     !isApproximate(step) &&
     isSameCounts(cost, noFaults);
-  const edges = edgesFrom(automaton, from, isOwn) as Round['edges'];
-  return edges.filter(({ to }) => rows.view(to.row) === rows.view(from.row));
+  return edgesFrom(automaton, from, isOwn) as Round['edges'];
 }
 
 /** The selected edges from a location that the search may not have expanded. */
@@ -137,7 +171,7 @@ export function edgesFrom(
 }
 
 /** Undefined unless each clock either runs through the cycle unread, or starts again at its end. */
-function asRound(cycle: Round['edges']): Round | undefined {
+function asRound(cycle: Round['edges']): Omit<Round, 'writes'> | undefined {
   const { sources: last } = cycle.at(-1) as Edge;
   const clocks = [...last.keys()].filter((at) => last[at] === fromZero);
   /** For each clock that runs through the cycle: its index at the start. */

@@ -22,6 +22,7 @@ import {
   Automaton,
   type AutomatonOptions,
   type Clock,
+  exit,
   type Location,
   type Transition,
 } from './automaton.ts';
@@ -51,10 +52,18 @@ interface State {
   readonly faults: FaultCounts;
   readonly zone: Zone;
   readonly parent?: State;
+  readonly stepsBeyondConstraint: number;
 }
+
+/** A deadline is followed for this many steps. A worker without a sleep can take any number in no time. */
+const maxStepsBeyondConstraint = 1000;
 
 export class TimedSpace implements Space<Step, number> {
   readonly representations = { hasAlternatives: false, isExhaustive: true };
+  /** The indices of the deadlines that could not be followed to their end beyond the constraint. */
+  readonly cutDeadlines = new Set<number>();
+  #isErrorReal = false;
+  #isResolving = false;
   readonly #callers: readonly CallerModel[];
   readonly #automaton: Automaton;
   readonly #fairness: Tables['fairness'];
@@ -82,13 +91,21 @@ export class TimedSpace implements Space<Step, number> {
     return this.#states.length;
   }
 
+  /**
+   * After an error in the user's code, whose path the search has labelled: whether the exact search would
+   * throw it too. An error in the target of a transition also needs a guard, which that path does not test.
+   */
+  get isErrorReal(): boolean {
+    return this.#isErrorReal;
+  }
+
   audit(): void {}
 
   begin(onState: (index: number) => void): number {
     const { location, sources = [] } = this.#automaton.initial() ?? {};
     if (location === undefined) return 1;
     const zone = nonEmpty(afterDelay(remapped(origin, sources), location));
-    onState(this.#add({ location, faults: noFaults, zone }));
+    onState(this.#add({ location, faults: noFaults, zone, stepsBeyondConstraint: 0 }));
     return 1;
   }
 
@@ -135,6 +152,14 @@ export class TimedSpace implements Space<Step, number> {
 
   /** The steps have no times if none were found to fit them. */
   labels(indices: readonly number[]): readonly PathStep[] {
+    const hasThrownInTarget = this.#isResolving;
+    this.#isErrorReal = false;
+    const path = this.#pathAlong(indices);
+    this.#isErrorReal = !hasThrownInTarget && path.every(({ atMs }) => atMs !== undefined);
+    return path;
+  }
+
+  #pathAlong(indices: readonly number[]): readonly PathStep[] {
     const states = indices.map((index) => this.#at(index));
     const edges = states.slice(1).map((to, at) => {
       const from = states[at] as State;
@@ -149,13 +174,16 @@ export class TimedSpace implements Space<Step, number> {
     const steps = edges.map((edge, at) => stepOf(edge, indices[at] === indices[at + 1]));
     const initial = visibleAt(this.#at(0).location);
     const times = earliestTimes(edges);
-    if (times !== undefined) return withTimes(steps, { edges, rounds: [], times }, initial);
+    if (times !== undefined)
+      return withTimes(steps, { edges, rounds: [], times }, initial) ?? steps;
     const isLasso = new Set(indices).size < indices.length;
     if (isLasso || this.#options.precision !== 'widened') return steps;
-    const path = concretized(this.#automaton, this.#callers, edges);
+    const path =
+      concretized(this.#automaton, this.#callers, edges, false) ??
+      concretized(this.#automaton, this.#callers, edges, true);
     if (path === undefined) return steps;
     const ownSteps = path.edges.map((edge) => ({ ...stepOf(edge, false), idleRounds: [] }));
-    return withTimes(ownSteps, path, initial);
+    return withTimes(ownSteps, path, initial) ?? steps;
   }
 
   /** Prefers a transition whose successor was not subsumed, and then one that is not approximate. */
@@ -179,7 +207,14 @@ export class TimedSpace implements Space<Step, number> {
   }
 
   #successors(from: State, emit: (transition: Transition, next: State | undefined) => void): void {
-    const { guards, limits } = from.location;
+    const { guards, limits, clocks, cutView } = from.location;
+    const stepsBeyondConstraint = cutView === undefined ? 0 : from.stepsBeyondConstraint + 1;
+    const stopFollowing = () => {
+      for (const { kind, owner } of clocks)
+        if (kind === 'deadline') this.cutDeadlines.add(-1 - owner);
+      emit(exit, undefined);
+    };
+    if (stepsBeyondConstraint > maxStepsBeyondConstraint) return stopFollowing();
     const within = nonEmpty(limited(from.zone, limits));
     try {
       for (const transition of this.#automaton.transitionsOf(from.location)) {
@@ -192,13 +227,20 @@ export class TimedSpace implements Space<Step, number> {
           emit(transition, undefined);
           continue;
         }
+        this.#isResolving = true;
         transition.target ??= resolve();
+        this.#isResolving = false;
         const { location, sources } = transition.target;
         const zone = afterDelay(remapped(due, sources), location);
         if (zone !== undefined)
-          emit(transition, this.#widened({ location, faults, zone, parent: from }));
+          emit(
+            transition,
+            this.#widened({ location, faults, zone, parent: from, stepsBeyondConstraint }),
+          );
       }
     } catch (error) {
+      // The design need not work beyond its constraint.
+      if (cutView !== undefined && isUserError(error)) return stopFollowing();
       // The search adds the path to the state to this kind of error.
       throw isUserError(error) ? new StateError(error.message) : error;
     }

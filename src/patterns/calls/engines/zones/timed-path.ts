@@ -19,7 +19,7 @@ export function withTimes(
   steps: readonly PathStep[],
   { edges, rounds, times }: TimedPath,
   initial: PathStep['after'],
-): readonly PathStep[] {
+): readonly PathStep[] | undefined {
   const timeOf = (event: number) => times[event] as number;
   const needed = rounds
     .map((round, at) => {
@@ -34,6 +34,8 @@ export function withTimes(
     .filter(({ count }) => count > 0);
   const isListed =
     needed.reduce((sum, one) => sum + one.count * one.edges.length, 0) <= maxListedSteps;
+  // Few rounds belong in the counterexample, and only the exact search has the states within those that write.
+  if (isListed && needed.some(({ writes }) => writes)) return undefined;
   const idle = (isListed ? needed : []).flatMap((round) =>
     unrolled(round).map((one) => {
       let before = round.after + 1;
