@@ -1,5 +1,8 @@
 /** A system, or one of its nodes, can bring a search of its own, which `verify` runs in place of `check`. */
+
+import type { Decision } from '../model/relation/decision.ts';
 import { declaredNodes } from '../model/system/declared-nodes.ts';
+import type { Instance } from '../model/system/instance.ts';
 import type { AnySystem } from '../model/system/system.ts';
 import { check, validateCheckOptions } from './check.ts';
 import type { CheckOptions, CheckResult } from './check-contract.ts';
@@ -10,6 +13,13 @@ export interface Search {
    * use `check`. `isStopped`: whether no further search may start.
    */
   run(system: AnySystem, options: CheckOptions, isStopped: () => boolean): CheckResult;
+  /** Present if its results have bounds of their own: how an execution exceeds those, if it does. */
+  excessOf?(
+    instance: Instance,
+    result: CheckResult,
+    decisions: readonly Decision[],
+    copies: number,
+  ): string | undefined;
   /** Present if other threads can do the work. */
   divide?(system: AnySystem, options: CheckOptions): DividedSearch;
 }

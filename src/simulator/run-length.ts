@@ -1,4 +1,4 @@
-/** The length of a run of real services, whose programs set timers that no declaration shows. */
+/** The length of a run whose programs set timers that no declaration shows. */
 import type { RunWatch } from '../model/system/opaque-execution.ts';
 import type { Simulation, StateListener } from './events/simulation.ts';
 import type { RunSettings } from './run-settings.ts';
@@ -11,6 +11,25 @@ const plannedKinds = ['fault', 'signal', 'operation', 'ask'];
 /** A loop without a limit runs until the horizon, so a later horizon would be another workload. */
 export const hasEndlessLoop = ({ workload = [] }: RunSettings): boolean =>
   workload.some(({ operations, untilMs }) => operations === undefined && untilMs === undefined);
+
+/** Runs to each horizon that `next` gives, and returns the last. */
+export function runToHorizons(
+  simulation: Simulation,
+  firstMs: number,
+  next: (simulation: Simulation) => number | undefined,
+  onState: StateListener,
+): number {
+  let isCutShort = false;
+  for (let horizonMs = firstMs; ; ) {
+    simulation.run(horizonMs, (state) => {
+      isCutShort = !onState(state);
+      return !isCutShort;
+    });
+    const laterMs = isCutShort || simulation.isDrained ? undefined : next(simulation);
+    if (laterMs === undefined) return horizonMs;
+    horizonMs = laterMs;
+  }
+}
 
 /**
  * Runs to the horizon, and then on until every operation has started, every fault has ended, and the timers that

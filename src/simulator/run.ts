@@ -19,7 +19,7 @@ import type { Timeline } from './kernel/timeline.ts';
 import { type Run, type RunOptions, runOptionFields } from './options.ts';
 import { prepareSystem, withOperations } from './prepared.ts';
 import { rejectPartialRerun } from './reruns.ts';
-import { hasEndlessLoop, runPastTimers } from './run-length.ts';
+import { hasEndlessLoop, runPastTimers, runToHorizons } from './run-length.ts';
 import { scenarioOf, settingsOf } from './run-settings.ts';
 import { audited } from './verdicts/audit.ts';
 import type { ContinuationBudget } from './verdicts/continuation.ts';
@@ -45,11 +45,18 @@ export function run(system: AnySystem, options: RunOptions): Run {
   return result;
 }
 
+/** Lets the caller of a simulation decide how long it takes. */
+export interface RunLength {
+  /** Asked at each horizon for a later one. */
+  readonly nextHorizon?: (simulation: Simulation) => number | undefined;
+  readonly budget: ContinuationBudget;
+}
+
 /** The implementation of {@link run}. Without `continues`, the outcome of a run with pending work is unknown. */
 export function simulate(
   system: AnySystem,
   options: RunOptions,
-  continues: boolean | ContinuationBudget = true,
+  continues: boolean | RunLength = true,
   timeline?: Timeline,
 ): Run {
   validateSystem(system);
@@ -86,6 +93,13 @@ export function simulate(
       if (evaluator.evaluateState(state)) {
         if (watch !== undefined && mayLastLonger)
           horizonMs = runPastTimers(newSimulation, watch, horizonMs, evaluator.evaluateState);
+        else if (typeof continues === 'object' && continues.nextHorizon)
+          horizonMs = runToHorizons(
+            newSimulation,
+            horizonMs,
+            continues.nextHorizon,
+            evaluator.evaluateState,
+          );
         else newSimulation.run(horizonMs, evaluator.evaluateState);
       }
       evaluator.confirm();
@@ -130,7 +144,7 @@ export function simulate(
             !isSuspended &&
             pastHorizon === undefined &&
             !judged.some(isViolated),
-          ...(typeof continues === 'function' && { budget: continues }),
+          ...(typeof continues === 'object' && { budget: continues.budget }),
           hasAllOperations: () => startsAllOperations(declared.instance, instance),
         }),
       );

@@ -6,6 +6,7 @@ import { sampleExecutions } from '../checker/walks/sampling.ts';
 import { reachable } from '../model/system/property.ts';
 import type { Stage } from '../model/system/stage.ts';
 import type { AnySystem } from '../model/system/system.ts';
+import { withRemark } from '../patterns/calls/setup.ts';
 import type { Searcher } from './searcher.ts';
 import type { Evidence, StageResult } from './verification.ts';
 
@@ -159,10 +160,12 @@ export function withSampling(
   const { distinct, generated, depth } = staged.result;
   const progress = { distinct, generated, depth, queued: 0, phase: 'random walks' } as const;
   const options = { ...searcher.options, onProgress: () => searcher.mayContinue(progress) };
-  const sampled = sampleExecutions(system, options, milestones);
+  const bounded = staged.result.calls?.isDesign === true ? staged.result : undefined;
+  const sampled = sampleExecutions(system, options, milestones, bounded);
   if (sampled === undefined) return staged;
-  const { sampling, violation } = sampled;
+  const { sampling, violation, beyond } = sampled;
+  const result = beyond === undefined ? staged.result : withRemark(staged.result, beyond);
   return violation === undefined
-    ? { ...staged, sampling }
+    ? { ...staged, result, sampling }
     : { result: violation, ...(staged.stages && { stages: staged.stages }), sampling };
 }

@@ -47,6 +47,7 @@ export function searchDeviations(
   { instance, scope, timing }: CheckConfig,
   model: Walkable<State, Decisions, View>,
   budget: WalkBudget,
+  counts: (violation: WalkViolation<Decisions>) => boolean = () => true,
 ): DeviationResult {
   const config = { scope, timing: timing === 'synchronous' ? timing : 'asynchronous' } as const;
   const { copies } = scope;
@@ -80,7 +81,12 @@ export function searchDeviations(
     };
     if (!model.isWithinBounds(next.view)) return [];
     const property = firstViolatedProperty(model.properties, [prefix.view, next.view]);
-    if (property !== undefined) violation ??= { property, from: next.from, path: next.path };
+    if (property !== undefined) {
+      const found = { property, from: next.from, path: next.path };
+      if (counts(found)) violation ??= found;
+      stepCount += next.path.length;
+      return [];
+    }
     const key = `${timerCount} ${stateKey(instance, state)}`;
     if ((shortest.get(key) ?? budget.length) <= next.path.length) return [];
     shortest.set(key, next.path.length);

@@ -11,6 +11,7 @@ import type { View } from '../../model/system/view.ts';
 import { check } from '../check.ts';
 import type { CheckOptions, CheckResult } from '../check-contract.ts';
 import { type ConfigOptions, resolveConfig } from '../config.ts';
+import { searchOf } from '../own-search.ts';
 import { withBudget } from '../search/budget.ts';
 import { searchDeviations } from './deviations.ts';
 import { shrinkCounterexample } from './shrinking.ts';
@@ -27,6 +28,18 @@ export interface Sampling {
   readonly foundBy?: 'deviations' | 'walks';
 }
 
+interface Sampled {
+  readonly sampling: Sampling;
+  readonly violation?: CheckResult;
+  /** A remark on the first violation beyond the bounds. */
+  readonly beyond?: string | undefined;
+}
+
+type Violation = WalkViolation<readonly Decision[]>;
+
+/** A walk has many needless faults, so this many are shrunk before they are held against the bounds. */
+const maxShrunk = 3;
+
 type SamplingOptions = Pick<CheckOptions, keyof ConfigOptions | 'onProgress'>;
 
 /** Budgets in steps, not in time, so that the result is the same on every machine. */
@@ -35,13 +48,14 @@ const walkBudget = { steps: 20_000, length: 200 };
 
 /**
  * Runs the deviation-bounded search, then random walks. Undefined under timed timing, or if the progress callback ends
- * the check.
+ * the check. With `bounded`, the result of a design's search, only a violation within its bounds counts.
  */
 export function sampleExecutions(
   system: AnySystem,
   { onProgress, ...options }: SamplingOptions,
   milestones: NonNullable<Stage['reaches']>,
-): { readonly sampling: Sampling; readonly violation?: CheckResult } | undefined {
+  bounded?: CheckResult,
+): Sampled | undefined {
   const config = resolveConfig(system, { ...options, safetyOnly: true });
   if (config.timing === 'timed') return undefined;
   const reached = new Set<string>();
@@ -54,12 +68,29 @@ export function sampleExecutions(
   };
   const model = { ...walkable, view };
   const progress = { distinct: 0, generated: 0, depth: 0, queued: 0 };
-  const buildReport = (sampling: Sampling, violation: WalkViolation<readonly Decision[]>) => {
-    const baseResult = check(system, { ...options, maxStates: 1 });
-    return {
-      sampling,
-      violation: withViolation(baseResult, model, shrinkCounterexample(config, violation)),
-    };
+  const excessOf = ({ path }: Violation) =>
+    bounded &&
+    searchOf(system, options).excessOf?.(
+      config.instance,
+      bounded,
+      path.flat(),
+      config.scope.copies,
+    );
+  let beyond: string | undefined;
+  let shrunkCount = 0;
+  const counts = (found: Violation): boolean => {
+    if (excessOf(found) === undefined) return true;
+    if (++shrunkCount > maxShrunk) return false;
+    const excess = excessOf(shrinkCounterexample(config, found));
+    if (excess === undefined) return true;
+    beyond ??= `A sampled execution beyond the bounds violates "${found.property.name}": ${excess}.`;
+    return false;
+  };
+  const buildReport = (sampling: Sampling, found: Violation): Sampled => {
+    const baseResult = bounded ?? check(system, { ...options, maxStates: 1 });
+    const shrunk = shrinkCounterexample(config, found);
+    const shown = excessOf(shrunk) === undefined ? shrunk : found;
+    return { sampling, violation: withViolation(baseResult, model, shown) };
   };
   return withBudget(
     () => onProgress?.(progress) !== false,
@@ -68,20 +99,28 @@ export function sampleExecutions(
         config,
         model,
         deviationBudget,
+        counts,
       );
       if (deviationViolation !== undefined)
         return buildReport(
           { walks: { count: 0, steps: 0 }, reached: [], foundBy: 'deviations' },
           deviationViolation,
         );
-      const { found, count, steps } = walk(model, walkBudget, seedrandom.alea('sampling'));
+      shrunkCount = 0;
+      const { found, count, steps } = walk(
+        model,
+        walkBudget,
+        seedrandom.alea('sampling'),
+        undefined,
+        counts,
+      );
       const sampling = {
         ...coverage,
         walks: { count, steps },
         reached: Object.keys(milestones).filter((name) => reached.has(name)),
       };
       return found === undefined
-        ? { sampling }
+        ? { sampling, beyond }
         : buildReport({ ...sampling, foundBy: 'walks' }, found);
     },
   );

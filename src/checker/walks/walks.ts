@@ -43,6 +43,8 @@ export function walk<S, L, V>(
   random: Random,
   /** Called with the views of a walk that has no further step. */
   onDeadEnd?: (views: readonly V[], last: S) => void,
+  /** A violation that does not count only ends its walk. */
+  counts: (violation: WalkViolation<L, V>) => boolean = () => true,
 ): { readonly count: number; readonly steps: number; readonly found?: WalkViolation<L, V> } {
   let steps = 0;
   for (let count = 1; ; count++) {
@@ -59,7 +61,9 @@ export function walk<S, L, V>(
         model.properties,
         path.length > 0 ? [views.at(-1) as V, view] : [view],
       );
-      if (property !== undefined) return { count, steps, found: { property, from, path } };
+      const found = property && { property, from, path };
+      if (found && counts(found)) return { count, steps, found };
+      if (found) break;
       views.push(view);
       if (path.length >= budget.length) break;
       const next = step();

@@ -122,7 +122,7 @@ function describeUnknownReason(result: CheckResult): string {
     .filter(({ reason }) => reason === 'bounds')
     .map(({ name }) => name);
   if (hasReason('not replayed'))
-    return 'a counterexample at the call level could not be reproduced with messages';
+    return 'a counterexample at the call level could not be reproduced with messages within the bounds';
   if (hasReason('approximation'))
     return 'a goal stays possible only if a policy or a full queue rejects a call, which the call level allows at any time; use --timing asynchronous';
   if (hasReason('late timers'))

@@ -1,26 +1,24 @@
 /**
- * Tests a `holds` of the call level with a few simulated runs. They share no table with the search, and they know the
+ * Tests a result of the call level with a few simulated runs. They share no table with the search, and they know the
  * declared durations, which can exclude a success that fairness assumes.
  */
 import type { CheckedProperty, CheckOptions, CheckResult } from '../../checker/check-contract.ts';
 import { isSafety } from '../../checker/config.ts';
+import { isUserError } from '../../model/data/errors.ts';
+import { formatRoughly } from '../../model/data/format-duration.ts';
 import { withRealGlobals } from '../../model/machine/purity.ts';
-import { apply, initialState } from '../../model/relation/relation.ts';
-import { viewOf } from '../../model/relation/state-view.ts';
 import type { Schedule } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import type { AnySystem } from '../../model/system/system.ts';
 import { withRemark } from '../../patterns/calls/setup.ts';
-import type { Run } from '../../simulator/options.ts';
+import type { Run, RunOptions } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
-import { simulate } from '../../simulator/run.ts';
-import type { ContinuationBudget } from '../../simulator/verdicts/continuation.ts';
+import { type RunLength, simulate } from '../../simulator/run.ts';
+import { excessOf, printedBounds } from '../bounds/monitor.ts';
 import type { Parts } from '../design.ts';
-import { TimeoutCounter } from '../messages/timeouts.ts';
 import { speedWithin } from './durations.ts';
+import { horizonMs, horizonsOfTimers } from './run-length.ts';
 import { stuck } from './stuck.ts';
-
-/** A run with pending work or goals is continued beyond this. */
-const horizonMs = 2000;
 
 const runsWithoutFaults = 3;
 
@@ -45,46 +43,100 @@ export function crossChecked(
   const { distinct, generated, depth } = result;
   const progress = { distinct, generated, depth, queued: 0, phase: 'simulated runs' } as const;
   const isProved = ({ name }: { name: string }) => result.properties.some((p) => p.name === name);
-  const system = { ...instance.system, properties: instance.system.properties.filter(isProved) };
+  const properties = instance.system.properties.filter(isProved);
+  const system = { ...instance.system, properties, scenarios: {} };
   const speed = result.calls?.durations && speedWithin(result.calls.durations);
   const sample = { count: 0, steps: 0 };
-  let beyond: string | undefined;
+  const notes: { beyond?: string; unfinished?: string } = {};
   const maxSteps = Math.max(minSteps, generated);
-  const unfinished = { ...result, verdict: 'unknown', complete: false } as const;
+  const interrupted = { ...result, verdict: 'unknown', complete: false } as const;
   let isStopped = false;
-  // Beyond its share, a run is continued only while it makes no progress.
-  const budget: ContinuationBudget = ({ steps, rounds, stepsWithProgress }) => {
-    if (steps % stepsPerPoll === 0)
-      isStopped ||= withRealGlobals(() => onProgress?.(progress)) === false;
-    return !isStopped && stepsWithProgress < maxSteps && steps < maxStepsPerRound * (rounds + 1);
+  const mayContinue = (): boolean => {
+    isStopped ||= withRealGlobals(() => onProgress?.(progress)) === false;
+    return !isStopped;
   };
+  let spent = 0;
   for (const faults of schedules(instance, parts, result)) {
-    if (sample.steps >= maxSteps) break;
-    if (onProgress?.(progress) === false) return unfinished;
-    const options = { seed: ++sample.count, parameters, faults, horizonMs, ...speed };
-    const run = simulate(system, { ...options, trace: 'decisions' }, budget);
-    if (isStopped) return unfinished;
-    sample.steps += run.trace.length + (run.continuation?.steps ?? 0);
+    if (spent >= maxSteps) break;
+    if (!mayContinue()) return interrupted;
+    const options = { seed: ++sample.count, parameters, faults, ...speed };
+    const { run, whole, unfinished } = sampledRun(system, options, {
+      maxSteps,
+      mayContinue,
+      isLong: sample.count === 1,
+    });
+    if (isStopped) return interrupted;
+    const { trace, continuation: { steps = 0 } = {} } = run;
+    sample.steps += trace.length + steps;
+    // The long run has a budget of its own, so that it displaces no run with a crash.
+    spent += trace.filter(({ atUs = 0 }) => atUs <= 1000 * horizonMs).length + steps;
+    if (unfinished !== undefined) notes.unfinished ??= unfinished;
     const found = violationOf(run, result.safetyOnly === true);
     if (found === undefined) continue;
-    const excess =
-      slownessOf(parts, result) ??
-      (faults.length === 0 && !isSafety(found.kind)
-        ? undefined
-        : excessOf(instance, parts, run, result.calls?.timeouts ?? Infinity));
+    // Work that never succeeds in time repeats without end, so it leaves any constraint.
+    const isTooSlow = faults.length === 0 && !isSafety(found.kind);
+    const bounds = {
+      ...printedBounds(result),
+      ...(isTooSlow ? { allowsSlowCalls: true } : { constraint: system.constraint }),
+    };
+    const excess = excessOf(instance, parts, bounds, whole().trace);
     if (excess === undefined) return refuted(result, found, run, sample);
-    beyond ??= `A simulated run beyond the bounds violates "${found.name}": ${excess}.`;
+    notes.beyond ??= `A simulated run beyond the bounds violates "${found.name}": ${excess}.`;
   }
-  const checked = { ...result, randomWalks: sample };
-  return beyond === undefined ? checked : withRemark(checked, beyond);
+  return Object.values(notes).reduce<CheckResult>(withRemark, { ...result, randomWalks: sample });
 }
 
-/** Why the calls of a run may take longer than declared, however fast its network is. */
-function slownessOf({ services, parameters }: Parts, { calls }: CheckResult) {
-  if (calls?.durations === undefined) return undefined;
-  const slow = Object.values(services).find(({ options }) => options.time ?? options.breakdowns);
-  const cause = slow?.name ?? ((parameters.engine ?? 'central') !== 'central' && 'an election');
-  return cause ? `${cause} may have taken longer than callsWithinMs` : undefined;
+interface Limits {
+  readonly maxSteps: number;
+  /** Whether the run waits for the design's long timers, even if no work or goal is pending. */
+  readonly isLong: boolean;
+  mayContinue(): boolean;
+}
+
+interface SampledRun {
+  readonly run: Run;
+  /** The same run, with its continuation in its trace. */
+  whole(): Run;
+  /** A remark, if the run has ended too early. */
+  readonly unfinished?: string;
+}
+
+function sampledRun(system: AnySystem, given: RunOptions, limits: Limits): SampledRun {
+  const { maxSteps, mayContinue, isLong } = limits;
+  const options = { ...given, horizonMs, trace: 'decisions' } as const;
+  const until = (ms: number) => simulate(system, { ...options, horizonMs: ms }, false);
+  const horizons = horizonsOfTimers();
+  let isCut = false;
+  const length: RunLength = {
+    nextHorizon(simulation) {
+      const nextMs = isLong ? horizons(simulation) : undefined;
+      isCut = nextMs !== undefined && (simulation.trace.length >= maxSteps || !mayContinue());
+      return isCut ? undefined : nextMs;
+    },
+    // Beyond its share, a run is continued only while it makes no progress.
+    budget: ({ steps, rounds, stepsWithProgress }) =>
+      (steps % stepsPerPoll !== 0 || mayContinue()) &&
+      stepsWithProgress < maxSteps &&
+      steps < maxStepsPerRound * (rounds + 1),
+  };
+  try {
+    const run = simulate(system, options, length);
+    const { end, steps = 0, untilMs = run.virtualMs } = run.continuation ?? {};
+    const whole = () => (steps > 0 || end === 'failure' ? until(untilMs) : run);
+    if (end === 'failure') return { run: whole(), whole };
+    if (end !== 'budget' && !isCut) return { run, whole };
+    const unfinished = `The simulated runs did not finish: one ran out of steps after ${formatRoughly(untilMs)}, so they have not tested the design's longer durations.`;
+    return { run, whole, unfinished };
+  } catch (error) {
+    if (!isUserError(error)) throw error;
+    // The search has met no such error within its bounds. One before the first horizon is thrown again.
+    const run = until(horizonMs);
+    return {
+      run,
+      whole: () => run,
+      unfinished: `A simulated run did not finish: ${error.message}`,
+    };
+  }
 }
 
 function schedules(
@@ -108,22 +160,6 @@ function violationOf({ properties, outcome }: Run, isSafetyOnly: boolean) {
   return { name: stuck, kind: 'eventually', verdict: 'violated', exercised: true } as const;
 }
 
-/** How the run exceeds the bounds before its last step, if it does. */
-function excessOf(instance: Instance, parts: Parts, { trace }: Run, timeouts: number) {
-  const counter = new TimeoutCounter(parts);
-  let { state } = initialState(instance);
-  for (const { decision } of trace) {
-    if (instance.system.constraint?.(viewOf(instance, state)) === false)
-      return 'it leaves the constraint';
-    const step = apply(instance, state, decision);
-    counter.take(decision, step.effects);
-    state = step.state;
-  }
-  return counter.count > timeouts
-    ? `to cover it, add --scope timeouts=${counter.count}`
-    : undefined;
-}
-
 function refuted(
   result: CheckResult,
   found: CheckedProperty,
@@ -133,16 +169,15 @@ function refuted(
   const others = result.properties.filter(({ name }) => name !== found.name);
   const position = result.properties.findIndex(({ name }) => name === found.name);
   const violated = { ...found, counterexample: runFileOf(run) };
+  const refutation: CheckResult = {
+    ...result,
+    verdict: 'violated',
+    properties: others.toSpliced(position < 0 ? others.length : position, 0, violated),
+    randomWalks: { ...sample, violated: found.name },
+  };
+  if (result.verdict !== 'holds') return refutation;
   const cause = isSafety(found.kind)
-    ? 'Either the design depends on something outside its state, or this is a bug in Counterpoint: please report it.'
+    ? 'Look for a backoff that outlasts a timeout, or a dependence on something outside the state. Otherwise this is a bug in Counterpoint: please report it.'
     : 'With the declared durations, what fairness assumes does not happen: look for work that outlasts its lease or timeout.';
-  return withRemark(
-    {
-      ...result,
-      verdict: 'violated',
-      properties: others.toSpliced(position < 0 ? others.length : position, 0, violated),
-      randomWalks: { ...sample, violated: found.name },
-    },
-    `The search found no violation, but a simulated run did. ${cause}`,
-  );
+  return withRemark(refutation, `The search found no violation, but a simulated run did. ${cause}`);
 }

@@ -4,7 +4,9 @@ import type { CheckOptions, CheckResult, ValidatedOptions } from '../../checker/
 import type { Search } from '../../checker/own-search.ts';
 import type { HasCallReader } from '../../model/calls/reader.ts';
 import type { AnySystem } from '../../model/system/system.ts';
+import { longestOutage } from '../../patterns/calls/needs.ts';
 import { reportOf, runSearches } from '../../patterns/calls/plan/run.ts';
+import type { Attempt } from '../../patterns/calls/plan/task.ts';
 import { verdictOf, withFindingsBeyondBounds } from '../../patterns/calls/plan/verdict.ts';
 import {
   asksForMessages,
@@ -14,6 +16,7 @@ import {
   published,
   withoutCallLevel,
 } from '../../patterns/calls/setup.ts';
+import { excessOf, printedBounds } from '../bounds/monitor.ts';
 import type { Design } from '../design.ts';
 import { type DesignOrigin, recoverDesign } from '../origin.ts';
 import { designReaderOf } from '../trace/trace.ts';
@@ -33,6 +36,11 @@ export function searchOfDesign(
     design,
     original: { ...original, properties: original.properties.map((one) => ({ ...one })) },
     run: checkLevels,
+    excessOf(instance, result, decisions, copies) {
+      const run = decisions.map((decision) => ({ decision }));
+      const parts = design.build(instance.parameters);
+      return excessOf(instance, parts, printedBounds(result), run, { copies });
+    },
     endStates,
     readerOf: designReaderOf,
   };
@@ -71,7 +79,11 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   const callGraph = graph.edges();
   const untimed = published({ ...decided, assumptions, callGraph }, config, true, assumption);
   const result = coverage.annotate(durations ? withDurationsStated(untimed, durations) : untimed);
-  if (result.verdict !== 'holds' || options.randomWalks !== true) return result;
+  // A run can show what a replay has not, such as the real times of a rate limit.
+  const isSuspect =
+    result.verdict === 'unknown' &&
+    result.properties.some(({ reason }) => reason === 'not replayed');
+  if ((result.verdict !== 'holds' && !isSuspect) || options.randomWalks !== true) return result;
   const tested = crossChecked(
     config.instance,
     design.build(parameters),
@@ -81,5 +93,23 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   if (tested.verdict !== 'holds') return tested;
   // These searches come last, since coverage and the call graph describe only what is within the bounds.
   const all = runSearches({ ...goal, looksBeyondBounds: true }, attempts);
-  return { ...withFindingsBeyondBounds(tested, goal, all), searches: all.map(reportOf) };
+  const beyond = { ...withFindingsBeyondBounds(tested, goal, all), searches: all.map(reportOf) };
+  return faults.timeouts === undefined ? withOutageRemark(beyond, attempts) : beyond;
+}
+
+/** Says if the default bound keeps a loop from running out of attempts, unless more timeouts were tried with a result. */
+function withOutageRemark(result: CheckResult, attempts: readonly Attempt[]): CheckResult {
+  const { remarks = [], properties, calls } = result;
+  const isCovered = properties.every(
+    ({ anyTimeouts, kind }) => anyTimeouts || kind === 'reachable',
+  );
+  if (isCovered || remarks.some(({ scope }) => scope?.timeouts !== undefined)) return result;
+  const outage = longestOutage(attempts.flatMap(({ summary }) => summary?.cutOutages ?? []));
+  if (outage === undefined || outage.timeouts <= (calls?.timeouts ?? Infinity)) return result;
+  const { actor, call, timeouts } = outage;
+  const message = `${actor} gives up on ${call.text} only after an outage of ${timeouts} timeouts, which is beyond the bounds. What it does then is not checked.`;
+  return {
+    ...result,
+    remarks: [...remarks, { kind: 'call-level', processes: [], message, scope: { timeouts } }],
+  };
 }

@@ -7,6 +7,7 @@ import type { Goal } from '../../patterns/calls/plan/task.ts';
 import { Unsupported } from '../../patterns/calls/semantics/policies.ts';
 import { replacementOf } from '../../patterns/calls/semantics/routes.ts';
 import { applicable, configOf, copiesOf, mayDuplicate } from '../../patterns/calls/setup.ts';
+import { boundsMonitor } from '../bounds/monitor.ts';
 import { Coverage } from '../coverage/coverage.ts';
 import type { Design, Parts } from '../design.ts';
 import { CallGraph } from './call-graph.ts';
@@ -70,6 +71,7 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
     design: {
       termination: terminationProperties(model, parts),
       asStuck: (property) => asStuck(config.instance.system, property),
+      monitor: (bounds) => boundsMonitor(config.instance, parts, bounds),
       durationsWithin: (callsWithinMs) =>
         slowerThan(parts, callsWithinMs)
           ? undefined

@@ -22,7 +22,19 @@ const maxRepetitions = 10;
 /** How far ahead a loop is followed. */
 const maxLoopSteps = 100;
 
+/** The same for a remark on the loop, which is computed only once. */
+const maxRemarkSteps = 300;
+
+/** A call that an outage reaches, and that the default bound does not let it exhaust. */
+export interface CutOutage {
+  readonly actor: string;
+  readonly position: Position;
+  readonly call: Call;
+}
+
 export class Needs {
+  /** The first of each actor and request. */
+  readonly cutOutages: CutOutage[] = [];
   /** Whether a workflow or job has a call that may never end. If none has, fairness lets each of them end. */
   mayWaitForever = false;
   /** The default bound: each workflow and job, and one worker, exhausts one call, and one of them a whole outage. */
@@ -52,7 +64,8 @@ export class Needs {
       const toExhaust = timeoutsToExhaust(call.policies);
       const toReroute = timeoutsToReroute(call.policies);
       needed.oneCall = Math.max(needed.oneCall, toExhaust, toReroute, mayRepeat(call) ? 1 : 0);
-      if (toExhaust > 0) needed.outage = Math.max(needed.outage, this.#outage(position, call));
+      if (toExhaust > 0)
+        needed.outage = Math.max(needed.outage, this.#outage(actor.id, position, call));
       if (actor.kind === 'worker') continue;
       if (toExhaust === 0) this.#awaited.add(requestKey(call));
       this.mayWaitForever ||=
@@ -73,34 +86,67 @@ export class Needs {
   readonly #endless = new Map<string, boolean>();
 
   /** The timeouts that have exhausted calls on the way to this position, and those that exhaust this one too. */
-  #outage(position: Position, next: Call): number {
+  #outage(actor: string, position: Position, next: Call): number {
     const repetitions = new Map<string, Call[]>();
     for (const call of [...(position.timedOut ?? []), next])
       repetitions.set(requestKey(call), [...(repetitions.get(requestKey(call)) ?? []), call]);
     const key = requestKey(next);
     if (repetitions.get(key)?.length === 3 && !this.#endless.has(key))
       this.#endless.set(key, isRepeatedWithoutLimit(position, key));
-    return [...repetitions]
+    const counted = [...repetitions]
       .slice(0, maxCallsInOutage)
-      .flatMap(([key, calls]) => calls.slice(0, this.#endless.get(key) ? 2 : maxRepetitions))
-      .reduce((sum, { policies }) => sum + timeoutsToExhaust(policies), 0);
+      .flatMap(([key, calls]) => calls.slice(0, this.#endless.get(key) ? 2 : maxRepetitions));
+    const isKnown = (cut: CutOutage) => cut.actor === actor && requestKey(cut.call) === key;
+    if (counted.length <= (position.timedOut?.length ?? 0) && !this.cutOutages.some(isKnown))
+      this.cutOutages.push({ actor, position, call: next });
+    return timeoutsOf(counted);
   }
+}
+
+const timeoutsOf = (calls: readonly Call[]): number =>
+  calls.reduce((sum, { policies }) => sum + timeoutsToExhaust(policies), 0);
+
+/** Of the outages that have an end, the one that takes the most timeouts. */
+export function longestOutage(outages: readonly CutOutage[]) {
+  const finite = outages.flatMap((outage) => {
+    const { position, actor } = outage;
+    const steps = [...stepsInOutage(position, maxRemarkSteps, actor)];
+    const calls = [...(position.timedOut ?? []), ...steps.flatMap((call) => call ?? [])];
+    return steps.length < maxRemarkSteps ? { ...outage, timeouts: timeoutsOf(calls) } : [];
+  });
+  return finite.sort((a, b) => b.timeouts - a.timeouts)[0];
 }
 
 /** Whether the program keeps making a request, which has timed out twice, while every call times out. */
 function isRepeatedWithoutLimit(start: Position, key: string): boolean {
-  let [position, made] = [start, 2];
+  let made = 2;
+  for (const call of stepsInOutage(start, maxLoopSteps))
+    if (call !== undefined && requestKey(call) === key && ++made > maxRepetitions) return true;
+  return false;
+}
+
+/**
+ * The calls that follow while every call times out, with undefined for a sleep. On a node with
+ * several tasks, `task` limits them to its present round.
+ */
+function* stepsInOutage(
+  start: Position,
+  maxSteps: number,
+  task?: string,
+): Generator<Call | undefined> {
+  const isShared = task !== undefined && start.visible !== undefined;
+  const isOwn = ({ key }: { key: string }) => !isShared || key.startsWith(`${task}:`);
+  let position = start;
   try {
-    for (let steps = 0; steps < maxLoopSteps; steps++) {
-      const call = position.calls.find(({ policies }) => timeoutsToExhaust(policies) > 0);
-      const step = call ?? position.sleeps[0];
-      if (step === undefined) return false;
-      if (call !== undefined && requestKey(call) === key && ++made > maxRepetitions) return true;
+    for (let steps = 0; steps < maxSteps; steps++) {
+      const call = position.calls.find((one) => isOwn(one) && timeoutsToExhaust(one.policies) > 0);
+      const step = call ?? position.sleeps.find(isOwn);
+      if (step === undefined || (isShared && !position.timedOut?.some(isOwn))) return;
+      yield call;
       position = position.resume(step.key, call ? { error: 'timeout' } : { output: null });
     }
   } catch (error) {
     // The bound then lets the search reach the same mistake, and report it with its path.
     if (!isUserError(error)) throw error;
   }
-  return false;
 }

@@ -1,7 +1,6 @@
 /** The combinations of service states and outcomes that each level reaches. */
 import { designModel } from '../../../src/designs/calls/design-model.ts';
 import type { Design } from '../../../src/designs/design.ts';
-import { TimeoutCounter } from '../../../src/designs/messages/timeouts.ts';
 import { designView } from '../../../src/designs/messages/view.ts';
 import { designOf } from '../../../src/designs/origin.ts';
 import { check, invariant, run, swarm, transition } from '../../../src/index.ts';
@@ -22,6 +21,7 @@ import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
 import { generatedDesign, textOf } from './generated-designs.ts';
 import { generatedNodes } from './generated-nodes.ts';
 import { searchWith } from './single-search.ts';
+import { TimeoutCounter } from './timeout-counter.ts';
 
 /** A combination, and the faults of an execution that reaches it. */
 interface Sighting {

@@ -242,10 +242,11 @@ describe('long work', () => {
       properties: ({ eventually }) => [eventually('ends', ({ main }) => main.status !== 'running')],
     });
 
-    test('takes a bounded cross-check', () => {
-      const { verdict, randomWalks } = verify(reminder).result;
+    test('takes a bounded cross-check, which says that it did not finish', () => {
+      const { verdict, randomWalks, remarks } = verify(reminder).result;
       expect(verdict).toBe('holds');
       expect(randomWalks?.steps).toBeLessThan(12_000);
+      expect(remarks?.map(({ message }) => message).join()).toMatch(/runs did not finish/);
     });
 
     test('can be interrupted within a simulated run', () => {

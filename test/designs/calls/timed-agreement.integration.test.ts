@@ -3,7 +3,6 @@ import { expect, test } from 'vitest';
 import { designModel } from '../../../src/designs/calls/design-model.ts';
 import { durationsOf } from '../../../src/designs/calls/durations.ts';
 import type { Design } from '../../../src/designs/design.ts';
-import { TimeoutCounter } from '../../../src/designs/messages/timeouts.ts';
 import { designView } from '../../../src/designs/messages/view.ts';
 import { designOf } from '../../../src/designs/origin.ts';
 import { constant, instantiate, invariant, reachable, run, uniform } from '../../../src/index.ts';
@@ -18,6 +17,7 @@ import { designOfCase, generatedCase, logsInDiscreteTime } from './discrete-time
 import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
 import { generatedDesign, textOf } from './generated-designs.ts';
 import { searchWith } from './single-search.ts';
+import { TimeoutCounter } from './timeout-counter.ts';
 
 type Scope = { timeouts: number; crashes: number; callsWithinMs?: number };
 

@@ -4,7 +4,6 @@
  */
 import { expect, test } from 'vitest';
 import type { Design } from '../../../src/designs/design.ts';
-import { TimeoutCounter } from '../../../src/designs/messages/timeouts.ts';
 import { designOf } from '../../../src/designs/origin.ts';
 import { fuzz } from '../../../src/fuzzing/index.ts';
 import { type AnySystem, run, verify } from '../../../src/index.ts';
@@ -14,6 +13,7 @@ import { viewOf } from '../../../src/model/relation/state-view.ts';
 import { instantiate } from '../../../src/model/system/instance.ts';
 import { deepSized } from '../../sizes.ts';
 import { generatedBackend } from './generated-backends.ts';
+import { TimeoutCounter } from './timeout-counter.ts';
 
 const seeds = Array.from({ length: deepSized(400, 13) }, (_, index) => index + 1);
 

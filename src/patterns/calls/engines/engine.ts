@@ -1,10 +1,12 @@
 /** What the planner asks of an engine, and what it gets back. */
+
 import type { ValidatedOptions } from '../../../checker/check-contract.ts';
 import type { Growth } from '../../../checker/growth.ts';
 import type { SearchResult } from '../../../checker/search/search.ts';
 import type { VerdictWithWitness } from '../../../checker/search/verdicts.ts';
 import type { Property } from '../../../model/system/property.ts';
 import type { CallFaults, CallModel } from '../model.ts';
+import type { CutOutage } from '../needs.ts';
 import type { largestPart } from '../tables.ts';
 import type { PathStep } from './explicit/space.ts';
 import type { Precision } from './zones/automaton.ts';
@@ -69,6 +71,7 @@ export type EngineVerdict = VerdictWithWitness<PathStep> & { readonly cutWait?: 
 export interface Summary extends Omit<SearchResult<PathStep>, 'verdicts' | 'trail'> {
   readonly timeouts: number;
   readonly mayWaitForever: boolean;
+  readonly cutOutages?: readonly CutOutage[];
   readonly growth: Growth | undefined;
 }
 

@@ -125,6 +125,7 @@ export function enumerate(problem: Problem, precision: Precision, corridor?: Cor
         levels: [...counts.levels],
         timeouts: current.timeouts,
         mayWaitForever: tables.needs.mayWaitForever,
+        cutOutages: tables.needs.cutOutages,
         growth: result && current.growthOf(trail),
       },
       largest: complete ? undefined : largestPart(tables),

@@ -64,7 +64,16 @@ function replayed(
   // The replay evaluates only a property that a finite execution decides.
   const { properties } = isSafety(kind) ? instance : task;
   const property = properties.find((candidate) => candidate.name === name) as Property;
-  const replay = replayPath({ instance, scope, model }, property, witness.path, witness.loopsFrom);
+  const monitor = goal.design?.monitor({
+    ...task.faults,
+    timeouts: task.faults.timeouts ?? Infinity,
+  });
+  const replay = replayPath(
+    { instance, scope, model, monitor },
+    property,
+    witness.path,
+    witness.loopsFrom,
+  );
   if (replay === undefined) return undefined;
   // Keys and logs grow at the message level, so only a lasso that stands still is a lasso there too.
   const standsStill = witness.loopsFrom === witness.path.length;

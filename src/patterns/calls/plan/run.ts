@@ -8,7 +8,15 @@ import { engines } from '../engines/index.ts';
 import { Unsupported } from '../semantics/routes.ts';
 import { findingOf } from './findings.ts';
 import { nextSearch } from './next-search.ts';
-import { type Attempt, type Goal, isOptional, keyOf, problemOf, type Search } from './task.ts';
+import {
+  type Attempt,
+  type Goal,
+  isOptional,
+  keyOf,
+  problemOf,
+  type Search,
+  withFaults,
+} from './task.ts';
 
 /** All attempts of the check, beginning with the `earlier` ones. */
 export function runSearches(goal: Goal, earlier: readonly Attempt[] = []): readonly Attempt[] {
@@ -84,7 +92,11 @@ class Runner {
     if (outcome.ending !== 'paused') this.#finished.add(key);
     else if (hasBudgetLeft) this.#paused.set(key, resume);
     if (engine !== 'symbolic') this.#outcomes.set(keyOf(task), outcome);
-    return { ...facts, findings: verdicts.map((verdict) => findingOf(this.#goal, task, verdict)) };
+    const bounded = withFaults(task, { timeouts: task.faults.timeouts ?? facts.summary?.timeouts });
+    return {
+      ...facts,
+      findings: verdicts.map((verdict) => findingOf(this.#goal, bounded, verdict)),
+    };
   }
 
   #start({ task, engine, precision }: Search): ResumableSearch {

@@ -6,6 +6,7 @@ import type { Budget, CallSearch, Outcome, Problem } from '../engines/engine.ts'
 import type { EngineName } from '../engines/index.ts';
 import type { Precision } from '../engines/zones/automaton.ts';
 import type { Durations } from '../model.ts';
+import type { BoundsMonitor, RunBounds } from '../replay/bounds-monitor.ts';
 
 export type Properties = readonly Property<unknown>[];
 
@@ -20,6 +21,8 @@ export interface Goal extends CallSearch {
     readonly termination: Properties;
     /** Turns the verdict on one of those into the verdict `stuck`. */
     asStuck(property: CheckedProperty): CheckedProperty;
+    /** Keeps a replay within these bounds. */
+    monitor(bounds: RunBounds): BoundsMonitor;
     /** The durations for this bound on calls. Undefined if the design contradicts it. */
     durationsWithin(callsWithinMs: number): Durations | undefined;
   };

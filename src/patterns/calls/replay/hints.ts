@@ -10,6 +10,7 @@ import { type Actor, actorOf, type CallerModel } from '../model.ts';
 import { reachesService } from '../semantics/step.ts';
 import type { CallerEdge } from '../tables.ts';
 import type { Move, MoveKind } from './moves.ts';
+import { isLimit } from './policy-timers.ts';
 
 export interface Hint {
   readonly kind: MoveKind;
@@ -18,6 +19,7 @@ export interface Hint {
   /** The response that the service sends, or that the caller receives. */
   readonly result?: Result | undefined;
   readonly isResend?: boolean;
+  readonly isSleep?: boolean;
   /** The states of the services afterwards, if the move can change them. */
   readonly states?: readonly unknown[];
   /** With declared durations: the time of the step, and for a crash that of the restart. */
@@ -84,7 +86,9 @@ function hintAtCaller(edge: CallerEdge): Hint | undefined {
     case 'hedge':
     case 'wake':
     case 'resend':
-      return { kind: 'timer', caller, isResend: type === 'resend' };
+      return { kind: 'timer', caller, isResend: type === 'resend', isSleep: type === 'wake' };
+    case 'ready':
+      return edge.from.delay === 'failure' ? { kind: 'timer', caller, isResend: false } : undefined;
     case 'cancel':
       return { kind: 'choice', caller };
     case 'crash':
@@ -95,9 +99,10 @@ function hintAtCaller(edge: CallerEdge): Hint | undefined {
 }
 
 /** Whether a move that begins with this decision, of the hint's kind, can be the one that the hint means. */
-export function mayOpen({ caller, service, result }: Hint, decision: Decision): boolean {
+export function mayOpen({ caller, service, result, isSleep }: Hint, decision: Decision): boolean {
   const isAt = (address: string) => service === undefined || address.split('/')[0] === service;
   if (decision.type === 'crash') return caller?.owns(decision.node, undefined) ?? true;
+  if (decision.type === 'fire' && isSleep && isLimit(decision.process)) return false;
   if (decision.type === 'fire' || decision.type === 'invoke') return isAt(decision.process);
   if (decision.type === 'choose')
     return decision.event.type === 'CANCEL' && decision.process.endsWith(`/${caller?.id}`);
@@ -112,7 +117,8 @@ export function mayOpen({ caller, service, result }: Hint, decision: Decision): 
 }
 
 /** Whether the move has done what the hint expects, apart from the states of the services. */
-export function fulfils({ kind, caller, result, isResend }: Hint, { effects }: Move): boolean {
+export function fulfils({ kind, caller, result, isResend }: Hint, move: Move): boolean {
+  const effects = move.effects.flat();
   if (kind === 'request' && fateOf(result) === 'admitted')
     return effects.some(
       (effect) =>

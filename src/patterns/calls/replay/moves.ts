@@ -13,6 +13,7 @@ import { isQueue } from '../../../model/system/network.ts';
 import type { FullScope } from '../../../model/system/scope.ts';
 import { nodeAt, type State } from '../../../model/system/state.ts';
 import type { ServiceModel } from '../model.ts';
+import { changesPolicy } from './policy-timers.ts';
 
 export type MoveKind =
   | 'request'
@@ -20,16 +21,17 @@ export type MoveKind =
   | 'timer'
   | 'backoff'
   | 'service timer'
+  | 'policy timer'
   | 'alert'
   | 'choice'
   | 'crash'
   | 'drop';
 
-/** The decisions of a move, the state before each and after the last, and their effects. */
+/** The decisions of a move, the state before each and after the last, and the effects of each. */
 export interface Move {
   readonly decisions: readonly Decision[];
   readonly states: readonly State[];
-  readonly effects: readonly Executed[];
+  readonly effects: readonly (readonly Executed[])[];
 }
 
 /** The delays that stand for work, and decide nothing. */
@@ -42,6 +44,7 @@ export function messageMoves(
   instance: Instance,
   scope: FullScope,
   models: readonly ServiceModel[],
+  isTimed: boolean,
 ) {
   const { copies } = scope;
   // Only a queue needs losses. Elsewhere a lost message can just stay in flight.
@@ -85,9 +88,10 @@ export function messageMoves(
   ): MoveKind | undefined {
     const running = findProcess(nodeAt(state, nodeOf(decision.process)), decision.process);
     const delay = findTimer(running?.state.timers ?? [], decision.timer)?.delay as string;
+    if (changesPolicy(decision.process, delay)) return 'policy timer';
     // The node of a handler is a caller too, and the end of a service time starts a body there.
     if (isPool(decision.process) && delay !== 'backoff') return 'timer';
-    if (internalDelays.includes(delay) || decision.process.endsWith('/timer/pause'))
+    if (internalDelays.includes(delay) || (!isTimed && decision.process.endsWith('/timer/pause')))
       return undefined;
     if (delay === 'backoff') return 'backoff';
     return isService(decision.process) ? 'service timer' : 'timer';
@@ -98,7 +102,7 @@ export function messageMoves(
     return {
       decisions: [...move.decisions, decision],
       states: [...move.states, state],
-      effects: [...move.effects, ...effects],
+      effects: [...move.effects, effects],
     };
   }
 

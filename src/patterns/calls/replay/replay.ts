@@ -1,21 +1,34 @@
 /**
  * Replays a path of the call level on the real engine: a best-first search of the message level that follows the path,
- * and may deviate from it in ways that change no service. Only the result counts, which the real property confirms.
+ * and may deviate from it in ways that change no service and stay within the bounds. Only the result counts, which the
+ * real property confirms.
  */
+
+import type { CounterexampleConfig } from '../../../checker/counterexample.ts';
 import { isEqualData } from '../../../model/data/plain-data.ts';
 import type { Decision } from '../../../model/relation/decision.ts';
 import { initialState } from '../../../model/relation/relation.ts';
 import { stateKey } from '../../../model/relation/state-key.ts';
 import { viewOf } from '../../../model/relation/state-view.ts';
+import { hasDeadline } from '../../../model/system/deadlines.ts';
 import type { Instance } from '../../../model/system/instance.ts';
 import type { Property } from '../../../model/system/property.ts';
 import type { FullScope } from '../../../model/system/scope.ts';
 import type { State } from '../../../model/system/state.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import type { CallModel, Visible } from '../model.ts';
+import type { BoundsMonitor } from './bounds-monitor.ts';
 import { fulfils, type Hint, hintsFor, mayOpen } from './hints.ts';
 import { lastState, type Move, messageMoves } from './moves.ts';
-import { type RunTimes, runTimes } from './run-times.ts';
+import { type Clock, clockAfter, missedAtUs, startClock } from './run-times.ts';
+
+interface Setting {
+  readonly instance: Instance;
+  readonly scope: FullScope;
+  readonly model: CallModel;
+  /** Absent for compositions, whose timeouts have no bound. */
+  readonly monitor: BoundsMonitor | undefined;
+}
 
 interface Candidate {
   readonly move: Move;
@@ -25,8 +38,9 @@ interface Candidate {
   readonly deviations: number;
   /** Whether the next hint has been tried, so that only the deviations are left. */
   readonly isTried?: boolean;
-  /** The hint that the move follows. */
-  readonly hint?: Hint | undefined;
+  /** Present if the path has times. */
+  readonly clock: Clock | undefined;
+  readonly monitor: BoundsMonitor | undefined;
 }
 
 export interface Replayed {
@@ -35,7 +49,7 @@ export interface Replayed {
   /** The number of decisions that replay the steps before the cycle of a lasso. */
   readonly repeatsFrom: number;
   /** Present if the path has times. */
-  readonly times: RunTimes | undefined;
+  readonly times: CounterexampleConfig['times'];
 }
 
 /** The budget of a replay. A path that can be followed directly needs about two moves for each step. */
@@ -50,11 +64,7 @@ const deviationCost = 3;
  * properties, so for those the replay must take every step of the path.
  */
 export function replayPath(
-  {
-    instance,
-    scope,
-    model,
-  }: { readonly instance: Instance; readonly scope: FullScope; readonly model: CallModel },
+  { instance, scope, model, monitor }: Setting,
   property: Property,
   path: readonly PathStep[],
   loopsFrom = path.length,
@@ -62,76 +72,98 @@ export function replayPath(
   const decidingIndex = decider(instance, property);
   const maySkip = decidingIndex !== undefined;
   if (!maySkip && path.some(isApproximate)) return undefined;
-  const moves = messageMoves(instance, scope, model.services);
+  const endMs = path.at(-1)?.atMs;
+  const moves = messageMoves(instance, scope, model.services, endMs !== undefined);
   const hints = hintsFor(path);
   const project = (state: State) => model.project(viewOf(instance, state));
   const queue = new PriorityStack<Candidate>();
-  const push = (candidate: Candidate, penalty = 0): void =>
-    queue.push(
-      hints.length - candidate.progress + deviationCost * (candidate.deviations + penalty),
-      candidate,
-    );
-  const initial = initialState(instance, { copies: scope.copies }).state;
+  const push = (candidate: Candidate, penalty = 0): void => {
+    const cost = deviationCost * (candidate.deviations + penalty);
+    if (candidate.monitor?.excess === undefined)
+      queue.push(hints.length - candidate.progress + cost, candidate);
+  };
+  /** The candidate after a move, which follows the hint if there is one. */
+  const after = (
+    parent: Candidate,
+    move: Move,
+    hint?: Hint,
+    isPlanned = hint !== undefined,
+  ): Candidate => {
+    const progress = parent.progress + Number(hint !== undefined);
+    const nextMs = hints[progress]?.atMs ?? endMs ?? 0;
+    const clock = parent.clock && clockAfter(parent.clock, move, hint, nextMs);
+    const monitor = parent.monitor && monitorAfter(parent.monitor, move, clock, isPlanned);
+    return { move, parent, progress, deviations: parent.deviations, clock, monitor };
+  };
+  const { state: initial, effects } = initialState(instance, { copies: scope.copies });
   const end = path.at(-1)?.after ?? project(initial);
   // The effect of the last call can decide the property before its response changes the memory of the caller.
   const [before, last] = [path.at(-2)?.after ?? project(initial), path.at(-1)];
   const isCall = last?.of === 'caller' && last.step.type === 'call';
   const ends = isCall ? [end, { ...end, outcomes: before.outcomes }] : [end];
   const isEnd = (state: State) => ends.some((one) => isEqualData(project(state), one));
-  for (const move of moves.start(initial))
-    push({ move, parent: undefined, progress: 0, deviations: 0 });
+  const root: Candidate = {
+    move: { decisions: [], states: [initial], effects: [] },
+    parent: undefined,
+    progress: 0,
+    deviations: 0,
+    clock: endMs === undefined ? undefined : startClock(effects),
+    monitor,
+  };
+  for (const move of moves.start(initial)) push(after(root, move, undefined, true));
   /** The execution up to this many decisions of the last move. */
   const replayed = (last: Candidate, count: number, isFaithful: boolean): Replayed => {
-    const taken = [{ decisions: last.move.decisions.slice(0, count), hint: last.hint }];
+    const taken = [
+      { ...last, move: { ...last.move, decisions: last.move.decisions.slice(0, count) } },
+    ] as Candidate[];
+    for (let at = last.parent; at !== undefined; at = at.parent) taken.unshift(at);
     const prefixHints = hintsFor(path.slice(0, loopsFrom)).length;
-    let repeatsFrom = last.progress <= prefixHints ? count : 0;
-    for (let at = last.parent; at !== undefined; at = at.parent) {
-      taken.unshift({ decisions: [...at.move.decisions], hint: at.hint });
-      if (at.progress <= prefixHints) repeatsFrom += at.move.decisions.length;
-    }
-    const times = runTimes({ instance, scope }, property, taken, path.at(-1)?.atMs);
-    return {
-      decisions: taken.flatMap(({ decisions }) => decisions),
-      isFaithful,
-      repeatsFrom,
-      times,
+    const decisionsOf = ({ move }: Candidate) => move.decisions;
+    const prefix = taken.filter(({ progress }) => progress <= prefixHints).flatMap(decisionsOf);
+    const times = last.clock && {
+      atUs: taken.flatMap(({ clock }) => clock?.atUs ?? []),
+      ...(hasDeadline(property) && { untilUs: missedAtUs(last.clock, endMs ?? 0) }),
     };
+    return { decisions: taken.flatMap(decisionsOf), isFaithful, repeatsFrom: prefix.length, times };
   };
   const seen = new Set<string>();
   let budget = maxMoves + 4 * hints.length;
-  /** The candidates after each move that begins with the decision, with their services' states. */
+  /** Each move that begins with the decision, with the services' states after it. */
   const successors = (parent: Candidate, decision: Decision) => {
     budget--;
-    const { progress, deviations } = parent;
-    return moves.take(lastState(parent.move), decision).map((move) => ({
-      next: { move, parent, progress, deviations },
-      states: project(lastState(move)).states,
-    }));
+    return moves
+      .take(lastState(parent.move), decision)
+      .map((move) => ({ move, states: project(lastState(move)).states }));
   };
 
-  /** Queues the moves that do what the hint expects. */
+  /** Queues the moves that do what the hint expects, and the timer of a policy that is due before. */
   function follow(from: Candidate, hint: Hint, visible: Visible): void {
     const expected = hint.states ?? visible.states;
-    for (const { kind, decision } of moves.openings(lastState(from.move))) {
+    const openings = moves.openings(lastState(from.move));
+    for (const { kind, decision } of openings) {
       if (kind !== hint.kind || !mayOpen(hint, decision)) continue;
-      for (const { next, states } of successors(from, decision))
-        if (isEqualData(states, expected) && fulfils(hint, next.move))
-          push({ ...next, hint, progress: from.progress + 1 });
+      for (const { move, states } of successors(from, decision)) {
+        if (!isEqualData(states, expected) || !fulfils(hint, move)) continue;
+        const next = after(from, move, hint);
+        push(next);
+        const late = next.monitor?.lateTimer;
+        if (late && openings.some((one) => isEqualData(one.decision, late)))
+          for (const due of successors(from, late)) push(after(from, due.move, undefined, true));
+      }
     }
   }
 
   /** Queues the deviations: to skip the hint, to change no service, or to get its effect otherwise. */
   function deviate(from: Candidate, hint: Hint | undefined, visible: Visible): void {
     const expected = hint?.states ?? visible.states;
-    const progress = from.progress + 1;
-    const deviations = from.deviations + 1;
+    const [progress, deviations] = [from.progress + 1, from.deviations + 1];
     if (maySkip && hint !== undefined && isEqualData(expected, visible.states))
-      push({ ...from, progress, deviations, isTried: false });
+      push({ ...from, progress, deviations, isTried: false, monitor: from.monitor?.offSchedule() });
     for (const { decision } of moves.openings(lastState(from.move)))
-      for (const { next, states } of successors(from, decision)) {
-        if (isEqualData(states, visible.states)) push({ ...next, deviations });
+      for (const { move, states } of successors(from, decision)) {
+        if (isEqualData(states, visible.states)) push({ ...after(from, move), deviations });
         else if (maySkip && isEqualData(states, expected))
-          push({ ...next, hint, progress, deviations });
+          push({ ...after(from, move, hint), deviations });
       }
   }
 
@@ -147,13 +179,28 @@ export function replayPath(
     if (index >= 0) return replayed(at, index, isEnd(at.move.states[index] as State));
     if (!maySkip && hint === undefined && isEqualData(visible, end))
       return replayed(at, at.move.decisions.length, true);
-    const key = `${at.progress} ${stateKey(instance, state)}`;
+    const key = `${at.progress} ${at.monitor?.key} ${stateKey(instance, state)}`;
     if (seen.has(key)) continue;
     seen.add(key);
     push({ ...at, isTried: true }, 1);
     if (hint !== undefined) follow(at, hint, visible);
   }
   return undefined;
+}
+
+/** The monitor after the move, or after its first decision beyond the bounds. */
+function monitorAfter(
+  start: BoundsMonitor,
+  { decisions, states, effects }: Move,
+  clock: Clock | undefined,
+  isPlanned: boolean,
+): BoundsMonitor {
+  return decisions.reduce((monitor, decision, at) => {
+    if (monitor.excess !== undefined) return monitor;
+    const [before, after] = states.slice(at, at + 2) as [State, State];
+    const atUs = clock?.atUs[at];
+    return monitor.after({ decision, effects: effects[at] ?? [], before, after, atUs, isPlanned });
+  }, start);
 }
 
 /** For a property that a finite execution decides: finds the first of these successive states that does so, or -1. */

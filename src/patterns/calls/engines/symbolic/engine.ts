@@ -175,6 +175,7 @@ function summaryOf({ layout, all, beyond }: Reachable, explicit: Summary | undef
     keyOrdersTested: 0,
     timeouts: layout.faults.timeouts,
     mayWaitForever: layout.moves.tables.needs.mayWaitForever,
+    cutOutages: layout.moves.tables.needs.cutOutages,
     growth: undefined,
   };
 }

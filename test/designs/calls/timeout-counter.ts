@@ -1,7 +1,8 @@
 /** Counts, along an execution of the message level, what the call level counts as timeouts. */
-import type { Executed } from '../../model/node/node.ts';
-import type { Decision } from '../../model/relation/decision.ts';
-import type { Parts } from '../design.ts';
+
+import type { Parts } from '../../../src/designs/design.ts';
+import type { Executed } from '../../../src/model/node/node.ts';
+import type { Decision } from '../../../src/model/relation/decision.ts';
 
 /** The timers of policies that count as timeouts. */
 const limitTimer = /(timeout\d*-limit|fallback\d*-limit|hedge\d*-delay)\//;

@@ -1,0 +1,223 @@
+/** Follows the attempts of all calls along a run, and counts their timeouts as the call level does. */
+import type { Message } from '../../model/machine/effects.ts';
+import type { Executed } from '../../model/node/node.ts';
+import type { State } from '../../model/system/state.ts';
+import type { RunStep } from '../../patterns/calls/replay/bounds-monitor.ts';
+import { isLimit } from '../../patterns/calls/replay/policy-timers.ts';
+import type { Call } from '../../patterns/services/messages.ts';
+import { nodeOf, type Requests } from './requests.ts';
+
+interface Attempt {
+  readonly caller: string;
+  readonly callee: string;
+  readonly call: Call;
+  phase: 'request' | 'service' | 'response';
+  isAwaited: boolean;
+  /** When it was sent or last had to wait. */
+  sinceUs: number;
+  /** How many copies of its request may still arrive without a further timeout. */
+  arrivals: number;
+  /** Whether its loss is counted already, as a timeout or as the crash of its handler. */
+  isLost: boolean;
+  isOverdue?: boolean;
+  hasWaited?: boolean;
+  /** The step that has abandoned it. All late requests of one step count as one timeout. */
+  abandonedIn?: RunStep;
+}
+
+type Envelope = { readonly from: string; readonly to: string; readonly message: Message };
+
+export class Attempts {
+  timeouts = 0;
+  /** The timeouts among them that a long wait or the least time of a service has caused. */
+  slowTimeouts = 0;
+  readonly #requests: Requests;
+  readonly #open = new Map<string, Attempt>();
+  /** Until when a crashed handler may be down. */
+  #downUntilUs: ReadonlyMap<string, number> = new Map();
+
+  constructor(requests: Requests) {
+    this.#requests = requests;
+  }
+
+  copy(): Attempts {
+    const copy = Object.assign(new Attempts(this.#requests), this);
+    for (const [id, attempt] of this.#open) copy.#open.set(id, { ...attempt });
+    copy.#downUntilUs = this.#downUntilUs;
+    return copy;
+  }
+
+  /** Lets time pass. An attempt that exceeds its time is lost, or else its slow service is returned. */
+  advance(state: State, fromUs: number, toUs: number, withinUs: number): readonly string[] {
+    const slow = new Set<string>();
+    for (const attempt of this.#open.values()) {
+      const deadlineUs = attempt.sinceUs + withinUs;
+      if (this.#isWaiting(state, attempt)) [attempt.sinceUs, attempt.hasWaited] = [toUs, true];
+      else if (deadlineUs < fromUs || deadlineUs >= toUs) continue;
+      else if (attempt.phase === 'service' && !attempt.isLost) slow.add(attempt.callee);
+      else {
+        if (attempt.isAwaited && !attempt.isLost) this.timeouts++;
+        [attempt.isLost, attempt.isOverdue] = [true, true];
+      }
+    }
+    return [...slow];
+  }
+
+  /** The callee, if this message belongs to an attempt that has exceeded its time. */
+  overdueAt(envelope: Envelope): string | undefined {
+    const attempt = this.#open.get(idOf(envelope));
+    return attempt?.isOverdue && envelope.message.type !== 'cancel' ? attempt.callee : undefined;
+  }
+
+  /** `downUntilUs` is known only with declared durations. */
+  crash(node: string, downUntilUs: number | undefined): void {
+    const isHandler = this.#requests.isHandler(node);
+    if (isHandler && downUntilUs !== undefined)
+      this.#downUntilUs = new Map(this.#downUntilUs).set(node, downUntilUs);
+    for (const attempt of this.#open.values())
+      if (attempt.caller === node) attempt.isAwaited = false;
+      else if (attempt.callee === node && isHandler)
+        attempt.isLost ||= attempt.phase === 'service' || downUntilUs !== undefined;
+  }
+
+  take(step: RunStep): void {
+    const { decision, effects, atUs = 0 } = step;
+    const before = this.timeouts;
+    if (decision.type === 'deliver') this.#deliver(decision, step);
+    if (decision.type === 'drop' && decision.cause === 'down') {
+      const attempt = this.#open.get(idOf(decision));
+      if (attempt && this.#requests.isHandler(attempt.callee)) attempt.isLost = true;
+    }
+    if (decision.type === 'fire' && isLimit(decision.process)) this.#expire(decision.process, step);
+    if (decision.type === 'fire' && hasMark(effects, 'asked-again')) this.#resend(step);
+    else this.send(effects, atUs, this.timeouts === before ? step : undefined);
+    for (const [id, { isAwaited, phase, arrivals }] of this.#open)
+      if (!isAwaited && phase !== 'request' && arrivals === 0) this.#open.delete(id);
+  }
+
+  /** `freeStep`: the step of these effects, unless it counts as a timeout. */
+  send(effects: readonly Executed[], atUs: number, freeStep?: RunStep): void {
+    for (const envelope of sentIn(effects)) {
+      const { message } = envelope;
+      const attempt = this.#open.get(idOf(envelope));
+      if (this.#isRequest(envelope)) this.#begin(envelope, atUs, (attempt?.arrivals ?? 0) + 1);
+      else if (attempt === undefined) continue;
+      else if (isResponse(message)) attempt.phase = 'response';
+      else if (message.type === 'cancel') this.#abandon(attempt, freeStep);
+    }
+  }
+
+  /** A request that outlives a free timeout, or the interest of a worker, counts when it arrives. */
+  #abandon(attempt: Attempt, freeStep: RunStep | undefined): void {
+    const isUnderWay = attempt.isAwaited && attempt.phase === 'request' && !attempt.isLost;
+    attempt.isAwaited = false;
+    if (freeStep === undefined || !isUnderWay) return;
+    const { decision } = freeStep;
+    const hasTimedOut = decision.type === 'fire' && isLimit(decision.process);
+    if (!hasTimedOut && !this.#requests.hasEndlessCaller(attempt.call)) return;
+    attempt.arrivals--;
+    attempt.abandonedIn = freeStep;
+  }
+
+  #begin(envelope: Envelope, sinceUs: number, arrivals: number): void {
+    const callee = nodeOf(envelope.to);
+    this.#open.set(idOf(envelope), {
+      caller: nodeOf(envelope.from),
+      callee,
+      call: envelope.message as Call,
+      phase: 'request',
+      isAwaited: true,
+      sinceUs,
+      arrivals,
+      isLost: sinceUs <= (this.#downUntilUs.get(callee) ?? -1),
+    });
+  }
+
+  #deliver(envelope: Envelope, { before, effects }: RunStep): void {
+    const attempt = this.#open.get(idOf(envelope));
+    if (attempt?.isAwaited && isResponse(envelope.message)) {
+      if ('isLost' in envelope.message && !attempt.isLost) this.timeouts++;
+      attempt.isAwaited = false;
+    }
+    if (!this.#isRequest(envelope)) return;
+    const [requests, call] = [this.#requests, envelope.message as Call];
+    const isFirst = attempt?.phase === 'request';
+    if (isFirst) [attempt.phase, attempt.isLost] = ['service', false];
+    const isJoined =
+      hasMark(effects, 'joined') || requests.isHeld(before, call) || requests.isDeduplicated(call);
+    if (isJoined && !isFirst) return;
+    if (attempt !== undefined && attempt.arrivals > 0) attempt.arrivals--;
+    else if (!requests.isReadOnly(call)) {
+      this.timeouts++;
+      for (const other of this.#open.values())
+        if (other !== attempt && other.abandonedIn && other.abandonedIn === attempt?.abandonedIn)
+          other.arrivals = 1;
+    }
+  }
+
+  /** A timeout is no fault while its request waits, nor if it ends a backoff on time. */
+  #expire(process: string, { before, effects, atUs }: RunStep): void {
+    const [key] = effects.flatMap((effect) => {
+      const sent = effect.type === 'send' ? effect.envelope : effect;
+      return 'message' in sent && sent.message.type !== 'FINISHED'
+        ? (sent.message as Call).key
+        : [];
+    });
+    if (key === undefined) return;
+    const attempts = [...this.#open.values()].filter(
+      ({ isAwaited, caller, call }) => isAwaited && caller === nodeOf(process) && call.key === key,
+    );
+    const [last, waiting] = [attempts.at(-1), attempts.find((one) => this.#isWaiting(before, one))];
+    if (last === undefined) this.timeouts += Number(atUs === undefined);
+    else if (waiting === undefined && !last.isLost) this.#count(last, atUs);
+  }
+
+  /** A resend that is not counted here is counted when its copy takes effect. */
+  #resend({ before, effects, atUs }: RunStep): void {
+    const requests = this.#requests;
+    let counted: Attempt | undefined;
+    for (const envelope of sentIn(effects)) {
+      const attempt = this.#open.get(idOf(envelope));
+      if (attempt === undefined) continue;
+      const { call, callee, isLost, arrivals } = attempt;
+      const isHarmless = requests.isDeduplicated(call) || requests.isReadOnly(call);
+      if (isLost) this.#begin(envelope, atUs ?? 0, arrivals + 1);
+      else if (!isHarmless && requests.isService(callee) && !this.#isWaiting(before, attempt)) {
+        attempt.arrivals++;
+        counted = attempt;
+      }
+    }
+    if (counted !== undefined) this.#count(counted, atUs);
+  }
+
+  #count({ call, sinceUs, hasWaited }: Attempt, atUs = Infinity): void {
+    this.timeouts++;
+    if (hasWaited || atUs - sinceUs <= 1000 * this.#requests.minServiceMs(call))
+      this.slowTimeouts++;
+  }
+
+  #isWaiting(state: State, { phase, call }: Attempt): boolean {
+    if (phase === 'request' && this.#requests.wouldWait(state, call)) return true;
+    return this.#requests.isHeld(state, call);
+  }
+
+  #isRequest({ to, message }: Envelope): boolean {
+    const { isService, isHandler } = this.#requests;
+    return message.type === 'call' && (isService(nodeOf(to)) || isHandler(nodeOf(to)));
+  }
+}
+
+const isResponse = ({ type }: Message): boolean => type === 'reply' || type === 'failed';
+
+/** Equal for the request, the response and the cancellation of an attempt. */
+function idOf({ from, to, message }: Envelope): string {
+  const { key, attempt } = message as Call;
+  const nodes = (isResponse(message) ? [to, from] : [from, to]).map(nodeOf);
+  return [...nodes, attempt, key].join(' ');
+}
+
+const sentIn = (effects: readonly Executed[]): readonly Envelope[] =>
+  effects.flatMap((effect) => (effect.type === 'send' ? effect.envelope : []));
+
+export const hasMark = (effects: readonly Executed[], name: string): boolean =>
+  effects.some((effect) => effect.type === 'mark' && effect.name === name);

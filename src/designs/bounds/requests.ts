@@ -1,0 +1,70 @@
+/** What the service or handler of a request does with it. */
+
+import type { Instance } from '../../model/system/instance.ts';
+import { nodeAt, type State } from '../../model/system/state.ts';
+import { boundsOf } from '../../model/system/ticks.ts';
+import type { Call } from '../../patterns/services/messages.ts';
+import type { Parts } from '../design.ts';
+import { applyRequest } from '../store.ts';
+import { deskOf } from '../trace/services.ts';
+
+export type Requests = ReturnType<typeof requestsOf>;
+
+export const nodeOf = (address: string): string => address.split('/', 1)[0] as string;
+
+export function requestsOf(instance: Instance, { services, hosts, processes }: Parts) {
+  const handlerAt = (node: string) => hosts.find(({ name }) => name === node)?.handler;
+  const isService = (node: string): boolean => Object.hasOwn(services, node);
+
+  function targetOf(call: Call) {
+    const [name = '', operation = ''] = call.service.split('.');
+    return { name, operation, service: isService(name) ? services[name] : undefined };
+  }
+
+  const deskAt = (state: State, name: string) =>
+    deskOf(name, nodeAt(state, instance.placeOf(`${name}/desk`).node));
+
+  return {
+    isService,
+    isHandler: (node: string): boolean => handlerAt(node) !== undefined,
+
+    /** Whether it is blocked at its service, or is queued or running at its handler. */
+    isHeld(state: State, call: Call): boolean {
+      const { name, service } = targetOf(call);
+      const { parked = [], waiting = [], working = [] } = deskAt(state, name) ?? {};
+      return (service ? parked : [...waiting, ...working]).some(({ key }) => key === call.key);
+    },
+
+    /** Whether it would be blocked or queued if it arrived now. */
+    wouldWait(state: State, call: Call): boolean {
+      const { name, operation, service } = targetOf(call);
+      const desk = deskAt(state, name);
+      if (desk === undefined) return false;
+      const request = { operation, input: call.input, key: call.key };
+      if (service && desk.store) return applyRequest(service, desk.store, request).length === 0;
+      const { concurrency = 1, queue } = handlerAt(name)?.capacity ?? {};
+      return desk.working.length >= concurrency && queue !== 0;
+    },
+
+    isReadOnly(call: Call): boolean {
+      const { service, operation } = targetOf(call);
+      return service?.readOnly.includes(operation) === true;
+    },
+
+    isDeduplicated(call: Call): boolean {
+      const { service, operation } = targetOf(call);
+      return service?.idempotent.has(operation) === true && service.retention === undefined;
+    },
+
+    /** Whether its caller is a worker or a handler, which can abandon calls forever. */
+    hasEndlessCaller({ key }: Call): boolean {
+      const kind = processes[key.split(':', 1)[0] as string]?.kind;
+      return kind !== 'job' && kind !== 'workflow';
+    },
+
+    minServiceMs(call: Call): number {
+      const time = targetOf(call).service?.options.time;
+      return typeof time === 'object' ? boundsOf(time)[0] : 0;
+    },
+  };
+}

@@ -1,0 +1,38 @@
+/** What a replay needs in order to stay within the bounds of its check. `src/designs/bounds` implements it. */
+import type { Executed } from '../../../model/node/node.ts';
+import type { Decision, Fire } from '../../../model/relation/decision.ts';
+import type { State } from '../../../model/system/state.ts';
+import type { View } from '../../../model/system/view.ts';
+import type { Durations } from '../model.ts';
+
+export interface RunBounds {
+  readonly timeouts: number;
+  readonly crashes: number;
+  readonly durations?: Pick<Durations, 'callsWithinMs' | 'restartsWithinMs' | 'pauses'> | undefined;
+  readonly constraint?: ((view: View) => boolean) | undefined;
+  /** Whether a timeout is free if it follows a wait, or comes before the least time of its service. */
+  readonly allowsSlowCalls?: boolean;
+}
+
+export interface RunStep {
+  readonly decision: Decision;
+  readonly effects: readonly Executed[];
+  readonly before: State;
+  readonly after: State;
+  readonly atUs: number | undefined;
+  /** Whether its time comes from a path of zones. */
+  readonly isPlanned?: boolean;
+}
+
+/** The judgement on a run so far. It is immutable, so that a search can branch. */
+export interface BoundsMonitor {
+  /** How the run exceeds the bounds, if it does. */
+  readonly excess: string | undefined;
+  /** The first timer of a policy that was due before the last step. */
+  readonly lateTimer: Fire | undefined;
+  /** Equal for runs that have used the same part of the bounds. */
+  readonly key: string;
+  after(step: RunStep): BoundsMonitor;
+  /** The monitor for a run whose times no path of zones vouches for. */
+  offSchedule(): BoundsMonitor;
+}
