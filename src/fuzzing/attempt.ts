@@ -46,7 +46,7 @@ export function attempt(
   let candidate = generated;
   const execute = (horizonMs?: number) => {
     if (horizonMs !== undefined) candidate = { ...generated, horizonMs };
-    const { done, stormAtMs } = runUntilStorm(system, { ...candidate, trace });
+    const { done, stormAtMs } = runUntilStorm(system, { ...candidate, trace }, true);
     const isStorm = stormAtMs !== undefined;
     const actualRun = isStorm ? { ...candidate, horizonMs: stormAtMs } : candidate;
     return { generated: actualRun, done, broken: violationsOf(done), isStorm };

@@ -87,7 +87,7 @@ export class FollowUps {
         this.#plan('newRequest', this.#withFault(run, fresh, 'doubt'));
     }
     if (this.#isFollowUp) return;
-    const timers = Object.entries(done.audit?.activity.timers ?? {});
+    const timers = Object.entries(done.audit?.recordedTimers ?? done.audit?.activity.timers ?? {});
     const fired = timers.filter(([, { hasFired }]) => hasFired);
     const isProvoked = fired.some(([key]) => !this.#survey.activity.timers[key]?.hasFired);
     // A retry may wait as long as some timer of the survey, or too briefly to be listed.

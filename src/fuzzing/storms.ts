@@ -6,7 +6,8 @@
  */
 import type { AnySystem } from '../model/system/system.ts';
 import type { Run, RunOptions } from '../simulator/options.ts';
-import { run } from '../simulator/run.ts';
+import { run, simulate } from '../simulator/run.ts';
+import { lookAheadOf } from './look-ahead.ts';
 
 /** The message count below which a run is never cut short. A power of two. */
 const minMessages = 8192;
@@ -27,16 +28,22 @@ export interface WatchedRun {
   readonly stormAtMs?: number;
 }
 
-export function runUntilStorm(system: AnySystem, options: RunOptions): WatchedRun {
+export function runUntilStorm(
+  system: AnySystem,
+  options: RunOptions,
+  looksAhead = false,
+): WatchedRun {
   // Exponential growth ends a run only if messages are duplicated. Otherwise it may be a finite broadcast, and stopping
   // could miss a later violation.
   const { faults } = options;
   const hasDuplicates =
     Array.isArray(faults) && faults.some(({ fault }) => fault === 'duplication');
+  const lookAhead = looksAhead ? lookAheadOf(system, options) : undefined;
   for (let threshold = minMessages; ; ) {
     const watch = watchForStorm(threshold, hasDuplicates);
     try {
-      return { done: run(system, { ...options, listener: watch.listener }) };
+      const watched = { ...options, listener: watch.listener };
+      return { done: simulate(system, watched, true, undefined, lookAhead) };
     } catch (error) {
       if (watch.storm === undefined) throw error;
     }

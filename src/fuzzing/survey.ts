@@ -54,8 +54,9 @@ function makeSurvey(system: AnySystem, execution: OpaqueExecution, options: Surv
     ...(options.workload && { workload: options.workload }),
     faults: named?.scenario.faults?.length ? [{ fault: 'heal' } as const] : [],
   });
+  // The later runs look ahead, since the only work may be that of an hourly job.
   const runOf = (seed: number): Run =>
-    runUntilStorm(system, { ...optionsOf(seed), trace: true }).done;
+    runUntilStorm(system, { ...optionsOf(seed), trace: true }, seed > 1).done;
   let last = runOf(1);
   let { activity } = last.audit as AuditResult;
   const parts = divided(last.trace, activity);

@@ -3,6 +3,7 @@
 import type { Message } from '../model/machine/effects.ts';
 import type { TraceEntry } from '../model/relation/trace.ts';
 import type { FuzzProfile } from '../model/system/fuzz-profile.ts';
+import { classify } from './node/roles.ts';
 import type { Segment } from './node/tcp-state.ts';
 
 /** `databases` gives the nodes whose commits may be slow. */
@@ -20,19 +21,9 @@ export function fuzzProfile(databases: NonNullable<FuzzProfile['slowNodes']>): F
   };
 }
 
-/** It only weights the choice of a request, so a rare read of Redis may count as a write. */
-const writePattern = /^(POST|PUT|PATCH|DELETE) |^Redis (?!(h?m?get|hgetall|exists|p?ttl|ping)\b)/;
-
-/** Statements with the same verb differ by their text, without its literals. */
 function requestOf(message: Message) {
-  const { type, tcp } = message as Partial<Segment>;
-  if (type === undefined || /^(HTTP \d|TCP$)|session$/.test(type)) return undefined;
-  if (!type.startsWith('SQL ')) return { name: type, isWrite: writePattern.test(type) };
-  const text = /^(?:Q.{4}|P.{4}[^\0]*\0)([^\0]*)/s.exec(tcp?.data ?? '')?.[1] ?? '';
-  return {
-    name: `${type} ${text.replaceAll(/'[^']*'|\d+/g, '')}`,
-    isWrite: !/^SQL (select|begin|start|set|show|rollback)$/.test(type),
-  };
+  const classified = classify(message as Partial<Segment>);
+  return classified.role === 'request' ? classified : undefined;
 }
 
 /** Faults begin while the sample run does work, outlast common timeouts, and end. */

@@ -4,6 +4,7 @@
  */
 import type { Activity } from '../model/system/activity.ts';
 import { AttemptLog, type StoreCall } from './attempt-log.ts';
+import { ChangeLog } from './change-log.ts';
 import { HttpExchanges, procedureOf, routeOf } from './http-exchanges.ts';
 import type { RealNode } from './node/machine.ts';
 import type { ClientOperation, Input, Output } from './node/protocol.ts';
@@ -27,6 +28,11 @@ interface Ending extends ClientOperation, StoreCall {
 
 export class RunLog {
   readonly timers = new TimerLog();
+  readonly changes = new ChangeLog();
+  /** The programs that listen for SIGTERM now. */
+  readonly handlingSigterm = new Set<string>();
+  /** Whether idle time has been fast-forwarded. */
+  hasJumped = false;
   /** When each program first listened on each port, by node and port. */
   readonly ports = new Map<string, { readonly node: string; readonly atMs: number }>();
   /** When an operation last began or ended. */
@@ -68,6 +74,9 @@ export class RunLog {
     const step = `${name} ${history}`;
     if (this.#steps.has(step)) return;
     this.#steps.add(step);
+    this.changes.record(node, input, output);
+    if (output.handlesSigterm) this.handlingSigterm.add(name);
+    else this.handlingSigterm.delete(name);
     const { now, events } = input;
     for (const event of events)
       if (event.type === 'operation') {

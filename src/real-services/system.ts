@@ -69,11 +69,13 @@ export interface RealServicesOptions<P extends ParameterSpecs, N extends Declara
   readonly endConditions?: Readonly<
     Record<string, EndCondition<RealServicesView<NoInfer<N>, ParameterValues<P>>>>
   >;
-  /** How much longer a run continues for its end conditions and open operations. Default 30,000. */
+  /** A deadline for the end conditions and open operations, after the last fault. By default, they have until `lookAheadMs`. */
   readonly settleWithinMs?: number;
+  /** How long `check` and `fuzz` follow a run after its last operation or fault, skipping idle time. Default: 25 hours. */
+  readonly lookAheadMs?: number;
   /** How long clients wait for the programs to listen. Default 30,000. */
   readonly startWithinMs?: number;
-  /** The longest timer of a program that runs and generated faults outlast. Default 120,000. */
+  /** The longest timer of a program that generated faults and recorded runs outlast. Default 120,000. */
   readonly timersUpToMs?: number;
   /** Default: one data centre, with a latency of 0.5 to 4 ms. */
   readonly scenarios?: Readonly<Record<string, Scenario>>;
@@ -90,6 +92,7 @@ const knownOptions: FieldsOf<RealServicesOptions<ParameterSpecs, Declarations>> 
   endConditions: true,
   setUp: true,
   settleWithinMs: true,
+  lookAheadMs: true,
   startWithinMs: true,
   timersUpToMs: true,
   scenarios: true,
@@ -101,6 +104,9 @@ const dataCentre = {
   forceLatency: constant(0.1),
   think: uniform(0, 100),
 };
+
+/** It outlasts a daily job, and a deadline of 24 hours. */
+const defaultLookAheadMs = 25 * 3_600_000;
 
 const exitProperty = 'no program exits';
 
@@ -133,10 +139,11 @@ export function defineRealServices<
     settleWithinMs = 30_000,
     startWithinMs = 30_000,
     timersUpToMs = 120_000,
+    lookAheadMs = Math.max(defaultLookAheadMs, timersUpToMs),
     scenarios,
     ...rest
   } = options;
-  const limits = { settleWithinMs, startWithinMs, timersUpToMs };
+  const limits = { settleWithinMs, startWithinMs, timersUpToMs, lookAheadMs };
   for (const [name, ms] of Object.entries(limits))
     if (!(Number.isFinite(ms) && ms > 0))
       throw new UserError(
@@ -160,9 +167,13 @@ export function defineRealServices<
   const conditions = [...always, ...atEnd].flatMap((one): ResolvedCondition<UserView>[] =>
     one instanceof ConformanceCondition ? Object.values(one.reads) : [one],
   );
-  const queries = conditions.flatMap(({ query, keyQuery }) =>
-    [query, keyQuery].flatMap((read) => read?.name ?? []),
-  );
+  const queriesOf = ({ query, keyQuery }: ResolvedCondition<UserView>) =>
+    [query, keyQuery].flatMap((read) => read?.name ?? []);
+  const queries = conditions.flatMap(queriesOf);
+  const conditionsOf = (property: string) => {
+    const { reads } = conformances.find(({ name }) => name === property) ?? {};
+    return reads ? Object.values(reads) : conditions.filter(({ name }) => name === property);
+  };
 
   const testBeds = new Map<string, TestBed>();
   const testBedOf = (parameters: View['parameters']): TestBed => {
@@ -231,13 +242,15 @@ export function defineRealServices<
       caveat:
         'This is a sample, not a proof. Races inside one SQL statement and database recovery are not covered.',
       settleWithinMs,
+      mustSettleInTime: options.settleWithinMs !== undefined,
+      lookAheadMs,
       timersUpToMs,
       rolesOf: (parameters) => deploymentOf(parameters).roles,
       segmentOf,
       inDetail: (parameters, replay) => inDetail(deploymentOf(parameters), replay),
       watch(parameters) {
         for (const conformance of conformances) conformance.prepare(parameters);
-        return testBedOf(parameters).watch();
+        return testBedOf(parameters).watch((property) => conditionsOf(property).flatMap(queriesOf));
       },
       vacuityOf: (activity) => vacuityOf(activity) ?? nothingConforms(activity),
       fuzzing: fuzzProfile((parameters) =>
@@ -245,11 +258,7 @@ export function defineRealServices<
           .real.filter(({ kind }) => kind === 'postgres')
           .map(({ name }) => name),
       ),
-      tablesOf(property) {
-        const { reads } = conformances.find(({ name }) => name === property) ?? {};
-        const own = conditions.filter(({ name }) => name === property);
-        return (reads ? Object.values(reads) : own).flatMap(tablesOf);
-      },
+      tablesOf: (property) => conditionsOf(property).flatMap(tablesOf),
       factsAbout(property, view) {
         const { observed } = view as RunView;
         if (property === exitProperty) return [observed.exit ?? ''];

@@ -3,6 +3,7 @@ import type { Meter, MeteredInstance, MeterOutput } from '../model/system/meter.
 import type { RunWatch } from '../model/system/opaque-execution.ts';
 import type { Nodes } from '../model/system/view.ts';
 import { Auditor } from './audit.ts';
+import type { Observed } from './conditions.ts';
 import type { Deployment } from './deployment.ts';
 import { HttpMeter } from './meter.ts';
 import { RunLog } from './run-log.ts';
@@ -33,6 +34,7 @@ export class TestBed {
     this.#limits = limits;
     this.nodes = deployment.nodesWith({
       setUp: () => this.#setUp(),
+      hasJumped: () => this.log.hasJumped,
       record: (...step) => {
         this.log.record(...step);
         this.#meter?.record(...step);
@@ -46,8 +48,8 @@ export class TestBed {
     return this.#meter;
   }
 
-  /** Begins a run. */
-  watch(): RunWatch {
+  /** Begins a run. `queriesOf` names the queries that a property reads. */
+  watch(queriesOf: (property: string) => readonly string[]): RunWatch {
     const { startWithinMs, timersUpToMs } = this.#limits;
     const startMs = this.#setUp();
     this.#latePorts ??= latePorts(this.deployment, startMs, startWithinMs);
@@ -56,6 +58,27 @@ export class TestBed {
     return {
       isReady: (nowMs) => nowMs >= startWithinMs || ports.every((port) => log.ports.has(port)),
       terminationsEndAtMs: () => log.timers.faultsEndAt - startMs,
+      clockOffsetMs: startMs,
+      operatedAtMs: () => Math.max(0, log.operatedAt - startMs),
+      changedAtMs: () => log.changes.changedAt - startMs,
+      takeWork: () => [...log.changes.takeWork()].map(([kind, at]) => [kind, at - startMs]),
+      changeBetween: (before, after, property) =>
+        log.changes.between(before as Observed, after as Observed, queriesOf(property)),
+      timersUnfiredSince: (sinceMs) =>
+        log.timers
+          .unfiredSince(startMs + sinceMs)
+          .map(({ key, dueAt }) => ({ key, dueAtMs: dueAt - startMs })),
+      timersSoFar: () => log.timers.activity(),
+      setJumped(hasJumped) {
+        log.hasJumped = hasJumped;
+      },
+      awaitsWork: (nowMs, disturbedUntilMs) =>
+        log.timers.awaits(
+          startMs + nowMs,
+          startMs + disturbedUntilMs + aftermathMs,
+          timersUpToMs,
+          true,
+        ),
       awaitsTimer(nowMs, disturbedUntilMs) {
         const [now, busyUntil] = [startMs + nowMs, log.operatedAt + aftermathMs];
         const armedUntil = Math.max(startMs + disturbedUntilMs, busyUntil);

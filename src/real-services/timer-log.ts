@@ -23,6 +23,7 @@ export class TimerLog {
     { ms: number; hasFired: boolean; node: string; firstArmedAt: number }
   >();
   readonly #lives = new Map<string, Life>();
+  readonly #firedAt = new Map<string, number>();
   #terminatedAt = 0;
   /** The lengths of all timers so far, apart from those of faults and idle connections. */
   readonly lengths = new Set<number>();
@@ -38,6 +39,7 @@ export class TimerLog {
       hasStarted ||= isRestart === true;
       const seen = isFault ? undefined : this.#seen.get(keyOf(node, ms));
       if (seen !== undefined) seen.hasFired = true;
+      this.#firedAt.set(keyOf(node, ms), now);
     }
     if (hasStarted) {
       const previousStartedAt = this.#lives.get(node)?.startedAt ?? 0;
@@ -74,6 +76,16 @@ export class TimerLog {
             ? life.firstArmedAt.get(key)
             : this.#seen.get(key)?.firstArmedAt;
         return isFault || (ms <= limitMs && dueAt - ms <= Math.max(armedUntil, firstArmedAt ?? 0));
+      }),
+    );
+  }
+
+  /** The pending timers of whose node and length none has fired since then. */
+  unfiredSince(since: number): { readonly key: string; readonly dueAt: number }[] {
+    return [...this.#pending].flatMap(([node, timers]) =>
+      timers.flatMap(({ ms, dueAt, isKeepAlive }) => {
+        const key = keyOf(node, ms);
+        return isKeepAlive || (this.#firedAt.get(key) ?? since) > since ? [] : { key, dueAt };
       }),
     );
   }

@@ -1,12 +1,16 @@
 /** The length of a run whose programs set timers that no declaration shows. */
 import type { RunWatch } from '../model/system/opaque-execution.ts';
 import type { Simulation, StateListener } from './events/simulation.ts';
+import type { PendingEvent } from './kernel/pending.ts';
 import type { RunSettings } from './run-settings.ts';
 
 /** The run advances in slices. It ends after so many in which it has had nothing to wait for. */
 const slices = { ms: 1000, quiet: 2 };
 
 const plannedKinds = ['fault', 'signal', 'operation', 'ask'];
+
+/** Whether the event is an operation, or the start or end of a fault. */
+export const isPlanned = ({ kind }: PendingEvent): boolean => plannedKinds.includes(kind);
 
 /** A loop without a limit runs until the horizon, so a later horizon would be another workload. */
 export const hasEndlessLoop = ({ workload = [] }: RunSettings): boolean =>
@@ -48,7 +52,7 @@ export function runPastTimers(
   };
   let [nowMs, endMs, disturbedUntilMs] = [0, horizonMs, 0];
   while (!isCutShort && !simulation.isDrained) {
-    const isDisturbed = simulation.pendingEvents().some(({ kind }) => plannedKinds.includes(kind));
+    const isDisturbed = simulation.pendingEvents().some(isPlanned);
     // A fault at a point can begin and end within one slice, and a termination has no pending event.
     const faultEndMs = Math.max(simulation.lastFaultAt / 1000, watch.terminationsEndAtMs());
     if (isDisturbed) disturbedUntilMs = nowMs + slices.ms;

@@ -11,11 +11,18 @@ import { isTemporalKind, type PropertyVerdict, type Verdict } from '../model/sys
 import type { AnySystem, GivenParameters } from '../model/system/system.ts';
 import { validateSystem } from '../model/system/validate-system.ts';
 import { validateLinks } from './events/links.ts';
-import { Simulation } from './events/simulation.ts';
+import { type RecordingOptions, Simulation } from './events/simulation.ts';
 import { validateSchedule } from './faults/schedule.ts';
 import { beyondHorizon, extendHorizon } from './horizon.ts';
 import { validateSeed } from './kernel/random.ts';
 import type { Timeline } from './kernel/timeline.ts';
+import { withBreaches } from './look-ahead/breaches.ts';
+import {
+  type LateProgress,
+  type LookAheadRequest,
+  lookPastEnd,
+  whyStuck,
+} from './look-ahead/ordinary-run.ts';
 import { type Run, type RunOptions, runOptionFields } from './options.ts';
 import { prepareSystem, withOperations } from './prepared.ts';
 import { rejectPartialRerun } from './reruns.ts';
@@ -58,6 +65,7 @@ export function simulate(
   options: RunOptions,
   continues: boolean | RunLength = true,
   timeline?: Timeline,
+  request?: LookAheadRequest,
 ): Run {
   validateSystem(system);
   rejectUnknownFields(options, runOptionFields, 'the options of a run');
@@ -85,14 +93,19 @@ export function simulate(
     histograms,
     listener,
   } as const;
-  const { simulation, evaluator, judged } = withoutClockOrRandom(() => {
+  const execute = (recording: RecordingOptions) => {
     const newSimulation = new Simulation(prepared, settings, faults, seed, recording, timeline);
-    const evaluator = createPropertyEvaluator(instance, newSimulation);
+    const evaluator = withBreaches(createPropertyEvaluator(instance, newSimulation), newSimulation);
     try {
       const { watch, state } = newSimulation;
       if (evaluator.evaluateState(state)) {
         if (watch !== undefined && mayLastLonger)
-          horizonMs = runPastTimers(newSimulation, watch, horizonMs, evaluator.evaluateState);
+          horizonMs = runPastTimers(
+            newSimulation,
+            watch,
+            settings.horizonMs,
+            evaluator.evaluateState,
+          );
         else if (typeof continues === 'object' && continues.nextHorizon)
           horizonMs = runToHorizons(
             newSimulation,
@@ -110,7 +123,9 @@ export function simulate(
       );
     }
     return { simulation: newSimulation, evaluator, judged: evaluator.verdicts() };
-  });
+  };
+  const ended = withoutClockOrRandom(() => execute(recording));
+  const { simulation, evaluator, judged } = ended;
 
   // Everything that describes the run is taken now, because a continuation moves the simulation on.
   const { state, isDrained, now, clockRateOf } = simulation;
@@ -134,20 +149,32 @@ export function simulate(
     beyondHorizon: pastHorizon,
   };
   const atHorizon = classifyRunEnd(instance, end, runEnd, metrics);
-  const { ending, liveness, continuation, waits }: Progress = isCutShort
+  const mayContinue =
+    continues !== false && !isSuspended && pastHorizon === undefined && !judged.some(isViolated);
+  const progress: Progress = isCutShort
     ? { ending: atHorizon, liveness: [] }
     : withoutClockOrRandom(() =>
         judgeProgress(simulation, evaluator, {
           ending: atHorizon,
-          mayContinue:
-            continues !== false &&
-            !isSuspended &&
-            pastHorizon === undefined &&
-            !judged.some(isViolated),
+          mayContinue,
           ...(typeof continues === 'object' && { budget: continues.budget }),
           hasAllOperations: () => startsAllOperations(declared.instance, instance),
         }),
       );
+  const overdue = system.execution && whyStuck(ended);
+  // A search that brings its own timeline has looked ahead already.
+  const looksAhead = system.execution && mayContinue && !timeline && !hasEndlessLoop(settings);
+  const late: LateProgress = looksAhead
+    ? withoutClockOrRandom(() =>
+        lookPastEnd(ended, progress, {
+          request: mayLastLonger ? request : undefined,
+          hasFaults:
+            faults.length > 0 && !faults.some(({ fault, atMs }) => fault === 'heal' && !atMs),
+          repeat: () => execute({ ...recording, ...unrecorded }),
+        }),
+      )
+    : progress;
+  const { ending, liveness, continuation, waits } = late;
   const { outcome, reason } = ending;
   // The continuation may have met a deadline that was still open.
   const isOpen = ({ kind, verdict }: PropertyVerdict) =>
@@ -202,10 +229,14 @@ export function simulate(
   const withoutFaults = () =>
     simulate(system, { ...plain, faults: [{ fault: 'heal' }], trace: false }, false);
   return audited(result, system.execution, {
-    end: viewOf(instance, simulation.state),
+    end: viewOf(instance, late.state ?? simulation.state),
+    late,
+    overdue,
     pastHorizon,
     ...(continues && { withoutFaults }),
   });
 }
+
+const unrecorded = { traceLevel: 'off', histograms: undefined, listener: undefined } as const;
 
 const isViolated = ({ verdict }: PropertyVerdict): boolean => verdict === 'violated';

@@ -1,5 +1,12 @@
 /** What runs of real services have tested: statuses by route, writes by table, and the timers that never fired. */
-import type { Activity, ConformanceActivity, TimerActivity } from '../../model/system/activity.ts';
+
+import { formatMeasured } from '../../model/data/format-duration.ts';
+import type {
+  Activity,
+  ConformanceActivity,
+  LookAheadActivity,
+  TimerActivity,
+} from '../../model/system/activity.ts';
 import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import type { Io } from '../io.ts';
 import { formatCount, pluralize } from './formatting.ts';
@@ -120,11 +127,31 @@ export function describeLimits(
   const caveat = `${execution.caveat}${unchanged && ` Properties whose data never changed: ${unchanged}.`}`;
   const timers = Object.values(activity.timers).sort((a, b) => b.ms - a.ms);
   const unfired = timers.filter(({ hasFired }) => !hasFired);
+  if (activity.lookAhead !== undefined)
+    return `${caveat} ${lookAheadText(activity.lookAhead, execution)}${timersText('never fired', unfired)}`;
   const repeating = timers.filter(({ isRepeating }) => isRepeating);
   const limit = unfired.some(({ ms }) => ms > execution.timersUpToMs)
     ? ` Runs and faults outlast timers of up to ${seconds(execution.timersUpToMs)} (timersUpToMs).`
     : '';
   return `${caveat}${timersText('never fired', unfired)}${limit}${timersText('were still repeating when a run ended', repeating)}`;
+}
+
+function lookAheadText(
+  { ms, settledAfterMs, cutShort }: LookAheadActivity,
+  { settleWithinMs, timersUpToMs }: OpaqueExecution,
+): string {
+  const exceptions = Object.entries(cutShort).map(([property, { atMs, cleanUp }]) => {
+    const why =
+      cleanUp === undefined
+        ? 'since skipping more time made it fail falsely'
+        : `until what counts as a clean-up made it false (${cleanUp})`;
+    return ` "${property}" was judged for only ${formatMeasured(atMs)}, ${why}.`;
+  });
+  const recovery =
+    settledAfterMs > settleWithinMs
+      ? ` The end conditions took up to ${formatMeasured(settledAfterMs)} to hold; settleWithinMs sets a deadline.`
+      : '';
+  return `Runs went on for ${formatMeasured(ms)} after their last operation or fault (lookAheadMs), skipping idle polls.${exceptions.join('')}${recovery} Delays and outages outlast timers of up to ${formatMeasured(timersUpToMs)} (timersUpToMs), but not every lease.`;
 }
 
 const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(2)).toLocaleString('en')} s`;

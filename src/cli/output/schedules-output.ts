@@ -18,7 +18,7 @@ const stageTitles: Readonly<Record<ScheduleStage['name'], string>> = {
 };
 
 const caveat =
-  'This is no proof of the programs. Only the random schedules have other latencies and faults, such as partitions and SIGTERM. Races inside one SQL statement and database recovery are not covered.';
+  'This is no proof of the programs. Only the random schedules have other latencies and faults, such as partitions. Races inside one SQL statement and database recovery are not covered.';
 
 export function schedulesSummary(
   { result, stop }: Pick<CheckResponse, 'result' | 'stop'>,

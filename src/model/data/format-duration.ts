@@ -18,3 +18,6 @@ export function formatRoughly(ms: number): string {
   const rounded = Math.round(ms / 60_000) * 60_000;
   return ms < 300_000 || rounded === ms ? formatDuration(ms) : `about ${formatDuration(rounded)}`;
 }
+
+/** The same, to a tenth of a second. */
+export const formatMeasured = (ms: number): string => formatRoughly(100 * Math.round(ms / 100));

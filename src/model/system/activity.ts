@@ -55,6 +55,19 @@ export interface ConformanceActivity {
   readonly skipped: number;
 }
 
+/** How far runs were followed, with their idle time fast-forwarded. */
+export interface LookAheadActivity {
+  /** The time after the last operation or fault. */
+  readonly ms: number;
+  /** The longest that the end conditions took to hold, up to the length of a jump. */
+  readonly settledAfterMs: number;
+  /**
+   * The properties that some run judged only until `atMs`: because of this clean-up, or else
+   * because longer jumps made them fail falsely.
+   */
+  readonly cutShort: Readonly<Record<string, { readonly atMs: number; readonly cleanUp?: string }>>;
+}
+
 export interface Activity {
   /** By node, method and path, as in `shop POST /orders/:id`. */
   readonly routes: Readonly<Record<string, RouteActivity>>;
@@ -79,6 +92,7 @@ export interface Activity {
   readonly listensAtMs: Readonly<Record<string, number>>;
   /** The programs that exited unexpectedly, and had not listened since they last started. */
   readonly failedStarts: readonly string[];
+  readonly lookAhead?: LookAheadActivity;
   /** By the name of the end condition. */
   readonly conformance?: Readonly<Record<string, ConformanceActivity>>;
 }
@@ -88,7 +102,9 @@ const union = (a: readonly string[], b: readonly string[]) => [...new Set([...a,
 
 export function mergeActivities(first: Activity, second: Activity): Activity {
   const successes = (a: Successes, b: Successes) => ({ ...b, ...a, count: a.count + b.count });
+  const lookAhead = mergeLookAheads(first.lookAhead, second.lookAhead);
   return {
+    ...(lookAhead && { lookAhead }),
     routes: mergeRecords(first.routes, second.routes, (a, b) => ({
       ...b,
       ...a,
@@ -141,6 +157,15 @@ const mergeRuns = (a: RunsByOutcome = {}, b: RunsByOutcome = {}): RunsByOutcome 
     ...((one.crashes - other.crashes || one.timeouts - other.timeouts) <= 0 ? one : other),
     runs: one.runs + other.runs,
   }));
+
+function mergeLookAheads(a?: LookAheadActivity, b?: LookAheadActivity) {
+  if (a === undefined || b === undefined) return a ?? b;
+  return {
+    ms: Math.min(a.ms, b.ms),
+    settledAfterMs: Math.max(a.settledAfterMs, b.settledAfterMs),
+    cutShort: mergeRecords(a.cutShort, b.cutShort, (x, y) => (x.atMs <= y.atMs ? x : y)),
+  };
+}
 
 function mergeRecords<T>(
   first: Readonly<Record<string, T>>,

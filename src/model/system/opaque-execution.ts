@@ -22,6 +22,8 @@ export interface AuditResult {
   /** The properties about which this run decides nothing, as `vacuity` explains. Other runs can decide them. */
   readonly undecided?: readonly string[];
   readonly activity: Activity;
+  /** For a run that has looked ahead: its timers before that, on which follow-up faults are based. */
+  readonly recordedTimers?: Activity['timers'];
 }
 
 /** The audit of a sample of runs: the first doubt, and the first vacuity if every run was vacuous. */
@@ -36,6 +38,13 @@ export function mergeAudits(first?: AuditResult, second?: AuditResult): AuditRes
 
 export type NodeRole = 'program' | 'client' | 'store' | 'model';
 
+/** A write that has made a property false. */
+export interface Change {
+  readonly text: string;
+  /** `hides`: it deletes nothing, but the property's query returns fewer rows. */
+  readonly removal?: 'deletes' | 'hides';
+}
+
 /** What the simulator asks about the programs during a run. */
 export interface RunWatch {
   /** Whether clients may start operations. */
@@ -44,6 +53,25 @@ export interface RunWatch {
   readonly awaitsTimer: (nowMs: number, disturbedUntilMs: number) => boolean;
   /** When the last grace period or downtime of a termination ends or has ended, which only the program's node knows. */
   readonly terminationsEndAtMs: () => number;
+  /** When an operation last began or ended, or 0. */
+  readonly operatedAtMs: () => number;
+  /** Like `awaitsTimer`, without the timers that close idle connections. */
+  readonly awaitsWork: (nowMs: number, disturbedUntilMs: number) => boolean;
+  /** The pending timers of whose node and length, the `key`, none has fired since then. */
+  readonly timersUnfiredSince: (
+    sinceMs: number,
+  ) => readonly { readonly key: string; readonly dueAtMs: number }[];
+  readonly timersSoFar: () => Activity['timers'];
+  /** The kinds of messages and writes since the last call, each with its last time. */
+  readonly takeWork: () => readonly (readonly [kind: string, atMs: number])[];
+  /** When the data of some node may last have changed. */
+  readonly changedAtMs: () => number;
+  /** The cause of the step that has just made the property false, given the observer's states. */
+  readonly changeBetween: (before: unknown, after: unknown, property: string) => Change | undefined;
+  /** While this is set, late timers are no sign of a slow node. A replay must find it unset. */
+  readonly setJumped: (hasJumped: boolean) => void;
+  /** The time of day at which the run starts. */
+  readonly clockOffsetMs: number;
 }
 
 /** What the nodes know of a run besides its effects, which stored digests fix. Each list is in the order of the run. */
@@ -70,6 +98,10 @@ export interface OpaqueExecution {
   readonly caveat: string;
   /** Opaque states never repeat, so a deadline decides that a run makes no progress. */
   readonly settleWithinMs: number;
+  /** Whether the user has set that deadline. Otherwise, a run may settle until `lookAheadMs`. */
+  readonly mustSettleInTime: boolean;
+  /** How long a run is followed after its last operation or fault. */
+  readonly lookAheadMs: number;
   readonly fuzzing: FuzzProfile;
   /** The rows or results that violate a property in this state. */
   readonly factsAbout: (property: string, view: View) => readonly string[];
@@ -80,7 +112,7 @@ export interface OpaqueExecution {
     parameters: View['parameters'],
     replay: () => T,
   ) => readonly [T, RunDetails];
-  /** Neither runs nor generated faults outlast a longer timer. */
+  /** Neither the recorded part of a run nor a generated fault outlasts a longer timer. */
   readonly timersUpToMs: number;
   readonly rolesOf: (parameters: View['parameters']) => Readonly<Record<NodeId, NodeRole>>;
   /** For a message with data: its connection, as the sender names it, and its place there. */

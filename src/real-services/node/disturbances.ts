@@ -50,6 +50,7 @@ const noRequests: Requests = { sockets: {}, dueAt: null, armedAt: [], isTerminat
 interface Step {
   readonly isClient: boolean;
   readonly isRestart: boolean;
+  readonly hasJumped: boolean;
   /** Whether the events tell that a peer was killed. */
   readonly hasLostPeer: boolean;
   readonly input: Input;
@@ -59,14 +60,15 @@ interface Step {
 /** What one step of a node adds, if anything. */
 export function countDisturbances(
   before = noRequests,
-  { isClient, isRestart, hasLostPeer, input: { now, events }, output }: Step,
+  { isClient, isRestart, hasJumped, hasLostPeer, input: { now, events }, output }: Step,
 ): { readonly requests: Requests; readonly added: Disturbances | undefined } {
   const sockets = { ...before.sockets };
   const added = { ...undisturbed };
   let { isTerminating } = before;
   let hasBrokenConnection = false;
   const waited = (since: number | null): void => {
-    if (!isClient) added.slowestMs = Math.max(added.slowestMs, Math.ceil(now - (since ?? now)));
+    if (!isClient && !hasJumped)
+      added.slowestMs = Math.max(added.slowestMs, Math.ceil(now - (since ?? now)));
   };
   const giveUp = (id: string, socket: Outgoing): void => {
     // A design starts its workflows however long it takes to reach them.

@@ -37,6 +37,8 @@ export const isStore = ({ kind }: RealNode): boolean => kind === 'postgres' || k
 export interface Environment {
   /** Runs the set-up phase, if it has not run yet. Returns its length, at which the clocks of a run start. */
   readonly setUp: () => number;
+  /** Whether the run has skipped idle time, which makes timers late. */
+  readonly hasJumped?: () => boolean;
   /** Is told of each step of an engine, possibly more than once. */
   readonly record: (node: RealNode, history: string, input: Input, output: Output) => void;
 }
@@ -70,11 +72,12 @@ type MachineEvent = { readonly now: number; readonly from?: string } & (
   | FaultEvent
 );
 
+type Work = Extract<Action, { readonly type: 'work' }>;
+
 interface StepResult {
   readonly context: RealContext;
   readonly effects: readonly Effect[];
-  /** The sockets for which work begins. */
-  readonly work: readonly string[];
+  readonly work: readonly Work[];
 }
 
 export function realProcess(node: RealNode, environment: Environment): Process {
@@ -82,8 +85,8 @@ export function realProcess(node: RealNode, environment: Environment): Process {
     enqueueActions<RealContext, MachineEvent, undefined>(({ context, event, enqueue }) => {
       const next = takeStep(node, environment, context, event, isAlive);
       for (const effect of next.effects) enqueue.emit(effect as never);
-      for (const socket of next.work)
-        enqueue.raise({ type: 'timer.work', socket } as never, { delay: 'commit' as never });
+      for (const work of next.work)
+        enqueue.raise({ ...work, type: 'timer.work' } as never, { delay: 'commit' as never });
       for (const [id, field] of [
         ['wake', 'wakeAt'],
         ['retransmit', 'retransmitAt'],
@@ -166,7 +169,7 @@ function takeStep(
   isAlive: boolean,
 ): StepResult {
   const effects: Effect[] = [];
-  const work: string[] = [];
+  const work: Work[] = [];
   const isKill = event.type === 'fault.kill';
   const isStart = event.type.startsWith('xstate.after') || event.type === 'fault.start';
   // Virtual time is rounded to microseconds, so a timer can fire a little before its time.
@@ -198,6 +201,7 @@ function takeStep(
       const counted = countDisturbances(requests, {
         isClient: node.kind === 'client',
         isRestart: context.isRestart,
+        hasJumped: environment.hasJumped?.() === true,
         hasLostPeer: 'tcp' in event && event.tcp.kind === 'killed',
         input,
         output: step.output,
@@ -210,7 +214,7 @@ function takeStep(
     open += events.filter(({ type }) => type === 'operation').length;
     for (const action of step.output.actions) {
       if (action.type === 'mark' && ['returned', 'failed'].includes(action.name)) open--;
-      if (action.type === 'work') work.push(action.socket);
+      if (action.type === 'work') work.push(action);
       else if (action.type === 'mark' || action.type === 'sync' || action.type === 'call')
         effects.push(effectOf(action, node.name, history));
       else tcp.perform(action);

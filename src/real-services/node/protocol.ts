@@ -66,13 +66,19 @@ export type NodeEvent<TSettings = unknown> =
       readonly error?: string;
     };
 
+/** An asynchronous call of `fs`. */
+export interface FileCall {
+  readonly name: string;
+  readonly isWrite: boolean;
+}
+
 export type Action =
   | SocketAction
   | { readonly type: 'mark'; readonly name: string; readonly data: unknown }
   /** Everything up to this step must survive a crash. The later actions wait for the disk. */
   | { readonly type: 'sync' }
-  /** Takes some time, which a `slow` fault multiplies. */
-  | { readonly type: 'work'; readonly socket: string }
+  /** A commit or a file call. It takes some time, which a `slow` fault multiplies. */
+  | { readonly type: 'work'; readonly socket: string; readonly file?: FileCall }
   /** Calls an operation of the modelled service on this node. */
   | {
       readonly type: 'call';
@@ -105,6 +111,8 @@ export interface Output {
   readonly lockWaits?: readonly { readonly session: number; readonly holders: readonly number[] }[];
   /** The ports on which a program listens. */
   readonly ports?: readonly number[];
+  /** Whether a program listens for SIGTERM. */
+  readonly handlesSigterm?: true;
   /** The `process.exitCode` of a program, unless it is 0. */
   readonly exitCode?: number;
 }

@@ -123,6 +123,7 @@ export class ProgramEngine implements Engine<ProgramSettings> {
       wakeAt: wakeAt === Infinity ? null : wakeAt,
       timers: [...owner.timers.list(), ...(grace ? [grace] : [])],
       ports: [...owner.listeners.keys()],
+      ...(process.listenerCount('SIGTERM') > 0 && { handlesSigterm: true }),
       ...(Number(process.exitCode ?? 0) !== 0 && { exitCode: Number(process.exitCode) }),
     };
   }
@@ -140,8 +141,8 @@ export class ProgramEngine implements Engine<ProgramSettings> {
     else if (event.type === 'operation') void this.#perform(event.operation);
     else if (event.type === 'terminate') this.#terminate(event.graceMs, event.forMs);
     else if (event.type === 'response') this.#gateway?.respond(event);
-    else if (event.type !== 'wake' && event.type !== 'worked')
-      owner.sockets.get(event.socket)?.(event);
+    else if (event.type === 'worked') owner.fileCalls.get(event.socket)?.();
+    else if (event.type !== 'wake') owner.sockets.get(event.socket)?.(event);
   }
 
   #start(): void {

@@ -1,11 +1,12 @@
-/** `fs` on the node's simulated disk. Asynchronous calls complete within the step. */
+/** `fs` on the node's simulated disk. An asynchronous call takes time, so other work can overtake it. */
+import { AsyncResource } from 'node:async_hooks';
 import fs from 'node:fs';
 import { promisify } from 'node:util';
 import { descriptorFunctions } from './disk/descriptors.ts';
 import { fileHandleOf } from './disk/file-handle.ts';
 import { pathFunctions } from './disk/paths.ts';
 import { watchFunctions } from './disk/watchers.ts';
-import { replace, unsupported } from './incarnation.ts';
+import { current, replace, unsupported } from './incarnation.ts';
 import { immediately } from './timers.ts';
 
 type AnyFunction = (...args: unknown[]) => unknown;
@@ -15,6 +16,9 @@ const functions = fs as unknown as Record<string, AnyFunction>;
 /** Of the functions that are not simulated, these only read. All others are rejected. */
 const reads = ['statfsSync', 'opendirSync', 'globSync'];
 
+const readPattern = /^(read|[fl]?stat|access|realpath|opendir|glob|close)/;
+const readFlags: readonly unknown[] = [undefined, null, 'r', fs.constants.O_RDONLY];
+
 /** The callback form of a synchronous function. Those that fill or empty a buffer also pass it on. */
 function asynchronous(name: string): AnyFunction {
   return (...args) => {
@@ -23,12 +27,29 @@ function asynchronous(name: string): AnyFunction {
     args[0] = (args[0] as { fd?: number } | undefined)?.fd ?? args[0];
     if (name === 'read' && !ArrayBuffer.isView(args[1]))
       args.splice(1, 0, (args[1] as { buffer?: Buffer })?.buffer ?? Buffer.alloc(16_384));
-    try {
-      const buffer = /^(read|write)v?$/.test(name) ? [args[1]] : [];
-      immediately(callback, null, functions[`${name}Sync`]?.(...args), ...buffer);
-    } catch (error) {
-      immediately(callback, error);
-    }
+    const perform = (): unknown[] => {
+      try {
+        const buffer = /^(read|write)v?$/.test(name) ? [args[1]] : [];
+        return [null, functions[`${name}Sync`]?.(...args), ...buffer];
+      } catch (error) {
+        return [error];
+      }
+    };
+    const owner = current();
+    // Nothing can overtake what a program reads while it loads, and standard output is no file.
+    const isWrite = name === 'open' ? !readFlags.includes(args[1]) : !readPattern.test(name);
+    if (args[0] === 1 || args[0] === 2 || (!isWrite && owner.now === owner.startedAt))
+      return void immediately(callback, ...perform());
+    // A read happens first and a write last, which leaves the most room for a race.
+    const results = isWrite ? undefined : perform();
+    const id = `file ${owner.startedAt} ${++owner.fileCallCount}`;
+    const complete = (): void => {
+      owner.fileCalls.delete(id);
+      callback(...(results ?? perform()));
+    };
+    owner.fileCalls.set(id, AsyncResource.bind(complete));
+    owner.act({ type: 'work', socket: id, file: { name, isWrite } });
+    return undefined;
   };
 }
 

@@ -45,9 +45,12 @@ export class Incarnation {
     | { readonly killAt: number; readonly graceMs: number; readonly forMs: number }
     | undefined;
   socketCount = 0;
+  fileCallCount = 0;
   readonly timers = new PendingTimers();
   readonly sockets = new Map<string, (event: SocketEvent) => void>();
   readonly listeners = new Map<number, (socket: string, peer: NodeId) => void>();
+  /** What completes each asynchronous call of `fs` that is in progress. */
+  readonly fileCalls = new Map<string, () => void>();
   readonly immediates: (() => void)[] = [];
   readonly suspects = new Set<string>();
   readonly #wakeups = new EventQueue<Wakeup>();
@@ -79,7 +82,8 @@ export class Incarnation {
   get isIdle(): boolean {
     const isReferenced = ({ run, hasRef }: Wakeup) => run !== undefined && (hasRef?.() ?? true);
     return (
-      this.listeners.size + this.sockets.size === 0 && !this.#wakeups.events.some(isReferenced)
+      this.listeners.size + this.sockets.size + this.fileCalls.size === 0 &&
+      !this.#wakeups.events.some(isReferenced)
     );
   }
 

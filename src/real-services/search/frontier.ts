@@ -3,6 +3,9 @@ import { type Job, shortOutageMs } from './plan.ts';
 
 const maxRank = 25;
 
+/** Many programs exit if their start is disturbed, which must not hide the bugs of their work. */
+const startPriority = 20 * (maxRank + 1);
+
 export class Frontier {
   size = 0;
   /** By priority. */
@@ -30,8 +33,9 @@ export class Frontier {
  * Undisturbed runs come first. Then the stages take turns, so that a long one does not hide the bugs of the next. A write
  * that is held for long meets all other work in one run, so those have many early turns.
  */
-function priorityOf({ stage, plan, isPromising }: Job, rank: number): number {
+function priorityOf({ stage, plan, isPromising, isDuringStart }: Job, rank: number): number {
   if (stage === 'orders') return 0;
+  if (isDuringStart) return startPriority + (stage === 'fault' ? 1 : 0);
   const last = plan.deviations.at(-1);
   if (stage === 'late message' && last?.kind === 'hold')
     return isPromising ? 1 + rank : 12 + 10 * rank;

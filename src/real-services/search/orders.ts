@@ -1,26 +1,42 @@
 /** The undisturbed schedules from which a search starts, and which disturbances each of them gets. */
 import type { PlannedOperation } from '../../model/situation/scenario.ts';
-import { pausedPlans } from './pauses.ts';
-import type { Plan, Timing } from './plan.ts';
+import type { Observed } from '../conditions.ts';
+import { contentOfPoint, withoutTimesAndIds } from './names.ts';
+import { kindOf, type Plan, type Timing } from './plan.ts';
+import type { PlannedRun } from './runner.ts';
 
-/** The most operations whose orders are all run, and all preempted. Beyond that, each two still come in both orders. */
+/** The most operations whose orders are all run, and all disturbed. Beyond that, each two still come in both orders. */
 const maxOperations = { ordered: 5, preempted: 3 };
 
-/** Each order with operations that begin a millisecond apart, and one after the other if that differs. Then the pauses. */
+/** Each order with operations that begin a millisecond apart, and one after the other if that differs. */
 export function undisturbedPlans(operations: readonly PlannedOperation[], timing: Timing): Plan[] {
   const gaps = [...new Set([timing.gapMs, 1])];
-  const plans = ordersOf(operations).flatMap((order) =>
+  return ordersOf(operations).flatMap((order) =>
     gaps.map((gapMs) => ({ order, gapMs, deviations: [] })),
   );
-  return [...plans, ...pausedPlans([...operations.keys()], timing)];
 }
 
 export const getsPreemptions = ({ order }: Plan): boolean =>
   order.length <= maxOperations.preempted || isDeclared(order) || isDeclared(order.toReversed());
 
-/** Whether faults and late messages are tried in it. */
-export const getsFaults = ({ order, gapMs }: Plan, timing: Timing): boolean =>
-  isDeclared(order) && gapMs === timing.gapMs;
+/** Whether it gets faults, late messages and pauses, unless an earlier order has its behaviour. */
+export const getsFaults = (plan: Plan, timing: Timing): boolean =>
+  getsPreemptions(plan) && plan.gapMs === timing.gapMs && plan.pause === undefined;
+
+/**
+ * Equal for two runs that have the same bursts of messages, in any order and apart from times and
+ * ids, and that leave the same rows for the conditions.
+ */
+export function behaviourOf({ points, bursts, end }: PlannedRun): string {
+  const contents = [''];
+  for (const [at, { kind }] of points.entries())
+    if (kind === 'quiescent') contents.push('');
+    else if (!bursts.isIdle[at]) contents[contents.length - 1] += contentOfPoint(points, at);
+  const rows = Object.entries((end.observed as Observed).rows).flatMap(([query, found]) =>
+    found.map((row) => query + withoutTimesAndIds(JSON.stringify(row))),
+  );
+  return kindOf(...new Set(contents.sort()), ...rows.sort());
+}
 
 export function describeOrders({ length }: readonly PlannedOperation[]): string {
   if (length <= 1) return length === 0 ? 'no operations' : '1 operation';
@@ -29,12 +45,13 @@ export function describeOrders({ length }: readonly PlannedOperation[]): string 
     length <= maxOperations.preempted
       ? 'every order'
       : length <= maxOperations.ordered
-        ? `every order, with preemptions in ${both}`
+        ? `every order, with disturbances in ${both}`
         : both;
-  return `${length} operations in ${orders}; faults and late messages in the declared order, in which the operations overlap only if they are disturbed`;
+  return `${length} operations in ${orders}; faults and late messages in each of these that sends other messages, with operations that overlap only if they are disturbed`;
 }
 
-const isDeclared = (order: readonly number[]): boolean => order.every((index, at) => index === at);
+export const isDeclared = (order: readonly number[]): boolean =>
+  order.every((index, at) => index === at);
 
 /** The declared order comes first. Equal operations of one client are not exchanged. */
 function ordersOf(operations: readonly PlannedOperation[]): readonly number[][] {

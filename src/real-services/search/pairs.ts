@@ -1,23 +1,34 @@
 /** A sample of the plans with two disturbances. Each run with one proposes a few, and the search selects among them. */
 import seedrandom from 'seedrandom';
-import { type Action, deviate, type Job, kindOf, type Point, type Step } from './plan.ts';
+import { faultsAt } from './faults.ts';
+import { nameOfAction, nameOfPoint } from './names.ts';
+import {
+  type Action,
+  deviate,
+  type Job,
+  kindOf,
+  type Point,
+  type Rules,
+  type Step,
+} from './plan.ts';
 import type { PlannedRun } from './runner.ts';
-import { faultsAt, nameOfAction, nameOfPoint, type Rules } from './successors.ts';
 
 const proposalsPerRun = { again: 2, random: 6 };
 
 /** The promising ones repeat the disturbance at the next messages of the same kind, which are often retries. */
-export function proposePairs({ plan }: Job, { points, bursts }: PlannedRun, rules: Rules): Job[] {
+export function proposePairs({ plan, points, bursts }: PlannedRun, rules: Rules): Job[] {
   const first = plan.deviations.find(({ kind }) => kind !== 'choose');
   if (first === undefined || plan.pause !== undefined) return [];
   const later = [...points.keys()].filter(
     (at) =>
       at > (plan.deviations.at(-1)?.at ?? 0) &&
       !bursts.isIdle[at] &&
-      (points[at]?.kind === 'message' || points[at]?.kind === 'commit'),
+      points[at]?.kind !== 'quiescent' &&
+      points[at]?.kind !== 'choice',
   );
   const actionsAt = (at: number): Action[] => {
-    const { atMs, isHolding } = points[at] as Point;
+    const { kind, atMs, isHolding } = points[at] as Point;
+    if (kind === 'call') return faultsAt(points, at, rules);
     return [
       { kind: 'hold', untilMs: atMs + rules.timing.longMs },
       ...(isHolding ? [{ kind: 'release' } as const] : []),
@@ -26,7 +37,7 @@ export function proposePairs({ plan }: Job, { points, bursts }: PlannedRun, rule
   };
   const jobOf = (at: number, action: Action, isPromising: boolean): Job => ({
     stage: 'pairs',
-    plan: deviate({ ...plan, awaitsRecovery: false }, at, points[at] as Point, action),
+    plan: deviate(plan, at, points[at] as Point, action),
     kind: kindOf(isPromising, nameOfAction(action), nameOfPoint(points, at)),
     isPromising,
   });

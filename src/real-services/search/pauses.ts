@@ -4,9 +4,9 @@
  */
 import type { Action, Plan, Point, Timing } from './plan.ts';
 
-/** The declared order, once for each operation that may come late. */
+/** The order, once for each operation that may come late. */
 export const pausedPlans = (order: readonly number[], timing: Timing): Plan[] =>
-  order.map((position) => ({
+  order.map((_, position) => ({
     order,
     gapMs: timing.gapMs,
     pause: { position, untilMs: timing.firstOperationMs + position * timing.gapMs + timing.longMs },

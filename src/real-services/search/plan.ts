@@ -4,17 +4,28 @@
  */
 import { hash } from 'node:crypto';
 import type { NodeId } from '../../model/machine/effects.ts';
+import type { NodeRole } from '../../model/system/opaque-execution.ts';
 import type { ScheduleStage } from '../../model/system/schedule-report.ts';
+import type { Pace } from '../../simulator/look-ahead/pace.ts';
+import type { Classification, Protocol } from '../node/roles.ts';
 
-/** A request, statement, command or response that is about to arrive; a commit; or a `choose` of a modelled service. */
+/**
+ * A request, statement, command or response that is about to arrive; a commit or a file call that is
+ * about to complete; or, of a modelled service, a call that may fail or a `choose`.
+ */
 export interface Step {
-  readonly kind: 'message' | 'commit' | 'choice';
+  readonly kind: 'message' | 'commit' | 'file' | 'call' | 'choice';
   readonly from: NodeId;
   readonly to: NodeId;
   /** What it is, without its values. */
   readonly name: string;
   readonly data: string;
+  readonly role?: Classification['role'];
+  readonly protocol?: Protocol;
   readonly isWrite?: boolean;
+  readonly isCommit?: boolean;
+  /** Those of its nodes that listen for SIGTERM. */
+  readonly handlingSigterm?: readonly NodeId[];
   /** For a message: the endpoints of its sender and its receiver. */
   readonly ends?: readonly [string, string];
   /** For a message: whether its sender has sent others that have not arrived. */
@@ -24,20 +35,29 @@ export interface Step {
 }
 
 /** The end of a burst: all work has ended or waits. */
-export interface Rest {
-  readonly kind: 'rest';
+export interface QuiescentPoint {
+  readonly kind: 'quiescent';
   /** What began the burst: an operation, the start or the end of a disturbance, or else a timer of this node. */
   readonly cause: 'operation' | 'disturbance' | { readonly node: NodeId; readonly timerMs: number };
   /** Whether any segment has arrived in it, even one that only closes a connection. */
   readonly hasTraffic: boolean;
 }
 
-export type Point = (Step | Rest) & { readonly atMs: number; readonly isHolding: boolean };
+export type Point = (Step | QuiescentPoint) & {
+  readonly atMs: number;
+  readonly isHolding: boolean;
+  /** Whether the clients still wait for the programs to listen. */
+  readonly isDuringStart: boolean;
+  /** Whether any idle time before it was skipped. */
+  readonly followsJump: boolean;
+};
 
 export type Action =
-  /** Holds a commit, or a message with the rest of its connection. */
+  /** Holds a commit, a file call, or a message with the rest of its connection. */
   | { readonly kind: 'hold'; readonly untilMs: number }
-  | { readonly kind: 'release' | 'reset' }
+  | { readonly kind: 'release' | 'reset' | 'fail' }
+  /** The program gets SIGTERM before the step. */
+  | { readonly kind: 'terminate'; readonly node: NodeId; readonly forMs: number }
   /** The receiver dies before the message, and the sender after it. */
   | { readonly kind: 'kill receiver' | 'kill sender'; readonly forMs: number }
   | { readonly kind: 'choose'; readonly alternative: number };
@@ -52,8 +72,8 @@ export interface Plan {
   readonly gapMs: number;
   /** The operations from this position of the order on begin later. */
   readonly pause?: { readonly position: number; readonly untilMs: number };
-  /** Whether the run goes on for the whole time in which it may settle, even if it is quiet. */
-  readonly awaitsRecovery?: boolean;
+  /** Default: that of the timing. The indices of the points after a jump depend on it. */
+  readonly pace?: Pace;
   readonly deviations: readonly Deviation[];
 }
 
@@ -62,10 +82,16 @@ export interface Timing {
   readonly firstOperationMs: number;
   /** With this gap, operations do not overlap unless they are disturbed. */
   readonly gapMs: number;
-  /** A run goes on for so long after its last new work. */
-  readonly quietMs: number;
+  readonly pace: Pace;
   /** The longest delay and outage. It outlasts the timers. */
   readonly longMs: number;
+}
+
+export interface Rules {
+  readonly timing: Timing;
+  readonly roles: Readonly<Record<NodeId, NodeRole>>;
+  /** Whether to leave out the plans whose runs differ from another's only in the order of independent steps. */
+  readonly prunes: boolean;
 }
 
 export interface Job {
@@ -75,6 +101,7 @@ export interface Job {
   readonly kind: string;
   /** Whether its point is next to an effect, where most bugs show. */
   readonly isPromising: boolean;
+  readonly isDuringStart?: boolean;
 }
 
 /** A hash, since many jobs wait and the statements of an ORM are long. */

@@ -3,6 +3,8 @@ import { nodeOfAddress } from '../../model/machine/effects.ts';
 import { apply } from '../../model/relation/relation.ts';
 import type { Simulation } from '../../simulator/events/simulation.ts';
 import type { PendingEvent } from '../../simulator/kernel/pending.ts';
+import type { FileCall } from '../node/protocol.ts';
+import { classify, isWork } from '../node/roles.ts';
 import type { Segment } from '../node/tcp-state.ts';
 import type { Step } from './plan.ts';
 
@@ -12,9 +14,7 @@ export type PointEvent = Extract<PendingEvent, { readonly kind: 'arrival' | 'tim
 export function isPoint(event: PendingEvent): event is PointEvent {
   if (event.kind === 'timer') return event.timer.event.type === 'timer.work';
   if (event.kind === 'choice') return event.choice.event.type === 'CHOOSE';
-  if (event.kind !== 'arrival') return false;
-  const { type, tcp } = event.envelope.message as Partial<Segment>;
-  return tcp?.kind === 'data' && type !== 'SQL session' && type !== 'Redis session';
+  return event.kind === 'arrival' && isWork(classify(event.envelope.message));
 }
 
 /** One direction of the connection of a message. Any other event stands for itself. */
@@ -43,7 +43,7 @@ export function stepOf(
       from: nodeOfAddress(from),
       to: nodeOfAddress(to),
       name: message.type,
-      ...simulation.instance.system.execution?.fuzzing.requestOf?.(message),
+      ...classify(message),
       data,
       ends: [sender, target],
       hasSiblings: others.some(
@@ -53,7 +53,10 @@ export function stepOf(
   }
   const node = simulation.instance.nodes[event.node]?.id ?? '';
   const step = { from: node, to: node, data: '' };
-  if (event.kind === 'timer') return { ...step, kind: 'commit', name: 'commit' };
+  if (event.kind === 'timer') {
+    const { file } = event.timer.event as { readonly file?: FileCall };
+    return file ? { ...step, kind: 'file', ...file } : { ...step, kind: 'commit', name: 'commit' };
+  }
   return { ...step, kind: 'choice', name: 'choice', alternatives: differing(event, simulation) };
 }
 

@@ -4,10 +4,9 @@ import type { RunFile } from '../../model/relation/trace.ts';
 import type { Activity } from '../../model/system/activity.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { ScheduleStage } from '../../model/system/schedule-report.ts';
-import { describeOrders } from './orders.ts';
-import { shortOutageMs, type Timing } from './plan.ts';
+import { assumptionsOf, boundsOf } from './bounds.ts';
+import type { Timing } from './plan.ts';
 import type { Subject } from './runner.ts';
-import { maxAlternatives } from './successors.ts';
 
 const stageNames = ['orders', 'preemption', 'fault', 'late message', 'pairs', 'random'] as const;
 
@@ -74,7 +73,7 @@ export function resultOf(subject: Subject, findings: Findings): CheckResult {
     properties: violated
       ? [violated, ...declared.filter(({ name }) => name !== violated.name)]
       : declared,
-    ...(timing && { assumptions: assumptionsOf(subject, timing, findings.hasChoices) }),
+    ...(timing && { assumptions: assumptionsOf(findings.hasChoices) }),
     schedules: {
       stages,
       runs,
@@ -114,30 +113,3 @@ const withoutStates = {
   skipped: [],
   notAsked: [],
 } as const;
-
-const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(1))} s`;
-
-const boundsOf = ({ operations }: Subject, { longMs }: Timing): string[] => [
-  describeOrders(operations),
-  ...(operations.length > 0
-    ? [`one operation of the declared order may follow a pause of up to ${seconds(longMs)}`]
-    : []),
-  `a fault is a reset, or a kill for ${shortOutageMs} ms or ${seconds(longMs)}`,
-  `a message or commit is up to ${seconds(longMs)} late, and arrives when other work has ended or waits`,
-];
-
-const assumptionsOf = (
-  { execution }: Subject,
-  { quietMs }: Timing,
-  hasChoices: boolean,
-): string[] => [
-  'fixed random inputs',
-  'a poll that repeats itself is idle, and is not disturbed',
-  `a run is over once it has settled, its timers have fired (apart from those of idle connections), and nothing new has happened for ${seconds(quietMs)}, but no sooner than ${seconds(execution.settleWithinMs)} after a short outage in which a program has missed the response to a write`,
-  'the start of programs and the opening of connections are not disturbed',
-  ...(hasChoices
-    ? [
-        `at most ${maxAlternatives} choices of modelled services in a run differ from their first alternative`,
-      ]
-    : []),
-];

@@ -1,6 +1,6 @@
 /**
- * Executes plans. A run reuses the steps of earlier ones, and ends as soon as it has settled and is quiet. One that
- * seems to fail is executed anew as an ordinary run, which decides.
+ * Executes plans. A run reuses the steps of earlier ones, and skips idle time. One that seems to fail
+ * is executed anew as an ordinary run without jumps, which decides.
  */
 import { constant } from '../../model/data/distribution.ts';
 import { withoutClockOrRandom } from '../../model/machine/purity.ts';
@@ -10,6 +10,9 @@ import type { AuditResult, OpaqueExecution } from '../../model/system/opaque-exe
 import type { AnySystem } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
 import { Simulation } from '../../simulator/events/simulation.ts';
+import { withBreaches } from '../../simulator/look-ahead/breaches.ts';
+import { LookAhead } from '../../simulator/look-ahead/look-ahead.ts';
+import { activityOf, conclude, type Outlook } from '../../simulator/look-ahead/outlook.ts';
 import type { Run } from '../../simulator/options.ts';
 import { type PreparedSystem, prepareSystem, withOperations } from '../../simulator/prepared.ts';
 import { simulate } from '../../simulator/run.ts';
@@ -18,10 +21,11 @@ import { createPropertyEvaluator } from '../../simulator/verdicts/property-evalu
 import { type Executor, StepCache } from '../node/executor.ts';
 import { runSetUp } from '../start-up.ts';
 import type { TestBed } from '../test-bed.ts';
-import { Bursts } from './bursts.ts';
+import type { Bursts } from './bursts.ts';
 import { startMsOf } from './pauses.ts';
 import type { Plan, Point, Timing } from './plan.ts';
-import { type Course, PlannedTimeline } from './timeline.ts';
+import { PlannedTimeline } from './timeline.ts';
+import { translate } from './translation.ts';
 
 /** What is searched. */
 export interface Subject {
@@ -33,6 +37,9 @@ export interface Subject {
 }
 
 export interface PlannedRun {
+  /** The plan to which the points belong. It has another pace than the given one if jumps misled. */
+  readonly plan: Plan;
+  readonly outlook: Outlook;
   readonly points: readonly Point[];
   readonly bursts: Bursts;
   readonly audit: AuditResult;
@@ -41,9 +48,8 @@ export interface PlannedRun {
   readonly failure?: Run;
 }
 
-type Times = Pick<Timing, 'firstOperationMs' | 'quietMs'>;
+type Times = Pick<Timing, 'firstOperationMs' | 'pace'>;
 
-const maxSteps = 200_000;
 /** All caches together hold at most twice as many. */
 const keptCharacters = 60_000_000;
 const seed = 1;
@@ -76,92 +82,67 @@ export class Runner {
   }
 
   run(plan: Plan, times: Times): PlannedRun {
-    const { isBroken, suspectAtMs, ...quick } = this.#runQuickly(plan, times);
-    if (suspectAtMs === undefined) return quick;
-    const timeline = this.#timelineOf(plan, times, () => false);
-    timeline.lastUntil(
-      Math.max(suspectAtMs, plan.deviations.at(-1)?.atMs ?? 0, plan.pause?.untilMs ?? 0),
+    const quickly = (each: Plan) => this.#runQuickly(each, times);
+    const { last, failure, doubt } = conclude(quickly(plan), (pace, previous) =>
+      quickly(translate(previous.plan, previous.points, pace, (each) => quickly(each).points)),
     );
+    if (failure === undefined)
+      return { ...last, audit: { ...last.audit, doubt: last.audit.doubt ?? doubt } };
+    const timeline = this.#timelineOf(last.plan, times);
+    timeline.lastUntil(Math.max(failure.atMs, last.plan.deviations.at(-1)?.atMs ?? 0));
     const options = { ...this.#optionsOf(plan), trace: 'decisions' } as const;
     const run = simulate(this.#system, options, true, timeline);
-    const { points } = timeline;
-    const [audit, isViolated] = [run.audit as AuditResult, run.verdict === 'violated'];
-    const isSame = isViolated || (!isBroken && timeline.hasFollowedPlan);
-    const doubt = audit.doubt ?? (isSame ? undefined : differentRun);
-    return {
-      points,
-      bursts: new Bursts().read(points),
-      audit: { ...audit, doubt },
-      end: run.end,
-      ...(isViolated && { failure: run }),
-    };
+    const audit = run.audit as AuditResult;
+    if (run.verdict === 'violated') return { ...last, audit, end: run.end, failure: run };
+    // An ordinary run has more polls, and may settle by them.
+    const isSame = !failure.breach?.isInvariant && timeline.hasFollowedPlan;
+    const difference = isSame ? undefined : differentRun;
+    return { ...last, audit: { ...audit, doubt: audit.doubt ?? difference }, end: run.end };
   }
 
-  #runQuickly(plan: Plan, times: Times) {
-    const { execution, testBed } = this.#subject;
+  #runQuickly(plan: Plan, times: Times): PlannedRun {
+    const { execution } = this.#subject;
     const options = this.#optionsOf(plan);
     const prepared =
       this.#prepared.get(`${plan.order}`) ??
       withOperations(prepareSystem(this.#system, options.parameters), options);
     this.#prepared.set(`${plan.order}`, prepared);
-    const { startMs } = this;
-    const evaluator = createPropertyEvaluator(prepared.instance);
-    const isSettled = () => evaluator.liveness.every(({ isViolated }) => !isViolated);
-    const bursts = new Bursts();
-    let [steps, settledAtMs, isBroken] = [0, 0, false];
-    const timeline = this.#timelineOf(plan, times, (nextMs) => {
-      const { activeAtMs, newAtMs } = bursts.read(timeline.points);
-      const { disturbedUntilMs: busyUntilMs, now } = timeline;
-      if (!isSettled())
-        return nextMs > Math.max(busyUntilMs, settledAtMs) + execution.settleWithinMs;
-      if (nextMs <= Math.max(busyUntilMs, activeAtMs) + times.quietMs) return false;
-      if (plan.awaitsRecovery && nextMs <= busyUntilMs + execution.settleWithinMs) return false;
-      if (!timeline.hasFollowedPlan) return nextMs > (plan.deviations.at(-1)?.atMs ?? 0);
-      const armedUntil = startMs + Math.max(busyUntilMs, newAtMs) + 1;
-      const { timers } = testBed.log;
-      return !timers.awaits(startMs + now / 1000, armedUntil, execution.timersUpToMs, true);
-    });
+    const timeline = this.#timelineOf(plan, times);
     const settings = settingsOf(undefined, options);
+    const hasFaults = plan.deviations.length > 0;
     return withoutClockOrRandom(() => {
       const simulation = new Simulation(prepared, settings, [], seed, recording, timeline);
       simulation.execution.observer = () => {};
-      for (const [executor, cache] of this.#caches) executor.cache = cache;
-      try {
-        isBroken = !evaluator.evaluateState(simulation.state);
-        if (!isBroken)
-          simulation.run(Number.MAX_SAFE_INTEGER / 1000, (state) => {
-            if (isSettled()) settledAtMs = timeline.now / 1000;
-            isBroken = !evaluator.evaluateState(state);
-            return !isBroken && ++steps < maxSteps;
-          });
-      } finally {
-        for (const executor of this.#caches.keys()) executor.cache = undefined;
-      }
-      const end = viewOf(prepared.instance, simulation.state);
-      const isEndless = steps >= maxSteps;
-      const suspectAtMs = isBroken
-        ? timeline.now / 1000
-        : isSettled() || isEndless
-          ? undefined
-          : settledAtMs;
-      const audit = execution.audit({
-        end,
-        hasFailed: false,
-        hasFaults: plan.deviations.length > 0,
+      const evaluator = withBreaches(createPropertyEvaluator(prepared.instance), simulation);
+      const lookAhead = new LookAhead(simulation, evaluator, {
+        pace: plan.pace ?? times.pace,
+        hasFaults,
+        steering: timeline,
       });
-      const doubt =
-        audit.doubt ??
-        (isEndless ? endlessRun : timeline.hasFollowedPlan ? undefined : differentRun);
-      const { points } = timeline;
+      const outlook = this.#withCaches(() => lookAhead.run());
+      const end = viewOf(prepared.instance, outlook.state);
+      const audit = execution.audit({ end, hasFailed: false, hasFaults });
+      const isDifferent = outlook.result.kind === 'passed' && !timeline.hasFollowedPlan;
+      const doubt = audit.doubt ?? (isDifferent ? differentRun : undefined);
+      const activity = { ...audit.activity, lookAhead: activityOf(outlook, execution.lookAheadMs) };
       return {
-        points,
-        bursts: bursts.read(points),
-        audit: { ...audit, doubt },
+        plan,
+        outlook,
+        points: timeline.points,
+        bursts: timeline.bursts,
+        audit: { ...audit, doubt, activity },
         end,
-        isBroken,
-        suspectAtMs,
       };
     });
+  }
+
+  #withCaches<T>(work: () => T): T {
+    for (const [executor, cache] of this.#caches) executor.cache = cache;
+    try {
+      return work();
+    } finally {
+      for (const executor of this.#caches.keys()) executor.cache = undefined;
+    }
   }
 
   #optionsOf({ order }: Plan) {
@@ -170,7 +151,7 @@ export class Runner {
     return { ...instantly, seed, parameters, operations };
   }
 
-  #timelineOf(plan: Plan, times: Times, endsBefore: Course['endsBefore']): PlannedTimeline {
+  #timelineOf(plan: Plan, times: Times): PlannedTimeline {
     const { operations, testBed } = this.#subject;
     const { startMs } = this;
     const startsMs = new Map<string, number[]>();
@@ -181,11 +162,15 @@ export class Runner {
     }
     const timerMsOf = (node: string, nowMs: number) =>
       testBed.log.timers.longestDue(node, startMs + nowMs);
-    return new PlannedTimeline({ deviations: plan.deviations, startsMs, timerMsOf, endsBefore });
+    const handlesSigterm = (node: string) => testBed.log.handlingSigterm.has(node);
+    return new PlannedTimeline({
+      deviations: plan.deviations,
+      startsMs,
+      timerMsOf,
+      handlesSigterm,
+    });
   }
 }
 
 const differentRun =
   'the same schedule has led to two different runs, so a node is nondeterministic';
-
-const endlessRun = `a run did not come to rest in ${maxSteps.toLocaleString('en')} steps; look for a loop that never sleeps, or use fuzz`;

@@ -10,6 +10,7 @@ import { selectPairs } from './pairs.ts';
 import type { Job, Timing } from './plan.ts';
 import { type Findings, newFindings, resultOf } from './result.ts';
 import type { Subject } from './runner.ts';
+import type { Successors } from './successors.ts';
 import { type Outcome, type Reductions, type Task, TaskRunner } from './tasks.ts';
 
 export interface Settings extends Reductions {
@@ -41,6 +42,8 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
   readonly #frontier = new Frontier();
   readonly #findings: Findings = newFindings();
   readonly #proposals: Job[] = [];
+  /** The behaviours of the orders that have got faults. */
+  readonly #behaviours = new Set<string>();
   /** The tasks of the sampling stages that have not been handed out. */
   #samples: Task[] | undefined;
 
@@ -74,11 +77,10 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
     const isCutShort = 'runs' in task && runs < task.runs;
     if (doubt !== undefined || violation !== undefined || isCutShort) return this.#stop();
     findings.stages[task.stage].open--;
-    for (const [stage, count] of Object.entries(points))
-      findings.stages[stage as Job['stage']].points += count;
-    for (const job of jobs) {
-      this.#frontier.add(job);
-      findings.stages[job.stage].open++;
+    this.#enqueue({ jobs, points });
+    if (outcome.faults !== undefined && !this.#behaviours.has(outcome.faults.behaviour)) {
+      this.#behaviours.add(outcome.faults.behaviour);
+      this.#enqueue(outcome.faults);
     }
     this.#proposals.push(...pairs);
     // Without latencies, programs may fail in a way that the survey has not seen.
@@ -100,6 +102,16 @@ export class ScheduleSearch implements DividedSearch<Task, Outcome> {
 
   result(): CheckResult {
     return resultOf(this.#subject, this.#findings);
+  }
+
+  #enqueue({ jobs, points }: Successors): void {
+    const { stages } = this.#findings;
+    for (const [stage, count] of Object.entries(points))
+      stages[stage as Job['stage']].points += count;
+    for (const job of jobs) {
+      this.#frontier.add(job);
+      stages[job.stage].open++;
+    }
   }
 
   #handOut(): void {

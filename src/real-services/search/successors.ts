@@ -1,10 +1,10 @@
 /**
- * The plans with at most one disturbance that follow from a run. Each deviates from it once more, after its last
- * deviation. A held message stays held as long as it may, so its run shows every rest at which it could arrive.
+ * The plans with at most one disturbance that follow from a run. Each deviates from it once more,
+ * after its last deviation. One function for each stage says what that stage does at a point.
  */
-import type { NodeId } from '../../model/machine/effects.ts';
-import type { NodeRole } from '../../model/system/opaque-execution.ts';
-import { getsFaults, getsPreemptions } from './orders.ts';
+import { faultsAt } from './faults.ts';
+import { nameOfAction, nameOfPoint } from './names.ts';
+import { getsPreemptions, isDeclared } from './orders.ts';
 import { overtakings } from './pauses.ts';
 import {
   type Action,
@@ -14,147 +14,165 @@ import {
   lastStartMs,
   type Plan,
   type Point,
+  type Rules,
   type Step,
   shortOutageMs,
-  type Timing,
 } from './plan.ts';
 import type { PlannedRun } from './runner.ts';
-
-export interface Rules {
-  readonly timing: Timing;
-  readonly roles: Readonly<Record<NodeId, NodeRole>>;
-  /** Whether to leave out the plans whose runs differ from another's only in the order of independent steps. */
-  readonly prunes: boolean;
-}
 
 /** In one run, so many choices of modelled services take another alternative than their first. */
 export const maxAlternatives = 2;
 
-/** `points` counts the places of disturbances by stage. */
-export function successorsOf(job: Job, { points, bursts }: PlannedRun, rules: Rules) {
-  const { plan, stage } = job;
-  const { timing, prunes } = rules;
-  const { pause } = plan;
-  const [jobs, counts] = [[] as Job[], {} as Partial<Record<Job['stage'], number>>];
-  const lastStart = lastStartMs(plan, timing.firstOperationMs);
-  const overtakenUntilMs = lastStart + plan.gapMs;
-  const canBeOvertaken = (atMs: number): boolean =>
-    getsPreemptions(plan) && atMs >= timing.firstOperationMs && atMs < lastStart;
-  const hold = plan.deviations.find(({ kind }) => kind === 'hold');
-  const alternatives = plan.deviations.filter(({ kind }) => kind === 'choose').length;
+export interface Successors {
+  readonly jobs: readonly Job[];
+  /** The number of points with disturbances, by stage. */
+  readonly points: Partial<Record<Job['stage'], number>>;
+}
+
+/** A point of a run. */
+interface Site {
+  readonly stage: Job['stage'];
+  readonly plan: Plan;
+  readonly points: readonly Point[];
+  readonly at: number;
+  readonly point: Point;
+  readonly rules: Rules;
+}
+
+/** Each action gives one job of the stage. */
+interface Branch {
+  readonly stage: Job['stage'];
+  readonly actions: readonly Action[];
+  /** Default: the plan of the run. */
+  readonly plan?: Plan;
+}
+
+type Expansion = (site: Site) => readonly Branch[];
+
+/** The successors that every run gets. */
+export const successorsOf = (job: Job, run: PlannedRun, rules: Rules): Successors =>
+  expand(job, run, rules, [alternatives, releases, preemptions, beforePause]);
+
+/** The faults and late messages. Of the orders that send the same messages, only one gets them. */
+export const faultSuccessorsOf = (job: Job, run: PlannedRun, rules: Rules): Successors =>
+  expand(job, run, rules, [lateMessages, faults]);
+
+function expand(
+  { stage, kind }: Job,
+  { plan, points, bursts }: PlannedRun,
+  rules: Rules,
+  expansions: readonly Expansion[],
+): Successors {
+  const jobs: Job[] = [];
+  const counts: Successors['points'] = {};
   let route = '';
   for (let at = (plan.deviations.at(-1)?.at ?? -1) + 1; at < points.length; at++) {
     if (bursts.isIdle[at]) continue;
     const point = points[at] as Point;
     // The same statement or status can serve several routes.
-    if (point.kind === 'message' && /^[A-Z]+ \//.test(point.name)) route = point.name;
-    const add = (next: Job['stage'], actions: readonly Action[], base: Plan = plan): void => {
-      if (next !== stage && actions.length > 0) counts[next] = (counts[next] ?? 0) + 1;
-      for (const action of actions)
+    if (point.kind === 'message' && point.protocol === 'http') route = point.name;
+    const site = { stage, plan, points, at, point, rules };
+    for (const branch of expansions.flatMap((expansion) => expansion(site))) {
+      if (branch.stage !== stage && branch.actions.length > 0)
+        counts[branch.stage] = (counts[branch.stage] ?? 0) + 1;
+      for (const action of branch.actions)
         jobs.push({
-          stage: next,
-          plan: {
-            ...deviate(base, at, point, action),
-            ...(!pause && losesEffect(points, at, action, rules) && { awaitsRecovery: true }),
-          },
-          kind: kindOf(job.kind, next, nameOfAction(action), nameOfPoint(points, at), route),
-          isPromising:
-            isNextToEffect(points, at) ||
-            (action.kind === 'hold' && (point as Step).isWrite === true),
+          stage: branch.stage,
+          plan: deviate(branch.plan ?? plan, at, point, action),
+          kind: kindOf(kind, branch.stage, nameOfAction(action), nameOfPoint(points, at), route),
+          isPromising: isPromising(site, action),
+          isDuringStart: point.isDuringStart,
         });
-    };
-    if (point.kind === 'choice') {
-      for (const alternative of alternatives < maxAlternatives
-        ? (point.alternatives?.slice(1) ?? [])
-        : [])
-        add(stage, [{ kind: 'choose', alternative }]);
-    } else if (point.kind === 'rest') {
-      if (!point.isHolding || hold === undefined || (prunes && at === hold.at + 1)) continue;
-      // The preemption of the same message has these releases, and ends with the last of them.
-      // Before the end of a pause, a release is that of a plan without it.
-      const isRepeated = pause
-        ? point.atMs < pause.untilMs || (plan.gapMs === 1 && !points[at + 1]?.isHolding)
-        : stage === 'late message'
-          ? canBeOvertaken(hold.atMs) && point.atMs < overtakenUntilMs
-          : plan.gapMs === 1 && !points[at + 1]?.isHolding;
-      if (!prunes || !isRepeated) add(stage, [{ kind: 'release' }]);
-    } else if (stage === 'orders') {
-      const previous = points[at - 1];
-      // Holding the statement COMMIT holds its commit.
-      const holds = !(
-        prunes &&
-        point.kind === 'commit' &&
-        (previous as Step)?.name?.startsWith('SQL commit')
-      );
-      if (pause !== undefined) {
-        // The points of earlier operations have a pause of their own.
-        const sinceMs =
-          pause.position && timing.firstOperationMs + (pause.position - 1) * plan.gapMs;
-        if (point.atMs < sinceMs || point.atMs >= pause.untilMs) continue;
-        for (const each of holds ? overtakings(plan, point, timing) : [])
-          add(each.stage, [each.hold], each.plan);
-        if (pause.position > 0) add('fault', faultsAt(points, at, rules).filter(isShort));
-        continue;
-      }
-      if (holds && canBeOvertaken(point.atMs))
-        add('preemption', [{ kind: 'hold', untilMs: overtakenUntilMs }]);
-      if (!getsFaults(plan, timing)) continue;
-      // With a whole millisecond, similar runs have the same times, and share their steps.
-      const untilMs = Math.floor(point.atMs) + timing.longMs;
-      if (holds) add('late message', [{ kind: 'hold', untilMs }]);
-      add('fault', faultsAt(points, at, rules));
     }
   }
   return { jobs, points: counts };
 }
 
+const alternatives: Expansion = ({ stage, plan, point }) => {
+  if (point.kind !== 'choice') return [];
+  if (plan.deviations.filter(({ kind }) => kind === 'choose').length >= maxAlternatives) return [];
+  const others = point.alternatives?.slice(1) ?? [];
+  return [{ stage, actions: others.map((alternative) => ({ kind: 'choose', alternative })) }];
+};
+
+/**
+ * A held message stays held as long as it may, so its run shows every quiescent point at which it
+ * could arrive. Two kinds of release are pruned, since another plan has the same events at the same
+ * times: one before anything else has happened, and one that the preemption stage makes.
+ */
+const releases: Expansion = ({ stage, plan, at, point, rules }) => {
+  const hold = plan.deviations.find(({ kind }) => kind === 'hold');
+  if (point.kind !== 'quiescent' || !point.isHolding || hold === undefined) return [];
+  const isPreemption =
+    stage === 'late message' &&
+    canBePreempted(plan, hold.atMs, rules) &&
+    point.atMs < preemptedUntilMs(plan, rules);
+  const isImmediate = at === hold.at + 1;
+  if (rules.prunes && (isImmediate || isPreemption)) return [];
+  return [{ stage, actions: [{ kind: 'release' }] }];
+};
+
+const preemptions: Expansion = (site) => {
+  const { plan, point, rules } = site;
+  if (!canBeHeld(site) || !canBePreempted(plan, point.atMs, rules)) return [];
+  const untilMs = preemptedUntilMs(plan, rules);
+  return [{ stage: 'preemption', actions: [{ kind: 'hold', untilMs }] }];
+};
+
+const lateMessages: Expansion = (site) => {
+  if (!canBeHeld(site)) return [];
+  // With a whole millisecond, similar runs have the same times, and share their steps.
+  const untilMs = Math.floor(site.point.atMs) + site.rules.timing.longMs;
+  return [{ stage: 'late message', actions: [{ kind: 'hold', untilMs }] }];
+};
+
+const faults: Expansion = (site) =>
+  canBeDisturbed(site)
+    ? [{ stage: 'fault', actions: faultsAt(site.points, site.at, site.rules) }]
+    : [];
+
+/** The points since the operation before a pause. Those of earlier operations have their own pause. */
+const beforePause: Expansion = (site) => {
+  const { plan, points, at, point, rules } = site;
+  if (plan.pause === undefined || !canBeDisturbed(site)) return [];
+  const { position, untilMs } = plan.pause;
+  const sinceMs = position && rules.timing.firstOperationMs + (position - 1) * plan.gapMs;
+  if (point.atMs < sinceMs || point.atMs >= untilMs) return [];
+  const holds = canBeHeld(site) ? overtakings(plan, point, rules.timing) : [];
+  return [
+    ...holds.map(({ hold, ...branch }) => ({ ...branch, actions: [hold] })),
+    { stage: 'fault', actions: position > 0 ? faultsAt(points, at, rules).filter(isShort) : [] },
+  ];
+};
+
+/** The first start is the same in every plan, so it is disturbed in only one. */
+function canBeDisturbed({ stage, plan, point }: Site): boolean {
+  if (stage !== 'orders' || point.kind === 'quiescent' || point.kind === 'choice') return false;
+  return !point.isDuringStart || (isDeclared(plan.order) && plan.pause === undefined);
+}
+
+/** To hold the statement COMMIT is to hold its commit, so the second is pruned. */
+function canBeHeld(site: Site): boolean {
+  const { points, at, point, rules } = site;
+  const isRepeated = point.kind === 'commit' && (points[at - 1] as Step | undefined)?.isCommit;
+  return canBeDisturbed(site) && point.kind !== 'call' && !(rules.prunes && isRepeated);
+}
+
+const canBePreempted = (plan: Plan, atMs: number, { timing }: Rules): boolean =>
+  plan.pause === undefined &&
+  getsPreemptions(plan) &&
+  atMs >= timing.firstOperationMs &&
+  atMs < lastStartMs(plan, timing.firstOperationMs);
+
+const preemptedUntilMs = (plan: Plan, { timing }: Rules): number =>
+  lastStartMs(plan, timing.firstOperationMs) + plan.gapMs;
+
 const isShort = (action: Action): boolean => !('forMs' in action) || action.forMs === shortOutageMs;
 
-/** Whether a program dies before it learns of an effect. A poller may repeat that work once a lease in the data has run out. */
-function losesEffect(points: readonly Point[], at: number, action: Action, { roles }: Rules) {
-  if (action.kind !== 'kill receiver' || !isShort(action)) return false;
-  const { from, to, name } = points[at] as Step;
-  const mayBeEffect = !name.startsWith('SQL') || points[at - 1]?.kind === 'commit';
-  return roles[to] === 'program' && roles[from] !== 'client' && mayBeEffect;
-}
-
-/** Clients never fail. */
-export function faultsAt(points: readonly Point[], at: number, rules: Rules): Action[] {
-  const { kind, from, to } = points[at] as Step;
-  const outages = (victim: 'kill receiver' | 'kill sender', node: NodeId): Action[] =>
-    rules.roles[node] === 'client'
-      ? []
-      : [shortOutageMs, rules.timing.longMs].map((forMs) => ({ kind: victim, forMs }));
-  if (kind !== 'message') return outages('kill receiver', to);
-  return [
-    { kind: 'reset' },
-    ...outages('kill receiver', to),
-    ...(rules.prunes && isAnswered(points, at) ? [] : outages('kill sender', from)),
-  ];
-}
-
-/** If the response follows at once, to die after the message is to die before the response. */
-function isAnswered(points: readonly Point[], at: number): boolean {
-  const { from, to, ends, hasSiblings } = points[at] as Step;
-  const next = points[points[at + 1]?.kind === 'commit' ? at + 2 : at + 1];
-  const isBack = next?.kind === 'message' && next.from === to && next.to === from;
-  return isBack && next.ends?.[1] === ends?.[0] && !hasSiblings;
-}
-
-export const nameOfAction = (action: Action): string =>
-  `${action.kind} ${'forMs' in action ? action.forMs : ''}`;
-
-/** A response, a commit and a rest are known by what precedes them. */
-export function nameOfPoint(points: readonly Point[], at: number): string {
-  const nameOf = (point: Point | undefined): string =>
-    point === undefined || point.kind === 'rest' ? '' : `${point.to} ${point.name}`;
-  const own = nameOf(points[at]);
-  if (!/^$| (commit|HTTP \d+|SQL (result|error)|Redis (reply|error))$/.test(own)) return own;
-  return `${own} ${nameOf(points[points[at - 1]?.kind === 'commit' ? at - 2 : at - 1])}`;
-}
-
-/** Most bugs show where an effect has just happened, and its cause does not know yet. */
-const isNextToEffect = (points: readonly Point[], at: number): boolean =>
-  points[at]?.kind === 'commit' ||
+/** Most bugs show where an effect has just happened and its cause does not know yet, or a write is late. */
+const isPromising = ({ points, at, point }: Site, action: Action): boolean =>
+  point.kind === 'commit' ||
+  point.kind === 'call' ||
   points[at - 1]?.kind === 'commit' ||
-  points[at + 1]?.kind === 'rest';
+  points[at + 1]?.kind === 'quiescent' ||
+  (action.kind === 'hold' && (point as Step).isWrite === true);

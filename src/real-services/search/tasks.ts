@@ -5,14 +5,17 @@ import { UserError } from '../../model/data/errors.ts';
 import { sealRunFile } from '../../model/relation/run-checksum.ts';
 import type { RecordedResult, RunFile } from '../../model/relation/trace.ts';
 import type { Activity } from '../../model/system/activity.ts';
+import { calibratedPace } from '../../simulator/look-ahead/outlook.ts';
+import { slowGrowth } from '../../simulator/look-ahead/pace.ts';
 import type { Run } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { run } from '../../simulator/run.ts';
-import { undisturbedPlans } from './orders.ts';
+import { behaviourOf, getsFaults, undisturbedPlans } from './orders.ts';
 import { proposePairs } from './pairs.ts';
-import type { Job, Timing } from './plan.ts';
+import { pausedPlans } from './pauses.ts';
+import type { Job, Plan, Rules, Timing } from './plan.ts';
 import { type PlannedRun, Runner, type Subject } from './runner.ts';
-import { successorsOf } from './successors.ts';
+import { faultSuccessorsOf, type Successors, successorsOf } from './successors.ts';
 
 export type Task =
   | { readonly stage: 'orders'; readonly isTrial: true }
@@ -28,6 +31,8 @@ export interface Outcome {
   readonly timing?: Timing;
   readonly jobs?: readonly Job[];
   readonly points?: Partial<Record<Job['stage'], number>>;
+  /** Further jobs, unless another order with this behaviour has got them. */
+  readonly faults?: Successors & { readonly behaviour: string };
   readonly pairs?: readonly Job[];
   readonly hasChoices?: boolean;
   /** Whether the run is beyond the bounds of a design, and so decides nothing about conformance. */
@@ -40,7 +45,7 @@ export interface Reductions {
   readonly keepsSteps: boolean;
 }
 
-const leastMs = { firstOperation: 100, quiet: 2000, long: 3000 };
+const leastMs = { firstOperation: 100, long: 3000 };
 const longestGapMs = 1000;
 const require = createRequire(import.meta.url);
 
@@ -72,15 +77,18 @@ export class TaskRunner {
       roles: execution.rolesOf(parameters),
       prunes: this.#prunes,
     };
+    const judged = withJudgedPoints(done);
+    const isUndisturbed = task.stage === 'orders' && getsFaults(task.plan, task.timing);
     return {
       ...common,
-      ...successorsOf(task, done, rules),
-      pairs: proposePairs(task, done, rules),
+      ...successorsOf(task, judged, rules),
+      ...(isUndisturbed && { faults: faultsOf(task, judged, rules) }),
+      pairs: proposePairs(judged, rules),
       hasChoices: done.points.some(({ kind }) => kind === 'choice'),
     };
   }
 
-  /** The survey of `fuzz` judges vacuity. Then one long run shows how long the others must wait. */
+  /** The survey of `fuzz` judges vacuity. Then one run with short jumps measures the deadlines. */
   #trial(): Outcome {
     assertFastCheck();
     const { system, parameters, operations, execution, testBed } = this.#subject;
@@ -90,15 +98,13 @@ export class TaskRunner {
     if (failure?.verdict === 'violated')
       return { runs: 1, violation: { name: nameOf(failure), file: runFileOf(failure) } };
     const plan = { order: [...operations.keys()], gapMs: 1, deviations: [] };
-    const quietMs = Math.max(leastMs.quiet, execution.settleWithinMs);
-    const done = this.#runner.run(plan, { firstOperationMs: leastMs.firstOperation, quietMs });
+    const pace = { exactUntilMs: execution.settleWithinMs, growth: slowGrowth };
+    const done = this.#runner.run(plan, { firstOperationMs: leastMs.firstOperation, pace });
     const { doubt } = done.audit;
     if (doubt !== undefined || done.failure)
       return { runs: 1, doubt, violation: violationOf(done) };
     const timing = timingOf(done, this.#subject, testBed.log.operatedAt - this.#runner.startMs);
-    const jobs = undisturbedPlans(operations, timing).map(
-      (each): Job => ({ stage: 'orders', plan: each, kind: '', isPromising: true }),
-    );
+    const jobs = undisturbedPlans(operations, timing).map(undisturbedJob);
     return { runs: 0, activity: done.audit.activity, timing, jobs };
   }
 
@@ -130,22 +136,58 @@ export class TaskRunner {
   }
 }
 
+const undisturbedJob = (plan: Plan): Job => ({
+  stage: 'orders',
+  plan,
+  kind: '',
+  isPromising: true,
+});
+
+function faultsOf(job: Job, run: PlannedRun, rules: Rules) {
+  const { jobs, points } = faultSuccessorsOf(job, run, rules);
+  const { order, deviations } = job.plan;
+  const paused = deviations.length === 0 ? pausedPlans(order, rules.timing) : [];
+  // Alternatives of a model that send the same messages may still leave it in other states.
+  const choices = deviations.map((each) =>
+    each.kind === 'choose' ? [each.at, each.alternative] : [],
+  );
+  const behaviour = `${behaviourOf(run)} ${choices}`;
+  return { behaviour, jobs: [...paused.map(undisturbedJob), ...jobs], points };
+}
+
+/** Without the points from the time on at which some property is no longer judged. */
+function withJudgedPoints(run: PlannedRun): PlannedRun {
+  const { cleanUps, unlimitedFromMs = Infinity } = run.outlook;
+  const untilMs = Math.min(unlimitedFromMs, ...cleanUps.map(({ fromMs }) => fromMs));
+  const last = run.plan.deviations.at(-1)?.at ?? -1;
+  return { ...run, points: run.points.filter(({ atMs }, at) => at <= last || atMs < untilMs) };
+}
+
 /** `operatedAtMs` is when the last operation has ended. */
-function timingOf({ points, bursts }: PlannedRun, subject: Subject, operatedAtMs: number): Timing {
+function timingOf(
+  { points, bursts, outlook }: PlannedRun,
+  subject: Subject,
+  operatedAtMs: number,
+): Timing {
   const { operations, execution, testBed } = subject;
-  const first = points.find((point) => point.kind === 'rest' && point.cause === 'operation');
+  const first = points.find((point) => point.kind === 'quiescent' && point.cause === 'operation');
   const firstOperationMs = Math.floor(first?.atMs ?? 0);
   const spanMs = operatedAtMs - firstOperationMs;
   const overlaps = operations.length > 1 && spanMs >= operations.length;
-  const quietMs = Math.max(leastMs.quiet, Math.ceil(1.1 * bursts.longestSilenceMs));
-  const lengths = [...testBed.log.timers.lengths].filter((ms) => ms <= execution.timersUpToMs);
+  // A deadline in the data counts as a timer, but no fault should last until a clean-up.
+  const { settleWithinMs, timersUpToMs } = execution;
+  const limitMs = Math.max(settleWithinMs, outlook.cleanUps.length > 0 ? 0 : timersUpToMs);
+  const deadlinesMs = bursts.silencesMs
+    .filter((ms) => ms <= (1 + slowGrowth) * limitMs)
+    .map((ms) => Math.ceil(1.1 * Math.min(ms, limitMs)));
+  const lengths = [...testBed.log.timers.lengths].filter((ms) => ms <= timersUpToMs);
   return {
     firstOperationMs,
     gapMs: overlaps ? Math.min(longestGapMs, Math.ceil(2 * spanMs)) : 1,
-    quietMs,
+    pace: calibratedPace(outlook),
     longMs: lengths.reduce(
       (most, ms) => Math.max(most, Math.ceil(ms) + 1000),
-      Math.max(leastMs.long, quietMs),
+      Math.max(leastMs.long, ...deadlinesMs),
     ),
   };
 }

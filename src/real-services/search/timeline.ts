@@ -3,22 +3,25 @@
  * ends or waits. Only then does time advance to the next timer or operation.
  */
 import type { NodeId } from '../../model/machine/effects.ts';
+import type { Choice } from '../../model/machine/process.ts';
 import type { Fault } from '../../model/situation/faults.ts';
 import type { Simulation, SteeringTimeline } from '../../simulator/events/simulation.ts';
+import { defaultGraceMs } from '../../simulator/faults/process-faults.ts';
 import type { PendingEvent } from '../../simulator/kernel/pending.ts';
 import { toMicroseconds } from '../../simulator/kernel/sampling.ts';
 import { Timeline } from '../../simulator/kernel/timeline.ts';
-import type { Deviation, Point, Rest, Step } from './plan.ts';
+import type { Steering } from '../../simulator/look-ahead/look-ahead.ts';
+import { Bursts } from './bursts.ts';
+import type { Deviation, Point, QuiescentPoint, Step } from './plan.ts';
 import { identityOf, isPoint, linkOf, type PointEvent, stepOf } from './points.ts';
 
-export interface Course {
+export interface TimelineOptions {
   readonly deviations: readonly Deviation[];
   /** The start times of the operations of each client. */
   readonly startsMs: ReadonlyMap<NodeId, readonly number[]>;
   /** The length of the timer that is due at a node. */
   readonly timerMsOf: (node: NodeId, nowMs: number) => number;
-  /** Asked before time advances, once all operations have begun and nothing is held. */
-  readonly endsBefore: (nextMs: number) => boolean;
+  readonly handlesSigterm: (node: NodeId) => boolean;
 }
 
 interface Hold {
@@ -27,18 +30,21 @@ interface Hold {
   readonly end: PendingEvent;
 }
 
-/** After so many events without a rest, as in a loop that never sleeps, each message takes a millisecond, and work takes turns. */
+/** After so many events in one burst, as in a loop that never sleeps, each message takes a millisecond, and work takes turns. */
 const eventsPerInstant = 1000;
 
-export class PlannedTimeline extends Timeline implements SteeringTimeline {
+export class PlannedTimeline extends Timeline implements SteeringTimeline, Steering {
   readonly points: Point[] = [];
   /** When the last operation or disturbance that has begun has ended, or will. */
   disturbedUntilMs = 0;
-  readonly #course: Course;
+  readonly #options: TimelineOptions;
   #simulation!: Simulation;
   /** The number of deviations that have been made. */
   #made = 0;
-  #unstarted: number;
+  #hasJumped = false;
+  readonly #bursts = new Bursts();
+  /** The ends of the holds that were released early. */
+  readonly #cancelled = new Set<PendingEvent>();
   /** What happens at once, in this order, and is no point. */
   readonly #urgent: PendingEvent[] = [];
   /** The points that the last step has caused, and a stack of the older ones. */
@@ -48,16 +54,15 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline {
   readonly #passed = new Set<unknown>();
   readonly #started = new Map<NodeId, number>();
   readonly #deadUntil = new Map<NodeId, number>();
-  #burst: { cause: Rest['cause'] | undefined; hasTraffic: boolean } = {
+  #burst: { cause: QuiescentPoint['cause'] | undefined; hasTraffic: boolean } = {
     cause: undefined,
     hasTraffic: false,
   };
   #eventsInBurst = 0;
 
-  constructor(course: Course) {
+  constructor(options: TimelineOptions) {
     super();
-    this.#course = course;
-    this.#unstarted = [...course.startsMs.values()].flat().length;
+    this.#options = options;
   }
 
   attach(simulation: Simulation): void {
@@ -66,11 +71,42 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline {
 
   /** Whether each deviation has found its point, at its time. */
   get hasFollowedPlan(): boolean {
-    return this.#made === this.#course.deviations.length;
+    return this.#made === this.#options.deviations.length;
   }
 
   override get events(): readonly PendingEvent[] {
-    return [...this.#urgent, ...this.#fresh, ...this.#ready, ...super.events];
+    const timed = super.events.filter((event) => !this.#cancelled.has(event));
+    return [...this.#urgent, ...this.#fresh, ...this.#ready, ...timed];
+  }
+
+  get bursts(): Bursts {
+    return this.#bursts.read(this.points);
+  }
+
+  quiescence(): Bursts | undefined {
+    const queues = [this.#urgent, this.#fresh, this.#ready, this.#holds];
+    if (queues.some(({ length }) => length > 0)) return undefined;
+    this.#endBurst();
+    return this.bursts;
+  }
+
+  override postpone(times: ReadonlyMap<PendingEvent, number>): void {
+    this.#hasJumped = true;
+    super.postpone(times);
+  }
+
+  /** A call of a model with an error rate succeeds, unless the plan makes it fail. */
+  override decide(index: number, enabled: readonly Choice[]): Choice | undefined {
+    const [success, failure] = ['SUCCEED', 'FAIL'].map((type) =>
+      enabled.find(({ event }) => event.type === type),
+    );
+    if (success === undefined || failure === undefined) return undefined;
+    const node = this.#nameOf(index);
+    this.#burst.cause ??= { node, timerMs: 0 };
+    const deviation = this.#note({ kind: 'call', from: node, to: node, name: 'call', data: '' });
+    if (deviation === undefined) return success;
+    this.#noteDisturbance(0);
+    return failure;
   }
 
   /** Schedules the end of a fault, which does nothing. An ordinary run does not end before it. */
@@ -87,7 +123,7 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline {
       const client = this.#nameOf(event.node);
       const count = this.#started.get(client) ?? 0;
       this.#started.set(client, count + 1);
-      const startMs = this.#course.startsMs.get(client)?.[count] ?? 0;
+      const startMs = this.#options.startsMs.get(client)?.[count] ?? 0;
       super.schedule({ ...event, at: Math.max(this.now, toMicroseconds(startMs)) });
     } else if (isPoint(event)) this.#fresh.push(event);
     else if (event.at <= this.now) this.#urgent.push(event);
@@ -109,7 +145,7 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline {
         const us = isEndless && event.kind === 'arrival' ? 1000 : Number(point?.kind === 'timer');
         return this.#at(this.now + us, event);
       }
-      if (this.#rests()) return this.#takeAfterRest();
+      if (this.#endBurst()) return this.#takeAfterBurst();
     }
   }
 
@@ -130,16 +166,19 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline {
   #admits(event: PointEvent): boolean {
     if (this.#simulation.isCancelled(event)) return true;
     const hold = this.#holds.find(({ link }) => link === linkOf(event));
-    if (hold?.events.push(event)) return false;
+    if (hold !== undefined) {
+      hold.events.push(event);
+      return false;
+    }
     const identity = identityOf(event);
     if (this.#passed.has(identity)) return true;
     this.#passed.add(identity);
     const step = stepOf(event, this.#ready, this.#simulation);
     const isDead = (node: NodeId) => (this.#deadUntil.get(node) ?? 0) > this.now;
-    const hasStarted = this.#simulation.watch?.isReady(this.now / 1000);
-    if (!hasStarted || isDead(step.from) || isDead(step.to)) return true;
+    if (isDead(step.from) || isDead(step.to)) return true;
     this.#burst.cause ??= { node: step.from, timerMs: 0 };
-    const deviation = this.#note(step);
+    const handlingSigterm = [...new Set([step.to, step.from])].filter(this.#options.handlesSigterm);
+    const deviation = this.#note({ ...step, handlingSigterm });
     if (event.kind === 'choice') {
       const index = deviation?.kind === 'choose' ? deviation.alternative : 0;
       Object.assign(event.choice, { event: event.choice.alternatives[index] });
@@ -155,7 +194,12 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline {
       this.#holds.push({ link: linkOf(event), events: [event], end });
       return false;
     }
-    if ('forMs' in deviation) {
+    if (deviation.kind === 'terminate') {
+      const { node, forMs } = deviation;
+      const signal = { type: 'fault.terminate', graceMs: defaultGraceMs, forMs } as const;
+      const { index } = this.#simulation.instance.node(node);
+      this.#urgent.push({ at, kind: 'signal', node: index, event: signal });
+    } else if ('forMs' in deviation) {
       const { kind, forMs } = deviation;
       const fault: Fault = { fault: 'kill', node: kind === 'kill sender' ? from : to, forMs };
       this.#deadUntil.set(fault.node, at + toMicroseconds(forMs));
@@ -172,21 +216,22 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline {
   }
 
   /** Ends the burst. Returns false if the plan releases a message then. */
-  #rests(): boolean {
+  #endBurst(): boolean {
     const { cause, hasTraffic } = this.#burst;
     [this.#burst, this.#eventsInBurst] = [{ cause: undefined, hasTraffic: false }, 0];
-    if (cause === undefined || this.#note({ kind: 'rest', cause, hasTraffic }) === undefined)
+    if (cause === undefined || this.#note({ kind: 'quiescent', cause, hasTraffic }) === undefined)
       return true;
     this.#release(this.#holds[0]);
     return false;
   }
 
-  #takeAfterRest(): PendingEvent | undefined {
-    while (super.events[0] && this.#simulation.isCancelled(super.events[0])) super.takeNext();
-    const nextMs = (super.events[0]?.at ?? Infinity) / 1000;
-    const mayEnd = this.#holds.length === 0 && this.#unstarted === 0;
-    if (nextMs === Infinity || (mayEnd && this.#course.endsBefore(nextMs))) return undefined;
-    return this.#takeTimed();
+  #takeAfterBurst(): PendingEvent | undefined {
+    for (let next = super.events[0]; next !== undefined; next = super.events[0]) {
+      if (!this.#cancelled.has(next) && !this.#simulation.isCancelled(next))
+        return this.#takeTimed();
+      super.takeNext();
+    }
+    return undefined;
   }
 
   #takeTimed(): PendingEvent {
@@ -194,9 +239,8 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline {
     const at = Math.max(this.now, event.at);
     if (event.kind === 'timer' && event.timer.id === 'wake') {
       const node = this.#nameOf(event.node);
-      this.#burst.cause ??= { node, timerMs: this.#course.timerMsOf(node, at / 1000) };
+      this.#burst.cause ??= { node, timerMs: this.#options.timerMsOf(node, at / 1000) };
     } else if (event.kind === 'operation' && this.#simulation.watch?.isReady(at / 1000)) {
-      this.#unstarted--;
       this.#noteDisturbance((at - this.now) / 1000, 'operation');
     } else if (event.kind === 'fault' && event.occurrence.fault.fault === 'kill')
       this.#noteDisturbance(0);
@@ -211,19 +255,27 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline {
   #release(hold: Hold | undefined, at = this.now): void {
     if (hold === undefined) return;
     this.#holds.splice(this.#holds.indexOf(hold), 1);
+    this.#cancelled.add(hold.end);
     this.#ready.push(...hold.events.reverse());
     this.#noteDisturbance((at - this.now) / 1000);
   }
 
-  #noteDisturbance(forMs: number, cause: Rest['cause'] = 'disturbance'): void {
+  #noteDisturbance(forMs: number, cause: QuiescentPoint['cause'] = 'disturbance'): void {
     this.#burst.cause = cause;
     this.disturbedUntilMs = Math.max(this.disturbedUntilMs, this.now / 1000 + forMs);
   }
 
-  #note(point: Step | Rest): Deviation | undefined {
+  #note(point: Step | QuiescentPoint): Deviation | undefined {
     const atMs = this.now / 1000;
-    const at = this.points.push({ ...point, atMs, isHolding: this.#holds.length > 0 }) - 1;
-    const deviation = this.#course.deviations[this.#made];
+    const at = this.points.length;
+    this.points.push({
+      ...point,
+      atMs,
+      isHolding: this.#holds.length > 0,
+      isDuringStart: this.#simulation.watch?.isReady(atMs) === false,
+      followsJump: this.#hasJumped,
+    });
+    const deviation = this.#options.deviations[this.#made];
     if (deviation?.at !== at || deviation.atMs !== atMs) return undefined;
     this.#made++;
     return deviation;

@@ -65,7 +65,12 @@ function explainOpaque(
   });
   const property =
     name === undefined ? undefined : { name, ...(description && { description }), isLemma: false };
-  const facts = execution.factsAbout(name ?? '', replayed.end);
+  // A check has no outcome of a run to print, so the reason is one of its facts.
+  const { outcome, reason } = (file.header.origin === 'check' && file.footer.result) || {};
+  const facts = [
+    ...execution.factsAbout(name ?? '', replayed.end),
+    ...(outcome === 'stuck' && reason !== undefined ? [reason] : []),
+  ];
   return withCalls(
     { ...projected, causes: { property, facts, rows, isComplete: false } },
     calls,

@@ -230,7 +230,8 @@ export class Execution {
         ({ immediate }) => immediate === true,
       );
       if (enabled.length === 0) continue;
-      const { event } = drawByWeight(process, enabled, this.#parts.streams);
+      const { timeline, streams } = this.#parts;
+      const { event } = timeline.decide?.(node, enabled) ?? drawByWeight(process, enabled, streams);
       const choice: ActingDecision = { type: 'choose', process, event };
       validateChoiceCount(++this.#immediateCount, choice);
       this.act(node, choice);

@@ -237,6 +237,13 @@ export class Simulation {
     return this.#overdue === undefined ? pending : [...pending, this.#overdue];
   }
 
+  /** Gives pending events later times, in microseconds. */
+  postpone(times: ReadonlyMap<PendingEvent, number>): void {
+    if (this.#overdue !== undefined) this.#timeline.schedule(this.#overdue);
+    this.#overdue = undefined;
+    this.#timeline.postpone(times);
+  }
+
   /** Whether another event is scheduled for this very instant. */
   get isDue(): boolean {
     return this.#timeline.events[0]?.at === this.now;

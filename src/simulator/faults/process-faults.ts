@@ -13,7 +13,7 @@ import { toMicroseconds } from '../kernel/sampling.ts';
 import type { Timeline } from '../kernel/timeline.ts';
 import type { FaultReporter } from './active-faults.ts';
 
-const defaultGraceMs = 30_000;
+export const defaultGraceMs = 30_000;
 
 /** Clients never fail, and only a program has a handler for SIGTERM. */
 export const canSuffer = (kind: ProcessFault['fault'], role: NodeRole | undefined): boolean =>

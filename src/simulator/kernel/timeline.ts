@@ -1,4 +1,5 @@
 /** Virtual time and the queue of scheduled events, shared by all parts of a simulation. */
+import type { Choice } from '../../model/machine/process.ts';
 import { EventQueue } from './event-queue.ts';
 import type { PendingEvent } from './pending.ts';
 
@@ -29,6 +30,16 @@ export class Timeline {
   schedule(event: PendingEvent): void {
     if (event.kind === 'fault') this.faults++;
     this.#queue.push(event);
+  }
+
+  /** A timeline that steers a run may decide an immediate choice, which is otherwise drawn. */
+  decide?(node: number, enabled: readonly Choice[]): Choice | undefined;
+
+  /** Gives scheduled events later times. A timer is known by its identity, so they change in place. */
+  postpone(times: ReadonlyMap<PendingEvent, number>): void {
+    const all = Array.from({ length: this.#queue.size }, () => this.#queue.pop() as PendingEvent);
+    for (const [event, at] of times) Object.assign(event, { at });
+    for (const event of all) this.#queue.push(event);
   }
 
   /** Takes the earliest event; of events at the same time, the one that was scheduled first. */

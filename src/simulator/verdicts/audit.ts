@@ -2,20 +2,24 @@
 import type { OpaqueExecution } from '../../model/system/opaque-execution.ts';
 import type { View } from '../../model/system/view.ts';
 import type { PendingAtHorizon } from '../horizon.ts';
+import type { LateProgress } from '../look-ahead/ordinary-run.ts';
 import type { Run } from '../options.ts';
 
 interface Circumstances {
   /** The last state of the run, or of its continuation. */
   readonly end: View;
   readonly pastHorizon: PendingAtHorizon | undefined;
+  readonly late: LateProgress;
+  /** The reason to give if the run is stuck. */
+  readonly overdue: string | undefined;
   /** Executes the same run without its faults. */
   readonly withoutFaults?: () => Run;
 }
 
 export function audited(
   run: Run,
-  { audit, settleWithinMs, vacuityOf }: OpaqueExecution,
-  { end, pastHorizon, withoutFaults }: Circumstances,
+  { audit, vacuityOf }: OpaqueExecution,
+  { end, pastHorizon, late, overdue, withoutFaults }: Circumstances,
 ): Run {
   const [hasFailed, hasFaults] = [run.verdict === 'violated', run.faults.length > 0];
   let found = audit({ end, hasFailed, hasFaults });
@@ -36,10 +40,15 @@ export function audited(
         : undefined;
   // A violation ends the run early, possibly while messages are held, and stands all the same.
   const undecided = hasFailed ? undefined : gap;
-  const result = { ...found, doubt: found.doubt ?? undecided };
+  const activity = { ...found.activity, ...(late.lookAhead && { lookAhead: late.lookAhead }) };
+  const result = {
+    ...found,
+    activity,
+    ...(late.recordedTimers && { recordedTimers: late.recordedTimers }),
+    doubt: found.doubt ?? late.doubt ?? undecided,
+  };
   const reason = result.doubt ?? result.vacuity;
   if (reason === undefined) {
-    const overdue = `the work is unfinished ${settleWithinMs / 1000} s after the last fault and the end of the run`;
     return Object.assign(
       run,
       { audit: result },

@@ -31,7 +31,7 @@ export function settleDeadline(simulation: Simulation): () => boolean {
 }
 
 /** The timers that a program sets are its own choice, so they never extend the deadline. */
-function canBeDelayed(event: PendingEvent, { instance }: Simulation): boolean {
+export function canBeDelayed(event: PendingEvent, { instance }: Simulation): boolean {
   if (event.kind !== 'timer') return event.kind !== 'ask';
   const { process } = definitionOf(instance.nodes[event.node] as NodeDefinition, event.process);
   return process.work?.includes(event.timer.delay) === true;

@@ -50,9 +50,10 @@ describe('the stages', () => {
     // axby and xayb need two preemptions.
     expect(journalsOf('orders', 'preemption')).toEqual(['abxy', 'axyb', 'xaby', 'xyab']);
     // Each of the four requests and its response is a point, and those of the first operation again before a pause.
+    // The two orders have different responses, so both are disturbed.
     expect(schedules?.stages.slice(2, 4)).toMatchObject([
-      { name: 'fault', status: 'exhausted', points: 12 },
-      { name: 'late message', status: 'exhausted', points: 12 },
+      { name: 'fault', status: 'exhausted', points: 24 },
+      { name: 'late message', status: 'exhausted', points: 24 },
     ]);
   });
 

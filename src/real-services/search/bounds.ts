@@ -1,0 +1,29 @@
+/** The bounds and assumptions of a search, in words. */
+import { formatMeasured } from '../../model/data/format-duration.ts';
+import { quietMs } from '../../simulator/look-ahead/fast-forward.ts';
+import { describeOrders } from './orders.ts';
+import { shortOutageMs, type Timing } from './plan.ts';
+import type { Subject } from './runner.ts';
+import { maxAlternatives } from './successors.ts';
+
+export function boundsOf({ operations }: Subject, { longMs }: Timing): string[] {
+  const long = formatMeasured(longMs);
+  return [
+    describeOrders(operations),
+    ...(operations.length > 0 ? [`one operation may follow a pause of up to ${long}`] : []),
+    `a fault is a reset, SIGTERM, an error of a model with an errorRate, or a kill for ${shortOutageMs} ms or ${long}`,
+    `a message, commit or file call is up to ${long} late, and arrives when other work has ended or waits`,
+  ];
+}
+
+export const assumptionsOf = (hasChoices: boolean): string[] => [
+  'fixed random inputs',
+  'a poll that repeats itself is idle, and is not disturbed',
+  `after ${formatMeasured(quietMs)} without new work, only the clock matters, and not the number of idle polls`,
+  'the opening of connections is not disturbed',
+  ...(hasChoices
+    ? [
+        `at most ${maxAlternatives} choices of modelled services in a run differ from their first alternative`,
+      ]
+    : []),
+];

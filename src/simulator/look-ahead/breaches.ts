@@ -1,0 +1,48 @@
+/** Evaluates the properties of a run of real services, and remembers when and why each became false. */
+import type { Change } from '../../model/system/opaque-execution.ts';
+import type { State } from '../../model/system/state.ts';
+import type { Simulation } from '../events/simulation.ts';
+import type { PropertyEvaluator } from '../verdicts/property-evaluator.ts';
+
+export interface Breach {
+  readonly property: string;
+  readonly isInvariant: boolean;
+  readonly atMs: number;
+  /** Undefined if no write has caused it, but an operation, an exit or the clock. */
+  readonly change: Change | undefined;
+}
+
+export interface BreachEvaluator extends PropertyEvaluator {
+  /** The invariants that have been violated, and the end conditions that are false now. */
+  readonly breaches: ReadonlyMap<string, Breach>;
+}
+
+/** The run of a model has no look-ahead, and records none. */
+export function withBreaches(
+  evaluator: PropertyEvaluator,
+  simulation: Simulation,
+): BreachEvaluator {
+  const { watch } = simulation;
+  const breaches = new Map<string, Breach>();
+  if (watch === undefined) return { ...evaluator, breaches };
+  let before = simulation.state;
+  const note = (property: string, isInvariant: boolean, after: State): void => {
+    if (breaches.has(property)) return;
+    const change = watch.changeBetween(before.observed, after.observed, property);
+    breaches.set(property, { property, isInvariant, atMs: simulation.now / 1000, change });
+  };
+  return {
+    ...evaluator,
+    breaches,
+    evaluateState(state) {
+      const isSafe = evaluator.evaluateState(state);
+      for (const { name, verdict } of isSafe ? [] : evaluator.verdicts())
+        if (verdict === 'violated') note(name, true, state);
+      for (const { property, isViolated } of evaluator.liveness)
+        if (isViolated) note(property.name, false, state);
+        else breaches.delete(property.name);
+      before = state;
+      return isSafe;
+    },
+  };
+}

@@ -1,0 +1,100 @@
+/** The result of a look-ahead, and the repetitions that confirm or refute a suspicion. */
+import { formatMeasured } from '../../model/data/format-duration.ts';
+import type { LookAheadActivity } from '../../model/system/activity.ts';
+import type { State } from '../../model/system/state.ts';
+import type { Breach } from './breaches.ts';
+import { defaultPace, type Pace, paceAfter, type Suspicion } from './pace.ts';
+
+export const maxSteps = 200_000;
+
+/** If a recovery keeps needing a jump, it is the jump that causes it. */
+const maxRefutedRecoveries = 2;
+
+/** Without jumps, it would have happened between `fromMs` and `atMs`. */
+export type CleanUp = Breach & { readonly fromMs: number };
+
+export type Result =
+  | { readonly kind: 'passed' }
+  | { readonly kind: 'endless' }
+  | { readonly kind: 'threw'; readonly atMs: number; readonly message: string }
+  /** A run without jumps that is recorded until `atMs` shows it. */
+  | { readonly kind: 'failed'; readonly atMs: number; readonly breach?: Breach | undefined }
+  | ({ readonly kind: 'suspected' } & Suspicion);
+
+export interface Outlook {
+  readonly result: Result;
+  readonly pace: Pace;
+  readonly steps: number;
+  /** The last state; if the run has passed or thrown, the last one in which all properties held. */
+  readonly state: State;
+  readonly cleanUps: readonly CleanUp[];
+  readonly settledAfterMs: number;
+  readonly unlimitedFromMs: number | undefined;
+}
+
+export interface Conclusion<T> {
+  readonly last: T;
+  readonly failure?: Extract<Result, { readonly kind: 'failed' }>;
+  readonly doubt?: string;
+}
+
+/** Repeats a run with ever fewer jumps, until its result no longer depends on them. */
+export function conclude<T extends { readonly outlook: Outlook }>(
+  first: T,
+  repeat: (pace: Pace, previous: T) => T,
+): Conclusion<T> {
+  const suspicions: Suspicion[] = [];
+  for (let last = first; ; ) {
+    const { result, pace, cleanUps } = last.outlook;
+    if (result.kind === 'passed') return { last };
+    if (result.kind === 'endless') return { last, doubt: whyEndless(suspicions.at(-1)) };
+    if (result.kind === 'threw') {
+      const doubt = `a run throws after ${formatMeasured(result.atMs)} (${result.message}); correct that, or end the runs before it with lookAheadMs`;
+      return { last, doubt };
+    }
+    if (result.kind === 'failed') {
+      const doubt = result.breach && whyHidden(result.breach, cleanUps);
+      return doubt === undefined ? { last, failure: result } : { last, doubt };
+    }
+    suspicions.push(result);
+    const recoveries = suspicions.filter(({ of }) => of === 'recovery');
+    if (recoveries.length > maxRefutedRecoveries)
+      return { last, failure: { kind: 'failed', atMs: recoveries[0]?.atMs ?? 0 } };
+    last = repeat(paceAfter(pace, suspicions), last);
+  }
+}
+
+/** The pace for all runs of a system, from the outlook of one without faults. */
+export function calibratedPace({ pace: { limit }, cleanUps: [first] }: Outlook): Pace {
+  return { ...defaultPace, ...(limit && { limit }), ...(first && { cleanUpFromMs: first.fromMs }) };
+}
+
+export function activityOf(outlook: Outlook, ms: number): LookAheadActivity {
+  const { pace, cleanUps, unlimitedFromMs, settledAfterMs } = outlook;
+  const misled = unlimitedFromMs === undefined ? [] : (pace.limit?.properties ?? []);
+  const cutShort = Object.fromEntries([
+    ...misled.map((property) => [property, { atMs: unlimitedFromMs }]),
+    ...cleanUps.map(({ property, atMs, change }) => [property, { atMs, cleanUp: change?.text }]),
+  ]);
+  return { ms, settledAfterMs: Math.round(settledAfterMs), cutShort };
+}
+
+function whyEndless(suspicion: Suspicion | undefined): string {
+  const steps = `${maxSteps.toLocaleString('en')} steps`;
+  if (suspicion === undefined)
+    return `a run did not come to rest in ${steps}; look for a loop that never sleeps, or use fuzz`;
+  const { of, properties, atMs } = suspicion;
+  const what = of === 'recovery' ? 'the end conditions hold' : `"${properties[0]}" is violated`;
+  return `with idle time skipped, ${what} after ${formatMeasured(atMs)}, but confirming that takes over ${steps}; configure a shorter deadline or rarer polls for the test, or lower lookAheadMs`;
+}
+
+/** A recorded run would blame the clean-up instead. */
+function whyHidden(breach: Breach, cleanUps: readonly CleanUp[]): string | undefined {
+  const earlier = cleanUps.find(
+    ({ atMs, isInvariant }) => atMs <= breach.atMs && (isInvariant || !breach.isInvariant),
+  );
+  return (
+    earlier &&
+    `"${breach.property}" is violated after ${formatMeasured(breach.atMs)}, when a clean-up has already broken "${earlier.property}" (${earlier.change?.text}); let that condition allow for the clean-up, or lower lookAheadMs`
+  );
+}

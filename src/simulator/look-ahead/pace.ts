@@ -1,0 +1,53 @@
+/** How boldly a run jumps over idle time. It becomes more careful when jumps may have misled. */
+
+export interface Pace {
+  /** No jump begins before this time. */
+  readonly exactUntilMs: number;
+  /** The length of a jump, as a share of the time since the last disturbance. */
+  readonly growth: number;
+  /** Set once longer jumps have suggested violations of these properties. */
+  readonly limit?: { readonly jumpMs: number; readonly properties: readonly string[] };
+  /** From this time on, a run without faults has a clean-up that breaks a property. */
+  readonly cleanUpFromMs?: number;
+}
+
+/** Idle time doubles, so a poller is run within any period that ends twice as late as it begins. */
+export const defaultPace: Pace = { exactUntilMs: 0, growth: 1 };
+
+/** For a run that measures deadlines, or waits for a recovery that may take many polls. */
+export const slowGrowth = 0.25;
+
+/** A result that jumps may have caused, since they also delay heartbeats. */
+export interface Suspicion {
+  readonly of: 'violation' | 'recovery';
+  readonly properties: readonly string[];
+  readonly atMs: number;
+  /** The longest jump before it. */
+  readonly jumpMs: number;
+}
+
+/** A later violation is costly to confirm, so it must first survive shorter jumps. */
+const screenedFromMs = 900_000;
+/** After so many suspected violations, their properties are no longer judged after any jump. */
+const maxSuspicions = 5;
+const slackMs = 2000;
+
+/** The pace at which to repeat a run, given its suspicions so far. The last of them is open. */
+export function paceAfter(pace: Pace, suspicions: readonly Suspicion[]): Pace {
+  const last = suspicions.at(-1) as Suspicion;
+  const exactUntil = (ms: number): Pace => ({
+    ...pace,
+    exactUntilMs: Math.max(pace.exactUntilMs, ms + slackMs),
+  });
+  const alike = suspicions.filter(({ of }) => of === last.of);
+  if (last.of === 'recovery') return exactUntil(alike.length * last.atMs);
+  const all = [...alike, ...(pace.limit ? [pace.limit] : [])];
+  const properties = [...new Set(all.flatMap((each) => each.properties))];
+  const shortestMs = Math.min(...all.map(({ jumpMs }) => jumpMs));
+  if (pace.limit === undefined && last.atMs > screenedFromMs)
+    return { ...pace, limit: { jumpMs: shortestMs / 4, properties } };
+  // One refutation may be due to work that has ended since. A second points to a heartbeat.
+  if (alike.length === 1) return exactUntil(last.atMs);
+  const jumpMs = alike.length < maxSuspicions ? shortestMs / 2 : 0;
+  return { ...exactUntil(last.atMs), limit: { jumpMs, properties } };
+}

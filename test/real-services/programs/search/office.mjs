@@ -1,0 +1,132 @@
+/** Services whose bugs need a distant deadline or a particular fault. `fixed` removes them. */
+import { readFile, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { setTimeout as sleep } from 'node:timers/promises';
+import pg from 'pg';
+
+const { service, prefix = '', ...env } = process.env;
+const has = (flag) => env[flag] === 'true';
+const isFixed = has('fixed');
+const deadline = `interval '${env.deadlineSeconds} s'`;
+const pool = new pg.Pool({ host: 'db', user: 'app' }).on('error', () => {});
+
+async function sql(text) {
+  if (has('isNoisy')) console.log(text, (await pool.query('select count(*) from jobs')).rows);
+  return (await pool.query(text)).rows;
+}
+
+function pay(key) {
+  const headers = key ? { 'idempotency-key': prefix + key } : {};
+  return fetch(`http://bank/${env.route}`, { method: 'POST', headers });
+}
+
+async function every(ms, work) {
+  for (;;)
+    await sleep(ms)
+      .then(work)
+      .catch(() => {});
+}
+
+const poll = (work) => every(Number(env.pollMs), work);
+const finish = () => sql(`update jobs set state = 'done'`);
+const claim = async () =>
+  (
+    await sql(
+      `update jobs set until = now() + ${deadline} where state = 'new' and until < now() returning 1`,
+    )
+  ).length > 0;
+const isDue = `created + ${deadline} < now()`;
+
+const starts = {
+  // A job whose lease has run out is paid again.
+  lease: () => poll(async () => (await claim()) && pay(isFixed && 'job').then(finish)),
+  // So is one that is first due long after the start.
+  schedule: () =>
+    poll(async () => {
+      if ((await sql(`select from jobs where state = 'new' and ${isDue}`)).length > 0)
+        await pay(isFixed && 'job').then(finish);
+    }),
+  // After an error, the heartbeat keeps the lease forever.
+  zombie: () =>
+    poll(async () => {
+      if (!(await claim())) return;
+      const renew = `update jobs set until = now() + ${deadline} where until > now()`;
+      const heartbeat = setInterval(() => sql(renew).catch(() => {}), 4000);
+      const stop = () => clearInterval(heartbeat);
+      await pay('job')
+        .then(finish)
+        .then(stop, isFixed ? stop : undefined);
+    }),
+  // SIGTERM hands back a job that is being paid.
+  drain() {
+    let round;
+    poll(async () => {
+      const taken = await sql(`update jobs set state = 'taken' where state = 'new' returning 1`);
+      if (taken.length > 0)
+        round = pay()
+          .then(finish)
+          .catch(() => {});
+    });
+    process.on('SIGTERM', async () => {
+      if (isFixed) await round;
+      else await sql(`update jobs set state = 'new' where state = 'taken'`).catch(() => {});
+      process.exit(0);
+    });
+  },
+  // A migration is recorded in a second statement.
+  async migration() {
+    const record = isFixed ? `, state = 'done'` : '';
+    await sql(`update jobs set credit = credit + 1 ${record} where state = 'new'`);
+    await finish();
+  },
+  // The others are correct.
+  heartbeat: () =>
+    poll(() =>
+      sql(`update jobs set until = now() + ${deadline}, state = 'taken',
+        credit = case when state = 'taken' and until < now() then 2 else credit end`),
+    ),
+  purge: () => poll(() => sql(`delete from jobs where ${isDue}`)),
+  archive: () => poll(() => sql(`update jobs set state = 'gone' where state = 'new' and ${isDue}`)),
+};
+
+async function addNote() {
+  const count = Number(await readFile('notes.txt', 'utf8').catch(() => 0)) + 1;
+  await writeFile('notes.txt', String(count));
+  return count;
+}
+
+let lastNote = Promise.resolve();
+const hits = new Set();
+const startedAt = Date.now();
+const routes = {
+  ping() {},
+  // Only after a cancellation does a payment become credit, in a statement that is retried blindly.
+  async paid() {
+    if ((await sql(`select from jobs where state = 'cancelled'`)).length === 0) return;
+    const credit = () => sql(`update jobs set credit = ${isFixed ? 0 : 'credit'} + 1`);
+    await credit().catch(credit);
+  },
+  cancel: async () => void (await sql(`update jobs set state = 'cancelled'`)),
+  // Two requests read the file before either writes it.
+  note() {
+    lastNote = isFixed ? lastNote.then(addNote) : addNote();
+    return lastNote;
+  },
+  // An error of the bank counts as a payment.
+  charge: async () => ((await pay()).ok || !isFixed ? 'paid' : 'unpaid'),
+  // Two hits in one millisecond count as one.
+  hit: () => `${startedAt} ${hits.add(isFixed ? hits.size : Date.now()).size}`,
+};
+
+const started = starts[service]?.();
+if (service === 'migration') await started;
+if (has('hasIdlePoller')) every(1700, () => sql(`select from jobs where state = 'urgent'`));
+if (has('hasHeartbeat')) every(5000, () => sql('update workers set seen = now()'));
+
+createServer(async (request, response) => {
+  try {
+    response.end(JSON.stringify((await routes[request.url.slice(1 + prefix.length)]()) ?? null));
+  } catch {
+    response.writeHead(503).end();
+  }
+}).listen(80);
