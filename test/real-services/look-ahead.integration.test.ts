@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { describeLimits } from '../../src/cli/output/activity-text.ts';
 import { attempt } from '../../src/fuzzing/attempt.ts';
-import { type AnySystem, type Fault, type Run, run } from '../../src/index.ts';
+import { type AnySystem, type Fault, type Run, type RunFile, run } from '../../src/index.ts';
 import { instantiate } from '../../src/model/system/instance.ts';
 import { hasTool } from '../prerequisites.ts';
 import { deep } from '../sizes.ts';
@@ -38,7 +38,8 @@ describe.runIf(hasTool('postgres'))('a lease', () => {
     const { properties } = explore(
       office('lease', slowly, { invariants: {}, endConditions: { once } }),
     );
-    expect(properties[0]?.counterexample?.footer.result?.reason).toMatch(
+    const file = properties[0]?.counterexample as RunFile;
+    expect(file.footer.result?.reason).toMatch(
       /"once" held until a change after about \d minutes \(bank: pay\).*lookAheadMs/,
     );
   });

@@ -5,6 +5,7 @@ import { parseRunFile } from '../../src/files/run-file.ts';
 import { type AnySystem, invariant, run, runFileOf, variant } from '../../src/index.ts';
 import { sealRunFile } from '../../src/model/relation/run-checksum.ts';
 import { builtInSystem } from '../../src/patterns/registry.ts';
+import { client, defineRealServices } from '../../src/real-services/index.ts';
 import { behaviourChanges, declaredChange } from '../../src/simulator/replay/behaviour-changes.ts';
 import { openRun } from '../../src/simulator/replay/open-run.ts';
 import { lateAck, lockWait } from '../cli/stored/components.ts';
@@ -108,6 +109,20 @@ test('a run of 0.4.0 in which a resend executed a slow handler again is correcte
   expect(openRun(slowHandler, file, source).mismatch).toMatchObject({
     isCorrected: true,
     reason: expect.stringContaining('a resend joins'),
+  });
+});
+
+test('a run of 0.4.0 whose file call took no time is corrected', () => {
+  const url = new URL('../cli/stored/run-file-call-0.4.0.jsonl', import.meta.url);
+  const file = parseRunFile(readFileSync(url, 'utf8'), 'file-call');
+  const entry = new URL('../real-services/programs/note-taker.mjs', import.meta.url);
+  const nodes = { user: client(entry, { operations: [{ type: 'note' }] }) };
+  const source = { named: 'notes.mjs', module: file.header.module as string };
+  expect(
+    openRun(defineRealServices({ name: 'notes', nodes }), file, source).mismatch,
+  ).toMatchObject({
+    isCorrected: true,
+    reason: expect.stringContaining('file call'),
   });
 });
 

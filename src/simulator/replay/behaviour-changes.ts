@@ -18,6 +18,8 @@ export interface BehaviourChange {
   readonly kind?: RegExp;
   /** Matches the JSON of some recorded decision, for a change that concerns only the runs that use a feature. */
   readonly decision?: RegExp;
+  /** Matches the id of some timer that the replay arms, for a feature that no decision shows. */
+  readonly timer?: RegExp;
   /** Completes the sentence "Since 0.2.0, ...". */
   readonly change: string;
 }
@@ -134,13 +136,27 @@ export const behaviourChanges: readonly BehaviourChange[] = [
     decision: /"type":"SQL (?!session|result|error|notification)/,
     change: 'the commit of a function or of DDL takes time, as that of any other write',
   },
+  ...(['step', 'states', 'data', 'verdict'] as const).map((field) => ({
+    release: '0.5.0',
+    system: /\.[cm]?[jt]s(#|$)/,
+    field,
+    timer: /^timer\.work \{"file":/,
+    change: 'an asynchronous file call of a real program takes time',
+  })),
+  {
+    release: '0.5.0',
+    system: /\.[cm]?[jt]s(#|$)/,
+    field: 'outcome',
+    kind: /^stuck, now recovered: the pending work is finished within/,
+    change: 'real services have until lookAheadMs to meet their end conditions',
+  },
 ];
 
 /** The declared change that explains why a run of this system, recorded by this release, has this difference. */
 export function declaredChange(
   system: string,
   recordedBy: string,
-  { field, kind = '' }: Difference,
+  { field, kind = '', timers = [] }: Difference,
   decisions: RunFile['decisions'] = [],
 ): BehaviourChange | undefined {
   return behaviourChanges.find(
@@ -149,6 +165,7 @@ export function declaredChange(
       entry.system.test(system) &&
       entry.field === field &&
       (entry.kind?.test(kind) ?? true) &&
+      (entry.timer === undefined || timers.some((id) => entry.timer?.test(id))) &&
       (entry.decision === undefined ||
         decisions.some(({ decision }) => entry.decision?.test(JSON.stringify(decision)))),
   );

@@ -17,7 +17,14 @@ export interface Difference {
    */
   readonly field: 'definition' | 'verdict' | 'step' | 'states' | 'data' | 'outcome';
   readonly kind?: string;
+  /** The ids of the timers that the replay has armed until then. */
+  readonly timers?: readonly string[];
 }
+
+export const armedTimers = (replay: Replay | undefined): string[] =>
+  (replay?.trace ?? []).flatMap(({ effects }) =>
+    effects.flatMap((effect) => (effect.type === 'arm' ? effect.timer.id : [])),
+  );
 
 /** The first difference of a replay that does not end in the recorded state. */
 export function firstDifference(

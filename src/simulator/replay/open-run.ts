@@ -13,7 +13,7 @@ import { isDeadEnd } from '../verdicts/dead-ends.ts';
 import type { Ending } from '../verdicts/outcome.ts';
 import { isDisturbance, quietMs } from '../verdicts/quiet-time.ts';
 import { declaredChange } from './behaviour-changes.ts';
-import { type Difference, firstDifference } from './first-difference.ts';
+import { armedTimers, type Difference, firstDifference } from './first-difference.ts';
 import { contradictsSeed, reproduce } from './recorded-run.ts';
 import { type Divergence, type Replay, type ReplayedPrefix, replayPrefix } from './replay.ts';
 
@@ -60,7 +60,10 @@ export function openRun(system: AnySystem, file: RunFile, source: SystemSource):
   const cause = userCause(system, file, source);
   if (cause === undefined) {
     const verdict = recordedVerdictOf(file, system);
-    const difference = firstDifference(file, verdict, replay, divergence);
+    const difference = {
+      ...firstDifference(file, verdict, replay, divergence),
+      timers: armedTimers(replay),
+    };
     const isUnsettled = replay?.ending?.outcome === 'stuck' && verdict !== 'violated';
     return {
       replay: isUnsettled ? { ...replay, ending: withUnknownEnding } : replay,
