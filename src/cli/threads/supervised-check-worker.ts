@@ -1,6 +1,7 @@
 /** The worker that supervised-check.ts starts. It runs the whole command. */
 import { accessSync, constants } from 'node:fs';
 import module from 'node:module';
+import { setFlagsFromString } from 'node:v8';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { trackInputs } from '../../files/inputs.ts';
 import { validateFileArguments } from '../arguments/file-arguments.ts';
@@ -69,11 +70,20 @@ trackInputs(async () => {
   const { checkCommand } = await import('../commands/check.ts');
   // This also registers the files that no output may overwrite.
   await validateFileArguments([specifier], { ...flags }, io.cwd);
+  optimiseLater();
   return checkCommand(specifier, flags, io);
 }).then(
   (code) => post({ kind: 'done', code }),
   (error: unknown) => post(serializeError(error)),
 );
+
+/**
+ * A check has many short phases, and V8 spends a quarter of its CPU time on optimising code that is then
+ * done. The flag is set after the imports, since it invalidates Node's code cache. Later versions lack it.
+ */
+function optimiseLater(): void {
+  if (process.versions.node.startsWith('20.')) setFlagsFromString('--interrupt-budget=400000');
+}
 
 /** Node holds back the output of a busy worker, so a `console.log` would come after the verdict. */
 function forward(stream: NodeJS.WriteStream, write: (text: string) => void): void {
