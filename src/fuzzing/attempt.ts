@@ -54,10 +54,11 @@ export function attempt(
   try {
     let result = execute();
     const isOpen = (): boolean => result.broken.length === 0 && !result.isStorm;
-    const { outcome, verdict, virtualMs, continuation } = result.done;
+    const { outcome, verdict, virtualMs, continuation, audit } = result.done;
     const mayWait = system.settled !== undefined || verdict === 'unknown';
-    const isFinal =
-      result.done.audit?.vacuity !== undefined && result.done.audit.doubt === undefined;
+    const isVacuous = audit?.vacuity !== undefined && audit.doubt === undefined;
+    // A run with a given horizon does not look ahead, and so would lose a doubt that arose there.
+    const isFinal = isVacuous || audit?.activity.lookAhead !== undefined;
     if (isOpen() && outcome === 'unknown' && mayWait && continuation === undefined && !isFinal)
       result = execute(virtualMs + recoveryMs(instance));
     const last = result.done.continuation;

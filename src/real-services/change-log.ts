@@ -17,10 +17,15 @@ interface StoreMark extends StoreCall {
 interface Write {
   readonly text: string;
   readonly deletes: boolean;
+  /** The tables in which it inserts or updates rows. */
+  readonly updates?: readonly string[];
 }
 
 const maxTextLength = 160;
 const redisDeletion = /^(DEL|UNLINK|[HX]DEL|[LSZ]REM\w*|[LX]TRIM)$/;
+const sqlUpdate = /\b(?:insert\s+into|merge\s+into|update)\s+(?:only\s+)?([\w$."]+)/gi;
+/** A deletion of a range, as of the rows above some age. */
+const sqlPurge = /^delete\s.*(?<![-<>#@=])[<>](?![<>@])/is;
 
 export class ChangeLog {
   /** When a store was last written, or a program or model got a request, which may be a write. */
@@ -29,10 +34,16 @@ export class ChangeLog {
   /** The last statements of each SQL session, by node and number, since its last commit. */
   readonly #statements = new Map<string, string[]>();
   /** By query: the write after which its rows last changed. The clock needs none. */
-  readonly #causes = new Map<string, Write | undefined>();
+  readonly #causes = new Map<string, (Write & Pick<Change, 'purges'>) | undefined>();
+  /** By query: the tables that it reads. */
+  readonly #tables = new Map<string, readonly string[]>();
   #lastCall: Change | undefined;
+  readonly #purges = new Set<string>();
 
-  record({ name, kind }: RealNode, { now }: Input, { actions, writes = [] }: Output): void {
+  record({ name, kind }: RealNode, { now }: Input, output: Output): void {
+    const { actions, writes = [], reads = {} } = output;
+    for (const [query, tables] of Object.entries(reads))
+      this.#tables.set(query, tables.map(bareName));
     const marks: (StoreMark & { readonly name: string })[] = [];
     for (const action of actions) {
       if (action.type === 'mark' && (kind === 'postgres' || kind === 'redis'))
@@ -50,12 +61,27 @@ export class ChangeLog {
     for (const table of writes) this.#work.set(`${name} ${kind === 'redis' ? '' : table}`, now);
     const hasCommitted = actions.some(({ type }) => type === 'sync');
     const committed = kind === 'postgres' ? this.#committed(name, marks, hasCommitted) : [];
+    const purges = committed
+      .filter((text) => sqlPurge.test(text))
+      .map((text) => `${name}: ${shortened(text.replaceAll(/'[^']*'|\$?\b\d+/g, '?'))}`);
+    for (const purge of purges) this.#purges.add(purge);
     const queries = marks.filter((mark) => mark.name === 'rows');
     if (queries.length === 0) return;
     const all = kind === 'postgres' ? sqlWrites(committed) : marks.flatMap(redisWrites);
-    const write = all.find(({ deletes }) => deletes) ?? all.at(-1);
-    for (const { condition = '' } of queries)
-      this.#causes.set(condition, write && { ...write, text: `${name}: ${shortened(write.text)}` });
+    for (const { condition = '' } of queries) {
+      const write = causeAmong(all, this.#tables.get(condition) ?? []);
+      this.#causes.set(
+        condition,
+        write && { ...write, purges, text: `${name}: ${shortened(write.text)}` },
+      );
+    }
+  }
+
+  /** The deletions of ranges of rows since the last call, without their literals. */
+  takePurges(): readonly string[] {
+    const purges = [...this.#purges];
+    this.#purges.clear();
+    return purges;
   }
 
   /** The kinds of work since the last call, each with its last time. */
@@ -74,7 +100,11 @@ export class ChangeLog {
     if (write === undefined)
       return hasFewerRows ? { text: 'rows expire by the clock', removal: 'hides' } : undefined;
     const removal = write.deletes ? 'deletes' : hasFewerRows ? 'hides' : undefined;
-    return { text: write.text, ...(removal && { removal }) };
+    return {
+      text: write.text,
+      purges: write.deletes ? write.purges : [],
+      ...(removal && { removal }),
+    };
   }
 
   /** The statements of the transactions that this step has committed. */
@@ -93,6 +123,15 @@ export class ChangeLog {
   }
 }
 
+/** A worker may delete its job in the transaction that does the work, which is no clean-up. */
+function causeAmong(writes: readonly Write[], tables: readonly string[]): Write | undefined {
+  const update = writes.findLast(({ updates }) => updates?.some((one) => tables.includes(one)));
+  if (update !== undefined) return { ...update, deletes: false };
+  return writes.find(({ deletes }) => deletes) ?? writes.at(-1);
+}
+
+const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toLowerCase();
+
 /** A function can write without saying so, and is then the last statement. */
 function sqlWrites(texts: readonly string[]): Write[] {
   const statements = texts.flatMap((text) => splitStatements(text));
@@ -100,6 +139,7 @@ function sqlWrites(texts: readonly string[]): Write[] {
   return (writing.length > 0 ? writing : statements.slice(-1)).map(({ text, verb }) => ({
     text,
     deletes: verb === 'truncate' || /\bdelete\s+from\b/i.test(text),
+    updates: [...text.matchAll(sqlUpdate)].map(([, table = '']) => bareName(table)),
   }));
 }
 

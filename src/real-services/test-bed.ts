@@ -62,6 +62,7 @@ export class TestBed {
       operatedAtMs: () => Math.max(0, log.operatedAt - startMs),
       changedAtMs: () => log.changes.changedAt - startMs,
       takeWork: () => [...log.changes.takeWork()].map(([kind, at]) => [kind, at - startMs]),
+      takePurges: () => log.changes.takePurges(),
       changeBetween: (before, after, property) =>
         log.changes.between(before as Observed, after as Observed, queriesOf(property)),
       timersUnfiredSince: (sinceMs) =>

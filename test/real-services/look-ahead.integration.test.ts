@@ -96,9 +96,31 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
     );
   });
 
+  test('is no excuse for an update in the same transaction', () => {
+    expect(fuzzOnce(office('dequeue', slowly)).verdict).toBe('violated');
+  });
+
+  test('of unfinished work is no recovery, unless settleWithinMs allows for it', () => {
+    const runWith = (options: object) =>
+      fuzzOnce(office('abandon', slowly, { endConditions: isDone, ...options }), lostResponse);
+    expect(runWith({})).toMatchObject({
+      verdict: 'unknown',
+      reason: expect.stringMatching(/delete from jobs.*settleWithinMs/),
+    });
+    expect(runWith({ settleWithinMs: 400_000 }).verdict).toBe('holds');
+  });
+
   test('is no excuse within the time to settle', () => {
     const system = office('purge', { deadlineSeconds: 20 }, { endConditions: { kept } });
     expect(explore(system).verdict).toBe('violated');
+  });
+
+  test('that makes a query fail leaves the run unknown', () => {
+    const share = 'select from jobs having 1 / count(*) > 1';
+    expect(fuzzOnce(office('purge', slowly, { invariants: { share } }))).toMatchObject({
+      verdict: 'unknown',
+      reason: expect.stringContaining('division by zero'),
+    });
   });
 
   test('that makes a predicate throw leaves the run unknown', () => {

@@ -43,6 +43,8 @@ export interface Change {
   readonly text: string;
   /** `hides`: it deletes nothing, but the property's query returns fewer rows. */
   readonly removal?: 'deletes' | 'hides';
+  /** Its statements that delete ranges of rows. */
+  readonly purges?: readonly string[] | undefined;
 }
 
 /** What the simulator asks about the programs during a run. */
@@ -64,9 +66,11 @@ export interface RunWatch {
   readonly timersSoFar: () => Activity['timers'];
   /** The kinds of messages and writes since the last call, each with its last time. */
   readonly takeWork: () => readonly (readonly [kind: string, atMs: number])[];
+  /** The statements that have deleted ranges of rows, such as old ones, since the last call. */
+  readonly takePurges: () => readonly string[];
   /** When the data of some node may last have changed. */
   readonly changedAtMs: () => number;
-  /** The cause of the step that has just made the property false, given the observer's states. */
+  /** The cause of the step that has just made the property false or true, given the observer's states. */
   readonly changeBetween: (before: unknown, after: unknown, property: string) => Change | undefined;
   /** While this is set, late timers are no sign of a slow node. A replay must find it unset. */
   readonly setJumped: (hasJumped: boolean) => void;

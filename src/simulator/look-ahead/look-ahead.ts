@@ -50,6 +50,7 @@ export class LookAhead {
   readonly #watch: RunWatch;
   readonly #forward: FastForward;
   readonly #cleanUps = new Map<Breach, CleanUp>();
+  readonly #purges = new Set<string>();
   readonly #examined = new WeakSet<Breach>();
   #unsettled: Unsettled | undefined;
   #settled: State;
@@ -70,6 +71,8 @@ export class LookAhead {
     this.#forward = new FastForward(simulation, this.#watch, options.pace);
     this.#settled = simulation.state;
     for (const breach of evaluator.breaches.values()) this.#examined.add(breach);
+    // Those of the recorded part may have been needed to settle.
+    this.#watch.takePurges();
   }
 
   run(): Outlook {
@@ -89,6 +92,7 @@ export class LookAhead {
       pace: this.#options.pace,
       state: ['passed', 'threw'].includes(result.kind) ? this.#settled : this.#simulation.state,
       cleanUps: [...this.#cleanUps.values()],
+      purges: [...this.#purges],
       settledAfterMs: this.#settledAfterMs,
       unlimitedFromMs: this.#forward.unlimitedFromMs,
     };
@@ -102,7 +106,7 @@ export class LookAhead {
     const before = this.#simulation.state;
     if (!this.#prepareStep() || !this.#simulation.advance()) return this.#judgeEnd();
     if (this.#simulation.state === before) return undefined;
-    return ++this.#steps < maxSteps ? this.#judgeState() : { kind: 'endless' };
+    return ++this.#steps < maxSteps ? this.#judgeState(before) : { kind: 'endless' };
   }
 
   /** Jumps if the time before the next event is idle. Returns false if the run is over. */
@@ -165,11 +169,13 @@ export class LookAhead {
     return jumps <= this.#forward.jumpsBeforeDisturbance;
   }
 
-  #judgeState(): Result | undefined {
+  #judgeState(before = this.#simulation.state): Result | undefined {
     const [{ state }, forward, unsettled] = [this.#simulation, this.#forward, this.#unsettled];
+    const wereOpen = [...this.#evaluator.breaches.keys()];
     this.#evaluator.evaluateState(state);
     if (this.#evaluator.breaches.size === 0) this.#settled = state;
     const breaches = this.#openBreaches();
+    const purges = this.#watch.takePurges();
     const violated = breaches.filter(({ isInvariant }) => isInvariant);
     const jumps = forward.jumps.length;
     if (violated.length > 0) return this.#failure(violated, this.#nowMs, jumps);
@@ -179,10 +185,22 @@ export class LookAhead {
       return undefined;
     }
     this.#unsettled = undefined;
+    if (unsettled === undefined) for (const purge of purges) this.#purges.add(purge);
+    const purge = unsettled && this.#latePurge(unsettled, before, wereOpen);
+    if (purge) return { kind: 'purged', atMs: this.#nowMs, purge };
     if (unsettled?.skipsWrites) return this.#suspicion('recovery', [], this.#nowMs);
     if (unsettled?.isLate === false)
       this.#settledAfterMs = Math.max(this.#settledAfterMs, this.#nowMs - forward.disturbedUntilMs);
     return this.#options.endsWhenSettled ? { kind: 'passed' } : undefined;
+  }
+
+  /** The purge of old rows, if any, by which this step has ended an overdue recovery. */
+  #latePurge(unsettled: Unsettled, before: State, properties: readonly string[]) {
+    if (!this.#precedesJumps(unsettled) || this.#nowMs <= this.#dueMs(unsettled)) return undefined;
+    const { observed } = this.#simulation.state;
+    return properties
+      .flatMap((name) => this.#watch.changeBetween(before.observed, observed, name)?.purges ?? [])
+      .find((purge) => this.#options.pace.purges?.includes(purge));
   }
 
   #judgeEnd(): Result {

@@ -17,6 +17,8 @@ export type Result =
   | { readonly kind: 'passed' }
   | { readonly kind: 'endless' }
   | { readonly kind: 'threw'; readonly atMs: number; readonly message: string }
+  /** A purge has made the end conditions hold, and may have deleted unfinished work. */
+  | { readonly kind: 'purged'; readonly atMs: number; readonly purge: string }
   /** A run without jumps that is recorded until `atMs` shows it. */
   | { readonly kind: 'failed'; readonly atMs: number; readonly breach?: Breach | undefined }
   | ({ readonly kind: 'suspected' } & Suspicion);
@@ -28,6 +30,7 @@ export interface Outlook {
   /** The last state; if the run has passed or thrown, the last one in which all properties held. */
   readonly state: State;
   readonly cleanUps: readonly CleanUp[];
+  readonly purges: readonly string[];
   readonly settledAfterMs: number;
   readonly unlimitedFromMs: number | undefined;
 }
@@ -52,6 +55,10 @@ export function conclude<T extends { readonly outlook: Outlook }>(
       const doubt = `a run throws after ${formatMeasured(result.atMs)} (${result.message}); correct that, or end the runs before it with lookAheadMs`;
       return { last, doubt };
     }
+    if (result.kind === 'purged') {
+      const doubt = `an end condition is false until a clean-up deletes rows after ${formatMeasured(result.atMs)} (${result.purge}); set a shorter settleWithinMs to see that run, or a longer one if the clean-up is the intended recovery`;
+      return { last, doubt };
+    }
     if (result.kind === 'failed') {
       const doubt = result.breach && whyHidden(result.breach, cleanUps);
       return doubt === undefined ? { last, failure: result } : { last, doubt };
@@ -65,8 +72,13 @@ export function conclude<T extends { readonly outlook: Outlook }>(
 }
 
 /** The pace for all runs of a system, from the outlook of one without faults. */
-export function calibratedPace({ pace: { limit }, cleanUps: [first] }: Outlook): Pace {
-  return { ...defaultPace, ...(limit && { limit }), ...(first && { cleanUpFromMs: first.fromMs }) };
+export function calibratedPace({ pace: { limit }, cleanUps: [first], purges }: Outlook): Pace {
+  return {
+    ...defaultPace,
+    purges,
+    ...(limit && { limit }),
+    ...(first && { cleanUpFromMs: first.fromMs }),
+  };
 }
 
 export function activityOf(outlook: Outlook, ms: number): LookAheadActivity {

@@ -9,6 +9,8 @@ export interface Pace {
   readonly limit?: { readonly jumpMs: number; readonly properties: readonly string[] };
   /** From this time on, a run without faults has a clean-up that breaks a property. */
   readonly cleanUpFromMs?: number;
+  /** The statements that delete old rows in a run without faults, after it has settled. */
+  readonly purges?: readonly string[];
 }
 
 /** Idle time doubles, so a poller is run within any period that ends twice as late as it begins. */

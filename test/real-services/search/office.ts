@@ -45,7 +45,7 @@ const schema = `create table workers as select now() as seen;
 export const isDone = { 'the job is done': `select state from jobs where state <> 'done'` };
 
 export function office(
-  service: Bug | 'heartbeat' | 'purge' | 'archive',
+  service: Bug | 'heartbeat' | 'purge' | 'archive' | 'dequeue' | 'abandon',
   variation: Variation = {},
   options: object = {},
 ) {

@@ -79,6 +79,20 @@ const starts = {
     await sql(`update jobs set credit = credit + 1 ${record} where state = 'new'`);
     await finish();
   },
+  // A job that is due later is credited twice, by a transaction that also deletes a row.
+  dequeue: () =>
+    poll(async () => {
+      if ((await sql(`select from jobs where ${isDue}`)).length > 0)
+        await sql('delete from workers; update jobs set credit = 2');
+    }),
+  // A failed job is never tried again, and is deleted with the finished ones.
+  abandon() {
+    sleep(100)
+      .then(pay)
+      .then(finish)
+      .catch(() => {});
+    starts.purge();
+  },
   // The others are correct.
   heartbeat: () =>
     poll(() =>
