@@ -3,10 +3,10 @@ import type { CheckOptions, CheckResult } from '../checker/check-contract.ts';
 import { resolveConfig } from '../checker/config.ts';
 import { isMonotone } from '../checker/monotone/monotone-space.ts';
 import { sampleExecutions } from '../checker/walks/sampling.ts';
+import { withRemark } from '../checker/with-remark.ts';
 import { reachable } from '../model/system/property.ts';
 import type { Stage } from '../model/system/stage.ts';
 import type { AnySystem } from '../model/system/system.ts';
-import { withRemark } from '../patterns/calls/setup.ts';
 import type { Searcher } from './searcher.ts';
 import type { Evidence, StageResult } from './verification.ts';
 

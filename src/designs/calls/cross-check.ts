@@ -4,13 +4,13 @@
  */
 import type { CheckedProperty, CheckOptions, CheckResult } from '../../checker/check-contract.ts';
 import { isSafety } from '../../checker/config.ts';
+import { withRemark } from '../../checker/with-remark.ts';
 import { isUserError } from '../../model/data/errors.ts';
 import { formatRoughly } from '../../model/data/format-duration.ts';
 import { withRealGlobals } from '../../model/machine/purity.ts';
 import type { Schedule } from '../../model/situation/faults.ts';
 import type { Instance } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
-import { withRemark } from '../../patterns/calls/setup.ts';
 import type { Run, RunOptions } from '../../simulator/options.ts';
 import { runFileOf } from '../../simulator/replay/run-file.ts';
 import { type RunLength, simulate } from '../../simulator/run.ts';

@@ -1,11 +1,15 @@
 /** The check of a design at the message level, with what the call level does by itself. */
-import { check } from '../../checker/check.ts';
+import { check, validateCheckOptions } from '../../checker/check.ts';
 import type { CheckOptions, CheckResult } from '../../checker/check-contract.ts';
 import { resolveConfig } from '../../checker/config.ts';
+import { withRemark } from '../../checker/with-remark.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import { TickTooLong } from '../../model/system/ticks.ts';
-import { withRemark } from '../../patterns/calls/setup.ts';
-import type { DesignOrigin } from '../origin.ts';
+import { runSearches } from '../../patterns/calls/plan/run.ts';
+import { verdictOf } from '../../patterns/calls/plan/verdict.ts';
+import { Unsupported } from '../../patterns/calls/semantics/routes.ts';
+import { type DesignOrigin, recoverDesign } from '../origin.ts';
+import { prepareCheck } from './prepare.ts';
 import { withStuckMessages } from './stuck.ts';
 
 /** Sleeps and timers are known only once they start, so the search starts again if the default tick does not fit one. */
@@ -13,11 +17,29 @@ export function checkMessages(system: AnySystem, given: CheckOptions): CheckResu
   for (let options = given; ; ) {
     try {
       const result = check(admittingViolations(system, options), options);
-      return withCaveats(system, withStuckMessages(system, options, result));
+      const ends = () => endsAtCallLevel(system, options);
+      return withCaveats(system, withStuckMessages(system, options, result, ends));
     } catch (error) {
       if (!(error instanceof TickTooLong) || given.scope?.tickMs !== undefined) throw error;
       options = { ...given, scope: { ...given.scope, tickMs: error.shorterTickMs } };
     }
+  }
+}
+
+/** Whether the call level shows that nothing is stuck without a fault. */
+function endsAtCallLevel(system: AnySystem, given: CheckOptions): boolean {
+  const design = recoverDesign(system);
+  if (design === undefined || 'whyNot' in design) return false;
+  const { parameters, maxStates, onProgress } = given;
+  const options = { parameters, maxStates, onProgress, scope: { crashes: 0, timeouts: 0 } };
+  try {
+    const { request } = prepareCheck(system, design, validateCheckOptions(options as CheckOptions));
+    const goal = { ...request, properties: [] };
+    const { complete, properties } = verdictOf(goal, runSearches(goal));
+    return complete && properties.length === 0;
+  } catch (error) {
+    if (error instanceof Unsupported) return false;
+    throw error;
   }
 }
 

@@ -47,19 +47,32 @@ function freePools({ processes, hosts }: Parts) {
   });
 }
 
-/** Adds the verdict to a result of the message level. A node that is down excuses waiting there, so no fault is allowed. */
-export function withStuckMessages(system: AnySystem, options: CheckOptions, result: CheckResult) {
+/**
+ * Adds the verdict to a result of the message level. A node that is down excuses waiting there, so no fault is allowed.
+ * Only the call level follows a wait beyond the constraint: `endsBeyondConstraint` asks it.
+ */
+export function withStuckMessages(
+  system: AnySystem,
+  options: CheckOptions,
+  result: CheckResult,
+  endsBeyondConstraint: () => boolean,
+) {
   const { settled } = system;
   const { safetyOnly, after, operations, workload } = options;
   if (result.verdict !== 'holds' || settled === undefined || safetyOnly) return result;
   if ((after ?? operations ?? workload) !== undefined) return result;
   const { properties: _, ...others } = withoutCheckpoint(options);
   const scope = { ...options.scope, crashes: 0, partitions: 0, loss: false };
-  const { properties } = check(
+  const { properties, bounds } = check(
     { ...system, properties: [leadsTo(stuck, (view) => !settled(view), settled)] },
     { ...others, scope, symmetry: false, randomWalks: false },
   );
-  const found = properties.find(mayBeStuck);
+  const isCut = system.constraint !== undefined && bounds.includes('constraint');
+  const found = properties.find(({ verdict, reason }) =>
+    reason === 'bounds'
+      ? isCut && !endsBeyondConstraint()
+      : verdict !== 'holds' && reason !== 'late timers',
+  );
   if (found === undefined) return result;
   return {
     ...result,
@@ -67,10 +80,6 @@ export function withStuckMessages(system: AnySystem, options: CheckOptions, resu
     properties: [...result.properties, asStuck(system, found)],
   };
 }
-
-/** An execution that a bound cuts off, or whose timers are held back, has not been shown to wait. */
-const mayBeStuck = ({ verdict, reason }: CheckedProperty): boolean =>
-  verdict !== 'holds' && reason !== 'bounds' && reason !== 'late timers';
 
 export function asStuck(system: AnySystem, found: CheckedProperty): CheckedProperty {
   const { counterexample: file, counterexamples: _, ...verdict } = found;

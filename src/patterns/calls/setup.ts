@@ -3,6 +3,7 @@
 import { validateCheckOptions } from '../../checker/check.ts';
 import type { CheckOptions, CheckResult, ValidatedOptions } from '../../checker/check-contract.ts';
 import { type CheckConfig, resolveConfig } from '../../checker/config.ts';
+import { withRemark } from '../../checker/with-remark.ts';
 import { keepsDelivered } from '../../model/system/network.ts';
 import type { Property } from '../../model/system/property.ts';
 import type { AnySystem } from '../../model/system/system.ts';
@@ -100,10 +101,3 @@ export function published(
 
 export const withoutCallLevel = (result: CheckResult, whyNot: string): CheckResult =>
   withRemark(result, `The call level does not apply, because ${whyNot}.`);
-
-export function withRemark(result: CheckResult, message: string): CheckResult {
-  return {
-    ...result,
-    remarks: [...(result.remarks ?? []), { kind: 'call-level', processes: [], message }],
-  };
-}

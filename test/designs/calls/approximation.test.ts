@@ -308,3 +308,35 @@ describe('beside a worker that the constraint bounds', () => {
     expect(verdicts).toEqual(['unknown', 'holds']);
   });
 });
+
+describe('a job whose first wait ends only beyond the constraint', () => {
+  const waiting = (second: number) =>
+    defineDesign({
+      name: 'waits',
+      scope: { crashes: 0, timeouts: 0 },
+      services: { cell, other: cell },
+      processes: ({ cell, other }) => ({
+        counter: workflow(['a'], function* () {
+          for (let n = 0; n < 4; n++) yield* cell.add();
+        }),
+        order: workflow(['a'], function* () {
+          yield* cell.await(4);
+          yield* sleep(10);
+          yield* other.await(second);
+        }),
+      }),
+      constraint: ({ cell }) => cell.n < 1,
+      properties: ({ invariant }) => [invariant('counts up', ({ cell }) => cell.n >= 0)],
+    });
+
+  test.each([{}, { timing: 'synchronous', scope: { loss: false }, maxStates: 20_000 }] as const)(
+    'holds only if its second wait ends too, with %o',
+    (options) => {
+      expect(checked(waiting(0), options).verdict).toBe('holds');
+      expect(checked(waiting(1), options).properties.at(-1)).toMatchObject({
+        name: 'stuck',
+        verdict: 'unknown',
+      });
+    },
+  );
+});

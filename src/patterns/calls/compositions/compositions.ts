@@ -6,6 +6,7 @@ import type {
   ValidatedOptions,
 } from '../../../checker/check-contract.ts';
 import type { Search } from '../../../checker/own-search.ts';
+import { withRemark } from '../../../checker/with-remark.ts';
 import { isUserError } from '../../../model/data/errors.ts';
 import { joinWithAnd } from '../../../model/data/join-with-and.ts';
 import { type Verdict, worseVerdict } from '../../../model/system/property.ts';
@@ -24,7 +25,6 @@ import {
   outcomeOf,
   published,
   withoutCallLevel,
-  withRemark,
 } from '../setup.ts';
 import { compositionModel } from './composition-model.ts';
 import { NotPreserved } from './records-view.ts';
