@@ -122,9 +122,11 @@ export function withClients<T>(
     const calls = mapValues(service.handlers, (_, operation) =>
       operationOf(service, operation, stack),
     );
+    const operationsByName = strict(calls, `${name} has no operation`) as never;
     const client = withTrackedGenerators(
       name,
-      service.client(strict(calls, `${name} has no operation`) as never),
+      service.clientWith?.(operationsByName, stacks[stack ?? '']?.policies ?? []) ??
+        service.client(operationsByName),
     );
     if (Object(client) === client)
       wrappers.set(client as object, (policies) =>

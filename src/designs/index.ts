@@ -5,7 +5,7 @@
  */
 export { type Clients, withPolicies } from './clients.ts';
 export { cache } from './components/cache.ts';
-export { database, type Statements } from './components/database.ts';
+export { database, type Serial, type Statements } from './components/database.ts';
 export { lease } from './components/lease.ts';
 export { monitor } from './components/monitor.ts';
 export { queue } from './components/queue.ts';

@@ -7,6 +7,7 @@ import { type FieldsOf, formatValue, validateOptions } from '../model/data/field
 import { validateSynchronous } from '../model/data/user-functions.ts';
 import type { Alerts } from '../model/machine/process.ts';
 import type { ServiceOptions } from '../patterns/services/options.ts';
+import type { Overtaken } from './connections.ts';
 import { snapshotOf } from './data.ts';
 import { noteDefinitions } from './guards/source-lines.ts';
 import { runUserCode } from './guards/user-code.ts';
@@ -120,6 +121,7 @@ export interface FromCaller<I> {
   readonly caller: string;
   /** Its branch of `all` or `race`, for a service with `readsBranch`. */
   readonly branch?: string;
+  readonly overtaken?: Overtaken | undefined;
   readonly input: I;
 }
 

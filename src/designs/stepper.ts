@@ -21,9 +21,11 @@ import {
   isSteps,
   type SleepInstruction,
   type Steps,
+  type TurnInstruction,
   type UnusedSteps,
 } from './steps.ts';
 import type { Result } from './store.ts';
+import { type Thread as ClientThread, runAs } from './threads.ts';
 
 /** One execution of a process. The input of a job or worker is its name. */
 export interface Program {
@@ -88,7 +90,10 @@ const hasMemory = ({ process, memory }: Program): boolean =>
 
 function interpret(owner: string, program: Program, history: readonly HistoryEvent[]): Progress {
   const advance = (interpreter: Interpreter, code: () => void): CreatedStep | undefined => {
-    activate(interpreter.unused, code);
+    activate(interpreter.unused, () => {
+      code();
+      interpreter.grantTurns();
+    });
     return forgottenStep(interpreter, program.process.body);
   };
   const feed = (interpreter: Interpreter): CreatedStep | undefined => {
@@ -97,7 +102,9 @@ function interpret(owner: string, program: Program, history: readonly HistoryEve
     // A body can be an operation itself, which rejects a second argument.
     const inputs = [copyOf(program.input), ...(hasMemory(program) ? [memory.object] : [])];
     let forgotten = advance(interpreter, () =>
-      interpreter.start(() => program.process.body(...(inputs as [never, unknown]))),
+      interpreter.start(program.process.kind === 'workflow', () =>
+        program.process.body(...(inputs as [never, unknown])),
+      ),
     );
     for (const event of history)
       forgotten ??= advance(interpreter, () => interpreter.receive(event));
@@ -164,10 +171,8 @@ function takeInterpreter({ process, input }: Program, history: readonly HistoryE
 type Completion = { readonly value: unknown } | { readonly thrown: CallError };
 
 /** The body of a process, or one branch of `all` or `race`. */
-interface Thread {
+interface Thread extends ClientThread {
   readonly iterator: Iterator<Instruction, unknown, unknown>;
-  /** The prefix of the ids of its steps. */
-  readonly path: string;
   stepCount: number;
   end(completion: Completion): void;
 }
@@ -179,13 +184,14 @@ class Interpreter {
   readonly memory: MemoryCell;
   readonly #owner: string;
   #root: Thread | undefined;
+  readonly #queued = new Map<Thread, TurnInstruction>();
 
   constructor(owner: string) {
     this.#owner = owner;
     this.memory = new MemoryCell(owner);
   }
 
-  start(body: () => Steps<unknown>): void {
+  start(isDurable: boolean, body: () => Steps<unknown>): void {
     const end = (completion: Completion): void => {
       this.outcome =
         'thrown' in completion
@@ -202,7 +208,13 @@ class Interpreter {
         `${this.#owner} returns ${formatValue(steps.value)} instead of steps; write its body as function* () { ... }`,
         'invalid-system',
       );
-    this.#root = { iterator: steps.value[Symbol.iterator](), path: '', stepCount: 0, end };
+    this.#root = {
+      iterator: steps.value[Symbol.iterator](),
+      path: '',
+      isDurable,
+      stepCount: 0,
+      end,
+    };
     this.#resume(this.#root, { value: undefined });
   }
 
@@ -211,6 +223,7 @@ class Interpreter {
     if ('isCancelled' in event) {
       if (this.outcome !== undefined) return;
       this.waiting.clear();
+      this.#queued.clear();
       return this.#resume(this.#root as Thread, { thrown: new CallError('cancelled') });
     }
     const waiter = this.waiting.get(event.id);
@@ -221,6 +234,15 @@ class Interpreter {
       return this.#resume(waiter.thread, { thrown: new CallError(event.error) });
     const value = waiter.step.kind === 'sleep' ? undefined : copyOf(event.output);
     this.#resume(waiter.thread, { value });
+  }
+
+  grantTurns(): void {
+    for (const [queued, { after }] of this.#queued) {
+      if ([...this.waiting.values()].some(({ thread }) => thread.path === after())) continue;
+      this.#queued.delete(queued);
+      this.#resume(queued, { value: undefined });
+      return this.grantTurns();
+    }
   }
 
   #interrupt(): void {
@@ -239,14 +261,17 @@ class Interpreter {
   #resume(thread: Thread, completion: Completion): void {
     const { iterator } = thread;
     if ('thrown' in completion) this.#interrupt();
-    const next = this.#attempt(() => {
-      if ('value' in completion) return iterator.next(completion.value);
-      if (iterator.throw === undefined) throw completion.thrown;
-      return iterator.throw(completion.thrown);
-    });
+    const next = this.#attempt(() =>
+      runAs(thread, () => {
+        if ('value' in completion) return iterator.next(completion.value);
+        if (iterator.throw === undefined) throw completion.thrown;
+        return iterator.throw(completion.thrown);
+      }),
+    );
     if ('thrown' in next) return thread.end(next);
     if (next.value.done === true) return thread.end({ value: next.value.value });
     const instruction = next.value.value;
+    if (instruction?.kind === 'turn') return void this.#queued.set(thread, instruction);
     const id = `${thread.path}${++thread.stepCount}`;
     switch (instruction?.kind) {
       case 'call':
@@ -276,11 +301,13 @@ class Interpreter {
         if (isDecisive) this.#interrupt();
         for (const step of this.waiting.keys())
           if (step.startsWith(`${id}.`)) this.waiting.delete(step);
+        for (const thread of this.#queued.keys())
+          if (thread.path.startsWith(`${id}.`)) this.#queued.delete(thread);
         this.#resume(parent, isDecisive ? completion : { value: values });
       };
       const iterator = branch[Symbol.iterator]();
       this.#resume(
-        { iterator, path: `${id}.${index + 1}.`, stepCount: 0, end },
+        { iterator, path: `${id}.${index + 1}.`, isDurable: parent.isDurable, stepCount: 0, end },
         { value: undefined },
       );
       if (openCount === 0) return;

@@ -32,7 +32,13 @@ export interface GroupInstruction {
   readonly branches: readonly Steps<unknown>[];
 }
 
-export type Instruction = CallInstruction | SleepInstruction | GroupInstruction;
+/** Waits, without a step, until the thread with this path waits for none. */
+export interface TurnInstruction {
+  readonly kind: 'turn';
+  after(): string | undefined;
+}
+
+export type Instruction = CallInstruction | SleepInstruction | GroupInstruction | TurnInstruction;
 
 type OutputOf<T> = T extends Steps<infer R> ? R : never;
 
@@ -125,7 +131,8 @@ class Step<T> implements Steps<T> {
       return (yield this.#instruction) as T;
     } finally {
       // The execution has not waited, so its code took the steps for a list: `const [row] = db.select(...)`.
-      const isSkipped = startedIn === activationCount && !('branches' in this.#instruction);
+      const isSkipped =
+        startedIn === activationCount && ['call', 'sleep'].includes(this.#instruction.kind);
       if (isSkipped && created !== undefined) unused?.set(this, created);
     }
   }

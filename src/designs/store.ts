@@ -1,9 +1,19 @@
 /** The semantics of a service, which both levels share: what one request or one timer does to its durable data. */
 
-import type { Result } from '../model/data/call-data.ts';
+import type { Handover, Result } from '../model/data/call-data.ts';
 import { constant, type Distribution } from '../model/data/distribution.ts';
 import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
+import type { Policy } from '../patterns/resilience/policy.ts';
+import {
+  type ConnectionTimer,
+  type ConnectionUse,
+  lastingName,
+  type Overtaken,
+  overtakenIn,
+  positionOf,
+  withHandover,
+} from './connections.ts';
 import { copyOf, revisionOf, snapshotOf } from './data.ts';
 import { CallError, unexpected } from './errors.ts';
 import { runUserCode } from './guards/user-code.ts';
@@ -24,6 +34,17 @@ export interface NamedService extends Service {
   readonly draftOf?: (state: never) => unknown;
   /** Whether the operations of `readsCaller` also tell the parallel branches of a program apart. */
   readonly readsBranch?: boolean;
+  readonly connectionUse?: (
+    caller: string,
+    operation: string,
+    input: never,
+  ) => ConnectionUse | undefined;
+  /** Builds the client, if that depends on the policies around its calls. */
+  readonly clientWith?: (operations: never, policies: readonly Policy[]) => unknown;
+}
+
+export interface ServiceTimer<S> extends Timer<S> {
+  readonly of?: ConnectionTimer;
 }
 
 export type { Result, Store };
@@ -37,11 +58,29 @@ export interface Request {
   readonly caller?: string;
   /** Default: that of the step with which the key ends. */
   readonly branch?: string;
+  /** Default: as the order of the keys on its connection says. */
+  readonly overtaken?: Overtaken | undefined;
 }
 
 /** The keys of a job or worker are `name:restarts.round:step`, and those of a workflow `name:input:step`. */
 const callerOf = ({ caller, key }: Request): string =>
   caller ?? /^[^:]+(?=:\d+\.\d+:)|^[^:]+:\d+(?=:)/.exec(key)?.[0] ?? '';
+
+export const connectionUseOf = (service: NamedService, request: Request) =>
+  service.connectionUse?.(callerOf(request), request.operation, Object(request.input) as never);
+
+/** How the service deduplicates the request: by the key of its call, by one of its input, or not at all. */
+export const deduplicationOf = (service: NamedService, request: Request) =>
+  service.idempotent.get(request.operation) ??
+  (connectionUseOf(service, request)?.isDeliveredOnce || undefined);
+
+/** The request as a service with connections gets it. Only the programs of a design have those. */
+function received(service: NamedService, store: Store, request: Request): Request {
+  const use = request.caller === undefined ? connectionUseOf(service, request) : undefined;
+  if (use === undefined) return request;
+  if (positionOf(request.key) === undefined) return { ...request, caller: '' };
+  return { ...request, overtaken: overtakenIn(store, use.name, request.key) };
+}
 
 /** The id of a key's step without its last number. The name of a policy stack can follow the id. */
 export const branchOf = (key: string): string =>
@@ -51,6 +90,7 @@ export const branchOf = (key: string): string =>
 export interface Applied {
   readonly store: Store;
   readonly result: Result;
+  readonly handover?: Handover;
 }
 
 /** A request is executed, must wait, or needs one more choice among this many alternatives. */
@@ -62,7 +102,14 @@ export const initialStore = ({ state }: Service): Store => ({ state, results: {}
 const suspension = Symbol('the operation is suspended');
 
 /** The running operation: the choices that it has yet to take, and why it was suspended. */
-let running: { readonly choices: number[]; suspended?: Exclude<Attempt, Applied> } | undefined;
+let running:
+  | { readonly choices: number[]; suspended?: Exclude<Attempt, Applied>; handover?: Handover }
+  | undefined;
+
+/** Says, within an operation, that it has opened a connection. */
+export function reportHandover(handover: Handover): void {
+  if (running !== undefined) running.handover = handover;
+}
 
 function suspend(caller: string, reason: Exclude<Attempt, Applied>): never {
   if (running === undefined)
@@ -103,7 +150,7 @@ export function choose<const T>(alternatives: readonly T[]): T {
 /** The key under which the service deduplicates the request; undefined if it executes every copy. */
 export function idempotencyKeyOf(service: NamedService, request: Request): string | undefined {
   const { operation, input, key } = request;
-  const keyOf = service.idempotent.get(operation);
+  const keyOf = deduplicationOf(service, request);
   if (keyOf === undefined) return undefined;
   if (keyOf === true) return key;
   const label = `the idempotency key of ${service.name}.${operation}`;
@@ -147,12 +194,14 @@ export function attemptRequest(
       `${label} calls choose more than ${maxChoices} times; bound its loop`,
       'invalid-system',
     );
-  const { draft, result } = runUserCode(
+  const { draft, result, handover } = runUserCode(
     label,
     service.handlers[request.operation] as object,
     () => {
       const draft = draftOf(service, store);
-      return { draft, result: runOperation(service, draft, request, choices) };
+      const current: typeof running = { choices: [...choices] };
+      const result = runOperation(service, draft, received(service, store, request), current);
+      return { draft, result, handover: current.handover };
     },
     ({ draft, result }) => ({ state: draft, response: result }),
   );
@@ -166,22 +215,22 @@ export function attemptRequest(
   // A rejection is stored too. Otherwise a late copy could succeed after the caller has acted on the rejection.
   const key = idempotencyKeyOf(service, request);
   const next = key === undefined ? withState(store, state) : withResult(store, state, key, result);
-  return { store: next, result };
+  if (handover === undefined) return { store: next, result };
+  return { store: withHandover(next, handover, request.key), result, handover };
 }
 
 function runOperation(
   { name, handlers, readsCaller, readsBranch }: NamedService,
   draft: unknown,
   request: Request,
-  choices: readonly number[],
+  current: NonNullable<typeof running>,
 ): Result | Exclude<Attempt, Applied> {
-  const { operation, input } = request;
+  const { operation, input, overtaken } = request;
   const branch = readsBranch && { branch: request.branch ?? branchOf(request.key) };
   const given = readsCaller?.includes(operation)
-    ? { caller: callerOf(request), ...branch, input }
+    ? { caller: callerOf(request), ...branch, input, overtaken }
     : input;
   const label = `${name}.${operation}`;
-  const current: typeof running = { choices: [...choices] };
   running = current;
   try {
     const output = handlers[operation]?.(draft as never, copyOf(given) as never);
@@ -205,6 +254,8 @@ const stateAfter = ({ name }: NamedService, { state }: Store, draft: unknown): u
 /** A running timer of a service. */
 export interface ArmedTimer {
   readonly name: string;
+  /** What a trace says in place of its name. */
+  readonly text?: string;
   readonly after: Distribution;
   /** Set for the expiry of this idempotency key. */
   readonly key?: string;
@@ -223,8 +274,9 @@ export function timersOf(
   keys?: readonly string[],
 ): readonly ArmedTimer[] {
   const own = declaredTimers(service, store.state).map(
-    ({ name, afterMs, isAnyTime }, index): ArmedTimer => ({
-      name,
+    ({ name, afterMs, isAnyTime, of }, index): ArmedTimer => ({
+      name: (of && lastingName(store, of)) ?? name,
+      text: name,
       isAnyTime,
       after: constant(afterMs),
       fire() {
@@ -257,7 +309,10 @@ export function timersOf(
 export const expiringKeyOf = (timer: string): string | undefined =>
   /^the idempotency key (.*) expires$/s.exec(timer)?.[1];
 
-function declaredTimers({ name, timers }: NamedService, state: unknown): readonly Timer<never>[] {
+function declaredTimers(
+  { name, timers }: NamedService,
+  state: unknown,
+): readonly ServiceTimer<never>[] {
   if (timers === undefined) return [];
   const list = guarded(`timers of ${name}`, timers, () => timers(state as never));
   const isTimer = (timer: Timer<never> | undefined) =>

@@ -116,7 +116,9 @@ test('an unknown table, comparison or isolation level is a mistake', () => {
   expect(() => people().call('query', { ...select, where: { age: { above: 1 } } })).toThrow(
     'has "above"',
   );
-  expect(() => people().call('begin', 'repeatable')).toThrow('the isolation is "repeatable"');
+  expect(() => people().call('begin', { isolation: 'repeatable' })).toThrow(
+    'the isolation is "repeatable"',
+  );
 });
 
 test('rows are sorted by value, not as text', () => {

@@ -29,9 +29,16 @@ import { defaultTimeout } from '../messages/job-node.ts';
 import { designView, hostView, waitsForHandlers } from '../messages/view.ts';
 import { type HistoryEvent, type Outcome, replay } from '../stepper.ts';
 import type { CallInstruction } from '../steps.ts';
-import { branchOf, type NamedService, type Request } from '../store.ts';
+import {
+  branchOf,
+  connectionUseOf,
+  deduplicationOf,
+  type NamedService,
+  type Request,
+} from '../store.ts';
 import type { AnyDesignView, Execution } from '../view.ts';
 import { CallGraph } from './call-graph.ts';
+import { connectedCall } from './connection-calls.ts';
 import { hostModel } from './host-model.ts';
 import { handlerCall, poolModel } from './pool.ts';
 import { serviceModel } from './service-model.ts';
@@ -154,27 +161,27 @@ function callBuilder(
       graph.add(id, name);
       return handlerCall(service, { id, isDurable }, { key, input, policies });
     }
-    const { idempotent, retention, readOnly, notation, readsCaller, readsBranch } = parts.services[
-      name
-    ] as NamedService;
+    const named = parts.services[name] as NamedService;
+    const { retention, readOnly, notation, readsCaller, readsBranch } = named;
+    const request: Request = {
+      operation,
+      input,
+      key: 'call',
+      ...(readsCaller?.includes(operation) && {
+        caller: id,
+        ...(readsBranch && { branch: branchOf(key) }),
+      }),
+    };
     const written = notation?.(operation, input);
     graph.add(id, name, written?.operation ?? operation);
-    const keyOf = idempotent.get(operation);
+    const keyOf = deduplicationOf(named, request);
     const isReadOnly = readOnly.includes(operation);
     // A key that is computed from the input is shared by calls, so the service's own state has it, and its expiry.
     const expiringKeys = keyOf === true ? 'expiring' : 'none';
-    return {
+    const call: Call = {
       key,
       service,
-      request: {
-        operation,
-        input,
-        key: 'call',
-        ...(readsCaller?.includes(operation) && {
-          caller: id,
-          ...(readsBranch && { branch: branchOf(key) }),
-        }),
-      } satisfies Request,
+      request,
       text: written ? describeWritten(name, written) : describeCall(`${name}.${operation}`, input),
       isWrapped: written?.isWrapped === true,
       policies,
@@ -183,6 +190,8 @@ function callBuilder(
       executesDuplicates: keyOf === undefined && !isReadOnly,
       isReadOnly,
     };
+    const use = connectionUseOf(named, request);
+    return use ? connectedCall(call, use) : call;
   }
 
   return callOf;

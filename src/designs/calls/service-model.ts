@@ -6,6 +6,7 @@ import { resolveOptions } from '../../patterns/services/options.ts';
 import { changesAlert, describeAlert, withAlert } from '../alerts.ts';
 import {
   applyRequest,
+  deduplicationOf,
   initialStore,
   type NamedService,
   type Request,
@@ -29,7 +30,7 @@ export function serviceModel(service: NamedService): ServiceModel {
       const [before, request] = [state as Store, data as Request];
       if (options.errorRate === 1) return [{ state, result: { error: 'error' } }];
       // The response under the key of a call is part of its caller's state, and is forgotten with the call.
-      const hasKeyOfCall = service.idempotent.get(request.operation) === true;
+      const hasKeyOfCall = deduplicationOf(service, request) === true;
       const ways = applyRequest(service, before, request);
       for (const { result } of ways) {
         const output = 'output' in result ? result.output : undefined;
@@ -38,9 +39,9 @@ export function serviceModel(service: NamedService): ServiceModel {
           [])
           assumptions.add(text);
       }
-      return ways.map(({ store, result }) => ({
+      return ways.map(({ store, result, handover }) => ({
         state: hasKeyOfCall ? withState(before, store.state) : store,
-        result,
+        result: handover ? { ...result, handover } : result,
       }));
     },
     timers: (state) => [

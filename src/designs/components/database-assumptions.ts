@@ -1,7 +1,8 @@
 /** The differences from PostgreSQL that could hide a bug, each for the requests that it concerns. */
-import { distinct, type Row, type Tables } from './database-rows.ts';
-import { liveTransactions, type State } from './database-server.ts';
-import { maxPermuted } from './database-statements.ts';
+
+import type { State } from './database-connections.ts';
+import { columnOf, compareBy, maxPermuted } from './database-order.ts';
+import { distinct, matches, type Row, type Tables } from './database-rows.ts';
 import type { Isolation, Statement } from './database-transactions.ts';
 
 export const databaseAssumptions = (defaultIsolation: Isolation) =>
@@ -12,25 +13,40 @@ export const databaseAssumptions = (defaultIsolation: Isolation) =>
     response: unknown,
   ): Generator<string> {
     const isAlone = operation === 'query' || operation === 'execute';
-    const isolation = operation === 'begin' ? input : isAlone ? defaultIsolation : undefined;
+    const isolation =
+      operation === 'begin' ? Object(input).isolation : isAlone ? defaultIsolation : undefined;
     if (operation === 'begin' && isolation !== 'read-committed')
       yield 'a snapshot is taken when its transaction begins, not at the first statement';
     if (isolation === 'serializable')
       yield 'a serializable transaction fails only if it must, while PostgreSQL also fails others';
-    const waiting = liveTransactions(state).filter((one) => one.waiting && one.claims.length > 0);
-    if (waiting.length > 0 && 'waits' in Object(response))
-      yield 'a deadlock ends with a timeout, not with an error of its own';
-
-    const output: unknown = isAlone ? response : Object(response).output;
-    const { kind, table = '', where, values } = Object(input) as Partial<Statement>;
-    if (Array.isArray(output) && distinct(output).length > 1)
-      yield 'a select returns its rows sorted, while PostgreSQL promises no order';
-    const count = Array.isArray(output) ? output.length : Number(output);
-    if (kind !== 'select' && count > 1)
-      yield `only a lock interrupts a statement on several rows${count > maxPermuted ? ', which it takes in sorted order' : ''}`;
-
-    const rows: readonly Row[] = (state as unknown as Tables)[table] ?? [];
-    for (const column of rows.length > 0 ? Object.keys({ ...where, ...values }) : [])
-      if (!rows.some((row) => Object.hasOwn(row, column)))
-        yield `${table} has a column ${column}, although its rows omit it`;
+    if (Object(response).error === 'deadlock')
+      yield 'a deadlock is detected at once, while PostgreSQL waits for its deadlock_timeout';
+    if (operation === 'execute' && Object(input).isAtomic)
+      yield 'a statement behind a failover or a fallback takes all its locks at once';
+    if (Object(input).table !== undefined)
+      yield* ofStatement(input as Statement, state, isAlone ? response : Object(response).output);
   };
+
+function* ofStatement(statement: Statement, state: State, output: unknown): Generator<string> {
+  const { kind, table, where, values, orderBy = [], limit, skipLocked } = statement;
+  const terms = [orderBy].flat();
+  const hasTies = (rows: readonly Row[]) =>
+    distinct(rows)
+      .sort((a, b) => compareBy(terms, a, b))
+      .some((row, at, all) => at > 0 && compareBy(terms, all[at - 1] as Row, row) === 0);
+  if (Array.isArray(output) && hasTies(output))
+    yield 'a select returns its rows sorted, while PostgreSQL promises no order beyond its orderBy';
+  const rows: readonly Row[] = (state as unknown as Tables)[table] ?? [];
+  const found =
+    where && (kind !== 'select' || limit !== undefined)
+      ? rows.filter((row) => matches(row, where))
+      : [];
+  if (found.length > maxPermuted && (hasTies(found) || (kind !== 'select' && limit !== 1)))
+    yield `a statement on more than ${maxPermuted} rows takes them in few orders, and pauses at most once`;
+  if (skipLocked && distinct(found).length < found.length)
+    yield `equal rows of ${table} share one lock`;
+  const columns = [...Object.keys({ ...where, ...values }), ...terms.map(columnOf)];
+  for (const column of rows.length > 0 ? columns : [])
+    if (!rows.some((row) => Object.hasOwn(row, column)))
+      yield `${table} has a column ${column}, although its rows omit it`;
+}

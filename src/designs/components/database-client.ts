@@ -1,138 +1,138 @@
 /** The client of the database: statements and transactions as sequential code. */
+import type { Policy } from '../../patterns/resilience/policy.ts';
 import { withTrackedGenerators } from '../clients.ts';
 import { CallError, reject } from '../errors.ts';
-import { mistake } from '../guards/user-code.ts';
 import type { Steps } from '../steps.ts';
-import type { Changes, Row, Where } from './database-rows.ts';
-import type { Response, Resume } from './database-server.ts';
+import { runningThread, type Thread, Turns } from '../threads.ts';
+import type { OnConnection, Outcome } from './database-connections.ts';
+import {
+  type AdvisoryLocks,
+  advisoryLocksOf,
+  type Statements,
+  statementsOf,
+} from './database-interface.ts';
+import type { Row } from './database-rows.ts';
+import type { Response, Rollback, StatementAlone } from './database-server.ts';
 import type { Isolation, Statement } from './database-transactions.ts';
-
-/** The statements of a database whose tables have the rows `T`, within a transaction or on their own. */
-export interface Statements<T> {
-  select<K extends keyof T>(table: K, where?: Where<T[K]>): Steps<T[K][]>;
-  /** Also locks the rows until the transaction ends. */
-  selectForUpdate<K extends keyof T>(table: K, where?: Where<T[K]>): Steps<T[K][]>;
-  /** Fails with `duplicate-key` if another row has one of its unique keys. */
-  insert<K extends keyof T>(table: K, row: T[K]): Steps<unknown>;
-  /** Returns the number of rows that have matched. */
-  update<K extends keyof T>(table: K, where: Where<T[K]>, changes: Changes<T[K]>): Steps<number>;
-  delete<K extends keyof T>(table: K, where: Where<T[K]>): Steps<number>;
-}
 
 export interface DatabaseClient<T> extends Statements<T> {
   /** Commits if the body returns, and rolls back if it throws. */
-  transaction<R>(body: (tx: Statements<T>) => Steps<R>, isolation?: Isolation): Steps<R>;
+  transaction<R>(
+    body: (tx: Statements<T> & AdvisoryLocks) => Steps<R>,
+    isolation?: Isolation,
+  ): Steps<R>;
 }
 
 interface Calls {
   query(statement: Statement): Steps<unknown>;
-  execute(statement: Statement): Steps<number | Row[] | { readonly waitsIn: number }>;
-  begin(isolation: Isolation): Steps<number>;
-  statement(statement: Statement & { id: number }): Steps<Response>;
-  resume(request: Resume): Steps<Response>;
-  commit(transaction: { id: number; statements: Statement[] }): Steps<Response>;
-  rollback(id: number): Steps;
-  disconnect(id: number): Steps;
+  execute(statement: StatementAlone): Steps<number | Row[] | Response>;
+  begin(request: OnConnection & { isolation: Isolation }): Steps;
+  statement(statement: Statement & OnConnection): Steps<Response>;
+  resume(request: OnConnection): Steps<Response>;
+  commit(request: OnConnection): Steps<Response>;
+  rollback(request: Rollback): Steps<Outcome | undefined>;
 }
 
-export function databaseClient<T>(calls: Calls, defaultIsolation: Isolation): DatabaseClient<T> {
-  /** Each call but the last takes the statement past a lock, so the loop is bounded. */
-  function* outputOf(waiter: Omit<Resume, 'number'>, first: Response): Steps<unknown> {
+/** The number of transactions within which each thread runs. */
+const depths = new WeakMap<Thread, number>();
+
+function freeConnection(thread: Thread): OnConnection {
+  const connection = `${thread.path}${(depths.get(thread) ?? 0) + 1}`;
+  return connection === '1' ? {} : { connection };
+}
+
+/** After these errors, a caller expects that its request may still take effect. */
+const indefiniteErrors = ['timeout', 'outcome-unknown', 'cancelled'];
+
+export function databaseClient<T>(
+  calls: Calls,
+  defaultIsolation: Isolation,
+  policies: readonly Policy[],
+): DatabaseClient<T> {
+  const hasPolicy = (...kinds: string[]) => policies.some(({ kind }) => kinds.includes(kind));
+  // A request that is sent elsewhere could not be resumed there.
+  const atomicity = hasPolicy('failover', 'fallback') && ({ isAtomic: true } as const);
+
+  /** Each call but the last takes the statement past a row or a key, so the loop is bounded. */
+  function* outputOf(on: OnConnection, first: Response): Steps<unknown> {
     let response = first;
-    while ('waits' in response)
-      response = yield* calls.resume({ ...waiter, number: response.waits });
+    while ('waits' in response) response = yield* calls.resume(on);
     return 'error' in response ? reject(response.error) : response.output;
   }
 
   function* alone(statement: Statement): Steps<unknown> {
     if (statement.kind === 'select') return yield* calls.query(statement);
-    const response = yield* calls.execute(statement);
-    if (typeof response === 'number' || Array.isArray(response)) return response;
-    const id = response.waitsIn;
-    let output: unknown;
+    const free = freeConnection(runningThread());
+    const response = yield* calls.execute({ ...statement, ...free, ...atomicity });
+    if (atomicity || typeof response === 'number' || Array.isArray(response)) return response;
+    const on = { ...free, isAlone: true } as const;
+    if (!('waits' in response)) return yield* outputOf(on, response);
+    let last: Response = response;
     try {
-      output = yield* outputOf({ id, alone: statement }, { waits: 1 });
+      while ('waits' in last) last = yield* calls.resume(on);
     } catch (error) {
-      return yield* giveUp(error, () => calls.rollback(id));
+      last = yield* cancel(on, error);
     }
+    return yield* outputOf(on, last);
+  }
+
+  /** The server goes on with a statement by itself, so its failure is definite only once it has been cancelled. */
+  function* cancel(on: OnConnection, error: unknown): Steps<Outcome> {
+    if (!(error instanceof CallError) || indefiniteErrors.includes(error.code))
+      return yield* giveUp(error, () => calls.rollback({ ...on, mayGoOn: true }));
     try {
-      yield* calls.rollback(id);
-    } catch (error) {
-      // The statement has committed, and this call only gives its id back.
-      if (!(error instanceof CallError) || error.code === 'cancelled') throw error;
+      return (yield* calls.rollback(on)) ?? { error: error.code };
+    } catch (second) {
+      if (!(second instanceof CallError) || indefiniteErrors.includes(second.code)) throw second;
+      return { error: 'outcome-unknown' };
     }
-    return output;
   }
 
   function* transaction<R>(
-    body: (tx: Statements<T>) => Steps<R>,
+    body: (tx: Statements<T> & AdvisoryLocks) => Steps<R>,
     isolation = defaultIsolation,
   ): Steps<R> {
-    const id = yield* calls.begin(isolation);
-    const statements: Statement[] = [];
-    let [unanswered, unfinished] = [0, 0];
+    const thread = runningThread();
+    const on = freeConnection(thread);
+    const repetition =
+      (thread.isDurable || hasPolicy('retry', 'hedge')) && ({ mayRepeat: true } as const);
+    yield* calls.begin({ ...on, isolation, ...repetition });
+    const turns = new Turns();
+    let isOver = false;
     function* send(statement: Statement): Steps<unknown> {
-      unanswered++;
-      const response = yield* calls.statement({ id, ...statement });
-      unanswered--;
-      const output = yield* outputOf({ id }, response);
-      return 'ahead' in response ? yield* send(statement) : output;
+      return yield* turns.take(function* () {
+        // As in PostgreSQL, nothing runs after a statement that has failed or was cancelled.
+        if (isOver || turns.isBroken) reject('transaction-aborted');
+        return yield* outputOf(on, yield* calls.statement({ ...on, ...statement }));
+      });
     }
-    const tx = statementsOf<T>(function* (statement) {
-      statements.push(JSON.parse(JSON.stringify(statement)));
-      unfinished++;
-      const output = yield* send(statement);
-      unfinished--;
-      return output;
-    });
-    // A statement without a response can still arrive, so its transaction's id must not be reused.
-    const end = () => (unanswered > 0 ? calls.disconnect(id) : calls.rollback(id));
+    const depth = depths.get(thread) ?? 0;
     let result: R;
     try {
-      result = yield* body(withTrackedGenerators('tx', tx));
-      if (unfinished > 0) reject('transaction-aborted');
+      depths.set(thread, depth + 1);
+      result = yield* body(
+        withTrackedGenerators('tx', { ...statementsOf<T>(send), ...advisoryLocksOf(send) }),
+      );
+      if (!turns.haveSucceeded) reject('transaction-aborted');
     } catch (error) {
-      return yield* giveUp(error, end);
+      isOver = true;
+      return yield* giveUp(error, () => calls.rollback(on));
+    } finally {
+      isOver = true;
+      depths.set(thread, depth);
     }
-    const response = yield* calls.commit({ id, statements });
+    const response = yield* calls.commit({ ...on, ...repetition });
     if (!('error' in response)) return result;
-    // The response to a commit was lost. A durable engine then runs the whole transaction again.
+    // The response to a commit was lost. A durable engine or a retry then runs the whole transaction again.
     if (response.error === 'repeated') return yield* transaction(body, isolation);
-    return yield* giveUp(new CallError(response.error), end);
+    return yield* giveUp(new CallError(response.error), () => calls.rollback(on));
   }
 
   return { ...statementsOf<T>(alone), transaction };
 }
 
-function statementsOf<T>(send: (statement: Statement) => Steps<unknown>): Statements<T> {
-  const withWhere =
-    (kind: Statement['kind']) =>
-    (table: string, where: Row = {}, values?: Row) => {
-      validateCondition(table, where);
-      return send({ kind, table, ...(kind === 'update' && values && { values }), where });
-    };
-  return {
-    select: withWhere('select'),
-    selectForUpdate: withWhere('selectForUpdate'),
-    update: withWhere('update'),
-    delete: withWhere('delete'),
-    insert: (table: string, values: Row) => send({ kind: 'insert', table, values }),
-  } as unknown as Statements<T>;
-}
-
-/** A request omits what is undefined, so such a condition would silently match every row. */
-function validateCondition(table: string, where: Row): void {
-  for (const [column, condition] of Object.entries(where)) {
-    const bounds = typeof condition === 'object' ? Object.values(condition ?? {}) : [condition];
-    if (bounds.includes(undefined))
-      throw mistake(
-        `a condition compares the column ${column} of ${table} with undefined; give a value or null, or leave the column out to match every row`,
-      );
-  }
-}
-
 /** Tries to end the transaction, and throws the first error. */
-function* giveUp(error: unknown, end: () => Steps): Steps<never> {
+function* giveUp(error: unknown, end: () => Steps<unknown>): Steps<never> {
   try {
     if (error instanceof CallError) yield* end();
   } catch (second) {

@@ -1,22 +1,38 @@
 /** The requests of the database in counterexamples: as the user has written them, and not as its client sends them. */
 import type { Notation, Service } from '../service.ts';
-import type { Statement } from './database-transactions.ts';
+import type { OnConnection } from './database-connections.ts';
+import { advisoryLocks, type Statement } from './database-transactions.ts';
 
-export function databaseNotation(operation: string, input: unknown): Notation | undefined {
-  const { id, kind, table, where, values } = Object(input) as Statement & { id: number };
-  const inputs = [table, where, values].filter((one) => one !== undefined);
+export function databaseNotation(operation: string, input: unknown): Notation {
+  const request = Object(input) as Statement & OnConnection & { isolation: string };
+  const { connection, isAlone, kind } = request;
+  const place = connection && !isAlone && { remark: `in transaction ${connection}` };
   switch (operation) {
     case 'query':
     case 'execute':
-      return { operation: kind, inputs };
+      return { operation: kind, inputs: inputsOf(request), isWrapped: true };
     case 'statement':
-      return { operation: kind, inputs, remark: `in transaction ${id}`, isWrapped: true };
-    case 'resume':
-    case 'commit':
-      return { operation, inputs: [id], isWrapped: true };
+      return {
+        operation: kind,
+        inputs: inputsOf(request),
+        remark: 'in its transaction',
+        ...place,
+        isWrapped: true,
+      };
+    case 'begin':
+      return { operation, inputs: [request.isolation], ...place };
     default:
-      return undefined;
+      return { operation, inputs: [], ...place, isWrapped: operation !== 'rollback' };
   }
+}
+
+function inputsOf({ table, where, values, orderBy, limit, skipLocked }: Statement): unknown[] {
+  if (table === advisoryLocks) return [where?.key];
+  const options = Object.entries({ orderBy, limit, skipLocked }).filter(
+    ([, one]) => one !== undefined,
+  );
+  const last = options.length > 0 ? Object.fromEntries(options) : values;
+  return [table, where, last].filter((one) => one !== undefined);
 }
 
 interface Database {

@@ -129,7 +129,7 @@ export const distinct = <T extends Row>(rows: readonly T[]): T[] =>
   merged(rows).filter((row, at, sorted) => !isSame(row, sorted[at - 1]));
 
 /** By the first column that differs, in the order of their names. */
-function compareRows(a: Row, b: Row): number {
+export function compareRows(a: Row, b: Row): number {
   const order = (value: unknown) =>
     typeof value === 'number' ? ([0, value] as const) : ([1, JSON.stringify(value) ?? ''] as const);
   for (const column of Object.keys({ ...a, ...b }).sort()) {

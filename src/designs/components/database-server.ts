@@ -1,36 +1,47 @@
 /**
- * The operations of the database. A statement that must wait responds at once, and its client then waits in `resume`.
- * So it keeps its locks, and a client that stops waiting has no statement under way, and can give its id back.
+ * The operations of the database. A statement that stops before its end responds at once, and its client continues it
+ * with `resume`. So it keeps its locks while it waits, and others can run between two of its rows.
  */
 import { UserError } from '../../model/data/errors.ts';
 import { copyOf } from '../data.ts';
 import { CallError, reject } from '../errors.ts';
-import type { FromCaller, Timer } from '../service.ts';
-import { block } from '../store.ts';
-import { isSame, merged } from './database-rows.ts';
-import { isUnserializable } from './database-serializable.ts';
-import { canResume, resume, start } from './database-statements.ts';
+import type { FromCaller } from '../service.ts';
+import { block, choose, type ServiceTimer } from '../store.ts';
 import {
+  abandon,
+  close,
+  connectionName,
+  holdsLock,
+  isLive,
+  liveEntries,
+  type OnConnection,
+  type Outcome,
+  open,
+  type State,
+  timeoutName,
+} from './database-connections.ts';
+import { blockersOf, deadlockOf } from './database-deadlocks.ts';
+import type { Tables } from './database-rows.ts';
+import { isUnserializable } from './database-serializable.ts';
+import { canResume, resume, type Stop, start } from './database-statements.ts';
+import {
+  advisoryLocks,
   begin,
   commit,
   type Isolation,
+  type Schema,
   type Statement,
   type Surroundings,
   type Transaction,
 } from './database-transactions.ts';
 
-/** An aborted transaction keeps its id until its client ends it, since statements can be late. */
-type Aborted = { readonly error: string; readonly owner?: string | undefined };
-export type State = { readonly openTransactions: Record<number, Transaction | Aborted> };
+export type Response = Outcome | Stop;
 
-export type Response =
-  | { readonly output: unknown }
-  | { readonly error: string }
-  /** The statement with this number waits. If it is `ahead`, that is an earlier one, and this one has not started. */
-  | { readonly waits: number; readonly ahead?: true };
+/** With `isAtomic`, its caller cannot resume it, so it is blocked until it can run to its end. */
+export type StatementAlone = Statement & OnConnection & { readonly isAtomic?: true };
 
-/** Continues the statement with this number. One that is on its own is repeated in `alone`. */
-export type Resume = { readonly id: number; readonly number: number; readonly alone?: Statement };
+/** With `mayGoOn`, the client has only stopped waiting for a statement on its own, and need not have cancelled it. */
+export type Rollback = OnConnection & { readonly mayGoOn?: true };
 
 const isolations: readonly string[] = ['read-committed', 'snapshot', 'serializable'];
 
@@ -42,19 +53,13 @@ export function validateIsolation(isolation: string): void {
     );
 }
 
-export const liveTransactions = ({ openTransactions }: State): Transaction[] =>
-  Object.values(openTransactions).filter((one): one is Transaction => !('error' in one));
+const liveTransactions = (state: State) => Object.values(state.openTransactions).filter(isLive);
 
 /** The callers whose transactions keep a statement of this caller waiting. */
-export function lockHolders(state: State, keys: Surroundings['keys'], caller: string): string[] {
-  const { openTransactions: _, ...tables } = state;
+export function lockHolders(state: State, schema: Schema, caller: string): string[] {
   const all = liveTransactions(state);
-  const blocks = (other: Transaction, own: Transaction): boolean =>
-    own !== other &&
-    own.owner === caller &&
-    own.waiting !== undefined &&
-    !canResume(own, own.waiting, { tables, keys, others: [other] });
-  return all.filter((other) => all.some((own) => blocks(other, own))).map(({ owner }) => owner);
+  const own = all.filter(({ owner, orphanOf }) => owner === caller && orphanOf === undefined);
+  return [...new Set(own.flatMap((one) => blockersOf(one, all, schema)).map(({ owner }) => owner))];
 }
 
 /** Operations replace a table and never change it in place, so a draft can share the tables. */
@@ -63,122 +68,181 @@ export const draftOfDatabase = (state: State): State => ({
   openTransactions: copyOf(state.openTransactions),
 });
 
-export function databaseOperations(
-  keys: Surroundings['keys'],
-  defaultIsolation: Isolation,
-  isSorted: boolean,
-) {
-  const around = (state: State, own?: Transaction): Surroundings => {
-    const { openTransactions: _, ...tables } = state;
-    const others = liveTransactions(state).filter((other) => other !== own);
-    return { tables, keys, others, isSorted };
-  };
-  const run = (state: State, own: Transaction, statement: Statement) => {
-    if (!Object.hasOwn(keys, statement.table))
-      throw new UserError(
-        `there is no table "${statement.table}"; expected one of ${Object.keys(keys).join(', ')}`,
-        'invalid-system',
-      );
-    return start(own, statement, around(state, own));
-  };
-  const finish = (state: State, own: Transaction): void => {
-    if (isUnserializable(own)) reject('serialization-failure');
-    Object.assign(state, commit(own, around(state, own)));
-  };
-  const alone = (state: State, owner: string, statement: Statement) => {
-    const own = begin(defaultIsolation, owner, around(state).tables);
-    const output = run(state, own, statement);
-    if (output === undefined) return { waitsIn: open(state, { ...own, isAlone: true }) };
-    finish(state, own);
-    return output;
-  };
+const timedOut = { error: 'transaction-timeout' };
+
+export function databaseOperations(schema: Schema, defaultIsolation: Isolation) {
+  function alone(state: State, request: FromCaller<StatementAlone>): unknown {
+    const { caller, input, overtaken } = request;
+    const { connection: _, isAtomic = caller === '', ...written } = input;
+    const around = { ...surroundings(state, schema), mayPause: !isAtomic };
+    const own: Transaction = { ...begin(defaultIsolation, caller, around.tables), isAlone: true };
+    const statement = prepared(state, schema, written);
+    const response = attempt(() => finished(state, own, start(own, statement, around), around));
+    if ('output' in response) return response.output;
+    // A rejection would give the serial number back.
+    if ('error' in response)
+      return statement === written || isAtomic ? reject(response.error) : response;
+    if (isAtomic) block();
+    const name = connectionName(caller, { ...input, isAlone: true });
+    if (!overtaken) open(state, name, own);
+    const place = overtaken ? (abandon(state, name, own) as string) : name;
+    return advance(state, schema, place, () => response);
+  }
+
+  function within(state: State, request: FromCaller<OnConnection>, work: Work): Response {
+    const name = connectionName(request.caller, request.input);
+    return request.overtaken ? timedOut : advance(state, schema, name, work);
+  }
+
   return {
-    query: (state: State, statement: Statement) => alone(state, '', statement),
-    execute: (state: State, { caller, input }: FromCaller<Statement>) =>
-      alone(state, caller, input),
-    begin(state: State, { caller, input: isolation }: FromCaller<Isolation>) {
+    query: (state: State, input: Statement) => alone(state, { caller: '', input }),
+    execute: alone,
+    begin(state: State, request: FromCaller<OnConnection & { isolation: Isolation }>) {
+      const { isolation, mayRepeat } = request.input;
       validateIsolation(isolation);
-      return open(state, begin(isolation, caller, around(state).tables));
+      if (request.overtaken) return;
+      const own = begin(isolation, request.caller, surroundings(state, schema).tables);
+      open(state, connectionName(request.caller, request.input), { ...own, mayRepeat });
     },
-    statement: (state: State, { id, ...statement }: Statement & { id: number }) =>
-      within(state, id, (own) => {
-        if (own.waiting !== undefined) return { waits: own.statements.length, ahead: true };
-        const output = run(state, own, statement);
-        return output === undefined ? { waits: own.statements.length } : { output };
+    statement: (state: State, request: FromCaller<Statement & OnConnection>) =>
+      within(state, request, (own, around) => {
+        const { connection: _, ...statement } = request.input;
+        if (own.waiting !== undefined) reject('transaction-aborted');
+        return start(own, prepared(state, schema, statement), around);
       }),
-    // A late copy can meet another transaction with its id, and advance its statement, as PostgreSQL would by itself.
-    // The output is kept for its client. A statement on its own would also commit, so it must be the one of the request.
-    resume: (state: State, { id, number, alone: expected }: Resume) =>
-      within(state, id, (own) => {
-        if (own.isAlone && !isSame(own.statements[0], expected)) return { error: 'repeated' };
-        if (own.outputs?.[number] !== undefined) return { output: own.outputs[number] };
-        const { waiting } = own;
-        if (waiting === undefined || own.statements.length !== number) return { error: 'repeated' };
-        if (!canResume(own, waiting, around(state, own))) block();
-        const output = resume(own, waiting, around(state, own));
-        if (output === undefined) return { waits: number };
-        if (own.isAlone) {
-          finish(state, own);
-          Object.assign(own, { claims: [], snapshot: undefined, overlaps: undefined });
-        }
-        own.outputs = { ...own.outputs, [number]: output };
-        return { output };
-      }),
-    // The owner and the statements identify the transaction, since a second copy can meet another with its id.
-    commit(state: State, request: FromCaller<{ id: number; statements: Statement[] }>): Response {
-      const { id, statements } = request.input;
-      if (state.openTransactions[id]?.owner !== request.caller) return { error: 'repeated' };
-      return within(state, id, (own) => {
-        if (own.isAlone || own.waiting || !isSame(own.statements, merged(statements)))
-          return { error: 'repeated' };
-        finish(state, own);
-        delete state.openTransactions[id];
+    resume: (state: State, request: FromCaller<OnConnection>) =>
+      within(state, request, (own, around) =>
+        canResume(own, around) ? resume(own, around) : block(),
+      ),
+    commit(state: State, { caller, input, overtaken }: FromCaller<OnConnection>): Response {
+      const name = overtaken ? (overtaken.orphan ?? '') : connectionName(caller, input);
+      if (input.mayRepeat && !(name in state.openTransactions)) return { error: 'repeated' };
+      return advance(state, schema, name, (own, around) => {
+        if (own.waiting !== undefined) reject('transaction-aborted');
+        publish(state, own, around);
+        close(state, name);
         return { output: null };
       });
     },
-    rollback(state: State, id: number) {
-      delete state.openTransactions[id];
-    },
-    disconnect(state: State, id: number) {
-      state.openTransactions[id] = { error: 'transaction-aborted' };
+    /** Returns the outcome of a statement on its own that has ended before. */
+    rollback(state: State, { caller, input, overtaken }: FromCaller<Rollback>) {
+      const name = connectionName(caller, input);
+      const own = overtaken ? undefined : state.openTransactions[name];
+      if (own === undefined) return undefined;
+      close(state, name);
+      if (!isLive(own)) return input.isAlone && !input.mayGoOn ? own : undefined;
+      if (input.mayGoOn && choose([false, true])) abandon(state, name, own);
+      return undefined;
     },
   };
 }
 
-/** A statement on its own that has no lock is in nobody's way, so it can wait for as long as its client does. */
-export const timeouts = ({ openTransactions }: State, afterMs: number): Timer<State>[] =>
-  Object.entries(openTransactions)
-    .filter(([, one]) => !('error' in one) && (!one.isAlone || one.claims.some(holdsLock)))
-    .map(([id]) => ({
-      name: `transaction ${id} times out`,
-      afterMs,
-      fire: (state) => abort(state, Number(id), 'transaction-timeout'),
-    }));
+/**
+ * A statement on its own goes on even if its client has vanished. It times out only while it waits and has a lock, since
+ * otherwise it is in nobody's way.
+ */
+export const databaseTimers = (state: State, schema: Schema, afterMs: number) =>
+  liveEntries(state).flatMap(([name, own]): ServiceTimer<State>[] => {
+    if (own.isAlone && canResume(own, surroundings(state, schema, own)))
+      return [
+        {
+          name: `the ${name} goes on`,
+          afterMs: 0,
+          fire: (draft) => void advance(draft, schema, name, resume, false),
+        },
+      ];
+    if (own.isAlone && !own.claims.some(holdsLock)) return [];
+    const { orphanOf, mayRepeat } = own;
+    const connection = orphanOf ?? name;
+    return [
+      {
+        name: timeoutName(name),
+        afterMs,
+        of: { connection, orphan: orphanOf && name, firstName: timeoutName(connection) },
+        fire: (draft) => close(draft, name, mayRepeat && timedOut),
+      },
+    ];
+  });
 
-const holdsLock = ({ before, checkedKeys }: Transaction['claims'][number]): boolean =>
-  before !== undefined || checkedKeys !== 0;
-
-/** Ids are reused, so that a worker's rounds lead back to known states. */
-function open({ openTransactions }: State, transaction: Transaction): number {
-  let id = 1;
-  while (id in openTransactions) id++;
-  openTransactions[id] = transaction;
-  return id;
+function surroundings(state: State, schema: Schema, own?: Transaction): Surroundings {
+  const tables: Tables = {};
+  for (const table in schema.keys) tables[table] = (state as unknown as Tables)[table] ?? [];
+  const others = liveTransactions(state).filter((other) => other !== own);
+  return { tables, schema, others, choose, mayPause: true };
 }
 
-function abort({ openTransactions }: State, id: number, error: string): void {
-  openTransactions[id] = { error, owner: openTransactions[id]?.owner };
+/** The statement, with the next number of its table if it inserts a row without one. */
+function prepared(state: State, { keys, serials }: Schema, statement: Statement): Statement {
+  const { kind, table, values = {} } = statement;
+  if (!Object.hasOwn(keys, table) && table !== advisoryLocks)
+    throw new UserError(
+      `there is no table "${table}"; expected one of ${Object.keys(keys).join(', ')}`,
+      'invalid-system',
+    );
+  const column = serials.get(table);
+  if (kind !== 'insert' || column === undefined || Object.hasOwn(values, column)) return statement;
+  const { sequences } = state as State & { sequences: Record<string, number> };
+  const number = (sequences[table] ?? 0) + 1;
+  Object.assign(state, { sequences: { ...sequences, [table]: number } });
+  return { ...statement, values: copyOf({ ...values, [column]: number }) };
 }
 
-/** A rejection aborts the transaction. It becomes a response, because a rejected operation changes nothing. */
-function within(state: State, id: number, step: (own: Transaction) => Response): Response {
-  const own = state.openTransactions[id] ?? { error: 'transaction-aborted' };
-  if ('error' in own) return { error: own.error };
+type Work = (own: Transaction, around: Surroundings) => Response;
+
+/** A step of a transaction, in a request or else in a timer. An error aborts it, and a wait can close a deadlock. */
+function advance(
+  state: State,
+  schema: Schema,
+  name: string,
+  work: Work,
+  isRequest = true,
+): Response {
+  const own = state.openTransactions[name] ?? timedOut;
+  if (!isLive(own)) {
+    if ('output' in own) close(state, name);
+    return own;
+  }
+  const around = { ...surroundings(state, schema, own), ...(!isRequest && withoutChoices) };
+  const response = attempt(() => {
+    const result = work(own, around);
+    if ('waits' in result) breakDeadlocks(state, own, around);
+    return finished(state, own, result, around);
+  });
+  if ('error' in response || (own.isAlone && 'output' in response))
+    close(state, name, own.mayRepeat || !isRequest ? response : undefined);
+  return response;
+}
+
+const withoutChoices: Pick<Surroundings, 'choose'> = { choose: ([first]) => first as never };
+
+/** PostgreSQL aborts the member of a cycle that looks for one first, which can be any. */
+function breakDeadlocks(state: State, own: Transaction, around: Surroundings): void {
+  const cycle = deadlockOf(own, liveTransactions(state), around.schema);
+  if (cycle.length === 0) return;
+  const victim = around.choose(cycle);
+  if (victim === own) reject('deadlock');
+  for (const [name, one] of liveEntries(state))
+    if (one === victim) close(state, name, { error: 'deadlock' });
+  breakDeadlocks(state, own, around);
+}
+
+/** A statement on its own commits when it has its output. */
+function finished(state: State, own: Transaction, response: Response, around: Surroundings) {
+  if (own.isAlone && 'output' in response) publish(state, own, around);
+  return response;
+}
+
+function publish(state: State, own: Transaction, around: Surroundings): void {
+  if (isUnserializable(own)) reject('serialization-failure');
+  Object.assign(state, commit(own, around));
+}
+
+/** A rejection becomes a response, because a rejected operation changes nothing. */
+function attempt(work: () => Response): Response {
   try {
-    return step(own);
+    return work();
   } catch (error) {
     if (!(error instanceof CallError)) throw error;
-    abort(state, id, error.code);
     return { error: error.code };
   }
 }

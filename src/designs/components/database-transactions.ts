@@ -16,12 +16,25 @@ import { noteCommit, type Overlap } from './database-serializable.ts';
 export type Isolation = 'read-committed' | 'snapshot' | 'serializable';
 
 export type Statement = {
-  readonly kind: 'select' | 'selectForUpdate' | 'insert' | 'update' | 'delete';
+  readonly kind:
+    | 'select'
+    | 'selectForUpdate'
+    | 'insert'
+    | 'update'
+    | 'delete'
+    | 'advisoryLock'
+    | 'tryAdvisoryLock';
   readonly table: string;
   readonly where?: Row;
   /** The row of an insert, or the changes of an update. */
   readonly values?: Row;
+  readonly orderBy?: string | readonly string[];
+  readonly limit?: number;
+  readonly skipLocked?: boolean;
 };
+
+/** An advisory lock is the lock of a row of this table, which has a row for every key. */
+export const advisoryLocks = '#advisory locks';
 
 /** A row that a transaction has locked or written. */
 export type Claim = {
@@ -38,21 +51,26 @@ export type Claim = {
 };
 
 /** A row that a statement has found: a committed one, or one that its transaction has claimed. */
-export type Target = { readonly row: Row; readonly claim?: Claim };
+export type Target = { readonly row: Row; readonly claim?: Claim; readonly rank?: number };
 
 /** A statement that has found its rows, and has yet to lock or write some. */
 export interface Progress {
   readonly statement: Statement;
-  /** It waits for the first of these rows, unless it waits for a unique key. */
+  /** It waits for the first of these rows, unless it waits for a unique key or has paused. */
   pending: Target[];
   /** The rows that it has locked, for `selectForUpdate`, or the number that it has written. */
   output: Row[] | number;
+  /** Whether it has stopped between two rows, without waiting for a lock. */
+  isPaused?: true | undefined;
+  /** Whether it has found too many rows to take them in every order. */
+  readonly isLarge?: true;
 }
 
 export interface Transaction {
   readonly isolation: Isolation;
   /** The program that has begun it. */
   readonly owner: string;
+  /** Only at serializable, which needs their conditions. */
   statements: Statement[];
   claims: Claim[];
   /** Above read committed: the tables at its start, and their rows that others have since updated or deleted. */
@@ -60,8 +78,10 @@ export interface Transaction {
   /** At serializable: the writes that other serializable transactions have committed since its start. */
   overlaps?: Overlap[] | undefined;
   waiting?: Progress | undefined;
-  /** The output of each statement that has waited, by its number from 1. */
-  outputs?: Record<number, unknown>;
+  /** Whether a second copy of its commit must tell an aborted transaction from a committed one. */
+  readonly mayRepeat?: true | undefined;
+  /** The connection on which its client has left it behind. */
+  readonly orphanOf?: string;
   /** Whether it is a statement on its own, which commits when it ends. */
   readonly isAlone?: true;
 }
@@ -70,10 +90,18 @@ export interface Transaction {
 export interface Surroundings {
   readonly tables: Tables;
   readonly others: readonly Transaction[];
+  readonly schema: Schema;
+  readonly mayPause: boolean;
+  choose<T>(alternatives: readonly T[]): T;
+}
+
+export interface Schema {
+  /** The serial column of each table that has one. */
+  readonly serials: ReadonlyMap<string, string>;
   /** The unique keys of each table, each a list of columns. */
   readonly keys: Readonly<Record<string, readonly (readonly string[])[]>>;
   /** False if a table starts out of order, as the order of keys in a nested value can cause. Its first write sorts it. */
-  readonly isSorted?: boolean;
+  readonly isSorted: boolean;
 }
 
 export function begin(isolation: Isolation, owner: string, tables: Tables): Transaction {
@@ -87,23 +115,26 @@ export function begin(isolation: Isolation, owner: string, tables: Tables): Tran
   };
 }
 
+export const isUnchecked = ({ checkedKeys }: Claim): boolean => checkedKeys !== undefined;
+
 /** One version of each of the claims on the table that have it. */
 export const versions = (claims: readonly Claim[], table: string, which: 'before' | 'after') =>
   claims.flatMap((claim) => (claim.table === table && claim[which] ? [claim[which]] : []));
 
 /** Returns the tables after the commit. The other transactions note what concerns them. */
-export function commit(own: Transaction, { tables, others, isSorted }: Surroundings): Tables {
+export function commit(own: Transaction, { tables, others, schema }: Surroundings): Tables {
   const writes = own.claims.filter(({ isWritten }) => isWritten);
   const next = { ...tables };
   for (const table of new Set(writes.map((claim) => claim.table))) {
     const removed = versions(writes, table, 'before');
-    const merge = isSorted ? mergedIntoSorted : merged;
+    const merge = schema.isSorted ? mergedIntoSorted : merged;
     next[table] = merge(tables[table], removed, versions(writes, table, 'after'));
-    for (const { snapshot, waiting } of others) {
+    for (const { snapshot, waiting, claims } of others) {
       const outdated = removed.filter((row) => includes(snapshot?.tables[table], row));
       if (snapshot !== undefined && outdated.length > 0)
         snapshot.outdated[table] = distinct([...(snapshot.outdated[table] ?? []), ...outdated]);
-      if (snapshot === undefined && waiting?.statement.table === table) follow(waiting, writes);
+      if (snapshot === undefined && waiting?.statement.table === table)
+        follow(waiting, writes, claims.some(isUnchecked));
     }
   }
   noteCommit(own, others);
@@ -111,13 +142,14 @@ export function commit(own: Transaction, { tables, others, isSorted }: Surroundi
 }
 
 /** Under read committed, a waiting statement keeps the rows that it has found, and moves on to their new versions. */
-function follow(waiting: Progress, writes: readonly Claim[]): void {
+function follow(waiting: Progress, writes: readonly Claim[], waitsForKey: boolean): void {
   const unused = writes.filter(({ table }) => table === waiting.statement.table);
-  const [first, ...others] = waiting.pending.flatMap((target) => {
+  waiting.pending = waiting.pending.flatMap((target, index) => {
     const at = target.claim ? -1 : unused.findIndex(({ before }) => isSame(before, target.row));
     if (at < 0) return [target];
     const row = unused.splice(at, 1)[0]?.after;
-    return row === undefined ? [] : [{ row }];
+    if (row !== undefined) return [{ ...target, row }];
+    if (index === 0 && !waitsForKey) waiting.isPaused = true;
+    return [];
   });
-  waiting.pending = first === undefined ? [] : [first, ...merged(others)];
 }

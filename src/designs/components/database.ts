@@ -1,29 +1,37 @@
 /** A relational database with unique keys, conditional writes and transactions. */
 import { UserError } from '../../model/data/errors.ts';
+import type { Policy } from '../../patterns/resilience/policy.ts';
 import { snapshotOf } from '../data.ts';
 import { type Capacity, type Service, service } from '../service.ts';
 import { databaseAssumptions } from './database-assumptions.ts';
 import { type DatabaseClient, databaseClient } from './database-client.ts';
+import { connectionUse, type State } from './database-connections.ts';
 import { databaseNotation } from './database-notation.ts';
 import { merged, type Row, type Tables } from './database-rows.ts';
 import {
   databaseOperations,
+  databaseTimers,
   draftOfDatabase,
   lockHolders,
-  type State,
-  timeouts,
   validateIsolation,
 } from './database-server.ts';
 import type { Isolation } from './database-transactions.ts';
 
-export type { Statements } from './database-client.ts';
+export type { Serial, Statements } from './database-interface.ts';
 
 interface TableOptions<R> {
   /** Each unique key is a column or a list of columns. */
   readonly unique?: readonly (keyof R | readonly (keyof R)[])[];
+  /** The column that an insert fills with the next number, unless the row has it. */
+  readonly serial?: keyof R;
   /** The rows at the start. */
   readonly rows?: readonly R[];
 }
+
+/** With serial columns, the state has the last number of each of their tables. */
+type Sequences<T> = 'sequences' extends keyof T
+  ? unknown
+  : { readonly sequences: Readonly<Record<keyof T, number>> };
 
 interface DatabaseOptions extends Capacity {
   /** The isolation level of statements on their own, and the default of transactions. Default `read-committed`. */
@@ -39,43 +47,42 @@ interface DatabaseOptions extends Capacity {
  *     yield* db.transaction(function* (tx) { yield* tx.insert('orders', order); }, 'serializable');
  */
 export function database<T extends object>(
-  schema: { readonly [K in keyof T]: TableOptions<T[K]> },
+  tables: { readonly [K in keyof T]: TableOptions<T[K]> },
   options: DatabaseOptions = {},
-): Service<{ [K in keyof T]: T[K][] } & State, DatabaseClient<T>, 'execute'> {
+): Service<{ [K in keyof T]: T[K][] } & State & Sequences<T>, DatabaseClient<T>, 'execute'> {
   const { isolation: defaultIsolation = 'read-committed', ...others } = options;
   const { transactionTimeoutMs = 2000, ...capacity } = others;
-  const { keys, initial } = readSchema(schema);
+  const { schema, initial } = readTables(tables);
   validateIsolation(defaultIsolation);
   // At serializable, the other transactions note what a query has read.
   const notesReads = defaultIsolation === 'serializable';
+  const clientWith = (calls: unknown, policies: readonly Policy[]) =>
+    databaseClient<T>(calls as never, defaultIsolation, policies);
   const server = service({
     ...capacity,
-    state: { ...initial, openTransactions: {} } as State,
-    operations: databaseOperations(
-      keys,
-      defaultIsolation,
-      Object.entries(initial).every(staysSorted),
-    ),
+    state: initial,
+    operations: databaseOperations(schema, defaultIsolation),
     readOnly: notesReads ? [] : ['query'],
-    // A connection delivers these once. A write on its own and a commit are executed again if they are resent.
+    // A connection delivers these once. A write on its own is executed again if it is resent, and so are some commits.
     idempotent: {
       ...(notesReads && { query: true }),
       begin: true,
       statement: true,
       resume: true,
       rollback: true,
-      disconnect: true,
     },
-    timers: (state) => timeouts(state, transactionTimeoutMs),
-    client: (calls) => databaseClient<T>(calls as never, defaultIsolation),
+    timers: (state) => databaseTimers(state, schema, transactionTimeoutMs),
+    client: (calls) => clientWith(calls, []),
   });
   return {
     ...server,
     isComponent: true,
     draftOf: draftOfDatabase,
     notation: databaseNotation,
-    lockHolders: (state: State, caller: string) => lockHolders(state, keys, caller),
-    readsCaller: ['execute', 'begin', 'commit'],
+    lockHolders: (state: State, caller: string) => lockHolders(state, schema, caller),
+    readsCaller: server.operations.filter((operation) => operation !== 'query'),
+    connectionUse,
+    clientWith,
     assumptions: databaseAssumptions(defaultIsolation),
     allAssumptions: [
       'its differences from PostgreSQL, which docs/components.md lists, do not matter',
@@ -89,23 +96,37 @@ function staysSorted([table, rows]: [string, readonly Row[]]): boolean {
   return merged(stored).every((row, at) => row === stored[at]);
 }
 
-function readSchema(schema: object) {
+function readTables(tables: object) {
+  const serials = new Map<string, string>();
+  const sequences: Record<string, number> = {};
   const keys: Record<string, string[][]> = {};
   const initial: Tables = {};
-  for (const [table, options] of Object.entries(schema) as [string, TableOptions<Row>][]) {
-    const { unique = [], rows = [], ...unknown } = options;
-    if (Object.keys(unknown).length > 0 || !Array.isArray(unique) || !Array.isArray(rows))
+  for (const [table, options] of Object.entries(tables) as [string, TableOptions<Row>][]) {
+    const { unique = [], rows = [], serial, ...unknown } = options;
+    const isColumn = serial === undefined || typeof serial === 'string';
+    if (
+      Object.keys(unknown).length > 0 ||
+      !isColumn ||
+      !Array.isArray(unique) ||
+      !Array.isArray(rows)
+    )
       throw new UserError(
-        `database: the table ${table} has the options ${JSON.stringify(options)}; they must be lists, as in { unique: ['id'], rows: [] }`,
-        'invalid-system',
-      );
-    if (table === 'openTransactions')
-      throw new UserError(
-        'database: the name openTransactions is reserved; rename the table',
+        `database: the table ${table} has the options ${JSON.stringify(options)}; they must be as in { unique: ['id'], serial: 'id', rows: [] }`,
         'invalid-system',
       );
     keys[table] = unique.map((key) => [key].flat());
     initial[table] = merged(rows);
+    if (serial === undefined) continue;
+    serials.set(table, serial);
+    sequences[table] = rows.reduce((last, row) => Math.max(last, Number(row[serial]) || 0), 0);
   }
-  return { keys, initial };
+  const own = { openTransactions: {}, ...(serials.size > 0 && { sequences }) };
+  const reserved = Object.keys(own).find((name) => Object.hasOwn(keys, name));
+  if (reserved !== undefined)
+    throw new UserError(
+      `database: the name ${reserved} is reserved; rename the table`,
+      'invalid-system',
+    );
+  const isSorted = Object.entries(initial).every(staysSorted);
+  return { schema: { keys, serials, isSorted }, initial: { ...initial, ...own } as State };
 }

@@ -93,8 +93,7 @@ export class ExecutionOutcomes {
     // A wait for an alert is meant to time out.
     if (this.#parts.services[service]?.alerts && operation !== 'isFiring') return;
     if (!isDatabase(this.#parts, service)) this.of(key)?.begin(key, [target, input ?? null]);
-    else if (operation !== 'rollback' && operation !== 'disconnect')
-      this.of(key)?.begin(key, service);
+    else if (operation !== 'rollback') this.of(key)?.begin(key, service);
   }
 
   /** Adds the outcome to a mark that ends a client's request. */

@@ -1,6 +1,7 @@
 /** The calls of a design and their results, as the user has written them. */
 
 import type { Draft } from '../../model/calls/drafts.ts';
+import { unwrap } from '../../model/data/call-data.ts';
 import {
   describeCall,
   describeResult,
@@ -25,8 +26,8 @@ export function resultFields(result: Result): Pick<Draft, 'result' | 'isError'> 
 
 export class Notation {
   readonly #services: Parts['services'];
-  /** The statement of each transaction that has last had to wait. The client of a database resumes it by its id. */
-  readonly #waiting = new Map<string, { readonly call: string; readonly isAlone: boolean }>();
+  /** The statement of each transaction that has last had to wait. The client of a database resumes it on its connection. */
+  readonly #waiting = new Map<string, string>();
 
   constructor({ services }: Parts) {
     this.#services = services;
@@ -36,7 +37,7 @@ export class Notation {
   callOf(lane: string, request: Request): { readonly target: string; readonly call: string } {
     const { target, operation, service, input, transaction } = this.#parse(lane, request);
     if (service === undefined) return { target, call: describeCall(target, input) };
-    const resumed = operation === 'resume' ? this.#waiting.get(transaction)?.call : undefined;
+    const resumed = operation === 'resume' ? this.#waiting.get(transaction) : undefined;
     const written = service.notation?.(operation, input);
     const call = written ? describeWritten(target, written) : describeCall(request.service, input);
     return { target, call: resumed ?? call };
@@ -44,39 +45,28 @@ export class Notation {
 
   /** The kind and result of an executed call, and their `text`. Undefined for a call that the user has not made. */
   outcomeOf(lane: string, request: Request, given: Result) {
-    const { target, operation, service, input, transaction } = this.#parse(lane, request);
+    const { operation, service, input, transaction } = this.#parse(lane, request);
     const isWrapped = service?.notation?.(operation, input)?.isWrapped === true;
-    const output: unknown = 'output' in given ? given.output : undefined;
-    const result = isWrapped && output !== undefined ? (output as Result) : given;
+    const result = isWrapped ? unwrap(given) : given;
     const outcome = (kind: Draft['kind']) => ({
       kind,
       ...resultFields(result),
       text: describeResult(result),
     });
     if (!isDatabase(service)) return outcome('call');
-    const { waitsIn, waits }: { waitsIn?: number; waits?: number } = Object(output);
-    if (waitsIn !== undefined || waits !== undefined) {
-      const id = waitsIn === undefined ? transaction : `${lane} ${target} ${waitsIn}`;
-      const isAlone = waitsIn !== undefined || (operation === 'resume' && this.#isAlone(id));
-      this.#waiting.set(id, { call: this.callOf(lane, request).call, isAlone });
-      return { kind: 'wait', text: 'must wait for a lock' } as const;
+    if ('waits' in result) {
+      this.#waiting.set(transaction, this.callOf(lane, request).call);
+      return { kind: 'wait', text: describeResult(result) } as const;
     }
-    if (operation === 'begin') this.#waiting.delete(`${lane} ${target} ${output}`);
     if (operation === 'commit') return outcome('commit');
-    if (operation !== 'rollback' && operation !== 'disconnect') return outcome('call');
-    // After a statement on its own has waited, its client only gives the id back.
-    return this.#isAlone(transaction) ? undefined : outcome('rollback');
-  }
-
-  #isAlone(transaction: string): boolean {
-    return this.#waiting.get(transaction)?.isAlone === true;
+    if (operation !== 'rollback') return outcome('call');
+    return Object(input).isAlone ? undefined : outcome('rollback');
   }
 
   #parse(lane: string, { service: id, input }: Request) {
     const [target = '', operation = ''] = id.split(/\.(.*)/s);
     const service = Object.hasOwn(this.#services, target) ? this.#services[target] : undefined;
-    const number = isDatabase(service) ? (Object(input).id ?? input) : '';
-    const transaction = `${lane} ${target} ${typeof number === 'number' ? number : ''}`;
+    const transaction = `${target} ${service?.connectionUse?.(lane, operation, Object(input) as never)?.name}`;
     return { target, operation, service, input, transaction };
   }
 }

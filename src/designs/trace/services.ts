@@ -142,8 +142,9 @@ function eventOf(service: NamedService, store: Store, effects: readonly Executed
       return { event: `the alert ${alert} ${isFiring ? 'fires' : 'is resolved'}` };
     const name = expiredTimer(effect.event);
     if (name === undefined) continue;
-    const key = timersOf(service, store).find((timer) => timer.name === name)?.key;
-    return { event: key !== undefined && /:[\d.]+:\d/.test(key) ? undefined : name };
+    const { key, text = name } =
+      timersOf(service, store).find((timer) => timer.name === name) ?? {};
+    return { event: key !== undefined && /:[\d.]+:\d/.test(key) ? undefined : text };
   }
   return undefined;
 }

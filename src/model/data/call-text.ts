@@ -22,9 +22,19 @@ export const describeWritten = (service: string, { operation, inputs, remark }: 
 export function describeResult(result: Result): string {
   if ('error' in result) return `fails with ${result.error}`;
   if (fateOf(result) === 'admitted') return 'is admitted';
-  if ('waits' in result) return 'must wait for a lock';
+  if ('waits' in result) return describeStop(result);
   const { output } = result;
   return output === undefined || output === null ? 'succeeds' : `returns ${describeValue(output)}`;
+}
+
+/** A statement of a database that has stopped before its end. */
+function describeStop(stop: { readonly waits: unknown }): string {
+  const order =
+    'isReordered' in stop ? 'takes its rows out of order, as it may without orderBy, and ' : '';
+  if (stop.waits === 'between rows') return `${order}has yet to lock some of its rows`;
+  return stop.waits === 'to commit'
+    ? 'has its number, and has yet to commit'
+    : `${order}must wait for a lock`;
 }
 
 export function describeOutcome(

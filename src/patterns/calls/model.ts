@@ -41,6 +41,21 @@ export interface Call {
   readonly isLocal?: boolean;
   /** Whether its timeout only stands for the detection of a loss, so that it waits as long as its service has it. */
   readonly isUnlimited?: boolean;
+  readonly connection?: Connection;
+  /** Whether fairness takes every success for one with an effect, and so does not assume that a better one comes. */
+  readonly countsAsEffect?: boolean;
+}
+
+/** How a call uses a connection of its caller; see semantics/handovers.ts. */
+interface Connection {
+  readonly id: string;
+  readonly opens?: boolean;
+  readonly closes?: boolean;
+  /** The late request after another has opened the connection anew. Undefined if it is lost then. */
+  overtaken?(orphan: string | undefined): Call | undefined;
+  /** For a request that was overtaken: what it was before, and where it goes now. */
+  readonly original?: Call;
+  readonly orphan?: string | undefined;
 }
 
 /** A call as its policies see it. */

@@ -73,7 +73,7 @@ export class Outcomes {
       );
     };
     const tablesOf = (name: string): string[] => {
-      const tables = Object.keys(parts[name]).filter((table) => table !== 'openTransactions');
+      const tables = Object.keys(parts[name]).filter((table) => Array.isArray(parts[name][table]));
       return namesIn((real as Row)[name], tables, `the database ${name}`);
     };
     return Object.fromEntries(

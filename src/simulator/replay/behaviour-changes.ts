@@ -42,6 +42,12 @@ const changedComponents = [
   },
   {
     release: '0.5.0',
+    decision:
+      /^(?=.*"service":"[^"]+\.(begin|execute)").*("table":|"input":"(read-committed|snapshot|serializable)")/,
+    change: 'a database has ordered connections, and locks the rows of a statement one by one',
+  },
+  {
+    release: '0.5.0',
     decision: /^(?=.*"from":"orchestrator).*"service":"[^"]+\.handle"/,
     change: 'a resend joins the request that a handler still has',
   },

@@ -586,13 +586,13 @@ test('the statements of a database appear as the program has written them', () =
     ],
   });
   expect(stepsOf(checked(system))?.replaceAll('clerk: ', '').split('\n')).toEqual([
-    'db.begin("read-committed") returns 1',
-    'db.update("seats", { id: "a" }, { free: 0 }) in transaction 1 returns 1',
-    'db.commit(1) succeeds',
+    'db.begin("read-committed") succeeds',
+    'db.update("seats", { id: "a" }, { free: 0 }) in its transaction returns 1',
+    'db.commit() succeeds',
     'db.select("seats", { free: 0 }) returns [{ free: 0, id: "a" }]',
-    'db.begin("read-committed") returns 1',
-    'db.insert("seats", { free: 1, id: "a" }) in transaction 1 fails with duplicate-key',
-    'db.rollback(1) succeeds',
+    'db.begin("read-committed") succeeds',
+    'db.insert("seats", { free: 1, id: "a" }) in its transaction fails with duplicate-key',
+    'db.rollback() succeeds',
     'ends with the error duplicate-key',
   ]);
 });

@@ -211,7 +211,7 @@ describe('the database', () => {
       [/serializable/, /snapshot/],
     ],
     ['a select of two rows', (db) => all([addAnn(db), db.select('members')]), [/no order/]],
-    ['a write to two rows', (db) => all([addAnn(db), db.delete('members', {})]), [/several rows/]],
+    ['a write to two rows', (db) => all([addAnn(db), db.delete('members', {})]), []],
     ['an unknown column', (db) => db.select('members', { teem: 1 } as never), [/column teem/]],
   ])('the verdict has the assumptions for %s, and no others', (_, body, expected) => {
     expect(probe(body).result.assumptions?.filter((text) => text.startsWith('db: '))).toEqual(

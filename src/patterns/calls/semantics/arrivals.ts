@@ -21,6 +21,7 @@ import {
 } from './caller-state.ts';
 import { conclude } from './conclusions.ts';
 import { crash } from './crashes.ts';
+import { onConnection } from './handovers.ts';
 import { passUp } from './policies.ts';
 import { allTimeouts } from './policy-steps.ts';
 import { respond } from './responses.ts';
@@ -50,29 +51,32 @@ export function arrivals(context: CallerContext, state: CallerState): readonly A
         );
       if (hasKeptResponse(attempt) || !isUnderWay(attempt)) continue;
       const isExpired = attempt.stored !== undefined;
-      const steps = (result: Result) =>
+      const steps = onConnection(state, attempt.call, false, (from, result) =>
         fateOf(result) === 'lost'
-          ? [dropped(state, attempt)]
-          : respond(context, state, executed(attempt, result), { result, isExpired });
+          ? [dropped(from, attempt)]
+          : respond(context, from, executed(attempt, result), { result, isExpired }),
+      );
       found.push({ call: halves?.request ?? attempt.call, steps });
     }
     for (const target of eachLateTarget(open)) {
       const { call, copies, stored } = target;
-      const steps = (result: Result): readonly CallerStep[] => {
+      const steps = onConnection(state, call, false, (from, result) => {
         if (fateOf(result) === 'lost') return [];
         const after = atTarget(executed({ ...target, copies: copies - 1 }, result), open.call);
         const isExpired = stored !== undefined;
-        return [{ type: 'late', call, result, isExpired, next: withOpen(state, after) }];
-      };
+        return [{ type: 'late', call, result, isExpired, next: withOpen(from, after) }];
+      });
       found.push({ call, steps });
     }
   }
   for (const { call } of state.late) {
-    const next = { ...state, late: withLate(state.late, { call, copies: -1 }) };
+    const others = { ...state, late: withLate(state.late, { call, copies: -1 }) };
     found.push({
       call,
       isAbandoned: true,
-      steps: (result) => (fateOf(result) === 'lost' ? [] : [{ type: 'late', call, result, next }]),
+      steps: onConnection(others, call, true, (next, result) =>
+        fateOf(result) === 'lost' ? [] : [{ type: 'late', call, result, next }],
+      ),
     });
   }
   const mayCrash = context.faults.crashes > 0 && state.delay !== 'restart';

@@ -137,7 +137,7 @@ export class CallFairness implements FairnessClasses<Labelled> {
     const ended = (hasAdvanced ? [...position.calls, ...position.sleeps] : [])
       .filter(({ key }) => !remaining.some((other) => other.key === key))
       .map(({ key }) => this.#class('expiry', caller.id, key));
-    const name = actionOf(step, hasEffect);
+    const name = actionOf(step, hasEffect || step.call?.countsAsEffect === true);
     if (name === undefined) return this.#kind({ action: 0, discharged: ended });
     const text = name === 'route' ? '' : (step.call?.text ?? '');
     const classOf = (action: string) =>

@@ -1,5 +1,5 @@
 /** A step of one caller at the call level. */
-import type { Result } from '../../../model/data/call-data.ts';
+import { type Handover, type Result, unwrap } from '../../../model/data/call-data.ts';
 import type { Call } from '../model.ts';
 import type { CallerState } from './caller-state.ts';
 
@@ -48,6 +48,8 @@ export type AttemptEnd = Approximation &
 
 export interface Successor {
   readonly next: CallerState;
+  /** Set if the service has opened a connection in the step. */
+  readonly handover?: Handover;
   /** The bound that the step counts against. */
   readonly cost?: 'timeouts' | 'crashes' | undefined;
 }
@@ -113,4 +115,4 @@ export const reachesService = ({ type }: CallerStep): boolean =>
 
 /** The result as the client of a component passes it on. */
 export const unwrapped = (result: Result, { call }: CallerStep): Result =>
-  call?.isWrapped === true && 'output' in result ? (result.output as Result) : result;
+  call?.isWrapped === true ? unwrap(result) : result;

@@ -9,7 +9,7 @@ import type { Call, CallFaults, Durations } from '../../model.ts';
 import { type CallerState, requestKey } from '../../semantics/caller-state.ts';
 import { byIndex, type Step, type Tables } from '../../tables.ts';
 import { beyond, CallSpace, type SpaceOptions } from '../explicit/space.ts';
-import { type Start, startsOf } from './clock-starts.ts';
+import { type Start, startsOf, timerStartsOf } from './clock-starts.ts';
 import { type ClockKind, guardOf, isAge, isIdleSleep, type Wait, waitsOf } from './clocks.ts';
 import { fromAny, fromZero } from './zone.ts';
 
@@ -207,10 +207,10 @@ export class Automaton {
       const pair = [before, after].map((values) => states[values[column] as number]);
       return startsOf(caller, pair as [CallerState, CallerState], own);
     });
-    // A timer that has fired and is still declared starts again.
+    const timers = timerStartsOf(step);
     return (owner: number, name: string): Start | undefined =>
-      step.of === 'service' && owner === actor && name === step.name
-        ? {}
+      timers !== undefined && services[owner]?.service === timers.service
+        ? timers.starts.get(name)
         : starts[owner - services.length]?.get(name);
   }
 

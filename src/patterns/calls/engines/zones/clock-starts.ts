@@ -5,6 +5,7 @@ import { isUnderWay } from '../../semantics/attempts.ts';
 import { type CallerState, type LateRequest, requestKey } from '../../semantics/caller-state.ts';
 import { type CallerStep, reachesService } from '../../semantics/step.ts';
 import { endedRound } from '../../semantics/timed-steps.ts';
+import type { Step } from '../../tables.ts';
 import { clockName, lateOf, timeoutKey } from './clocks.ts';
 
 /** How a clock starts in a step. Any other keeps running, or starts at zero if it is new. */
@@ -44,7 +45,32 @@ export function startsOf(
   }
   startLateRequests(starts, caller, [from, to], step);
   startLateKeys(starts, [from, to], step);
+  if (step?.handover !== undefined) startOvertaken(starts, [from, to]);
   return starts;
+}
+
+/** A timer that has fired and is still declared starts again, and so does that of a new connection. */
+export function timerStartsOf(step: Step) {
+  const starts = new Map<string, Start>();
+  if (step.of === 'service') return { service: step.service, starts: starts.set(step.name, {}) };
+  const { handover, call } = step.of === 'caller' ? step.step : {};
+  if (handover === undefined || call === undefined) return undefined;
+  const { timer, orphanTimer } = handover;
+  if (orphanTimer !== undefined) starts.set(orphanTimer, { from: timer, pausedWith: [timer] });
+  return { service: call.service, starts: starts.set(timer, {}) };
+}
+
+/** A late request keeps its age when it is overtaken. */
+function startOvertaken(starts: Map<string, Start>, [from, to]: Change): void {
+  for (const { call } of to.late) {
+    const original = call.connection?.original;
+    if (original === undefined || copiesOf(from.late, requestKey(original)) === 0) continue;
+    const [before, after] = [
+      clockName('late', requestKey(original)),
+      clockName('late', requestKey(call)),
+    ];
+    starts.set(after, { from: before, pausedWith: [before, after] });
+  }
 }
 
 /** A request that becomes late keeps its age. Equal late requests share the clock of the newest. */

@@ -1,0 +1,22 @@
+import type { Call } from '../../patterns/calls/model.ts';
+import type { ConnectionUse } from '../connections.ts';
+import type { Request } from '../store.ts';
+
+/** The call as one on a connection of its service. */
+export function connectedCall(plain: Call, use: ConnectionUse): Call {
+  const { name, opens = false, closes = false, ifOvertaken } = use;
+  const id = `${plain.service.id} ${name}`;
+  const overtaken = (orphan: string | undefined): Call | undefined =>
+    ifOvertaken === 'is executed' || (ifOvertaken !== undefined && orphan !== undefined)
+      ? {
+          ...plain,
+          request: { ...(plain.request as Request), overtaken: orphan ? { orphan } : {} },
+          connection: { id, original: plain, orphan },
+        }
+      : undefined;
+  return {
+    ...plain,
+    connection: { id, opens, closes, overtaken },
+    countsAsEffect: ifOvertaken !== 'is executed',
+  };
+}

@@ -1,0 +1,106 @@
+/**
+ * The open transactions of the database, each under the name of its connection. A program has one connection for each
+ * branch and each depth of nested transactions, and a second for the statements that it runs there on their own.
+ */
+import type { ConnectionUse } from '../connections.ts';
+import { copyOf } from '../data.ts';
+import { reportHandover } from '../store.ts';
+import { isSame } from './database-rows.ts';
+import type { Claim, Transaction } from './database-transactions.ts';
+
+export type Outcome = { readonly output: unknown } | { readonly error: string };
+
+/** An outcome stays only while its client may still ask for it. Any other transaction that is gone has timed out. */
+export type State = { readonly openTransactions: Record<string, Transaction | Outcome> };
+
+/** What every request says about its connection. */
+export interface OnConnection {
+  /** The branch and the depth. Absent for the body itself, outside any transaction. */
+  readonly connection?: string;
+  readonly isAlone?: true;
+  /** Whether an orchestrator or a policy can repeat the commit, which stands for a repetition of the transaction. */
+  readonly mayRepeat?: true;
+}
+
+export const connectionName = (caller: string, { connection, isAlone }: OnConnection): string =>
+  `${isAlone ? 'statement' : 'transaction'}${connection ? ` ${connection}` : ''} of ${caller}`;
+
+export function connectionUse(
+  caller: string,
+  operation: string,
+  input: OnConnection,
+): ConnectionUse | undefined {
+  const name = connectionName(
+    caller,
+    operation === 'execute' ? { ...input, isAlone: true } : input,
+  );
+  switch (operation) {
+    case 'query':
+      return undefined;
+    case 'execute':
+      return { name, opens: true, ifOvertaken: 'is executed' };
+    case 'commit':
+      return { name, ifOvertaken: 'goes to the orphan', isDeliveredOnce: !input.mayRepeat };
+    default:
+      return { name, opens: operation === 'begin', closes: operation === 'rollback' };
+  }
+}
+
+export const isLive = (one: Transaction | Outcome | undefined): one is Transaction =>
+  one !== undefined && 'claims' in one;
+
+export const liveEntries = ({ openTransactions }: State) =>
+  Object.entries(openTransactions).filter((entry): entry is [string, Transaction] =>
+    isLive(entry[1]),
+  );
+
+export const holdsLock = ({ before, checkedKeys }: Claim): boolean =>
+  before !== undefined || checkedKeys !== 0;
+
+export const timeoutName = (name: string): string => `the ${name} times out`;
+
+/** Puts a transaction on the connection, and leaves its previous one behind. */
+export function open(state: State, connection: string, own: Transaction): void {
+  const left = abandon(state, connection, state.openTransactions[connection]);
+  state.openTransactions[connection] = own;
+  // No request goes to an abandoned statement, which the server finishes by itself.
+  const orphans = own.isAlone ? [] : orphansOf(state, connection).map(([name]) => name);
+  const orphan = own.isAlone ? undefined : left;
+  reportHandover({
+    connection,
+    timer: timeoutName(connection),
+    olderOrphans: orphans.filter((name) => name !== orphan).sort(),
+    ...(orphan && { orphan, orphanTimer: timeoutName(orphan) }),
+  });
+}
+
+const orphansOf = (state: State, connection: string) =>
+  liveEntries(state).filter(([, { orphanOf }]) => orphanOf === connection);
+
+/**
+ * Keeps what others can still notice of a transaction that its client has left: its locks, and what a late commit needs.
+ * Returns its new name. It replaces an equal orphan, so that a worker cannot leave infinitely many.
+ */
+export function abandon(state: State, connection: string, own: Transaction | Outcome | undefined) {
+  if (!isLive(own)) return undefined;
+  const { snapshot: _, waiting: __, mayRepeat: ___, ...lasting } = own;
+  const kept: Transaction = own.isAlone
+    ? own
+    : { ...lasting, claims: own.claims.filter(holdsLock) };
+  if (!own.isAlone && kept.claims.length === 0) return undefined;
+  const workOf = ({ claims, waiting }: Transaction) => copyOf([claims, waiting?.statement]);
+  for (const [name, other] of orphansOf(state, connection))
+    if (isSame(workOf(other), workOf(kept))) delete state.openTransactions[name];
+  let name = `abandoned ${connection}`;
+  for (let count = 2; name in state.openTransactions; count++)
+    name = `abandoned ${connection} (${count})`;
+  state.openTransactions[name] = { ...kept, orphanOf: connection };
+  return name;
+}
+
+/** Ends a transaction. `outcome` is kept for its client, if it has one. */
+export function close({ openTransactions }: State, name: string, outcome?: Outcome): void {
+  const own = openTransactions[name];
+  if (outcome && isLive(own) && own.orphanOf === undefined) openTransactions[name] = outcome;
+  else delete openTransactions[name];
+}

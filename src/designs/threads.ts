@@ -1,0 +1,52 @@
+/** What the client of a component knows about the threads of an execution: its body, and the branches of `all` and `race`. */
+import { type Steps, stepOf } from './steps.ts';
+
+export interface Thread {
+  /** The prefix of the ids of its steps. */
+  readonly path: string;
+  /** Whether it belongs to a workflow. */
+  readonly isDurable: boolean;
+}
+
+/** A guard may start a generator outside any execution, to see whether it makes calls. */
+let running: Thread | undefined;
+
+export const runningThread = (): Thread => running ?? { path: '', isDurable: false };
+
+export function runAs<T>(thread: Thread, code: () => T): T {
+  const outer = running;
+  running = thread;
+  try {
+    return code();
+  } finally {
+    running = outer;
+  }
+}
+
+/** Lets threads do their work one at a time, in the order in which they ask. Waiting for a turn is no step. */
+export class Turns {
+  /** Whether an earlier turn has failed, or was abandoned. */
+  isBroken = false;
+  #holder: Thread | undefined;
+  #unfinished = 0;
+
+  get haveSucceeded(): boolean {
+    return this.#unfinished === 0;
+  }
+
+  *take<T>(work: () => Steps<T>): Steps<T> {
+    if (this.#unfinished++ > 0) yield* stepOf({ kind: 'turn', after: () => this.#holder?.path });
+    this.isBroken ||= this.#holder !== undefined;
+    this.#holder = runningThread();
+    try {
+      const result = yield* work();
+      this.#unfinished--;
+      return result;
+    } catch (error) {
+      this.isBroken = true;
+      throw error;
+    } finally {
+      this.#holder = undefined;
+    }
+  }
+}
