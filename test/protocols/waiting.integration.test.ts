@@ -228,6 +228,22 @@ describe('a correct log is never stuck, whichever links are cut for good', () =>
     );
   });
 
+  test('a transfer to a server that is deposed again and again, and that the administrator does not reach', () => {
+    const links: Links = [
+      ...bidirectional(['s1', 's2'], ['s1', 'a1'], ['s2', 'c1'], ['s2', 'a1'], ['s3', 's5']),
+      ['s2', 's3'],
+      ['s4', 's5'],
+      ['s5', 'c1'],
+    ];
+    const faults = [{ fault: 'partition', links, atMs: 7 } as const];
+    const rules = { preVote: false, checkQuorum: false };
+    const options = { think: constant(0), horizonMs: 2500 };
+    expect(outcomeOf(raftMembers as AnySystem, rules, faults, options)).toEqual([
+      'blocked',
+      'a1 does not reach s2, which alone can confirm the transfer of leadership',
+    ]);
+  });
+
   // Without CheckQuorum a client can really be stuck, between a stale leader and its follower (the README of Raft).
   test('five Raft servers with CheckQuorum whose clocks drift by more than their timeouts vary', () => {
     const servers = ['s1', 's2', 's3', 's4', 's5'];

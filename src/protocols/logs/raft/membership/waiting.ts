@@ -1,11 +1,12 @@
 /** When a run with membership changes has settled, and when it is legitimately blocked. */
 import type { Address } from '../../../../model/machine/effects.ts';
 import { exhaustedBound } from '../bounds.ts';
+import type { ClientContext } from '../client.ts';
 import type { ClockRates } from '../election-race.ts';
 import { liveServers, type RaftView, serversOf } from '../observer.ts';
 import { isRequester, reaches } from '../quorum.ts';
 import { laggards, stableLeaders } from '../waiting.ts';
-import { isVoter } from './configuration.ts';
+import { isQuorum, isVoter } from './configuration.ts';
 import { appliedConfiguration, quorumOfAll } from './properties.ts';
 import { membershipGuards } from './single-server.ts';
 
@@ -35,9 +36,12 @@ export function blocked(view: RaftView, clockRateOf?: ClockRates): string | unde
 
 function blockingFault(view: RaftView, clockRateOf?: ClockRates): string | undefined {
   const waiting = waitingProcesses(view);
-  const canHelp = (leader: Address) =>
-    waiting.length === 0 || waiting.some((waiter) => reaches(view, waiter, leader));
-  if (stableLeaders(view, clockRateOf).some(canHelp)) return undefined;
+  const leaders = stableLeaders(view, clockRateOf);
+  if (leaders.length > 0 && waiting.length === 0) return undefined;
+  const reasons = waiting
+    .filter((waiter) => leaders.some((leader) => reaches(view, waiter, leader)))
+    .map((waiter) => unconfirmedTransfer(view, waiter));
+  if (reasons.length > 0) return reasons.includes(undefined) ? undefined : reasons[0];
   if (quorumOfAll(view) === undefined) {
     const down = serversOf(view).filter(({ up }) => !up);
     const names = down.map(({ address }) => address).join(', ');
@@ -49,6 +53,22 @@ function blockingFault(view: RaftView, clockRateOf?: ClockRates): string | undef
     ({ up, address }) => up && !live.every((server) => reaches(view, address, server.address)),
   );
   return cutOff && `${cutOff.address} does not reach every server`;
+}
+
+/** Only its target confirms a transfer. So each other leader hands over again, if the waiter does not reach that. */
+function unconfirmedTransfer(view: RaftView, waiter: Address): string | undefined {
+  const process = view.all.find(({ address }) => address === waiter);
+  const asked = process?.up ? (process.context as Partial<ClientContext>).asked : undefined;
+  if (asked?.type !== 'ADMINISTER' || asked.order.kind !== 'transfer') return undefined;
+  const { to } = asked.order;
+  const hasLed = Object.values(view.observed.leaders).includes(to);
+  const reached = liveServers(view)
+    .map(({ address }) => address)
+    .filter((one) => reaches(view, to, one));
+  const canLead = isQuorum(appliedConfiguration(view).voters, reached);
+  return hasLed && canLead && !reaches(view, waiter, to)
+    ? `${waiter} does not reach ${to}, which alone can confirm the transfer of leadership`
+    : undefined;
 }
 
 /** Lagging voters count only if no request is retried, since each retry can append another entry. */
