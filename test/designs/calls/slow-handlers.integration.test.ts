@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
 import {
+  block,
   defineDesign,
   handler,
   job,
@@ -9,6 +10,7 @@ import {
   service,
   sleep,
   withPolicies,
+  worker,
   workflow,
 } from '../../../src/designs/index.ts';
 import {
@@ -108,6 +110,46 @@ describe.each([
     const faults = { ...scope, timeouts: 1, crashes: 1 };
     expect(checked(paying({ concurrency: 2 }), 'alone', faults).verdict).toBe('holds');
   });
+
+  test.each([
+    ['job', false, 'violated'],
+    ['worker', false, 'violated'],
+    ['job', true, 'holds'],
+  ])(
+    'follows a blocked request of a %s after its timeout, with cancelLosers: %s',
+    (kind, cancelLosers, verdict) => {
+      const gate = service({
+        state: { isOpen: false, hasPassed: false },
+        operations: {
+          set(state, isOpen: boolean) {
+            state.isOpen = isOpen;
+          },
+          pass(state) {
+            state.hasPassed = state.isOpen || block();
+          },
+        },
+      });
+      const system = defineDesign({
+        name: 'gate',
+        services: { gate },
+        processes({ gate }) {
+          const pass = withPolicies(gate.pass, [timeout({ after: constant(100), cancelLosers })]);
+          function* body() {
+            try {
+              yield* pass();
+            } catch {
+              yield* sleep(500);
+              for (const isOpen of [true, false]) yield* gate.set(isOpen);
+            }
+          }
+          return { visitor: (kind === 'job' ? job : worker)(body) };
+        },
+        properties: ({ invariant }) => [invariant('closed', ({ gate }) => !gate.hasPassed)],
+      });
+      expect(run(system, { seed: 1, horizonMs: 1000 }).verdict).toBe(verdict);
+      expect(checked(system, 'closed', scope).verdict).toBe(verdict);
+    },
+  );
 
   test('repeats the body for a resend after its end', () => {
     expect(checked(paying({ concurrency: 2 }), 'once', { ...scope, timeouts: 1 }).verdict).toBe(

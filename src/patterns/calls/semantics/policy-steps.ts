@@ -2,6 +2,8 @@
 
 import type { ResolvedHedgeOptions } from '../../resilience/hedge-machine.ts';
 import type { Policy } from '../../resilience/policy.ts';
+import type { TimeoutOptions } from '../../resilience/timeout.ts';
+import { actorOf } from '../model.ts';
 import {
   awaitedOf,
   currentAttempt,
@@ -11,9 +13,9 @@ import {
   withoutAttempt,
 } from './attempts.ts';
 import type { CallerContext } from './caller-context.ts';
-import type { CallerState, OpenCall } from './caller-state.ts';
+import { type CallerState, type OpenCall, requestKey } from './caller-state.ts';
 import { conclude } from './conclusions.ts';
-import { rejectionsOf } from './policies.ts';
+import { hasUnlimitedAttempts, passUp, rejectionsOf } from './policies.ts';
 import { callAt, choicesAt, depthOf, hedgeLayer, nextCopy, replacementOf } from './routes.ts';
 import type { CallerStep, TimeoutStep } from './step.ts';
 
@@ -63,14 +65,40 @@ export function* timeouts(
     return;
   const timeout = { type: 'timeout', result: { error: 'timeout' }, timeoutLayer: layer } as const;
   const timedOut = { ...open, hasTimedOut: context.isDurable };
-  // A request that waits at its service times out without any fault, and is cancelled there.
+  // A request that waits at its service times out without any fault, and is usually cancelled there.
   const cancelled = layer < hedgeLayer(open.call) ? { ...timedOut, siblings: [] } : timedOut;
-  if (isPending && open.call.isUnlimited !== true)
-    yield* conclude(context, state, cancelled, layer + 1, { ...timeout, whileBlocked: true });
+  if (isPending && open.call.isUnlimited !== true) {
+    const left = staysAtService(context, state, open, layer) ? withoutAttempt(timedOut) : cancelled;
+    yield* conclude(context, state, left, layer + 1, { ...timeout, whileBlocked: true });
+  }
   yield* conclude(context, state, withoutAttempt(timedOut), layer + 1, {
     ...timeout,
     cost: 'timeouts',
   });
+}
+
+/**
+ * Whether a waiting request outlives this timeout. A caller that can repeat it forever leaves only
+ * one for free, so that its states stay finite.
+ */
+function staysAtService(
+  { caller, isDurable }: CallerContext,
+  { late }: CallerState,
+  open: OpenCall,
+  layer: number,
+): boolean {
+  const { call, copies } = open;
+  if (((call.policies[layer] as Policy).options as TimeoutOptions).cancelLosers !== false)
+    return false;
+  // An orchestrator cancels the requests of a call that has ended.
+  if (isDurable && passUp(open, layer + 1, { error: 'timeout' }).every((one) => 'result' in one))
+    return false;
+  const { kind, isExecution } = actorOf(caller, call.key);
+  const isEndless =
+    kind === 'worker' || isExecution === true || hasUnlimitedAttempts(call.policies);
+  return (
+    !isEndless || (copies === 0 && late.every((one) => requestKey(one.call) !== requestKey(call)))
+  );
 }
 
 /** The timeouts at every layer, for an attempt whose request has reached its service. */
