@@ -4,12 +4,14 @@ import { UserError } from '../model/data/errors.ts';
 import { type FieldsOf, formatValue, validateOptions } from '../model/data/fields.ts';
 import { integer, oneOf, type ParameterSpecs, parameterValues } from '../model/data/parameters.ts';
 import { validateReturnsValue } from '../model/data/user-functions.ts';
+import { withPredicates } from '../model/system/predicates.ts';
 import { resolveProperties } from '../model/system/property.ts';
 import type { System } from '../model/system/system.ts';
 import { durationsOf, fuzzWithin } from './calls/durations.ts';
 import { searchOfDesign } from './calls/index.ts';
 import type { ServicesByName } from './clients.ts';
 import { builderOf, type Design, type DesignOptions } from './design.ts';
+import { probedPredicate } from './guards/probes.ts';
 import { messageLevel } from './messages/system.ts';
 import { type AnyDesignView, allOrNothing, endsWithin, type ProcessesByName } from './view.ts';
 
@@ -81,8 +83,13 @@ export function defineDesign<
       (kinds) =>
         (options.properties?.({ ...kinds, allOrNothing, endsWithin } as never) ?? []) as never,
       name,
+    ).map((one) =>
+      withPredicates<AnyDesignView, AnyDesignView>(one, {
+        ofState: probedPredicate,
+        ofStep: probedPredicate,
+      }),
     ),
-    constraint: constraint as Design['constraint'],
+    constraint: (constraint && probedPredicate(constraint)) as Design['constraint'],
     build,
   };
   const durations = durationsOf(design);

@@ -6,7 +6,7 @@ import { instrumentFile } from '../../src/analysis/load/instrument-file.ts';
 import { withoutProbes } from '../../src/designs/guards/markers.ts';
 import { installProbes } from '../../src/designs/guards/probes.ts';
 import * as designs from '../../src/designs/index.ts';
-import { run } from '../../src/index.ts';
+import { run, verify } from '../../src/index.ts';
 
 function evaluate(code: string, hasProbes = true) {
   installProbes();
@@ -15,7 +15,10 @@ function evaluate(code: string, hasProbes = true) {
   return new Function('designs', text)(designs);
 }
 
-function verdictOf(body: string, { hasProbes = true, outside = '', other = '' } = {}) {
+function designOf(
+  body: string,
+  { hasProbes = true, outside = '', other = '', holds = 'true' } = {},
+) {
   const code = `
     const { all, race, sleep, job, service, database, defineDesign } = designs;
     function* pay() { yield* sleep(1); return { ok: true }; }
@@ -24,6 +27,8 @@ function verdictOf(body: string, { hasProbes = true, outside = '', other = '' } 
     function* insertAll(db) { for (const step of [1, 2].map((id) => db.insert('items', { id }))) yield* step; }
     function* forgetful(db) { db.insert('items', { id: 1 }); yield* sleep(1); }
     class Billing { *pay() { yield* pay(); } *forEach(body) { yield* body(); } }
+    class Saga { undo = []; add(steps) { this.undo.push(steps); } *compensate() { yield* all(this.undo); } }
+    const audit = { isOk(receipt) { return receipt?.ok; }, ignore(steps) {}, *run(steps) { yield* steps; } };
     ${outside}
     const log = service({
       operations: { write: (_, row) => row },
@@ -40,10 +45,13 @@ function verdictOf(body: string, { hasProbes = true, outside = '', other = '' } 
         main: job(function* () { ${body} }),
         other: job(function* () { yield* sleep(5); ${other} }),
       }),
-      properties: ({ invariant }) => [invariant('no failure', ({ main }) => main.status !== 'failed')],
+      properties: ({ invariant }) => [invariant('no failure', ({ main }) => main.status !== 'failed' && ${holds})],
     });`;
-  return run(evaluate(code, hasProbes), { seed: 1 }).verdict;
+  return evaluate(code, hasProbes);
 }
+
+const verdictOf = (...inputs: Parameters<typeof designOf>) =>
+  run(designOf(...inputs), { seed: 1 }).verdict;
 
 test.each([
   'pay();',
@@ -63,6 +71,12 @@ test.each([
   'for (const step of [pay]) step();',
   'new Billing()?.pay();',
   '(yield* pay()) ? pay() : pay();',
+  'const order = { id: 1, receipt: pay() }; if (order.receipt.ok) yield* log.write(order.id);',
+  "const results = {}; results.row = db.insert('items', { id: 1 });",
+  'const orders = []; orders.push({ receipt: pay() }); return orders[0].receipt.ok;',
+  'audit.isOk(pay());',
+  "const { isOk } = audit, rows = db.select('items'); isOk(rows);",
+  "return db.select('items').length;",
 ])('a forgotten yield* is rejected: %s', (body) => {
   expect(() => verdictOf(body)).toThrow('the job main never runs');
 });
@@ -95,6 +109,14 @@ describe.each([true, false])('with probes: %s', (hasProbes) => {
     'yield* { card: pay(), cash: pay() }.card;',
     'yield* all([1].map(pay).filter(Boolean));',
     'yield* yield* checkout();',
+    'const plan = () => [1].map(pay); if (plan().length) yield* all(plan());',
+    'const plan = [{ steps: pay() }]; yield* plan[0].steps;',
+    'const plan = { steps: pay() }, { steps } = { ...plan }; yield* steps;',
+    'const plan = { steps: pay(), get first() { return this.steps; } }; yield* plan.first;',
+    'let list; for (const id of [1, 2]) list = { steps: pay(), rest: list }; yield* list.rest.steps;',
+    'const plan = {}; plan.a = pay(); yield* all(Object.values(plan));',
+    'const later = pay(); audit.isOk(later); yield* audit.run(later); audit.ignore(pay());',
+    'const later = pay(), saga = new Saga(); saga.add(later);',
     'yield* new Billing().forEach(pay);',
     'const unused = numbers(); return [...numbers()];',
   ])('accepts %s', (body) => {
@@ -103,16 +125,50 @@ describe.each([true, false])('with probes: %s', (hasProbes) => {
 });
 
 test.each([
+  ['', 1],
+  ["try { yield* log.write('a'); } catch { yield* saga.compensate(); }", 0],
+])('a check names a stored generator that no execution runs: %s', (rest, count) => {
+  const { result } = verify(
+    designOf(`const saga = new Saga(); saga.add(pay()); yield* all([pay()]); ${rest}`),
+  );
+  expect(result.verdict).toBe('holds');
+  const notes = result.remarks?.filter(({ message }) =>
+    message.includes('main never runs pay(...)'),
+  );
+  expect(notes).toHaveLength(count);
+});
+
+test.each([
+  'class Gate { #is; set() { this.#is = true; } get is() { return this.#is; } } const a = new Gate(), set = () => a.set(), get = () => a.is;',
+  'class Gate { seen = []; set() { this.seen.push(1); } } const a = new Gate(), set = () => a.set(), get = () => a.seen.length;',
+  'const a = {}, set = () => { a.is = true; }, of = ({ is }) => is, get = () => of(a);',
+  'const a = {}, set = () => { a.is = true; }, get = () => Object.keys(a);',
+  'const a = {}, set = (n = 1) => { a[n] = n; }, get = () => a[1];',
   'let is = false; const [set, get] = [() => void (is = true), () => ({ is })];',
   'const seen = new Set(); function set() { seen.add(1); } const get = () => seen.has(1);',
   'const { set, get } = (() => { const a = {}; return { set() { a.is = true; }, get: () => a.is }; })();',
-])('a variable between two jobs is rejected: %s', (outside) => {
+])('a variable between a job and another, or a property, is rejected: %s', (outside) => {
   expect(() => verdictOf('set();', { outside, other: 'get();' })).toThrow(
     /the job main changes the outer variable .*, which the job other reads/,
+  );
+  expect(() => verify(designOf('set();', { outside, holds: 'get() !== 7' }))).toThrow(
+    'which a property',
   );
 });
 
 test.each([
+  'const of = (given) => given.limit, get = () => of(a);',
+  'function get() { const { limit } = a; return limit; }',
+  'const get = () => ({ ...a }).limit;',
+])('a whole object may be read while another field changes: %s', (reader) => {
+  const outside = `const a = { calls: 0, limit: 1 }, count = () => { a.calls++; }; ${reader}`;
+  expect(verdictOf('count();', { outside, other: 'get();' })).toBe('holds');
+});
+
+test.each([
+  'class Memo { all = {}; at(n) { return this.all[n]; } put(n, x) { this.all[n] = x; } } const a = new Memo(), use = () => a.at(1) ?? a.put(1, 2);',
+  'class Lazy { fill() { this.all = [1]; } at() { if (!this.all) this.fill(); return this.all[0]; } } const a = new Lazy(), use = () => a.at();',
+  'class Sum { n = 0; add() { this.n++; } } function use() { const a = new Sum(); a.add(); return a.n; }',
   'let table; const fill = () => { table = [1]; }; function use() { if (!table) fill(); return table[0]; }',
   'let table; const fill = () => { table ??= [1]; }, get = () => table[0], use = () => (fill(), get());',
   'let table; function fill() { if (table) return; table = [1]; } const get = () => table[0], use = () => (fill(), get());',

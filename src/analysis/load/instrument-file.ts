@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs';
 import type { LoadFnOutput } from 'node:module';
 import { fileURLToPath } from 'node:url';
-import { type Insertion, insertionsFor } from '../../designs/guards/instrument.ts';
+import { insertionsFor } from '../../designs/guards/instrument.ts';
+import type { Insertion } from '../../designs/guards/markers.ts';
 
 const inlineMap = /(?<=\/\/# sourceMappingURL=data:application\/json;base64,)[\w+/=]+(?=\s*$)/;
 

@@ -9,6 +9,7 @@ import type { CallModel, ServiceModel } from '../../patterns/calls/model.ts';
 import type { PoolRequest } from '../calls/pool.ts';
 import { stuck } from '../calls/stuck.ts';
 import type { Design, Parameters, Parts } from '../design.ts';
+import { neverRunIn } from '../guards/stored-steps.ts';
 import type { Request } from '../store.ts';
 import type { AnyDesignView, Execution } from '../view.ts';
 import { existsIn, formatPath, type Path, readsOf, valueAt } from './reads.ts';
@@ -57,9 +58,10 @@ export class Coverage {
       result.properties.some((property) => property.name === name),
     );
     const constant = checked.flatMap((property) => this.#constantData(property));
+    const neverRun = Object.values(this.#parts.processes).flatMap(({ body }) => neverRunIn(body));
     const remarks = [
       ...(result.remarks ?? []),
-      ...this.#parts.suspicions.map(
+      ...[...this.#parts.suspicions, ...new Set(neverRun)].map(
         (message): Remark => ({ kind: 'call-level', processes: [], message }),
       ),
       ...this.#neverCalled(),

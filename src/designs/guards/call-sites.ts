@@ -47,3 +47,14 @@ const callSitesIn = memoize((code: object): readonly CallSite[] => {
       };
     });
 });
+
+/** For each parameter of a function: whether it is used, and only as data. */
+export const dataParametersOf = memoize((code: object): readonly boolean[] => {
+  const tree = parseFunction(String(code))?.tree;
+  if (tree === undefined) return [];
+  const scopes = new Scopes(tree);
+  const outermost = scopes.nodes.findLast((node) => 'params' in node);
+  return (outermost?.params ?? []).map(
+    (one) => scopes.variableOf(one)?.reads.length !== 0 && usageOf(one, scopes) === 'dropped',
+  );
+});

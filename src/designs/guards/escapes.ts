@@ -1,5 +1,5 @@
 /** An escape analysis: if an expression gave steps, or a list of them, could they still be run? */
-import type { AnyNode, CallExpression, MemberExpression } from 'acorn';
+import type { AnyNode, CallExpression, MemberExpression, ObjectExpression } from 'acorn';
 import type { Scopes, Variable } from './scopes.ts';
 
 /**
@@ -22,10 +22,24 @@ const readingMethods = /^(?:push|unshift|join|includes|indexOf|every|some|toStri
 const readingFunctions =
   /^(?:console\.\w+|Math\.\w+|Promise\.\w+|JSON\.stringify|Array\.isArray|String|Number|Boolean)$/;
 
-export function usageOf(expression: AnyNode, scopes: Scopes): Usage {
-  const visited = new Set<Variable>();
+/** The fields under which the steps lie in a value, the outermost first. Undefined is any field. */
+type Fields = readonly (string | undefined)[];
 
-  function ofValue(node: AnyNode): Usage {
+/** A list of steps is followed as the steps themselves are. */
+const inList = (fields: Fields): Fields => (fields.length > 0 ? [undefined, ...fields] : fields);
+
+/**
+ * The usage of an expression or a parameter. `ofUnknownCallee` decides for an argument of a method
+ * or an imported function.
+ */
+export function usageOf(
+  expression: AnyNode,
+  scopes: Scopes,
+  ofUnknownCallee: (callee: AnyNode, index: number) => Usage = () => 'kept',
+): Usage {
+  const visited = new Map<Variable, string>();
+
+  function ofValue(node: AnyNode, fields: Fields): Usage {
     const parent = scopes.parentOf(node);
     switch (parent?.type) {
       case 'ExpressionStatement':
@@ -46,67 +60,95 @@ export function usageOf(expression: AnyNode, scopes: Scopes): Usage {
       case 'YieldExpression':
         return parent.delegate && visited.size === 0 ? 'passed' : 'kept';
       case 'ChainExpression':
-        return ofValue(parent);
+        return ofValue(parent, fields);
       case 'ConditionalExpression':
-        return parent.test === node ? 'dropped' : ofValue(parent);
+        return parent.test === node ? 'dropped' : ofValue(parent, fields);
       case 'LogicalExpression':
-        return parent.operator === '&&' && parent.left === node ? 'dropped' : ofValue(parent);
+        return parent.operator === '&&' && parent.left === node
+          ? 'dropped'
+          : ofValue(parent, fields);
       case 'SequenceExpression':
-        return parent.expressions.at(-1) === node ? ofValue(parent) : 'dropped';
+        return parent.expressions.at(-1) === node ? ofValue(parent, fields) : 'dropped';
       case 'ArrayExpression':
-        return keptUnlessDropped(ofValue(parent));
+        return keptUnlessDropped(ofValue(parent, inList(fields)));
+      case 'Property':
+        return ofProperty(parent, fields);
       case 'SpreadElement':
-        return scopes.parentOf(parent)?.type === 'ObjectExpression' ? 'dropped' : 'kept';
+        return scopes.parentOf(parent)?.type === 'ObjectExpression' ? ofFields(fields) : 'kept';
       case 'VariableDeclarator':
-        return ofTarget(parent.id);
+        return ofTarget(parent.id, fields);
       case 'AssignmentExpression':
         if (!/^(?:\?\?|\|\||&&)?=$/.test(parent.operator)) return 'dropped';
-        return strongest([ofTarget(parent.left), ofValue(parent)]);
+        return strongest([ofTarget(parent.left, fields), ofValue(parent, fields)]);
       case 'MemberExpression':
-        return parent.object === node ? ofMember(parent) : 'dropped';
+        return parent.object === node ? ofMember(parent, fields) : 'dropped';
       case 'CallExpression':
-        return ofArgument(node, parent);
+        return ofArgument(node, parent, fields);
       default:
         return 'kept';
     }
   }
 
-  function ofTarget(target: AnyNode): Usage {
-    if (target.type === 'ObjectPattern') return 'dropped';
-    const variable = scopes.variableOf(target);
-    if (variable === undefined || variable.scope.type === 'Program') return 'kept';
-    if (visited.has(variable)) return 'dropped';
-    visited.add(variable);
-    const home = scopes.functionOf(variable.scope);
-    // A closure can return the same steps several times.
-    const ofRead = (read: AnyNode): Usage =>
-      scopes.functionOf(read) === home ? ofValue(read) : keptUnlessDropped(ofValue(read));
-    return strongest(variable.reads.map(ofRead));
+  function ofProperty(property: AnyNode & { type: 'Property' }, fields: Fields): Usage {
+    const object = scopes.parentOf(property);
+    if (!isRecord(object)) return 'kept';
+    // Several calls can be alternatives, of which the code runs one.
+    const calls = object.properties.filter((one) => Object(one).value?.type === 'CallExpression');
+    const field = calls.length > 1 || property.computed ? undefined : Object(property.key).name;
+    return keptUnlessDropped(ofValue(object, [field, ...fields]));
   }
 
-  function ofMember(member: MemberExpression): Usage {
+  function ofTarget(target: AnyNode, fields: Fields): Usage {
+    if (target.type === 'ObjectPattern') return ofFields(fields);
+    if (target.type === 'MemberExpression' && isRecord(scopes.variableOf(target.object)?.value))
+      return keptUnlessDropped(ofTarget(target.object, [fieldOf(target), ...fields]));
+    const variable = scopes.variableOf(target);
+    if (variable === undefined || variable.scope.type === 'Program') return 'kept';
+    const shape = JSON.stringify(fields);
+    if (visited.has(variable)) return visited.get(variable) === shape ? 'dropped' : 'kept';
+    visited.set(variable, shape);
+    const home = scopes.functionOf(variable.scope);
+    // A closure can return the same steps several times.
+    const ofRead = (read: AnyNode, usage = ofValue(read, fields)): Usage =>
+      scopes.functionOf(read) === home ? usage : keptUnlessDropped(usage);
+    return strongest(variable.reads.map((read) => ofRead(read)));
+  }
+
+  function ofMember(member: MemberExpression, fields: Fields): Usage {
     const [use, field] = [scopes.parentOf(member), fieldOf(member)];
-    if (field === undefined) return keptUnlessDropped(ofValue(member));
     if (use?.type === 'CallExpression' && use.callee === member)
-      return readingMethods.test(field) ? 'dropped' : 'kept';
+      return readingMethods.test(field ?? '') ? 'dropped' : 'kept';
+    if (field === undefined || (fields.length > 0 && field === (fields[0] ?? field)))
+      return keptUnlessDropped(ofValue(member, fields.slice(1)));
     return /^(?:next|throw|return)$/.test(field) ? 'kept' : 'dropped';
   }
 
-  function ofArgument(node: AnyNode, { callee, arguments: inputs }: CallExpression): Usage {
+  function ofArgument(node: AnyNode, call: CallExpression, fields: Fields): Usage {
+    const { callee, arguments: inputs } = call;
     if (callee === node || inputs.some(({ type }) => type === 'SpreadElement')) return 'kept';
     if (readingFunctions.test(calleeName(callee))) return 'dropped';
     const isPushed =
       callee.type === 'MemberExpression' &&
       fieldOf(callee) === 'push' &&
       scopes.variableOf(callee.object)?.value?.type === 'ArrayExpression';
-    const target = isPushed
-      ? callee.object
-      : scopes.functionNamedBy(callee)?.params[inputs.indexOf(node as never)];
-    return target === undefined ? 'kept' : keptUnlessDropped(ofTarget(target));
+    if (isPushed) return keptUnlessDropped(ofTarget(callee.object, inList(fields)));
+    const index = inputs.indexOf(node as never);
+    const target = scopes.functionNamedBy(callee)?.params[index];
+    if (target !== undefined) return keptUnlessDropped(ofTarget(target, fields));
+    return fields.length > 0 ? 'kept' : ofUnknownCallee(callee, index);
   }
 
-  return ofValue(expression);
+  const isParameter = Object(scopes.parentOf(expression)).params?.includes(expression);
+  return (isParameter ? ofTarget : ofValue)(expression, []);
 }
+
+/** Destructuring and spreading hand on the steps in an object, but only read steps themselves. */
+const ofFields = (fields: Fields): Usage => (fields.length > 0 ? 'kept' : 'dropped');
+
+/** An object literal without a method or accessor, which could hand out its fields. */
+const isRecord = (node: AnyNode | undefined): node is ObjectExpression =>
+  node?.type === 'ObjectExpression' &&
+  node.properties.every((one) => one.type !== 'Property' || !('params' in one.value));
 
 export const isMapping = ({ callee }: CallExpression): boolean =>
   /\b(?:map|flatMap|from)$/.test(calleeName(callee));

@@ -1,22 +1,9 @@
 /** Finds the places in a module of a design at which the loader inserts calls of `probes.ts`. */
 import { type AnyNode, type CallExpression, parse } from 'acorn';
-import { calleeName, fieldOf, usageOf } from './escapes.ts';
-import { isInstrumented, marked, probesName } from './markers.ts';
-import { accessOf, overlap } from './outer-names.ts';
+import { calleeName, fieldOf, isMapping, usageOf } from './escapes.ts';
+import { type Insertion, isInstrumented, marked, type Probe, probesName } from './markers.ts';
 import { isNameKeeper, Scopes } from './scopes.ts';
-
-/** Text without a line break, and its offset. */
-export interface Insertion {
-  readonly at: number;
-  readonly text: string;
-}
-
-/** A call around an expression, which it receives first and returns. */
-interface Probe {
-  readonly node: AnyNode;
-  readonly name: string;
-  readonly inputs: readonly string[];
-}
+import { fieldProbes, variableProbes } from './shared-data.ts';
 
 /** The insertions for this JavaScript, by offset. None after a syntax error, which Node then reports. */
 export function insertionsFor(code: string): readonly Insertion[] {
@@ -27,6 +14,7 @@ export function insertionsFor(code: string): readonly Insertion[] {
   const variables = variableProbes(inFunctions, scopes);
   const innermostFirst = [
     ...variables.probes,
+    ...fieldProbes(inFunctions, scopes),
     ...inFunctions.flatMap((node) => resultProbes(node, scopes)),
     ...inFunctions.flatMap((node) =>
       node.type === 'CallExpression' ? callbackProbes(node, scopes) : [],
@@ -78,13 +66,38 @@ function canWrap(node: AnyNode, scopes: Scopes): boolean {
 function resultProbes(node: AnyNode, scopes: Scopes): Probe[] {
   const call = node.type === 'YieldExpression' && node.delegate ? node.argument : node;
   if (!call || (call === node && node.type !== 'CallExpression') || isNameKeeper(node)) return [];
-  const usage = usageOf(node, scopes);
-  if (usage === 'passed') return [];
-  if (usage === 'kept') return [{ node, name: usage, inputs: [] }];
+  const receivers: string[] = [];
+  const usage = usageOf(node, scopes, (callee, index) => {
+    const path = pathAt(node, callee, scopes);
+    if (path !== undefined) receivers.push(`[${path},${index}]`);
+    return path === undefined ? 'kept' : 'dropped';
+  });
+  if (usage === 'passed' && receivers.length === 0) return [];
   const callee = call.type === 'CallExpression' && calleeName(call.callee);
   const name = callee ? `${callee}(...)` : 'this expression';
   const subject = call === node ? name : `the call that ${name} returns`;
-  return [{ node, name: usage, inputs: [JSON.stringify(subject)] }];
+  const inputs = [JSON.stringify(subject), String(node.start)];
+  if (usage !== 'dropped') return [{ node, name: 'kept', inputs }];
+  if (receivers.length > 0)
+    return [{ node, name: 'lent', inputs: [...inputs, `()=>[${receivers}]`] }];
+  const use = scopes.parentOf(node);
+  const isCounted =
+    use?.type === 'MemberExpression' &&
+    fieldOf(use) === 'length' &&
+    node.type === 'CallExpression' &&
+    !isMapping(node);
+  return [{ node, name: isCounted ? 'counted' : 'dropped', inputs: inputs.slice(0, 1) }];
+}
+
+/** The text of a name with its fields, if it means the same at `place`. */
+function pathAt(place: AnyNode, node: AnyNode, scopes: Scopes): string | undefined {
+  if (node.type === 'SequenceExpression')
+    return pathAt(place, node.expressions.at(-1) as AnyNode, scopes);
+  if (node.type === 'Identifier')
+    return scopes.variableOf(node) === scopes.variableOf(node, place) ? node.name : undefined;
+  if (node.type !== 'MemberExpression') return undefined;
+  const [object, field] = [pathAt(place, node.object, scopes), fieldOf(node)];
+  return object && field && `${object}.${field}`;
 }
 
 /** The methods of a collection that discard or only test the results of their callback. */
@@ -101,52 +114,4 @@ function callbackProbes(
   const body = scopes.functionNamedBy(callback)?.body;
   if (/^(?:Binary|Unary|Member)Expression$/.test(body?.type ?? '')) return [];
   return [{ node: callee.object, name: 'dropping', inputs: [JSON.stringify(method)] }];
-}
-
-/**
- * Probes the variables that one inner function changes and another reads. Their block declares an
- * object, which tells the instances of a variable apart.
- */
-function variableProbes(nodes: readonly AnyNode[], scopes: Scopes) {
-  const accesses = nodes.flatMap((node) => {
-    const [scope, user] = [scopes.variableOf(node)?.scope, scopes.functionOf(node)];
-    if (scope?.type !== 'Program' && scope?.type !== 'BlockStatement') return [];
-    if (node.type !== 'Identifier' || user === scopes.functionOf(scope)) return [];
-    return { node, scope, user, ...accessOf(node.name, scopes.pathTo(node)) };
-  });
-  const probes = new Map<AnyNode, Probe>();
-  const declarations = new Map<AnyNode, Insertion>();
-  for (const { scope, written, use } of accesses) {
-    if (written === undefined || use === undefined) continue;
-    const usersOf = (kind: 'read' | 'written') =>
-      accesses.filter((other) => other.scope === scope && overlap(other[kind] ?? '', written));
-    const writers = new Set(usersOf('written').map(({ user }) => user));
-    const callersOf = (code: AnyNode | undefined) =>
-      accesses.filter(({ node }) => scopes.functionNamedBy(node) === code).map(({ user }) => user);
-    // A cache can be split into functions, as in `if (!lookUp(key)) store(key)`.
-    for (const caller of [...writers].flatMap(callersOf))
-      if (!Object(caller).generator) writers.add(caller);
-    const isWriter = (user: AnyNode | undefined, callers = callersOf(user)): boolean =>
-      writers.has(user) || (callers.length > 0 && callers.every((caller) => writers.has(caller)));
-    const reads = usersOf('read').filter((read) => !read.written && !isAssigned(read.node, scopes));
-    if (reads.every(({ user }) => isWriter(user))) continue;
-    const instance = `${probesName}${scope.start}`;
-    const first = scope.body.find((statement) => !Object(statement).directive) as AnyNode;
-    const keyword = scope.type === 'Program' ? 'var' : 'const';
-    declarations.set(scope, { at: first.start, text: `${keyword} ${instance}={};` });
-    const add = (node: AnyNode, path: string | undefined, role: string) =>
-      probes.set(node, { node, name: 'accessed', inputs: [instance, `"${path}"`, `"${role}"`] });
-    add(use, written, 'writes');
-    for (const { node, user, read } of reads)
-      add(node, read, isWriter(user) ? 'maintains' : 'reads');
-  }
-  return { probes: [...probes.values()], declarations: [...declarations.values()] };
-}
-
-/** Whether the name is declared here, or assigned by destructuring or by a loop. */
-function isAssigned(node: AnyNode, scopes: Scopes): boolean {
-  const parent = scopes.parentOf(node) as AnyNode;
-  if (parent.type === 'ForInStatement' || parent.type === 'ForOfStatement')
-    return parent.left === node;
-  return /Pattern$|^RestElement$|^FunctionDeclaration$/.test(parent.type);
 }

@@ -1,4 +1,18 @@
 /** Marks the text that instrumentation inserts, so that a function can still be read as it was written. */
+import type { AnyNode } from 'acorn';
+
+/** Text without a line break, and its offset. */
+export interface Insertion {
+  readonly at: number;
+  readonly text: string;
+}
+
+/** A call around an expression, which it receives first and returns. */
+export interface Probe {
+  readonly node: AnyNode;
+  readonly name: string;
+  readonly inputs: readonly string[];
+}
 
 /** The global through which instrumented code reaches the probes. */
 export const probesName = '__counterpoint';

@@ -1,7 +1,11 @@
 /** The functions that instrumented code calls. Each returns its first argument, unless it finds a mistake. */
+
+import { memoize } from '../../model/data/memoize.ts';
 import { isGenerator, isRunningBody, isStep, keepForLater, observeCalls } from '../steps.ts';
+import { dataParametersOf } from './call-sites.ts';
 import { probesName } from './markers.ts';
 import { overlap } from './outer-names.ts';
+import { watchStored } from './stored-steps.ts';
 import { mistake, outerVariableAdvice, runningOwner } from './user-code.ts';
 
 /** Lets instrumented code report to this copy of the package. */
@@ -9,17 +13,43 @@ export function installProbes(): void {
   Object.defineProperty(globalThis, probesName, { value: probes, configurable: true });
 }
 
-const probes = { kept, dropped, dropping, accessed };
+const probes = { kept, lent, counted, dropped, dropping, accessed };
 
 /** Code may drop steps that it has stored before, as `compensations.pop()` does. */
 const stored = new WeakSet<object>();
 
-function kept<T>(value: T): T {
+function kept<T>(value: T, subject: string, offset: number): T {
   if (!isRunningBody()) return value;
   for (const steps of stepsIn(value)) {
+    if (isGenerator(steps) && !stored.has(steps)) watchStored(steps, subject, offset);
     stored.add(steps);
     keepForLater(steps);
   }
+  return value;
+}
+
+/** The functions that get a value, each with the index of that argument. */
+type Receivers = () => readonly (readonly [object, number])[];
+
+/** A value that goes only to methods or imported functions, whose source text decides. */
+function lent<T>(value: T, subject: string, offset: number, receivers: Receivers): T {
+  if (!isRunningBody() || stepsIn(value).length === 0) return value;
+  return takeData(receivers) ? dropped(value, subject) : kept(value, subject, offset);
+}
+
+function takeData(receivers: Receivers): boolean {
+  try {
+    return receivers().every(([code, index]) => dataParametersOf(code)[index]);
+  } catch {
+    // A receiver does not exist yet.
+    return false;
+  }
+}
+
+/** `plan().length` may count a list of steps. */
+function counted<T>(value: T, subject: string): T {
+  if (!Array.isArray(value)) return dropped(value, subject);
+  if (isRunningBody()) stepsIn(value).forEach(keepForLater);
   return value;
 }
 
@@ -69,21 +99,36 @@ function isForgotten(steps: object): boolean {
 interface Access {
   readonly owner: string;
   readonly path: string;
-  /** `maintains` is a read by a function that can also write, as one that fills a cache. */
-  readonly role: 'reads' | 'writes' | 'maintains';
+  /**
+   * `maintains` is a read by a function that can also write, as one that fills a cache.
+   * `stores` is a write under a key, which fills a cache if it follows a read.
+   */
+  readonly role: 'reads' | 'writes' | 'maintains' | 'stores';
 }
 
-/** Rejects a variable that carries data from one body or operation to another. */
-function accessed<T>(
-  value: T,
-  block: { accesses?: Access[] } | undefined,
-  path: string,
-  role: Access['role'],
-): T {
-  const owner = runningOwner();
-  if (owner === undefined || block === undefined) return value;
-  block.accesses ??= [];
-  const all = block.accesses;
+const accessesOf = memoize((_instance: object): Access[] => []);
+
+let isInPredicate = false;
+
+/** The same predicate, whose reads the probes can tell from those of the program around a design. */
+export const probedPredicate =
+  <A, B = void>(predicate: (first: A, second: B) => boolean) =>
+  (first: A, second: B): boolean => {
+    isInPredicate = true;
+    try {
+      return predicate(first, second);
+    } finally {
+      isInPredicate = false;
+    }
+  };
+
+/** Rejects a variable or field that carries data from one body, operation or predicate to another. */
+function accessed<T>(value: T, path: string, use: Access['role'], instance: unknown = value): T {
+  const owner = runningOwner() ?? (isInPredicate ? 'a property or the constraint' : undefined);
+  if (owner === undefined || Object(instance) !== instance) return value;
+  const all = accessesOf(instance as object);
+  const isFirst = !all.some((other) => other.owner === owner && overlap(other.path, path));
+  const role = use === 'stores' && isFirst ? 'writes' : use;
   const isShared = all.some((other) => other.owner !== owner);
   if (!all.some((other) => other.owner === owner && other.path === path && other.role === role))
     all.push({ owner, path, role });

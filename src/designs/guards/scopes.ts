@@ -47,9 +47,9 @@ export class Scopes {
   }
 
   /** Undefined for an import, a global, and anything but a name. */
-  variableOf(node: AnyNode): Variable | undefined {
+  variableOf(node: AnyNode, place = node): Variable | undefined {
     if (node.type !== 'Identifier') return undefined;
-    const scope = this.pathTo(node).findLast((one) => this.#variables.get(one)?.has(node.name));
+    const scope = this.pathTo(place).findLast((one) => this.#variables.get(one)?.has(node.name));
     return scope && this.#variables.get(scope)?.get(node.name);
   }
 

@@ -35,7 +35,7 @@ export function definitionLine(defined: object): string | undefined {
   return lineOf(definitions.get(defined));
 }
 
-function captureStack(): Error {
+export function captureStack(): Error {
   const errors = Error as { stackTraceLimit?: number | undefined };
   const { stackTraceLimit } = errors;
   errors.stackTraceLimit = 20;

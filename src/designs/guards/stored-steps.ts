@@ -1,0 +1,39 @@
+/** The generators that a body stores. One may be meant for later, so only a whole search shows that it never runs. */
+import { memoize } from '../../model/data/memoize.ts';
+import { captureStack, lineOf } from './source-lines.ts';
+import { runningDefinition, runningOwner } from './user-code.ts';
+
+interface Site {
+  readonly description: string;
+  readonly stack: Error;
+  hasRun: boolean;
+}
+
+const sitesOf = memoize((_body: object) => new Map<string, Site>());
+
+/** Notes a generator of the running body. `offset` tells the calls with one subject apart. */
+export function watchStored(generator: Generator, subject: string, offset: number): void {
+  const [sites, key] = [sitesOf(runningDefinition() as object), `${offset} ${subject}`];
+  const site = sites.get(key) ?? {
+    description: `${runningOwner()} never runs ${subject}`,
+    stack: captureStack(),
+    hasRun: false,
+  };
+  if (site.hasRun) return;
+  sites.set(key, site);
+  const { next } = generator;
+  generator.next = (value) => {
+    site.hasRun = true;
+    return next.call(generator, value);
+  };
+}
+
+/** A sentence for each call in the body whose generators no execution has started. */
+export function neverRunIn(body: object): string[] {
+  return [...sitesOf(body).values()]
+    .filter(({ hasRun }) => !hasRun)
+    .map(({ description, stack }) => {
+      const line = lineOf(stack);
+      return `Within these bounds, ${description}${line ? ` of ${line}` : ''}. Unless it is meant for later, write yield* before it.`;
+    });
+}
