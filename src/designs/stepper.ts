@@ -8,7 +8,13 @@ import { copyOf, snapshotOf } from './data.ts';
 import { CallError, unexpected } from './errors.ts';
 import { callSitesOf } from './guards/call-sites.ts';
 import { lineOf, locating } from './guards/source-lines.ts';
-import { dependsOnOutside, mistake, mistakeInDefinition, runUserCode } from './guards/user-code.ts';
+import {
+  dependsOnOutside,
+  mistake,
+  mistakeInDefinition,
+  noteInput,
+  runUserCode,
+} from './guards/user-code.ts';
 import { type FoundMemory, MemoryCell, withClonableMemory } from './memory.ts';
 import type { DesignProcess } from './process.ts';
 import {
@@ -17,6 +23,7 @@ import {
   type CreatedStep,
   type GroupInstruction,
   type Instruction,
+  isGenerator,
   isStep,
   isSteps,
   type SleepInstruction,
@@ -89,6 +96,7 @@ const hasMemory = ({ process, memory }: Program): boolean =>
   'memory' in process || 'node' in process || Object.keys(memory ?? {}).length > 0;
 
 function interpret(owner: string, program: Program, history: readonly HistoryEvent[]): Progress {
+  noteInput(program.input);
   const advance = (interpreter: Interpreter, code: () => void): CreatedStep | undefined => {
     activate(interpreter.unused, () => {
       code();
@@ -193,6 +201,10 @@ class Interpreter {
 
   start(isDurable: boolean, body: () => Steps<unknown>): void {
     const end = (completion: Completion): void => {
+      if ('value' in completion && isGenerator(completion.value))
+        throw mistakeInDefinition(
+          `${this.#owner} never runs the steps that it returns; write return yield* before them`,
+        );
       this.outcome =
         'thrown' in completion
           ? { status: 'failed', error: completion.thrown.code }

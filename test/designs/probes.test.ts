@@ -87,6 +87,7 @@ describe.each([true, false])('with probes: %s', (hasProbes) => {
     "const [row] = db.select('items');",
     'for (const row of pay()) {}',
     'yield* forgetful(db);',
+    'return pay();',
   ])('rejects %s', (body) => {
     expect(() => verdictOf(body, { hasProbes })).toThrow('the job main never runs');
   });
@@ -154,6 +155,24 @@ test.each([
   expect(() => verify(designOf('set();', { outside, holds: 'get() !== 7' }))).toThrow(
     'which a property',
   );
+});
+
+test('the executions of a workflow may share a lazy constant, but no flag', () => {
+  const verdictWith = (body: string) =>
+    run(
+      evaluate(`
+      let is = false; const set = () => { is = true; }, get = () => is;
+      const order = designs.workflow(['a', 'b'], function* (id) { ${body} });
+      return designs.defineDesign({
+        name: 'orders', services: {}, processes: () => ({ order }),
+        properties: ({ invariant }) => [invariant('two', ({ order }) => order.length === 2)],
+      });`),
+      { seed: 1 },
+    ).verdict;
+  expect(() => verdictWith("if (id === 'a') set(); else get();")).toThrow(
+    'another of its executions',
+  );
+  expect(verdictWith('if (!get()) set();')).toBe('holds');
 });
 
 test.each([

@@ -1,12 +1,13 @@
 /** The functions that instrumented code calls. Each returns its first argument, unless it finds a mistake. */
 
 import { memoize } from '../../model/data/memoize.ts';
+import { isEqualData } from '../../model/data/plain-data.ts';
 import { isGenerator, isRunningBody, isStep, keepForLater, observeCalls } from '../steps.ts';
 import { dataParametersOf } from './call-sites.ts';
 import { probesName } from './markers.ts';
 import { overlap } from './outer-names.ts';
 import { watchStored } from './stored-steps.ts';
-import { mistake, outerVariableAdvice, runningOwner } from './user-code.ts';
+import { mistake, outerVariableAdvice, runningInput, runningOwner } from './user-code.ts';
 
 /** Lets instrumented code report to this copy of the package. */
 export function installProbes(): void {
@@ -98,6 +99,8 @@ function isForgotten(steps: object): boolean {
 
 interface Access {
   readonly owner: string;
+  /** Tells the executions of one workflow or handler apart. */
+  readonly input: unknown;
   readonly path: string;
   /**
    * `maintains` is a read by a function that can also write, as one that fills a cache.
@@ -107,6 +110,9 @@ interface Access {
 }
 
 const accessesOf = memoize((_instance: object): Access[] => []);
+
+/** Beyond this many, an instance tells no further executions apart. */
+const maxAccesses = 50;
 
 let isInPredicate = false;
 
@@ -127,21 +133,38 @@ function accessed<T>(value: T, path: string, use: Access['role'], instance: unkn
   const owner = runningOwner() ?? (isInPredicate ? 'a property or the constraint' : undefined);
   if (owner === undefined || Object(instance) !== instance) return value;
   const all = accessesOf(instance as object);
-  const isFirst = !all.some((other) => other.owner === owner && overlap(other.path, path));
-  const role = use === 'stores' && isFirst ? 'writes' : use;
-  const isShared = all.some((other) => other.owner !== owner);
-  if (!all.some((other) => other.owner === owner && other.path === path && other.role === role))
-    all.push({ owner, path, role });
-  if (!isShared) return value;
-  for (const write of all.filter((one) => one.role === 'writes' && overlap(one.path, path))) {
-    const related = all.filter((other) => overlap(other.path, write.path));
-    const read = related.find((one) =>
-      related.every((other) => other.owner !== one.owner || other.role === 'reads'),
-    );
-    if (read !== undefined)
-      throw mistake(
-        `${write.owner} changes the outer variable ${write.path}, which ${read.owner} reads; ${outerVariableAdvice}`,
-      );
-  }
+  const input = all.length < maxAccesses ? runningInput() : undefined;
+  const earlier = all.filter(
+    (other) => isSameExecution(other, { owner, input }) && overlap(other.path, path),
+  );
+  const role =
+    use === 'stores' && earlier.length === 0 && all.length < maxAccesses ? 'writes' : use;
+  if (earlier.some((other) => other.path === path && other.role === role)) return value;
+  const access = { owner, input, path, role };
+  rejectSharing([...all, access]);
+  all.push(access);
   return value;
+}
+
+type Execution = Pick<Access, 'owner' | 'input'>;
+
+const isSameExecution = (a: Execution, b: Execution): boolean =>
+  a.owner === b.owner && isEqualData(a.input, b.input);
+
+function rejectSharing(all: readonly Access[]): void {
+  for (const write of all.filter(({ role }) => role === 'writes')) {
+    const related = all.filter((other) => overlap(other.path, write.path));
+    // An execution that reads first may initialise something for the others of its process.
+    const isBlind = related.find((other) => isSameExecution(other, write)) === write;
+    const areJoined = (a: Access, b: Access) =>
+      isBlind && a.input !== undefined ? isSameExecution(a, b) : a.owner === b.owner;
+    const read = related.find((one) =>
+      related.every((other) => other.role === 'reads' || !areJoined(one, other)),
+    );
+    if (read === undefined) continue;
+    const reader = read.owner === write.owner ? 'another of its executions' : read.owner;
+    throw mistake(
+      `${write.owner} changes the outer variable ${write.path}, which ${reader} reads; ${outerVariableAdvice}`,
+    );
+  }
 }

@@ -30,11 +30,17 @@ export const outerVariableAdvice =
 
 /** The running code, and its first mistake, which is kept because a `catch` that compensates would swallow it. */
 let running:
-  | { readonly owner: string; readonly definition: object; mistake?: UserError }
+  | { readonly owner: string; readonly definition: object; input?: unknown; mistake?: UserError }
   | undefined;
 
 export const runningOwner = (): string | undefined => running?.owner;
 export const runningDefinition = (): object | undefined => running?.definition;
+export const runningInput = (): unknown => running?.input;
+
+/** Notes which execution of the running body this is. */
+export function noteInput(input: unknown): void {
+  if (running !== undefined) running.input = input;
+}
 
 /** An error to throw into the user's code, which is reported even if that code catches it. */
 export function mistake(message: string, line = currentLine()): UserError {
