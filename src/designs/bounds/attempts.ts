@@ -21,6 +21,8 @@ interface Attempt {
   isLost: boolean;
   isOverdue?: boolean;
   hasWaited?: boolean;
+  /** Whether a free timeout has not cancelled it, so that its arrival is no fault either. */
+  isLeftWaiting?: boolean;
   /** The step that has abandoned it. All late requests of one step count as one timeout. */
   abandonedIn?: RunStep;
 }
@@ -111,7 +113,7 @@ export class Attempts {
   #abandon(attempt: Attempt, freeStep: RunStep | undefined): void {
     const isUnderWay = attempt.isAwaited && attempt.phase === 'request' && !attempt.isLost;
     attempt.isAwaited = false;
-    if (freeStep === undefined || !isUnderWay) return;
+    if (freeStep === undefined || !isUnderWay || attempt.isLeftWaiting) return;
     const { decision } = freeStep;
     const hasTimedOut = decision.type === 'fire' && isLimit(decision.process);
     if (!hasTimedOut && !this.#requests.hasEndlessCaller(attempt.call)) return;
@@ -170,6 +172,8 @@ export class Attempts {
     const [last, waiting] = [attempts.at(-1), attempts.find((one) => this.#isWaiting(before, one))];
     if (last === undefined) this.timeouts += Number(atUs === undefined);
     else if (waiting === undefined && !last.isLost) this.#count(last, atUs);
+    const cancels = sentIn(effects).some(({ message }) => message.type === 'cancel');
+    if (last && waiting && !cancels && /timeout\d*-limit/.test(process)) last.isLeftWaiting = true;
   }
 
   /** A resend that is not counted here is counted when its copy takes effect. */

@@ -15,6 +15,7 @@ import type { Instance } from '../../../model/system/instance.ts';
 import type { Property } from '../../../model/system/property.ts';
 import type { FullScope } from '../../../model/system/scope.ts';
 import type { State } from '../../../model/system/state.ts';
+import type { Call } from '../../services/messages.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
 import type { CallModel, Visible } from '../model.ts';
 import type { BoundsMonitor } from './bounds-monitor.ts';
@@ -75,6 +76,7 @@ export function replayPath(
   const endMs = path.at(-1)?.atMs;
   const moves = messageMoves(instance, scope, model.services, endMs !== undefined);
   const hints = hintsFor(path);
+  const admitsAll = endMs === undefined && !path.some(isApproximate);
   const project = (state: State) => model.project(viewOf(instance, state));
   const queue = new PriorityStack<Candidate>();
   const push = (candidate: Candidate, penalty = 0): void => {
@@ -145,10 +147,16 @@ export function replayPath(
       for (const { move, states } of successors(from, decision)) {
         if (!isEqualData(states, expected) || !fulfils(hint, move)) continue;
         const next = after(from, move, hint);
-        push(next);
-        const late = next.monitor?.lateTimer;
-        if (late && openings.some((one) => isEqualData(one.decision, late)))
-          for (const due of successors(from, late)) push(after(from, due.move, undefined, true));
+        // A breaker that rejects a retry of the path has to become half-open first.
+        const isRejected = admitsAll && kind === 'backoff' && !sendsRetry(move);
+        const due = openings.filter((one) =>
+          isRejected
+            ? one.kind === 'policy timer'
+            : isEqualData(one.decision, next.monitor?.lateTimer),
+        );
+        push(next, Number(isRejected && due.length > 0));
+        for (const timer of due.flatMap((one) => successors(from, one.decision)))
+          push(after(from, timer.move, undefined, true));
       }
     }
   }
@@ -187,6 +195,16 @@ export function replayPath(
   }
   return undefined;
 }
+
+const sendsRetry = ({ effects }: Move): boolean =>
+  effects
+    .flat()
+    .some(
+      (effect) =>
+        effect.type === 'send' &&
+        effect.envelope.message.type === 'call' &&
+        ((effect.envelope.message as Call).attempt ?? 1) !== 1,
+    );
 
 /** The monitor after the move, or after its first decision beyond the bounds. */
 function monitorAfter(
