@@ -18,6 +18,17 @@ export interface ConnectionUse {
   readonly ifOvertaken?: 'is executed' | 'goes to the orphan';
   /** Whether its copies count as one, although those of other requests of its operation do not. */
   readonly isDeliveredOnce?: boolean;
+  readonly closing?: Closing;
+}
+
+/**
+ * For a request that opens a session, which the service ends once its caller has left it. At the message level a timer
+ * probes the caller's node. At the call level, this request is sure to arrive then.
+ */
+interface Closing {
+  readonly operation: string;
+  readonly input: unknown;
+  readonly withinMs: number;
 }
 
 export interface Overtaken {
@@ -76,10 +87,16 @@ export interface ConnectionTimer {
   readonly orphan?: string | undefined;
   /** The name that it had before its connection became an orphan. */
   readonly firstName: string;
+  /** Set if the timer only asks this node about a session, and takes effect if that has ended. */
+  readonly probes?: { readonly node: string; readonly caller: string };
 }
 
-/** At the message level: a name that starts the timer anew for each connection, and that a handover does not change. */
-export function lastingName(store: Store, { connection, orphan, firstName }: ConnectionTimer) {
-  const span = spansOf(store, connection)?.[orphan ?? connection];
-  return span && `${firstName} (${span.from.join('.')})`;
+/** At the message level: its probe, and a name that is new for each connection and that a handover does not change. */
+export function armedOn(store: Store, { connection, orphan, firstName, probes }: ConnectionTimer) {
+  const { from = [] } = spansOf(store, connection)?.[orphan ?? connection] ?? {};
+  const session = [probes?.caller, from.slice(0, 2).join('.'), from.slice(2).join('.')].join(':');
+  return {
+    ...(from.length > 0 && { name: `${firstName} (${from.join('.')})` }),
+    ...(probes && { probe: { node: probes.node, session } }),
+  };
 }

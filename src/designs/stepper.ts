@@ -48,7 +48,11 @@ export interface Program {
  * A call or sleep that an execution waits for. `id` is its position, whatever the order of responses: `2` is the second
  * step, and `2.1.3` the third step of the first branch of that step.
  */
-export type PendingStep = (CallInstruction | SleepInstruction) & { readonly id: string };
+export type PendingStep = (CallInstruction | SleepInstruction) & {
+  readonly id: string;
+  /** Those of its thread, if it has any. */
+  readonly sessions?: readonly string[];
+};
 
 /** The result of a pending step (any output, for a sleep), or the cancellation of the execution. */
 export type HistoryEvent = ((Result & { readonly id: string }) | { readonly isCancelled: true }) &
@@ -92,6 +96,9 @@ function describeProgress({ pending, outcome, memory }: Progress) {
   return { steps, outcome, memory };
 }
 
+const nodeOf = ({ name, process }: Program): string | undefined =>
+  process.kind === 'workflow' ? undefined : ('node' in process && process.node) || name;
+
 const hasMemory = ({ process, memory }: Program): boolean =>
   'memory' in process || 'node' in process || Object.keys(memory ?? {}).length > 0;
 
@@ -110,7 +117,7 @@ function interpret(owner: string, program: Program, history: readonly HistoryEve
     // A body can be an operation itself, which rejects a second argument.
     const inputs = [copyOf(program.input), ...(hasMemory(program) ? [memory.object] : [])];
     let forgotten = advance(interpreter, () =>
-      interpreter.start(program.process.kind === 'workflow', () =>
+      interpreter.start(nodeOf(program), () =>
         program.process.body(...(inputs as [never, unknown])),
       ),
     );
@@ -181,7 +188,6 @@ type Completion = { readonly value: unknown } | { readonly thrown: CallError };
 /** The body of a process, or one branch of `all` or `race`. */
 interface Thread extends ClientThread {
   readonly iterator: Iterator<Instruction, unknown, unknown>;
-  stepCount: number;
   end(completion: Completion): void;
 }
 
@@ -199,7 +205,7 @@ class Interpreter {
     this.memory = new MemoryCell(owner);
   }
 
-  start(isDurable: boolean, body: () => Steps<unknown>): void {
+  start(node: string | undefined, body: () => Steps<unknown>): void {
     const end = (completion: Completion): void => {
       if ('value' in completion && isGenerator(completion.value))
         throw mistakeInDefinition(
@@ -223,7 +229,8 @@ class Interpreter {
     this.#root = {
       iterator: steps.value[Symbol.iterator](),
       path: '',
-      isDurable,
+      node,
+      sessions: [],
       stepCount: 0,
       end,
     };
@@ -285,10 +292,14 @@ class Interpreter {
     const instruction = next.value.value;
     if (instruction?.kind === 'turn') return void this.#queued.set(thread, instruction);
     const id = `${thread.path}${++thread.stepCount}`;
+    const { sessions } = thread;
     switch (instruction?.kind) {
       case 'call':
       case 'sleep':
-        this.waiting.set(id, { step: { ...instruction, id }, thread });
+        this.waiting.set(id, {
+          step: { ...instruction, id, ...(sessions.length > 0 && { sessions }) },
+          thread,
+        });
         return;
       case 'all':
       case 'race':
@@ -319,7 +330,14 @@ class Interpreter {
       };
       const iterator = branch[Symbol.iterator]();
       this.#resume(
-        { iterator, path: `${id}.${index + 1}.`, isDurable: parent.isDurable, stepCount: 0, end },
+        {
+          iterator,
+          path: `${id}.${index + 1}.`,
+          node: parent.node,
+          sessions: parent.sessions,
+          stepCount: 0,
+          end,
+        },
         { value: undefined },
       );
       if (openCount === 0) return;

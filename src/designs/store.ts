@@ -6,9 +6,9 @@ import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
 import type { Policy } from '../patterns/resilience/policy.ts';
 import {
+  armedOn,
   type ConnectionTimer,
   type ConnectionUse,
-  lastingName,
   type Overtaken,
   overtakenIn,
   positionOf,
@@ -256,6 +256,8 @@ export interface ArmedTimer {
   readonly name: string;
   /** What a trace says in place of its name. */
   readonly text?: string;
+  /** Set if it fires only once this node has said that it no longer has the session. */
+  readonly probe?: { readonly node: string; readonly session: string };
   readonly after: Distribution;
   /** Set for the expiry of this idempotency key. */
   readonly key?: string;
@@ -275,7 +277,8 @@ export function timersOf(
 ): readonly ArmedTimer[] {
   const own = declaredTimers(service, store.state).map(
     ({ name, afterMs, isAnyTime, of }, index): ArmedTimer => ({
-      name: (of && lastingName(store, of)) ?? name,
+      name,
+      ...(of && armedOn(store, of)),
       text: name,
       isAnyTime,
       after: constant(afterMs),

@@ -4,14 +4,18 @@ import { type Steps, stepOf } from './steps.ts';
 export interface Thread {
   /** The prefix of the ids of its steps. */
   readonly path: string;
-  /** Whether it belongs to a workflow. */
-  readonly isDurable: boolean;
+  /** Undefined for a workflow, which any orchestrator can continue. */
+  readonly node: string | undefined;
+  stepCount: number;
+  /** The ids of the steps that have opened the sessions within which it runs. */
+  sessions: readonly string[];
 }
 
-/** A guard may start a generator outside any execution, to see whether it makes calls. */
 let running: Thread | undefined;
 
-export const runningThread = (): Thread => running ?? { path: '', isDurable: false };
+/** A guard may start a generator outside any execution, to see whether it makes calls. */
+export const runningThread = (): Thread =>
+  running ?? { path: '', node: '', stepCount: 0, sessions: [] };
 
 export function runAs<T>(thread: Thread, code: () => T): T {
   const outer = running;

@@ -28,7 +28,7 @@ const bugs = Array.from(
 const boundsOf = (file: string) =>
   !isDeep && /rebalance|nested-calls/.test(file) ? { scope: { crashes: 0, timeouts: 0 } } : {};
 
-test('the table has all its rows', () => expect(bugs).toHaveLength(22));
+test('the table has all its rows', () => expect(bugs).toHaveLength(24));
 
 // The tests that `init` writes prove the saga and the outbox.
 describe.each(

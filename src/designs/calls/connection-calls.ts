@@ -16,7 +16,15 @@ export function connectedCall(plain: Call, use: ConnectionUse): Call {
       : undefined;
   return {
     ...plain,
-    connection: { id, opens, closes, overtaken },
+    connection: { id, opens, closes, overtaken, closing: closingCall(plain, use) },
     countsAsEffect: ifOvertaken !== 'is executed',
   };
+}
+
+function closingCall(opening: Call, { name, closing }: ConnectionUse): Call | undefined {
+  if (closing === undefined) return undefined;
+  const { operation, input, withinMs } = closing;
+  const request = { ...(opening.request as Request), operation, input };
+  const call = { ...opening, request, text: `the ${name}`, closesWithinMs: withinMs };
+  return connectedCall(call, { name, ifOvertaken: 'goes to the orphan' });
 }

@@ -229,6 +229,7 @@ function callerModel(
         step.kind === 'sleep' ? [{ key: step.id, text: `sleep(${step.ms})`, ms: step.ms }] : [],
       ),
       cancelled: [],
+      sessions: pending.flatMap(({ sessions = [] }) => sessions),
       resume: (step, result) => after({ id: step, ...result }),
       ...(outcome !== undefined && {
         outcome: {

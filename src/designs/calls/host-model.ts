@@ -99,6 +99,9 @@ export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: Ca
       calls: [...calls, ...taking],
       sleeps,
       cancelled: [],
+      sessions: steps.flatMap(
+        ({ task, step }) => step.sessions?.map((id) => keyOf(task, { ...step, id })) ?? [],
+      ),
       visible: viewOfHost(state),
       resume(key, result) {
         const event = dataKey([key, result]);

@@ -21,6 +21,8 @@ export function serviceModel(service: NamedService): ServiceModel {
   const options = resolveOptions(service.name, service.options);
   const assumptions = new Set<string>(service.alerts && service.allAssumptions);
   const changes = service.alerts?.changes ?? [];
+  const ownTimers = (state: unknown) =>
+    timersOf(service, state as Store).filter(({ probe }) => probe === undefined);
   return {
     id: service.name,
     assumptions,
@@ -45,7 +47,7 @@ export function serviceModel(service: NamedService): ServiceModel {
       }));
     },
     timers: (state) => [
-      ...timersOf(service, state as Store).map(({ name, fire }) => ({ name, state: fire() })),
+      ...ownTimers(state).map(({ name, fire }) => ({ name, state: fire() })),
       ...changes
         .filter((change) => changesAlert(state as Store, change))
         .map((change) => ({
@@ -55,9 +57,7 @@ export function serviceModel(service: NamedService): ServiceModel {
         })),
     ],
     timerDurations: (state) =>
-      timersOf(service, state as Store).map((timer) =>
-        timer.isAnyTime ? { ...timer, after: anyTime } : timer,
-      ),
+      ownTimers(state).map((timer) => (timer.isAnyTime ? { ...timer, after: anyTime } : timer)),
     visible: (state) => (state as Store).state,
   };
 }

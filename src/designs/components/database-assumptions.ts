@@ -19,6 +19,8 @@ export const databaseAssumptions = (defaultIsolation: Isolation) =>
       yield 'a snapshot is taken when its transaction begins, not at the first statement';
     if (isolation === 'serializable')
       yield 'a serializable transaction fails only if it must, while PostgreSQL also fails others';
+    if (Object(input).sessionOn !== undefined)
+      yield 'a session lasts as long as its process uses it, although a network can break its connection';
     if (Object(response).error === 'deadlock')
       yield 'a deadlock is detected at once, while PostgreSQL waits for its deadlock_timeout';
     if (operation === 'execute' && Object(input).isAtomic)

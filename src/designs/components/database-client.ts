@@ -2,12 +2,14 @@
 import type { Policy } from '../../patterns/resilience/policy.ts';
 import { withTrackedGenerators } from '../clients.ts';
 import { CallError, reject } from '../errors.ts';
+import { mistake } from '../guards/user-code.ts';
 import type { Steps } from '../steps.ts';
 import { runningThread, type Thread, Turns } from '../threads.ts';
 import type { OnConnection, Outcome } from './database-connections.ts';
 import {
   type AdvisoryLocks,
   advisoryLocksOf,
+  type Send,
   type Statements,
   statementsOf,
 } from './database-interface.ts';
@@ -21,6 +23,8 @@ export interface DatabaseClient<T> extends Statements<T> {
     body: (tx: Statements<T> & AdvisoryLocks) => Steps<R>,
     isolation?: Isolation,
   ): Steps<R>;
+  /** A connection for advisory locks, which has no time limit. It ends with the body, or after a crash of its process. */
+  session<R>(body: (session: AdvisoryLocks) => Steps<R>): Steps<R>;
 }
 
 interface Calls {
@@ -88,6 +92,52 @@ export function databaseClient<T>(
     }
   }
 
+  /** Runs a body whose statements take turns on an open connection, and rolls back if it throws. */
+  function* onConnection<R>(
+    on: OnConnection,
+    body: (send: Send, turns: Turns) => Steps<R>,
+  ): Steps<R> {
+    const [thread, turns] = [runningThread(), new Turns()];
+    const send: Send = (statement) =>
+      turns.take(function* () {
+        // As in PostgreSQL, nothing runs after a statement that has failed or was cancelled.
+        if (turns.isBroken) reject('transaction-aborted');
+        return yield* outputOf(on, yield* calls.statement({ ...on, ...statement }));
+      });
+    const depth = depths.get(thread) ?? 0;
+    try {
+      depths.set(thread, depth + 1);
+      return yield* body(send, turns);
+    } catch (error) {
+      turns.isBroken = true;
+      return yield* giveUp(error, () => calls.rollback(on));
+    } finally {
+      turns.isBroken = true;
+      depths.set(thread, depth);
+    }
+  }
+
+  function* session<R>(body: (session: AdvisoryLocks) => Steps<R>): Steps<R> {
+    const thread = runningThread();
+    const { node, path, sessions } = thread;
+    if (node === undefined)
+      throw mistake(
+        'a workflow opens a session of a database, but outlives its process; take the lock in a transaction, or in a handler',
+      );
+    const on = { ...freeConnection(thread), sessionOn: node };
+    yield* calls.begin({ ...on, isolation: 'read-committed' });
+    try {
+      thread.sessions = [...sessions, `${path}${thread.stepCount}`];
+      const result = yield* onConnection(on, (send) =>
+        body(withTrackedGenerators('session', advisoryLocksOf(send))),
+      );
+      yield* attempt(() => calls.rollback(on));
+      return result;
+    } finally {
+      thread.sessions = sessions;
+    }
+  }
+
   function* transaction<R>(
     body: (tx: Statements<T> & AdvisoryLocks) => Steps<R>,
     isolation = defaultIsolation,
@@ -95,32 +145,13 @@ export function databaseClient<T>(
     const thread = runningThread();
     const on = freeConnection(thread);
     const repetition =
-      (thread.isDurable || hasPolicy('retry', 'hedge')) && ({ mayRepeat: true } as const);
+      (thread.node === undefined || hasPolicy('retry', 'hedge')) && ({ mayRepeat: true } as const);
     yield* calls.begin({ ...on, isolation, ...repetition });
-    const turns = new Turns();
-    let isOver = false;
-    function* send(statement: Statement): Steps<unknown> {
-      return yield* turns.take(function* () {
-        // As in PostgreSQL, nothing runs after a statement that has failed or was cancelled.
-        if (isOver || turns.isBroken) reject('transaction-aborted');
-        return yield* outputOf(on, yield* calls.statement({ ...on, ...statement }));
-      });
-    }
-    const depth = depths.get(thread) ?? 0;
-    let result: R;
-    try {
-      depths.set(thread, depth + 1);
-      result = yield* body(
-        withTrackedGenerators('tx', { ...statementsOf<T>(send), ...advisoryLocksOf(send) }),
-      );
-      if (!turns.haveSucceeded) reject('transaction-aborted');
-    } catch (error) {
-      isOver = true;
-      return yield* giveUp(error, () => calls.rollback(on));
-    } finally {
-      isOver = true;
-      depths.set(thread, depth);
-    }
+    const result = yield* onConnection(on, function* (send, turns) {
+      const tx = { ...statementsOf<T>(send), ...advisoryLocksOf(send) };
+      const output = yield* body(withTrackedGenerators('tx', tx));
+      return turns.haveSucceeded ? output : reject('transaction-aborted');
+    });
     const response = yield* calls.commit({ ...on, ...repetition });
     if (!('error' in response)) return result;
     // The response to a commit was lost. A durable engine or a retry then runs the whole transaction again.
@@ -128,15 +159,19 @@ export function databaseClient<T>(
     return yield* giveUp(new CallError(response.error), () => calls.rollback(on));
   }
 
-  return { ...statementsOf<T>(alone), transaction };
+  return { ...statementsOf<T>(alone), transaction, session };
 }
 
 /** Tries to end the transaction, and throws the first error. */
 function* giveUp(error: unknown, end: () => Steps<unknown>): Steps<never> {
-  try {
-    if (error instanceof CallError) yield* end();
-  } catch (second) {
-    if (!(second instanceof CallError)) throw second;
-  }
+  if (error instanceof CallError) yield* attempt(end);
   throw error;
+}
+
+function* attempt(call: () => Steps<unknown>): Steps {
+  try {
+    yield* call();
+  } catch (error) {
+    if (!(error instanceof CallError)) throw error;
+  }
 }

@@ -18,17 +18,23 @@ export interface OnConnection {
   /** The branch and the depth. Absent for the body itself, outside any transaction. */
   readonly connection?: string;
   readonly isAlone?: true;
+  /** For a session: the node of the caller. */
+  readonly sessionOn?: string;
   /** Whether an orchestrator or a policy can repeat the commit, which stands for a repetition of the transaction. */
   readonly mayRepeat?: true;
 }
 
-export const connectionName = (caller: string, { connection, isAlone }: OnConnection): string =>
-  `${isAlone ? 'statement' : 'transaction'}${connection ? ` ${connection}` : ''} of ${caller}`;
+export const connectionName = (
+  caller: string,
+  { connection, isAlone, sessionOn }: OnConnection,
+): string =>
+  `${isAlone ? 'statement' : sessionOn ? 'session' : 'transaction'}${connection ? ` ${connection}` : ''} of ${caller}`;
 
 export function connectionUse(
   caller: string,
   operation: string,
   input: OnConnection,
+  probesEveryMs: number,
 ): ConnectionUse | undefined {
   const name = connectionName(
     caller,
@@ -41,8 +47,17 @@ export function connectionUse(
       return { name, opens: true, ifOvertaken: 'is executed' };
     case 'commit':
       return { name, ifOvertaken: 'goes to the orphan', isDeliveredOnce: !input.mayRepeat };
+    case 'begin': {
+      const { connection, sessionOn } = input;
+      const closing = {
+        operation: 'reset',
+        input: copyOf({ connection, sessionOn }),
+        withinMs: probesEveryMs,
+      };
+      return { name, opens: true, ...(sessionOn && { closing }) };
+    }
     default:
-      return { name, opens: operation === 'begin', closes: operation === 'rollback' };
+      return { name, closes: operation === 'rollback' };
   }
 }
 

@@ -7,6 +7,7 @@ export function databaseNotation(operation: string, input: unknown): Notation {
   const request = Object(input) as Statement & OnConnection & { isolation: string };
   const { connection, isAlone, kind } = request;
   const place = connection && !isAlone && { remark: `in transaction ${connection}` };
+  if (request.sessionOn !== undefined) return sessionNotation(operation, request);
   switch (operation) {
     case 'query':
     case 'execute':
@@ -24,6 +25,18 @@ export function databaseNotation(operation: string, input: unknown): Notation {
     default:
       return { operation, inputs: [], ...place, isWrapped: operation !== 'rollback' };
   }
+}
+
+function sessionNotation(operation: string, request: Statement): Notation {
+  if (operation === 'statement')
+    return {
+      operation: request.kind,
+      inputs: inputsOf(request),
+      remark: 'in its session',
+      isWrapped: true,
+    };
+  const names: Record<string, string> = { begin: 'connect', rollback: 'disconnect' };
+  return { operation: names[operation] ?? operation, inputs: [], isWrapped: true };
 }
 
 function inputsOf({ table, where, values, orderBy, limit, skipLocked }: Statement): unknown[] {

@@ -98,15 +98,15 @@ export function databaseOperations(schema: Schema, defaultIsolation: Isolation) 
     query: (state: State, input: Statement) => alone(state, { caller: '', input }),
     execute: alone,
     begin(state: State, request: FromCaller<OnConnection & { isolation: Isolation }>) {
-      const { isolation, mayRepeat } = request.input;
+      const { isolation, mayRepeat, sessionOn } = request.input;
       validateIsolation(isolation);
       if (request.overtaken) return;
       const own = begin(isolation, request.caller, surroundings(state, schema).tables);
-      open(state, connectionName(request.caller, request.input), { ...own, mayRepeat });
+      open(state, connectionName(request.caller, request.input), { ...own, mayRepeat, sessionOn });
     },
     statement: (state: State, request: FromCaller<Statement & OnConnection>) =>
       within(state, request, (own, around) => {
-        const { connection: _, ...statement } = request.input;
+        const { connection: _, sessionOn: __, ...statement } = request.input;
         if (own.waiting !== undefined) reject('transaction-aborted');
         return start(own, prepared(state, schema, statement), around);
       }),
@@ -124,6 +124,9 @@ export function databaseOperations(schema: Schema, defaultIsolation: Isolation) 
         return { output: null };
       });
     },
+    /** No client sends this. It stands for the response to a probe; see `Closing`. */
+    reset: (state: State, { caller, input, overtaken }: FromCaller<OnConnection>) =>
+      close(state, overtaken?.orphan ?? connectionName(caller, input)),
     /** Returns the outcome of a statement on its own that has ended before. */
     rollback(state: State, { caller, input, overtaken }: FromCaller<Rollback>) {
       const name = connectionName(caller, input);
@@ -152,13 +155,19 @@ export const databaseTimers = (state: State, schema: Schema, afterMs: number) =>
         },
       ];
     if (own.isAlone && !own.claims.some(holdsLock)) return [];
-    const { orphanOf, mayRepeat } = own;
+    const { orphanOf, mayRepeat, owner, sessionOn } = own;
     const connection = orphanOf ?? name;
+    const firstName = sessionOn ? `keepalive of the ${connection}` : timeoutName(connection);
     return [
       {
-        name: timeoutName(name),
+        name: sessionOn ? `the ${name} has lost its client, and ends` : timeoutName(name),
         afterMs,
-        of: { connection, orphan: orphanOf && name, firstName: timeoutName(connection) },
+        of: {
+          connection,
+          orphan: orphanOf && name,
+          firstName,
+          ...(sessionOn && { probes: { node: sessionOn, caller: owner } }),
+        },
         fire: (draft) => close(draft, name, mayRepeat && timedOut),
       },
     ];

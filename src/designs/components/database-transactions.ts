@@ -82,6 +82,8 @@ export interface Transaction {
   readonly mayRepeat?: true | undefined;
   /** The connection on which its client has left it behind. */
   readonly orphanOf?: string;
+  /** Set if it is a session, which has only advisory locks and no time limit: the node of its owner. */
+  readonly sessionOn?: string | undefined;
   /** Whether it is a statement on its own, which commits when it ends. */
   readonly isAlone?: true;
 }

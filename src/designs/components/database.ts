@@ -81,7 +81,8 @@ export function database<T extends object>(
     notation: databaseNotation,
     lockHolders: (state: State, caller: string) => lockHolders(state, schema, caller),
     readsCaller: server.operations.filter((operation) => operation !== 'query'),
-    connectionUse,
+    connectionUse: (caller: string, operation: string, input: object) =>
+      connectionUse(caller, operation, input, transactionTimeoutMs),
     clientWith,
     assumptions: databaseAssumptions(defaultIsolation),
     allAssumptions: [

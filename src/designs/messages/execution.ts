@@ -24,6 +24,7 @@ import {
   type Store,
   timersOf,
 } from '../store.ts';
+import type { Probe } from './session-probes.ts';
 import { startTimer, stopTimer } from './timer.ts';
 
 export interface ParkedCall extends Held {
@@ -83,11 +84,17 @@ export class Execution implements StoreContext {
     this.#runParked();
   }
 
-  fire(name: string): void {
+  /** `isReset`: whether the node that the timer has probed has responded. */
+  fire(name: string, isReset = false): void {
     const key = expiringKeyOf(name);
     const timer = this.#timersOf(this.store, key).find((armed) => armed.name === name);
     if (timer === undefined) return;
-    this.#commit(timer.fire(), key, name);
+    const probe = isReset ? undefined : timer.probe;
+    if (probe !== undefined)
+      this.effects.push(
+        send<Probe>(`${probe.node}/main`, { type: 'probe', session: probe.session, timer: name }),
+      );
+    this.#commit(probe ? this.store : timer.fire(), key, isReset ? undefined : name);
     this.#runParked();
   }
 

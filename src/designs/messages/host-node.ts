@@ -5,7 +5,13 @@
 
 import { enqueueActions, setup } from 'xstate';
 import { constant } from '../../model/data/distribution.ts';
-import { type Effect, mark, replaceRecords, send } from '../../model/machine/effects.ts';
+import {
+  type Effect,
+  mark,
+  type Received,
+  replaceRecords,
+  send,
+} from '../../model/machine/effects.ts';
 import { defineNode, defineProcess, type Node, type Process } from '../../model/machine/process.ts';
 import { toCallMessage } from '../../patterns/resilience/policy.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
@@ -28,6 +34,7 @@ import type { Ping } from './handler-resends.ts';
 import { type Entry, type HostContext, stepsOf } from './host-steps.ts';
 import { policyStacks } from './job-node.ts';
 import { targetOf } from './progress.ts';
+import { type Probe, resetsFor } from './session-probes.ts';
 import { expiredTimer, startTimer, stopTimer, timerFamily } from './timer.ts';
 
 export interface HostRecord {
@@ -147,7 +154,7 @@ function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undef
     types: {} as {
       context: HostContext;
       input: HostRecord;
-      events: Reply | Failed | Begin | { readonly type: 'FINISHED' };
+      events: Reply | Failed | Begin | Probe | { readonly type: 'FINISHED' };
       emitted: Effect<{ type: string }, HostRecord>;
     },
     actions: {
@@ -155,6 +162,12 @@ function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undef
         const { restarts, state } = context;
         if (restarts > 0) enqueue.emit(replaceRecords([{ restarts, outcomes: state.outcomes }]));
         adjust(new Map(), context, enqueue.emit);
+      }),
+      answerProbe: enqueueActions(({ context: { restarts, state }, event, enqueue }) => {
+        const bodies = state.tasks.map(
+          ({ id, round, pending }) => [`${id}:${restarts}.${round}`, pending] as const,
+        );
+        for (const reset of resetsFor(event as Received<Probe>, bodies)) enqueue.emit(reset);
       }),
       react: enqueueActions(({ context, event, enqueue }) =>
         enqueue.assign(react(context, enqueue.emit, event as Reply)),
@@ -168,6 +181,7 @@ function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undef
       state: startHost(host, restarts > 0 ? outcomes : undefined),
     }),
     initial: 'running',
+    on: { probe: { actions: 'answerProbe' } },
     states: {
       running: {
         entry: 'begin',

@@ -8,6 +8,7 @@ import {
   type Effect,
   type Finished,
   mark,
+  type Received,
   replaceRecords,
   send,
 } from '../../model/machine/effects.ts';
@@ -22,6 +23,7 @@ import type { Parts } from '../design.ts';
 import { endlessWorker, pauseAfterFailureMs } from '../host.ts';
 import type { HistoryEvent, Outcome, PendingStep, Program } from '../stepper.ts';
 import { advance, eventOf, keyOf, type Position, startPosition, targetOf } from './progress.ts';
+import { type Probe, resetsFor } from './session-probes.ts';
 import { expiredTimer, startTimer, stopTimer, timerFamily } from './timer.ts';
 
 export interface JobRecord {
@@ -123,7 +125,7 @@ function jobMachine(program: Program, addressOf: (stack: string | undefined) => 
     types: {} as {
       context: Context;
       input: JobRecord;
-      events: Reply | Failed | Finished;
+      events: Reply | Failed | Finished | Probe;
       emitted: Effect<{ type: string }, JobRecord>;
     },
     guards: {
@@ -142,6 +144,12 @@ function jobMachine(program: Program, addressOf: (stack: string | undefined) => 
           proceed(context, enqueue.emit, eventOf(prefixOf(context), context, event as Reply)),
         ),
       ),
+      answerProbe: enqueueActions(({ context, event, enqueue }) => {
+        for (const reset of resetsFor(event as Received<Probe>, [
+          [prefixOf(context), context.pending],
+        ]))
+          enqueue.emit(reset);
+      }),
       wake: enqueueActions(({ context, event, enqueue }) => {
         const step = context.pending.find((sleep) => timerOf(sleep) === expiredTimer(event));
         enqueue.assign(proceed(context, enqueue.emit, step && { id: step.id, output: null }));
@@ -151,6 +159,7 @@ function jobMachine(program: Program, addressOf: (stack: string | undefined) => 
     id: 'design-job',
     context: ({ input }) => ({ ...input, round: 0, ...startPosition }),
     initial: 'running',
+    on: { probe: { actions: 'answerProbe' } },
     states: {
       running: {
         entry: 'begin',

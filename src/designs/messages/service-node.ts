@@ -31,6 +31,7 @@ import {
   responseOf,
   type StoreContext,
 } from './execution.ts';
+import type { Reset } from './session-probes.ts';
 import { expiredTimer, startTimer, timerFamily } from './timer.ts';
 
 type Context = DispatcherContext & StoreContext;
@@ -91,6 +92,7 @@ function withStore(dispatcher: AnyStateMachine, service: NamedService): AnyState
           cancel: [{ guard: 'isParked', actions: 'forgetParked' }, on.cancel].flat(),
           FINISHED: [{ guard: 'isTimer', actions: 'fireTimer' }, ...(on.FINISHED ?? [])],
           CHOOSE: { actions: 'takeChoice' },
+          ...(service.connectionUse && { reset: { actions: 'endSession' } }),
           ...(service.alerts && { ALERT: { guard: 'changesAlert', actions: 'changeAlert' } }),
         },
       },
@@ -140,6 +142,7 @@ function storeRules(service: NamedService) {
       for (const { name, after } of timersOf(service, store)) effects.push(startTimer(name, after));
     }),
     fireTimer: action<Call>(({ event }, execution) => execution.fire(expiredTimer(event) ?? '')),
+    endSession: action<Reset>(({ event }, execution) => execution.fire(event.timer, true)),
     changeAlert: action<AlertChange>(({ event }, execution) => execution.changeAlert(event)),
     takeChoice: action<Choose>(({ event }, execution) => execution.choose(event.index)),
     joinParked: action<Received<Call>>(({ event }, execution) => {

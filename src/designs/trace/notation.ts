@@ -59,7 +59,7 @@ export class Notation {
       return { kind: 'wait', text: describeResult(result) } as const;
     }
     if (operation === 'commit') return outcome('commit');
-    if (operation !== 'rollback') return outcome('call');
+    if (operation !== 'rollback' || Object(input).sessionOn) return outcome('call');
     return Object(input).isAlone ? undefined : outcome('rollback');
   }
 

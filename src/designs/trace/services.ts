@@ -10,6 +10,7 @@ import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import { isDatabase } from '../components/database-notation.ts';
 import type { Parts } from '../design.ts';
 import type { StoreContext } from '../messages/execution.ts';
+import type { Reset } from '../messages/session-probes.ts';
 import { expiredTimer } from '../messages/timer.ts';
 import { initialStore, type NamedService, type Store, storedResult, timersOf } from '../store.ts';
 import { laneOf } from './callers.ts';
@@ -140,10 +141,14 @@ function eventOf(service: NamedService, store: Store, effects: readonly Executed
       effect.event;
     if (type === 'ALERT')
       return { event: `the alert ${alert} ${isFiring ? 'fires' : 'is resolved'}` };
-    const name = expiredTimer(effect.event);
+    const name = type === 'reset' ? (effect.event as Reset).timer : expiredTimer(effect.event);
     if (name === undefined) continue;
-    const { key, text = name } =
-      timersOf(service, store).find((timer) => timer.name === name) ?? {};
+    const {
+      key,
+      probe,
+      text = name,
+    } = timersOf(service, store).find((timer) => timer.name === name) ?? {};
+    if ((type === 'reset') !== (probe !== undefined)) continue;
     return { event: key !== undefined && /:[\d.]+:\d/.test(key) ? undefined : text };
   }
   return undefined;

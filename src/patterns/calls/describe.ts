@@ -46,6 +46,8 @@ function describeNodeStep({ from: { position }, step }: CallerEdge): string | un
   const isOwnStep = step.type === 'wake' || step.call?.isLocal === true;
   const ofTask = isOwnStep ? position.describe?.(step.key as string, step.result) : undefined;
   if (ofTask !== undefined) return ofTask;
+  if (step.call?.closesWithinMs !== undefined)
+    return `${step.call.service.id} notices that ${call} has ended`;
   if (step.isLost === true && step.type !== 'timeout')
     return `${call} was lost in the crash${step.type === 'resend' ? ', and is sent again' : ''}`;
   if (fateOf(step.result) === 'admitted' && step.type !== 'late')

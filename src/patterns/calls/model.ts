@@ -42,6 +42,8 @@ export interface Call {
   /** Whether its timeout only stands for the detection of a loss, so that it waits as long as its service has it. */
   readonly isUnlimited?: boolean;
   readonly connection?: Connection;
+  /** Set for the `closing` of a connection: how long its service can take to notice that a caller which is up has left. */
+  readonly closesWithinMs?: number;
   /** Whether fairness takes every success for one with an effect, and so does not assume that a better one comes. */
   readonly countsAsEffect?: boolean;
 }
@@ -51,6 +53,8 @@ interface Connection {
   readonly id: string;
   readonly opens?: boolean;
   readonly closes?: boolean;
+  /** For a session: the late request that ends it. That is sure to arrive, but only once the caller has left the session. */
+  readonly closing?: Call | undefined;
   /** The late request after another has opened the connection anew. Undefined if it is lost then. */
   overtaken?(orphan: string | undefined): Call | undefined;
   /** For a request that was overtaken: what it was before, and where it goes now. */
@@ -114,6 +118,8 @@ export interface Position {
   readonly sleeps: readonly { readonly key: string; readonly text: string; readonly ms?: number }[];
   /** The calls that the program started and abandoned on its way here, without waiting in between. */
   readonly cancelled: readonly Call[];
+  /** The keys of the calls that have opened the sessions within which the program is. */
+  readonly sessions?: readonly string[];
   /** Set if the program has finished: the plain data that properties see, and the same in words. */
   readonly outcome?: {
     readonly data: unknown;

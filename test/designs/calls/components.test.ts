@@ -110,14 +110,17 @@ describe('the database', () => {
           ? db.update('members', {}, { team })
           : db.transaction((tx) => tx.update('members', {}, { team })),
     ],
-  ])('workers that wait for %s have finitely many states, and leak no id', (_, write) => {
+  ])('workers that wait for %s have finitely many states, and leak no transaction', (_, write) => {
     const system = defineDesign({
       name: 'writers',
       services: services(),
       processes: ({ db }) => ({ a: worker(() => write(db, 1)), b: worker(() => write(db, 2)) }),
       scope: noFaults,
       properties: ({ invariant, reachable }) => [
-        invariant('two ids', ({ db }) => Object.keys(db.openTransactions).length <= 2),
+        invariant(
+          'two, and one that goes on after its timeout',
+          ({ db }) => Object.keys(db.openTransactions).length <= 3,
+        ),
         reachable('a wait', ({ db }) => JSON.stringify(db.openTransactions).includes('waiting')),
       ],
     });

@@ -51,6 +51,7 @@ function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly 
     return [{ kind: 'timer', caller, service: call.service.id, isResend: false }];
   const hints: Hint[] = [];
   const service = call?.service.id;
+  if (call?.closesWithinMs !== undefined) return [{ kind: 'service timer', service, states }];
   if (isExpired === true) hints.push({ kind: 'service timer', service });
   if (reachesService(step.step)) hints.push({ kind: 'request', caller, service, result, states });
   const own = type === 'end' ? endings.get(step.caller) : hintAtCaller(step);

@@ -21,7 +21,7 @@ import {
 } from './caller-state.ts';
 import { conclude } from './conclusions.ts';
 import { crash } from './crashes.ts';
-import { onConnection } from './handovers.ts';
+import { isHeldBack, onConnection } from './handovers.ts';
 import { passUp } from './policies.ts';
 import { allTimeouts } from './policy-steps.ts';
 import { respond } from './responses.ts';
@@ -70,10 +70,11 @@ export function arrivals(context: CallerContext, state: CallerState): readonly A
     }
   }
   for (const { call } of state.late) {
+    if (isHeldBack(state, call)) continue;
     const others = { ...state, late: withLate(state.late, { call, copies: -1 }) };
     found.push({
       call,
-      isAbandoned: true,
+      isAbandoned: call.closesWithinMs === undefined,
       steps: onConnection(others, call, true, (next, result) =>
         fateOf(result) === 'lost' ? [] : [{ type: 'late', call, result, next }],
       ),

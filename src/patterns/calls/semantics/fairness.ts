@@ -193,6 +193,8 @@ function actionOf(step: CallerStep, hasEffect: boolean): string | undefined {
   if (isFailure === true || type === 'reject') return 'failure';
   // A failover may make the same choice every time, so its choices share a class.
   if (type === 'route') return type;
+  if (type === 'late' && step.call.closesWithinMs !== undefined)
+    return `close ${step.call.connection?.orphan}`;
   if (step.isLost === true && isApproximate !== true) return 'respond';
   if (isStale === true || (isApproximate === true && step.isCached !== true)) return undefined;
   if (type === 'wake' || whileBlocked === true) return 'expiry';

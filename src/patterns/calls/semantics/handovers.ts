@@ -33,9 +33,24 @@ export function onConnection(
     const next = changed((late) =>
       isAbandoned && late.connection?.opens ? late : afterHandover(late, handover),
     );
-    return stepsFrom(next, response).map((step) => ({ ...step, handover }));
+    const { closing } = connection;
+    const late = closing ? withLate(next.late, { call: closing, copies: 1 }) : next.late;
+    return stepsFrom({ ...next, late }, response).map((step) => ({ ...step, handover }));
   };
 }
+
+/** Whether this late request would end a session that the caller has not left. */
+export const isHeldBack = (
+  { position, open }: CallerState,
+  { key, connection, closesWithinMs }: Call,
+): boolean =>
+  closesWithinMs !== undefined &&
+  connection?.original === undefined &&
+  (position.sessions?.includes(key) ||
+    open.some(
+      ({ call, stored }) =>
+        call.key === key && call.connection?.id === connection?.id && stored !== undefined,
+    ));
 
 const afterClosing = (late: Call): Call | undefined =>
   late.connection?.opens || late.connection?.original ? late : undefined;

@@ -43,7 +43,7 @@ export function* losses(state: CallerState): Generator<CallerStep> {
       const after = atTarget({ ...target, copies: target.copies - 1 }, open.call);
       yield { type: 'lose', call: target.call, next: withOpen(state, after) };
     }
-  for (const { call } of state.late)
+  for (const { call } of state.late.filter((one) => one.call.closesWithinMs === undefined))
     yield {
       type: 'lose',
       call,

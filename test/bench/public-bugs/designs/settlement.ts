@@ -29,18 +29,13 @@ export const system = defineDesign({
         try {
           return yield* db.transaction(function* (tx) {
             if ((yield* tx.delete('holds', { call })) === 0) return;
-            const blocks = fixed // There is no ORDER BY, so one statement per row.
-              ? [
-                  ...(yield* tx.selectForUpdate('blocks', { id: 1 })),
-                  ...(yield* tx.selectForUpdate('blocks', { id: 2 })),
-                ]
-              : yield* tx.selectForUpdate('blocks');
+            const blocks = yield* tx.selectForUpdate('blocks', {}, fixed ? { orderBy: 'id' } : {});
             const { id, credit } = blocks.find(({ credit }) => credit > 0)!;
             yield* tx.update('blocks', { id }, { credit: credit - 1 });
             yield* tx.insert('ledger', { call });
           });
         } catch (error) {
-          const isVictim = error instanceof CallError && error.code === 'transaction-timeout';
+          const isVictim = error instanceof CallError && error.code === 'deadlock';
           if (attempt === 2 || (isVictim && !fixed)) throw error;
         }
       }
@@ -53,7 +48,7 @@ export const system = defineDesign({
       ({ db }) => db.blocks.reduce((sum, { credit }) => sum + credit, 0) + db.ledger.length === 6,
     ),
     invariant('no charge is lost to a deadlock', ({ a, b }) =>
-      [a, b].every((job) => job.status !== 'failed' || job.error !== 'transaction-timeout'),
+      [a, b].every((job) => job.status !== 'failed' || job.error !== 'deadlock'),
     ),
   ],
 });

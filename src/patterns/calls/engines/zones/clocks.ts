@@ -15,6 +15,7 @@ import {
   type OpenCall,
   requestKey,
 } from '../../semantics/caller-state.ts';
+import { isHeldBack } from '../../semantics/handovers.ts';
 import { passUp } from '../../semantics/policies.ts';
 import { depthOf, replacementOf, reroutes } from '../../semantics/routes.ts';
 import type { CallerStep } from '../../semantics/step.ts';
@@ -66,11 +67,18 @@ export function waitsOf(caller: CallerModel, state: CallerState, durations: Dura
     if (state.delay === undefined) waits.push(...waitsOfCall(caller, open, durations));
   }
   for (const [request, { call }] of lateOf(state))
-    waits.push({ ...wait('late', request, 0, durations.callsWithinMs), unlessBlocked: call });
+    if (!isHeldBack(state, call))
+      waits.push({
+        ...wait('late', request, 0, lateWithinMs(call, durations)),
+        unlessBlocked: call,
+      });
   for (const { call } of state.late)
     if (call.keys === 'expiring') waits.push(ageOfKey('late key', requestKey(call), call));
   return waits;
 }
+
+const lateWithinMs = ({ closesWithinMs }: Call, { callsWithinMs, restartsWithinMs }: Durations) =>
+  callsWithinMs + (closesWithinMs === undefined ? 0 : restartsWithinMs + closesWithinMs);
 
 const wait = (kind: ClockKind, key: string, minMs: number, maxMs: number): Wait => ({
   kind,
