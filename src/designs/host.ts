@@ -4,6 +4,7 @@
  */
 import { UserError } from '../model/data/errors.ts';
 import { isEqualData } from '../model/data/plain-data.ts';
+import { shortened } from './continuations.ts';
 import type { DesignProcess, Handler } from './process.ts';
 import { type HistoryEvent, type Outcome, type PendingStep, replay } from './stepper.ts';
 import type { Result } from './store.ts';
@@ -128,7 +129,13 @@ function run(host: Host, state: HostState, task: Task, event?: HistoryEvent): Ho
   const extended = (used: object) =>
     event === undefined
       ? { ...task, ...used }
-      : { ...task, history: [...task.history, { ...event, ...used }] };
+      : {
+          ...task,
+          history: shortened(task.history, task.pending, { ...event, ...used }) ?? [
+            ...task.history,
+            { ...event, ...used },
+          ],
+        };
   const { replaced: _, ...attempted } = extended(found);
   const program = programOf(host, attempted);
   const { pending, outcome, memory, replaced = [] } = replay(program, attempted.history);

@@ -4,6 +4,7 @@
  */
 import { UserError } from '../model/data/errors.ts';
 import { formatValue } from '../model/data/fields.ts';
+import { type Continuation, continuationId } from './continuations.ts';
 import { copyOf, snapshotOf } from './data.ts';
 import { CallError, unexpected } from './errors.ts';
 import { callSitesOf } from './guards/call-sites.ts';
@@ -52,6 +53,7 @@ export type PendingStep = (CallInstruction | SleepInstruction) & {
   readonly id: string;
   /** Those of its thread, if it has any. */
   readonly sessions?: readonly string[];
+  readonly continuation?: Continuation;
 };
 
 /** The result of a pending step (any output, for a sleep), or the cancellation of the execution. */
@@ -291,13 +293,21 @@ class Interpreter {
     if (next.value.done === true) return thread.end({ value: next.value.value });
     const instruction = next.value.value;
     if (instruction?.kind === 'turn') return void this.#queued.set(thread, instruction);
-    const id = `${thread.path}${++thread.stepCount}`;
-    const { sessions } = thread;
+    const { sessions, continuation, path } = thread;
+    thread.continuation = undefined;
+    const id = continuation
+      ? continuationId(path + thread.stepCount, continuation)
+      : path + ++thread.stepCount;
     switch (instruction?.kind) {
       case 'call':
       case 'sleep':
         this.waiting.set(id, {
-          step: { ...instruction, id, ...(sessions.length > 0 && { sessions }) },
+          step: {
+            ...instruction,
+            id,
+            ...(sessions.length > 0 && { sessions }),
+            ...(continuation && { continuation }),
+          },
           thread,
         });
         return;

@@ -1,4 +1,5 @@
 /** What the client of a component knows about the threads of an execution: its body, and the branches of `all` and `race`. */
+import type { Continuation } from './continuations.ts';
 import { type Steps, stepOf } from './steps.ts';
 
 export interface Thread {
@@ -7,6 +8,8 @@ export interface Thread {
   /** Undefined for a workflow, which any orchestrator can continue. */
   readonly node: string | undefined;
   stepCount: number;
+  /** Set if its next call continues its last one. */
+  continuation?: Continuation | undefined;
   /** The ids of the steps that have opened the sessions within which it runs. */
   sessions: readonly string[];
 }

@@ -4,7 +4,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Connection, type SqlError } from '../../src/real-services/postgres/connection.ts';
 import { type Server, startServer } from '../../src/real-services/postgres/server.ts';
 import { hasTool } from '../prerequisites.ts';
-import { component, follow } from './database-sessions.ts';
+import { deepSized } from '../sizes.ts';
+import { component, follow, withTiesSorted } from './database-sessions.ts';
 import {
   anomaliesOf,
   type Condition,
@@ -12,12 +13,14 @@ import {
   type Item,
   initialRows,
   interleave,
+  lockingSchedules,
   type Observation,
   readingFirst,
   type Script,
   type Statement,
   type Subject,
   schedulesAt,
+  selectingSchedules,
 } from './transactions.ts';
 
 const levels = {
@@ -27,8 +30,11 @@ const levels = {
 };
 const errors: Readonly<Record<string, string>> = {
   23505: 'duplicate-key',
+  '40P01': 'deadlock',
   40001: 'serialization-failure',
 };
+
+const reset = 'ROLLBACK; SELECT pg_advisory_unlock_all()';
 
 function conditionOf(where: Condition): string {
   if ('id' in where) return `id = ${where.id}`;
@@ -38,34 +44,45 @@ function conditionOf(where: Condition): string {
   return value.not === null ? 'value IS NOT NULL' : `value <> ${value.not}`;
 }
 
-const insertOf = (row: Item) =>
+const insertOf = (row: Partial<Item>) =>
   `INSERT INTO items (${Object.keys(row)}) VALUES (${Object.values(row).map(String)}) RETURNING *`;
 
-function sqlOf(step: Statement): string {
+function sqlOf(step: Statement, end: Script['end']): string {
+  if ('key' in step)
+    return `SELECT pg_${step.kind === 'advisoryLock' ? '' : 'try_'}advisory_${end === 'disconnect' ? '' : 'xact_'}lock(${step.key})`;
   if (step.kind === 'insert') return insertOf(step.row);
   const where = `WHERE ${conditionOf(step.where)}`;
   if (step.kind === 'set') return `UPDATE items SET value = ${step.value} ${where} RETURNING *`;
   if (step.kind === 'increment')
     return `UPDATE items SET ${step.column} = ${step.column} + 1 ${where} RETURNING *`;
   if (step.kind === 'delete') return `DELETE FROM items ${where} RETURNING *`;
-  return `SELECT * FROM items ${where} ${step.kind === 'select' ? '' : 'FOR UPDATE'}`;
+  const { orderBy, limit = 'ALL', skipLocked } = step.options ?? {};
+  const lock = step.kind === 'select' ? '' : `FOR UPDATE ${skipLocked ? 'SKIP LOCKED' : ''}`;
+  return `SELECT * FROM items ${where} ${orderBy ? `ORDER BY ${orderBy}` : ''} LIMIT ${limit} ${lock}`;
 }
 
 const toRows = (rows: readonly (string | null)[][]) =>
   rows
     .map((row) => row.map((text) => (text === null ? null : Number(text))))
-    .map(([id, value = null, code = null]) => ({ id: id as number, value, code }))
-    .sort((a, b) => a.id - b.id);
+    .map(([id, value = null, code = null]) => ({ id: id as number, value, code }));
+
+function resultOf(step: Statement, rows: readonly (string | null)[][]): unknown {
+  if ('key' in step) return step.kind === 'advisoryLock' ? null : rows[0]?.[0] === 't';
+  if (step.kind === 'insert') return toRows(rows)[0]?.id;
+  return step.kind === 'select' || step.kind === 'selectForUpdate'
+    ? withTiesSorted(toRows(rows), step.options)
+    : rows.length;
+}
 
 describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
   let server: Server;
   let observer: Connection;
   let connections: Connection[];
   beforeAll(async () => {
-    server = await startServer({ deadlock_timeout: '1h' });
+    server = await startServer({ deadlock_timeout: '5ms' });
     const open = () => Connection.open(server, 'postgres');
     [observer, ...connections] = [await open(), await open(), await open(), await open()];
-    await observer.query('CREATE TABLE items (id int UNIQUE, value int, code int UNIQUE)');
+    await observer.query('CREATE TABLE items (id serial UNIQUE, value int, code int UNIQUE)');
   }, 300_000);
   afterAll(() => server.stop());
 
@@ -75,10 +92,12 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
   function sessionOf({ isolation, statements, end }: Script, connection: Connection) {
     const results: unknown[] = [];
     const steps = statements.map((statement) => async (): Promise<unknown> => {
-      const rows = toRows(await connection.query(sqlOf(statement)));
-      return results.push(statement.kind.startsWith('select') ? rows : rows.length);
+      return results.push(resultOf(statement, await connection.query(sqlOf(statement, end))));
     });
-    if (end !== 'autocommit') {
+    if (end === 'disconnect') {
+      steps.unshift(() => connection.query('SELECT 1'));
+      steps.push(() => connection.query(reset).then(() => results.push(end)));
+    } else if (end !== 'autocommit') {
       // The component takes its snapshot at the start, and PostgreSQL at the first query.
       steps.unshift(() => connection.query(`BEGIN ISOLATION LEVEL ${levels[isolation]}; SELECT 1`));
       steps.push(() => connection.query(end).then(() => results.push(end)));
@@ -86,7 +105,7 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     async function fail({ code }: SqlError) {
       results.push(errors[code] ?? code);
       steps.length = 0;
-      await connection.query('ROLLBACK');
+      await connection.query(reset);
     }
     return {
       results,
@@ -97,13 +116,25 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
           step.then(() => running.delete(connection)),
         );
       },
-      async status(): Promise<Observation['statuses'][number]> {
-        while (running.has(connection))
-          if ((await observer.column(`SELECT pg_blocking_pids(${connection.pid})`))[0] !== '{}')
-            return 'waiting';
-        return steps.length > 0 ? 'idle' : 'over';
-      },
+      status: (): Observation['statuses'][number] =>
+        running.has(connection) ? 'waiting' : steps.length > 0 ? 'idle' : 'over',
     };
+  }
+
+  /** Returns when each running step waits, directly or through others, for an idle session. A deadlock has ended then. */
+  async function settle(): Promise<void> {
+    for (;;) {
+      const pids = [...running.keys()].map(({ pid }) => pid);
+      const lists = await observer.column(`SELECT pg_blocking_pids(unnest('{${pids}}'::int[]))`);
+      const blockersOf = (pid: number) =>
+        lists[pids.indexOf(pid)]?.match(/\d+/g)?.map(Number) ?? [];
+      const rests = (pid: number, depth: number): boolean =>
+        !pids.includes(pid) ||
+        (depth < pids.length &&
+          blockersOf(pid).length > 0 &&
+          blockersOf(pid).every((other) => rests(other, depth + 1)));
+      if (pids.length === running.size && pids.every((pid) => rests(pid, 0))) return;
+    }
   }
 
   async function postgres(scripts: readonly Script[]): Promise<Subject> {
@@ -113,19 +144,22 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     }
     for (const [at, connection] of connections.entries()) {
       const level = levels[scripts[at]?.isolation ?? 'read-committed'];
-      await connection.query(`ROLLBACK; SET default_transaction_isolation = '${level}'`);
+      await connection.query(`${reset}; SET default_transaction_isolation = '${level}'`);
     }
-    await observer.query(['DELETE FROM items', ...initialRows.map(insertOf)].join('; '));
+    await observer.query(
+      ['DELETE FROM items', "SELECT setval('items_id_seq', 2)", ...initialRows.map(insertOf)].join(
+        '; ',
+      ),
+    );
     const sessions = scripts.map((script, at) => sessionOf(script, connections[at] as Connection));
     return async (session) => {
       sessions[session]?.start();
-      await sessions[session]?.status();
-      const statuses: Observation['statuses'][number][] = [];
-      for (const { status } of sessions) statuses.push(await status());
+      await settle();
+      const statuses = sessions.map(({ status }) => status());
       return {
         results: sessions.map(({ results }) => [...results]),
         statuses,
-        rows: toRows(await observer.query('SELECT * FROM items')),
+        rows: withTiesSorted(toRows(await observer.query('SELECT * FROM items'))),
       };
     };
   }
@@ -167,5 +201,23 @@ describe.runIf(hasTool('postgres'))('against PostgreSQL', () => {
     }
     expect(Math.min(counts.waited, counts.failed)).toBeGreaterThan(numRuns / 5);
     expect(Math.max(counts.cutShort, counts.hadChoice)).toBeLessThan(numRuns / 3);
+  });
+
+  test.each([
+    ['orders, limits, skipped rows and serial columns', selectingSchedules, 'duplicate-key'],
+    ['advisory locks and deadlocks', lockingSchedules, 'deadlock'],
+  ])('generated schedules agree with %s', async (_, schedules, error) => {
+    const traces = [];
+    for (const schedule of fc.sample(fc.oneof(schedules, contended(schedules)), {
+      seed: 1,
+      numRuns: deepSized(3000, 300),
+    })) {
+      const trace = await interleave(await postgres(schedule.scripts), schedule);
+      const { difference } = follow(schedule.scripts, trace);
+      expect(difference?.instead, JSON.stringify(schedule)).toEqual(difference?.seen);
+      traces.push(JSON.stringify(trace));
+    }
+    for (const word of ['waiting', error])
+      expect(traces.filter((text) => text.includes(word)).length, word).toBeGreaterThan(10);
   });
 });

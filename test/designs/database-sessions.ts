@@ -1,6 +1,7 @@
 /** Runs scripts on the database component through its client, and follows every choice that the component has. */
 import { isDeepStrictEqual } from 'node:util';
 import { withClients } from '../../src/designs/clients.ts';
+import type { AdvisoryLocks } from '../../src/designs/components/database-interface.ts';
 import {
   CallError,
   type Clients,
@@ -31,22 +32,31 @@ interface World {
 }
 
 const withNulls = (rows: readonly Item[]) =>
-  rows
-    .map(({ id, value = null, code = null }) => ({ id, value, code }))
-    .sort((a, b) => a.id - b.id);
+  rows.map(({ id, value = null, code = null }) => ({ id, value, code }));
+
+/** Sorts by id what the order leaves equal. Without one, that is every row. */
+export function withTiesSorted(rows: readonly Item[], { orderBy = '' }: { orderBy?: string } = {}) {
+  const keyOf = (row: Item) => row[orderBy.split(' ')[0] as keyof Item];
+  const placeOf = (row: Item) => rows.findIndex((other) => keyOf(other) === keyOf(row));
+  return rows.toSorted((a, b) => placeOf(a) - placeOf(b) || a.id - b.id);
+}
 
 function* send(tx: Statements<Schema>, step: Statement): Steps<unknown> {
-  if (step.kind === 'insert') return yield* tx.insert('items', step.row);
+  if ('key' in step) return yield* (tx as unknown as AdvisoryLocks)[step.kind](step.key);
+  if (step.kind === 'insert') return yield* tx.insert('items', step.row as Item);
   if (step.kind === 'set') return yield* tx.update('items', step.where, { value: step.value });
   if (step.kind === 'increment')
     return yield* tx.update('items', step.where, { [step.column]: { increment: 1 } });
   if (step.kind === 'delete') return yield* tx.delete('items', step.where);
-  return withNulls(yield* tx[step.kind]('items', step.where));
+  return withTiesSorted(
+    withNulls(yield* tx[step.kind]('items', step.where, step.options)),
+    step.options,
+  );
 }
 
 function sessionsOf(scripts: readonly Script[]) {
   const { isolation = 'read-committed' } = scripts.find(({ end }) => end === 'autocommit') ?? {};
-  const items = { unique: ['id', 'code'], rows: initialRows } as const;
+  const items = { unique: ['id', 'code'], serial: 'id', rows: initialRows } as const;
   const server = { ...database<Schema>({ items }, { isolation }), name: 'db' };
   const clients = withClients({ db: server }, (all) => all).result;
   const { db } = clients as Clients<{ db: typeof server }>;
@@ -68,8 +78,9 @@ function sessionsOf(scripts: readonly Script[]) {
     const process = job(function* () {
       results.length = 0;
       try {
-        yield* end === 'autocommit' ? body(db) : db.transaction(body, isolation);
-        if (end === 'commit') results.push(end);
+        if (end === 'disconnect') yield* db.session(body as never);
+        else yield* end === 'autocommit' ? body(db) : db.transaction(body, isolation);
+        if (end === 'commit' || end === 'disconnect') results.push(end);
       } catch (error) {
         results.push(error instanceof CallError ? error.code : error);
       }
@@ -102,8 +113,10 @@ function sessionsOf(scripts: readonly Script[]) {
       waiting: [],
     } as World,
     step: (world: World, session: number) =>
-      world.waiting.reduce(
-        (worlds, waiter) => worlds.flatMap((one) => run(one, waiter)),
+      // The victim of a deadlock can free a session that has had its turn.
+      [...world.waiting, session, ...world.waiting].reduce(
+        (worlds, waiter) =>
+          worlds.flatMap((one) => (one.waiting.includes(waiter) ? run(one, waiter) : one)),
         run(world, session),
       ),
     observe(world: World): Observation {
@@ -113,7 +126,7 @@ function sessionsOf(scripts: readonly Script[]) {
         statuses: all.map(({ next }, session) =>
           world.waiting.includes(session) ? 'waiting' : next === undefined ? 'over' : 'idle',
         ),
-        rows: withNulls((world.store.state as { items: Item[] }).items),
+        rows: withTiesSorted(withNulls((world.store.state as { items: Item[] }).items)),
       };
     },
   };
@@ -140,6 +153,9 @@ export function follow(scripts: readonly Script[], trace: Trace) {
     if (worlds.length === 0)
       return { hasOtherOutcome, difference: { at, seen, instead: observe(next[0] as World) } };
     hasOtherOutcome ||= worlds.length < next.length;
+    worlds = [
+      ...new Map(worlds.map((world) => [JSON.stringify(world.store.state), world])).values(),
+    ];
   }
   return { hasOtherOutcome };
 }

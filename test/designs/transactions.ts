@@ -7,17 +7,28 @@ export type Condition =
   | { readonly id: number }
   | { readonly value: null | { readonly gte: number } | { readonly not: number | null } };
 export type Statement =
-  | { readonly kind: 'select' | 'selectForUpdate' | 'delete'; readonly where: Condition }
+  | {
+      readonly kind: 'select' | 'selectForUpdate' | 'delete';
+      readonly where: Condition;
+      readonly options?: Selection;
+    }
   | { readonly kind: 'increment'; readonly where: Condition; readonly column: 'id' | 'value' }
   | { readonly kind: 'set'; readonly where: Condition; readonly value: number | null }
-  | { readonly kind: 'insert'; readonly row: Item };
+  | { readonly kind: 'insert'; readonly row: Item | Omit<Item, 'id'> }
+  | { readonly kind: 'advisoryLock' | 'tryAdvisoryLock'; readonly key: number };
+
+export interface Selection {
+  readonly orderBy?: 'id' | 'id desc' | 'value' | 'value desc';
+  readonly limit?: number;
+  readonly skipLocked?: boolean;
+}
 
 /** A session takes one step to begin, one for each statement, and one to end. An error ends it at once. */
 export interface Script {
   readonly isolation: Isolation;
   readonly statements: readonly Statement[];
-  /** With `autocommit`, each statement is on its own, and there are no other steps. */
-  readonly end: 'commit' | 'rollback' | 'autocommit';
+  /** With `autocommit`, each statement is on its own, and there are no other steps. `disconnect` ends a session. */
+  readonly end: 'commit' | 'rollback' | 'autocommit' | 'disconnect';
 }
 
 export interface Schedule {
@@ -58,8 +69,70 @@ const statement: fc.Arbitrary<Statement> = fc.oneof(
   fc.record({ kind: fc.constant('insert'), row }),
 );
 
+const selection = (more: object) =>
+  fc.record(
+    {
+      orderBy: fc.constantFrom('id', 'id desc', 'value', 'value desc'),
+      limit: fc.constantFrom(1, 1, 2),
+      ...more,
+    },
+    { requiredKeys: [] },
+  );
+const anyRow = fc.oneof(where, fc.constant({ value: { not: null } }));
+const advisory = fc.record({
+  kind: fc.constantFrom('advisoryLock', 'advisoryLock', 'tryAdvisoryLock'),
+  key: fc.nat(1),
+});
+const ofJobTables: fc.Arbitrary<Statement> = fc.oneof(
+  statement,
+  fc.record({ kind: fc.constant('select'), where: anyRow, options: selection({}) }),
+  {
+    weight: 2,
+    arbitrary: fc.record({
+      kind: fc.constant('selectForUpdate'),
+      where: anyRow,
+      options: selection({ skipLocked: fc.constant(true) }),
+    }),
+  },
+  fc.record({
+    kind: fc.constant('insert'),
+    row: fc.record({ value, code: fc.constantFrom(1, null) }),
+  }),
+);
+
 /** Three sessions, each at one of these levels. */
-export function schedulesAt(...levels: [Isolation, ...Isolation[]]): fc.Arbitrary<Schedule> {
+export const schedulesAt = (...levels: Isolation[]) => schedulesOf(statement, levels);
+
+/** With orders, limits, skipped rows and serial numbers. */
+export const selectingSchedules = schedulesOf(ofJobTables, [
+  'read-committed',
+  'read-committed',
+  'snapshot',
+]);
+
+/** The locks of rows and advisory ones, in any order. In place of statements on their own, the last has a session. */
+export const lockingSchedules = schedulesOf(
+  fc.oneof(advisory, fc.record({ kind: fc.constant('selectForUpdate'), where: anyRow })),
+  ['read-committed'],
+).map(
+  ({ scripts, order }): Schedule => ({
+    scripts: scripts.map((script) =>
+      script.end === 'autocommit'
+        ? {
+            ...script,
+            statements: script.statements.filter((one) => 'key' in one),
+            end: 'disconnect',
+          }
+        : script,
+    ),
+    order,
+  }),
+);
+
+function schedulesOf(
+  statement: fc.Arbitrary<Statement>,
+  levels: Isolation[],
+): fc.Arbitrary<Schedule> {
   const script = (...ends: Script['end'][]) =>
     fc.record({
       isolation: fc.constantFrom(...levels),
@@ -96,7 +169,7 @@ export const readingFirst = (schedules: fc.Arbitrary<Schedule>): fc.Arbitrary<Sc
   }));
 
 /**
- * Takes steps in the schedule's order, and then in turns. It stops when two sessions wait: that is a deadlock, or they
+ * Takes steps in the schedule's order, and then in turns. It stops when two sessions wait, since they
  * would later race with each other.
  */
 export async function interleave(step: Subject, { scripts, order }: Schedule): Promise<Trace> {

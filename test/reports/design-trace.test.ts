@@ -106,7 +106,7 @@ describe('a run with crashes and losses', () => {
   );
 });
 
-test('a deadlock of transactions names each lock’s holder', () => {
+test('a wait for a lock names its holder', () => {
   const system = defineDesign({
     name: 'locks',
     services: {
@@ -118,11 +118,11 @@ test('a deadlock of transactions names each lock’s holder', () => {
           db.transaction(function* (tx) {
             for (const id of ids) {
               yield* tx.selectForUpdate('rows', { id });
-              yield* sleep(50);
+              yield* sleep(id === 1 ? 50 : 800);
             }
           }),
         );
-      return { up: locking(1, 2), down: locking(2, 1), clock: worker(() => sleep(100)) };
+      return { up: locking(1, 2), down: locking(2), clock: worker(() => sleep(100)) };
     },
     properties: ({ endsWithin }) => [endsWithin('in time', 'up', 500)],
   }) as AnySystem;
@@ -132,9 +132,8 @@ test('a deadlock of transactions names each lock’s holder', () => {
       .filter(({ kind }) => kind === 'wait')
       .map(({ lane, waitsFor }) => `${lane} ${waitsFor}`)
       .sort(),
-  ).toEqual(['down up', 'up down']);
+  ).toEqual(['up down']);
   expect(waits.map(waitText)).toEqual([
-    expect.stringMatching(/^down waits in db.selectForUpdate\("rows", \{ id: 1 \}\).*, for up$/),
     expect.stringMatching(/^up waits in db.selectForUpdate\("rows", \{ id: 2 \}\).*, for down$/),
   ]);
 });

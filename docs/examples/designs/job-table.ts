@@ -1,5 +1,5 @@
 // A worker claims jobs from a table, and a rescuer frees those that have run for too long. A design has no clock to
-// read, so the rescuer's timer stands for `started_at < now() - interval '1 minute'`: a row is that old if it is
+// read, so the rescuer's timer stands for `started_at < now() - interval '2 seconds'`: a row is that old if it is
 // unchanged after the sleep. With `--set checksAttempt=false`, the rescuer updates it by its id alone.
 import { database, defineDesign, sleep, worker } from 'counterpoint/designs';
 
@@ -22,13 +22,14 @@ export const system = defineDesign({
       });
     const runner = worker(function* () {
       const job = yield* claim();
-      yield* sleep(job ? 3000 : 10_000); // The work, or the wait for the next poll.
-      if (job) yield* db.update('jobs', job, { state: 'done' });
+      if (job === undefined) return yield* sleep(5000);
+      yield* sleep(500); // The work.
+      yield* db.update('jobs', job, { state: 'done' });
     });
     const rescuer = worker(function* () {
-      yield* sleep(1000);
+      yield* sleep(300);
       const running = yield* db.select('jobs', { state: 'running' });
-      yield* sleep(60_000);
+      yield* sleep(2000);
       for (const job of running) {
         const state = job.attempt < maxAttempts ? 'ready' : 'discarded';
         yield* db.update('jobs', checksAttempt ? job : { id: job.id }, { state });

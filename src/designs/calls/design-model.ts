@@ -16,6 +16,7 @@ import type {
 } from '../../patterns/calls/model.ts';
 import { dataKey } from '../../patterns/calls/semantics/caller-state.ts';
 import { hasUnlimitedFallback, Unsupported } from '../../patterns/calls/semantics/policies.ts';
+import { shortened } from '../continuations.ts';
 import {
   type DeclaredProgram,
   type Design,
@@ -197,6 +198,9 @@ function callBuilder(
   return callOf;
 }
 
+const receive = (position: Position, event: HistoryEvent): Position =>
+  'id' in event ? position.resume(event.id, event) : (position.cancel?.() as Position);
+
 function callerModel(
   program: DeclaredProgram,
   callOf: ReturnType<typeof callBuilder>,
@@ -212,7 +216,12 @@ function callerModel(
       if (!successors.has(key)) {
         const isTimeout = 'error' in event && event.error === 'timeout';
         const exhausted = isTimeout ? calls.filter((call) => call.key === event.id) : [];
-        successors.set(key, positionAfter([...history, event], [...timedOut, ...exhausted]));
+        const shorter = shortened(history, pending, event);
+        successors.set(
+          key,
+          shorter?.reduce(receive, start) ??
+            positionAfter([...history, event], [...timedOut, ...exhausted]),
+        );
       }
       return successors.get(key) as Position;
     };
@@ -242,10 +251,11 @@ function callerModel(
     };
   }
 
+  const start = positionAfter([], []);
   return {
     id,
     kind: process.kind as CallerModel['kind'],
-    start: positionAfter([], []),
+    start,
     owns: (address, key) =>
       process.kind === 'workflow'
         ? key?.startsWith(`${id}:`) === true

@@ -27,12 +27,15 @@ export interface DatabaseClient<T> extends Statements<T> {
   session<R>(body: (session: AdvisoryLocks) => Steps<R>): Steps<R>;
 }
 
+/** The output of a statement on its own is not wrapped. */
+type Reply = number | Row[] | Response;
+
 interface Calls {
   query(statement: Statement): Steps<unknown>;
-  execute(statement: StatementAlone): Steps<number | Row[] | Response>;
+  execute(statement: StatementAlone): Steps<Reply>;
   begin(request: OnConnection & { isolation: Isolation }): Steps;
   statement(statement: Statement & OnConnection): Steps<Response>;
-  resume(request: OnConnection): Steps<Response>;
+  resume(request: OnConnection): Steps<Reply>;
   commit(request: OnConnection): Steps<Response>;
   rollback(request: Rollback): Steps<Outcome | undefined>;
 }
@@ -58,26 +61,28 @@ export function databaseClient<T>(
   const atomicity = hasPolicy('failover', 'fallback') && ({ isAtomic: true } as const);
 
   /** Each call but the last takes the statement past a row or a key, so the loop is bounded. */
-  function* outputOf(on: OnConnection, first: Response): Steps<unknown> {
-    let response = first;
-    while ('waits' in response) response = yield* calls.resume(on);
-    return 'error' in response ? reject(response.error) : response.output;
+  function* outcomeOf(on: OnConnection, first: Reply): Steps<Outcome> {
+    for (let [reply, number] = [first, 1]; ; number++) {
+      if (typeof reply === 'number' || Array.isArray(reply)) return { output: reply };
+      if (!('waits' in reply)) return reply;
+      runningThread().continuation = { number, failsAlike: !on.isAlone };
+      reply = yield* calls.resume(on);
+    }
   }
 
   function* alone(statement: Statement): Steps<unknown> {
     if (statement.kind === 'select') return yield* calls.query(statement);
     const free = freeConnection(runningThread());
     const response = yield* calls.execute({ ...statement, ...free, ...atomicity });
-    if (atomicity || typeof response === 'number' || Array.isArray(response)) return response;
+    if (atomicity) return response;
     const on = { ...free, isAlone: true } as const;
-    if (!('waits' in response)) return yield* outputOf(on, response);
-    let last: Response = response;
+    let outcome: Outcome;
     try {
-      while ('waits' in last) last = yield* calls.resume(on);
+      outcome = yield* outcomeOf(on, response);
     } catch (error) {
-      last = yield* cancel(on, error);
+      outcome = yield* cancel(on, error);
     }
-    return yield* outputOf(on, last);
+    return outputOf(outcome);
   }
 
   /** The server goes on with a statement by itself, so its failure is definite only once it has been cancelled. */
@@ -102,7 +107,7 @@ export function databaseClient<T>(
       turns.take(function* () {
         // As in PostgreSQL, nothing runs after a statement that has failed or was cancelled.
         if (turns.isBroken) reject('transaction-aborted');
-        return yield* outputOf(on, yield* calls.statement({ ...on, ...statement }));
+        return outputOf(yield* outcomeOf(on, yield* calls.statement({ ...on, ...statement })));
       });
     const depth = depths.get(thread) ?? 0;
     try {
@@ -161,6 +166,9 @@ export function databaseClient<T>(
 
   return { ...statementsOf<T>(alone), transaction, session };
 }
+
+const outputOf = (outcome: Outcome): unknown =>
+  'error' in outcome ? reject(outcome.error) : outcome.output;
 
 /** Tries to end the transaction, and throws the first error. */
 function* giveUp(error: unknown, end: () => Steps<unknown>): Steps<never> {

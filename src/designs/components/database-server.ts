@@ -110,10 +110,12 @@ export function databaseOperations(schema: Schema, defaultIsolation: Isolation) 
         if (own.waiting !== undefined) reject('transaction-aborted');
         return start(own, prepared(state, schema, statement), around);
       }),
-    resume: (state: State, request: FromCaller<OnConnection>) =>
-      within(state, request, (own, around) =>
+    resume(state: State, request: FromCaller<OnConnection>): unknown {
+      const response = within(state, request, (own, around) =>
         canResume(own, around) ? resume(own, around) : block(),
-      ),
+      );
+      return request.input.isAlone && 'output' in response ? response.output : response;
+    },
     commit(state: State, { caller, input, overtaken }: FromCaller<OnConnection>): Response {
       const name = overtaken ? (overtaken.orphan ?? '') : connectionName(caller, input);
       if (input.mayRepeat && !(name in state.openTransactions)) return { error: 'repeated' };

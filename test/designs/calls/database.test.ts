@@ -262,7 +262,7 @@ describe('the advisory lock of a session', () => {
       scope: { timeouts: 1 },
       properties: ({ eventually }) => [eventually('done', ({ db }) => db.rows[0]?.n !== 0)],
     });
-    const faults = [{ kind: 'crash', node: 'holder', atMs: 400, restartAfterMs: 100 }] as const;
+    const faults = [{ fault: 'crash', node: 'holder', atMs: 400, forMs: 100 }] as const;
     expect([verify(system).verdict, run(system, { seed: 1, faults }).verdict]).toEqual([
       'holds',
       'holds',

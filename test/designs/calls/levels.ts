@@ -83,8 +83,9 @@ export function missedByCalls(
   seed: number,
   engine: 'central' | 'raft',
   change: Change = (model) => model,
+  system = designAt(seed, 'competing'),
 ) {
-  const levels = levelsOf(designAt(seed, 'competing'), engine === 'raft' ? { engine } : {});
+  const levels = levelsOf(system, engine === 'raft' ? { engine } : {});
   const [walks, length] = engine === 'raft' ? [3, 400] : [12, 100];
   const maxTimeouts = 2;
   const sightings = new Map<string, Sighting>();
@@ -310,7 +311,7 @@ export function withoutResolutions(model: CallModel): CallModel {
   return model;
 }
 
-function withCalls(
+export function withCalls(
   model: CallModel,
   changeCall: (call: Call) => Call,
   fields: Partial<Position> = {},
