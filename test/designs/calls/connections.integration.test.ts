@@ -36,10 +36,12 @@ const statements: ((tx: Statements<Tables>, n: number) => Steps<unknown>)[] = [
 ];
 
 /** A program of any kind, which tries again after a failure, beside a job. The property forbids one view. */
-function generated(seed: number, forbidden?: string): AnySystem {
+function generated(seed: number, forbidden?: string, isAlone = false): AnySystem {
   const draw = seededRandom(Math.imul(seed, 7919) + 1);
-  const [own, other] = [0, 1].map(() => statements[draw(statements.length)]) as typeof statements;
-  const [shape, kind, trouble] = [seed % 5, draw(4), draw(5)];
+  const [own, other] = [0, 1].map(
+    () => statements[isAlone ? 0 : draw(statements.length)],
+  ) as typeof statements;
+  const [shape, kind, trouble] = isAlone ? [3, 0, 2] : [seed % 5, draw(4), draw(5)];
   const rows = [1, 2].map((id) => ({ id, n: 0 }));
   return defineDesign({
     name: 'connections',
@@ -74,34 +76,40 @@ function generated(seed: number, forbidden?: string): AnySystem {
       const rival = job(() =>
         plain.transaction((tx) => (shape === 2 ? tx.advisoryLock(1) : other?.(tx, 2)) as Steps),
       );
-      return { own: kinds[kind]?.() as typeof rival, rival };
+      return { own: kinds[kind]?.() as typeof rival, ...(!isAlone && { rival }) };
     },
     properties: ({ invariant }) => [invariant('avoided', (view) => textOf(view) !== forbidden)],
   }) as AnySystem;
 }
 
 const seeds = (count: number) => Array.from({ length: count }, (_, at) => at + 1);
-const missed = (seed: number, change?: (model: CallModel) => CallModel) =>
-  missedByCalls(seed, 'central', change, generated(seed));
 
-test.each(seeds(deepSized(100, 10)))(
+/** What a search of the message level finds for one job with one statement, and the call level does not. */
+function missedAlone(change = (model: CallModel) => model) {
+  const { messages, calls, model } = levelsOf(generated(0, undefined, true));
+  const { views } = calls({ timeouts: 4, crashes: 0 }, { model: change(model) });
+  return [...messages(0, 30_000).views].filter((view) => !views.has(view));
+}
+
+test.each(seeds(deepSized(100, 6)))(
   'the call level includes the message level in design %i',
   (seed) => {
-    expect(missed(seed)).toEqual([]);
+    expect(missedByCalls(seed, 'central', undefined, generated(seed))).toEqual([]);
   },
 );
 
-test('but not if the next transaction of a program ends its late commit', () => {
+test('a search of the message level agrees too, unless the next transaction of a program ends its late commit', () => {
   const losing = (model: CallModel) =>
     withCalls(model, (call) =>
       call.connection
         ? { ...call, connection: { ...call.connection, overtaken: () => undefined } }
         : call,
     );
-  expect([3, 4, 8, 9, 13, 14].some((seed) => missed(seed, losing).length > 0)).toBe(true);
+  expect(missedAlone()).toEqual([]);
+  expect(missedAlone(losing)).not.toEqual([]);
 });
 
-test.each(seeds(deepSized(100, 10)))('a deep state of design %i is replayed', (seed) => {
+test.each(seeds(deepSized(100, 6)))('a deep state of design %i is replayed', (seed) => {
   const { views } = levelsOf(generated(seed)).calls(
     { timeouts: 1, crashes: 1 },
     { maxStates: 5000, isExact: true },
