@@ -6,10 +6,13 @@ import type { RealNode } from './node/machine.ts';
 import type { Input, Output } from './node/protocol.ts';
 import { classifyData, isWork } from './node/roles.ts';
 import { splitStatements } from './postgres/sql-text.ts';
+import { WriteDigest } from './write-digest.ts';
 
 interface StoreMark extends StoreCall {
   readonly session?: number;
   readonly isEmpty?: boolean;
+  readonly parameters?: unknown;
+  readonly arguments?: unknown;
   readonly key?: string;
   readonly condition?: string;
 }
@@ -17,22 +20,25 @@ interface StoreMark extends StoreCall {
 interface Write {
   readonly text: string;
   readonly deletes: boolean;
-  /** The tables in which it inserts or updates rows. */
+  /** The tables in which it inserts or updates rows, or the keys that it sets. */
   readonly updates?: readonly string[];
+  /** Its text without values, if it deletes or is a soft delete. */
+  readonly purge?: string | false;
 }
 
 const maxTextLength = 160;
 const redisDeletion = /^(DEL|UNLINK|[HX]DEL|[LSZ]REM\w*|[LX]TRIM)$/;
 const sqlUpdate = /\b(?:insert\s+into|merge\s+into|update)\s+(?:only\s+)?([\w$."]+)/gi;
-/** A deletion of a range, as of the rows above some age. */
-const sqlPurge = /^delete\s.*(?<![-<>#@=])[<>](?![<>@])/is;
+/** The column of a range, as of the rows above some age. */
+const sqlRange = /(\w*)"?\s*(?<![-<>#@=])[<>](?![<>@])/g;
 
 export class ChangeLog {
   /** When a store was last written, or a program or model got a request, which may be a write. */
   changedAt = Number.NEGATIVE_INFINITY;
+  readonly digest = new WriteDigest();
   #work = new Map<string, number>();
   /** The last statements of each SQL session, by node and number, since its last commit. */
-  readonly #statements = new Map<string, string[]>();
+  readonly #statements = new Map<string, StoreMark[]>();
   /** By query: the write after which its rows last changed. The clock needs none. */
   readonly #causes = new Map<string, (Write & Pick<Change, 'purges'>) | undefined>();
   /** By query: the tables that it reads. */
@@ -43,7 +49,7 @@ export class ChangeLog {
   record({ name, kind }: RealNode, { now }: Input, output: Output): void {
     const { actions, writes = [], reads = {} } = output;
     for (const [query, tables] of Object.entries(reads))
-      this.#tables.set(query, tables.map(bareName));
+      this.#tables.set(query, kind === 'redis' ? tables : tables.map(bareName));
     const marks: (StoreMark & { readonly name: string })[] = [];
     for (const action of actions) {
       if (action.type === 'mark' && (kind === 'postgres' || kind === 'redis'))
@@ -61,15 +67,21 @@ export class ChangeLog {
     for (const table of writes) this.#work.set(`${name} ${kind === 'redis' ? '' : table}`, now);
     const hasCommitted = actions.some(({ type }) => type === 'sync');
     const committed = kind === 'postgres' ? this.#committed(name, marks, hasCommitted) : [];
-    const purges = committed
-      .filter((text) => sqlPurge.test(text))
-      .map((text) => `${name}: ${shortened(text.replaceAll(/'[^']*'|\$?\b\d+/g, '?'))}`);
-    for (const purge of purges) this.#purges.add(purge);
-    const queries = marks.filter((mark) => mark.name === 'rows');
-    if (queries.length === 0) return;
-    const all = kind === 'postgres' ? sqlWrites(committed) : marks.flatMap(redisWrites);
-    for (const { condition = '' } of queries) {
+    if (writes.length === 0 && !marks.some((mark) => ['rows', 'expired'].includes(mark.name)))
+      return;
+    const commands = marks.filter(({ keys }) => keys?.some((key) => writes.includes(key)));
+    for (const { statement, command, parameters, arguments: words } of [
+      ...committed.filter(mayWrite),
+      ...commands,
+    ])
+      this.digest.add(JSON.stringify([name, statement ?? command, parameters ?? words]));
+    const all = kind === 'postgres' ? sqlWrites(committed) : redisWrites(marks, writes);
+    const purgesOf = (some: readonly Write[]) =>
+      some.flatMap(({ purge }) => (purge ? `${name}: ${shortened(purge)}` : []));
+    for (const purge of purgesOf(all)) this.#purges.add(purge);
+    for (const { condition = '' } of marks.filter((mark) => mark.name === 'rows')) {
       const write = causeAmong(all, this.#tables.get(condition) ?? []);
+      const purges = write && purgesOf(write.deletes ? all : [write]);
       this.#causes.set(
         condition,
         write && { ...write, purges, text: `${name}: ${shortened(write.text)}` },
@@ -77,7 +89,12 @@ export class ChangeLog {
     }
   }
 
-  /** The deletions of ranges of rows since the last call, without their literals. */
+  /** A deletion, expiry or soft delete that was the last change of one of these queries. */
+  lastPurgeOf(queries: readonly string[]): string | undefined {
+    return queries.map((query) => this.#causes.get(query)).find((cause) => cause?.purge)?.text;
+  }
+
+  /** The deletions, expiries and soft deletes since the last call, without their values. */
   takePurges(): readonly string[] {
     const purges = [...this.#purges];
     this.#purges.clear();
@@ -102,22 +119,23 @@ export class ChangeLog {
     const removal = write.deletes ? 'deletes' : hasFewerRows ? 'hides' : undefined;
     return {
       text: write.text,
-      purges: write.deletes ? write.purges : [],
+      purges: write.purges,
       ...(removal && { removal }),
     };
   }
 
   /** The statements of the transactions that this step has committed. */
-  #committed(node: string, marks: readonly StoreMark[], hasCommitted: boolean): string[] {
-    const committed: string[] = [];
-    for (const { session, statement, result = '', isEmpty } of marks) {
+  #committed(node: string, marks: readonly StoreMark[], hasCommitted: boolean): StoreMark[] {
+    const committed: StoreMark[] = [];
+    for (const mark of marks) {
+      const { session, statement, result = '', isEmpty } = mark;
       if (statement === undefined) continue;
       const key = `${node} ${session}`;
       const statements = this.#statements.get(key) ?? [];
       this.#statements.set(key, statements);
       if (result === 'COMMIT' && hasCommitted) committed.push(...statements);
       if (['BEGIN', 'COMMIT', 'ROLLBACK'].includes(result)) statements.length = 0;
-      else if (!isEmpty) statements.push(statement);
+      else if (!isEmpty) statements.push(mark);
     }
     return committed;
   }
@@ -125,28 +143,58 @@ export class ChangeLog {
 
 /** A worker may delete its job in the transaction that does the work, which is no clean-up. */
 function causeAmong(writes: readonly Write[], tables: readonly string[]): Write | undefined {
-  const update = writes.findLast(({ updates }) => updates?.some((one) => tables.includes(one)));
+  const update = writes.findLast(({ updates }) =>
+    updates?.some((one) => tables.some((table) => matches(table, one))),
+  );
   if (update !== undefined) return { ...update, deletes: false };
   return writes.find(({ deletes }) => deletes) ?? writes.at(-1);
 }
 
-const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toLowerCase();
-
-/** A function can write without saying so, and is then the last statement. */
-function sqlWrites(texts: readonly string[]): Write[] {
-  const statements = texts.flatMap((text) => splitStatements(text));
-  const writing = statements.filter(({ writes, verb }) => writes || verb === 'truncate');
-  return (writing.length > 0 ? writing : statements.slice(-1)).map(({ text, verb }) => ({
-    text,
-    deletes: verb === 'truncate' || /\bdelete\s+from\b/i.test(text),
-    updates: [...text.matchAll(sqlUpdate)].map(([, table = '']) => bareName(table)),
-  }));
+/** `*` in the pattern matches any text. */
+export function matches(pattern: string, name: string): boolean {
+  const parts = pattern.split('*').map((part) => part.replaceAll(/[^\w]/g, '\\$&'));
+  return new RegExp(`^${parts.join('.*')}$`, 's').test(name);
 }
 
-function redisWrites({ command, keys = [], key }: StoreMark): Write[] {
-  if (key !== undefined) return [{ text: `${key} expires`, deletes: true }];
-  if (command === undefined) return [];
-  return [{ text: [command, ...keys].join(' '), deletes: redisDeletion.test(command) }];
+const bareName = (table: string): string => table.replaceAll(/^.*\.|"/g, '').toLowerCase();
+
+const mayWrite = ({ statement = '' }: StoreMark, at: number, all: readonly StoreMark[]): boolean =>
+  at === all.length - 1 || splitStatements(statement).some(({ writes }) => writes);
+
+/** A function can write without saying so, and is then the last statement. */
+function sqlWrites(marks: readonly StoreMark[]): Write[] {
+  const statements = marks.flatMap(({ statement = '' }) => splitStatements(statement));
+  const writing = statements.filter(({ writes, verb }) => writes || verb === 'truncate');
+  return (writing.length > 0 ? writing : statements.slice(-1)).map(({ text, verb }) => {
+    const deletes = verb === 'truncate' || /\bdelete\s+from\b/i.test(text);
+    const shape = text.replaceAll(/'[^']*'|\$?\b\d+/g, '?').replaceAll(/\?(\s*,\s*\?)+/g, '?');
+    const updates = [...text.matchAll(sqlUpdate)].map(([, table = '']) => bareName(table));
+    return { text, deletes, updates, purge: (deletes || isSoftDelete(shape)) && shape };
+  });
+}
+
+/** An update of a range of rows. One that sets the column of its range renews a lease instead. */
+function isSoftDelete(text: string): boolean {
+  const [, assignments = '', filter = ''] = /^update\s(.*?)\swhere\s(.*)/is.exec(text) ?? [];
+  const assigned = [...assignments.matchAll(/(\w+)"?\s*=/g)].map(([, column]) => column);
+  const ranges = [...filter.matchAll(sqlRange)].map(([, column]) => column);
+  return ranges.length > 0 && !ranges.some((column) => assigned.includes(column));
+}
+
+/** `changed` are the keys that the step has changed. */
+function redisWrites(marks: readonly StoreMark[], changed: readonly string[]): Write[] {
+  const calls = marks.flatMap(({ command, keys = [], key }) => {
+    if (key !== undefined) return { text: `${key} expires`, keys: [key], deletes: true };
+    if (command === undefined) return [];
+    return { text: [command, ...keys].join(' '), keys, deletes: redisDeletion.test(command) };
+  });
+  const deleted = calls.flatMap(({ keys, deletes }) => (deletes ? keys : []));
+  return calls.map(({ text, keys, deletes }) => ({
+    text,
+    deletes,
+    updates: keys.filter((key) => changed.includes(key) && !deleted.includes(key)),
+    purge: deletes && text.replaceAll(/[\w-]+/g, (word) => (/\d/.test(word) ? '?' : word)),
+  }));
 }
 
 function shortened(text: string): string {

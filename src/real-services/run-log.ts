@@ -4,7 +4,7 @@
  */
 import type { Activity } from '../model/system/activity.ts';
 import { AttemptLog, type StoreCall } from './attempt-log.ts';
-import { ChangeLog } from './change-log.ts';
+import { ChangeLog, matches } from './change-log.ts';
 import { HttpExchanges, procedureOf, routeOf } from './http-exchanges.ts';
 import type { RealNode } from './node/machine.ts';
 import type { ClientOperation, Input, Output } from './node/protocol.ts';
@@ -195,10 +195,4 @@ export class RunLog {
     if (!this.haveResultsDiffered) this.#outcomes.add(JSON.stringify([output, error]));
     this.operatedAt = now;
   }
-}
-
-/** `*` in the pattern matches any text. */
-function matches(pattern: string, name: string): boolean {
-  const parts = pattern.split('*').map((part) => part.replaceAll(/[^\w]/g, '\\$&'));
-  return new RegExp(`^${parts.join('.*')}$`, 's').test(name);
 }

@@ -109,6 +109,7 @@ const dataCentre = {
 const defaultLookAheadMs = 25 * 3_600_000;
 
 const exitProperty = 'no program exits';
+const supervisorHint = 'if a supervisor restarts it in production, give the program restartAfterMs';
 
 const optionsOf = ({ query }: { readonly query?: { readonly sql: string } }) =>
   query === undefined ? {} : { description: `Its query: ${query.sql.replaceAll(/\s+/g, ' ')}` };
@@ -261,7 +262,7 @@ export function defineRealServices<
       tablesOf: (property) => conditionsOf(property).flatMap(tablesOf),
       factsAbout(property, view) {
         const { observed } = view as RunView;
-        if (property === exitProperty) return [observed.exit ?? ''];
+        if (property === exitProperty) return [observed.exit ?? '', supervisorHint];
         // A run that is stuck names no property.
         const compared = conformances.filter(({ name }) => name === property || property === '');
         if (compared.length > 0)

@@ -62,12 +62,13 @@ export class TestBed {
       operatedAtMs: () => Math.max(0, log.operatedAt - startMs),
       changedAtMs: () => log.changes.changedAt - startMs,
       takeWork: () => [...log.changes.takeWork()].map(([kind, at]) => [kind, at - startMs]),
+      writeDigest: () => log.changes.digest.value,
       takePurges: () => log.changes.takePurges(),
       changeBetween: (before, after, property) =>
         log.changes.between(before as Observed, after as Observed, queriesOf(property)),
-      timersUnfiredSince: (sinceMs) =>
+      timersUnfiredSince: (sinceMs, armedMs) =>
         log.timers
-          .unfiredSince(startMs + sinceMs)
+          .unfiredSince(startMs + sinceMs, startMs + armedMs)
           .map(({ key, dueAt }) => ({ key, dueAtMs: dueAt - startMs })),
       timersSoFar: () => log.timers.activity(),
       setJumped(hasJumped) {

@@ -80,12 +80,14 @@ export class TimerLog {
     );
   }
 
-  /** The pending timers of whose node and length none has fired since then. */
-  unfiredSince(since: number): { readonly key: string; readonly dueAt: number }[] {
+  /** The pending timers of whose node and length none has fired since then, and those armed before `armedAt`. */
+  unfiredSince(since: number, armedAt: number): { readonly key: string; readonly dueAt: number }[] {
     return [...this.#pending].flatMap(([node, timers]) =>
       timers.flatMap(({ ms, dueAt, isKeepAlive }) => {
         const key = keyOf(node, ms);
-        return isKeepAlive || (this.#firedAt.get(key) ?? since) > since ? [] : { key, dueAt };
+        if (isKeepAlive) return [];
+        if (dueAt - ms < armedAt - 1) return { key: `${key} ${dueAt}`, dueAt };
+        return (this.#firedAt.get(key) ?? since) > since ? [] : { key, dueAt };
       }),
     );
   }

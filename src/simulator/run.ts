@@ -18,6 +18,7 @@ import { validateSeed } from './kernel/random.ts';
 import type { Timeline } from './kernel/timeline.ts';
 import { withBreaches } from './look-ahead/breaches.ts';
 import {
+  doubtAboutRecovery,
   type LateProgress,
   type LookAheadRequest,
   lookPastEnd,
@@ -226,14 +227,17 @@ export function simulate(
   if (system.execution === undefined) return result;
   // A `heal` ends the faults of the scenario too.
   const { listener: _, ...plain } = options;
-  const withoutFaults = () =>
-    simulate(system, { ...plain, faults: [{ fault: 'heal' }], trace: false }, false);
+  const healed = { ...plain, faults: [{ fault: 'heal' }], trace: false } as const;
+  const withoutFaults = (request?: LookAheadRequest) =>
+    simulate(system, healed, request !== undefined, undefined, request);
+  const isSingle = looksAhead && mayLastLonger && request === undefined && faults.length > 0;
   return audited(result, system.execution, {
     end: viewOf(instance, late.state ?? simulation.state),
     late,
     overdue,
     pastHorizon,
     ...(continues && { withoutFaults }),
+    ...(isSingle && { lastDoubt: () => doubtAboutRecovery(ended, withoutFaults) }),
   });
 }
 

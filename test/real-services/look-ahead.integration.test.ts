@@ -1,13 +1,15 @@
 /** Runs reach distant deadlines by skipping idle time, and no verdict rests on a jump. */
 import { describe, expect, test } from 'vitest';
-import { describeLimits } from '../../src/cli/output/activity-text.ts';
+import { describeGaps, describeLimits } from '../../src/cli/output/activity-text.ts';
+import { defineDesign, job, service as model } from '../../src/designs/index.ts';
 import { attempt } from '../../src/fuzzing/attempt.ts';
 import { type AnySystem, type Fault, type Run, type RunFile, run } from '../../src/index.ts';
 import { instantiate } from '../../src/model/system/instance.ts';
+import { defineRealServices, program, redis } from '../../src/real-services/index.ts';
 import { hasTool } from '../prerequisites.ts';
 import { deep } from '../sizes.ts';
 import { isDone, office } from './search/office.ts';
-import { explore } from './search/outcomes.ts';
+import { explore, programFile } from './search/outcomes.ts';
 
 const point = { moment: 'before', nth: 1, message: 'HTTP 200' } as const;
 const lostResponse: Fault[] = [{ fault: 'reset', node: 'app', point }];
@@ -18,7 +20,7 @@ const fuzzOnce = (system: AnySystem, faults: Fault[] = []) =>
 
 const limitsOf = (system: AnySystem) => {
   const { verdict, audit } = fuzzOnce(system);
-  return `${verdict}: ${describeLimits(system.execution, audit?.activity)}`;
+  return `${verdict}: ${describeLimits(system.execution, audit?.activity)} ${describeGaps(audit?.activity)}`;
 };
 
 const slowly = { pollMs: 20_000 };
@@ -75,6 +77,55 @@ describe.runIf(hasTool('postgres'))('a lease', () => {
   });
 });
 
+describe.runIf(hasTool('postgres'))('a second payment', () => {
+  test('in one hour of the night is found by check', () => {
+    expect(explore(office('nightly', { pollMs: 600_000 })).verdict).toBe('violated');
+  });
+
+  test.each([60_000, 2_700_000, 3_600_000])(
+    'in one hour of the night is found with polls every %i ms',
+    (pollMs) => {
+      const { verdict, virtualMs } = fuzzOnce(office('nightly', { pollMs }), lostResponse);
+      expect([verdict, Math.floor(virtualMs / 3_600_000)]).toEqual(['violated', 22]);
+    },
+  );
+
+  test('by the round of a daily job that follows a fault is found', () => {
+    const verdicts = [false, true].map((fixed) => explore(office('daily', { fixed })).verdict);
+    expect(verdicts).toEqual(['violated', 'holds']);
+  });
+});
+
+describe.runIf(hasTool('redis'))('in Redis', () => {
+  const system = (service: string, conditions: object) =>
+    defineRealServices({
+      name: service,
+      nodes: { cache: redis(), app: program(programFile('keys'), { env: { service } }) },
+      ...conditions,
+    });
+  const lostReply: Fault[] = [
+    { fault: 'reset', node: 'app', point: { ...point, message: 'Redis reply' } },
+  ];
+
+  test.each([
+    ['status', 'unknown'],
+    ['lock', 'holds'],
+  ])('a run in which an unfinished %s expires is %s', (service, verdict) => {
+    const ends = { keys: 'job:*', holds: ([job]: { value: string }[]) => job?.value !== 'open' };
+    const jobs = system(service, { endConditions: { ends } });
+    for (const done of [fuzzOnce(jobs, lostReply), run(jobs, { seed: 1, faults: lostReply })])
+      expect([done.verdict, /job:\? expires/.test(done.reason ?? '')]).toEqual([
+        verdict,
+        verdict === 'unknown',
+      ]);
+  });
+
+  test('a deletion is no excuse for a write in the same transaction', () => {
+    const invariants = { 'no credit': { keys: 'credit:*' } };
+    expect(fuzzOnce(system('dequeue', { invariants })).verdict).toBe('violated');
+  });
+});
+
 describe.runIf(hasTool('postgres'))('a clean-up', () => {
   const sql = `select state from jobs where state <> 'gone'`;
   const kept = { sql, holds: (rows: unknown[]) => rows.length > 0 };
@@ -110,9 +161,47 @@ describe.runIf(hasTool('postgres'))('a clean-up', () => {
     expect(runWith({ settleWithinMs: 400_000 }).verdict).toBe('holds');
   });
 
+  test.each(['abandon', 'shelve'] as const)('is no recovery in a single run of %s', (service) => {
+    const endConditions = { ends: `select from jobs where state = 'new'` };
+    expect(
+      run(office(service, slowly, { endConditions }), { seed: 1, faults: lostResponse }),
+    ).toMatchObject({
+      verdict: 'unknown',
+      reason: expect.stringMatching(/"ends" is false until a clean-up.* jobs /),
+    });
+  });
+
+  test('after a fault must also happen without it', () => {
+    const runOf = (service: 'abandon' | 'discard', options = {}) =>
+      fuzzOnce(office(service, slowly, { invariants: { kept }, ...options }), lostResponse);
+    expect(runOf('abandon').verdict).toBe('holds');
+    expect(runOf('discard').reason).toMatch(
+      /"kept" is violated.*delete from jobs.*raise settleWithinMs/,
+    );
+    expect(runOf('discard', { settleWithinMs: 400_000 }).verdict).toBe('violated');
+  });
+
   test('is no excuse within the time to settle', () => {
     const system = office('purge', { deadlineSeconds: 20 }, { endConditions: { kept } });
     expect(explore(system).verdict).toBe('violated');
+  });
+
+  test.each([
+    ['holds', (rows: object[]) => rows.length],
+    ['unknown', ([row]: [object]) => Object.keys(row).length],
+  ])('is named if conformance with a design then is %s', (verdict, countOf) => {
+    const jobs = model({ state: { count: 0 }, operations: { add: (state) => void state.count++ } });
+    const conformsTo = defineDesign({
+      name: 'adding',
+      services: { jobs },
+      processes: ({ jobs }) => ({ adder: job(() => jobs.add()) }),
+      scope: { timeouts: 0, crashes: 0 },
+    });
+    const abstraction = ({ sql }: { sql: [object] }) => ({ jobs: { count: countOf(sql) } });
+    const endConditions = { conforms: { conformsTo, queries: { sql }, abstraction } };
+    const done = fuzzOnce(office('purge', slowly, { endConditions }));
+    expect(done.verdict).toBe(verdict);
+    expect(done.audit?.doubt ?? describeGaps(done.audit?.activity)).toContain('delete from jobs');
   });
 
   test('that makes a query fail leaves the run unknown', () => {

@@ -5,11 +5,13 @@ import { parseRunFile } from '../../src/files/run-file.ts';
 import { type AnySystem, invariant, run, runFileOf, variant } from '../../src/index.ts';
 import { sealRunFile } from '../../src/model/relation/run-checksum.ts';
 import { builtInSystem } from '../../src/patterns/registry.ts';
-import { client, defineRealServices } from '../../src/real-services/index.ts';
+import { client, defineRealServices, program, redis } from '../../src/real-services/index.ts';
 import { behaviourChanges, declaredChange } from '../../src/simulator/replay/behaviour-changes.ts';
 import { openRun } from '../../src/simulator/replay/open-run.ts';
 import { lateAck, lockWait } from '../cli/stored/components.ts';
 import { slowHandler } from '../cli/stored/slow-handler.ts';
+import { hasTool } from '../prerequisites.ts';
+import { full } from '../sizes.ts';
 
 function open(name: string, plant = (system: AnySystem): AnySystem => system) {
   const text = readFileSync(new URL(`../cli/stored/${name}.jsonl`, import.meta.url), 'utf8');
@@ -124,6 +126,20 @@ test('a run of 0.4.0 whose file call took no time is corrected', () => {
     isCorrected: true,
     reason: expect.stringContaining('file call'),
   });
+});
+
+full.test.runIf(hasTool('redis'))('a run of 0.4.0 whose scan had one page is corrected', () => {
+  const url = new URL('../cli/stored/run-scan-0.4.0.jsonl', import.meta.url);
+  const file = parseRunFile(readFileSync(url, 'utf8'), 'scan');
+  const entry = new URL('../real-services/programs/search/keys.mjs', import.meta.url);
+  const nodes = { cache: redis(), app: program(entry, { env: { service: 'scan' } }) };
+  const source = { named: 'scan.mjs', module: file.header.module as string };
+  expect(openRun(defineRealServices({ name: 'scan', nodes }), file, source).mismatch).toMatchObject(
+    {
+      isCorrected: true,
+      reason: expect.stringContaining('have pages'),
+    },
+  );
 });
 
 test('no change names a release beyond the changelog', () => {

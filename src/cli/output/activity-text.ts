@@ -102,8 +102,19 @@ export function describeGaps(activity: Activity | undefined): string | undefined
     const runs = Object.values(beyond).reduce((sum, outcome) => sum + outcome.runs, 0);
     return runs > 0 ? `"${name}" is undecided in ${pluralize(runs, 'sampled run')}.` : [];
   });
-  return [describeUntestedRaces(activity) ?? [], undecided].flat().join(' ');
+  return [describeCutShort(activity), describeUntestedRaces(activity) ?? [], undecided]
+    .flat()
+    .join(' ');
 }
+
+const describeCutShort = ({ lookAhead }: Activity): string[] =>
+  Object.entries(lookAhead?.cutShort ?? {}).map(([property, { atMs, cleanUp }]) => {
+    const why =
+      cleanUp === undefined
+        ? 'since skipping more time made it fail falsely. Later work was not disturbed'
+        : `until what counts as a clean-up made it false (${cleanUp}). Make sure that this is intended`;
+    return `"${property}" was judged for only ${formatMeasured(atMs)}, ${why}.`;
+  });
 
 function describeUntestedRaces(activity: Activity): string | undefined {
   const overlaps = Object.entries(activity.overlaps ?? {});
@@ -137,21 +148,14 @@ export function describeLimits(
 }
 
 function lookAheadText(
-  { ms, settledAfterMs, cutShort }: LookAheadActivity,
+  { ms, settledAfterMs }: LookAheadActivity,
   { settleWithinMs, timersUpToMs }: OpaqueExecution,
 ): string {
-  const exceptions = Object.entries(cutShort).map(([property, { atMs, cleanUp }]) => {
-    const why =
-      cleanUp === undefined
-        ? 'since skipping more time made it fail falsely'
-        : `until what counts as a clean-up made it false (${cleanUp})`;
-    return ` "${property}" was judged for only ${formatMeasured(atMs)}, ${why}.`;
-  });
   const recovery =
     settledAfterMs > settleWithinMs
       ? ` The end conditions took up to ${formatMeasured(settledAfterMs)} to hold; settleWithinMs sets a deadline.`
       : '';
-  return `Runs went on for ${formatMeasured(ms)} after their last operation or fault (lookAheadMs), skipping idle polls.${exceptions.join('')}${recovery} Delays and outages outlast timers of up to ${formatMeasured(timersUpToMs)} (timersUpToMs), but not every lease.`;
+  return `Runs went on for ${formatMeasured(ms)} after their last operation or fault (lookAheadMs), skipping idle polls, so they can miss late work that counts polls, and work or a condition that needs a narrow window of time.${recovery} Delays and outages outlast timers of up to ${formatMeasured(timersUpToMs)} (timersUpToMs). To test a slow holder of a lease in a row, shorten the lease to 2 s.`;
 }
 
 const seconds = (ms: number): string => `${Number((ms / 1000).toFixed(2)).toLocaleString('en')} s`;

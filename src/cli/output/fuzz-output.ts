@@ -21,6 +21,9 @@ import {
 import { commandsText, sections, summaryText } from './summary.ts';
 import { failureText } from './trace-text.ts';
 
+const leftToCheck =
+  '; work that is due after skipped time gets no faults, and models fail only at their errorRate (check tries both)';
+
 /** A violation and the path of its run file. */
 export interface SavedViolation extends Violation {
   readonly file: string;
@@ -119,7 +122,10 @@ export function fuzzText(
       describeVerdict(result),
       [
         ['Warning', verdict === 'holds' && describeGaps(result.activity)],
-        ['Bounds', `${pluralize(runs, 'run')} from seed ${seed}`],
+        [
+          'Bounds',
+          `${pluralize(runs, 'run')} from seed ${seed}${verdict === 'holds' && result.activity?.lookAhead ? leftToCheck : ''}`,
+        ],
         others.length === 0 && early.length > 0
           ? ['Start', result.reason ?? 'Only faults during start-up violated a property.']
           : [

@@ -43,7 +43,7 @@ export interface Change {
   readonly text: string;
   /** `hides`: it deletes nothing, but the property's query returns fewer rows. */
   readonly removal?: 'deletes' | 'hides';
-  /** Its statements that delete ranges of rows. */
+  /** Its deletions, expiries and soft deletes, without their values. */
   readonly purges?: readonly string[] | undefined;
 }
 
@@ -59,15 +59,18 @@ export interface RunWatch {
   readonly operatedAtMs: () => number;
   /** Like `awaitsTimer`, without the timers that close idle connections. */
   readonly awaitsWork: (nowMs: number, disturbedUntilMs: number) => boolean;
-  /** The pending timers of whose node and length, the `key`, none has fired since then. */
+  /** The pending timers of whose node and length, the `key`, none has fired since then, and those armed before `armedMs`. */
   readonly timersUnfiredSince: (
     sinceMs: number,
+    armedMs: number,
   ) => readonly { readonly key: string; readonly dueAtMs: number }[];
   readonly timersSoFar: () => Activity['timers'];
   /** The kinds of messages and writes since the last call, each with its last time. */
   readonly takeWork: () => readonly (readonly [kind: string, atMs: number])[];
-  /** The statements that have deleted ranges of rows, such as old ones, since the last call. */
+  /** The deletions, expiries and soft deletes since the last call. */
   readonly takePurges: () => readonly string[];
+  /** Equal for runs that have committed the same writes. Undefined before the first. */
+  readonly writeDigest: () => number | undefined;
   /** When the data of some node may last have changed. */
   readonly changedAtMs: () => number;
   /** The cause of the step that has just made the property false or true, given the observer's states. */

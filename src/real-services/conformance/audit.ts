@@ -2,13 +2,14 @@
 import type { Activity } from '../../model/system/activity.ts';
 import type { AuditResult } from '../../model/system/opaque-execution.ts';
 import type { Observed } from '../conditions.ts';
+import type { RunLog } from '../run-log.ts';
 import type { ConformanceCondition } from './condition.ts';
 import type { Readable } from './declaration.ts';
 
 /** For a run that has violated nothing, and can be trusted so far. */
 export function auditConformance<V extends Readable>(
   conditions: readonly ConformanceCondition<V>[],
-  { observed, view }: { readonly observed: Observed; readonly view: V },
+  { observed, view, log }: { readonly observed: Observed; readonly view: V; readonly log: RunLog },
   changedServices: readonly string[],
   { activity, vacuity }: AuditResult,
 ): AuditResult {
@@ -22,8 +23,15 @@ export function auditConformance<V extends Readable>(
     if (areUnchanged.includes(true) && !areUnchanged.includes(false) && !changedServices.length)
       unchanged.add(name);
   }
+  const doubt = audits.find((one) => one.doubt !== undefined)?.doubt;
+  const purge = log.changes.lastPurgeOf(
+    conditions.flatMap(({ reads }) => Object.values(reads).map(({ name }) => name)),
+  );
+  const cause = purge
+    ? `; its data was last changed by a removal (${purge}), so if that is a clean-up, end the runs before it with lookAheadMs`
+    : '';
   return {
-    doubt: audits.find(({ doubt }) => doubt !== undefined)?.doubt,
+    doubt: doubt && doubt + cause,
     vacuity: vacuity ?? undecided[0]?.undecided,
     ...(undecided.length > 0 && { undecided: undecided.map(({ name }) => name) }),
     activity: {

@@ -12,8 +12,10 @@ const maxTickMs = 1000;
 
 /** The sampled times after a commit. A change that is undone between two of them is not seen. */
 const samplesMs: number[] = [];
-for (let ms = firstSampleMs; ms < 2 * yearMs; ms = Math.ceil(ms * (ms < hourMs ? 1.2 : 2)))
+for (let ms = firstSampleMs; ms < 2 * yearMs; ) {
   samplesMs.push(ms);
+  ms += ms < 25 * hourMs ? Math.min(Math.ceil(ms / 5), hourMs) : ms;
+}
 
 /**
  * Statements that select the ms from `now` to the next change of `value`, or '' if there is none.

@@ -20,6 +20,7 @@ export const assumptionsOf = (hasChoices: boolean): string[] => [
   'fixed random inputs',
   'a poll that repeats itself is idle, and is not disturbed',
   `after ${formatMeasured(quietMs)} without new work, only the clock matters, and not the number of idle polls`,
+  'a run with the writes of an undisturbed one has no work left for a particular hour',
   'the opening of connections is not disturbed',
   ...(hasChoices
     ? [

@@ -3,7 +3,9 @@
  * to the next. It is idle if the same burst, apart from times and random ids, has occurred since the
  * last one that was new.
  */
-import { nameOfPoint, withoutTimesAndIds } from './names.ts';
+
+import { withoutTimesAndIds } from '../write-digest.ts';
+import { nameOfPoint } from './names.ts';
 import type { Point, QuiescentPoint, Step } from './plan.ts';
 
 /** A poll that carries a counter always differs. After so many variants of the same steps, the others count as one. */

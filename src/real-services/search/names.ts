@@ -1,10 +1,7 @@
 /** What makes points and actions alike, within one run or across runs. */
+
+import { withoutTimesAndIds } from '../write-digest.ts';
 import type { Action, Point, Step } from './plan.ts';
-
-/** Times, long numbers and ids, and the length fields of PostgreSQL's protocol, which vary with them. */
-const varying = /\d{4}-\d\d-\d\d[ T][\d:.]+|[\da-f]{8}-[\da-f-]{27}|[\da-f]{16,}|\d{10,}|\0\0../gs;
-
-export const withoutTimesAndIds = (data: string): string => data.replaceAll(varying, ' ');
 
 export const nameOfAction = (action: Action): string =>
   `${action.kind} ${'forMs' in action ? action.forMs : ''} ${'node' in action ? action.node : ''}`;

@@ -116,7 +116,7 @@ export class Runner {
       const evaluator = withBreaches(createPropertyEvaluator(prepared.instance), simulation);
       const lookAhead = new LookAhead(simulation, evaluator, {
         pace: plan.pace ?? times.pace,
-        hasFaults,
+        hasFaults: plan.deviations.some(({ kind }) => kind !== 'choose'),
         steering: timeline,
       });
       const outlook = this.#withCaches(() => lookAhead.run());

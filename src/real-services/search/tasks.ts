@@ -77,7 +77,7 @@ export class TaskRunner {
       roles: execution.rolesOf(parameters),
       prunes: this.#prunes,
     };
-    const judged = withJudgedPoints(done);
+    const judged = withJudgedPoints(task.stage === 'orders' ? asBaseline(done) : done);
     const isUndisturbed = task.stage === 'orders' && getsFaults(task.plan, task.timing);
     return {
       ...common,
@@ -155,10 +155,16 @@ function faultsOf(job: Job, run: PlannedRun, rules: Rules) {
   return { behaviour, jobs: [...paused.map(undisturbedJob), ...jobs], points };
 }
 
-/** Without the points from the time on at which some property is no longer judged. */
+/** The plans that disturb this run are compared with its writes and purges. */
+function asBaseline(run: PlannedRun): PlannedRun {
+  const { pace, purges, writeDigest } = run.outlook;
+  const all = [...new Set([...(pace.purges ?? []), ...purges])];
+  return { ...run, plan: { ...run.plan, pace: { ...pace, purges: all, writeDigest } } };
+}
+
+/** Without the points that follow jumps which are known to mislead. */
 function withJudgedPoints(run: PlannedRun): PlannedRun {
-  const { cleanUps, unlimitedFromMs = Infinity } = run.outlook;
-  const untilMs = Math.min(unlimitedFromMs, ...cleanUps.map(({ fromMs }) => fromMs));
+  const { unlimitedFromMs: untilMs = Infinity } = run.outlook;
   const last = run.plan.deviations.at(-1)?.at ?? -1;
   return { ...run, points: run.points.filter(({ atMs }, at) => at <= last || atMs < untilMs) };
 }

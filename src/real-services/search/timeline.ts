@@ -74,6 +74,10 @@ export class PlannedTimeline extends Timeline implements SteeringTimeline, Steer
     return this.#made === this.#options.deviations.length;
   }
 
+  get isDisturbed(): boolean {
+    return this.#options.deviations.some(({ kind }, at) => at < this.#made && kind !== 'choose');
+  }
+
   override get events(): readonly PendingEvent[] {
     const timed = super.events.filter((event) => !this.#cancelled.has(event));
     return [...this.#urgent, ...this.#fresh, ...this.#ready, ...timed];

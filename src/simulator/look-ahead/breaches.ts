@@ -3,6 +3,7 @@ import type { Change } from '../../model/system/opaque-execution.ts';
 import type { State } from '../../model/system/state.ts';
 import type { Simulation } from '../events/simulation.ts';
 import type { PropertyEvaluator } from '../verdicts/property-evaluator.ts';
+import { PurgeLog } from './purges.ts';
 
 export interface Breach {
   readonly property: string;
@@ -15,6 +16,7 @@ export interface Breach {
 export interface BreachEvaluator extends PropertyEvaluator {
   /** The invariants that have been violated, and the end conditions that are false now. */
   readonly breaches: ReadonlyMap<string, Breach>;
+  readonly purges: PurgeLog;
 }
 
 /** The run of a model has no look-ahead, and records none. */
@@ -24,23 +26,34 @@ export function withBreaches(
 ): BreachEvaluator {
   const { watch } = simulation;
   const breaches = new Map<string, Breach>();
-  if (watch === undefined) return { ...evaluator, breaches };
+  const purges = new PurgeLog(simulation.instance.system.execution?.settleWithinMs ?? 0);
+  if (watch === undefined) return { ...evaluator, breaches, purges };
   let before = simulation.state;
   const note = (property: string, isInvariant: boolean, after: State): void => {
     if (breaches.has(property)) return;
     const change = watch.changeBetween(before.observed, after.observed, property);
     breaches.set(property, { property, isInvariant, atMs: simulation.now / 1000, change });
   };
+  const close = (property: string, after: State): void => {
+    const breach = breaches.get(property);
+    if (breach === undefined) return;
+    breaches.delete(property);
+    const change = watch.changeBetween(before.observed, after.observed, property);
+    for (const purge of change?.purges ?? [])
+      purges.addBreach({ property, purge, sinceMs: breach.atMs, atMs: simulation.now / 1000 });
+  };
   return {
     ...evaluator,
     breaches,
+    purges,
     evaluateState(state) {
       const isSafe = evaluator.evaluateState(state);
       for (const { name, verdict } of isSafe ? [] : evaluator.verdicts())
         if (verdict === 'violated') note(name, true, state);
       for (const { property, isViolated } of evaluator.liveness)
         if (isViolated) note(property.name, false, state);
-        else breaches.delete(property.name);
+        else close(property.name, state);
+      for (const purge of watch.takePurges()) purges.add(purge, simulation.now / 1000);
       before = state;
       return isSafe;
     },

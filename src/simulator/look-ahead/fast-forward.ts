@@ -14,14 +14,24 @@ export const quietMs = 2000;
 /** Postponed timers keep their order, and the work of one can end before the next fires. */
 const spacingMs = 20;
 
+const [hourMs, dayMs] = [3_600_000, 86_400_000];
+
 /** Jumps end on round times of day, for schedulers that compare the clock with a cron pattern. */
-const roundTimesMs = [3_600_000, 900_000, 300_000, 60_000, 10_000, 1000];
+const roundTimesMs = [hourMs, 900_000, 300_000, 60_000, 10_000, 1000];
 
 /** After so many jumps that `Pace.limit` has shortened, the limit is lifted. */
 const maxLimitedJumps = 40;
+/** A limit of this length is cheap enough to stay. */
+const lastingLimitMs = 600_000;
 
 /** Work counts as new only so often, or slow pollers and random paths would prevent all jumps. */
 const novelty = { timesPerKind: 2, kinds: 200 };
+
+export interface Stride {
+  readonly growth: Pace['growth'];
+  /** Whether no jump of the first day passes a full hour, since work may be confined to one. */
+  readonly isHourly: boolean;
+}
 
 export class FastForward {
   readonly jumps: { readonly fromMs: number; readonly ms: number }[] = [];
@@ -83,15 +93,18 @@ export class FastForward {
   }
 
   /** Postpones the events, which are sorted, at most to `latestMs`. Returns whether any has moved. */
-  jump(pending: readonly PendingEvent[], growth: number, latestMs: number): boolean {
+  jump(pending: readonly PendingEvent[], { growth, isHourly }: Stride, latestMs: number): boolean {
     const nowMs = this.#simulation.now / 1000;
     const leadMs = spacingMs * pending.length;
     const wantedMs = growth * Math.max(quietMs, nowMs - this.disturbedUntilMs);
     const lengthMs = Math.min(wantedMs, this.#limitMs(nowMs));
-    let toMs = Math.min(this.#rounded(nowMs + lengthMs, lengthMs), latestMs - leadMs);
-    // The first timer of each length fires on time, since it may be no poll.
+    const hourStartMs = Math.round(nowMs - ((this.#watch.clockOffsetMs + nowMs) % hourMs));
+    const stopMs =
+      isHourly && nowMs - this.disturbedUntilMs < dayMs ? hourStartMs + hourMs : Infinity;
+    let toMs = Math.min(this.#rounded(nowMs + lengthMs, lengthMs), stopMs, latestMs - leadMs);
+    // The first timer of each length fires on time, since it may be no poll. So does one from an earlier hour.
     const awaited = this.#watch
-      .timersUnfiredSince(this.disturbedUntilMs)
+      .timersUnfiredSince(this.disturbedUntilMs, stopMs < Infinity ? hourStartMs : -Infinity)
       .filter(({ key, dueAtMs }) => dueAtMs > nowMs && !this.#awaitedTimers.has(key))
       .sort((a, b) => a.dueAtMs - b.dueAtMs)[0];
     if (awaited !== undefined && awaited.dueAtMs - leadMs <= toMs) {
@@ -100,7 +113,7 @@ export class FastForward {
       this.stayExactUntil(awaited.dueAtMs);
     }
     toMs = Math.floor(toMs);
-    if (lengthMs < wantedMs) this.#limitedJumps++;
+    if (lengthMs < Math.min(wantedMs, lastingLimitMs)) this.#limitedJumps++;
     const due = pending.filter(({ at }) => at < toMicroseconds(toMs));
     if (due.length === 0) return false;
     this.#simulation.postpone(

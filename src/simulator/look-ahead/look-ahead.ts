@@ -9,15 +9,17 @@ import type { PendingEvent } from '../kernel/pending.ts';
 import { isPlanned } from '../run-length.ts';
 import { canBeDelayed } from '../verdicts/settle-deadline.ts';
 import type { Breach, BreachEvaluator } from './breaches.ts';
-import { FastForward, quietMs } from './fast-forward.ts';
+import { FastForward, quietMs, type Stride } from './fast-forward.ts';
 import { type CleanUp, maxSteps, type Outlook, type Result } from './outlook.ts';
-import { type Pace, type Suspicion, slowGrowth } from './pace.ts';
+import { convergedGrowth, type Pace, type Suspicion, slowGrowth } from './pace.ts';
 
 /** What the timeline of a search knows better than the queue of events. */
 export interface Steering {
   /** If all work has ended or waits, and nothing is held: when there last was new work. */
   quiescence(): { readonly activeAtMs: number } | undefined;
   readonly disturbedUntilMs: number;
+  /** Whether a fault or a delay has begun. */
+  readonly isDisturbed: boolean;
 }
 
 export interface LookAheadOptions {
@@ -50,13 +52,12 @@ export class LookAhead {
   readonly #watch: RunWatch;
   readonly #forward: FastForward;
   readonly #cleanUps = new Map<Breach, CleanUp>();
-  readonly #purges = new Set<string>();
+  /** The breaches by a late deletion that only this run's faults have led to. */
+  readonly #ambiguous = new WeakSet<Breach>();
   readonly #examined = new WeakSet<Breach>();
   #unsettled: Unsettled | undefined;
   #settled: State;
   #settledAfterMs = 0;
-  /** Fixed when the run is first idle, so that a fault in late work does not move it. */
-  #horizonMs: number | undefined;
   /** Whether the time to settle is over, and the timers that the work has armed have fired. */
   #isLate = false;
   #steps = 0;
@@ -71,8 +72,6 @@ export class LookAhead {
     this.#forward = new FastForward(simulation, this.#watch, options.pace);
     this.#settled = simulation.state;
     for (const breach of evaluator.breaches.values()) this.#examined.add(breach);
-    // Those of the recorded part may have been needed to settle.
-    this.#watch.takePurges();
   }
 
   run(): Outlook {
@@ -92,7 +91,9 @@ export class LookAhead {
       pace: this.#options.pace,
       state: ['passed', 'threw'].includes(result.kind) ? this.#settled : this.#simulation.state,
       cleanUps: [...this.#cleanUps.values()],
-      purges: [...this.#purges],
+      purges: this.#evaluator.purges.routine(),
+      purged: this.#evaluator.purges.overdue(this.#forward.disturbedUntilMs),
+      writeDigest: this.#watch.writeDigest(),
       settledAfterMs: this.#settledAfterMs,
       unlimitedFromMs: this.#forward.unlimitedFromMs,
     };
@@ -106,7 +107,7 @@ export class LookAhead {
     const before = this.#simulation.state;
     if (!this.#prepareStep() || !this.#simulation.advance()) return this.#judgeEnd();
     if (this.#simulation.state === before) return undefined;
-    return ++this.#steps < maxSteps ? this.#judgeState(before) : { kind: 'endless' };
+    return ++this.#steps < maxSteps ? this.#judgeState() : { kind: 'endless' };
   }
 
   /** Jumps if the time before the next event is idle. Returns false if the run is over. */
@@ -117,7 +118,6 @@ export class LookAhead {
     const { operatedAtMs, terminationsEndAtMs } = this.#watch;
     if (forward.noteDisturbance(Math.max(faultMs, operatedAtMs(), terminationsEndAtMs())))
       this.#isLate = false;
-    this.#isLate ||= steering === undefined;
     const quiescence = steering === undefined ? { activeAtMs: 0 } : steering.quiescence();
     if (quiescence === undefined) return true;
     const pending = simulation.pendingEvents().sort((a, b) => a.at - b.at);
@@ -129,11 +129,10 @@ export class LookAhead {
 
   #passTime(pending: readonly PendingEvent[], nextMs: number): boolean {
     const [forward, unsettled] = [this.#forward, this.#unsettled];
-    const { settleWithinMs, lookAheadMs } = this.#execution;
+    const { settleWithinMs } = this.#execution;
     const { disturbedUntilMs } = forward;
     const lateFromMs = disturbedUntilMs + settleWithinMs;
     this.#isLate ||= nextMs > lateFromMs && !this.#watch.awaitsWork(this.#nowMs, disturbedUntilMs);
-    if (forward.isIdleAt(nextMs)) this.#horizonMs ??= disturbedUntilMs + lookAheadMs;
     const endMs = this.#endMs();
     if (nextMs > endMs) return false;
     // A recovery may count its polls, so the time to settle has no jumps.
@@ -143,20 +142,30 @@ export class LookAhead {
     const isInFlight = pending.some((event) => canBeDelayed(event, this.#simulation));
     if (isInFlight && ++this.#stepsInFlight < maxStepsInFlight) return true;
     this.#stepsInFlight = 0;
-    const growth = isRecovering ? slowGrowth : this.#options.pace.growth;
     const latestMs = this.#isLate || nextMs > lateFromMs ? endMs : Math.min(lateFromMs, endMs);
-    if (forward.jump(pending, growth, latestMs) && isRecovering)
+    if (forward.jump(pending, this.#stride(isRecovering), latestMs) && isRecovering)
       unsettled.skipsWrites ||=
         this.#watch.changedAtMs() > this.#dueMs(unsettled) - settleWithinMs / 2;
     return true;
   }
 
+  /** The run without faults has shown, hour by hour, that nothing follows from its writes. */
+  #stride(isRecovering: boolean): Stride {
+    const { pace, steering } = this.#options;
+    const hasConverged =
+      this.#unsettled === undefined &&
+      steering?.isDisturbed !== false &&
+      pace.writeDigest !== undefined &&
+      pace.writeDigest === this.#watch.writeDigest();
+    if (hasConverged) return { growth: convergedGrowth, isHourly: false };
+    return { growth: isRecovering ? slowGrowth : pace.growth, isHourly: true };
+  }
+
   #endMs(): number {
-    const { lookAheadMs, settleWithinMs, mustSettleInTime } = this.#execution;
+    const { lookAheadMs, mustSettleInTime } = this.#execution;
     const [unsettled, { disturbedUntilMs }] = [this.#unsettled, this.#forward];
     const fullMs = disturbedUntilMs + lookAheadMs;
-    const afterFaultMs = disturbedUntilMs + Math.min(settleWithinMs, lookAheadMs);
-    if (unsettled === undefined) return Math.max(this.#horizonMs ?? fullMs, afterFaultMs);
+    if (unsettled === undefined) return fullMs;
     const dueMs = this.#dueMs(unsettled);
     return mustSettleInTime && !unsettled.isLate ? dueMs : Math.max(fullMs, dueMs);
   }
@@ -169,13 +178,11 @@ export class LookAhead {
     return jumps <= this.#forward.jumpsBeforeDisturbance;
   }
 
-  #judgeState(before = this.#simulation.state): Result | undefined {
+  #judgeState(): Result | undefined {
     const [{ state }, forward, unsettled] = [this.#simulation, this.#forward, this.#unsettled];
-    const wereOpen = [...this.#evaluator.breaches.keys()];
     this.#evaluator.evaluateState(state);
     if (this.#evaluator.breaches.size === 0) this.#settled = state;
     const breaches = this.#openBreaches();
-    const purges = this.#watch.takePurges();
     const violated = breaches.filter(({ isInvariant }) => isInvariant);
     const jumps = forward.jumps.length;
     if (violated.length > 0) return this.#failure(violated, this.#nowMs, jumps);
@@ -185,22 +192,10 @@ export class LookAhead {
       return undefined;
     }
     this.#unsettled = undefined;
-    if (unsettled === undefined) for (const purge of purges) this.#purges.add(purge);
-    const purge = unsettled && this.#latePurge(unsettled, before, wereOpen);
-    if (purge) return { kind: 'purged', atMs: this.#nowMs, purge };
     if (unsettled?.skipsWrites) return this.#suspicion('recovery', [], this.#nowMs);
     if (unsettled?.isLate === false)
       this.#settledAfterMs = Math.max(this.#settledAfterMs, this.#nowMs - forward.disturbedUntilMs);
     return this.#options.endsWhenSettled ? { kind: 'passed' } : undefined;
-  }
-
-  /** The purge of old rows, if any, by which this step has ended an overdue recovery. */
-  #latePurge(unsettled: Unsettled, before: State, properties: readonly string[]) {
-    if (!this.#precedesJumps(unsettled) || this.#nowMs <= this.#dueMs(unsettled)) return undefined;
-    const { observed } = this.#simulation.state;
-    return properties
-      .flatMap((name) => this.#watch.changeBetween(before.observed, observed, name)?.purges ?? [])
-      .find((purge) => this.#options.pace.purges?.includes(purge));
   }
 
   #judgeEnd(): Result {
@@ -214,7 +209,9 @@ export class LookAhead {
 
   #failure(breaches: readonly Breach[], atMs: number, jumps: number): Result {
     if (jumps > 0) return this.#suspicion('violation', breaches, atMs);
-    return { kind: 'failed', atMs, breach: breaches[0] };
+    const breach = breaches.find((each) => !this.#ambiguous.has(each));
+    if (breach === undefined && breaches[0]) return { kind: 'deleted', breach: breaches[0] };
+    return { kind: 'failed', atMs, breach };
   }
 
   #suspicion(of: Suspicion['of'], breaches: readonly Breach[], atMs: number): Result {
@@ -224,22 +221,27 @@ export class LookAhead {
 
   /** Without those that a clean-up has caused, or jumps that are known to be too long for them. */
   #openBreaches(): Breach[] {
-    const { unlimitedFromMs = Infinity, jumps } = this.#forward;
+    const { unlimitedFromMs = Infinity } = this.#forward;
     const misled = this.#options.pace.limit?.properties ?? [];
     return [...this.#evaluator.breaches.values()].filter((breach) => {
-      if (!this.#examined.has(breach) && this.#isCleanUp(breach))
-        this.#cleanUps.set(breach, { ...breach, fromMs: breach.atMs - (jumps.at(-1)?.ms ?? 0) });
-      this.#examined.add(breach);
+      if (!this.#examined.has(breach)) this.#examine(breach);
       const isMisled = breach.atMs > unlimitedFromMs && misled.includes(breach.property);
       return !this.#cleanUps.has(breach) && !isMisled;
     });
   }
 
-  /** An update that hides rows may also be a wrong recovery, unless it needs no fault. */
+  #examine(breach: Breach): void {
+    this.#examined.add(breach);
+    const fromMs = breach.atMs - (this.#forward.jumps.at(-1)?.ms ?? 0);
+    if (this.#isCleanUp(breach)) this.#cleanUps.set(breach, { ...breach, fromMs });
+    else if (this.#isLate && breach.change?.removal === 'deletes') this.#ambiguous.add(breach);
+  }
+
+  /** A late removal that needs no fault, as far as the run without faults was followed. */
   #isCleanUp({ change, atMs }: Breach): boolean {
-    const { pace, hasFaults } = this.#options;
+    const { cleanUpFromMs = this.#execution.lookAheadMs, purges } = this.#options.pace;
     if (change?.removal === undefined) return false;
-    if (atMs >= (pace.cleanUpFromMs ?? Infinity)) return true;
-    return this.#isLate && (change.removal === 'deletes' || !hasFaults);
+    const isRoutine = change.purges?.some((purge) => purges?.includes(purge) ?? true) === true;
+    return atMs >= cleanUpFromMs || (this.#isLate && (isRoutine || !this.#options.hasFaults));
   }
 }

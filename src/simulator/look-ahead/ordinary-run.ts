@@ -9,6 +9,7 @@ import type { BreachEvaluator } from './breaches.ts';
 import { LookAhead } from './look-ahead.ts';
 import { activityOf, conclude, type Outlook } from './outlook.ts';
 import { defaultPace, type Pace } from './pace.ts';
+import { whyPurged } from './purges.ts';
 
 /** Asks a run to look ahead even if its end conditions hold. */
 export interface LookAheadRequest {
@@ -91,6 +92,23 @@ export function lookPastEnd(
     continuation: { end: 'finished', steps, untilMs },
     ...audit,
   };
+}
+
+/**
+ * Why a single run has not recovered, although its end conditions hold. `withoutFaults` is called
+ * only if a purge has made one hold.
+ */
+export function doubtAboutRecovery(
+  { simulation, evaluator }: EndedRun,
+  withoutFaults: (request: LookAheadRequest) => unknown,
+): string | undefined {
+  const overdue = evaluator.purges.overdue(
+    Math.max(simulation.lastFaultAt / 1000, simulation.watch?.operatedAtMs() ?? 0),
+  );
+  const routine: string[] = [];
+  if (overdue.length > 0)
+    withoutFaults({ pace: defaultPace, onOutlook: ({ purges }) => routine.push(...purges) });
+  return whyPurged(overdue, routine);
 }
 
 /** Says how long a stuck run was followed, or which late write has undone an end condition. */

@@ -4,6 +4,7 @@ import type { LookAheadActivity } from '../../model/system/activity.ts';
 import type { State } from '../../model/system/state.ts';
 import type { Breach } from './breaches.ts';
 import { defaultPace, type Pace, paceAfter, type Suspicion } from './pace.ts';
+import { type PurgedBreach, whyPurged } from './purges.ts';
 
 export const maxSteps = 200_000;
 
@@ -17,8 +18,8 @@ export type Result =
   | { readonly kind: 'passed' }
   | { readonly kind: 'endless' }
   | { readonly kind: 'threw'; readonly atMs: number; readonly message: string }
-  /** A purge has made the end conditions hold, and may have deleted unfinished work. */
-  | { readonly kind: 'purged'; readonly atMs: number; readonly purge: string }
+  /** A late deletion that needs a fault may be a wrong recovery, or the clean-up after a right one. */
+  | { readonly kind: 'deleted'; readonly breach: Breach }
   /** A run without jumps that is recorded until `atMs` shows it. */
   | { readonly kind: 'failed'; readonly atMs: number; readonly breach?: Breach | undefined }
   | ({ readonly kind: 'suspected' } & Suspicion);
@@ -31,6 +32,8 @@ export interface Outlook {
   readonly state: State;
   readonly cleanUps: readonly CleanUp[];
   readonly purges: readonly string[];
+  readonly purged: readonly PurgedBreach[];
+  readonly writeDigest: number | undefined;
   readonly settledAfterMs: number;
   readonly unlimitedFromMs: number | undefined;
 }
@@ -38,7 +41,7 @@ export interface Outlook {
 export interface Conclusion<T> {
   readonly last: T;
   readonly failure?: Extract<Result, { readonly kind: 'failed' }>;
-  readonly doubt?: string;
+  readonly doubt?: string | undefined;
 }
 
 /** Repeats a run with ever fewer jumps, until its result no longer depends on them. */
@@ -48,17 +51,14 @@ export function conclude<T extends { readonly outlook: Outlook }>(
 ): Conclusion<T> {
   const suspicions: Suspicion[] = [];
   for (let last = first; ; ) {
-    const { result, pace, cleanUps } = last.outlook;
-    if (result.kind === 'passed') return { last };
+    const { result, pace, cleanUps, purged } = last.outlook;
+    if (result.kind === 'passed') return { last, doubt: whyPurged(purged, pace.purges) };
     if (result.kind === 'endless') return { last, doubt: whyEndless(suspicions.at(-1)) };
     if (result.kind === 'threw') {
       const doubt = `a run throws after ${formatMeasured(result.atMs)} (${result.message}); correct that, or end the runs before it with lookAheadMs`;
       return { last, doubt };
     }
-    if (result.kind === 'purged') {
-      const doubt = `an end condition is false until a clean-up deletes rows after ${formatMeasured(result.atMs)} (${result.purge}); set a shorter settleWithinMs to see that run, or a longer one if the clean-up is the intended recovery`;
-      return { last, doubt };
-    }
+    if (result.kind === 'deleted') return { last, doubt: whyDeleted(result.breach) };
     if (result.kind === 'failed') {
       const doubt = result.breach && whyHidden(result.breach, cleanUps);
       return doubt === undefined ? { last, failure: result } : { last, doubt };
@@ -72,10 +72,16 @@ export function conclude<T extends { readonly outlook: Outlook }>(
 }
 
 /** The pace for all runs of a system, from the outlook of one without faults. */
-export function calibratedPace({ pace: { limit }, cleanUps: [first], purges }: Outlook): Pace {
+export function calibratedPace({
+  pace: { limit },
+  cleanUps: [first],
+  purges,
+  writeDigest,
+}: Outlook): Pace {
   return {
     ...defaultPace,
     purges,
+    writeDigest,
     ...(limit && { limit }),
     ...(first && { cleanUpFromMs: first.fromMs }),
   };
@@ -99,6 +105,9 @@ function whyEndless(suspicion: Suspicion | undefined): string {
   const what = of === 'recovery' ? 'the end conditions hold' : `"${properties[0]}" is violated`;
   return `with idle time skipped, ${what} after ${formatMeasured(atMs)}, but confirming that takes over ${steps}; configure a shorter deadline or rarer polls for the test, or lower lookAheadMs`;
 }
+
+const whyDeleted = ({ property, atMs, change }: Breach): string =>
+  `"${property}" is violated after ${formatMeasured(atMs)}, by a deletion that a run without faults does not make (${change?.text}); raise settleWithinMs above that time to see the run, or lower lookAheadMs below it if the deletion is intended`;
 
 /** A recorded run would blame the clean-up instead. */
 function whyHidden(breach: Breach, cleanUps: readonly CleanUp[]): string | undefined {

@@ -9,8 +9,10 @@ export interface Pace {
   readonly limit?: { readonly jumpMs: number; readonly properties: readonly string[] };
   /** From this time on, a run without faults has a clean-up that breaks a property. */
   readonly cleanUpFromMs?: number;
-  /** The statements that delete old rows in a run without faults, after it has settled. */
+  /** The routine purges. Undefined if no run without faults has shown them. */
   readonly purges?: readonly string[];
+  /** Of all the writes of a run without faults. */
+  readonly writeDigest?: number | undefined;
 }
 
 /** Idle time doubles, so a poller is run within any period that ends twice as late as it begins. */
@@ -18,6 +20,9 @@ export const defaultPace: Pace = { exactUntilMs: 0, growth: 1 };
 
 /** For a run that measures deadlines, or waits for a recovery that may take many polls. */
 export const slowGrowth = 0.25;
+
+/** For a run that has converged: it has settled, with the writes of the run without faults. */
+export const convergedGrowth = 3;
 
 /** A result that jumps may have caused, since they also delay heartbeats. */
 export interface Suspicion {

@@ -26,7 +26,7 @@ export interface BehaviourChange {
 
 const groupOfOrchestrators = /^(distributed-orchestrator|orchestrated-order)(\/|$)/;
 
-/** The components and handlers of designs, by a request that only they get. */
+/** The components of designs and the stand-ins of real services, by a request that only they get. */
 const changedComponents = [
   {
     release: '0.4.0',
@@ -55,6 +55,26 @@ const changedComponents = [
     release: '0.5.0',
     decision: /^(?=.*"key":"[^"]*:\d+\.\d+\.\d+).*"service":"[^"]+\.receive"/,
     change: 'parallel branches have their own receipts of a FIFO queue',
+  },
+  {
+    release: '0.5.0',
+    decision: /"type":"Redis ([hsz]?scan|spop|xautoclaim)\b/,
+    change: 'the scans of Redis have pages, and SPOP and XAUTOCLAIM act as on a plain server',
+  },
+  {
+    release: '0.5.0',
+    decision: /^(?=.*"type":"SQL ).*uuidv7/i,
+    change: 'the ids of uuidv7() ascend',
+  },
+  {
+    release: '0.5.0',
+    decision: /"type":"SQL (lock|truncate)\b/,
+    change: 'a condition is evaluated even while its table is locked',
+  },
+  {
+    release: '0.5.0',
+    decision: /"type":"HTTP 415"/,
+    change: 'a modelled service gets XML and multipart bodies as text',
   },
 ].flatMap((change) =>
   (['step', 'states', 'data', 'verdict'] as const).map((field) => ({

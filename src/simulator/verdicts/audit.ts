@@ -14,12 +14,14 @@ interface Circumstances {
   readonly overdue: string | undefined;
   /** Executes the same run without its faults. */
   readonly withoutFaults?: () => Run;
+  /** It may execute another run, which must wait for the audit of this one. */
+  readonly lastDoubt?: () => string | undefined;
 }
 
 export function audited(
   run: Run,
   { audit, vacuityOf }: OpaqueExecution,
-  { end, pastHorizon, late, overdue, withoutFaults }: Circumstances,
+  { end, pastHorizon, late, overdue, withoutFaults, lastDoubt }: Circumstances,
 ): Run {
   const [hasFailed, hasFaults] = [run.verdict === 'violated', run.faults.length > 0];
   let found = audit({ end, hasFailed, hasFaults });
@@ -39,7 +41,7 @@ export function audited(
         ? `the end conditions were not evaluated: ${run.reason}`
         : undefined;
   // A violation ends the run early, possibly while messages are held, and stands all the same.
-  const undecided = hasFailed ? undefined : gap;
+  const undecided = hasFailed ? undefined : (gap ?? lastDoubt?.());
   const activity = { ...found.activity, ...(late.lookAhead && { lookAhead: late.lookAhead }) };
   const result = {
     ...found,

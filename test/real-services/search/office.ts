@@ -45,7 +45,17 @@ const schema = `create table workers as select now() as seen;
 export const isDone = { 'the job is done': `select state from jobs where state <> 'done'` };
 
 export function office(
-  service: Bug | 'heartbeat' | 'purge' | 'archive' | 'dequeue' | 'abandon',
+  service:
+    | Bug
+    | 'heartbeat'
+    | 'purge'
+    | 'archive'
+    | 'dequeue'
+    | 'abandon'
+    | 'shelve'
+    | 'discard'
+    | 'nightly'
+    | 'daily',
   variation: Variation = {},
   options: object = {},
 ) {

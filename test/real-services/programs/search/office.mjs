@@ -36,6 +36,13 @@ const claim = async () =>
     )
   ).length > 0;
 const isDue = `created + ${deadline} < now()`;
+const payAndFinish = () => pay(isFixed && 'job').then(finish);
+const tryOnce = () =>
+  sleep(100)
+    .then(payAndFinish)
+    .catch(() => {});
+const payIfNew = async () =>
+  (await sql(`select from jobs where state = 'new'`)).length > 0 && payAndFinish();
 
 const starts = {
   // A job whose lease has run out is paid again.
@@ -86,13 +93,18 @@ const starts = {
         await sql('delete from workers; update jobs set credit = 2');
     }),
   // A failed job is never tried again, and is deleted with the finished ones.
-  abandon() {
-    sleep(100)
-      .then(pay)
-      .then(finish)
-      .catch(() => {});
-    starts.purge();
-  },
+  abandon: () => [tryOnce(), starts.purge()],
+  // Or it is archived with them.
+  shelve: () => [
+    tryOnce(),
+    poll(() => sql(`update jobs set state = 'gone' where state <> 'gone' and ${isDue}`)),
+  ],
+  // Only a failed job is deleted.
+  discard: () => [tryOnce(), poll(() => sql(`delete from jobs where state = 'new' and ${isDue}`))],
+  // A failed job is paid again in one hour of the night.
+  nightly: () => [tryOnce(), poll(() => new Date().getUTCHours() === 22 && payIfNew())],
+  // Or by the next round of a daily job.
+  daily: () => every(86_400_000, payIfNew),
   // The others are correct.
   heartbeat: () =>
     poll(() =>

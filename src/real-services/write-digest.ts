@@ -1,0 +1,22 @@
+/** Equal for two runs that have committed the same writes, in any order and apart from times and ids. */
+import { hash } from 'node:crypto';
+
+/** Times, long numbers and ids, and the length fields of PostgreSQL's protocol, which vary with them. */
+const varying = /\d{4}-\d\d-\d\d[ T][\d:.]+|[\da-f]{8}-[\da-f-]{27}|[\da-f]{16,}|\d{10,}|\0\0../gs;
+
+export const withoutTimesAndIds = (data: string): string => data.replaceAll(varying, ' ');
+
+const hashOf = (text: string): number => Number.parseInt(hash('sha1', text).slice(0, 12), 16);
+
+export class WriteDigest {
+  /** Undefined before the first write. */
+  value: number | undefined;
+  readonly #seen = new Set<number>();
+
+  /** An exact repetition, such as a retry or a heartbeat, counts once. */
+  add(write: string): void {
+    const { size } = this.#seen;
+    if (this.#seen.add(hashOf(write)).size > size)
+      this.value = ((this.value ?? 0) + hashOf(withoutTimesAndIds(write))) % 2 ** 48;
+  }
+}

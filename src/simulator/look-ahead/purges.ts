@@ -1,0 +1,55 @@
+/**
+ * A purge removes data: by a deletion, an expiry or a soft delete. It is routine if a run without
+ * faults makes it late, and no end condition waits for it. A routine purge is no recovery, since it
+ * removes unfinished work along with the finished.
+ */
+import { formatMeasured } from '../../model/data/format-duration.ts';
+
+/** An end condition that was false from `sinceMs` until a purge at `atMs`. */
+export interface PurgedBreach {
+  readonly property: string;
+  readonly purge: string;
+  readonly sinceMs: number;
+  readonly atMs: number;
+}
+
+export class PurgeLog {
+  readonly #settleWithinMs: number;
+  readonly #late = new Set<string>();
+  readonly #breaches: PurgedBreach[] = [];
+
+  constructor(settleWithinMs: number) {
+    this.#settleWithinMs = settleWithinMs;
+  }
+
+  add(purge: string, atMs: number): void {
+    if (atMs > this.#settleWithinMs) this.#late.add(purge);
+  }
+
+  addBreach(breach: PurgedBreach): void {
+    this.#breaches.push(breach);
+  }
+
+  /** The routine purges, if this run has no faults. */
+  routine(): string[] {
+    return [...this.#late].filter((late) => !this.#breaches.some(({ purge }) => purge === late));
+  }
+
+  /** The breaches that had outlasted the time to settle. */
+  overdue(disturbedUntilMs: number): PurgedBreach[] {
+    return this.#breaches.filter(
+      ({ sinceMs, atMs }) => atMs > Math.max(sinceMs, disturbedUntilMs) + this.#settleWithinMs,
+    );
+  }
+}
+
+export function whyPurged(
+  overdue: readonly PurgedBreach[],
+  routine: readonly string[] = [],
+): string | undefined {
+  const breach = overdue.find(({ purge }) => routine.includes(purge));
+  return (
+    breach &&
+    `"${breach.property}" is false until a clean-up removes data after ${formatMeasured(breach.atMs)} (${breach.purge}); set a shorter settleWithinMs to see that run, or a longer one if the clean-up is the intended recovery`
+  );
+}

@@ -1,0 +1,28 @@
+/** Small services on Redis. None of them repeats a command that has failed. */
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const socket = connect(6379, 'cache').on('error', () => {});
+
+async function send(...commands) {
+  for (const words of commands.map((command) => command.split(' '))) {
+    const items = words.map((word) => `$${word.length}\r\n${word}\r\n`);
+    socket.write(`*${words.length}\r\n${items.join('')}`);
+    await once(socket, 'data');
+  }
+}
+
+const services = {
+  status: () => send('SET job:1 open EX 600', 'SET job:1 done EX 600'),
+  lock: () => send('SET job:1 open EX 600', 'DEL job:1'),
+  scan: () => send(`MSET ${[...Array(60).keys()].join(' ')}`, 'SCAN 0'),
+  async dequeue() {
+    await send('SET job:1 open');
+    await sleep(600_000);
+    await send('MULTI', 'DEL job:1', 'INCR credit:1', 'EXEC');
+  },
+};
+
+await sleep(100);
+await services[process.env.service]().catch(() => {});
