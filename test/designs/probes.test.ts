@@ -146,6 +146,8 @@ test.each([
   'const a = {}, set = () => { a.is = true; }, get = () => Object.keys(a);',
   'const a = {}, set = (n = 1) => { a[n] = n; }, get = () => a[1];',
   'let is = false; const [set, get] = [() => void (is = true), () => ({ is })];',
+  'const a = {}, mark = (one) => { one.is = true; }, set = () => mark(a), get = () => a.is;',
+  'const a = { b: {} }; function set() { const one = a.b; one.is = true; } const get = () => a.b.is;',
   'const seen = new Set(); function set() { seen.add(1); } const get = () => seen.has(1);',
   'const { set, get } = (() => { const a = {}; return { set() { a.is = true; }, get: () => a.is }; })();',
 ])('a variable between a job and another, or a property, is rejected: %s', (outside) => {
@@ -155,6 +157,19 @@ test.each([
   expect(() => verify(designOf('set();', { outside, holds: 'get() !== 7' }))).toThrow(
     'which a property',
   );
+});
+
+test('a flag is rejected if another file sets it', () => {
+  const imported = evaluate('const flags = {}; return { flags, set() { flags.is = true; } };');
+  const design = evaluate(`
+    var imported;
+    const get = () => imported.flags.is;
+    return (module) => (imported = module) && designs.defineDesign({
+      name: 'files', services: {},
+      processes: () => ({ main: designs.job(function* () { yield* designs.sleep(1); module.set(); }) }),
+      properties: ({ invariant }) => [invariant('any', () => get() !== 7)],
+    });`)(imported);
+  expect(() => verify(design)).toThrow('changes the outer variable is');
 });
 
 test('the executions of a workflow may share a lazy constant, but no flag', () => {

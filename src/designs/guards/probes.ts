@@ -133,6 +133,13 @@ function accessed<T>(value: T, path: string, use: Access['role'], instance: unkn
   const owner = runningOwner() ?? (isInPredicate ? 'a property or the constraint' : undefined);
   if (owner === undefined || Object(instance) !== instance) return value;
   const all = accessesOf(instance as object);
+  // Most probed fields are constants, which are read in every state.
+  if (
+    use === 'reads' &&
+    runningInput() === undefined &&
+    all.some((one) => one.owner === owner && one.path === path && one.role === use)
+  )
+    return value;
   const input = all.length < maxAccesses ? runningInput() : undefined;
   const earlier = all.filter(
     (other) => isSameExecution(other, { owner, input }) && overlap(other.path, path),

@@ -4,6 +4,7 @@ import { memoize } from '../../model/data/memoize.ts';
 import { calleeName } from './escapes.ts';
 import { type Insertion, type Probe, probesName } from './markers.ts';
 import { accessOf, overlap } from './outer-names.ts';
+import { isAliasOfOuter, isOfModule } from './outer-objects.ts';
 import type { Scopes } from './scopes.ts';
 
 type Access = ReturnType<typeof accessOf> & {
@@ -37,7 +38,7 @@ export function variableProbes(nodes: readonly AnyNode[], scopes: Scopes) {
   return { probes: [...probes.values()], declarations: [...declarations.values()] };
 }
 
-/** A field that a method changes through `this` is probed on any object, which is then its instance. */
+/** A field that is changed through `this` or an alias is probed on any object, which is then its instance. */
 export function fieldProbes(nodes: readonly AnyNode[], scopes: Scopes): Probe[] {
   const accesses = nodes.flatMap((member) => {
     const [field, user] = [nameOfField(member), scopes.functionOf(member)];
@@ -46,10 +47,40 @@ export function fieldProbes(nodes: readonly AnyNode[], scopes: Scopes): Probe[] 
     return { node: member.object, user, ...accessOf(field, scopes.pathTo(member)) };
   });
   const shared = accesses
-    .filter(({ node, written }) => written && node.type === 'ThisExpression')
+    .filter(
+      ({ node, written }) =>
+        written && (node.type === 'ThisExpression' || isAliasOfOuter(node, scopes)),
+    )
     .flatMap((write) => sharing(write, accesses, scopes));
-  const byNode = new Map(shared.map(({ access, inputs }) => [access.node, inputs]));
+  const byNode = new Map(
+    [...betweenFiles(accesses, scopes), ...shared].map(({ access, inputs }) => [
+      access.node,
+      inputs,
+    ]),
+  );
   return Array.from(byNode, ([node, inputs]) => ({ node, name: 'accessed', inputs }));
+}
+
+/**
+ * The other half of a use can stand in another file. So the fields of a module's objects are probed where this file
+ * only reads them, or only sets them as one does a flag.
+ */
+function betweenFiles(accesses: readonly Access[], scopes: Scopes) {
+  const own = accesses.filter(({ node }) => isOfModule(node, scopes));
+  const has = (kind: 'read' | 'written', path: string) =>
+    own.some((other) => overlap(other[kind] ?? '', path));
+  return own.flatMap((access) => {
+    const { path, use, isCall, read, written } = access;
+    const isAlone = written
+      ? use?.type === 'AssignmentExpression' &&
+        use.operator === '=' &&
+        use.right.type === 'Literal' &&
+        !has('read', path)
+      : read !== undefined && !isCall && !has('written', path);
+    return isAlone && !path.includes('.')
+      ? { access, inputs: [`"${path}"`, written ? '"writes"' : '"reads"'] }
+      : [];
+  });
 }
 
 /** The write and the reads that can see it, each with its path and role. None if only its writers read. */
