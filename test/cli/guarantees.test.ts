@@ -196,6 +196,7 @@ describe('a list of values', () => {
     ['--set fix=key,key', 'lists "key" twice'],
     ['--set fiks=none,key', 'has no parameter "fiks"'],
     ['--scope callsWithinMs=1,000', 'thousands separator'],
+    ['--scope callsWithinMs=1,500', '1500 for one number, or 500,1 for two'],
     ['--scope crashes=x,1', `with crashes=x: the scope's crashes is "x"`],
     ['--scope crashes=0,1,2,3,4,5,6,7,8 timeouts=0,1,2,3,4,5,6,7', '72 combinations'],
     ['--set fix=none,key --save check.search', '--save belongs to a single check'],

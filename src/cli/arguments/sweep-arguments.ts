@@ -6,6 +6,7 @@ import type { AnySystem } from '../../model/system/system.ts';
 import { situationOf } from '../../simulator/run-settings.ts';
 import type { SweepRequest } from '../../statistics/sweep/plan.ts';
 import type { RunArguments } from './run-arguments.ts';
+import { rejectThousandsSeparator } from './thousands-separator.ts';
 
 /** The options of `compare` that only a sweep has. */
 export const sweepOptions = [
@@ -104,11 +105,7 @@ function splitValues(
   const isNumber =
     Object.hasOwn(parameters, name) &&
     typeof specificationOf(parameters[name]).default === 'number';
-  if (isNumber && /,0\d\d(,|$)/.test(text))
-    throw new UserError(
-      `--set ${name}=${text} seems to have a thousands separator; commas separate the values, so write 1000 for 1,000`,
-      'invalid-parameter',
-    );
+  if (isNumber) rejectThousandsSeparator('--set', name, text);
   return text.includes(',') ? text.split(',').map((value) => value.trim()) : [text];
 }
 

@@ -2,6 +2,7 @@
 import { UserError } from '../../model/data/errors.ts';
 import { type ParameterSpecs, specificationOf } from '../../model/data/parameters.ts';
 import type { NamedSystem } from '../arguments/system-argument.ts';
+import { rejectThousandsSeparator } from '../arguments/thousands-separator.ts';
 
 export type Settings = Readonly<Record<string, string>>;
 
@@ -62,11 +63,12 @@ export const isDesign = ({ system }: NamedSystem): boolean =>
 function split(option: string, name: string, text: string, mayBeNumber: boolean): Settings[] {
   const values = text.split(',').map((value) => value.trim());
   const repeated = values.find((value, at) => values.indexOf(value) !== at);
-  const problem =
-    mayBeNumber && /,0\d\d(,|$)/.test(text)
-      ? 'seems to have a thousands separator; commas separate the values, so write 1000 for 1,000'
-      : repeated !== undefined && `lists "${repeated}" twice; list each value once`;
-  if (problem) throw new UserError(`${option} ${name}=${text} ${problem}`, 'invalid-parameter');
+  if (mayBeNumber) rejectThousandsSeparator(option, name, text);
+  if (repeated !== undefined)
+    throw new UserError(
+      `${option} ${name}=${text} lists "${repeated}" twice; list each value once`,
+      'invalid-parameter',
+    );
   return values.map((value) => ({ [name]: value }));
 }
 
