@@ -118,8 +118,23 @@ export class InteractiveSimulation {
   }
 
   #runTo(steps: number): void {
-    if (this.#record() >= steps) return;
-    this.#simulation.run(Number.POSITIVE_INFINITY, () => this.#record() < steps);
+    const simulation = this.#simulation;
+    // A monitor is evaluated forever, so the run ends once nothing else has been pending for as long as an alert can lag.
+    let [restsSinceUs, count] = [simulation.now, this.#record()];
+    while (count < steps && simulation.advance()) {
+      const before = count;
+      count = this.#record();
+      if (count > before || !this.#isAtRest()) restsSinceUs = simulation.now;
+      else if (simulation.now - restsSinceUs > simulation.alertLag) return;
+    }
+  }
+
+  #isAtRest(): boolean {
+    return (
+      this.#timeline.limitUs === Number.POSITIVE_INFINITY &&
+      !this.#timeline.hasLookahead &&
+      this.#simulation.pendingEvents().every(({ kind }) => kind === 'evaluation')
+    );
   }
 
   #intervene({ afterSteps, atUs, intervention }: TimedIntervention): void {

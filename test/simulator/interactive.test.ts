@@ -1,5 +1,6 @@
 /** Compares the interactive simulation with `run`, and its interventions with the transition relation. */
 import { expect, test } from 'vitest';
+import { defineDesign, job, monitor, sleep } from '../../src/designs/index.ts';
 import { run } from '../../src/index.ts';
 import { type AnySystem, apply, initialState, instantiate } from '../../src/model/index.ts';
 import { withWorkload } from '../../src/model/situation/workload.ts';
@@ -31,6 +32,24 @@ test.each([
   expect(stepsOf(simulation, trace.length)).toEqual(
     trace.map(({ atUs, decision }) => ({ atUs, decision })),
   );
+});
+
+test('a run with a monitor ends, but not during a sleep or before an alert that is due', () => {
+  const system = defineDesign({
+    name: 'watched',
+    services: { alerts: monitor({ rules: { Down: { expr: 'up{job="nap"} == 0', for: '5s' } } }) },
+    processes: () => ({ nap: job(() => sleep(600_000)) }),
+    properties: ({ eventually }) => [eventually('ends', ({ nap }) => nap.status === 'completed')],
+  }) as AnySystem;
+  const settings = settingsOf(undefined, { seed: 3 });
+  const simulation = new InteractiveSimulation({
+    instance: instantiate(system),
+    settings,
+    seed: 3,
+  });
+  expect(stepsOf(simulation, 5).at(-1)?.atUs).toBeGreaterThanOrEqual(600_000_000);
+  const crashed = simulation.fork(0, 1000, { type: 'crash', node: 'nap' });
+  expect(JSON.stringify(stepsOf(crashed, 5))).toContain('"isFiring":true');
 });
 
 test('a crash by hand gives the run of a crash fault at that time', () => {

@@ -14,6 +14,11 @@ export class PausableTimeline extends Timeline {
   readonly #lookahead: PendingEvent[] = [];
   readonly #cancelled: Envelope[] = [];
 
+  /** Whether an event other than a monitor's is pending outside the queue. */
+  get hasLookahead(): boolean {
+    return this.#lookahead.some(({ kind }) => kind !== 'evaluation');
+  }
+
   /** Cancels the earliest scheduled arrival of a message equal to `envelope`. */
   cancelArrival(envelope: Envelope): void {
     this.#cancelled.push(envelope);
