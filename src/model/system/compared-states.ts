@@ -30,9 +30,65 @@ export function withStructuralEquality<V>(
         table = new HashConsTable();
         toView = createView(table);
       }
-      return allows(toView(before), toView(after));
+      if (watcher === undefined) return allows(toView(before), toView(after));
+      watchedCount++;
+      return evaluateWatched(allows, toView(before), toView(after), watcher);
     },
   };
+}
+
+/** Receives a field that a predicate reads in one of its states, or undefined if it may depend on all. */
+type Watcher = (field: string | undefined) => void;
+
+let watcher: Watcher | undefined;
+let watchedCount = 0;
+
+/**
+ * Runs `evaluate`, which calls the predicate of a transition property on records with fixed keys. Interning reads all their
+ * fields, so only this module can tell which ones the predicate reads.
+ */
+export function withFieldsWatched(note: Watcher, evaluate: () => boolean): boolean {
+  const [outer, countBefore] = [watcher, watchedCount];
+  watcher = (field) => {
+    note(field);
+    outer?.(field);
+  };
+  try {
+    return evaluate();
+  } finally {
+    watcher = outer;
+    if (watchedCount === countBefore) note(undefined);
+  }
+}
+
+function evaluateWatched<V>(
+  allows: (before: V, after: V) => boolean,
+  before: V,
+  after: V,
+  note: Watcher,
+): boolean {
+  const watched = (state: V): V => {
+    const copy = {};
+    for (const [field, value] of Object.entries(state as object))
+      Object.defineProperty(copy, field, {
+        enumerable: true,
+        get() {
+          note(field);
+          return value;
+        },
+      });
+    return Object.freeze(copy) as V;
+  };
+  const first = watched(before);
+  if (before !== after) return allows(first, watched(after));
+  // `before === after` reads no field, but depends on all.
+  const result = allows(first, first);
+  try {
+    if (allows(first, watched(after)) !== result) note(undefined);
+  } catch {
+    note(undefined);
+  }
+  return result;
 }
 
 /** Interns the states of a transition system, which are plain data. */

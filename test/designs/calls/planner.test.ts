@@ -143,7 +143,7 @@ test.each<[string, Scripted, string[], Verdict, CheckOptions?]>([
     (_, bounds) => ({ ...huge, violates: bounds === '1/0' && 'step' }),
     ['no-expiry exact 20k', '0/0 exact 80k', '0/1 coarse 40k', '1/0 coarse 40k'],
     'violated',
-    { properties: ['step'] },
+    { properties: ['step'], counterexamples: 2, stopAtViolation: true },
   ],
   [
     'a spurious witness is refined away',
@@ -214,7 +214,7 @@ test.each([
 });
 
 test.each<[CheckOptions, string]>([
-  [{ properties: ['step'] }, '"step"'],
+  [{ properties: ['possible'] }, '"possible"'],
   [{ scope: { callsWithinMs: 10 } }, 'durations'],
   [{ maxStates: 50_000 }, 'budget'],
   [{ counterexamples: 2 }, 'counterexamples'],

@@ -7,6 +7,10 @@ import { validateCheckOptions } from '../../../src/checker/check.ts';
 import { Diagrams } from '../../../src/checker/diagrams/diagrams.ts';
 import type { VerdictWithWitness } from '../../../src/checker/search/verdicts.ts';
 import {
+  internedDataView,
+  withStructuralEquality,
+} from '../../../src/model/system/compared-states.ts';
+import {
   eventually,
   eventuallyAlways,
   infinitelyOften,
@@ -14,6 +18,7 @@ import {
   leadsTo,
   type Property,
   reachable,
+  transition,
 } from '../../../src/model/system/property.ts';
 import type { CallSearch } from '../../../src/patterns/calls/engines/engine.ts';
 import { enumerate } from '../../../src/patterns/calls/engines/enumerate.ts';
@@ -165,6 +170,15 @@ function randomProperties(draw: Draw, sample: () => View): Property<unknown>[] {
       (view: unknown) => x(view) || y(view),
       (view: unknown) => x(view) && y(view),
     );
+  function step(x = goal(), y = goal(), name = pick(...Object.keys(sample()))) {
+    return pick<(before: unknown, after: unknown) => boolean>(
+      (before, after) => !x(before) || x(after),
+      (before, after) => x(before) === x(after) || y(before),
+      (before, after) => x(before) || y(after),
+      (before, after) => x(before) || (before as View)[name] === (after as View)[name],
+      (before, after) => before === after || x(before),
+    );
+  }
   return [
     invariant('invariant', goal(), { premise: goal() }),
     reachable('reachable', goal()),
@@ -174,6 +188,9 @@ function randomProperties(draw: Draw, sample: () => View): Property<unknown>[] {
       infinitelyOften(`infinitely often ${n}`, goal()),
       eventuallyAlways(`eventually always ${n}`, goal()),
     ]),
+    ...[1, 2, 3, 4].map((n) =>
+      withStructuralEquality(transition(`step ${n}`, step()), internedDataView),
+    ),
   ];
 }
 
@@ -189,6 +206,8 @@ test('both searches agree on generated designs', { timeout: 3_600_000 }, () => {
   // Otherwise the comparison would say little about these cases.
   for (const part of [
     'invariant violated',
+    'transition holds',
+    'transition violated',
     'leadsTo holds',
     'leadsTo violated',
     'bounds',

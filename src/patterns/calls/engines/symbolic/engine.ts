@@ -146,7 +146,8 @@ class SymbolicSearch {
       this.#verdicts.push(
         isCut ? withCutWaitsOfSets(verdict, reachable, options.maxStates) : verdict,
       );
-      if (stopsAtViolation(options) && property.kind === 'invariant' && isViolated(verdict)) return;
+      const endsCheck = property.kind === 'invariant' || property.kind === 'transition';
+      if (stopsAtViolation(options) && endsCheck && isViolated(verdict)) return;
     }
     const [left] = this.#undecided();
     if (left !== undefined) throw new GaveUp(`"${left.name}" needs the states one by one`);

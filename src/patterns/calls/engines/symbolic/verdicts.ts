@@ -14,11 +14,13 @@ import { analyseLiveness } from './liveness.ts';
 import { nearest, pathTo } from './paths.ts';
 import { type Predicate, PredicateFailed, select } from './predicates.ts';
 import { failingStates, type Reachable } from './reachable.ts';
+import { Relation } from './relation.ts';
+import { forbiddenSources } from './transitions.ts';
 
 type Verdict = VerdictWithWitness<PathStep>;
 
 export const isSupported = (property: Property<unknown>): boolean =>
-  property.kind === 'invariant' || property.kind === 'reachable' || isTemporal(property);
+  ['invariant', 'transition', 'reachable'].includes(property.kind) || isTemporal(property);
 
 export class SetVerdicts {
   readonly #request: CallSearch;
@@ -60,7 +62,7 @@ export class SetVerdicts {
   }
 
   #finding(property: Property<unknown>): Omit<Verdict, 'name' | 'kind' | 'exercised'> | undefined {
-    const { layout, all, beyond } = this.#reachable;
+    const { layout, all, inside, beyond } = this.#reachable;
     const beyondBounds = { verdict: 'unknown', reason: 'bounds' } as const;
     if (property.kind === 'invariant' || property.kind === 'reachable') {
       const holds = this.#where(property.holds);
@@ -69,6 +71,13 @@ export class SetVerdicts {
         return this.#witness(this.#corridorTo(nearest(layout, targets)), property);
       if (property.kind === 'invariant') return { verdict: 'holds' };
       return beyond === empty ? { verdict: 'violated' } : beyondBounds;
+    }
+    if (property.kind === 'transition') {
+      const sources = forbiddenSources(this.#request.model, layout, inside, property.allows);
+      if (sources === empty) return { verdict: 'holds' };
+      const source = nearest(layout, sources);
+      const targets = new Relation(layout).image(layout.sets.of([source]));
+      return this.#witness(layout.sets.union(this.#corridorTo(source), targets), property);
     }
     if (!isTemporal(property)) return undefined;
     const limits = { fewStates: this.#fewStates, maxStates: this.#request.options.maxStates };
