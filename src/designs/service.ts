@@ -101,6 +101,8 @@ export interface Service<S = unknown, C = unknown, TOperation = string> {
   readonly notation?: (operation: string, input: unknown) => Notation | undefined;
   /** @internal Set by the ready-made services, of which a design needs only some operations. */
   readonly isComponent?: true;
+  /** @internal Whether it is a queue that can deliver any message next. */
+  readonly isStandardQueue?: boolean;
   /** @internal The operations that get their input as a {@link FromCaller}, as a server knows its connections. */
   readonly readsCaller?: readonly string[];
   /** @internal Where a component is kinder than its original, if that concerns this request. A verdict lists these. */

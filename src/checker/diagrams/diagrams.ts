@@ -77,9 +77,13 @@ export class Diagrams extends Nodes {
     const known = this.cached(operation, a, b);
     if (known >= 0) return known;
     const { top } = this;
+    const endOfB = this.end(b);
+    let other = this.first(b);
     for (let edge = this.first(a), end = this.end(a); edge < end; edge += 2) {
       const value = this.value(edge);
-      this.push(value, this.#select(operation, this.child(edge), this.childOf(b, value)));
+      while (other < endOfB && this.value(other) < value) other += 2;
+      const child = other < endOfB && this.value(other) === value ? this.child(other) : empty;
+      this.push(value, this.#select(operation, this.child(edge), child));
     }
     return this.remember(operation, a, b, this.close(this.level(a), top));
   }

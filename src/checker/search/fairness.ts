@@ -53,6 +53,8 @@ export interface FairnessClasses<L> {
 export interface Livelocks {
   readonly taken: ReadonlySet<number>;
   readonly enabled: ReadonlySet<number>;
+  /** The kinds whose fairness has excluded further cycles, which were never listed. */
+  readonly awaited?: ReadonlySet<number>;
 }
 
 export interface ClassNumbers {

@@ -7,7 +7,7 @@ import type { Terminal } from './summary.ts';
 export function searchTable(searches: readonly SearchReport[], io: Terminal): string {
   const rows = searches.map((search) => [
     search.nothingExpires ? `${search.purpose}, no expiry` : search.purpose,
-    search.engine === 'zones' ? `${search.precision} zones` : search.engine,
+    engineOf(search),
     String(search.timeouts),
     String(search.crashes),
     search.states === undefined ? 'no data' : formatCount(search.states),
@@ -15,4 +15,9 @@ export function searchTable(searches: readonly SearchReport[], io: Terminal): st
     search.ending,
   ]);
   return table(['search for', 'engine', 'timeouts', 'crashes', 'states', 'work', 'end'], rows, io);
+}
+
+function engineOf({ engine, precision }: SearchReport): string {
+  if (engine === 'zones') return `${precision} zones`;
+  return engine === 'symbolic' && precision !== 'exact' ? 'reduced symbolic' : engine;
 }

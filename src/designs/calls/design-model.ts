@@ -174,7 +174,6 @@ function callBuilder(
       }),
     };
     const written = notation?.(operation, input);
-    graph.add(id, name, written?.operation ?? operation);
     const keyOf = deduplicationOf(named, request);
     const isReadOnly = readOnly.includes(operation);
     // A key that is computed from the input is shared by calls, so the service's own state has it, and its expiry.
@@ -190,6 +189,7 @@ function callBuilder(
       retention,
       executesDuplicates: keyOf === undefined && !isReadOnly,
       isReadOnly,
+      onSent: () => graph.add(id, name, written?.operation ?? operation),
     };
     const use = connectionUseOf(named, request);
     return use ? connectedCall(call, use) : call;

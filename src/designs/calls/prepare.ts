@@ -10,6 +10,7 @@ import { applicable, configOf, copiesOf, mayDuplicate } from '../../patterns/cal
 import { boundsMonitor } from '../bounds/monitor.ts';
 import { Coverage } from '../coverage/coverage.ts';
 import type { Design, Parts } from '../design.ts';
+import { reductionOf } from '../reductions/index.ts';
 import { CallGraph } from './call-graph.ts';
 import { designModel } from './design-model.ts';
 import {
@@ -64,6 +65,7 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
   const request: Goal = {
     properties,
     model,
+    reduction: hasFreeChoices(parts) ? undefined : reductionOf(model, parts),
     faults,
     options,
     config,

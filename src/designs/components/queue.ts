@@ -42,6 +42,8 @@ type QueueState<M> = {
   branches?: Record<string, string[]>;
 };
 
+export type AnyQueueState = QueueState<unknown>;
+
 type QueueClient<M> = {
   readonly send: (body: M) => Steps;
   readonly receive: () => Steps<{ id: number; body: M }>;
@@ -50,6 +52,9 @@ type QueueClient<M> = {
 
 /** A program uses the receipt of its latest delivery of a message, so a receipt needs no number of its own. */
 const receiptOf = (id: number, receiver: string): string => `${id} to ${receiver}`;
+
+export const expiryOfMessage = (name: number | string): string =>
+  `the visibility timeout of message ${name} expires`;
 
 /**
  * A queue with `send(body)`, `receive()`, which waits for a message, and `ack(id)`.
@@ -116,7 +121,7 @@ export function queue<M>(options: QueueOptions<M> = {}) {
       messages
         .filter(({ isHidden }) => isHidden)
         .map((message) => ({
-          name: `the visibility timeout of message ${message.id} expires`,
+          name: expiryOfMessage(message.id),
           afterMs: visibilityMs,
           fire(state) {
             message.isHidden = false;
@@ -145,6 +150,7 @@ export function queue<M>(options: QueueOptions<M> = {}) {
     isComponent: true,
     readsCaller: ['receive', 'ack'],
     readsBranch: isFifo,
+    isStandardQueue: !isFifo,
     assumptions,
     allAssumptions: ['send', 'ack'].flatMap(assumptions),
   } as typeof server;

@@ -41,6 +41,8 @@ export interface Call {
   readonly isLocal?: boolean;
   /** Whether its timeout only stands for the detection of a loss, so that it waits as long as its service has it. */
   readonly isUnlimited?: boolean;
+  /** Called when a search comes to the call. A look ahead also builds calls that no execution makes. */
+  onSent?(): void;
   readonly connection?: Connection;
   /** Set for the `closing` of a connection: how long its service can take to notice that a caller which is up has left. */
   readonly closesWithinMs?: number;

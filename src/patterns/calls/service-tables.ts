@@ -2,7 +2,7 @@
 import { Interner } from '../../checker/rows/interner.ts';
 import type { Result } from '../../model/data/call-data.ts';
 import { deepFreeze } from '../../model/data/plain-data.ts';
-import type { Call, CallModel } from './model.ts';
+import type { Call, CallModel, ServiceModel } from './model.ts';
 import { dataKey, requestKey } from './semantics/caller-state.ts';
 
 export interface Execution {
@@ -22,49 +22,56 @@ export function dataTable<T>() {
   return { all: table.all, idOf: (data: T) => table.of(dataKey(data), deepFreeze(data)) };
 }
 
-/** Models that differ only in their properties have the same services. */
-const shared = new WeakMap<CallModel['services'], ReturnType<typeof createServiceTables>>();
+/** Models that differ in their properties, or by a reduction, have services in common. */
+const shared = new WeakMap<ServiceModel, ServiceTable>();
 
-export function serviceTables({ services }: CallModel) {
-  const tables = shared.get(services) ?? createServiceTables(services);
-  shared.set(services, tables);
-  return tables;
+export type ServiceTable = ReturnType<typeof createServiceTable>;
+
+export function serviceTable(service: ServiceModel): ServiceTable {
+  const table = shared.get(service) ?? createServiceTable(service);
+  shared.set(service, table);
+  return table;
 }
 
 /** Frees the memory. Later searches of the model start with empty tables. */
 export function forgetServiceTables({ services }: CallModel): void {
-  shared.delete(services);
+  for (const service of services) shared.delete(service);
 }
 
-function createServiceTables(models: CallModel['services']) {
+function createServiceTable(service: ServiceModel) {
   const results = dataTable<Result>();
-  const services = models.map((service) => {
-    const states = dataTable<unknown>();
-    states.idOf(service.initial);
-    const timers = byIndex((state) =>
-      service
-        .timers(states.all[state])
-        .map(({ name, state: next, isAlert }) => ({ name, target: states.idOf(next), isAlert })),
-    );
-    return { service, states, timers };
-  });
+  const states = dataTable<unknown>();
+  states.idOf(service.initial);
+  const timers = byIndex((state) =>
+    service
+      .timers(states.all[state])
+      .map(({ name, state: next, isAlert }) => ({ name, target: states.idOf(next), isAlert })),
+  );
   const requests = new Map<string, (state: number) => readonly Execution[]>();
 
-  /** By the state of the call's service. */
+  const resultIds = new Map<string, Set<number>>();
+
+  /** By the state of the service. */
   function executionsOf(call: Call): (state: number) => readonly Execution[] {
-    const { service, request } = call;
-    const { states } = services[models.indexOf(service)] as (typeof services)[number];
-    const executionsIn =
-      requests.get(requestKey(call)) ??
-      byIndex((before) =>
-        service.execute(states.all[before], request).map(({ state, result }) => {
-          const after = state === states.all[before] ? before : states.idOf(state);
-          return { state: after, outcome: 2 * results.idOf(result) + (after === before ? 0 : 1) };
-        }),
-      );
+    const known = requests.get(requestKey(call));
+    if (known !== undefined) return known;
+    const seen = new Set<number>();
+    const executionsIn = byIndex((before) =>
+      service.execute(states.all[before], call.request).map(({ state, result }) => {
+        const after = state === states.all[before] ? before : states.idOf(state);
+        const id = results.idOf(result);
+        seen.add(id);
+        return { state: after, outcome: 2 * id + (after === before ? 0 : 1) };
+      }),
+    );
     requests.set(requestKey(call), executionsIn);
+    resultIds.set(requestKey(call), seen);
     return executionsIn;
   }
 
-  return { results: results.all, services, executionsOf };
+  /** Those of the executions so far. */
+  const resultsOf = (call: Call) =>
+    Array.from(resultIds.get(requestKey(call)) ?? [], (id) => results.all[id] as Result);
+
+  return { service, states, timers, results: results.all, executionsOf, resultsOf };
 }

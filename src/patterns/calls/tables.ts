@@ -7,13 +7,20 @@ import { Interner } from '../../checker/rows/interner.ts';
 import type { Result } from '../../model/data/call-data.ts';
 import type { Call, CallerModel, CallFaults, CallModel, ServiceModel } from './model.ts';
 import { Needs } from './needs.ts';
+import type { ReducedCaller } from './reduction.ts';
 import type { Arrival } from './semantics/arrivals.ts';
 import { type CallerState, callerKey, requestKey } from './semantics/caller-state.ts';
 import { callerRules } from './semantics/caller-steps.ts';
 import { CallFairness } from './semantics/fairness.ts';
 import type { CallerStep } from './semantics/step.ts';
 import { withDurations } from './semantics/timed-steps.ts';
-import { byIndex, dataTable, type Execution, serviceTables } from './service-tables.ts';
+import {
+  byIndex,
+  dataTable,
+  type Execution,
+  type ServiceTable,
+  serviceTable,
+} from './service-tables.ts';
 
 /** The label of a transition. `kind` is its fairness kind. */
 export type Step = { readonly kind: number } & (
@@ -86,10 +93,12 @@ export function createTables(
 ) {
   const fairness = new CallFairness();
   const needs = new Needs();
-  const shared = serviceTables(model);
+  const shared = model.services.map(serviceTable);
+  const tableOf = (call: Call) =>
+    shared.find(({ service }) => service.id === call.service.id) as ServiceTable;
   const requests = new Map<string, Request>();
 
-  const services = shared.services.map(({ service, states, timers }) => ({
+  const services = shared.map(({ service, states, timers }) => ({
     service,
     states,
     timers: byIndex((state) =>
@@ -100,15 +109,15 @@ export function createTables(
     ),
   }));
 
-  function requestOf(call: Call): Request {
+  function requestOf(call: Call, written = call): Request {
     const known = requests.get(requestKey(call));
     if (known !== undefined) return known;
-    const service = model.services.indexOf(call.service);
-    const sharedIn = shared.executionsOf(call);
+    const service = shared.indexOf(tableOf(call));
+    const sharedIn = tableOf(call).executionsOf(call);
     let hasWaited = false;
     const executionsIn = (before: number) => {
       const executions = sharedIn(before);
-      if (executions.length === 0 && !hasWaited) needs.noteBlocked(call);
+      if (executions.length === 0 && !hasWaited) needs.noteBlocked(written);
       hasWaited ||= executions.length === 0;
       return executions;
     };
@@ -116,7 +125,7 @@ export function createTables(
     return requestOf(call);
   }
 
-  const callers = model.callers.map((caller) => {
+  const callers = model.callers.map((caller: ReducedCaller) => {
     const untimed = callerRules(caller, faults);
     const rules = faults.durations === undefined ? untimed : withDurations(caller, untimed);
     const states = new Interner<CallerState>();
@@ -149,11 +158,11 @@ export function createTables(
     };
     const moves = byIndex((id): CallerMoves => {
       const state = states.all[id] as CallerState;
-      const arrival = ({ call, isAbandoned = false, steps }: Arrival) => ({
-        request: requestOf(call),
+      const arrival = ({ call, isAbandoned = false, steps }: Arrival, written: Call) => ({
+        request: requestOf(call, written),
         isAbandoned,
         edgesFor: byIndex((outcome) =>
-          edges(state, steps(shared.results[outcome >> 1] as Result), outcome % 2 === 1),
+          edges(state, steps(tableOf(call).results[outcome >> 1] as Result), outcome % 2 === 1),
         ),
       });
       return {
@@ -161,7 +170,9 @@ export function createTables(
           ...rules.localSteps(state),
           ...(hasLosses ? rules.losses(state) : []),
         ]),
-        arrivals: rules.arrivals(state).map(arrival),
+        arrivals: rules
+          .arrivals(state)
+          .map((one) => arrival(caller.adapt?.(one, state) ?? one, one.call)),
       };
     });
     return {

@@ -11,6 +11,7 @@ import {
   type Search,
 } from '../../../src/patterns/calls/plan/task.ts';
 import { verdictOf, withFindingsBeyondBounds } from '../../../src/patterns/calls/plan/verdict.ts';
+import type { Reduction } from '../../../src/patterns/calls/reduction.ts';
 import { deepSized } from '../../sizes.ts';
 import { goalOf } from './single-search.ts';
 
@@ -211,6 +212,22 @@ test.each([
 ])('if only the stages finish and violate "%s", the verdict is %s', (name, verdict) => {
   const script: Scripted = (_, bounds) => (bounds === 'full' ? huge : { violates: name });
   expect(planned(script, { properties: [name], maxStates: 1000 }).verdict).toBe(verdict);
+});
+
+test('a reduction that has proved too coarse is not used again', () => {
+  const goal = { ...goalOf(system, { properties: ['safe'] }), reduction: {} as Reduction };
+  const attempts: Attempt[] = [];
+  for (let next = nextSearch(goal, attempts); next; next = nextSearch(goal, attempts)) {
+    const fails = next.precision === 'coarse' && boundsOf(next) === '0/1';
+    attempts.push(
+      attemptOf(next, next.engine !== 'symbolic' ? huge : fails ? { ending: 'too coarse' } : {}),
+    );
+  }
+  const ofSets = attempts.filter(({ engine }) => engine === 'symbolic');
+  expect(ofSets.map((one) => `${boundsOf(one)} ${one.precision}`).join(', ')).toBe(
+    '0/0 coarse, 0/1 coarse, 0/1 exact, 1/0 exact, full exact',
+  );
+  expect(verdictOf(goal, attempts).verdict).toBe('holds');
 });
 
 test.each<[CheckOptions, string]>([

@@ -259,7 +259,8 @@ full.test('a search with few faults that takes too long gives the larger bounds 
       }),
     }),
     scope: { timeouts: 0, crashes: 1 },
-    // Only a crash repeats the addition. A transition property rules out sets.
+    // Only a crash repeats the addition. A constraint on two services rules out sets.
+    constraint: ({ sum, clock }) => sum.n + Object.keys(clock).length < 9,
     properties: ({ transition }) => [transition('once', (_, { sum }) => sum.n <= 1)],
   });
   const { properties } = checked(system, { onProgress: ({ distinct }) => distinct < 100_000 });

@@ -6,20 +6,7 @@ import { expect, test } from 'vitest';
 import { validateCheckOptions } from '../../../src/checker/check.ts';
 import { Diagrams } from '../../../src/checker/diagrams/diagrams.ts';
 import type { VerdictWithWitness } from '../../../src/checker/search/verdicts.ts';
-import {
-  internedDataView,
-  withStructuralEquality,
-} from '../../../src/model/system/compared-states.ts';
-import {
-  eventually,
-  eventuallyAlways,
-  infinitelyOften,
-  invariant,
-  leadsTo,
-  type Property,
-  reachable,
-  transition,
-} from '../../../src/model/system/property.ts';
+import type { Property } from '../../../src/model/system/property.ts';
 import type { CallSearch } from '../../../src/patterns/calls/engines/engine.ts';
 import { enumerate } from '../../../src/patterns/calls/engines/enumerate.ts';
 import { CallSpace } from '../../../src/patterns/calls/engines/explicit/space.ts';
@@ -34,12 +21,10 @@ import { deepSized } from '../../sizes.ts';
 import { cyclicDesign } from './cyclic-designs.ts';
 import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
 import { generatedBackend } from './generated-backends.ts';
-import { generatedDesign, pickWith } from './generated-designs.ts';
+import { generatedDesign } from './generated-designs.ts';
 import { generatedNodes, nodeShapeOf, nodeShapes } from './generated-nodes.ts';
 import { firstNodeSeed, levelsOf } from './levels.ts';
-
-type Draw = (bound: number) => number;
-type View = Record<string, Record<string, unknown>>;
+import { type Draw, randomProperties, type View } from './random-properties.ts';
 
 const maxStates = 2000;
 const options = validateCheckOptions({ stopAtViolation: false });
@@ -92,7 +77,10 @@ function compare(seed: number, mistake?: Mistake) {
   }
   const states = Array.from({ length: space.size }, (_, state) => space.values(state));
   const sample = () => model.view(space.visible(space.view(draw(space.size)))) as View;
-  const properties = [...model.properties, ...randomProperties(draw, sample)];
+  // No planted mistake concerns steps, so their search saves that time.
+  const properties = [...model.properties, ...randomProperties(draw, sample)].filter(
+    ({ kind }) => !mistake || kind !== 'transition',
+  );
   const request = { model, faults, options };
   const expected = explicitVerdicts(request, properties, tables);
 
@@ -107,7 +95,7 @@ function compare(seed: number, mistake?: Mistake) {
     layout.count(found.all) === new Set(states.map(String)).size &&
     states.every((values) => layout.includes(found.all, values));
   if (!isEqual) return { differences: [`${seed}: the states`], verdicts: [] };
-  const decider = new SetVerdicts(request, found, 0);
+  const decider = new SetVerdicts(request, found, { fewStates: 0 });
   const actual = properties.map((property) => summary(decider.of(property), tables));
   return {
     differences: actual.flatMap((text, at) =>
@@ -141,57 +129,6 @@ function summary(found: VerdictWithWitness<unknown> | undefined, { fairness }: T
   ]
     .filter(Boolean)
     .join(' ');
-}
-
-function randomProperties(draw: Draw, sample: () => View): Property<unknown>[] {
-  const pick = pickWith(draw);
-  /** Compares a field or some keys with those of some state. A comparison that looks constant is drawn again. */
-  function atom(tries = 16): (view: unknown) => boolean {
-    const view = sample();
-    const name = pick(...Object.keys(view).slice(1));
-    const field = pick(...Object.keys(view[name] as object));
-    const read = pick<(other: View) => unknown>(
-      (other) => other[name]?.[field],
-      (other) => ({ ...other[name] })[field],
-      (other) => ({ ...other })[name]?.[field],
-      (other) => field in Object(other[name]),
-      (other) => Object.keys(Object(other[name])),
-      (other) => Object.keys(Object(other[name]?.[field])),
-    );
-    const textOf = (other: unknown) => JSON.stringify(read(other as View));
-    const [text, sign] = [textOf(view), draw(2) === 0];
-    const isConstant = [1, 2, 3].every(() => textOf(sample()) === text);
-    return isConstant && tries > 0 ? atom(tries - 1) : (other) => (textOf(other) === text) === sign;
-  }
-  const goal = (x = atom(), y = atom()) =>
-    pick(
-      x,
-      x,
-      (view: unknown) => x(view) || y(view),
-      (view: unknown) => x(view) && y(view),
-    );
-  function step(x = goal(), y = goal(), name = pick(...Object.keys(sample()))) {
-    return pick<(before: unknown, after: unknown) => boolean>(
-      (before, after) => !x(before) || x(after),
-      (before, after) => x(before) === x(after) || y(before),
-      (before, after) => x(before) || y(after),
-      (before, after) => x(before) || (before as View)[name] === (after as View)[name],
-      (before, after) => before === after || x(before),
-    );
-  }
-  return [
-    invariant('invariant', goal(), { premise: goal() }),
-    reachable('reachable', goal()),
-    ...[1, 2].flatMap((n) => [
-      eventually(`eventually ${n}`, goal()),
-      leadsTo(`leads to ${n}`, goal(), goal()),
-      infinitelyOften(`infinitely often ${n}`, goal()),
-      eventuallyAlways(`eventually always ${n}`, goal()),
-    ]),
-    ...[1, 2, 3, 4].map((n) =>
-      withStructuralEquality(transition(`step ${n}`, step()), internedDataView),
-    ),
-  ];
 }
 
 test('both searches agree on generated designs', { timeout: 3_600_000 }, () => {

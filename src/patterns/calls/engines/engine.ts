@@ -7,6 +7,7 @@ import type { VerdictWithWitness } from '../../../checker/search/verdicts.ts';
 import type { Property } from '../../../model/system/property.ts';
 import type { CallFaults, CallModel } from '../model.ts';
 import type { CutOutage } from '../needs.ts';
+import type { Reduction } from '../reduction.ts';
 import type { largestPart } from '../tables.ts';
 import type { PathStep } from './explicit/space.ts';
 import type { Precision } from './zones/automaton.ts';
@@ -25,6 +26,7 @@ export type ResumableSearch = (budget: Budget) => Outcome;
 
 export interface CallSearch {
   readonly model: CallModel;
+  readonly reduction?: Reduction | undefined;
   /** Without `timeouts`, the bound is that of needs.ts. */
   readonly faults: Omit<CallFaults, 'timeouts'> & { readonly timeouts: number | undefined };
   readonly options: ValidatedOptions;
@@ -51,7 +53,7 @@ export interface Outcome {
    * `too coarse`: only a higher precision can decide what is left.
    */
   readonly ending: 'finished' | 'paused' | 'too coarse' | 'gave up';
-  /** Why the engine gave up, as a clause after "because". */
+  /** Why the sets gave up or were too coarse, as a clause after "because". */
   readonly whyNot?: string;
   /** Each is sound at any precision; see approximation.ts. */
   readonly verdicts: readonly EngineVerdict[];

@@ -57,7 +57,9 @@ function continuation(goal: Goal, turn: Turn, attempts: readonly Attempt[]): Sea
   const enumerateUpTo = (limit: number) =>
     enumeration(goal, task, Math.min(limit, turn.states, goal.options.maxStates), own);
   const isDue =
-    sets === undefined || (sets.ending === 'paused' && sets.budget.states < turn.states);
+    sets === undefined ||
+    sets.ending === 'too coarse' ||
+    (sets.ending === 'paused' && sets.budget.states < turn.states);
   if (!turn.allowsSets || !isDue || whyNoSets(goal, task, attempts) !== undefined)
     return enumerateUpTo(Infinity);
   const { beforeSets, beforeSetsIfLarge, localStates } = thresholds;
@@ -66,10 +68,22 @@ function continuation(goal: Goal, turn: Turn, attempts: readonly Attempt[]): Sea
     enumerateUpTo(isLarge ? beforeSetsIfLarge : beforeSets) ?? {
       task,
       engine: 'symbolic',
-      precision: 'exact',
+      precision: precisionOfSets(goal, task, attempts),
       budget: { states: turn.states, localStates },
     }
   );
+}
+
+/** A reduction that has failed once is not used again in the check. */
+function precisionOfSets(
+  goal: Goal,
+  task: Task,
+  attempts: readonly Attempt[],
+): Search['precision'] {
+  const hasFailed = attempts.some(
+    ({ engine, ending }) => engine === 'symbolic' && ending === 'too coarse',
+  );
+  return engines.symbolic.precisions(problemOf(goal, task)).at(hasFailed ? -1 : 0) ?? 'exact';
 }
 
 /** In the search for a better witness, a path from sets counts only if it replays. */

@@ -95,9 +95,17 @@ export const withFaults = (task: Task, faults: Partial<Task['faults']>): Task =>
 });
 
 export const problemOf = (
-  { model, options }: Goal,
+  { model, reduction, options }: Goal,
   { purpose, properties, faults, isExact }: Task,
-): Problem => ({ model, options, properties, faults, isExact, isTermination: purpose === 'stuck' });
+): Problem => ({
+  model,
+  reduction,
+  options,
+  properties,
+  faults,
+  isExact,
+  isTermination: purpose === 'stuck',
+});
 
 const keys = new WeakMap<Task, string>();
 

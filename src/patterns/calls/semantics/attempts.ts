@@ -18,6 +18,7 @@ import { callAt, choosingLayer, hedgeLayer, type Route } from './routes.ts';
 /** The same call, with `copies` and `stored` describing this target. */
 export function atTarget(open: OpenCall, call: Call): OpenCall {
   if (call === open.call) return open;
+  call.onSent?.();
   const { copies = 0, stored } = open.elsewhere.find((other) => other.call === call) ?? {};
   const elsewhere = [
     ...open.elsewhere,

@@ -110,6 +110,7 @@ export const hasKeptResponse = ({ call, stored }: OpenCall): boolean =>
 
 export function openCall(call: Call): OpenCall {
   validatePolicies(call);
+  call.onSent?.();
   return {
     written: call,
     call,

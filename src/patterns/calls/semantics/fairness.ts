@@ -80,7 +80,9 @@ export class CallFairness implements FairnessClasses<Labelled> {
   /** What a `holds` assumes beyond fair scheduling, given the cycles that this would allow. */
   assumptionsAbout(livelocks: readonly Livelocks[]): readonly string[] {
     const [calls, timers] = [new Set<string>(), new Set<string>()];
-    for (const { taken, enabled } of livelocks) {
+    for (const { taken, enabled, awaited = [] } of livelocks) {
+      for (const { attempt } of [...awaited].map((kind) => this.#at(kind)))
+        if (attempt !== undefined) calls.add(attempt.text);
       const classes = new Set([...enabled].map(this.actionOf));
       const repeated = new Set([...taken].map(this.actionOf));
       for (const { attempt, timer } of [...taken].map((kind) => this.#at(kind))) {
@@ -133,7 +135,10 @@ export class CallFairness implements FairnessClasses<Labelled> {
     const hasAdvanced = step.type === 'wake' || typeof step.continuation === 'object';
     // A node with several tasks can return to its start while one of them has yet to begin.
     const isNewRound = after === caller.start && caller.actorOf === undefined;
-    const remaining = isNewRound ? [] : [...after.calls, ...after.sleeps];
+    // Where histories are merged, the next step of a program has the key of this one.
+    const remaining = (isNewRound ? [] : [...after.calls, ...after.sleeps]).filter(
+      ({ key }) => key !== step.key || caller.actorOf !== undefined,
+    );
     const ended = (hasAdvanced ? [...position.calls, ...position.sleeps] : [])
       .filter(({ key }) => !remaining.some((other) => other.key === key))
       .map(({ key }) => this.#class('expiry', caller.id, key));

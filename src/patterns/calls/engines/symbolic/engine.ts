@@ -1,9 +1,11 @@
 /** The symbolic engine: computes the reachable states as a set, and decides properties on it. */
 import { DiagramsFull, workPerPoll } from '../../../../checker/diagrams/nodes.ts';
 import { pollBudget, withBudget } from '../../../../checker/search/budget.ts';
+import type { Livelocks } from '../../../../checker/search/fairness.ts';
 import { hasDeadline } from '../../../../model/system/deadlines.ts';
 import { isTemporal } from '../../../../model/system/property.ts';
 import type { CallModel } from '../../model.ts';
+import { NotReducible, type Reduction, Refined } from '../../reduction.ts';
 import { forgetServiceTables } from '../../service-tables.ts';
 import { largestPart } from '../../tables.ts';
 import {
@@ -35,9 +37,10 @@ export const symbolic: Engine = {
     const other = properties.find((property) => !isSupported(property));
     return other && `"${other.name}" is a property of the kind ${other.kind}`;
   },
-  precisions: () => ['exact'],
-  start(problem, _, previous) {
-    const search = new SymbolicSearch(problem, previous);
+  precisions: ({ reduction }) => (reduction ? ['coarse', 'exact'] : ['exact']),
+  start(problem, precision, previous) {
+    const reduction = precision === 'exact' ? undefined : problem.reduction;
+    const search = new SymbolicSearch({ ...problem, reduction }, previous);
     return (budget) => search.resume(budget);
   },
 };
@@ -49,13 +52,15 @@ class Paused extends Error {}
 class GaveUp extends Error {}
 
 /** The searches of a model share their tables and their order of columns. */
-const explorers = new WeakMap<CallModel, Explorer>();
+const explorers = new WeakMap<CallModel | Reduction, Explorer>();
 
 class SymbolicSearch {
   readonly #problem: Problem;
   readonly #previous: Outcome | undefined;
   readonly #explorer: Explorer;
   readonly #verdicts: EngineVerdict[] = [];
+  /** By the moves that number their kinds, which can be replaced between two verdicts. */
+  readonly #livelocks = new Map<Moves, readonly Livelocks[]>();
   #work = 0;
   #moves: Moves | undefined;
   #summary: Summary | undefined;
@@ -63,27 +68,31 @@ class SymbolicSearch {
   constructor(problem: Problem, previous: Outcome | undefined) {
     this.#problem = problem;
     this.#previous = previous;
-    this.#explorer = explorers.get(problem.model) ?? new Explorer();
-    explorers.set(problem.model, this.#explorer);
+    const searched = problem.reduction ?? problem.model;
+    this.#explorer = explorers.get(searched) ?? new Explorer();
+    explorers.set(searched, this.#explorer);
   }
 
   resume(budget: Budget): Outcome {
     const end = this.#search(budget);
-    if (end.ending === 'gave up') {
-      this.#explorer.forget();
-      forgetServiceTables(this.#problem.model);
-    }
+    if (end.whyNot !== undefined) this.#explorer.forget();
+    if (end.ending === 'gave up') forgetServiceTables(this.#model());
     const tables = this.#moves?.tables;
     const complete = this.#summary !== undefined && this.#undecided().length === 0;
-    const livelocks = this.#verdicts.flatMap((verdict) => verdict.livelocks ?? []);
     return {
       ...end,
       verdicts: [...this.#verdicts],
       summary: this.#summary && { ...this.#summary, complete },
       largest: complete ? undefined : tables && largestPart(tables),
-      assumptions: tables?.fairness.assumptionsAbout(livelocks) ?? [],
+      assumptions: [...this.#livelocks].flatMap(([{ tables }, found]) =>
+        tables.fairness.assumptionsAbout(found),
+      ),
       work: this.#work,
     };
+  }
+
+  #model(): CallModel {
+    return (this.#problem.reduction ?? this.#problem).model;
   }
 
   #search(budget: Budget): Pick<Outcome, 'ending' | 'whyNot'> {
@@ -99,12 +108,18 @@ class SymbolicSearch {
     };
     try {
       const ending = withBudget(mayContinue, () => {
-        this.#decide(this.#explorer.explore(this.#problem, (moves) => this.#poll(moves, budget)));
+        const problem = { ...this.#problem, model: this.#model() };
+        this.#decide(this.#explorer.explore(problem, (moves) => this.#poll(moves, budget)));
         return 'finished' as const;
       });
       return { ending: ending ?? 'paused' };
     } catch (error) {
+      if (error instanceof Refined) {
+        this.#explorer.forget();
+        return this.#search(budget);
+      }
       if (error instanceof Paused) return { ending: 'paused' };
+      if (error instanceof NotReducible) return { ending: 'too coarse', whyNot: error.message };
       if (error instanceof DiagramsFull)
         return { ending: 'gave up', whyNot: 'they need more memory than their limit' };
       if (error instanceof GaveUp || error instanceof NotLocal)
@@ -126,15 +141,17 @@ class SymbolicSearch {
   }
 
   #decide(reachable: Reachable): void {
-    const { model, options } = this.#problem;
+    const { model, reduction, options } = this.#problem;
+    const Failure = reduction ? NotReducible : GaveUp;
     const { moves } = reachable.layout;
     this.#moves = moves;
     const decider = new SetVerdicts(this.#problem, reachable);
     decider.reportFailure();
     // Moves that throw are missing from the tables, so these prove nothing any longer.
-    if (moves.failure !== undefined) throw new GaveUp('the code of the design has thrown an error');
+    if (moves.failure !== undefined)
+      throw new Failure('the code of the design has thrown an error');
     if (this.#summary === undefined) showValues(model, reachable);
-    this.#summary = summaryOf(reachable, this.#previous?.summary);
+    this.#summary = summaryOf(reachable, this.#previous?.summary, reduction);
     const safetyFirst = this.#undecided().sort(
       (a, b) => Number(isTemporal(a)) - Number(isTemporal(b)),
     );
@@ -142,6 +159,8 @@ class SymbolicSearch {
       const known = this.#previous?.verdicts.find(({ name }) => name === property.name);
       const verdict = decider.of(property, known?.exercised);
       if (verdict === undefined) continue;
+      if (verdict.livelocks)
+        this.#livelocks.set(moves, [...(this.#livelocks.get(moves) ?? []), verdict.livelocks]);
       const isCut = this.#problem.isTermination && verdict.reason === 'bounds';
       this.#verdicts.push(
         isCut ? withCutWaitsOfSets(verdict, reachable, options.maxStates) : verdict,
@@ -150,7 +169,7 @@ class SymbolicSearch {
       if (stopsAtViolation(options) && endsCheck && isViolated(verdict)) return;
     }
     const [left] = this.#undecided();
-    if (left !== undefined) throw new GaveUp(`"${left.name}" needs the states one by one`);
+    if (left !== undefined) throw new Failure(`"${left.name}" needs the states one by one`);
   }
 
   #undecided() {
@@ -162,7 +181,11 @@ class SymbolicSearch {
 }
 
 /** Sets have neither transitions nor a depth to count, so those are the explicit search's. */
-function summaryOf({ layout, all, beyond }: Reachable, explicit: Summary | undefined): Summary {
+function summaryOf(
+  { layout, all, beyond }: Reachable,
+  explicit: Summary | undefined,
+  reduction: Reduction | undefined,
+): Summary {
   const outside = layout.count(beyond);
   return {
     complete: false,
@@ -176,7 +199,10 @@ function summaryOf({ layout, all, beyond }: Reachable, explicit: Summary | undef
     keyOrdersTested: 0,
     timeouts: layout.faults.timeouts,
     mayWaitForever: layout.moves.tables.needs.mayWaitForever,
-    cutOutages: layout.moves.tables.needs.cutOutages,
+    cutOutages: layout.moves.tables.needs.cutOutages.map((outage) => ({
+      ...outage,
+      position: reduction?.originalOf(outage.position) ?? outage.position,
+    })),
     growth: undefined,
   };
 }

@@ -1,33 +1,36 @@
 /**
- * Narrows a set of states to a superset of its fair components, under fair scheduling alone. No rule removes a state of
+ * Narrows a set of states to a superset of its fair components. No rule removes a state of
  * such a component, so an empty result is a proof, and the explicit analysis needs to see only what remains.
  */
 import { empty } from '../../../../checker/diagrams/nodes.ts';
-import { stronglyConnectedComponents } from '../../../../checker/search/components.ts';
-import { Steps } from '../../../../checker/search/steps.ts';
 import type { Layout } from './layout.ts';
-import { dense, type LocalStep } from './moves.ts';
+import { localComponents } from './local-components.ts';
+import { isFree, type LocalStep } from './moves.ts';
 import { Relation, type Selection } from './relation.ts';
 import { Saturation } from './saturation.ts';
+import { withoutStarvedCalls } from './starved-calls.ts';
 
 type Move = NonNullable<Selection['move']>;
-
-/** The faults are bounded, so no cycle has one. */
-export const isFree = (step: LocalStep) =>
-  step.of !== 'caller' || step.timeouts + step.crashes === 0;
 
 /** The explicit analysis of a state takes about as long as so much work on sets. */
 const workPerState = 16;
 
-/**
- * The components must meet `mustVisit`. The narrowing ends once at most `fewStates` states are left. With at most
- * `storableStates`, it also ends if the rule for each class would cost more than their explicit analysis.
- */
+interface HullLimits {
+  /** The narrowing ends once at most so many states are left. */
+  readonly fewStates: number;
+  /** With at most so many, it also ends if the rule for each class would cost more than their explicit analysis. */
+  readonly storableStates: number;
+  /** With at most so many, it assumes only fair scheduling. */
+  readonly statesWithoutRule2: number;
+}
+
+/** The components must meet `mustVisit`. `awaited` gets the kinds of the steps for which rule 2 was assumed. */
 export function fairHull(
   layout: Layout,
   region: number,
   mustVisit: number,
-  { fewStates, storableStates }: { readonly fewStates: number; readonly storableStates: number },
+  { fewStates, storableStates, statesWithoutRule2 }: HullLimits,
+  awaited: Set<number>,
 ): number {
   const { sets, moves } = layout;
   const { actionOf, dischargedBy, isStrong } = moves.tables.fairness.scheduling;
@@ -70,7 +73,11 @@ export function fairHull(
     hull = onCycles.closure(sets.intersection(hull, mustVisit), hull);
     if (hull !== before) continue;
     const count = layout.count(hull);
-    if (count <= storableStates && count * workPerState < enabled.size * (sets.work - work)) break;
+    const costOfClasses = enabled.size * (sets.work - work);
+    if (count > statesWithoutRule2 || awaited.size > 0)
+      hull = withoutStarvedCalls(layout, hull, componentOf, awaited);
+    const isCheaperOneByOne = count <= storableStates && count * workPerState < costOfClasses;
+    if (layout.count(hull) < 0.8 * count || (isCheaperOneByOne && awaited.size === 0)) continue;
     // Each state of a fair component follows a state that meets the class (Kesten, Pnueli and Raviv 1998).
     for (const action of enabled) {
       const disabled = sets.difference(
@@ -86,38 +93,4 @@ export function fairHull(
     }
   }
   return hull;
-}
-
-/** By column and value: its strongly connected component, under the moves that the states of the set can make. */
-function localComponents(layout: Layout, set: number, mayMove: Move) {
-  const graphs = dense(() => new Map<number, number[]>());
-  const note = (column: number, from: number, to: number): boolean => {
-    const targets = graphs(column).get(from) ?? [];
-    graphs(column).set(from, targets);
-    targets.push(to);
-    return false;
-  };
-  new Relation(layout, {
-    move(column, from, to) {
-      if (!mayMove(column, from, to)) return false;
-      if (column < layout.moves.serviceCount) note(column, from, to);
-      return true;
-    },
-    step: (step, column, from) => isFree(step) && note(column, from, step.target),
-  }).visit(set);
-  return dense((column) => {
-    const graph = graphs(column);
-    const steps = new Steps({ forbidden: false, classes: false });
-    for (const [from, targets] of graph) {
-      steps.begin(from);
-      for (const to of targets) steps.add(to, 0, 0);
-      steps.end();
-    }
-    const region = new Uint8Array(steps.sources);
-    for (const from of graph.keys()) region[from] = 1;
-    const components = new Map<number, readonly number[]>();
-    for (const component of stronglyConnectedComponents(steps, region))
-      for (const value of component) components.set(value, component);
-    return dense((value) => components.get(value) ?? [value]);
-  });
 }

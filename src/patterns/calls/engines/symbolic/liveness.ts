@@ -9,8 +9,9 @@ import { findLasso } from '../../../../checker/search/lasso.ts';
 import { Steps } from '../../../../checker/search/steps.ts';
 import type { TemporalProperty } from '../../../../model/system/property.ts';
 import { CallSpace } from '../explicit/space.ts';
-import { fairHull, isFree } from './fair-hull.ts';
+import { fairHull } from './fair-hull.ts';
 import type { Layout } from './layout.ts';
+import { isFree } from './moves.ts';
 import { nearest, pathTo } from './paths.ts';
 import type { Predicate } from './predicates.ts';
 import type { Reachable } from './reachable.ts';
@@ -21,12 +22,18 @@ export type Liveness =
   /** A few states among which the property is violated. */
   | { readonly corridor: number }
   /** No violation. `isCut`: an execution can leave the constraint while it misses its goal. */
-  | { readonly livelocks: readonly Livelocks[]; readonly isCut: boolean };
+  | {
+      readonly livelocks: readonly Livelocks[];
+      readonly awaited: ReadonlySet<number>;
+      readonly isCut: boolean;
+    };
 
 export interface LivenessLimits {
   /** So many states are cheaper to analyse one by one than to narrow further, and 500 times as many can be. */
   readonly fewStates: number;
   readonly maxStates: number;
+  /** The explicit analysis tells better which assumptions a proof needs, so up to so many states are left to it. */
+  readonly statesWithoutRule2: number;
 }
 
 /** Undefined if more than `maxStates` states would have to be stored. */
@@ -34,10 +41,16 @@ export function analyseLiveness(
   { layout, all, inside, beyond }: Reachable,
   property: TemporalProperty<unknown>,
   where: (predicate: Predicate) => number,
-  { fewStates, maxStates }: LivenessLimits,
+  { fewStates, maxStates, statesWithoutRule2 }: LivenessLimits,
 ): Liveness | undefined {
   const { sets, initial } = layout;
-  const storableStates = Math.min(maxStates, 500 * fewStates);
+  const limits = {
+    fewStates,
+    storableStates: Math.min(maxStates, 500 * fewStates),
+    statesWithoutRule2,
+  };
+  const awaited = new Set<number>();
+  const livelocks: Livelocks[] = [];
   const missing = sets.difference(
     all,
     where(property.kind === 'leadsTo' ? property.to : property.goal),
@@ -48,8 +61,8 @@ export function analyseLiveness(
   const dependsOnBounds = property.kind === 'infinitelyOften' && beyond !== empty;
   // A cycle uses no fault, so it is also there when none is left.
   const exhausted = sets.filter(0, (left) => left === 0)(expanded);
-  const suspects = fairHull(layout, exhausted, missing, { fewStates: 0, storableStates });
-  if (suspects === empty && exits === empty) return { livelocks: [], isCut: dependsOnBounds };
+  const suspects = fairHull(layout, exhausted, missing, { ...limits, fewStates: 0 }, awaited);
+  if (suspects === empty && exits === empty) return { livelocks, awaited, isCut: dependsOnBounds };
 
   const triggers =
     property.kind === 'leadsTo'
@@ -65,13 +78,9 @@ export function analyseLiveness(
     (exits !== empty &&
       sets.intersection(sets.union(triggers, relation.image(region)), exits) !== empty);
 
-  let hull = fairHull(layout, sets.intersection(suspects, region), missing, {
-    fewStates,
-    storableStates,
-  });
+  let hull = fairHull(layout, sets.intersection(suspects, region), missing, limits, awaited);
   const onCycles = new Saturation(new Relation(layout, { step: isFree }));
   const ahead = (row: Row) => onCycles.closure(sets.of([row]), hull);
-  const livelocks: Livelocks[] = [];
   // A violation is usually near, so a few small parts come first. Each is closed under steps, and so has whole components.
   for (let parts = 0; hull !== empty; parts++) {
     const part = parts < smallParts ? ahead(nearest(layout, hull)) : hull;
@@ -84,7 +93,7 @@ export function analyseLiveness(
     }
     hull = sets.difference(hull, part);
   }
-  return { livelocks, isCut };
+  return { livelocks, awaited, isCut };
 }
 
 const smallParts = 8;

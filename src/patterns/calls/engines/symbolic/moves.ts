@@ -8,6 +8,10 @@ import type { CallerEdge, Request, Step, Tables } from '../../tables.ts';
 /** A step with the next value of the column that owns it. */
 export type LocalStep = Step & { readonly target: number };
 
+/** The faults are bounded, so no cycle has one. */
+export const isFree = (step: LocalStep) =>
+  step.of !== 'caller' || step.timeouts + step.crashes === 0;
+
 /** The outcome of a request that has to wait. The others are those of the tables, plus one. */
 const waits = 0;
 

@@ -16,7 +16,9 @@ export function firstOrder(model: CallModel, tables: Tables, faults: CallFaults)
   const groups = new Map(upwards.map((column, rank) => [`${column}`, { rank, columns: [column] }]));
   for (const [at, { states, caller }] of callers.entries()) {
     const used = new Set(states.flatMap(({ open }) => open.map(({ call }) => call.service)));
-    const ranks = [...used].map((service) => upwards.indexOf(model.services.indexOf(service)));
+    const ranks = [...used].map((service) =>
+      upwards.indexOf(model.services.findIndex(({ id }) => id === service.id)),
+    );
     const key = `${caller.kind} ${ranks} ${caller.start.calls[0]?.text.split('(')[0]}`;
     const rank = Math.max(0, ...ranks) - 0.5 + (ranks[0] ?? 0) / (4 * services.length + 1);
     const group = groups.get(key) ?? { rank, columns: [] };

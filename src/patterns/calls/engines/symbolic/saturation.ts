@@ -79,7 +79,10 @@ export class Saturation {
       if (child === empty || child === before) return;
       const limit = within === anywhere ? anywhere : sets.childOf(within, value);
       const allowed = within === anywhere ? child : sets.intersection(child, limit);
-      const after = sets.union(before, this.closure(allowed, limit));
+      // `before` is closed, so only the other states need a closure, unless that of all is known.
+      const isKnown = within === anywhere && sets.closureOf(child) !== empty;
+      const added = isKnown ? allowed : sets.difference(allowed, before);
+      const after = sets.union(before, this.closure(added, limit));
       if (after === before) return;
       if (before === empty) values.push(value);
       children[value] = after;

@@ -11,6 +11,7 @@ import { dataKey } from '../../semantics/caller-state.ts';
 import type { Cost, Layout } from './layout.ts';
 import { dense, type Moves } from './moves.ts';
 import { visibleOf } from './predicates.ts';
+import { forEachProjection } from './projections.ts';
 
 type Values = readonly number[];
 
@@ -138,30 +139,6 @@ class StepEvaluator {
     if (this.#read.length > length) throw new NewColumnRead();
     return isAllowed;
   }
-}
-
-/** Visits each image of a state under `project` once, with the set of the faults that can be left there. */
-function forEachProjection(
-  layout: Layout,
-  set: number,
-  project: (column: number, value: number) => number,
-  visit: (values: Values, faults: number) => void,
-): void {
-  const { sets, order } = layout;
-  const values = order.map(() => 0);
-  const walk = (node: number): void => {
-    sets.tick();
-    if (sets.level(node) === 0) return visit(values, node);
-    for (let edge = sets.first(node); edge < sets.end(node); edge += 2) {
-      values[layout.columnAt(sets.level(node))] = sets.value(edge);
-      walk(sets.child(edge));
-    }
-  };
-  const projected = (rest: number, column: number) =>
-    sets.rewriter(layout.levelOf(column), (value, child) =>
-      sets.push(project(column, value), child),
-    )(rest);
-  if (set !== empty) walk(order.reduceRight(projected, set));
 }
 
 const free: Cost = { timeouts: 0, crashes: 0 };

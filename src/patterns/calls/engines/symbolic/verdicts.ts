@@ -4,13 +4,13 @@
  */
 import type { Row } from '../../../../checker/diagrams/diagrams.ts';
 import { empty } from '../../../../checker/diagrams/nodes.ts';
-import { withAnyPath } from '../../../../checker/search/search.ts';
 import type { VerdictWithWitness } from '../../../../checker/search/verdicts.ts';
 import { isTemporal, type Property } from '../../../../model/system/property.ts';
+import type { CallModel } from '../../model.ts';
 import type { CallSearch } from '../engine.ts';
-import { enumerate } from '../enumerate.ts';
 import type { PathStep } from '../explicit/space.ts';
-import { analyseLiveness } from './liveness.ts';
+import { searchCorridor } from './corridors.ts';
+import { analyseLiveness, type LivenessLimits } from './liveness.ts';
 import { nearest, pathTo } from './paths.ts';
 import { type Predicate, PredicateFailed, select } from './predicates.ts';
 import { failingStates, type Reachable } from './reachable.ts';
@@ -24,23 +24,34 @@ export const isSupported = (property: Property<unknown>): boolean =>
 
 export class SetVerdicts {
   readonly #request: CallSearch;
+  readonly #model: CallModel;
   readonly #reachable: Reachable;
-  readonly #fewStates: number;
+  readonly #limits: LivenessLimits;
   readonly #selected = new Map<Predicate, number>();
 
-  constructor(request: CallSearch, reachable: Reachable, fewStates = 2000) {
+  /** If the request has a reduction, the states are those of its model. */
+  constructor(request: CallSearch, reachable: Reachable, limits: Partial<LivenessLimits> = {}) {
     this.#request = request;
+    this.#model = (request.reduction ?? request).model;
     this.#reachable = reachable;
-    this.#fewStates = fewStates;
+    this.#limits = {
+      fewStates: 2000,
+      statesWithoutRule2: 10_000,
+      maxStates: request.options.maxStates,
+      ...limits,
+    };
   }
 
   /** Undefined if only the explicit search can tell. The livelocks of a `holds` are numbered by the tables of the sets. */
   of(property: Property<unknown>, isExercised = false): Verdict | undefined {
     const { name, kind } = property;
     try {
-      const finding = this.#finding(property);
+      const reduced = this.#request.reduction?.propertyOf(property) ?? property;
+      const found = this.#finding(reduced);
+      const finding =
+        found && 'corridor' in found ? this.#witness(found.corridor, property) : found;
       return (
-        finding && { ...finding, name, kind, exercised: isExercised || this.#isExercised(property) }
+        finding && { ...finding, name, kind, exercised: isExercised || this.#isExercised(reduced) }
       );
     } catch (error) {
       if (!(error instanceof PredicateFailed)) throw error;
@@ -58,55 +69,55 @@ export class SetVerdicts {
     if (failing === empty) return;
     this.#search(this.#corridorTo(nearest(layout, failing)), []);
     // Code that is not deterministic need not fail twice.
-    throw failure?.error;
+    if (this.#request.reduction === undefined) throw failure?.error;
   }
 
-  #finding(property: Property<unknown>): Omit<Verdict, 'name' | 'kind' | 'exercised'> | undefined {
+  #finding(
+    property: Property<unknown>,
+  ): Omit<Verdict, 'name' | 'kind' | 'exercised'> | { readonly corridor: number } | undefined {
     const { layout, all, inside, beyond } = this.#reachable;
     const beyondBounds = { verdict: 'unknown', reason: 'bounds' } as const;
     if (property.kind === 'invariant' || property.kind === 'reachable') {
       const holds = this.#where(property.holds);
       const targets = property.kind === 'reachable' ? holds : layout.sets.difference(all, holds);
-      if (targets !== empty)
-        return this.#witness(this.#corridorTo(nearest(layout, targets)), property);
+      if (targets !== empty) return { corridor: this.#corridorTo(nearest(layout, targets)) };
       if (property.kind === 'invariant') return { verdict: 'holds' };
       return beyond === empty ? { verdict: 'violated' } : beyondBounds;
     }
     if (property.kind === 'transition') {
-      const sources = forbiddenSources(this.#request.model, layout, inside, property.allows);
+      const sources = forbiddenSources(this.#model, layout, inside, property.allows);
       if (sources === empty) return { verdict: 'holds' };
       const source = nearest(layout, sources);
       const targets = new Relation(layout).image(layout.sets.of([source]));
-      return this.#witness(layout.sets.union(this.#corridorTo(source), targets), property);
+      return { corridor: layout.sets.union(this.#corridorTo(source), targets) };
     }
     if (!isTemporal(property)) return undefined;
-    const limits = { fewStates: this.#fewStates, maxStates: this.#request.options.maxStates };
-    const found = analyseLiveness(this.#reachable, property, this.#where, limits);
-    if (found === undefined) return undefined;
-    if ('corridor' in found) return this.#witness(found.corridor, property);
+    const found = analyseLiveness(this.#reachable, property, this.#where, this.#limits);
+    if (found === undefined || 'corridor' in found) return found;
     if (found.isCut) return beyondBounds;
     const kinds = (part: 'taken' | 'enabled') =>
       new Set(found.livelocks.flatMap((one) => [...one[part]]));
-    return { verdict: 'holds', livelocks: { taken: kinds('taken'), enabled: kinds('enabled') } };
+    return {
+      verdict: 'holds',
+      livelocks: { taken: kinds('taken'), enabled: kinds('enabled'), awaited: found.awaited },
+    };
   }
 
   #isExercised(property: Property<unknown>): boolean {
     const { layout, all } = this.#reachable;
-    const { model } = this.#request;
     const premised = property.premise === undefined ? all : this.#where(property.premise);
     if (property.kind !== 'leadsTo' || property.from === property.premise)
       return premised !== empty;
     return (
       (premised === all
         ? this.#where(property.from)
-        : select(model, layout, premised, property.from)) !== empty
+        : select(this.#model, layout, premised, property.from)) !== empty
     );
   }
 
   readonly #where = (predicate: Predicate): number => {
     const { layout, all } = this.#reachable;
-    const set =
-      this.#selected.get(predicate) ?? select(this.#request.model, layout, all, predicate);
+    const set = this.#selected.get(predicate) ?? select(this.#model, layout, all, predicate);
     this.#selected.set(predicate, set);
     return set;
   };
@@ -122,18 +133,6 @@ export class SetVerdicts {
   }
 
   #search(set: number, properties: readonly Property<unknown>[]): readonly Verdict[] {
-    const { layout } = this.#reachable;
-    const corridor = {
-      tables: layout.moves.tables,
-      has: (values: Int32Array) => layout.includes(set, values),
-    };
-    const problem = { ...this.#request, faults: layout.faults, properties };
-    // Only a cycle needs the exact numbers of faults.
-    const { search } = enumerate(
-      problem,
-      properties.some(isTemporal) ? 'exact' : 'coarse',
-      corridor,
-    );
-    return withAnyPath(() => search({ states: problem.options.maxStates })).verdicts;
+    return searchCorridor({ ...this.#request, properties }, this.#reachable.layout, set);
   }
 }

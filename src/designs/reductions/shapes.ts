@@ -1,0 +1,19 @@
+/** What a program does at a position, whatever it has done before. */
+import type { Position } from '../../patterns/calls/model.ts';
+import { dataKey, requestKey } from '../../patterns/calls/semantics/caller-state.ts';
+
+const policyIds = new WeakMap<object, number>();
+let policyCount = 0;
+
+function idOf(policy: object): number {
+  if (!policyIds.has(policy)) policyIds.set(policy, policyCount++);
+  return policyIds.get(policy) as number;
+}
+
+/** Equal for positions with equal requests, policies, sleeps and outcomes. The keys of the steps do not count. */
+export const shapeOf = ({ calls, sleeps, outcome }: Position, keyOf = requestKey): string =>
+  dataKey([
+    calls.map((call) => [keyOf(call), call.policies.map(idOf)]),
+    sleeps.map(({ ms }) => ms),
+    outcome?.data,
+  ]);

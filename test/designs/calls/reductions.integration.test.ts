@@ -1,0 +1,322 @@
+/**
+ * With each reduction of the sets, and with all, generated designs have the views, the steps between views, the views
+ * on fair cycles and the verdicts of an explicit search without any.
+ * Planted mistakes show that the comparison has teeth.
+ */
+import { expect, test } from 'vitest';
+import { Diagrams } from '../../../src/checker/diagrams/diagrams.ts';
+import { fairGraph } from '../../../src/checker/search/preemption.ts';
+import { Steps } from '../../../src/checker/search/steps.ts';
+import { DesignReduction } from '../../../src/designs/reductions/index.ts';
+import type { EngineVerdict, Problem } from '../../../src/patterns/calls/engines/engine.ts';
+import { enumerate } from '../../../src/patterns/calls/engines/enumerate.ts';
+import { CallSpace } from '../../../src/patterns/calls/engines/explicit/space.ts';
+import { fairHull } from '../../../src/patterns/calls/engines/symbolic/fair-hull.ts';
+import { Layout } from '../../../src/patterns/calls/engines/symbolic/layout.ts';
+import { Moves } from '../../../src/patterns/calls/engines/symbolic/moves.ts';
+import { reachability } from '../../../src/patterns/calls/engines/symbolic/reachable.ts';
+import { SetVerdicts } from '../../../src/patterns/calls/engines/symbolic/verdicts.ts';
+import type { CallFaults, CallModel } from '../../../src/patterns/calls/model.ts';
+import { NotReducible, Refined } from '../../../src/patterns/calls/reduction.ts';
+import { byIndex, createTables, type Tables } from '../../../src/patterns/calls/tables.ts';
+import { seededRandom } from '../../histories/simulated-histories.ts';
+import { deepSized } from '../../sizes.ts';
+import { cyclicDesign } from './cyclic-designs.ts';
+import { generatedConsumers } from './generated-consumers.ts';
+import { randomProperties, type View } from './random-properties.ts';
+import { goalOf } from './single-search.ts';
+
+const variants = {
+  receipts: { queues: ['inbox'], merges: false, statesWithoutRule2: Infinity },
+  histories: { queues: [], merges: true, statesWithoutRule2: Infinity },
+  'rule 2': { queues: [], merges: false, statesWithoutRule2: 0 },
+  all: { queues: ['inbox'], merges: true, statesWithoutRule2: 0 },
+};
+
+type Variant = keyof typeof variants;
+
+/** Plants a mistake in the reduced side only. */
+type Mistake = (tables: Tables) => void;
+
+const maxStates = 600;
+
+const withoutIdentity = (key: string, value: unknown) =>
+  key === 'messages'
+    ? (value as object[]).map((one) => JSON.stringify({ ...one, id: 0 })).sort()
+    : value;
+
+/** Undefined beyond `limit` states. */
+function explore(model: CallModel, faults: CallFaults, limit: number, mistake?: Mistake) {
+  const tables = createTables(model, faults, { hasLosses: false, isExact: false });
+  mistake?.(tables);
+  const space = new CallSpace(tables, faults, {
+    subsumes: false,
+    stutters: true,
+    admits: () => true,
+  });
+  const textOf = byIndex((view) => JSON.stringify(space.visible(view), withoutIdentity));
+  const targets = new Map<string, Set<string>>();
+  const graph = new Steps({ forbidden: false, classes: true });
+  space.begin(() => {});
+  for (let state = 0; state < space.size; state++) {
+    if (space.size > limit) return undefined;
+    const own = targets.get(textOf(space.view(state))) ?? new Set();
+    targets.set(textOf(space.view(state)), own);
+    graph.begin(state);
+    space.expand(state, (target, _, { kind }) => {
+      own.add(textOf(space.view(target)));
+      graph.add(target, 0, kind);
+    });
+    graph.end();
+  }
+  const steps = Array.from(targets, ([view, own]) => `${view} then ${[...own].sort()}`)
+    .sort()
+    .join();
+  const views = Array.from({ length: space.size }, (_, state) => textOf(space.view(state)));
+  return { tables, space, graph, views, steps };
+}
+
+type Explored = NonNullable<ReturnType<typeof explore>>;
+
+/** The views on the fair cycles among these states. A verdict only tells whether there is one. */
+function recurrentViews({ tables, graph, views }: Explored, includes: (state: number) => boolean) {
+  const region = Uint8Array.from(views, (_, state) => Number(includes(state)));
+  const found = new Set<string | undefined>();
+  const isNew = (component: readonly number[]) =>
+    component.some((state) => !found.has(views[state]));
+  // Each call gives only the components in which the fewest timers are early.
+  for (;;) {
+    const { components } = fairGraph(graph, region, tables.fairness, isNew);
+    if (components.length === 0) return found;
+    for (const state of components.flat()) found.add(views[state]);
+  }
+}
+
+/** Whether the reduced model or its hull lacks a view of the fair cycles, or of those that avoid one such view. */
+function losesCycle(
+  original: Explored,
+  reduced: Explored,
+  layout: Layout,
+  statesWithoutRule2: number,
+) {
+  return [undefined, ...recurrentViews(original, () => true)].slice(0, 6).some((avoided) => {
+    const rows = reduced.views.flatMap((view, state) => {
+      const values = reduced.space.values(state);
+      return view === avoided
+        ? []
+        : [[0, ...layout.order.map((column) => values[column] as number)]];
+    });
+    const region = layout.sets.of(rows);
+    const limits = { fewStates: 0, storableStates: 0, statesWithoutRule2 };
+    const hull = fairHull(layout, region, region, limits, new Set());
+    const found = recurrentViews(reduced, (state) =>
+      layout.includes(hull, reduced.space.values(state)),
+    );
+    return [...recurrentViews(original, (state) => original.views[state] !== avoided)].some(
+      (view) => !found.has(view),
+    );
+  });
+}
+
+const explicitVerdicts = (problem: Problem, tables: Tables) =>
+  enumerate(problem, 'exact', { tables, has: () => true }).search({ states: Infinity }).verdicts;
+
+function caseOf(seed: number) {
+  const draw = seededRandom(Math.imul(seed, 2_654_435_761) + 11);
+  draw(2);
+  const shape = seed % 8 === 1 ? 'alone' : seed % 16 === 5 ? 'contended' : 'any';
+  const system = seed % 4 === 0 ? cyclicDesign(seed) : generatedConsumers(seed, shape);
+  const { model, options } = goalOf(system, { stopAtViolation: false });
+  const faults = {
+    timeouts: Math.max(draw(2), Number(shape === 'alone')),
+    crashes: draw(2),
+    duplication: draw(6) === 0,
+    failover: false,
+  };
+  const original = explore(model, faults, maxStates);
+  if (original === undefined) return undefined;
+  const { space, tables } = original;
+  function sample(): View {
+    const view = model.view(space.visible(space.view(draw(space.size)))) as View;
+    const { messages: _, ...inbox } = view.inbox ?? {};
+    return { ...view, inbox };
+  }
+  const properties = [...model.properties, ...randomProperties(draw, sample)];
+  const problem = { model, options, faults, properties };
+  return { ...original, problem, expected: explicitVerdicts(problem, tables) };
+}
+
+type Case = NonNullable<ReturnType<typeof caseOf>>;
+
+/** A note for each property: `equal`, `equal by rule 2`, or why the planner would go on without the reduction. */
+function compare(original: Case, variant: Variant, mistake?: Mistake): string[] {
+  const { problem, expected } = original;
+  const { queues, merges, statesWithoutRule2 } = variants[variant];
+  const reduction = new DesignReduction(problem.model, queues, merges);
+  const reduced = untilSettled(() => explore(reduction.model, problem.faults, Infinity, mistake));
+  if (reduced?.steps !== original.steps) return ['wrong views or steps'];
+  if (reduced.tables.needs.mayWaitForever !== original.tables.needs.mayWaitForever)
+    return ['wrong about waits'];
+  const moves = new Moves(reduced.tables);
+  const order = [...Array(moves.columnCount).keys()];
+  const layout = new Layout(
+    new Diagrams(),
+    moves,
+    problem.faults,
+    variant === 'all' ? order.reverse() : order,
+  );
+  const request = { ...problem, reduction: variant === 'rule 2' ? undefined : reduction };
+  const decider = new SetVerdicts(request, reachability(reduction.model, layout)(), {
+    fewStates: 0,
+    statesWithoutRule2,
+  });
+  if (losesCycle(original, reduced, layout, statesWithoutRule2)) return ['wrong cycles'];
+  return problem.properties.map((property, at) => {
+    try {
+      const found = decider.of(property);
+      if (found === undefined) return 'too coarse';
+      if (found.verdict !== expected[at]?.verdict) return `wrong verdict on "${property.name}"`;
+      if (!found.livelocks?.awaited?.size) return 'equal';
+      const isTrue =
+        variant !== 'rule 2' ||
+        holdsAsStated(
+          { ...problem, properties: [property] },
+          found,
+          reduced.tables,
+          original.tables,
+        );
+      return isTrue ? 'equal by rule 2' : `wrong assumptions of "${property.name}"`;
+    } catch (error) {
+      if (error instanceof NotReducible && property.kind === 'transition') return 'reads the queue';
+      throw error;
+    }
+  });
+}
+
+function untilSettled<T>(search: () => T): T {
+  try {
+    return search();
+  } catch (error) {
+    if (error instanceof Refined) return untilSettled(search);
+    throw error;
+  }
+}
+
+/** Whether the explicit search proves the property with rule 2 for only the named calls, and rule 3 only if it was used. */
+function holdsAsStated(
+  problem: Problem,
+  { livelocks }: EngineVerdict,
+  reduced: Tables,
+  tables: Tables,
+): boolean {
+  const stated = reduced.fairness.assumptionsAbout(livelocks ? [livelocks] : []).join();
+  const { fairness } = tables;
+  const classesOf = byIndex((kind) => {
+    const none = new Set<number>();
+    const [own = ''] = fairness.assumptionsAbout([
+      { taken: none, enabled: none, awaited: new Set([kind]) },
+    ]);
+    const call = own.replace(/^calls of | eventually succeed$/g, '');
+    const isNamed = stated.includes(call) || new RegExp(`${call.split('(')[0]}[, ]`).test(stated);
+    return isNamed ? fairness : fairness.scheduling;
+  });
+  const weaker = {
+    ...fairness,
+    actionOf: (kind: number) => classesOf(kind).actionOf(kind),
+    dischargedBy: (kind: number) => classesOf(kind).dischargedBy(kind),
+    preempts: livelocks?.taken.size ? fairness.preempts : undefined,
+    assumptionsAbout: () => [],
+  } as unknown as Tables['fairness'];
+  return explicitVerdicts(problem, { ...tables, fairness: weaker })[0]?.verdict === 'holds';
+}
+
+const isWrong = (note: string): boolean => note.startsWith('wrong');
+
+test('no reduction changes the views or verdicts of generated designs', {
+  timeout: 3_600_000,
+}, () => {
+  const notes: string[] = [];
+  for (let seed = 1, compared = 0; compared < deepSized(300, 8); seed++) {
+    const original = caseOf(seed);
+    if (original === undefined) continue;
+    compared++;
+    for (const variant of Object.keys(variants) as Variant[]) {
+      const found = compare(original, variant);
+      expect(found.filter(isWrong), `${variant}, seed ${seed}`).toEqual([]);
+      notes.push(...found);
+    }
+  }
+  expect(notes).toContain('equal by rule 2');
+  expect(notes.filter((note) => note === 'too coarse').length).toBeLessThan(notes.length / 100);
+});
+
+type Timer = ReturnType<Tables['services'][number]['timers']>[number];
+
+const withLateAcks =
+  (change: (ack: Timer, tables: Tables) => Timer[]): Mistake =>
+  (tables) => {
+    for (const table of tables.services) {
+      const { timers } = table;
+      table.timers = (state) =>
+        timers(state).flatMap((one) => (one.isAlert ? change(one, tables) : one));
+    }
+  };
+
+const withFairness =
+  (change: (fairness: Tables['fairness']) => Partial<Tables['fairness']>): Mistake =>
+  ({ fairness }) =>
+    void Object.assign(fairness, change(fairness));
+
+const joinSleeps: Mistake = ({ callers }) => {
+  for (const table of callers) {
+    const { moves } = table;
+    const awake = (state: number) =>
+      moves(state).local.find(({ step }) => step.type === 'wake')?.target ?? state;
+    table.moves = (state) => ({
+      local: moves(state).local,
+      arrivals: moves(state).arrivals.map((arrival) => ({
+        ...arrival,
+        edgesFor: (outcome) =>
+          arrival.edgesFor(outcome).map((edge) => ({ ...edge, target: awake(edge.target) })),
+      })),
+    });
+  }
+};
+
+/** Each has a seed that shows it. If a generator changes, the test goes on with designs of the same shape. */
+test.each<[string, Variant, number, Mistake]>([
+  ['a late ack never arrives', 'receipts', 74, withLateAcks(() => [])],
+  [
+    'a late ack is fair',
+    'receipts',
+    1,
+    withLateAcks((ack, { fairness }) => [{ ...ack, kind: fairness.ofTimer('inbox', ack.name) }]),
+  ],
+  ['a sleep is joined to the call before it', 'histories', 21, joinSleeps],
+  [
+    'a step discharges only its own class',
+    'rule 2',
+    88,
+    withFairness(({ actionOf }) => ({ dischargedBy: (kind) => [actionOf(kind)] })),
+  ],
+  [
+    'an assumption is not stated',
+    'rule 2',
+    12,
+    withFairness((fairness) => {
+      const about = fairness.assumptionsAbout.bind(fairness);
+      return {
+        assumptionsAbout: (all) =>
+          about(
+            all.map((one) => ({ ...one, awaited: new Set([...(one.awaited ?? [])].slice(1)) })),
+          ),
+      };
+    }),
+  ],
+])('the comparison notices that %s', { timeout: 600_000 }, (_, variant, first, mistake) => {
+  const isNoticed = (seed: number) => {
+    const original = caseOf(seed);
+    return original !== undefined && compare(original, variant, mistake).some(isWrong);
+  };
+  expect(Array.from({ length: 50 }, (_, index) => first + 16 * index).some(isNoticed)).toBe(true);
+});
