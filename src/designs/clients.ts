@@ -123,9 +123,11 @@ export function withClients<T>(
       operationOf(service, operation, stack),
     );
     const operationsByName = strict(calls, `${name} has no operation`) as never;
+    const behind = (operation: string, policies: readonly Policy[]) =>
+      withPolicies(operationOf(service, operation, undefined), policies);
     const client = withTrackedGenerators(
       name,
-      service.clientWith?.(operationsByName, stacks[stack ?? '']?.policies ?? []) ??
+      service.clientWith?.(operationsByName, stacks[stack ?? '']?.policies ?? [], behind) ??
         service.client(operationsByName),
     );
     if (Object(client) === client)

@@ -39,8 +39,14 @@ export interface NamedService extends Service {
     operation: string,
     input: never,
   ) => ConnectionUse | undefined;
-  /** Builds the client, if that depends on the policies around its calls. */
-  readonly clientWith?: (operations: never, policies: readonly Policy[]) => unknown;
+  /** The operation that only continues an earlier request, so that `errorRate` does not apply to it again. */
+  readonly continuesWith?: string;
+  /** Builds the client, if that depends on the policies around its calls. `behind` gives an operation other policies. */
+  readonly clientWith?: (
+    operations: never,
+    policies: readonly Policy[],
+    behind: (operation: string, policies: readonly Policy[]) => unknown,
+  ) => unknown;
 }
 
 export interface ServiceTimer<S> extends Timer<S> {

@@ -92,7 +92,7 @@ describe('a run with crashes and losses', () => {
         const trace = traceOf(system, file);
         const end = designView(designOf(system) as never, replay(system, file).end);
         for (const [service, state] of Object.entries(stateAfter(trace, trace.steps.length))) {
-          const { openTransactions: _, ...visible } = Object(end[service]);
+          const { openTransactions: _, '#outcomes': __, ...visible } = Object(end[service]);
           if (service in end && !('memory' in visible)) expect(state).toEqual(visible);
         }
         const calls = trace.steps.filter(({ call }) => call !== undefined);

@@ -4,7 +4,7 @@ import type { Request } from '../store.ts';
 
 /** The call as one on a connection of its service. */
 export function connectedCall(plain: Call, use: ConnectionUse): Call {
-  const { name, opens = false, closes = false, ifOvertaken } = use;
+  const { name, opens = false, closes = false, ifOvertaken, waitProbe } = use;
   const id = `${plain.service.id} ${name}`;
   const overtaken = (orphan: string | undefined): Call | undefined =>
     ifOvertaken === 'is executed' || (ifOvertaken !== undefined && orphan !== undefined)
@@ -17,6 +17,9 @@ export function connectedCall(plain: Call, use: ConnectionUse): Call {
   return {
     ...plain,
     connection: { id, opens, closes, overtaken, closing: closingCall(plain, use) },
+    ...(waitProbe !== undefined && {
+      waitProbe: { ...plain, request: { ...(plain.request as Request), input: waitProbe } },
+    }),
     countsAsEffect: ifOvertaken !== 'is executed',
   };
 }

@@ -190,6 +190,7 @@ function callBuilder(
       executesDuplicates: keyOf === undefined && !isReadOnly,
       isReadOnly,
       onSent: () => graph.add(id, name, written?.operation ?? operation),
+      ...(operation === named.continuesWith && { isContinuation: true }),
     };
     const use = connectionUseOf(named, request);
     return use ? connectedCall(call, use) : call;

@@ -1,6 +1,6 @@
 /** The differences from PostgreSQL that could hide a bug, each for the requests that it concerns. */
 
-import type { State } from './database-connections.ts';
+import { liveEntries, replacedOrphans, type State } from './database-connections.ts';
 import { columnOf, compareBy, maxPermuted } from './database-order.ts';
 import { distinct, matches, type Row, type Tables } from './database-rows.ts';
 import type { Isolation, Statement } from './database-transactions.ts';
@@ -24,7 +24,16 @@ export const databaseAssumptions = (defaultIsolation: Isolation) =>
     if (Object(response).error === 'deadlock')
       yield 'a deadlock is detected at once, while PostgreSQL waits for its deadlock_timeout';
     if (operation === 'execute' && Object(input).isAtomic)
-      yield 'a statement behind a failover or a fallback takes all its locks at once';
+      yield 'a statement that a policy can reroute takes its locks and its serial number, and commits, in one step';
+    if (operation === 'execute' && isolation !== 'read-committed')
+      yield 'statements on their own that write one row do not overlap, while in PostgreSQL one can fail with serialization-failure';
+    if (
+      (operation === 'execute' || Object(input).mayGoOn) &&
+      liveEntries(state).some(
+        ([name, own]) => own.isAlone && replacedOrphans(state, name, own).length > 0,
+      )
+    )
+      yield 'of the equal statements that a program has left waiting, only one takes effect, or three if they increment';
     if (Object(input).table !== undefined)
       yield* ofStatement(input as Statement, state, isAlone ? response : Object(response).output);
   };

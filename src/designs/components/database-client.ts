@@ -1,6 +1,7 @@
 /** The client of the database: statements and transactions as sequential code. */
 import type { Policy } from '../../patterns/resilience/policy.ts';
 import { withTrackedGenerators } from '../clients.ts';
+import { snapshotOf } from '../data.ts';
 import { CallError, reject } from '../errors.ts';
 import { mistake } from '../guards/user-code.ts';
 import type { Steps } from '../steps.ts';
@@ -14,7 +15,7 @@ import {
   statementsOf,
 } from './database-interface.ts';
 import type { Row } from './database-rows.ts';
-import type { Response, Rollback, StatementAlone } from './database-server.ts';
+import type { Response, Resume, Rollback, StatementAlone } from './database-server.ts';
 import type { Isolation, Statement } from './database-transactions.ts';
 
 export interface DatabaseClient<T> extends Statements<T> {
@@ -35,7 +36,7 @@ interface Calls {
   execute(statement: StatementAlone): Steps<Reply>;
   begin(request: OnConnection & { isolation: Isolation }): Steps;
   statement(statement: Statement & OnConnection): Steps<Response>;
-  resume(request: OnConnection): Steps<Reply>;
+  resume(request: Resume): Steps<Reply>;
   commit(request: OnConnection): Steps<Response>;
   rollback(request: Rollback): Steps<Outcome | undefined>;
 }
@@ -51,22 +52,38 @@ function freeConnection(thread: Thread): OnConnection {
 /** After these errors, a caller expects that its request may still take effect. */
 const indefiniteErrors = ['timeout', 'outcome-unknown', 'cancelled'];
 
+const hedgesWritesElsewhere = ({ kind, options }: Policy): boolean =>
+  kind === 'hedge' &&
+  Object(options).calls !== 'idempotent' &&
+  Object(options).replicas?.some((id: string) => id.endsWith('.execute'));
+
 export function databaseClient<T>(
   calls: Calls,
   defaultIsolation: Isolation,
   policies: readonly Policy[],
+  behind?: (operation: 'resume', policies: readonly Policy[]) => Calls['resume'],
 ): DatabaseClient<T> {
   const hasPolicy = (...kinds: string[]) => policies.some(({ kind }) => kinds.includes(kind));
   // A request that is sent elsewhere could not be resumed there.
-  const atomicity = hasPolicy('failover', 'fallback') && ({ isAtomic: true } as const);
+  const atomicity =
+    (hasPolicy('failover', 'fallback') || policies.some(hedgesWritesElsewhere)) &&
+    ({ isAtomic: true } as const);
+  // A pause is no request of the user's, so it takes no token.
+  const resumePaused =
+    behind && hasPolicy('rate-limit')
+      ? behind(
+          'resume',
+          policies.filter(({ kind }) => kind === 'retry' || kind === 'timeout'),
+        )
+      : calls.resume;
 
   /** Each call but the last takes the statement past a row or a key, so the loop is bounded. */
-  function* outcomeOf(on: OnConnection, first: Reply): Steps<Outcome> {
+  function* outcomeOf(on: Resume, first: Reply): Steps<Outcome> {
     for (let [reply, number] = [first, 1]; ; number++) {
       if (typeof reply === 'number' || Array.isArray(reply)) return { output: reply };
       if (!('waits' in reply)) return reply;
       runningThread().continuation = { number, failsAlike: !on.isAlone };
-      reply = yield* calls.resume(on);
+      reply = yield* (reply.waits === 'for a lock' ? calls.resume : resumePaused)(on);
     }
   }
 
@@ -103,21 +120,26 @@ export function databaseClient<T>(
     body: (send: Send, turns: Turns) => Steps<R>,
   ): Steps<R> {
     const [thread, turns] = [runningThread(), new Turns()];
-    const send: Send = (statement) =>
-      turns.take(function* () {
-        // As in PostgreSQL, nothing runs after a statement that has failed or was cancelled.
-        if (turns.isBroken) reject('transaction-aborted');
-        return outputOf(yield* outcomeOf(on, yield* calls.statement({ ...on, ...statement })));
+    let hasEnded = false;
+    function* send(given: Statement): Steps<unknown> {
+      // The program can change its objects while the statement waits for its turn.
+      const statement = turns.haveSucceeded ? given : snapshotOfStatement(given);
+      return yield* turns.take(function* () {
+        // As in PostgreSQL, a transaction runs nothing after a statement that has failed or was cancelled.
+        if (hasEnded || (turns.isBroken && !on.sessionOn)) reject('transaction-aborted');
+        const reply = yield* calls.statement({ ...on, ...statement });
+        return outputOf(yield* outcomeOf(on.sessionOn ? { ...on, statement } : on, reply));
       });
+    }
     const depth = depths.get(thread) ?? 0;
     try {
       depths.set(thread, depth + 1);
       return yield* body(send, turns);
     } catch (error) {
-      turns.isBroken = true;
+      hasEnded = true;
       return yield* giveUp(error, () => calls.rollback(on));
     } finally {
-      turns.isBroken = true;
+      hasEnded = true;
       depths.set(thread, depth);
     }
   }
@@ -165,6 +187,14 @@ export function databaseClient<T>(
   }
 
   return { ...statementsOf<T>(alone), transaction, session };
+}
+
+function snapshotOfStatement(statement: Statement): Statement {
+  try {
+    return snapshotOf(statement, `the input of ${statement.kind}`);
+  } catch (error) {
+    throw mistake((error as Error).message);
+  }
 }
 
 const outputOf = (outcome: Outcome): unknown =>

@@ -10,8 +10,25 @@ import type { Claim, Transaction } from './database-transactions.ts';
 
 export type Outcome = { readonly output: unknown } | { readonly error: string };
 
-/** An outcome stays only while its client may still ask for it. Any other transaction that is gone has timed out. */
 export type State = { readonly openTransactions: Record<string, Transaction | Outcome> };
+
+/**
+ * The field of the state with the outcomes for which a client may still ask, if there are any. After a crash none does,
+ * so they must not count as open. Any other transaction that is gone has timed out.
+ */
+export const outcomesField = '#outcomes';
+
+type Outcomes = { [outcomesField]?: Readonly<Record<string, Outcome>> };
+
+/** The outcome that waits for the client of a connection, or else its transaction. */
+export const entryOf = (state: State & Outcomes, name: string): Transaction | Outcome | undefined =>
+  state[outcomesField]?.[name] ?? state.openTransactions[name];
+
+export function setOutcome(state: State & Outcomes, name: string, outcome?: Outcome): void {
+  const { [name]: _, ...others } = state[outcomesField] ?? {};
+  if (outcome === undefined && Object.keys(others).length === 0) delete state[outcomesField];
+  else state[outcomesField] = { ...others, ...(outcome && { [name]: outcome }) };
+}
 
 /** What every request says about its connection. */
 export interface OnConnection {
@@ -47,6 +64,8 @@ export function connectionUse(
       return { name, opens: true, ifOvertaken: 'is executed' };
     case 'commit':
       return { name, ifOvertaken: 'goes to the orphan', isDeliveredOnce: !input.mayRepeat };
+    case 'resume':
+      return { name, waitProbe: copyOf({ ...input, isProbe: true }) };
     case 'begin': {
       const { connection, sessionOn } = input;
       const closing = {
@@ -78,6 +97,7 @@ export const timeoutName = (name: string): string => `the ${name} times out`;
 export function open(state: State, connection: string, own: Transaction): void {
   const left = abandon(state, connection, state.openTransactions[connection]);
   state.openTransactions[connection] = own;
+  setOutcome(state, connection);
   // No request goes to an abandoned statement, which the server finishes by itself.
   const orphans = own.isAlone ? [] : orphansOf(state, connection).map(([name]) => name);
   const orphan = own.isAlone ? undefined : left;
@@ -92,9 +112,22 @@ export function open(state: State, connection: string, own: Transaction): void {
 const orphansOf = (state: State, connection: string) =>
   liveEntries(state).filter(([, { orphanOf }]) => orphanOf === connection);
 
+/** Each of several equal increments has an effect of its own, so this many stay. */
+const maxEqualIncrements = 3;
+
+/** The equal orphans that make way for this one, so that a worker cannot leave infinitely many. */
+export function replacedOrphans(state: State, connection: string, own: Transaction): string[] {
+  const workOf = ({ claims, waiting }: Transaction) => copyOf([claims, waiting?.statement]);
+  const changes = Object.values(own.waiting?.statement.values ?? {});
+  return orphansOf(state, connection)
+    .filter(([, other]) => isSame(workOf(other), workOf(own)))
+    .slice(changes.some((change) => 'increment' in Object(change)) ? maxEqualIncrements - 1 : 0)
+    .map(([name]) => name);
+}
+
 /**
  * Keeps what others can still notice of a transaction that its client has left: its locks, and what a late commit needs.
- * Returns its new name. It replaces an equal orphan, so that a worker cannot leave infinitely many.
+ * Returns its new name.
  */
 export function abandon(state: State, connection: string, own: Transaction | Outcome | undefined) {
   if (!isLive(own)) return undefined;
@@ -103,9 +136,7 @@ export function abandon(state: State, connection: string, own: Transaction | Out
     ? own
     : { ...lasting, claims: own.claims.filter(holdsLock) };
   if (!own.isAlone && kept.claims.length === 0) return undefined;
-  const workOf = ({ claims, waiting }: Transaction) => copyOf([claims, waiting?.statement]);
-  for (const [name, other] of orphansOf(state, connection))
-    if (isSame(workOf(other), workOf(kept))) delete state.openTransactions[name];
+  for (const name of replacedOrphans(state, connection, kept)) delete state.openTransactions[name];
   let name = `abandoned ${connection}`;
   for (let count = 2; name in state.openTransactions; count++)
     name = `abandoned ${connection} (${count})`;
@@ -114,8 +145,8 @@ export function abandon(state: State, connection: string, own: Transaction | Out
 }
 
 /** Ends a transaction. `outcome` is kept for its client, if it has one. */
-export function close({ openTransactions }: State, name: string, outcome?: Outcome): void {
-  const own = openTransactions[name];
-  if (outcome && isLive(own) && own.orphanOf === undefined) openTransactions[name] = outcome;
-  else delete openTransactions[name];
+export function close(state: State, name: string, outcome?: Outcome): void {
+  const own = state.openTransactions[name];
+  delete state.openTransactions[name];
+  setOutcome(state, name, isLive(own) && own.orphanOf === undefined ? outcome : undefined);
 }

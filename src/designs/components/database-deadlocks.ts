@@ -6,6 +6,17 @@ import type { Schema, Transaction } from './database-transactions.ts';
 export const blockersOf = (own: Transaction, all: readonly Transaction[], schema: Schema) =>
   all.filter((other) => other !== own && !canResume(own, { schema, others: [other] }));
 
+/** Whether it waits, perhaps through others, for a statement on its own that is running. Such a wait is too short to time out. */
+export function waitsBriefly(own: Transaction, all: readonly Transaction[], schema: Schema) {
+  const awaited = new Set(blockersOf(own, all, schema));
+  for (const one of awaited) {
+    const blockers = blockersOf(one, all, schema);
+    if (one.isAlone && blockers.length === 0) return true;
+    for (const blocker of blockers) awaited.add(blocker);
+  }
+  return false;
+}
+
 /** A cycle of waits that begins with this transaction. Empty if there is none. */
 export function deadlockOf(own: Transaction, all: readonly Transaction[], schema: Schema) {
   const paths = new Map([[own, [own]]]);

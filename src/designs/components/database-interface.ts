@@ -14,6 +14,11 @@ export type Serial = number & { readonly isSerial?: true };
 
 type WithoutSerial<R> = { [C in keyof R as 'isSerial' extends keyof R[C] ? never : C]: R[C] };
 
+/** The tables that have a column of the type `Serial`. */
+export type SerialTables<T> = {
+  [K in keyof T]: keyof T[K] extends keyof WithoutSerial<T[K]> ? never : K;
+}[keyof T];
+
 type Term<R> = `${keyof R & string}${'' | ' asc' | ' desc'}`;
 
 interface Selection<R> {

@@ -34,6 +34,10 @@ export function compareBy(terms: readonly string[], a: Row, b: Row): number {
 export const tiesOf = (pending: readonly Target[]): Target[] =>
   pending.filter(({ rank }) => rank === pending[0]?.rank);
 
+/** The order of a scan that runs backwards. */
+export const reversedTies = (pending: readonly Target[]): Target[] =>
+  pending.toReversed().sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
+
 export const anyOf = (ties: readonly Target[], { choose }: Surroundings): Target =>
   choose(ties.length > maxPermuted ? ([ties[0], ties.at(-1)] as Target[]) : ties);
 

@@ -11,6 +11,7 @@ import {
   abandon,
   close,
   connectionName,
+  entryOf,
   holdsLock,
   isLive,
   liveEntries,
@@ -18,10 +19,11 @@ import {
   type Outcome,
   open,
   type State,
+  setOutcome,
   timeoutName,
 } from './database-connections.ts';
-import { blockersOf, deadlockOf } from './database-deadlocks.ts';
-import type { Tables } from './database-rows.ts';
+import { blockersOf, deadlockOf, waitsBriefly } from './database-deadlocks.ts';
+import { isSame, type Tables } from './database-rows.ts';
 import { isUnserializable } from './database-serializable.ts';
 import { canResume, resume, type Stop, start } from './database-statements.ts';
 import {
@@ -42,6 +44,9 @@ export type StatementAlone = Statement & OnConnection & { readonly isAtomic?: tr
 
 /** With `mayGoOn`, the client has only stopped waiting for a statement on its own, and need not have cancelled it. */
 export type Rollback = OnConnection & { readonly mayGoOn?: true };
+
+/** A session repeats its statement, since a late one can have taken its place. For `isProbe`, see `ConnectionUse`. */
+export type Resume = OnConnection & { readonly statement?: Statement; readonly isProbe?: true };
 
 const isolations: readonly string[] = ['read-committed', 'snapshot', 'serializable'];
 
@@ -91,7 +96,10 @@ export function databaseOperations(schema: Schema, defaultIsolation: Isolation) 
 
   function within(state: State, request: FromCaller<OnConnection>, work: Work): Response {
     const name = connectionName(request.caller, request.input);
-    return request.overtaken ? timedOut : advance(state, schema, name, work);
+    if (request.overtaken) return timedOut;
+    const response = advance(state, schema, name, work);
+    if (request.input.isAlone) setOutcome(state, name);
+    return response;
   }
 
   return {
@@ -104,21 +112,30 @@ export function databaseOperations(schema: Schema, defaultIsolation: Isolation) 
       const own = begin(isolation, request.caller, surroundings(state, schema).tables);
       open(state, connectionName(request.caller, request.input), { ...own, mayRepeat, sessionOn });
     },
-    statement: (state: State, request: FromCaller<Statement & OnConnection>) =>
-      within(state, request, (own, around) => {
-        const { connection: _, sessionOn: __, ...statement } = request.input;
-        if (own.waiting !== undefined) reject('transaction-aborted');
+    statement(state: State, request: FromCaller<Statement & OnConnection>) {
+      const { connection: _, sessionOn, ...statement } = request.input;
+      if (sessionOn && !request.overtaken)
+        setOutcome(state, connectionName(request.caller, request.input));
+      return within(state, request, (own, around) => {
+        if (own.waiting !== undefined && !sessionOn) reject('transaction-aborted');
         return start(own, prepared(state, schema, statement), around);
-      }),
-    resume(state: State, request: FromCaller<OnConnection>): unknown {
-      const response = within(state, request, (own, around) =>
-        canResume(own, around) ? resume(own, around) : block(),
-      );
+      });
+    },
+    resume(state: State, request: FromCaller<Resume>): unknown {
+      const { statement, isProbe } = request.input;
+      const response = within(state, request, (own, around) => {
+        if (statement && !isSame(own.waiting?.statement, statement))
+          return start(own, statement, around);
+        if (canResume(own, around)) return resume(own, around);
+        return isProbe && waitsBriefly(own, around.others, schema)
+          ? { waits: 'for a lock' }
+          : block();
+      });
       return request.input.isAlone && 'output' in response ? response.output : response;
     },
     commit(state: State, { caller, input, overtaken }: FromCaller<OnConnection>): Response {
       const name = overtaken ? (overtaken.orphan ?? '') : connectionName(caller, input);
-      if (input.mayRepeat && !(name in state.openTransactions)) return { error: 'repeated' };
+      if (input.mayRepeat && entryOf(state, name) === undefined) return { error: 'repeated' };
       return advance(state, schema, name, (own, around) => {
         if (own.waiting !== undefined) reject('transaction-aborted');
         publish(state, own, around);
@@ -132,7 +149,7 @@ export function databaseOperations(schema: Schema, defaultIsolation: Isolation) 
     /** Returns the outcome of a statement on its own that has ended before. */
     rollback(state: State, { caller, input, overtaken }: FromCaller<Rollback>) {
       const name = connectionName(caller, input);
-      const own = overtaken ? undefined : state.openTransactions[name];
+      const own = overtaken ? undefined : entryOf(state, name);
       if (own === undefined) return undefined;
       close(state, name);
       if (!isLive(own)) return input.isAlone && !input.mayGoOn ? own : undefined;
@@ -157,6 +174,7 @@ export const databaseTimers = (state: State, schema: Schema, afterMs: number) =>
         },
       ];
     if (own.isAlone && !own.claims.some(holdsLock)) return [];
+    if (own.isAlone && waitsBriefly(own, liveTransactions(state), schema)) return [];
     const { orphanOf, mayRepeat, owner, sessionOn } = own;
     const connection = orphanOf ?? name;
     const firstName = sessionOn ? `keepalive of the ${connection}` : timeoutName(connection);
@@ -208,11 +226,8 @@ function advance(
   work: Work,
   isRequest = true,
 ): Response {
-  const own = state.openTransactions[name] ?? timedOut;
-  if (!isLive(own)) {
-    if ('output' in own) close(state, name);
-    return own;
-  }
+  const own = entryOf(state, name) ?? timedOut;
+  if (!isLive(own)) return own;
   const around = { ...surroundings(state, schema, own), ...(!isRequest && withoutChoices) };
   const response = attempt(() => {
     const result = work(own, around);
@@ -220,8 +235,15 @@ function advance(
     return finished(state, own, result, around);
   });
   if ('error' in response || (own.isAlone && 'output' in response))
-    close(state, name, own.mayRepeat || !isRequest ? response : undefined);
+    conclude(state, name, own, own.mayRepeat || !isRequest ? response : undefined);
   return response;
+}
+
+/** Ends a statement and its transaction. A session outlasts a failed statement, and keeps its locks. */
+function conclude(state: State, name: string, own: Transaction, outcome?: Outcome): void {
+  if (own.sessionOn === undefined) return close(state, name, outcome);
+  own.waiting = undefined;
+  setOutcome(state, name, outcome);
 }
 
 const withoutChoices: Pick<Surroundings, 'choose'> = { choose: ([first]) => first as never };
@@ -233,7 +255,7 @@ function breakDeadlocks(state: State, own: Transaction, around: Surroundings): v
   const victim = around.choose(cycle);
   if (victim === own) reject('deadlock');
   for (const [name, one] of liveEntries(state))
-    if (one === victim) close(state, name, { error: 'deadlock' });
+    if (one === victim) conclude(state, name, one, { error: 'deadlock' });
   breakDeadlocks(state, own, around);
 }
 

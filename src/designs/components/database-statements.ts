@@ -3,7 +3,7 @@
  * changes them one by one. It waits for the transaction that has a row or a unique key, and keeps its locks meanwhile.
  */
 import { reject } from '../errors.ts';
-import { anyOf, maxPermuted, ranked, selected, tiesOf } from './database-order.ts';
+import { anyOf, maxPermuted, ranked, reversedTies, selected, tiesOf } from './database-order.ts';
 import {
   changed,
   distinct,
@@ -65,7 +65,7 @@ function find(own: Transaction, { table, where = {} }: Statement, around: Surrou
   return [
     ...merged(base, versions(own.claims, table, 'before')).map((row): Target => ({ row })),
     ...own.claims.flatMap((claim) =>
-      claim.table === table && claim.after ? [{ row: claim.after, claim }] : [],
+      claim.table === table && claim.after ? [{ row: claim.after, claim: { ...claim } }] : [],
     ),
   ].filter(({ row }) => matches(row, where));
 }
@@ -110,6 +110,7 @@ function proceed(
     const isFree = hasChoices && (taken > 0 || awaited === undefined);
     const target = isFree ? nextTarget(progress, around, pauses) : lowest;
     hasChoices &&= !progress.isLarge;
+    if (progress.isLarge && target !== lowest) progress.pending = reversedTies(progress.pending);
     if (!isSame(target, lowest)) order = { isReordered: true };
     // The first updater wins: a snapshot cannot overwrite a change that it has not seen.
     if (isOutdated(own, table, target)) reject('serialization-failure');
@@ -162,7 +163,7 @@ function take(
 ): void {
   const { kind, table, where = {}, values = {}, orderBy } = progress.statement;
   const { row } = target;
-  const held = own.claims.find((candidate) => isSame(candidate, target.claim));
+  const held = target.claim && own.claims.find((candidate) => isSame(candidate, target.claim));
   const claim = held ?? { table, before: row, after: row };
   if (held === undefined) own.claims.push(claim);
   if (!matches(row, where)) return;

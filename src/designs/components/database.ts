@@ -6,6 +6,7 @@ import { type Capacity, type Service, service } from '../service.ts';
 import { databaseAssumptions } from './database-assumptions.ts';
 import { type DatabaseClient, databaseClient } from './database-client.ts';
 import { connectionUse, type State } from './database-connections.ts';
+import type { SerialTables } from './database-interface.ts';
 import { databaseNotation } from './database-notation.ts';
 import { merged, type Row, type Tables } from './database-rows.ts';
 import {
@@ -29,9 +30,9 @@ interface TableOptions<R> {
 }
 
 /** With serial columns, the state has the last number of each of their tables. */
-type Sequences<T> = 'sequences' extends keyof T
+type Sequences<T> = [SerialTables<T>] extends [never]
   ? unknown
-  : { readonly sequences: Readonly<Record<keyof T, number>> };
+  : { readonly sequences: Readonly<Record<SerialTables<T>, number>> };
 
 interface DatabaseOptions extends Capacity {
   /** The isolation level of statements on their own, and the default of transactions. Default `read-committed`. */
@@ -56,8 +57,8 @@ export function database<T extends object>(
   validateIsolation(defaultIsolation);
   // At serializable, the other transactions note what a query has read.
   const notesReads = defaultIsolation === 'serializable';
-  const clientWith = (calls: unknown, policies: readonly Policy[]) =>
-    databaseClient<T>(calls as never, defaultIsolation, policies);
+  const clientWith = (calls: unknown, policies: readonly Policy[], behind?: never) =>
+    databaseClient<T>(calls as never, defaultIsolation, policies, behind);
   const server = service({
     ...capacity,
     state: initial,
@@ -84,6 +85,7 @@ export function database<T extends object>(
     connectionUse: (caller: string, operation: string, input: object) =>
       connectionUse(caller, operation, input, transactionTimeoutMs),
     clientWith,
+    continuesWith: 'resume',
     assumptions: databaseAssumptions(defaultIsolation),
     allAssumptions: [
       'its differences from PostgreSQL, which docs/components.md lists, do not matter',

@@ -10,6 +10,7 @@ import {
   type Choice,
   defineNode,
   defineProcess,
+  type Family,
   type Node,
   type Process,
 } from '../../model/machine/process.ts';
@@ -62,8 +63,17 @@ export function serviceNode(service: NamedService): Node {
   });
   return defineNode({
     processes: { ...node.processes, desk },
-    families: { ...node.families, ...timerFamily },
+    families: { ...node.families, work: workOf(node, service), ...timerFamily },
   });
+}
+
+function workOf({ families }: Node, { continuesWith, options }: NamedService): Family {
+  const work = families.work as Family;
+  if (continuesWith === undefined || !options.errorRate) return work;
+  const cannotFail = ({ context }: { context: { input: { operation: string } } }) =>
+    context.input.operation === continuesWith;
+  const machine = work.process.machine.provide({ guards: { cannotFail } });
+  return { ...work, process: { ...work.process, machine } };
 }
 
 function withStore(dispatcher: AnyStateMachine, service: NamedService): AnyStateMachine {

@@ -7,6 +7,7 @@ import { type Executed, findProcess, type NodeState } from '../../model/node/nod
 import type { View } from '../../model/system/view.ts';
 import type { DispatcherContext } from '../../patterns/services/dispatcher-context.ts';
 import type { Failed, Reply } from '../../patterns/services/messages.ts';
+import { outcomesField } from '../components/database-connections.ts';
 import { isDatabase } from '../components/database-notation.ts';
 import type { Parts } from '../design.ts';
 import type { StoreContext } from '../messages/execution.ts';
@@ -19,7 +20,7 @@ import type { Calls } from './calls.ts';
 /** The state without the bookkeeping of a database. */
 export function visibleState(service: NamedService, state: unknown): unknown {
   if (!isDatabase(service)) return state;
-  const { openTransactions: _, ...tables } = state as Record<string, unknown>;
+  const { openTransactions: _, [outcomesField]: __, ...tables } = state as Record<string, unknown>;
   return tables;
 }
 

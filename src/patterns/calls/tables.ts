@@ -125,6 +125,8 @@ export function createTables(
     return requestOf(call);
   }
 
+  const waitOf = (call: Call): Request => requestOf(call.waitProbe ?? call);
+
   const callers = model.callers.map((caller: ReducedCaller) => {
     const untimed = callerRules(caller, faults);
     const rules = faults.durations === undefined ? untimed : withDurations(caller, untimed);
@@ -153,7 +155,7 @@ export function createTables(
           target: idOf(step.next),
           timeouts: step.cost === 'timeouts' ? 1 : 0,
           crashes: step.cost === 'crashes' ? 1 : 0,
-          blocked: step.whileBlocked === true ? requestOf(step.awaited ?? step.call) : undefined,
+          blocked: step.whileBlocked === true ? waitOf(step.awaited ?? step.call) : undefined,
         }));
     };
     const moves = byIndex((id): CallerMoves => {

@@ -1,5 +1,5 @@
 /** The connections and locks of the database in a check. A violation has been replayed, and a `holds` tested with runs. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, expectTypeOf, test } from 'vitest';
 import {
   all,
   type CallError,
@@ -15,8 +15,8 @@ import {
   worker,
   workflow,
 } from '../../../src/designs/index.ts';
-import { run, verify } from '../../../src/index.ts';
-import { retry } from '../../../src/patterns/index.ts';
+import { constant, run, verify } from '../../../src/index.ts';
+import { hedge, rateLimit, retry } from '../../../src/patterns/index.ts';
 import { full } from '../../sizes.ts';
 
 type Tables = { rows: { id: number; n: number }; events: { id: Serial; name: string } };
@@ -161,6 +161,32 @@ describe('a connection', () => {
     ).toBe(true);
   });
 
+  test('lets each attempt at an increment take effect after it has timed out', () => {
+    function* twice(db: Db) {
+      try {
+        yield* add(db);
+      } catch {
+        yield* add(db);
+      }
+    }
+    const holds: Body = (db) =>
+      db.transaction((tx) => all([tx.selectForUpdate('rows', { id: 1 }), sleep(5000)]));
+    expect(can(jobs(twice, holds), isDoubled, timed, { transactionTimeoutMs: 9000 })).toBe(true);
+  });
+
+  test('sends a parallel statement as it was when it started', () => {
+    const reusing: Body = (db) =>
+      db.transaction((tx) => {
+        const where = { id: 0 };
+        function* set(id: number) {
+          where.id = id;
+          yield* tx.update('rows', where, { n: 1 });
+        }
+        return all([1, 2, 3].map(set));
+      });
+    expect(can(jobs(reusing), ({ db }) => db.rows[0]?.n !== db.rows[1]?.n)).toBe(false);
+  });
+
   test('runs nothing after a statement that a race has abandoned', () => {
     const goesOn: Body = (db) =>
       db.transaction(function* (tx) {
@@ -180,6 +206,93 @@ describe('a connection', () => {
   });
 });
 
+describe('a statement on several rows', () => {
+  const setAll = (db: Pick<Db, 'update'>) => db.update('rows', { n: 0 }, { n: 1 });
+  const fails = ({ a }: View) => a.status === 'failed';
+
+  test('on its own makes another time out only by a fault', () => {
+    expect([0, 1].map((timeouts) => can(jobs(add, setAll), fails, { timeouts }))).toEqual([
+      false,
+      true,
+    ]);
+  });
+
+  test.each<[string, Body]>([
+    ['on its own', setAll],
+    ['in a transaction', (db) => db.transaction(setAll)],
+  ])('%s ends in one of two workers', (_, body) => {
+    const system = defineDesign({
+      name: 'sweepers',
+      services: servicesWith(),
+      processes({ db }) {
+        const sweeper = worker(function* () {
+          yield* sleep(500);
+          yield* body(db);
+        });
+        return { a: sweeper, b: sweeper };
+      },
+      scope: { crashes: 0, timeouts: 0 },
+      properties: ({ eventually }) => [eventually('swept', ({ db }) => db.rows[0]?.n === 1)],
+    });
+    expect(verify(system).verdict).toBe('holds');
+  });
+
+  test('has no effect if the errorRate fails it', () => {
+    const isTorn = (view: View) => fails(view) && view.a.error !== 'timeout' && first(view) === 1;
+    const system = designOf(jobs(setAll), isTorn, {}, { errorRate: 0.7 });
+    const runs = Array.from({ length: 30 }, (_, seed) => run(system, { seed }).verdict);
+    expect(new Set([verify(system).verdict, ...runs])).toEqual(new Set(['holds']));
+  });
+
+  test('takes one token of a rate limit', () => {
+    const limit = rateLimit({ every: constant(60_000), tokens: 1 });
+    const system = designOf((db) => jobs(setAll)(withPolicies(db, [limit, retry()])), fails);
+    for (let seed = 1; seed <= 8; seed++) expect(run(system, { seed }).verdict).toBe('holds');
+  });
+
+  test('can be hedged to a replica', () => {
+    const policy = hedge({
+      after: constant(1),
+      replicas: ['db.execute', 'replica.execute'],
+      calls: 'all',
+    });
+    const system = defineDesign({
+      name: 'hedged',
+      services: { ...servicesWith(), replica: servicesWith().db },
+      processes: ({ db }) => jobs(setAll)(withPolicies(db, [policy])),
+      scope: { crashes: 0, timeouts: 1 },
+      properties: ({ invariant }) => [
+        invariant('resumed', ({ a }) => Object(a).error !== 'transaction-timeout'),
+      ],
+    });
+    expect(verify(system).verdict).toBe('holds');
+  });
+
+  test('changes each of two equal rows that its transaction has inserted', () => {
+    const body: Body = (db) =>
+      db.transaction(function* (tx) {
+        for (const _ of [1, 2]) yield* tx.insert('rows', { n: 0 } as never);
+        yield* setAll(tx);
+      });
+    expect(can(jobs(body), ({ db }) => new Set(db.rows.map(({ n }) => n)).size > 1)).toBe(false);
+  });
+
+  test('can take any two of many rows in descending order', () => {
+    function* body(db: Db) {
+      for (const id of [3, 4, 5]) yield* db.insert('rows', { id, n: 0 });
+      yield* all([setAll(db), db.transaction((tx) => all([add(tx, 2), add(tx, 3)]))]);
+    }
+    expect(can(jobs(body), ({ a }) => a.error === 'deadlock')).toBe(true);
+  });
+
+  test('is not open once it has ended, even if its job has crashed', () => {
+    const staysOpen = (view: View) =>
+      view.a.status === 'completed' &&
+      Object.values(view.db.openTransactions).some((one) => !('claims' in one));
+    expect(can(jobs(setAll), staysOpen, { crashes: 1 })).toBe(false);
+  });
+});
+
 describe('a serial column', () => {
   const insert =
     (name: string): Body =>
@@ -189,6 +302,12 @@ describe('a serial column', () => {
     (ids: string) =>
     ({ db }: View) =>
       db.events.map(({ id }) => id).join() === ids;
+
+  test('adds its sequence to the state, which has none otherwise', () => {
+    const { state } = database<Pick<Tables, 'rows'>>({ rows: {} });
+    expectTypeOf<keyof typeof state>().toEqualTypeOf<'rows' | 'openTransactions'>();
+    expect([servicesWith().db.state.sequences.events, 'sequences' in state]).toEqual([0, false]);
+  });
 
   test('can commit out of order', () =>
     expect(can(jobs(insert('a'), insert('b')), hasIds('2'))).toBe(true));
@@ -267,6 +386,23 @@ describe('the advisory lock of a session', () => {
       'holds',
       'holds',
     ]);
+  });
+
+  test('outlasts a deadlock and a timeout', () => {
+    const locking =
+      (own: number, other: number): Body =>
+      (db) =>
+        db.session(function* (session) {
+          if (!(yield* session.tryAdvisoryLock(own))) return 'idle';
+          try {
+            return yield* session.advisoryLock(other);
+          } catch (error) {
+            return (yield* session.tryAdvisoryLock(own)) ? (error as CallError).code : 'lost';
+          }
+        });
+    const ends = (end: string) =>
+      can(jobs(locking(1, 2), locking(2, 1)), ({ a }) => (a.error ? 'lost' : a.output) === end);
+    expect(['deadlock', 'timeout', 'lost'].map(ends)).toEqual([true, true, false]);
   });
 
   test('is rejected in a workflow', () => {

@@ -205,5 +205,7 @@ function actionOf(step: CallerStep, hasEffect: boolean): string | undefined {
   if (type === 'wake' || whileBlocked === true) return 'expiry';
   if (type === 'respond' || type === 'end') return type;
   if (result === undefined || (type !== 'call' && type !== 'execute')) return undefined;
+  // A statement that can end again and again does not always meet another lock instead.
+  if (step.call.isContinuation && 'waits' in unwrapped(result, step)) return 'success';
   return 'error' in unwrapped(result, step) ? 'rejection' : hasEffect ? 'effect' : 'success';
 }

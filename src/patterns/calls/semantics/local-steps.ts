@@ -71,7 +71,8 @@ function* stepsOfAttempt(
   yield* staleResponses(context, state, open);
   const isPending = response === undefined && !hasKeptResponse(open);
   for (const { error, isApproximate } of isPending ? call.service.failures : [])
-    yield* respond(context, state, open, { result: { error }, isFailure: true, isApproximate });
+    if (!(call.isContinuation && error === 'error'))
+      yield* respond(context, state, open, { result: { error }, isFailure: true, isApproximate });
   for (let layer = 0; layer < depth; layer++) {
     yield* rejections(context, state, open, layer);
     if (!isAdmitted) yield* timeouts(context, state, open, layer, isPending);
