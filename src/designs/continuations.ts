@@ -6,7 +6,9 @@
  * other code in between and treats both alike, so the program goes on in the same way. Otherwise each wait would
  * multiply all later positions. `connections.integration.test.ts` compares with jobs that keep their whole history.
  */
-import type { HistoryEvent, PendingStep } from './stepper.ts';
+import type { Result } from '../model/data/call-data.ts';
+
+type Event = (Result & { readonly id: string }) | { readonly isCancelled: true };
 
 export interface Continuation {
   /** Counts from 1. */
@@ -19,17 +21,17 @@ export const continuationId = (first: string, { number }: Continuation): string 
   `${first}.0.${number}`;
 
 /** The history with this event, if that is shorter than appending it. */
-export function shortened(
-  history: readonly HistoryEvent[],
-  pending: readonly PendingStep[],
-  event: HistoryEvent,
-): readonly HistoryEvent[] | undefined {
+export function shortened<E extends Event>(
+  history: readonly E[],
+  pending: readonly { readonly id: string; readonly continuation?: Continuation }[],
+  last: E,
+): readonly E[] | undefined {
+  const event: Event = last;
   if (!('id' in event)) return undefined;
   const { continuation } = pending.find(({ id }) => id === event.id) ?? {};
   const isLast = 'error' in event ? continuation?.failsAlike : !('waits' in Object(event.output));
   if (continuation === undefined || !isLast) return undefined;
   const id = event.id.slice(0, event.id.lastIndexOf('.0.'));
-  const isReplaced = (other: HistoryEvent) =>
-    'id' in other && `${other.id}.0.`.startsWith(`${id}.0.`);
-  return [...history.filter((other) => !isReplaced(other)), { ...event, id }];
+  const isReplaced = (other: Event) => 'id' in other && `${other.id}.0.`.startsWith(`${id}.0.`);
+  return [...history.filter((other) => !isReplaced(other)), { ...last, id }];
 }
