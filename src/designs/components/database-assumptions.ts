@@ -25,8 +25,6 @@ export const databaseAssumptions = (defaultIsolation: Isolation) =>
       yield 'a deadlock is detected at once, while PostgreSQL waits for its deadlock_timeout';
     if (operation === 'execute' && Object(input).isAtomic)
       yield 'a statement that a policy can reroute takes its locks and its serial number, and commits, in one step';
-    if (operation === 'execute' && isolation !== 'read-committed')
-      yield 'statements on their own that write one row do not overlap, while in PostgreSQL one can fail with serialization-failure';
     if (
       (operation === 'execute' || Object(input).mayGoOn) &&
       liveEntries(state).some(

@@ -14,6 +14,7 @@ import {
   type Statements,
   statementsOf,
 } from './database-interface.ts';
+import { retryingConflicts } from './database-retries.ts';
 import type { Row } from './database-rows.ts';
 import type { Response, Resume, Rollback, StatementAlone } from './database-server.ts';
 import type { Isolation, Statement } from './database-transactions.ts';
@@ -68,9 +69,12 @@ export function databaseClient<T>(
   const atomicity =
     (hasPolicy('failover', 'fallback') || policies.some(hedgesWritesElsewhere)) &&
     ({ isAtomic: true } as const);
-  // A pause is no request of the user's, so it takes no token.
+  const hasOnePermit = policies.some(
+    ({ kind, options }) => kind === 'bulkhead' && Object(options).limit === 1,
+  );
+  // A pause is no request of the user's, so it needs no admission.
   const resumePaused =
-    behind && hasPolicy('rate-limit')
+    behind && hasPolicy('rate-limit', 'bulkhead', 'circuit-breaker')
       ? behind(
           'resume',
           policies.filter(({ kind }) => kind === 'retry' || kind === 'timeout'),
@@ -90,7 +94,8 @@ export function databaseClient<T>(
   function* alone(statement: Statement): Steps<unknown> {
     if (statement.kind === 'select') return yield* calls.query(statement);
     const free = freeConnection(runningThread());
-    const response = yield* calls.execute({ ...statement, ...free, ...atomicity });
+    const permit = hasOnePermit ? (runningThread().node ?? 'orchestrator') : undefined;
+    const response = yield* calls.execute({ ...statement, ...free, ...atomicity, permit });
     if (atomicity) return response;
     const on = { ...free, isAlone: true } as const;
     let outcome: Outcome;
@@ -186,7 +191,14 @@ export function databaseClient<T>(
     return yield* giveUp(new CallError(response.error), () => calls.rollback(on));
   }
 
-  return { ...statementsOf<T>(alone), transaction, session };
+  return {
+    ...statementsOf<T>((statement) =>
+      retryingConflicts(policies, 'statement', () => alone(statement)),
+    ),
+    transaction: (body, isolation) =>
+      retryingConflicts(policies, 'transaction', () => transaction(body, isolation)),
+    session,
+  };
 }
 
 function snapshotOfStatement(statement: Statement): Statement {

@@ -40,7 +40,9 @@ import {
 export type Response = Outcome | Stop;
 
 /** With `isAtomic`, its caller cannot resume it, so it is blocked until it can run to its end. */
-export type StatementAlone = Statement & OnConnection & { readonly isAtomic?: true };
+export type StatementAlone = Statement &
+  OnConnection &
+  Pick<Transaction, 'permit'> & { readonly isAtomic?: true };
 
 /** With `mayGoOn`, the client has only stopped waiting for a statement on its own, and need not have cancelled it. */
 export type Rollback = OnConnection & { readonly mayGoOn?: true };
@@ -78,9 +80,17 @@ const timedOut = { error: 'transaction-timeout' };
 export function databaseOperations(schema: Schema, defaultIsolation: Isolation) {
   function alone(state: State, request: FromCaller<StatementAlone>): unknown {
     const { caller, input, overtaken } = request;
-    const { connection: _, isAtomic = caller === '', ...written } = input;
+    const { connection: _, isAtomic = caller === '', permit, ...written } = input;
+    // A real statement keeps its permit between two rows, so it would have gone on before this one was sent.
+    for (const [name, one] of permit ? liveEntries(state) : [])
+      if (one.permit === permit && one.waiting?.isPaused)
+        advance(state, schema, name, resume, false);
     const around = { ...surroundings(state, schema), mayPause: !isAtomic };
-    const own: Transaction = { ...begin(defaultIsolation, caller, around.tables), isAlone: true };
+    const own: Transaction = {
+      ...begin(defaultIsolation, caller, around.tables),
+      isAlone: true,
+      permit,
+    };
     const statement = prepared(state, schema, written);
     const response = attempt(() => finished(state, own, start(own, statement, around), around));
     if ('output' in response) return response.output;

@@ -46,16 +46,30 @@ export function start(own: Transaction, statement: Statement, around: Surroundin
     const serial = around.schema.serials.get(table);
     const progress = { statement, pending: [], output: serial ? Number(values[serial]) : 1 };
     // A statement that has drawn its number later can commit first.
-    if (!(serial && own.isAlone && around.mayPause && around.choose([false, true])))
-      return proceed(own, progress, around);
-    own.waiting = { ...progress, isPaused: true };
-    return { waits: 'to commit' };
+    return serial && pausesFirst(own, progress, around)
+      ? { waits: 'to commit' }
+      : proceed(own, progress, around);
   }
   const pending = ranked(find(own, statement, around), statement);
   if (kind === 'select') return { output: selected(pending, statement, around) };
   const output = kind === 'selectForUpdate' ? [] : 0;
   const size = pending.length > maxPermuted && ({ isLarge: true } as const);
-  return proceed(own, { statement, pending, output, ...size }, around);
+  const progress = { statement, pending, output, ...size };
+  // Another write can come between the snapshot of a statement and the lock of its only row.
+  if (own.snapshot && pending.length === 1 && pausesFirst(own, progress, around))
+    return { waits: 'between rows' };
+  return proceed(own, progress, around);
+}
+
+/** Lets a statement on its own pause before it has locked anything. */
+function pausesFirst(
+  own: Transaction,
+  progress: Progress,
+  { mayPause, choose }: Surroundings,
+): boolean {
+  if (!(own.isAlone && mayPause && choose([false, true]))) return false;
+  own.waiting = { ...progress, isPaused: true };
+  return true;
 }
 
 function find(own: Transaction, { table, where = {} }: Statement, around: Surroundings): Target[] {

@@ -82,6 +82,8 @@ export interface Transaction {
   readonly mayRepeat?: true | undefined;
   /** The connection on which its client has left it behind. */
   readonly orphanOf?: string;
+  /** For a statement behind a bulkhead with one permit: the node of that bulkhead. */
+  readonly permit?: string | undefined;
   /** Set if it is a session, which has only advisory locks and no time limit: the node of its owner. */
   readonly sessionOn?: string | undefined;
   /** Whether it is a statement on its own, which commits when it ends. */

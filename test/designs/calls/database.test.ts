@@ -16,7 +16,7 @@ import {
   workflow,
 } from '../../../src/designs/index.ts';
 import { constant, run, verify } from '../../../src/index.ts';
-import { hedge, rateLimit, retry } from '../../../src/patterns/index.ts';
+import { bulkhead, hedge, rateLimit, retry } from '../../../src/patterns/index.ts';
 import { full } from '../../sizes.ts';
 
 type Tables = { rows: { id: number; n: number }; events: { id: Serial; name: string } };
@@ -88,6 +88,26 @@ describe('a deadlock', () => {
   test('has one victim, and the other goes on', () => {
     const bothFail = ({ a, b }: View) => a.status === 'failed' && b.status === 'failed';
     expect(can(jobs(locking(1, 2), locking(2, 1)), bothFail, timed)).toBe(false);
+  });
+
+  test.each([
+    ['a statement', {}, (db: Db) => db.update('rows', {}, { n: 1 }), true],
+    ['a transaction', {}, locking(2, 1), false],
+    ['a transaction', { on: ['deadlock'] }, locking(2, 1), true],
+  ])('of %s is retried with %j', (_, options, body, isRetried) => {
+    const retrying = (db: Db) => {
+      const client = withPolicies(db, [retry({ attempts: 2, ...options })]);
+      return { a: job(() => body(client)), b: job(() => locking(1, 2)(db)) };
+    };
+    expect(can(retrying, isVictim, { callsWithinMs: 10 })).toBe(!isRetried);
+  });
+
+  test('needs two permits of a bulkhead', () => {
+    const behind = (limit: number) => (db: Db) => {
+      const client = withPolicies(db, [bulkhead({ limit, queue: null })]);
+      return { a: job(() => all([1, 2].map((n) => client.update('rows', {}, { n })))) };
+    };
+    expect([can(behind(1), isVictim), can(behind(2), isVictim)]).toEqual([false, true]);
   });
 
   test('says if it needs rows out of order', () => {
@@ -323,6 +343,12 @@ describe('a serial column', () => {
     }
     expect(['1,3', '1,2'].map((ids) => can(jobs(thrice), hasIds(ids)))).toEqual([true, false]);
   });
+});
+
+test('above read committed, two statements on their own can fail each other', () => {
+  const fails = (isolation: string) =>
+    can(jobs(add, add), ({ a }) => a.error === 'serialization-failure', {}, { isolation });
+  expect([fails('snapshot'), fails('read-committed')]).toEqual([true, false]);
 });
 
 test('a limit without an order returns any row', () => {

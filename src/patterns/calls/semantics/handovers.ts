@@ -34,7 +34,7 @@ export function onConnection(
       isAbandoned && late.connection?.opens ? late : afterHandover(late, handover),
     );
     const { closing } = connection;
-    const late = closing ? withLate(next.late, { call: closing, copies: 1 }) : next.late;
+    const late = closing ? withClosing(next.late, closing) : next.late;
     return stepsFrom({ ...next, late }, response).map((step) => ({ ...step, handover }));
   };
 }
@@ -51,6 +51,17 @@ export const isHeldBack = (
       ({ call, stored }) =>
         call.key === key && call.connection?.id === connection?.id && stored !== undefined,
     ));
+
+/** The same step can have opened a session at another service in an earlier round, which no key holds back any longer. */
+const withClosing = (late: readonly LateRequest[], closing: Call) =>
+  withLate(
+    late.map((one) =>
+      one.call.closesWithinMs !== undefined && one.call.key === closing.key
+        ? { ...one, call: { ...one.call, key: `${closing.key} earlier` } }
+        : one,
+    ),
+    { call: closing, copies: 1 },
+  );
 
 const afterClosing = (late: Call): Call | undefined =>
   late.connection?.opens || late.connection?.original ? late : undefined;
