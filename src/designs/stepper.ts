@@ -189,7 +189,7 @@ type Completion = { readonly value: unknown } | { readonly thrown: CallError };
 
 /** The body of a process, or one branch of `all` or `race`. */
 interface Thread extends ClientThread {
-  readonly iterator: Iterator<Instruction, unknown, unknown>;
+  readonly iterator: Iterator<Instruction | TurnInstruction, unknown, unknown>;
   end(completion: Completion): void;
 }
 

@@ -32,13 +32,13 @@ export interface GroupInstruction {
   readonly branches: readonly Steps<unknown>[];
 }
 
-/** Waits, without a step, until the thread with this path waits for none. */
+/** Waits, without a step, until the thread with this path waits for none. Only the stepper knows this instruction. */
 export interface TurnInstruction {
   readonly kind: 'turn';
   after(): string | undefined;
 }
 
-export type Instruction = CallInstruction | SleepInstruction | GroupInstruction | TurnInstruction;
+export type Instruction = CallInstruction | SleepInstruction | GroupInstruction;
 
 type OutputOf<T> = T extends Steps<infer R> ? R : never;
 
@@ -131,14 +131,16 @@ class Step<T> implements Steps<T> {
       return (yield this.#instruction) as T;
     } finally {
       // The execution has not waited, so its code took the steps for a list: `const [row] = db.select(...)`.
-      const isSkipped =
-        startedIn === activationCount && ['call', 'sleep'].includes(this.#instruction.kind);
+      const isSkipped = startedIn === activationCount && !('branches' in this.#instruction);
       if (isSkipped && created !== undefined) unused?.set(this, created);
     }
   }
 }
 
 export const isStep = (value: unknown): boolean => value instanceof Step;
+
+export const turnAfter = (after: TurnInstruction['after']): Steps =>
+  new Step({ kind: 'turn', after } as never);
 
 export function stepOf<T>(instruction: Instruction): Steps<T> {
   const name =

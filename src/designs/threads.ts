@@ -1,6 +1,6 @@
 /** What the client of a component knows about the threads of an execution: its body, and the branches of `all` and `race`. */
 import type { Continuation } from './continuations.ts';
-import { type Steps, stepOf } from './steps.ts';
+import { type Steps, turnAfter } from './steps.ts';
 
 export interface Thread {
   /** The prefix of the ids of its steps. */
@@ -42,7 +42,7 @@ export class Turns {
   }
 
   *take<T>(work: () => Steps<T>): Steps<T> {
-    if (this.#unfinished++ > 0) yield* stepOf({ kind: 'turn', after: () => this.#holder?.path });
+    if (this.#unfinished++ > 0) yield* turnAfter(() => this.#holder?.path);
     this.isBroken ||= this.#holder !== undefined;
     this.#holder = runningThread();
     try {
