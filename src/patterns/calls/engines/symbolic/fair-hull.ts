@@ -5,7 +5,7 @@
 import { empty } from '../../../../checker/diagrams/nodes.ts';
 import type { Layout } from './layout.ts';
 import { localComponents } from './local-components.ts';
-import { isFree, type LocalStep } from './moves.ts';
+import { dense, isFree, type LocalStep } from './moves.ts';
 import { Relation, type Selection } from './relation.ts';
 import { Saturation } from './saturation.ts';
 import { withoutStarvedCalls } from './starved-calls.ts';
@@ -34,11 +34,14 @@ export function fairHull(
 ): number {
   const { sets, moves } = layout;
   const { actionOf, dischargedBy, isStrong } = moves.tables.fairness.scheduling;
-  const enabling = (set: number, test: NonNullable<Selection['step']>) =>
+  const enabling = (set: number, test: NonNullable<Selection['step']>, only?: Selection) =>
     new Relation(layout, {
+      ...only,
       stays: true,
       step: (...step) => isFree(step[0]) && test(...step),
     }).image(set);
+  /** By column and value: the classes that its steps have been seen to enable or to discharge. */
+  const classesAt = dense(() => dense(() => new Set<number>()));
   let hull = region;
   let mayMove: Move = () => true;
   for (let before = empty; hull !== before && layout.count(hull) > fewStates; ) {
@@ -64,6 +67,7 @@ export function fairHull(
       );
     const starved = enabling(hull, ({ kind }, column, from) => {
       const action = actionOf(kind);
+      for (const one of [action, ...dischargedBy(kind)]) classesAt(column)(from).add(one);
       if (action === 0) return false;
       enabled.add(action);
       return !taken.has(action) && (isStrong(action) || isAlwaysEnabled(action, column, from));
@@ -80,13 +84,17 @@ export function fairHull(
     if (layout.count(hull) < 0.8 * count || (isCheaperOneByOne && awaited.size === 0)) continue;
     // Each state of a fair component follows a state that meets the class (Kesten, Pnueli and Raviv 1998).
     for (const action of enabled) {
+      const caller = (column: number, from: number) => classesAt(column)(from).has(action);
       const disabled = sets.difference(
         hull,
-        enabling(hull, ({ kind }) => actionOf(kind) === action),
+        enabling(hull, ({ kind }) => actionOf(kind) === action, { caller }),
       );
       if (disabled === hull) continue;
       const step = (one: LocalStep) => isFree(one) && dischargedBy(one.kind).includes(action);
-      const after = sets.intersection(new Relation(layout, { step, move }).image(hull), hull);
+      const after = sets.intersection(
+        new Relation(layout, { step, move, caller }).image(hull),
+        hull,
+      );
       hull = isStrong(action)
         ? sets.union(disabled, onCycles.closure(after, hull))
         : onCycles.closure(sets.union(disabled, after), hull);

@@ -15,6 +15,8 @@ export interface Selection {
   readonly step?: (step: LocalStep, column: number, from: number) => boolean;
   /** Whether a column may go from one value to the other, which can be the same. */
   readonly move?: (column: number, from: number, to: number) => boolean;
+  /** Whether a caller takes any step at this value. Leaving it out here saves asking its services. */
+  readonly caller?: (column: number, from: number) => boolean;
   /** Whether steps lead back to their source, so that an image is the states in which one is enabled. */
   readonly stays?: boolean;
 }
@@ -83,16 +85,17 @@ export class Relation {
     const { moves } = this.layout;
     const { move, stays } = this.#selection;
     if (move === undefined && !stays) return moves.executions(request);
-    return dense((from) =>
-      moves
-        .executions(request)(from)
-        .filter(({ state }) => move?.(moves.serviceOf(request), from, state) !== false)
-        .map(({ outcome, state }) => ({ outcome, state: stays ? from : state })),
-    );
+    const [all, service] = [moves.executions(request), moves.serviceOf(request)];
+    return dense((from) => {
+      const kept = all(from).filter(({ state }) => move?.(service, from, state) !== false);
+      if (stays) return kept.map(({ outcome }) => ({ outcome, state: from }));
+      return kept.length === all(from).length ? all(from) : kept;
+    });
   });
 
   readonly #ofCaller = dense((column) =>
     dense((from) => {
+      if (this.#selection.caller?.(column, from) === false) return { own: [], calls: [] };
       const { own, calls } = this.layout.moves.ofCaller(column)(from);
       return {
         own: this.#selected(own, column, from),
