@@ -24,6 +24,7 @@ import {
 } from '../model/index.ts';
 import { type WorkloadOptions, withWorkload } from '../model/situation/workload.ts';
 import { type Stage, stagesOf } from '../model/system/stage.ts';
+import { withMigratedTransactions } from '../simulator/replay/migrate-transactions.ts';
 import { type Mismatch, openRun } from '../simulator/replay/open-run.ts';
 import { scenarioOf } from '../simulator/run-settings.ts';
 
@@ -127,9 +128,10 @@ export function openSession(system: AnySystem, options: SessionOptions = {}): Ex
  */
 export function openFile(
   system: AnySystem,
-  file: RunFile,
+  stored: RunFile,
   options: Omit<SessionOptions, 'parameters'> = {},
 ): ExplorerSession {
+  const file = withMigratedTransactions(system, stored);
   const { named = system.name, module } = options;
   const { replay, mismatch: corrected } = openRun(system, file, { named, module });
   // If the system rejects the recorded parameters, the session uses the defaults and only displays the recorded run.

@@ -8,7 +8,7 @@ import { builtInSystem } from '../../src/patterns/registry.ts';
 import { client, defineRealServices, program, redis } from '../../src/real-services/index.ts';
 import { behaviourChanges, declaredChange } from '../../src/simulator/replay/behaviour-changes.ts';
 import { openRun } from '../../src/simulator/replay/open-run.ts';
-import { lateAck, lockWait } from '../cli/stored/components.ts';
+import { lateAck, lockWait, lockWaitWith } from '../cli/stored/components.ts';
 import { slowHandler } from '../cli/stored/slow-handler.ts';
 import { hasTool } from '../prerequisites.ts';
 import { full } from '../sizes.ts';
@@ -166,4 +166,16 @@ test('a run that was recorded as stuck, but is not when its seed runs again, is 
     replay: { ending: { outcome: 'recovered' } },
     runResult: { verdict: 'holds' },
   });
+});
+
+test('a run of 0.4.0 with transactions and a wait is migrated, unless its results differ', () => {
+  const file = parseRunFile(
+    readFileSync(new URL('../cli/stored/run-lock-wait-0.4.0.jsonl', import.meta.url), 'utf8'),
+    'lock-wait',
+  );
+  const open = (system: typeof lockWait) =>
+    openRun(system, file, { named: 'shop.ts', module: 'a' });
+  expect(JSON.stringify(file)).toContain('db.resume');
+  expect(open(lockWait)).toMatchObject({ mismatch: undefined, replay: { same: true } });
+  expect(open(lockWaitWith([])).replay?.same).toBe(false);
 });

@@ -17,6 +17,7 @@ import type { AnySystem } from '../../model/system/system.ts';
 import type { View } from '../../model/system/view.ts';
 import { DeadlineMonitor } from '../verdicts/deadline-monitor.ts';
 import { classifyFinalState, type Ending } from '../verdicts/outcome.ts';
+import { withMigratedTransactions } from './migrate-transactions.ts';
 import { matchesRecording } from './recorded-run.ts';
 
 export interface Replay {
@@ -79,12 +80,13 @@ export interface ReplayedPrefix {
 }
 
 /** Applies the decisions up to the first one that is not enabled. */
-export function replayPrefix(system: AnySystem, file: RunFile): ReplayedPrefix {
-  if (file?.header === undefined || !Array.isArray(file.decisions))
+export function replayPrefix(system: AnySystem, stored: RunFile): ReplayedPrefix {
+  if (stored?.header === undefined || !Array.isArray(stored.decisions))
     throw new UserError(
-      `the run file is ${formatValue(file)}; it must have a header and decisions, as runFileOf returns it`,
+      `the run file is ${formatValue(stored)}; it must have a header and decisions, as runFileOf returns it`,
       'invalid-run-file',
     );
+  const file = withMigratedTransactions(system, stored);
   const { header, decisions, footer } = file;
   const instance = withWorkload(instantiate(system, header.parameters), header);
   const options = header.copies === undefined ? {} : { copies: header.copies };
