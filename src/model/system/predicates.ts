@@ -17,7 +17,7 @@ export interface PredicateRewriting<V, W> {
  */
 export function withPredicates<V, W>(
   property: Property<V>,
-  { ofState, ofStep, toOriginal = (state) => state as unknown as V }: PredicateRewriting<V, W>,
+  { ofState, ofStep, toOriginal }: PredicateRewriting<V, W>,
 ): Property<W> {
   const rewritten = new Map<(state: V) => boolean, (state: W) => boolean>();
   const rewrite = (predicate: (state: V) => boolean): ((state: W) => boolean) => {
@@ -40,7 +40,10 @@ export function withPredicates<V, W>(
     }
     case 'eventually': {
       const { running, ...others } = rest;
-      const field = running && { running: (state: W) => running(toOriginal(state)) };
+      // A design knows the workflow of a deadline by the identity of this function.
+      const field = running && {
+        running: toOriginal ? (state: W) => running(toOriginal(state)) : (running as never),
+      };
       return { ...others, ...premiseField, ...field, goal: rewrite(others.goal) };
     }
     case 'infinitelyOften':
