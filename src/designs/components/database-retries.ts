@@ -1,10 +1,12 @@
 /** A policy sees single calls, and the database reports a conflict within a response. So its client retries those itself. */
+import { boundsOf } from '../../model/system/ticks.ts';
 import { delayAt } from '../../patterns/resilience/backoff.ts';
+import { afterRetry, allowsRetry, fullBucket } from '../../patterns/resilience/budget.ts';
 import type { Policy } from '../../patterns/resilience/policy.ts';
 import type { ResolvedRetryOptions } from '../../patterns/resilience/retry-machine.ts';
 import { includesError } from '../../patterns/resilience/validation.ts';
 import { CallError } from '../errors.ts';
-import { type Steps, sleep } from '../steps.ts';
+import { race, type Steps, sleep } from '../steps.ts';
 
 const conflicts = ['deadlock', 'serialization-failure'];
 
@@ -17,6 +19,8 @@ export function* retryingConflicts<R>(
   const retries = policies.flatMap(({ kind, options }) =>
     kind === 'retry' ? (options as ResolvedRetryOptions) : [],
   );
+  const buckets = new Map<ResolvedRetryOptions, number>();
+  let waitedMs = 0;
   for (let attempt = 1; ; attempt++)
     try {
       return yield* work();
@@ -26,8 +30,20 @@ export function* retryingConflicts<R>(
         ({ on }) => (subject === 'statement' || Array.isArray(on)) && includesError(on, error.code),
       );
       if (retry === undefined || attempt >= (retry.attempts ?? Infinity)) throw error;
-      yield* sleep(longestBackoff(retry, attempt));
+      const { budget, totalTime } = retry;
+      const bucket = buckets.get(retry) ?? fullBucket(budget);
+      if (!allowsRetry(budget, bucket, 1, 0)) throw error;
+      buckets.set(retry, afterRetry(budget, bucket));
+      const backoffMs = longestBackoff(retry, attempt);
+      if (totalTime === undefined) yield* sleep(backoffMs);
+      else yield* race([sleep(backoffMs), failAfter(boundsOf(totalTime)[0] - waitedMs, error)]);
+      waitedMs += backoffMs;
     }
+}
+
+function* failAfter(ms: number, error: CallError): Steps {
+  yield* sleep(Math.max(0, ms));
+  throw error;
 }
 
 function longestBackoff({ backoff }: ResolvedRetryOptions, attempt: number): number {

@@ -351,6 +351,20 @@ test('above read committed, two statements on their own can fail each other', ()
   expect([fails('snapshot'), fails('read-committed')]).toEqual([true, false]);
 });
 
+test.each([
+  [{ totalTime: constant(1) }, true],
+  [{}, false],
+  [{ budget: { kind: 'tokens', capacity: 0, callsPerRetry: 10 } }, true],
+  [{ budget: { kind: 'tokens', capacity: 1, callsPerRetry: 10 } }, false],
+] as const)('with %j, a retry gives up after a conflict: %s', (options, givesUp) => {
+  const retrying = (db: Db) => {
+    const client = withPolicies(db, [retry({ attempts: 2, ...options })]);
+    return { a: job(() => add(client)), b: job(() => add(db)) };
+  };
+  const hasFailed = ({ a }: View) => a.error === 'serialization-failure';
+  expect(can(retrying, hasFailed, {}, { isolation: 'snapshot' })).toBe(givesUp);
+});
+
 test('a limit without an order returns any row', () => {
   const getsSecond = (options: object) =>
     can(
