@@ -36,8 +36,12 @@ const lookahead = { positions: 2000, steps: 30 };
 
 const stepsOf = ({ calls, sleeps }: Position) => [...calls, ...sleeps];
 
-/** The steps of the body itself come one at a time, so one key serves for all, however many have come before. */
-const mergedKey = (key: string): string => (key.includes('.') ? key : '1');
+/**
+ * The steps of the body itself come one at a time, so one key serves for all, however many have come before.
+ * But a session is known by the key of the call that opens it.
+ */
+const mergedKey = ({ key, connection }: Pick<Call, 'key' | 'connection'>): string =>
+  key.includes('.') || connection?.closing ? key : '1';
 
 const after = (position: Position, at: number, result: Result): Position =>
   position.resume(stepsOf(position)[at]?.key as string, result);
@@ -75,8 +79,8 @@ export function withMergedHistories(caller: CallerModel, guesses: Guesses): Call
     }
     const position: Position = {
       ...first,
-      calls: first.calls.map((call) => ({ ...call, key: mergedKey(call.key) })),
-      sleeps: first.sleeps.map((sleep) => ({ ...sleep, key: mergedKey(sleep.key) })),
+      calls: first.calls.map((call) => ({ ...call, key: mergedKey(call) })),
+      sleeps: first.sleeps.map((sleep) => ({ ...sleep, key: mergedKey(sleep) })),
       resume,
     };
     const merged: Merged = { position, members: new Set(), edges: new Map() };
@@ -103,7 +107,7 @@ function futures({ start, kind }: CallerModel, { responsesTo }: Guesses) {
         unlessFailing(() => futureOf(after(position, at, result), depth + 1)),
       ),
     );
-    const keys = stepsOf(position).map(({ key }) => mergedKey(key));
+    const keys = stepsOf(position).map(mergedKey);
     return dataKey([keys, shapeOf(position), outageOf(position), successors]);
   }
 

@@ -10,10 +10,14 @@ function idOf(policy: object): number {
   return policyIds.get(policy) as number;
 }
 
-/** Equal for positions with equal requests, policies, sleeps and outcomes. The keys of the steps do not count. */
-export const shapeOf = ({ calls, sleeps, outcome }: Position, keyOf = requestKey): string =>
+/** Equal for positions with equal requests, policies, sleeps, sessions and outcomes. The keys of the steps do not count. */
+export const shapeOf = (
+  { calls, sleeps, sessions, outcome }: Position,
+  keyOf = requestKey,
+): string =>
   dataKey([
     calls.map((call) => [keyOf(call), call.policies.map(idOf)]),
     sleeps.map(({ ms }) => ms),
+    sessions,
     outcome?.data,
   ]);

@@ -2,17 +2,24 @@
 import { expect, test } from 'vitest';
 import { checkCalls } from '../../../src/designs/calls/index.ts';
 import {
+  all,
+  block,
   CallError,
   database,
   defineDesign,
   job,
   queue,
+  race,
   type Steps,
+  service,
   sleep,
+  withPolicies,
   worker,
+  workflow,
 } from '../../../src/designs/index.ts';
 import { type AnySystem, oneOf } from '../../../src/index.ts';
 import { engines } from '../../../src/patterns/calls/engines/index.ts';
+import { retry } from '../../../src/patterns/index.ts';
 import { goalOf, searchWith } from './single-search.ts';
 
 function* errorOf(steps: () => Steps<unknown>): Steps<string | undefined> {
@@ -181,4 +188,83 @@ test('histories that were merged by mistake are told apart again', () => {
     'coarse',
   )({ states: Infinity });
   expect(verdicts).toMatchObject([{ verdict: 'holds' }, { verdict: 'holds' }]);
+});
+
+const cell = service({
+  state: { n: 0 },
+  operations: {
+    add: (state, n: number) => (state.n += n),
+    await: (state, n: number) => (state.n < n ? block() : state.n),
+  },
+});
+const cells = { db: database<{ rows: { n: number } }>({ rows: {} }), cell, other: cell };
+
+test('a session stays open, whichever step of a history has opened it', () => {
+  const leader = defineDesign({
+    name: 'leader',
+    services: cells,
+    processes({ db, cell, other }) {
+      const patient = withPolicies(cell, [retry({ attempts: null })]);
+      return {
+        writer: job(() => cell.add(1)),
+        leader: job(function* () {
+          const n = yield* cell.await(0);
+          if (n === 1) yield* race([cell.await(9), sleep(5)]);
+          yield* db.session(function* (session) {
+            yield* session.advisoryLock('leader');
+            yield* other.add(n + 1);
+            yield* patient.await(5);
+          });
+        }),
+      };
+    },
+    scope: { timeouts: 0, crashes: 0 },
+    properties: ({ leadsTo }) =>
+      [1, 2].map((n) =>
+        leadsTo(
+          `released after ${n}`,
+          ({ other }) => other.n === n,
+          ({ db }) => Object.keys(db.openTransactions).length === 0,
+        ),
+      ),
+  });
+  const { verdicts } = engines.symbolic.start(goalOf(leader), 'coarse')({ states: Infinity });
+  expect(verdicts).toMatchObject([{ verdict: 'violated' }, { verdict: 'violated' }]);
+});
+
+test.each([
+  ['can end at once', 1, false],
+  ['ends later', 4, false],
+  ['is a branch', 4, true],
+])('sets follow a program beyond the constraint if its first wait %s', (_, first, isBranch) => {
+  for (const second of [0, 1]) {
+    const goal = goalOf(
+      defineDesign({
+        name: 'waits',
+        services: cells,
+        processes: ({ cell, other }) => ({
+          counter: workflow(['a'], function* () {
+            for (let n = 0; n < 4; n++) yield* cell.add(1);
+          }),
+          order: workflow(['a'], function* () {
+            yield* isBranch ? all([cell.await(first)]) : cell.await(first);
+            yield* sleep(10);
+            yield* other.await(second);
+          }),
+        }),
+        scope: { timeouts: 0, crashes: 0 },
+        constraint: ({ cell }) => cell.n < 1,
+        properties: ({ invariant }) => [invariant('counts up', ({ cell }) => cell.n >= 0)],
+      }),
+    );
+    const problem = { ...goal, properties: goal.design?.termination ?? [], isTermination: true };
+    const expected =
+      second === 0
+        ? { verdict: 'holds' }
+        : { verdict: 'unknown', cutWait: 'order:1 waits in other.await(1)' };
+    for (const precision of ['coarse', 'exact'] as const) {
+      const { verdicts } = engines.symbolic.start(problem, precision)({ states: Infinity });
+      expect(verdicts).toMatchObject([expected]);
+    }
+  }
 });

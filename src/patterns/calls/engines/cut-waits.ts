@@ -8,6 +8,7 @@ import { isUserError } from '../../../model/data/errors.ts';
 import { actorOf, type Call, type CallerModel, type CallFaults } from '../model.ts';
 import type { CallerState } from '../semantics/caller-state.ts';
 import { hasUnlimitedAttempts, timeoutsToExhaust } from '../semantics/policies.ts';
+import { remainingAfter } from '../semantics/step.ts';
 import type { Step, Tables } from '../tables.ts';
 import type { EngineVerdict } from './engine.ts';
 import { CallSpace, isApproximate } from './explicit/space.ts';
@@ -32,7 +33,7 @@ export const endsWait = (step: Step, caller: CallerModel, { key }: Pick<Call, 'k
   isOrdinary(step) &&
   step.of === 'caller' &&
   step.caller === caller &&
-  !waitsAt(step.step.next).some((wait) => wait.key === key);
+  !remainingAfter(caller, step.step).some((wait) => wait.key === key);
 
 const waitsAt = ({ position }: CallerState) => [...position.calls, ...position.sleeps];
 

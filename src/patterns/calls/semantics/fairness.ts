@@ -7,7 +7,7 @@ import type { FairnessClasses, Livelocks } from '../../../checker/search/fairnes
 import { joinWithAnd } from '../../../model/data/join-with-and.ts';
 import type { CallerModel } from '../model.ts';
 import type { CallerState } from './caller-state.ts';
-import { type CallerStep, unwrapped } from './step.ts';
+import { advances, type CallerStep, remainingAfter, unwrapped } from './step.ts';
 
 export const fairnessDescription =
   'strong for calls (one that can succeed again and again eventually does); weak for sleeps and timers, ' +
@@ -132,14 +132,10 @@ export class CallFairness implements FairnessClasses<Labelled> {
     hasEffect: boolean,
   ): number {
     const after = step.next.position;
-    const hasAdvanced = step.type === 'wake' || typeof step.continuation === 'object';
     // A node with several tasks can return to its start while one of them has yet to begin.
     const isNewRound = after === caller.start && caller.actorOf === undefined;
-    // Where histories are merged, the next step of a program has the key of this one.
-    const remaining = (isNewRound ? [] : [...after.calls, ...after.sleeps]).filter(
-      ({ key }) => key !== step.key || caller.actorOf !== undefined,
-    );
-    const ended = (hasAdvanced ? [...position.calls, ...position.sleeps] : [])
+    const remaining = isNewRound ? [] : remainingAfter(caller, step);
+    const ended = (advances(step) ? [...position.calls, ...position.sleeps] : [])
       .filter(({ key }) => !remaining.some((other) => other.key === key))
       .map(({ key }) => this.#class('expiry', caller.id, key));
     const name = actionOf(step, hasEffect || step.call?.countsAsEffect === true);

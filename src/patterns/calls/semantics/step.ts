@@ -1,6 +1,6 @@
 /** A step of one caller at the call level. */
 import { type Handover, type Result, unwrap } from '../../../model/data/call-data.ts';
-import type { Call } from '../model.ts';
+import type { Call, CallerModel } from '../model.ts';
 import type { CallerState } from './caller-state.ts';
 
 /** A step, discriminated by `type`. A field that its type does not have reads as undefined. */
@@ -116,3 +116,14 @@ export const reachesService = ({ type }: CallerStep): boolean =>
 /** The result as the client of a component passes it on. */
 export const unwrapped = (result: Result, { call }: CallerStep): Result =>
   call?.isWrapped === true ? unwrap(result) : result;
+
+/** Whether the program gets the result of a call or a sleep. */
+export const advances = ({ type, continuation }: CallerStep): boolean =>
+  type === 'wake' || typeof continuation === 'object';
+
+/** The calls and sleeps after a step, except one that only reuses the key of what has ended, as in a merged history. */
+export function remainingAfter(caller: CallerModel, step: CallerStep) {
+  const { calls, sleeps } = step.next.position;
+  const ended = advances(step) && caller.actorOf === undefined ? step.key : undefined;
+  return [...calls, ...sleeps].filter(({ key }) => key !== ended);
+}
