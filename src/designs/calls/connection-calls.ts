@@ -20,6 +20,7 @@ export function connectedCall(plain: Call, use: ConnectionUse): Call {
     ...(waitProbe !== undefined && {
       waitProbe: { ...plain, request: { ...(plain.request as Request), input: waitProbe } },
     }),
+    waitsBriefly: use.waitsBriefly === true,
     countsAsEffect: ifOvertaken !== 'is executed',
   };
 }

@@ -17,6 +17,8 @@ import {
   withoutCallLevel,
 } from '../../patterns/calls/setup.ts';
 import { excessOf, printedBounds } from '../bounds/monitor.ts';
+import { isDatabase } from '../components/database-notation.ts';
+import { retryAssumptions } from '../components/database-retries.ts';
 import type { Design } from '../design.ts';
 import { type DesignOrigin, recoverDesign } from '../origin.ts';
 import { designReaderOf } from '../trace/trace.ts';
@@ -75,7 +77,13 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
   const ofComponents = model.services.flatMap(({ id, assumptions = [] }) =>
     Array.from(assumptions, (text) => `${id}: ${text}`).sort(),
   );
-  const assumptions = [...(decided.assumptions ?? []), ...ofComponents];
+  const { services, stacks } = design.build(parameters);
+  const ofRetries = Object.values(stacks)
+    .filter(({ service }) => isDatabase(services[service]))
+    .flatMap(({ service, policies }) =>
+      retryAssumptions(policies, durations !== undefined).map((text) => `${service}: ${text}`),
+    );
+  const assumptions = [...(decided.assumptions ?? []), ...ofComponents, ...new Set(ofRetries)];
   const callGraph = graph.edges();
   const untimed = published({ ...decided, assumptions, callGraph }, config, true, assumption);
   const result = coverage.annotate(durations ? withDurationsStated(untimed, durations) : untimed);

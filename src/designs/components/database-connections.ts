@@ -61,7 +61,12 @@ export function connectionUse(
     case 'query':
       return undefined;
     case 'execute':
-      return { name, opens: true, ifOvertaken: 'is executed' };
+      return {
+        name,
+        opens: true,
+        ifOvertaken: 'is executed',
+        waitsBriefly: !('isAtomic' in input),
+      };
     case 'commit':
       return { name, ifOvertaken: 'goes to the orphan', isDeliveredOnce: !input.mayRepeat };
     case 'resume':

@@ -50,3 +50,11 @@ function longestBackoff({ backoff }: ResolvedRetryOptions, attempt: number): num
   if ('jitter' in backoff) return delayAt(backoff, attempt - 1, 1);
   return 'capMs' in backoff ? (backoff.capMs as number) : backoff.ms;
 }
+
+/** Where these repetitions are kinder than those of the policy itself. */
+export const retryAssumptions = (policies: readonly Policy[], isTimed: boolean): string[] =>
+  policies.some(({ kind, options }) => kind === 'retry' && (isTimed || Object(options).budget))
+    ? [
+        'a retry after a deadlock or a serialization-failure waits for its longest backoff, and has a budget of its own',
+      ]
+    : [];

@@ -97,7 +97,7 @@ export function databaseOperations(schema: Schema, defaultIsolation: Isolation) 
     // A rejection would give the serial number back.
     if ('error' in response)
       return statement === written || isAtomic ? reject(response.error) : response;
-    if (isAtomic) block();
+    if (isAtomic || canArriveLater(own, around)) block();
     const name = connectionName(caller, { ...input, isAlone: true });
     if (!overtaken) open(state, name, own);
     const place = overtaken ? (abandon(state, name, own) as string) : name;
@@ -202,6 +202,25 @@ export const databaseTimers = (state: State, schema: Schema, afterMs: number) =>
       },
     ];
   });
+
+/**
+ * Reduction: a statement on its own is not stored while it waits for another that is running, if it has no lock or
+ * snapshot, and names its row by a unique key. It finds the same row if it arrives when that wait is over, unless the
+ * other moves the key. `database.test.ts` has "a write by key waits for a paused statement".
+ */
+function canArriveLater(own: Transaction, { schema, others }: Surroundings): boolean {
+  if (own.waiting === undefined || own.snapshot !== undefined || own.claims.length > 0)
+    return false;
+  const { table, where = {} } = own.waiting.statement;
+  const isFixed = (column: string) =>
+    ['string', 'number'].includes(typeof where[column]) &&
+    !others.some(({ waiting }) => column in (waiting?.statement.values ?? {}));
+  return (
+    schema.keys[table]?.some((key) => key.every(isFixed)) === true &&
+    blockersOf(own, others, schema).every(({ isAlone }) => isAlone) &&
+    waitsBriefly(own, others, schema)
+  );
+}
 
 function surroundings(state: State, schema: Schema, own?: Transaction): Surroundings {
   const tables: Tables = {};

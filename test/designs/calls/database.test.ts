@@ -102,6 +102,14 @@ describe('a deadlock', () => {
     expect(can(retrying, isVictim, { callsWithinMs: 10 })).toBe(!isRetried);
   });
 
+  test('is retried after the longest backoff, which a timed verdict says', () => {
+    const says = (scope: object) =>
+      verify(designOf((db) => jobs(add)(withPolicies(db, [retry()])), isVictim, scope))
+        .result.assumptions?.join()
+        .includes('longest backoff');
+    expect([says(timed), says({})]).toEqual([true, false]);
+  });
+
   test('needs two permits of a bulkhead', () => {
     const behind = (limit: number) => (db: Db) => {
       const client = withPolicies(db, [bulkhead({ limit, queue: null })]);
@@ -354,8 +362,8 @@ test('above read committed, two statements on their own can fail each other', ()
 test.each([
   [{ totalTime: constant(1) }, true],
   [{}, false],
-  [{ budget: { kind: 'tokens', capacity: 0, callsPerRetry: 10 } }, true],
-  [{ budget: { kind: 'tokens', capacity: 1, callsPerRetry: 10 } }, false],
+  [{ kind: 'tokens', capacity: 0, callsPerRetry: 10 }, true],
+  [{ kind: 'tokens', capacity: 1, callsPerRetry: 10 }, false],
 ] as const)('with %j, a retry gives up after a conflict: %s', (options, givesUp) => {
   const retrying = (db: Db) => {
     const client = withPolicies(db, [retry({ attempts: 2, ...options })]);
@@ -364,6 +372,17 @@ test.each([
   const hasFailed = ({ a }: View) => a.error === 'serialization-failure';
   expect(can(retrying, hasFailed, {}, { isolation: 'snapshot' })).toBe(givesUp);
 });
+
+test.each([{}, timed])(
+  'a write by key waits for a paused statement, and neither fails nor is lost, with %o',
+  (scope) => {
+    const both = jobs(add, (db) => db.update('rows', {}, { n: { increment: 10 } }));
+    const isWrong = (view: View) =>
+      view.a.status === 'failed' ||
+      ([view.a, view.b].every(({ status }) => status === 'completed') && first(view) !== 11);
+    expect(can(both, isWrong, scope)).toBe(false);
+  },
+);
 
 test('a limit without an order returns any row', () => {
   const getsSecond = (options: object) =>

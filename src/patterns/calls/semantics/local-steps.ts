@@ -73,11 +73,12 @@ function* stepsOfAttempt(
   for (const { error, isApproximate } of isPending ? call.service.failures : [])
     if (!(call.isContinuation && error === 'error'))
       yield* respond(context, state, open, { result: { error }, isFailure: true, isApproximate });
+  const mayWait = isPending && call.waitsBriefly !== true;
   for (let layer = 0; layer < depth; layer++) {
     yield* rejections(context, state, open, layer);
-    if (!isAdmitted) yield* timeouts(context, state, open, layer, isPending);
+    if (!isAdmitted) yield* timeouts(context, state, open, layer, mayWait);
   }
-  yield* hedges(context, state, open, isPending);
+  yield* hedges(context, state, open, mayWait);
   if (response === undefined || isAdmitted) yield* resends(context, state, open);
 }
 
