@@ -362,8 +362,8 @@ test('above read committed, two statements on their own can fail each other', ()
 test.each([
   [{ totalTime: constant(1) }, true],
   [{}, false],
-  [{ kind: 'tokens', capacity: 0, callsPerRetry: 10 }, true],
-  [{ kind: 'tokens', capacity: 1, callsPerRetry: 10 }, false],
+  [{ budget: { kind: 'tokens', capacity: 0, callsPerRetry: 10 } }, true],
+  [{ budget: { kind: 'tokens', capacity: 1, callsPerRetry: 10 } }, false],
 ] as const)('with %j, a retry gives up after a conflict: %s', (options, givesUp) => {
   const retrying = (db: Db) => {
     const client = withPolicies(db, [retry({ attempts: 2, ...options })]);
