@@ -98,15 +98,22 @@ function graphOf(chunks: readonly OutputChunk[]): ChunkGraph {
 /** A dynamic import in CommonJS output, up to the name of its chunk. */
 const deferredRequire = /Promise\.resolve\(\)(\.then\(\(\)=>[\w$.(]*require\(("[\w-]+\.js")\))/g;
 
+/** The bundler repeats this text for each of the thousands of names that chunks share. */
+const liveExport =
+  /Object\.defineProperty\(exports,["`]([\w$]+)["`],\{enumerable:!0,get:function\(\)\{return ([\w$.]+)\}\}\)/g;
+const adjacentExports = /(?<=\$export\(\{[\w$]+:\(\)=>[\w$.]+)\}\),\$export\(\{/g;
+
 /** Wraps a chunk as a factory, in which a dynamic import first waits for the script of its chunk. */
 function asScript({ fileName, code, dynamicImports }: OutputChunk): string {
   const linked = code
     .replace(/\brequire\(["`]\.\/([\w-]+\.js)["`]\)/g, 'require("$1")')
-    .replace(deferredRequire, 'load($2)$1');
+    .replace(deferredRequire, 'load($2)$1')
+    .replace(liveExport, '$$export({$1:()=>$2})')
+    .replace(adjacentExports, ',');
   for (const file of dynamicImports)
     if (file !== fileName && !linked.includes(`load("${file}")`))
       throw new Error(`the bundler wrote the import of ${file} in a form that is not recognised`);
-  return `chunks.define("${fileName}",function(module,exports,require,load){${linked}\n});\n`;
+  return `chunks.define("${fileName}",function(module,exports,require,load,$export){${linked}\n});\n`;
 }
 
 async function siteScript(graph: ChunkGraph): Promise<string> {

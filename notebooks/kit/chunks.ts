@@ -18,6 +18,7 @@ type Factory = (
   exports: object,
   require: (file: string) => object,
   load: (file: string) => unknown,
+  exportLive: (getters: Record<string, () => unknown>) => void,
 ) => void;
 
 export interface Chunks {
@@ -35,7 +36,10 @@ function linker(factories: Record<string, Factory>, load: (file: string) => Prom
     if (modules[file] !== undefined) return modules[file].exports;
     const loaded = { exports: {} };
     modules[file] = loaded;
-    (factories[file] as Factory)(loaded, loaded.exports, requireChunk, load);
+    (factories[file] as Factory)(loaded, loaded.exports, requireChunk, load, (getters) => {
+      for (const [name, get] of Object.entries(getters))
+        Object.defineProperty(loaded.exports, name, { enumerable: true, get });
+    });
     return loaded.exports;
   };
   return requireChunk;
