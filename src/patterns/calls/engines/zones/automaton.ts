@@ -11,6 +11,7 @@ import { byIndex, type Step, type Tables } from '../../tables.ts';
 import { beyond, CallSpace, type SpaceOptions } from '../explicit/space.ts';
 import { type Start, startsOf, timerStartsOf } from './clock-starts.ts';
 import { type ClockKind, guardOf, isAge, isIdleSleep, type Wait, waitsOf } from './clocks.ts';
+import { unstartedOf } from './unstarted.ts';
 import { fromAny, fromZero } from './zone.ts';
 
 /** A property that limits how long its obligations stay open. */
@@ -253,7 +254,9 @@ export class Automaton {
       const before = from && running.flatMap((one) => (one.owner === owner ? one.name : []));
       for (const name of openIn(view, before))
         if (
-          from?.cutView === undefined ? !this.#hasYetToStart(name, values) : before?.includes(name)
+          from?.cutView === undefined
+            ? !this.#unstarted(values).includes(name)
+            : before?.includes(name)
         )
           add(owner, { kind: 'deadline', name, minMs: withinMs + 0.001, maxMs: Infinity });
     }
@@ -264,13 +267,15 @@ export class Automaton {
   #describeMiss(withinMs: number, name: string, row: number): string {
     const text = `the deadline of ${formatDuration(withinMs)}${name && ` for ${name}`} passes`;
     const values = this.rows.values(row);
-    const idle = this.#tables.callers.find(({ caller }) => this.#hasYetToStart(caller.id, values));
-    return name === '' && idle ? `${text}; ${idle.caller.id} has not been requested yet` : text;
+    const [idle] = this.#unstarted(values);
+    return name === '' && idle ? `${text}; ${idle} has not been requested yet` : text;
   }
 
-  #hasYetToStart(id: string, values: Int32Array): boolean {
-    const { states } = this.#tables.callers.find(({ caller }) => caller.id === id) ?? {};
-    return states?.[values[this.#columnOf(id)] as number]?.delay === 'start';
+  #unstarted(values: Int32Array): readonly string[] {
+    const { services, callers } = this.#tables;
+    return callers.flatMap(({ caller, states }, at) =>
+      unstartedOf(caller, states[values[services.length + at] as number] as CallerState),
+    );
   }
 
   #isBlocked(call: Call, values: Int32Array): boolean {
