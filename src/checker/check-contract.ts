@@ -298,6 +298,9 @@ export interface CheckResult {
     readonly durations?: {
       readonly callsWithinMs: number;
       readonly restartsWithinMs: number;
+      /** Absent if it is not declared, so that jobs and workers start together. */
+      readonly startsWithinMs?: number | 'any';
+      readonly restartsAfterMs?: number;
       readonly pauses: number;
     };
     /** If the search of a design did not finish: the service or process with the most states of its own. */

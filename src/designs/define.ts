@@ -36,6 +36,8 @@ const knownBounds: FieldsOf<NonNullable<AnyOptions['scope']>> = {
   crashes: true,
   timeouts: true,
   callsWithinMs: true,
+  startsWithinMs: true,
+  restartsAfterMs: true,
   restartsWithinMs: true,
   pauses: true,
 };
@@ -117,7 +119,11 @@ function validateDesign(options: AnyOptions): void {
     validateDistribution(options.resendAfter, `${owner}: resendAfter`);
   validateOptions(owner, options.scope ?? {}, knownBounds, 'scope.');
   for (const [bound, value] of Object.entries(options.scope ?? {}))
-    if (value !== undefined && !(Number.isSafeInteger(value) && value >= 0))
+    if (
+      bound !== 'startsWithinMs' &&
+      value !== undefined &&
+      !(Number.isSafeInteger(value) && Number(value) >= 0)
+    )
       throw new UserError(
         `${owner}: scope.${bound} is ${formatValue(value)}; it must be a whole number, 0 or more`,
         'invalid-system',

@@ -48,7 +48,11 @@ export interface DesignOptions<
     readonly timeouts?: number;
     /** How long a call takes at most. With it, sleeps, timeouts and timers take their time. Default: any time. */
     readonly callsWithinMs?: number;
-    /** How long a crashed process is down at most. Default: `callsWithinMs`. */
+    /** How late each job and worker can start. Declare `'any'`, unless the design relies on a common start. Default 0. */
+    readonly startsWithinMs?: number | 'any';
+    /** How long a crashed process is down at least. Default 0. */
+    readonly restartsAfterMs?: number;
+    /** How long it is down at most. Default: `callsWithinMs` longer. */
     readonly restartsWithinMs?: number;
     /** How often a process may stall for longer. Default 0. */
     readonly pauses?: number;
@@ -105,8 +109,14 @@ export function builderOf(options: AnyOptions): Design['build'] {
   return (parameters) => {
     const known = byIdentity.get(parameters);
     if (known !== undefined) return known;
-    const key = canonical(parameters);
-    const parts = built.get(key) ?? partsOf(options, parameters);
+    // The times of starts change no part.
+    const own = Object.fromEntries(
+      Object.entries(parameters).filter(
+        ([name]) => !name.startsWith('start.') || name in (options.parameters ?? {}),
+      ),
+    );
+    const key = canonical(own);
+    const parts = built.get(key) ?? partsOf(options, own);
     if (built.size >= maxBuilt) built.clear();
     built.set(key, parts);
     byIdentity.set(parameters, parts);

@@ -31,6 +31,8 @@ export interface Task {
   readonly pending: readonly PendingStep[];
   /** Set while only the step `end` is left. */
   readonly outcome?: Outcome;
+  /** Set before the first start, unless all start together. */
+  readonly isUnstarted?: true;
 }
 
 export interface HostState {
@@ -63,10 +65,22 @@ const waitingFor = (step: string, id: string, round = 0, ms = 0): Task => ({
 
 const byId = (tasks: readonly Task[]) => tasks.toSorted((a, b) => (a.id < b.id ? -1 : 1));
 
+export const allUnstarted = (host: Host): readonly string[] =>
+  startHost(host).tasks.map(({ id }) => id);
+
+/** A crash leaves these tasks as they are. */
+export const unstartedIn = ({ tasks }: HostState): readonly string[] =>
+  tasks.flatMap(({ id, isUnstarted }) => (isUnstarted ? id : []));
+
 /** The state at the first start or, given the outcomes so far, after a crash. */
-export function startHost(host: Host, outcomes?: HostState['outcomes']): HostState {
+export function startHost(
+  host: Host,
+  outcomes?: HostState['outcomes'],
+  unstarted: readonly string[] = [],
+): HostState {
   const tasks = Object.entries(host.processes).flatMap(([name, process]): Task[] => {
     if (process.kind === 'handler' || Object.hasOwn(outcomes ?? {}, name)) return [];
+    if (unstarted.includes(name)) return [{ ...waitingFor('start', name), isUnstarted: true }];
     const isLost = outcomes !== undefined && process.kind === 'job' && process.restarts === false;
     return isLost
       ? [{ ...waitingFor('end', name), outcome: { status: 'failed', error: 'crashed' } }]
@@ -97,6 +111,7 @@ export function resumeTask(
   step: string,
   result: Result,
 ): HostState {
+  if (task.isUnstarted) return run(host, state, waitingFor('start', task.id));
   if (step === 'start' || step === 'pause') return run(host, state, task);
   if (step !== 'end') return run(host, state, task, { id: step, ...result });
   const tasks = state.tasks.filter(({ id }) => id !== task.id);

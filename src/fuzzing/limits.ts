@@ -77,12 +77,16 @@ const longOutageMs = 5000;
 
 /** With declared durations, a crashed node restarts in time. No deadline survives a permanent fault, so with one, all end. */
 export function withinDurations({ system, properties }: Instance, fault: Fault): Fault {
-  const { restartsWithinMs } = system.fuzz?.durations ?? {};
+  const { restartsAfterMs = 0, restartsWithinMs } = system.fuzz?.durations ?? {};
   if (restartsWithinMs === undefined) return fault;
   const { forMs } = fault as Span;
   const mustEnd = forMs === undefined && 'forMs' in catalogue[fault.fault].fields;
+  const leastMs = fault.fault === 'crash' ? restartsAfterMs : 0;
   return fault.fault === 'crash' || (mustEnd && properties.some(hasDeadline))
-    ? ({ ...fault, forMs: Math.min(forMs ?? longOutageMs, restartsWithinMs) } as Fault)
+    ? ({
+        ...fault,
+        forMs: Math.max(leastMs, Math.min(forMs ?? longOutageMs, restartsWithinMs)),
+      } as Fault)
     : fault;
 }
 

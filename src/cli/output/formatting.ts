@@ -85,7 +85,13 @@ export function describeCheckScope({ scope }: CheckResult): string | undefined {
 export function describeTiming({ timing, calls }: CheckResult): string | undefined {
   const durations = calls?.durations;
   if (durations === undefined) return timing && `${timing} timing`;
-  return `calls within ${formatDuration(durations.callsWithinMs)}, restarts within ${formatDuration(durations.restartsWithinMs)}, pauses <= ${durations.pauses}`;
+  const { startsWithinMs, restartsAfterMs } = durations;
+  const starts =
+    startsWithinMs === 'any'
+      ? 'at any time'
+      : startsWithinMs && `within ${formatDuration(startsWithinMs)}`;
+  const downtime = restartsAfterMs ? `after ${formatDuration(restartsAfterMs)} and ` : '';
+  return `calls within ${formatDuration(durations.callsWithinMs)}, ${starts ? `starts ${starts}, ` : ''}restarts ${downtime}within ${formatDuration(durations.restartsWithinMs)}, pauses <= ${durations.pauses}`;
 }
 
 export function describeAssumptions({ assumptions = [] }: CheckResult): readonly string[] {

@@ -1,4 +1,5 @@
 /** Decides whether a run of a design lies within the bounds of a check, with its faults and durations. */
+
 import type { CheckResult } from '../../checker/check-contract.ts';
 import type { Executed } from '../../model/node/node.ts';
 import type { Fire } from '../../model/relation/decision.ts';
@@ -6,15 +7,17 @@ import { apply, initialState } from '../../model/relation/relation.ts';
 import { viewOf } from '../../model/relation/state-view.ts';
 import type { RunFile } from '../../model/relation/trace.ts';
 import type { Instance } from '../../model/system/instance.ts';
+import type { State } from '../../model/system/state.ts';
 import type {
   BoundsMonitor,
   RunBounds,
   RunStep,
 } from '../../patterns/calls/replay/bounds-monitor.ts';
+import { startsOf } from '../calls/durations.ts';
 import type { Parts } from '../design.ts';
 import { Attempts, hasMark } from './attempts.ts';
 import { nodeOf, requestsOf } from './requests.ts';
-import { deadlineOf, isArmed, isDeclared, type TimerDeadline } from './timers.ts';
+import { deadlineOf, isArmed, isDeclared, isFirstStart, type TimerDeadline } from './timers.ts';
 
 /** How the run exceeds the bounds, as a clause. Undefined if it lies within them. */
 export function excessOf(
@@ -39,7 +42,10 @@ export function excessOf(
 export const printedBounds = ({ scope, calls }: CheckResult): RunBounds => ({
   timeouts: calls?.timeouts ?? Infinity,
   crashes: scope?.crashes ?? 0,
-  durations: calls?.durations,
+  durations: calls?.durations && {
+    ...calls.durations,
+    startsWithinMs: startsOf(calls.durations.startsWithinMs),
+  },
 });
 
 /** What a monitor knows of the run so far. A step changes a copy. */
@@ -98,13 +104,24 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     if (requests.isService(node)) past.breach ??= `the service ${node} crashes`;
   }
 
-  function arm({ timers, nowUs }: Past, effects: readonly Executed[]): void {
+  function restart(past: Past, node: string): void {
+    const { restartsAfterMs = 0, restartsWithinMs = 0 } = durations ?? {};
+    const earliestUs = (past.restarts.get(node) ?? 0) - 1000 * (restartsWithinMs - restartsAfterMs);
+    if (!past.isOnSchedule && past.nowUs < earliestUs)
+      past.breach ??= `${node} is down for less than restartsAfterMs`;
+    past.restarts.delete(node);
+  }
+
+  function arm({ timers, nowUs }: Past, effects: readonly Executed[], state: State): void {
     if (durations === undefined) return;
     for (const effect of effects)
       if (effect.type === 'cancel') timers.delete(keyOf(effect));
       else if (effect.type === 'arm' && isDeclared(effect.process, effect.timer)) {
         const deadline = deadlineOf(effect.process, effect.timer, nowUs, durations.callsWithinMs);
-        timers.set(keyOf(deadline.fire), deadline);
+        const { startsWithinMs = 0 } = durations;
+        const isFree = startsWithinMs > 0 && isFirstStart(instance, state, effect.process);
+        const atUs = isFree ? 1000 * startsWithinMs : deadline.atUs;
+        timers.set(keyOf(deadline.fire), { ...deadline, atUs });
       }
   }
 
@@ -113,9 +130,9 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     if (atUs > past.nowUs) passTime(past, step, atUs);
     const overdue = decision.type === 'deliver' && past.attempts.overdueAt(decision);
     if (overdue) past.stalls = [...past.stalls, slowCall(overdue)];
-    if (decision.type === 'restart') past.restarts.delete(decision.node);
+    if (decision.type === 'restart') restart(past, decision.node);
     past.attempts.take(step);
-    arm(past, effects);
+    arm(past, effects, after);
     past.crashes = after.faults.crashes;
     for (const { id, index } of instance.nodes)
       if (before.nodes[index]?.up && !after.nodes[index]?.up) crash(past, id);
@@ -148,7 +165,7 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     };
   }
 
-  const { effects } = initialState(instance);
+  const { effects, state } = initialState(instance);
   const start: Past = {
     attempts: new Attempts(requests),
     timers: new Map(),
@@ -160,7 +177,7 @@ export function boundsMonitor(instance: Instance, parts: Parts, bounds: RunBound
     stalls: [],
   };
   start.attempts.send(effects, 0);
-  arm(start, effects);
+  arm(start, effects, state);
   return monitorOf(start);
 }
 

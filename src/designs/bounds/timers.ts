@@ -1,5 +1,6 @@
 /** The timers that the declared durations cover, and the time by which each must fire. */
 
+import { keyOfInstance } from '../../model/data/instance-names.ts';
 import type { Timer } from '../../model/machine/timers.ts';
 import { findTimer } from '../../model/machine/timers.ts';
 import { findProcess } from '../../model/node/node.ts';
@@ -8,6 +9,7 @@ import type { Instance } from '../../model/system/instance.ts';
 import { nodeAt, type State } from '../../model/system/state.ts';
 import { boundsOf } from '../../model/system/ticks.ts';
 import { changesPolicy, isLimit } from '../../patterns/calls/replay/policy-timers.ts';
+import type { HostContext } from '../messages/host-steps.ts';
 
 export interface TimerDeadline {
   readonly fire: Fire;
@@ -44,4 +46,16 @@ export function deadlineOf(
 export function isArmed(instance: Instance, state: State, { process, timer }: Fire): boolean {
   const running = findProcess(nodeAt(state, instance.placeOf(process).node), process);
   return findTimer(running?.state.timers ?? [], timer) !== undefined;
+}
+
+/** Whether the process is the timer for the first start of a job or worker that need not start with the others. */
+export function isFirstStart(instance: Instance, state: State, process: string): boolean {
+  const [node, , name = ''] = process.split('/');
+  const main = findProcess(nodeAt(state, instance.placeOf(process).node), `${node}/main`);
+  const { state: host, restarts }: Partial<HostContext> = Object(main?.state.snapshot.context);
+  if (restarts === undefined) return false;
+  if (host === undefined) return name === 'start';
+  return host.tasks.some(
+    ({ id, isUnstarted }) => isUnstarted && keyOfInstance(name) === `${id}: start`,
+  );
 }

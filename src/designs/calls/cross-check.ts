@@ -144,7 +144,8 @@ function schedules(
   parts: Parts,
   { scope, calls }: CheckResult,
 ): readonly Schedule[] {
-  const forMs = Math.min(20, (calls?.durations?.restartsWithinMs ?? Infinity) / 2);
+  const { restartsAfterMs = 0, restartsWithinMs = Infinity } = calls?.durations ?? {};
+  const forMs = Math.max(restartsAfterMs, Math.min(20, restartsWithinMs / 2));
   const callers = nodes.filter(({ id }) => id !== 'client' && !Object.hasOwn(parts.services, id));
   const crashes = (scope?.crashes === 0 || callers.length === 0 ? [] : crashTimesMs).map(
     (atMs, index): Schedule => [

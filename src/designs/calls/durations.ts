@@ -11,7 +11,15 @@ import type { Durations } from '../../patterns/calls/model.ts';
 import type { Design, Parts } from '../design.ts';
 import { pauseAfterFailureMs } from '../host.ts';
 
-const durationKeys = ['callsWithinMs', 'restartsWithinMs', 'pauses'] as const;
+const durationKeys = [
+  'callsWithinMs',
+  'startsWithinMs',
+  'restartsAfterMs',
+  'restartsWithinMs',
+  'pauses',
+] as const;
+
+type DurationKey = (typeof durationKeys)[number];
 
 /** Sums of such times are still exact in microseconds. */
 const maxMs = 1e11;
@@ -22,36 +30,54 @@ export function durationsOf(
   given: CheckOptions['scope'] = {},
 ): Durations | undefined {
   if (given.callsWithinMs === 'any') return undefined;
-  const [callsWithinMs, restartsWithinMs, pauses] = durationKeys.map((key) => {
-    const value = given[key] ?? scope[key];
-    const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
-    const least = key === 'pauses' ? 0 : 1;
-    const isValid = Number.isInteger(number) && Number(number) >= least && Number(number) <= maxMs;
-    if (value === undefined || isValid) return number as number | undefined;
+  const declared = (key: DurationKey) => given[key] ?? scope[key];
+  const numberAt = (key: DurationKey) => wholeNumber(key, declared(key));
+  const callsWithinMs = numberAt('callsWithinMs');
+  if (callsWithinMs === undefined) {
+    const other = durationKeys.findLast((key) => declared(key) !== undefined);
+    if (other === undefined) return undefined;
     throw new UserError(
-      `the scope's ${key} is ${formatValue(value)}; it must be a whole number from ${least} to ${maxMs}`,
+      `the scope has ${other}, but any call may still take any time; add callsWithinMs, such as callsWithinMs=1000`,
       'invalid-scope',
     );
-  });
-  if (callsWithinMs !== undefined)
-    return {
-      callsWithinMs,
-      restartsWithinMs: restartsWithinMs ?? callsWithinMs,
-      pauses: pauses ?? 0,
-      resendAfter,
-      pauseAfterFailureMs,
-    };
-  if ((restartsWithinMs ?? pauses) === undefined) return undefined;
+  }
+  const restartsAfterMs = numberAt('restartsAfterMs') ?? 0;
+  const restartsWithinMs = numberAt('restartsWithinMs') ?? restartsAfterMs + callsWithinMs;
+  if (restartsWithinMs < restartsAfterMs)
+    throw new UserError(
+      `the scope's restartsAfterMs is ${restartsAfterMs}, but its restartsWithinMs is only ${restartsWithinMs}; raise that, or leave it out`,
+      'invalid-scope',
+    );
+  return {
+    callsWithinMs,
+    startsWithinMs: startsOf(declared('startsWithinMs')),
+    restartsAfterMs,
+    restartsWithinMs,
+    pauses: numberAt('pauses') ?? 0,
+    resendAfter,
+    pauseAfterFailureMs,
+  };
+}
+
+/** The value of `startsWithinMs` as a number. */
+export const startsOf = (value: unknown): number | undefined =>
+  value === 'any' ? Infinity : wholeNumber('startsWithinMs', value);
+
+function wholeNumber(key: DurationKey, value: unknown): number | undefined {
+  const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : value;
+  const least = key === 'callsWithinMs' || key === 'restartsWithinMs' ? 1 : 0;
+  const isValid = Number.isInteger(number) && Number(number) >= least && Number(number) <= maxMs;
+  if (value === undefined || isValid) return number as number | undefined;
   throw new UserError(
-    `the scope has ${pauses === undefined ? 'restartsWithinMs' : 'pauses'}, but any call may still take any time; add callsWithinMs, such as callsWithinMs=1000`,
+    `the scope's ${key} is ${formatValue(value)}; it must be ${key === 'startsWithinMs' ? '"any" or ' : ''}a whole number from ${least} to ${maxMs}`,
     'invalid-scope',
   );
 }
 
-export function withoutDurations(scope: CheckOptions['scope'] = {}) {
-  const { callsWithinMs: _, restartsWithinMs: __, pauses: ___, ...others } = scope;
-  return others;
-}
+export const withoutDurations = (scope: CheckOptions['scope'] = {}): typeof scope =>
+  Object.fromEntries(
+    Object.entries(scope).filter(([key]) => !durationKeys.includes(key as DurationKey)),
+  );
 
 export function validateTimedProperties(properties: readonly Property<unknown>[]): void {
   const { name } = properties.find(({ kind }) => kind === 'alwaysPossible') ?? {};
@@ -108,11 +134,11 @@ const faultsOfTime = [
 ] as const;
 
 export function fuzzWithin(durations: Durations, fuzz: FuzzSpace = {}): FuzzSpace {
-  const { restartsWithinMs, pauses } = durations;
+  const { restartsAfterMs = 0, restartsWithinMs, pauses } = durations;
   return {
     ...fuzz,
     excludedFaults: [fuzz.excludedFaults ?? [], faultsOfTime].flat(),
-    durations: { restartsWithinMs, pauses, ...speedWithin(durations) },
+    durations: { restartsAfterMs, restartsWithinMs, pauses, ...speedWithin(durations) },
   };
 }
 
@@ -125,12 +151,12 @@ const servicesStayUp = 'services stay up: only a job, worker, handler or orchest
 /** The result with its durations among the bounds and the assumptions. */
 export function withDurationsStated(
   result: CheckResult,
-  { callsWithinMs, restartsWithinMs, pauses }: Durations,
+  { callsWithinMs, startsWithinMs, restartsAfterMs, restartsWithinMs, pauses }: Durations,
 ): CheckResult {
   const bound = formatDuration(callsWithinMs);
   const assumption =
     `${pauses > 0 ? 'outside a pause, ' : ''}a request takes effect within ${bound} of being sent or unblocked, or never, ` +
-    'even after its timeout; all clocks run at one rate, and the timers of services fire on time; jobs and workers start together';
+    `even after its timeout; all clocks run at one rate, and the timers of services fire on time${startsWithinMs ? '' : '; jobs and workers start together'}`;
   return {
     ...result,
     ...(result.fairness && { fairness: timedFairness }),
@@ -138,7 +164,15 @@ export function withDurationsStated(
     calls: {
       isDesign: true,
       ...result.calls,
-      durations: { callsWithinMs, restartsWithinMs, pauses },
+      durations: {
+        callsWithinMs,
+        restartsWithinMs,
+        pauses,
+        ...(startsWithinMs !== undefined && {
+          startsWithinMs: startsWithinMs === Infinity ? 'any' : startsWithinMs,
+        }),
+        ...(restartsAfterMs ? { restartsAfterMs } : {}),
+      },
     },
   };
 }

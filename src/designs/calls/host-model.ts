@@ -9,6 +9,7 @@ import type {
 } from '../../patterns/calls/model.ts';
 import { dataKey } from '../../patterns/calls/semantics/caller-state.ts';
 import {
+  allUnstarted,
   type Host,
   type HostState,
   hasUsedMemory,
@@ -19,6 +20,7 @@ import {
   startExecution,
   startHost,
   type Task,
+  unstartedIn,
   viewOfHost,
 } from '../host.ts';
 import type { PendingStep } from '../stepper.ts';
@@ -79,9 +81,9 @@ export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: Ca
       if (slot === undefined || task.outcome === undefined) return [];
       return local(key, { action: 'respond', slot, result: resultOf(task.outcome) });
     });
-    const sleeps = steps.flatMap(({ key, step }) =>
+    const sleeps = steps.flatMap(({ key, task, step }) =>
       step.kind === 'sleep' && !calls.some((call) => call.key === key)
-        ? { key, text: `sleep(${step.ms})`, ms: step.ms }
+        ? { key, text: `sleep(${step.ms})`, ms: step.ms, isUnstarted: task.isUnstarted }
         : [],
     );
     const next = (key: string, result: Result): HostState => {
@@ -122,7 +124,10 @@ export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: Ca
         // The memory is the same object only if the task has not used it.
         return !result || next(key, result).memory === state.memory;
       },
-      crash: () => ({ position: positionOf(startHost(host, state.outcomes), []), pool: poolCrash }),
+      crash: () => ({
+        position: positionOf(startHost(host, state.outcomes, unstartedIn(state)), []),
+        pool: poolCrash,
+      }),
       describe(key, result) {
         if (taking.some((call) => call.key === key)) {
           const { slot, input } = (result as { output: { slot: string; input: unknown } }).output;
@@ -144,6 +149,7 @@ export function hostModel(host: Host, pool: ServiceModel | undefined, callOf: Ca
   return {
     ...node,
     start: positionOf(startHost(host), []),
+    beforeStarts: () => positionOf(startHost(host, undefined, allUnstarted(host)), []),
     actorOf(step) {
       const id = step.split(':')[0] as string;
       const actor = actors.get(id) ?? {

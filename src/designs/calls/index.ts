@@ -68,7 +68,13 @@ const callAssumption =
   'call level: each operation is atomic and durable, and a crashed process restarts';
 
 function checkDesign(system: AnySystem, design: Design, options: ValidatedOptions): CheckResult {
-  const { request: goal, coverage, graph, hasWorkflows } = prepareCheck(system, design, options);
+  const {
+    request: goal,
+    coverage,
+    graph,
+    hasWorkflows,
+    instanceWithin,
+  } = prepareCheck(system, design, options);
   const { model, faults, config } = goal;
   const [{ durations }, { parameters }] = [faults, config.instance];
   const attempts = runSearches(goal);
@@ -93,7 +99,7 @@ function checkDesign(system: AnySystem, design: Design, options: ValidatedOption
     result.properties.some(({ reason }) => reason === 'not replayed');
   if ((result.verdict !== 'holds' && !isSuspect) || options.randomWalks !== true) return result;
   const tested = crossChecked(
-    config.instance,
+    instanceWithin(durations?.startsWithinMs),
     design.build(parameters),
     result,
     options.onProgress,

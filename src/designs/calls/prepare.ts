@@ -1,6 +1,8 @@
 import type { ValidatedOptions } from '../../checker/check-contract.ts';
 import { UserError } from '../../model/data/errors.ts';
+import { isEqualData } from '../../model/data/plain-data.ts';
 import { initialState } from '../../model/relation/relation.ts';
+import { instantiate } from '../../model/system/instance.ts';
 import type { AnySystem } from '../../model/system/system.ts';
 import type { CallModel } from '../../patterns/calls/model.ts';
 import type { Goal } from '../../patterns/calls/plan/task.ts';
@@ -10,6 +12,7 @@ import { applicable, configOf, copiesOf, mayDuplicate } from '../../patterns/cal
 import { boundsMonitor } from '../bounds/monitor.ts';
 import { Coverage } from '../coverage/coverage.ts';
 import type { Design, Parts } from '../design.ts';
+import { startParameter, withStartBound } from '../messages/starts.ts';
 import { reductionOf } from '../reductions/index.ts';
 import { CallGraph } from './call-graph.ts';
 import { designModel } from './design-model.ts';
@@ -32,6 +35,12 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
   // This reports the mistakes that only the start of the real processes shows.
   initialState(config.instance);
   const { parameters } = config.instance;
+  const ofRuns = Object.keys(parameters).find(startParameter);
+  if (ofRuns !== undefined)
+    throw new UserError(
+      `the parameter ${ofRuns} is for runs; a check takes --scope startsWithinMs`,
+      'invalid-parameter',
+    );
   const parts = design.build(parameters);
   const graph = new CallGraph();
   const coverage = new Coverage(design, parameters, designModel(design, parameters, graph));
@@ -42,7 +51,7 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
     crashes,
     duplication: mayDuplicate(config),
     failover,
-    durations,
+    durations: durations && { ...durations, hasFailover: failover },
     timeouts: timeoutsOf(givenTimeouts ?? design.scope.timeouts),
   };
   const properties = applicable(config, model);
@@ -62,6 +71,13 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
     throw new Unsupported(
       `"${possible.name}" depends on what a failover or a cached fallback really does`,
     );
+  /** The message level whose jobs and workers start within this time. */
+  function instanceWithin(ms = 0, isReplay = false) {
+    const own = withStartBound(design, parameters, ms, isReplay);
+    return isEqualData(own, parameters)
+      ? config.instance
+      : instantiate(config.instance.system, own);
+  }
   const request: Goal = {
     properties,
     model,
@@ -73,14 +89,17 @@ export function prepareCheck(system: AnySystem, design: Design, options: Validat
     design: {
       termination: terminationProperties(model, parts),
       asStuck: (property) => asStuck(config.instance.system, property),
-      monitor: (bounds) => boundsMonitor(config.instance, parts, bounds),
+      messageLevel(bounds) {
+        const instance = instanceWithin(bounds.durations?.startsWithinMs, true);
+        return { instance, monitor: boundsMonitor(instance, parts, bounds) };
+      },
       durationsWithin: (callsWithinMs) =>
         slowerThan(parts, callsWithinMs)
           ? undefined
           : durationsOf({ ...design, scope: { crashes: 0, callsWithinMs } }),
     },
   };
-  return { request, coverage, graph, hasWorkflows };
+  return { request, coverage, graph, hasWorkflows, instanceWithin };
 }
 
 /** The call level lets these policies choose freely, which can make a goal seem possible that is not. */

@@ -1,6 +1,7 @@
 /**
  * The node of processes that have memory or share a node, and of a handler. `../host.ts` has its semantics. Its disk
- * holds the number of its restarts, which makes the keys of its calls unique, and the outcomes of its jobs.
+ * holds the number of its restarts, which makes the keys of its calls unique, the outcomes of its jobs, and the tasks
+ * that have yet to start.
  */
 
 import { enqueueActions, setup } from 'xstate';
@@ -18,6 +19,7 @@ import type { Failed, Reply } from '../../patterns/services/messages.ts';
 import type { Services } from '../../patterns/services/services.ts';
 import type { Parts } from '../design.ts';
 import {
+  allUnstarted,
   type Host,
   type HostState,
   resultOf,
@@ -26,6 +28,7 @@ import {
   startExecution,
   startHost,
   type Task,
+  unstartedIn,
 } from '../host.ts';
 import type { PendingStep } from '../stepper.ts';
 import type { Result } from '../store.ts';
@@ -35,11 +38,13 @@ import { type Entry, type HostContext, stepsOf } from './host-steps.ts';
 import { policyStacks } from './job-node.ts';
 import { targetOf } from './progress.ts';
 import { type Probe, resetsFor } from './session-probes.ts';
+import type { StartDelays } from './starts.ts';
 import { expiredTimer, startTimer, stopTimer, timerFamily } from './timer.ts';
 
 export interface HostRecord {
   readonly restarts: number;
   readonly outcomes: HostState['outcomes'];
+  readonly unstarted?: readonly string[];
 }
 
 /** How often a call without a time limit asks whether its callee still has it. */
@@ -64,16 +69,21 @@ export function hostNode(
   parts: Parts,
   services: Services<string>,
   graceMs: number,
+  startDelays: StartDelays,
 ): Node {
   const stacks = policyStacks(parts, services);
   const desk = host.handler && handlerDesk(host.name, host.handler, parts, graceMs);
   const main = defineProcess({
-    machine: hostMachine(host, parts, stacks.addressOf),
+    machine: hostMachine(host, parts, stacks.addressOf, startDelays),
     isMain: desk === undefined,
-    input: { restarts: 0, outcomes: {} },
+    input: { restarts: 0, outcomes: {}, ...(startDelays && { unstarted: allUnstarted(host) }) },
     recover(records, initial) {
-      const { restarts, outcomes } = records.at(-1) ?? initial;
-      return { restarts: restarts + 1, outcomes };
+      const last = records.at(-1) ?? initial;
+      return {
+        ...last,
+        restarts: last.restarts + 1,
+        ...(startDelays?.outlastCrashes === false && { unstarted: [] }),
+      };
     },
   });
   return defineNode({
@@ -82,9 +92,18 @@ export function hostNode(
   });
 }
 
-function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undefined) => string) {
+function hostMachine(
+  host: Host,
+  parts: Parts,
+  addressOf: (stack: string | undefined) => string,
+  startDelays: StartDelays,
+) {
   type Emit = (effect: Effect<{ type: string }, HostRecord>) => void;
   const startPing = (entry: Entry) => startTimer(pingTimer(entry), constant(pingIntervalMs));
+  const record = (restarts: number, state: HostState) =>
+    replaceRecords<HostRecord>([
+      { restarts, outcomes: state.outcomes, ...(startDelays && { unstarted: unstartedIn(state) }) },
+    ]);
 
   /** Abandons the steps that are no longer pending, and starts the new ones. */
   function adjust(before: Map<string, Entry>, context: HostContext, emit: Emit, answered?: string) {
@@ -103,7 +122,13 @@ function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undef
     }
     for (const [key, [task, step]] of after) {
       if (before.has(key)) continue;
-      if (step.kind === 'sleep') emit(startTimer(sleepTimer([task, step]), constant(step.ms)));
+      if (step.kind === 'sleep')
+        emit(
+          startTimer(
+            sleepTimer([task, step]),
+            (task.isUnstarted && startDelays?.of(task.id)) || constant(step.ms),
+          ),
+        );
       else {
         const call = toCallMessage({ service: targetOf(step), key, input: step.input, from: '' });
         emit(send(firstHop(task, step), call));
@@ -118,11 +143,12 @@ function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undef
     const [task, step] = before.get(key) ?? [];
     if (task === undefined || step === undefined) return context;
     const state = resumeTask(host, context.state, task, step.id, result);
+    if (task.isUnstarted) emit(record(context.restarts, state));
     const [{ outcome }, slot] = [task, slotOf(task.id)];
     if (outcome !== undefined && slot !== undefined)
       emit(send<Done>('desk', { type: 'DONE', key: slot, result: resultOf(outcome) }));
     else if (outcome !== undefined) {
-      emit(replaceRecords([{ restarts: context.restarts, outcomes: state.outcomes }]));
+      emit(record(context.restarts, state));
       emit(mark(`job-${outcome.status}`, outcome));
     }
     return adjust(before, { ...context, state }, emit, key);
@@ -160,7 +186,7 @@ function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undef
     actions: {
       begin: enqueueActions(({ context, enqueue }) => {
         const { restarts, state } = context;
-        if (restarts > 0) enqueue.emit(replaceRecords([{ restarts, outcomes: state.outcomes }]));
+        if (restarts > 0) enqueue.emit(record(restarts, state));
         adjust(new Map(), context, enqueue.emit);
       }),
       answerProbe: enqueueActions(({ context: { restarts, state }, event, enqueue }) => {
@@ -175,10 +201,10 @@ function hostMachine(host: Host, parts: Parts, addressOf: (stack: string | undef
     },
   }).createMachine({
     id: 'design-host',
-    context: ({ input: { restarts, outcomes } }) => ({
+    context: ({ input: { restarts, outcomes, unstarted } }) => ({
       restarts,
       executions: 0,
-      state: startHost(host, restarts > 0 ? outcomes : undefined),
+      state: startHost(host, restarts > 0 ? outcomes : undefined, unstarted),
     }),
     initial: 'running',
     on: { probe: { actions: 'answerProbe' } },

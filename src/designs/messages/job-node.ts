@@ -3,7 +3,7 @@
  * unique, and the outcome of a job that has ended.
  */
 import { enqueueActions, setup } from 'xstate';
-import { constant } from '../../model/data/distribution.ts';
+import { constant, type Distribution } from '../../model/data/distribution.ts';
 import {
   type Effect,
   type Finished,
@@ -60,10 +60,15 @@ export function policyStacks({ stacks }: Parts, services: Services<string>) {
   };
 }
 
-export function jobNode(program: Program, parts: Parts, services: Services<string>): Node {
+export function jobNode(
+  program: Program,
+  parts: Parts,
+  services: Services<string>,
+  startDelay: Distribution | undefined,
+): Node {
   const { addressOf, processes, families } = policyStacks(parts, services);
   const main = defineProcess({
-    machine: jobMachine(program, addressOf),
+    machine: jobMachine(program, addressOf, startDelay),
     isMain: true,
     input: { restarts: 0 },
     recover(records) {
@@ -77,7 +82,11 @@ export function jobNode(program: Program, parts: Parts, services: Services<strin
   });
 }
 
-function jobMachine(program: Program, addressOf: (stack: string | undefined) => string) {
+function jobMachine(
+  program: Program,
+  addressOf: (stack: string | undefined) => string,
+  startDelay: Distribution | undefined,
+) {
   type Emit = (effect: Effect<{ type: string }, JobRecord>) => void;
   const prefixOf = ({ restarts, round }: Context) => `${program.name}:${restarts}.${round}`;
   const timerOf = ({ id }: PendingStep) => `sleep ${id}`;
@@ -137,7 +146,8 @@ function jobMachine(program: Program, addressOf: (stack: string | undefined) => 
       begin: enqueueActions(({ context, enqueue }) => {
         if (context.outcome !== undefined) return;
         if (context.restarts > 0) enqueue.emit(replaceRecords([{ restarts: context.restarts }]));
-        enqueue.assign(proceed(context, enqueue.emit));
+        if (startDelay && context.restarts === 0) enqueue.emit(startTimer('start', startDelay));
+        else enqueue.assign(proceed(context, enqueue.emit));
       }),
       receive: enqueueActions(({ context, event, enqueue }) =>
         enqueue.assign(

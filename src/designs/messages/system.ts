@@ -1,4 +1,5 @@
 /** The message level of a design: its services and processes as the nodes of a system. */
+
 import type { Distribution } from '../../model/data/distribution.ts';
 import type { ParameterSpecs } from '../../model/data/parameters.ts';
 import { needsAllNodes } from '../../model/system/needs-all-nodes.ts';
@@ -23,6 +24,7 @@ import { jobNode } from './job-node.ts';
 import { DesignMeter } from './meter.ts';
 import { stepsTaken } from './progress.ts';
 import { registry } from './registry.ts';
+import { type StartDelays, startDelays, startParameter } from './starts.ts';
 import { designView, isSettled, messageProperty, outcomeObserver } from './view.ts';
 import { engineWorkflow } from './workflow-family.ts';
 
@@ -37,7 +39,9 @@ export function messageLevel(
   return defineSystem({
     name,
     parameters,
-    nodes: (values): Nodes => nodesOf(design.build(values), resendAfter),
+    nodes: (values): Nodes =>
+      nodesOf(design.build(values), resendAfter, startDelays(design, values)),
+    optionalParameter: startParameter,
     network: { order: 'unordered', loss: true },
     scope: { crashes: design.scope.crashes },
     observe: outcomeObserver,
@@ -62,15 +66,18 @@ export function messageLevel(
   });
 }
 
-function nodesOf(parts: Parts, resendAfter: Distribution): Nodes {
+function nodesOf(parts: Parts, resendAfter: Distribution, starts: StartDelays): Nodes {
   const services = withHandlers(registry(parts.services) as Services<string>, parts);
   const jobs: Nodes = Object.fromEntries([
     ...parts.programs
       .filter(({ process }) => process.kind !== 'workflow')
-      .map((program) => [program.name, jobNode(program, parts, services)]),
+      .map((program) => [
+        program.name,
+        jobNode(program, parts, services, starts?.of(program.name)),
+      ]),
     ...parts.hosts.map((host) => [
       host.name,
-      hostNode(host, parts, services, graceMsOf(resendAfter)),
+      hostNode(host, parts, services, graceMsOf(resendAfter), starts),
     ]),
   ]);
   const workflows = Object.fromEntries(

@@ -1,4 +1,5 @@
 /** The view of a design at the message level, from the disks of services and jobs and the marks of workflows. */
+
 import { memoize } from '../../model/data/memoize.ts';
 import type { Eventually, Property } from '../../model/system/property.ts';
 import type { View } from '../../model/system/view.ts';
@@ -8,7 +9,7 @@ import {
 } from '../../patterns/services/dispatcher-context.ts';
 import { hasRow } from '../../patterns/services/table.ts';
 import { type Design, type Parts, viewOf } from '../design.ts';
-import { type Host, type HostView, slotOf, viewOfHost } from '../host.ts';
+import { allUnstarted, type Host, type HostView, slotOf, viewOfHost } from '../host.ts';
 import type { Outcome } from '../stepper.ts';
 import type { NamedService } from '../store.ts';
 import { type AnyDesignView, deadlineSubjectOf, liftProperty } from '../view.ts';
@@ -17,6 +18,7 @@ import { type HostRecord, isUnlimited } from './host-node.ts';
 import { type HostContext, stepsOf } from './host-steps.ts';
 import type { JobRecord } from './job-node.ts';
 import { stateOf } from './registry.ts';
+import { startBoundOf } from './starts.ts';
 
 export { outcomeObserver } from './executions.ts';
 
@@ -62,7 +64,22 @@ export function designView(design: Design, view: View): AnyDesignView {
   return result;
 }
 
-/** A property of the design as one of the message level. The deadline of a workflow runs once it has started. */
+/** The jobs and workers that have yet to start. */
+function unstarted(design: Design, view: View): readonly string[] {
+  if (startBoundOf(design, view.parameters) === 0) return [];
+  const { programs, hosts } = withoutExecutions(design.build(view.parameters));
+  const isWaiting = (name: string) =>
+    view.all.some(({ address, up }) => up && address === `${name}/timer/start`);
+  return [
+    ...programs.map(({ name }) => name).filter(isWaiting),
+    ...hosts.flatMap((host) => {
+      const record = view.records(`${host.name}/main`).durable.at(-1) as HostRecord | undefined;
+      return record?.unstarted ?? allUnstarted(host);
+    }),
+  ];
+}
+
+/** A property of the design as one of the message level. The deadline of a workflow or job runs once it has started. */
 export function messageProperty(design: Design, property: Property<AnyDesignView>): Property {
   const lifted = liftProperty(property, (view: View) => designView(design, view));
   const running = property.kind === 'eventually' && property.running;
@@ -76,8 +93,10 @@ export function messageProperty(design: Design, property: Property<AnyDesignView
     const { byWorkflow, open } = executionsIn(parts, view.observed as Outcomes);
     return { ...(byWorkflow.get(subject) as Executions), open };
   };
-  const hasStarted = (id: string, { observed }: View) =>
-    !id.includes(':') || hasRow(observed as Outcomes, id);
+  const hasStarted = (id: string, view: View) =>
+    id.includes(':')
+      ? hasRow(view.observed as Outcomes, id)
+      : !unstarted(design, view).includes(id);
   return {
     ...(lifted as Eventually<View>),
     // Reports explain the goal by its abstraction, which is copied.

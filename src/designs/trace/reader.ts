@@ -126,6 +126,8 @@ export class DesignReader {
   #wake(address: string, changesMemory: boolean): Draft | undefined {
     const [node, family, instance = ''] = address.split('/');
     const timer = keyOfInstance(instance);
+    if (timer === 'start' && this.#parts.programs.some(({ id }) => id === node))
+      return this.drafts.add({ kind: 'event', lane: node as string, text: 'starts' });
     for (const { key, step, ...awaited } of this.callers.awaited.values()) {
       if (step.kind !== 'sleep' || awaited.node !== node) continue;
       const isInCode = /^\d/.test(step.id);

@@ -56,7 +56,11 @@ export function instantiate(
   provided: Readonly<Record<string, unknown>> = {},
 ): Instance {
   validateSystem(system);
-  const specs = system.parameters ?? {};
+  const specs = { ...system.parameters };
+  for (const name of Object.keys(provided)) {
+    const optional = system.optionalParameter?.(name);
+    if (optional !== undefined) specs[name] ??= optional;
+  }
   const [configuration = provided] = configurationsOf(system, provided);
   const disabled = disabledRules(system, configuration);
   const lemmas = lemmaSwitch(system, disabled.others);

@@ -33,6 +33,7 @@ export const knownFields = {
     execution: true,
     meter: true,
     search: true,
+    optionalParameter: true,
     stagesChosenFor: true,
     undecided: true,
     scenarios: true,

@@ -144,6 +144,8 @@ export interface SystemOptions<P extends ParameterSpecs, N extends Nodes, O> {
   readonly meter?: MeterFactory;
   /** @internal The `Search` of the checker that `verify` runs in place of `check`. */
   readonly search?: object;
+  /** @internal The specification of a parameter that is not listed, and has a value only if it is given. */
+  readonly optionalParameter?: (name: string) => ParameterSpecs[string] | undefined;
   /** @internal The system that declared `stages`, which a copy may no longer equal. */
   readonly stagesChosenFor?: StagedSystem;
 }
@@ -169,6 +171,7 @@ export interface FuzzSpace {
   /** @internal For a design with declared durations: what keeps a run within them. Untimed walks would ignore them. */
   readonly durations?: {
     readonly restartsWithinMs: number;
+    readonly restartsAfterMs: number;
     readonly pauses: number;
     readonly latency: Distribution;
     readonly forceLatency: Distribution;

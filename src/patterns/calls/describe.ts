@@ -38,7 +38,12 @@ export function describeWaits(
   });
 }
 
-const afterDelay = { start: 'starts', restart: 'is up again', failure: 'starts its next round' };
+const afterDelay = {
+  start: 'starts',
+  'start after restart': 'starts',
+  restart: 'is up again',
+  failure: 'starts its next round',
+};
 
 /** The steps of tasks and of calls to handlers that have a wording of their own. */
 function describeNodeStep({ from: { position }, step }: CallerEdge): string | undefined {

@@ -123,7 +123,13 @@ export interface Position {
   /** The calls that have failed with a timeout on the way here. */
   readonly timedOut?: readonly Call[];
   readonly calls: readonly Call[];
-  readonly sleeps: readonly { readonly key: string; readonly text: string; readonly ms?: number }[];
+  readonly sleeps: readonly {
+    readonly key: string;
+    readonly text: string;
+    readonly ms?: number;
+    /** Whether a task waits here for its first start. */
+    readonly isUnstarted?: true | undefined;
+  }[];
   /** The calls that the program started and abandoned on its way here, without waiting in between. */
   readonly cancelled: readonly Call[];
   /** The keys of the calls that have opened the sessions within which the program is. */
@@ -153,6 +159,8 @@ type PoolCrash = Readonly<Record<'reset' | 'stop' | 'start', Call>>;
 
 export interface CallerModel extends Actor {
   readonly start: Position;
+  /** For a node with several tasks: its first position if they need not start together. */
+  beforeStarts?(): Position;
   /** For a node with several tasks: the one that has the call or sleep with this key. */
   actorOf?(key: string): Actor;
 }
@@ -216,6 +224,12 @@ export interface CallFaults {
 export interface Durations {
   readonly callsWithinMs: number;
   readonly restartsWithinMs: number;
+  /** How long a crashed process is down at least. */
+  readonly restartsAfterMs?: number | undefined;
+  /** Whether another orchestrator can take over, so that workflows need not wait that long. */
+  readonly hasFailover?: boolean;
+  /** When jobs and workers start at the latest, which can be Infinity. Absent if it is not declared, and then as 0. */
+  readonly startsWithinMs?: number | undefined;
   /** How often a process, or the timers of a service, may take longer. */
   readonly pauses: number;
   readonly resendAfter: Distribution;
@@ -225,3 +239,9 @@ export interface Durations {
 /** How long a handler remembers a response, for a resend or a keepalive that has crossed it. */
 export const graceMsOf = (resendAfter: Distribution): number =>
   Math.min(boundsOf(resendAfter)[0] / 2, 500);
+
+/** The least time for which a crash stops a caller. */
+export const downtimeMsOf = (
+  { kind }: Actor,
+  { restartsAfterMs = 0, hasFailover }: Durations,
+): number => (kind === 'workflow' && hasFailover ? 0 : restartsAfterMs);

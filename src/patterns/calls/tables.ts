@@ -129,7 +129,8 @@ export function createTables(
 
   const callers = model.callers.map((caller: ReducedCaller) => {
     const untimed = callerRules(caller, faults);
-    const rules = faults.durations === undefined ? untimed : withDurations(caller, untimed);
+    const rules =
+      faults.durations === undefined ? untimed : withDurations(caller, untimed, faults.durations);
     const states = new Interner<CallerState>();
     const outcomes = dataTable<unknown>();
     outcomes.idOf(undefined);

@@ -37,9 +37,28 @@ export function generatedCase(seed: number) {
   };
 }
 
-type Case = ReturnType<typeof generatedCase>;
+type Case = ReturnType<typeof generatedCase> & {
+  scope: { startsWithinMs?: number | 'any'; restartsAfterMs?: number };
+  hasMemory?: boolean;
+};
 
-export function designOfCase({ programs, ttlMs, timeoutMs, scope }: Case) {
+/** A case with later starts. Memory delays a restart, so only those without crashes have it. */
+export function caseWithStarts(seed: number): Case {
+  const { scope, ...others } = generatedCase(seed);
+  const restartsAfterMs = scope.crashes * (1 + (seed % 4));
+  return {
+    ...others,
+    hasMemory: scope.crashes === 0 && seed % 2 === 0,
+    scope: {
+      ...scope,
+      startsWithinMs: seed % 3 === 0 ? 'any' : 1 + (seed % 7),
+      restartsAfterMs,
+      restartsWithinMs: restartsAfterMs + scope.restartsWithinMs - scope.crashes,
+    },
+  };
+}
+
+export function designOfCase({ programs, ttlMs, timeoutMs, scope, hasMemory }: Case) {
   const lock = service({
     state: { isHeld: false, log: '' },
     operations: {
@@ -67,13 +86,16 @@ export function designOfCase({ programs, ttlMs, timeoutMs, scope }: Case) {
     processes({ lock }) {
       const run = withPolicies(lock.run, [timeout({ after: constant(timeoutMs) })]);
       const jobOf = (index: number) =>
-        job(function* () {
-          for (const [at, operation] of (programs[index] ?? []).entries())
-            try {
-              if (typeof operation === 'number') yield* sleep(operation);
-              else yield* run({ name: nameOf(index, at), operation });
-            } catch {}
-        });
+        job(
+          function* () {
+            for (const [at, operation] of (programs[index] ?? []).entries())
+              try {
+                if (typeof operation === 'number') yield* sleep(operation);
+                else yield* run({ name: nameOf(index, at), operation });
+              } catch {}
+          },
+          hasMemory ? { memory: {} } : {},
+        );
       return { first: jobOf(0), second: jobOf(1) };
     },
     scope,
@@ -84,7 +106,7 @@ const nameOf = (job: number, at: number): string => ['abc', 'def'][job]?.[at] as
 
 interface Job {
   at: number;
-  phase: 'begun' | 'answered' | 'lost' | 'down';
+  phase: 'unstarted' | 'begun' | 'answered' | 'lost' | 'down';
   /** The time since the step began, and that since its request was sent or unblocked. */
   age: number;
   transit: number;
@@ -105,6 +127,7 @@ export function logsInDiscreteTime({ programs, ttlMs, timeoutMs, scope }: Case):
   const begin = (at: number, phase: Job['phase'] = 'begun'): Job => {
     return { at, phase, age: 0, transit: 0, isPaused: false, isTransitPaused: false };
   };
+  const { startsWithinMs = 0, restartsAfterMs = 0 } = scope;
   const seen = new Map<string, State>();
   const isBlocked = (state: State, job: number, at: number) =>
     programs[job]?.[at] === 'take' && state.lock !== null;
@@ -130,11 +153,12 @@ export function logsInDiscreteTime({ programs, ttlMs, timeoutMs, scope }: Case):
   }
   const limitOf = ({ phase, at }: Job, job: number): number => {
     const instruction = programs[job]?.[at];
+    if (phase === 'unstarted') return Number(startsWithinMs);
     if (phase === 'down') return scope.restartsWithinMs;
     return typeof instruction === 'number' ? instruction : timeoutMs;
   };
   const isCalling = ({ phase, at }: Job, job: number) =>
-    phase !== 'down' && typeof programs[job]?.[at] === 'string';
+    phase !== 'down' && phase !== 'unstarted' && typeof programs[job]?.[at] === 'string';
 
   function stepsOfJob(state: State, job: number): void {
     const own = state.jobs[job] as Job;
@@ -150,7 +174,8 @@ export function logsInDiscreteTime({ programs, ttlMs, timeoutMs, scope }: Case):
       for (const late of after.late) late.isTransitPaused ||= late.job === job;
     };
     add(state, pause, 'pauses');
-    if (phase === 'down') return add(state, set(begin(0)));
+    if (phase === 'down' && age < restartsAfterMs) return;
+    if (phase === 'down' || phase === 'unstarted') return add(state, set(begin(0)));
     if (at === 3) return add(state, set(begin(0, 'down')), 'crashes');
     add(state, abandon(begin(0, 'down')), 'crashes');
     const isDue = age >= limitOf(own, job);
@@ -176,6 +201,7 @@ export function logsInDiscreteTime({ programs, ttlMs, timeoutMs, scope }: Case):
     };
     if (next.lock) next.lock.age = advanced(next.lock.age, ttlMs, next.lock.isPaused);
     for (const [job, one] of next.jobs.entries()) {
+      if (one.phase === 'unstarted' && startsWithinMs === 'any') continue;
       if (one.at < 3) one.age = advanced(one.age, limitOf(one, job), one.isPaused);
       if (isCalling(one, job) && one.phase !== 'lost')
         one.transit = advanced(one.transit, scope.callsWithinMs, one.isTransitPaused);
@@ -185,7 +211,8 @@ export function logsInDiscreteTime({ programs, ttlMs, timeoutMs, scope }: Case):
     if (!isLate) add(next, () => {});
   }
 
-  add({ log: '', lock: null, jobs: [begin(0), begin(0)], late: [], left: scope }, () => {});
+  const first = begin(0, startsWithinMs === 0 ? 'begun' : 'unstarted');
+  add({ log: '', lock: null, jobs: [first, first], late: [], left: scope }, () => {});
   for (const state of seen.values()) {
     tick(state);
     for (const job of [0, 1]) stepsOfJob(state, job);

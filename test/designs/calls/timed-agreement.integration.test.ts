@@ -13,7 +13,12 @@ import type { Property } from '../../../src/model/system/property.ts';
 import type { AnySystem } from '../../../src/model/system/system.ts';
 import type { CallModel } from '../../../src/patterns/calls/model.ts';
 import { deepSized } from '../../sizes.ts';
-import { designOfCase, generatedCase, logsInDiscreteTime } from './discrete-time.ts';
+import {
+  caseWithStarts,
+  designOfCase,
+  generatedCase,
+  logsInDiscreteTime,
+} from './discrete-time.ts';
 import { firstAlertSeed, generatedAlerts } from './generated-alerts.ts';
 import { generatedDesign, textOf } from './generated-designs.ts';
 import { searchWith } from './single-search.ts';
@@ -42,33 +47,40 @@ function search(
 
 const seeds = (count: number) => Array.from({ length: count }, (_, index) => index + 1);
 
-test('zones reach exactly what a search in discrete time reaches', { timeout: 3_600_000 }, () => {
-  type View = { lock: { log: string } };
-  let excluded = 0;
-  for (const seed of seeds(deepSized(300, 5))) {
-    const generated = generatedCase(seed);
-    const { scope } = generated;
-    const system = designOfCase(generated);
-    const untimed = new Set<string>();
-    const collect = invariant<View>('logs', ({ lock }) => untimed.add(lock.log).size > 0);
-    search(system, { timeouts: scope.timeouts, crashes: scope.crashes }, [collect]);
-    const reaches = (log: string) => reachable<View>(log, ({ lock }) => lock.log === log);
-    const found = search(system, scope, [...untimed].map(reaches))
-      .verdicts.filter(({ verdict }) => verdict === 'holds')
-      .map(({ name }) => name);
-    const expected = [...logsInDiscreteTime(generated)].sort();
-    expect(found.sort(), `case ${seed}`).toEqual(expected);
-    // Without a witness, the verdict is that of the coarsest search.
-    const coarse = new Set<string>();
-    search(system, scope, [invariant<View>('logs', ({ lock }) => coarse.add(lock.log).size > 0)]);
-    expect(
-      expected.filter((log) => !coarse.has(log)),
-      `case ${seed}`,
-    ).toEqual([]);
-    excluded += untimed.size - found.length;
-  }
-  expect(excluded).toBeGreaterThan(20);
-});
+test.for([
+  ['a common start', generatedCase, [1, 2, 3, 4, 5]],
+  ['later starts and slow restarts', caseWithStarts, [2, 10, 15]],
+] as const)(
+  'zones reach exactly what a search in discrete time reaches, with %s',
+  { timeout: 3_600_000 },
+  ([, caseOf, few]) => {
+    type View = { lock: { log: string } };
+    let excluded = 0;
+    for (const seed of new Set([...few, ...seeds(deepSized(300, 0))])) {
+      const generated = caseOf(seed);
+      const { scope } = generated;
+      const system = designOfCase(generated);
+      const untimed = new Set<string>();
+      const collect = invariant<View>('logs', ({ lock }) => untimed.add(lock.log).size > 0);
+      search(system, { timeouts: scope.timeouts, crashes: scope.crashes }, [collect]);
+      const reaches = (log: string) => reachable<View>(log, ({ lock }) => lock.log === log);
+      const found = search(system, scope, [...untimed].map(reaches))
+        .verdicts.filter(({ verdict }) => verdict === 'holds')
+        .map(({ name }) => name);
+      const expected = [...logsInDiscreteTime(generated)].sort();
+      expect(found.sort(), `case ${seed}`).toEqual(expected);
+      // Without a witness, the verdict is that of the coarsest search.
+      const coarse = new Set<string>();
+      search(system, scope, [invariant<View>('logs', ({ lock }) => coarse.add(lock.log).size > 0)]);
+      expect(
+        expected.filter((log) => !coarse.has(log)),
+        `case ${seed}`,
+      ).toEqual([]);
+      excluded += untimed.size - found.length;
+    }
+    expect(excluded).toBeGreaterThan(20);
+  },
+);
 
 /** What runs reach whose calls take at most 40 ms, and the search does not with this bound. */
 function missedRuns(seed: number, callsWithinMs: number): readonly string[] {

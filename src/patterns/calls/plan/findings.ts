@@ -59,17 +59,14 @@ function replayed(
   witness: Witness<PathStep>,
 ): Counterexample | undefined {
   const { config, model, copies } = goal;
-  const { instance } = config;
+  const bounds = { ...task.faults, timeouts: task.faults.timeouts ?? Infinity };
+  const { instance = config.instance, monitor } = goal.design?.messageLevel(bounds) ?? {};
   const scope = { ...config.scope, copies };
   // The replay evaluates only a property that a finite execution decides.
   const { properties } = isSafety(kind) ? instance : task;
   const property = properties.find((candidate) => candidate.name === name) as Property;
-  const monitor = goal.design?.monitor({
-    ...task.faults,
-    timeouts: task.faults.timeouts ?? Infinity,
-  });
   const replay = replayPath(
-    { instance, scope, model, monitor },
+    { instance, scope, model, monitor, durations: bounds.durations },
     property,
     witness.path,
     witness.loopsFrom,

@@ -1,6 +1,8 @@
 /** The planner's data: the goal of a check, its tasks, their searches, and the attempts so far. */
+
 import type { CheckedProperty, FaultBounds } from '../../../checker/check-contract.ts';
 import type { CheckConfig } from '../../../checker/config.ts';
+import type { Instance } from '../../../model/system/instance.ts';
 import type { Property } from '../../../model/system/property.ts';
 import type { Budget, CallSearch, Outcome, Problem } from '../engines/engine.ts';
 import type { EngineName } from '../engines/index.ts';
@@ -21,8 +23,11 @@ export interface Goal extends CallSearch {
     readonly termination: Properties;
     /** Turns the verdict on one of those into the verdict `stuck`. */
     asStuck(property: CheckedProperty): CheckedProperty;
-    /** Keeps a replay within these bounds. */
-    monitor(bounds: RunBounds): BoundsMonitor;
+    /** The message level with the starts of these bounds, and what keeps a replay within them. */
+    messageLevel(bounds: RunBounds): {
+      readonly instance: Instance;
+      readonly monitor: BoundsMonitor;
+    };
     /** The durations for this bound on calls. Undefined if the design contradicts it. */
     durationsWithin(callsWithinMs: number): Durations | undefined;
   };
@@ -114,7 +119,13 @@ export function keyOf(task: Task): string {
   const known = keys.get(task);
   if (known !== undefined) return known;
   const { timeouts, crashes, nothingExpires, durations } = task.faults;
-  const bounds = [timeouts, crashes, nothingExpires, durations?.callsWithinMs].join();
+  const bounds = [
+    timeouts,
+    crashes,
+    nothingExpires,
+    durations?.callsWithinMs,
+    durations?.startsWithinMs,
+  ].join();
   const names = task.properties.map(({ name }) => name);
   const key = JSON.stringify([task.purpose, bounds, task.isExact, names]);
   keys.set(task, key);

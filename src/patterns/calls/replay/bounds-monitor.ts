@@ -8,7 +8,7 @@ import type { Durations } from '../model.ts';
 export interface RunBounds {
   readonly timeouts: number;
   readonly crashes: number;
-  readonly durations?: Pick<Durations, 'callsWithinMs' | 'restartsWithinMs' | 'pauses'> | undefined;
+  readonly durations?: Omit<Durations, 'resendAfter' | 'pauseAfterFailureMs'> | undefined;
   readonly constraint?: ((view: View) => boolean) | undefined;
   /** Whether a timeout is free if it follows a wait, or comes before the least time of its service. */
   readonly allowsSlowCalls?: boolean;

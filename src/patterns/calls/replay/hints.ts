@@ -27,15 +27,18 @@ export interface Hint {
   readonly restartAtMs?: number | undefined;
 }
 
-export function hintsFor(path: readonly PathStep[]): readonly Hint[] {
+/** With `hasDowntime`, a restart is a move of its own. */
+export function hintsFor(path: readonly PathStep[], hasDowntime: boolean): readonly Hint[] {
   /** The move that ends a program makes its outcome visible, so it waits for the step `end`. */
   const endings = new Map<CallerModel, Hint>();
+  const restarts = new Map<PathStep | undefined, Hint>();
   return path.flatMap((step, at) =>
-    hintsOfStep(step, endings).map((hint) => ({
-      ...hint,
-      atMs: step.atMs,
-      restartAtMs: hint.kind === 'crash' ? restartAfter(step, path.slice(at))?.atMs : undefined,
-    })),
+    [restarts.get(step) ?? [], hintsOfStep(step, endings)].flat().map((hint) => {
+      if (hint.kind !== 'crash') return { ...hint, atMs: step.atMs };
+      const restart = restartAfter(step, path.slice(at + 1));
+      if (hasDowntime) restarts.set(restart, { ...hint, kind: 'restart' });
+      return { ...hint, atMs: step.atMs, restartAtMs: (restart ?? path.at(-1))?.atMs };
+    }),
   );
 }
 
@@ -65,20 +68,22 @@ function hintsOfStep(step: PathStep, endings: Map<CallerModel, Hint>): readonly 
   return hints;
 }
 
-/** The step in which the crashed process goes on, or else the last one. */
+/** The step in which the crashed process goes on. */
 const restartAfter = (crash: PathStep, rest: readonly PathStep[]): PathStep | undefined =>
   rest.find(
     (step) =>
       step.of === 'caller' &&
-      step.from.delay === 'restart' &&
-      step.step.type !== 'late' &&
+      (step.from.delay === 'restart' || step.from.delay === 'start after restart') &&
+      (step.step.type === 'ready' || step.step.type === 'wake') &&
       (crash.of === 'caller' ? step.caller === crash.caller : step.caller.kind === 'workflow'),
-  ) ?? rest.at(-1);
+  );
 
 function hintAtCaller(edge: CallerEdge): Hint | undefined {
   const { type, call, key, result } = edge.step;
   const caller = actorOf(edge.caller, key);
   if (fateOf(result) === 'admitted') return undefined;
+  const { delay } = edge.from;
+  const hasTimer = delay === 'failure' || (delay === 'start' && caller.kind !== 'workflow');
   switch (type) {
     case 'call':
     case 'respond':
@@ -89,7 +94,7 @@ function hintAtCaller(edge: CallerEdge): Hint | undefined {
     case 'resend':
       return { kind: 'timer', caller, isResend: type === 'resend', isSleep: type === 'wake' };
     case 'ready':
-      return edge.from.delay === 'failure' ? { kind: 'timer', caller, isResend: false } : undefined;
+      return hasTimer ? { kind: 'timer', caller, isResend: false } : undefined;
     case 'cancel':
       return { kind: 'choice', caller };
     case 'crash':
@@ -102,7 +107,8 @@ function hintAtCaller(edge: CallerEdge): Hint | undefined {
 /** Whether a move that begins with this decision, of the hint's kind, can be the one that the hint means. */
 export function mayOpen({ caller, service, result, isSleep }: Hint, decision: Decision): boolean {
   const isAt = (address: string) => service === undefined || address.split('/')[0] === service;
-  if (decision.type === 'crash') return caller?.owns(decision.node, undefined) ?? true;
+  if (decision.type === 'crash' || decision.type === 'restart')
+    return caller?.owns(decision.node, undefined) ?? true;
   if (decision.type === 'fire' && isSleep && isLimit(decision.process)) return false;
   if (decision.type === 'fire' || decision.type === 'invoke') return isAt(decision.process);
   if (decision.type === 'choose')

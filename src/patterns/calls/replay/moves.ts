@@ -25,6 +25,7 @@ export type MoveKind =
   | 'alert'
   | 'choice'
   | 'crash'
+  | 'restart'
   | 'drop';
 
 /** The decisions of a move, the state before each and after the last, and the effects of each. */
@@ -44,7 +45,7 @@ export function messageMoves(
   instance: Instance,
   scope: FullScope,
   models: readonly ServiceModel[],
-  isTimed: boolean,
+  { isTimed, hasDowntime }: Readonly<Record<'isTimed' | 'hasDowntime', boolean>>,
 ) {
   const { copies } = scope;
   // Only a queue needs losses. Elsewhere a lost message can just stay in flight.
@@ -74,6 +75,8 @@ export function messageMoves(
         return isService(decision.process) || isImmediate(state) ? undefined : 'choice';
       case 'invoke':
         return isService(decision.process) ? 'alert' : undefined;
+      case 'restart':
+        return hasDowntime ? 'restart' : undefined;
       case 'crash':
       case 'drop':
         return decision.type;

@@ -17,7 +17,7 @@ import type { FullScope } from '../../../model/system/scope.ts';
 import type { State } from '../../../model/system/state.ts';
 import type { Call } from '../../services/messages.ts';
 import { isApproximate, type PathStep } from '../engines/explicit/space.ts';
-import type { CallModel, Visible } from '../model.ts';
+import type { CallModel, Durations, Visible } from '../model.ts';
 import type { BoundsMonitor } from './bounds-monitor.ts';
 import { fulfils, type Hint, hintsFor, mayOpen } from './hints.ts';
 import { lastState, type Move, messageMoves } from './moves.ts';
@@ -29,6 +29,7 @@ interface Setting {
   readonly model: CallModel;
   /** Absent for compositions, whose timeouts have no bound. */
   readonly monitor: BoundsMonitor | undefined;
+  readonly durations?: Durations | undefined;
 }
 
 interface Candidate {
@@ -65,7 +66,7 @@ const deviationCost = 3;
  * properties, so for those the replay must take every step of the path.
  */
 export function replayPath(
-  { instance, scope, model, monitor }: Setting,
+  { instance, scope, model, monitor, durations }: Setting,
   property: Property,
   path: readonly PathStep[],
   loopsFrom = path.length,
@@ -74,8 +75,12 @@ export function replayPath(
   const maySkip = decidingIndex !== undefined;
   if (!maySkip && path.some(isApproximate)) return undefined;
   const endMs = path.at(-1)?.atMs;
-  const moves = messageMoves(instance, scope, model.services, endMs !== undefined);
-  const hints = hintsFor(path);
+  const hasDowntime = Boolean(durations?.restartsAfterMs) && !durations?.hasFailover;
+  const moves = messageMoves(instance, scope, model.services, {
+    isTimed: endMs !== undefined,
+    hasDowntime,
+  });
+  const hints = hintsFor(path, hasDowntime);
   const admitsAll = endMs === undefined && !path.some(isApproximate);
   const project = (state: State) => model.project(viewOf(instance, state));
   const queue = new PriorityStack<Candidate>();
@@ -119,7 +124,7 @@ export function replayPath(
       { ...last, move: { ...last.move, decisions: last.move.decisions.slice(0, count) } },
     ] as Candidate[];
     for (let at = last.parent; at !== undefined; at = at.parent) taken.unshift(at);
-    const prefixHints = hintsFor(path.slice(0, loopsFrom)).length;
+    const prefixHints = hintsFor(path.slice(0, loopsFrom), hasDowntime).length;
     const decisionsOf = ({ move }: Candidate) => move.decisions;
     const prefix = taken.filter(({ progress }) => progress <= prefixHints).flatMap(decisionsOf);
     const times = last.clock && {

@@ -36,13 +36,14 @@ export function clockAfter(
   const dueAt = new Map(clock.dueAt);
   let plannedMs = hint?.atMs;
   const atUs = move.decisions.map((decision, at) => {
-    // A restart is part of the move of its crash, so it cannot come after the next one.
-    if (decision.type === 'restart') plannedMs = Math.min(hint?.restartAtMs ?? 0, nextMs);
+    // A restart that is part of the move of its crash cannot come after the next one.
+    if (decision.type === 'restart' && at > 0) plannedMs = Math.min(hint?.restartAtMs ?? 0, nextMs);
     const due = decision.type === 'fire' && dueAt.get(`${decision.process} ${decision.timer}`);
     const planned = plannedMs === undefined ? nowUs : toMicroseconds(plannedMs);
     nowUs = Math.max(nowUs, planned, due || 0);
     // An obligation may have begun that much later. A recovery begins none.
-    if (hint?.kind !== 'crash') longestDelayUs = Math.max(longestDelayUs, nowUs - planned);
+    if (hint?.kind !== 'crash' && hint?.kind !== 'restart')
+      longestDelayUs = Math.max(longestDelayUs, nowUs - planned);
     noteTimers(dueAt, move.effects[at] ?? [], nowUs);
     return nowUs;
   });

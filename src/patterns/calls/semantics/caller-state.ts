@@ -62,7 +62,10 @@ export interface CallerState {
 }
 
 /** With declared durations: the caller has yet to be started or restarted, or waits after a round that has failed. */
-export type Delay = 'start' | 'restart' | 'failure';
+export type Delay = 'start' | 'start after restart' | 'restart' | 'failure';
+
+export const awaitsStart = ({ delay }: CallerState): boolean =>
+  delay === 'start' || delay === 'start after restart';
 
 /** Encodes plain data. The order of keys counts, since an operation or a program can depend on it. */
 export const dataKey = (data: unknown): string => withExactKeys(() => canonical(data));

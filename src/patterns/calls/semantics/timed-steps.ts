@@ -5,16 +5,34 @@
 import { fateOf } from '../../../model/data/call-data.ts';
 import { UserError } from '../../../model/data/errors.ts';
 import type { ResolvedRetryOptions } from '../../resilience/retry-machine.ts';
-import type { Call, CallerModel } from '../model.ts';
+import { type Call, type CallerModel, type Durations, downtimeMsOf } from '../model.ts';
 import type { Arrival } from './arrivals.ts';
-import { type CallerState, type Delay, isLoss, type OpenCall } from './caller-state.ts';
+import {
+  awaitsStart,
+  type CallerState,
+  type Delay,
+  isLoss,
+  type OpenCall,
+} from './caller-state.ts';
 import type { CallerRules } from './caller-steps.ts';
 import { rejectionsOf } from './policies.ts';
 import { choosingLayer } from './routes.ts';
 import type { CallerStep } from './step.ts';
 
-export function withDurations(caller: CallerModel, rules: CallerRules): CallerRules {
+export function withDurations(
+  caller: CallerModel,
+  rules: CallerRules,
+  durations: Durations,
+): CallerRules {
+  const { startsWithinMs = 0 } = durations;
   const isDurable = caller.kind === 'workflow';
+
+  function initial(): CallerState {
+    // A workflow can be requested at any time.
+    if (!isDurable && startsWithinMs === 0) return rules.initial;
+    const position = caller.beforeStarts?.();
+    return position ? { ...rules.initial, position } : withDelay(rules.initial, 'start');
+  }
 
   /** The step with the wait that follows it. */
   function withWait(from: CallerState, step: CallerStep): CallerStep {
@@ -42,7 +60,8 @@ export function withDurations(caller: CallerModel, rules: CallerRules): CallerRu
 
   /** A step of the untimed rules, unless its caller is delayed or its call is idle. */
   function ifEnabled({ open, delay }: CallerState, step: CallerStep): CallerStep | undefined {
-    if (step.type === 'crash') return delay === 'restart' ? undefined : step;
+    // A crash before the start is like one just after it.
+    if (step.type === 'crash') return delay === 'restart' || delay === 'start' ? undefined : step;
     if (delay !== undefined)
       return step.type === 'wake' && isDurable && delay === 'restart' ? step : undefined;
     const idle = open.find(({ call }) => call.key === step.call?.key)?.idle;
@@ -79,8 +98,7 @@ export function withDurations(caller: CallerModel, rules: CallerRules): CallerRu
 
   return {
     ...rules,
-    // A workflow can be requested at any time.
-    initial: isDurable ? withDelay(rules.initial, 'start') : rules.initial,
+    initial: initial(),
     localSteps,
     // The loss of any request costs time.
     mayRepeat: () => true,
@@ -89,10 +107,12 @@ export function withDurations(caller: CallerModel, rules: CallerRules): CallerRu
         ...arrival,
         steps: (result) => arrival.steps(result).map((step) => withWait(state, step)),
       })),
-    afterRestart: (state) =>
-      isDurable && !state.hasEnded && state.delay === undefined
-        ? withDelay(rules.afterRestart(state), 'restart')
-        : state,
+    afterRestart(state) {
+      if (!isDurable || state.hasEnded) return state;
+      if (state.delay === undefined) return withDelay(rules.afterRestart(state), 'restart');
+      const mustWait = awaitsStart(state) && downtimeMsOf(caller, durations) > 0;
+      return mustWait ? withDelay(state, 'start after restart') : state;
+    },
   };
 }
 

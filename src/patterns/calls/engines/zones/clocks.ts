@@ -5,7 +5,14 @@ import { delayAt } from '../../../resilience/backoff.ts';
 import type { Policy } from '../../../resilience/policy.ts';
 import type { ResolvedRetryOptions } from '../../../resilience/retry-machine.ts';
 import type { TimeoutOptions } from '../../../resilience/timeout.ts';
-import { actorOf, type Call, type CallerModel, type Durations, graceMsOf } from '../../model.ts';
+import {
+  actorOf,
+  type Call,
+  type CallerModel,
+  type Durations,
+  downtimeMsOf,
+  graceMsOf,
+} from '../../model.ts';
 import { awaitedOf, halvesOf, isUnderWay } from '../../semantics/attempts.ts';
 import {
   type CallerState,
@@ -91,19 +98,23 @@ const ageOfKey = (kind: ClockKind, key: string, { retention = constant(0) }: Cal
   wait(kind, key, boundsOf(retention)[0], Infinity);
 
 function waitsOfProgram(caller: CallerModel, state: CallerState, durations: Durations): Wait[] {
-  const { callsWithinMs, restartsWithinMs, pauseAfterFailureMs } = durations;
+  const { callsWithinMs, restartsWithinMs, startsWithinMs = 0, pauseAfterFailureMs } = durations;
   const { position, delay, hasEnded } = state;
   const isDurable = caller.kind === 'workflow';
   const waits: Wait[] = [];
-  if (delay === 'start') waits.push(wait('delay', '', 0, Infinity));
-  if (delay === 'restart') waits.push(wait('delay', '', 0, restartsWithinMs));
+  const downtimeMs = downtimeMsOf(caller, durations);
+  if (delay === 'start') waits.push(wait('delay', '', 0, isDurable ? Infinity : startsWithinMs));
+  if (delay === 'start after restart') waits.push(wait('delay', '', downtimeMs, Infinity));
+  if (delay === 'restart') waits.push(wait('delay', '', downtimeMs, restartsWithinMs));
   if (delay === 'failure') waits.push(wait('delay', '', pauseAfterFailureMs, pauseAfterFailureMs));
   const isEnding = position.outcome !== undefined && !hasEnded && caller.kind !== 'worker';
   if (delay === undefined && isEnding) waits.push(wait('end', '', 0, callsWithinMs));
   // An orchestrator logs the start and the end of a sleep.
   const logMs = isDurable ? callsWithinMs : 0;
-  if (delay === undefined || (isDurable && delay === 'restart'))
-    for (const { key, ms = 0 } of position.sleeps)
+  // A task whose time comes while its node is down is like one that has started just before the crash.
+  for (const { key, ms = 0, isUnstarted } of position.sleeps)
+    if (isUnstarted) waits.push(wait('sleep', key, 0, startsWithinMs));
+    else if (delay === undefined || (isDurable && delay === 'restart'))
       waits.push({ ...wait('sleep', key, ms, ms + logMs), isKeptOnly: delay !== undefined });
   return waits;
 }

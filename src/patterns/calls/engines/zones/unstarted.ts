@@ -1,6 +1,14 @@
-import type { CallerModel } from '../../model.ts';
-import type { CallerState } from '../../semantics/caller-state.ts';
+/** The processes that have yet to start, and what that means for deadlines. */
+import { type Actor, actorOf, type CallerModel } from '../../model.ts';
+import { awaitsStart, type CallerState } from '../../semantics/caller-state.ts';
 
 /** The processes of a caller that have yet to start. Their own deadlines do not run. */
-export const unstartedOf = (caller: CallerModel, { delay }: CallerState): readonly string[] =>
-  delay === 'start' ? [caller.id] : [];
+export const unstartedOf = (caller: CallerModel, state: CallerState): readonly string[] =>
+  unstartedActors(caller, state).map(({ id }) => id);
+
+const unstartedActors = (caller: CallerModel, state: CallerState): readonly Actor[] =>
+  awaitsStart(state)
+    ? [caller]
+    : state.position.sleeps.flatMap(({ key, isUnstarted }) =>
+        isUnstarted ? actorOf(caller, key) : [],
+      );
